@@ -13,16 +13,550 @@ var __export = (target, all) => {
     __defProp(target, name, { get: all[name], enumerable: true });
 };
 
-// node_modules/@bufbuild/protobuf/dist/esm/types.js
-var init_types = __esm({
-  "node_modules/@bufbuild/protobuf/dist/esm/types.js"() {
+// src/limits.ts
+var VERSION_MIN, VERSION_MAX, CONNECT_DEADLINE_MS, CARRIER_DEADLINE_MS, HTTP_STREAM_MS, TOKEN_DEADLINE_MS, TOKEN_LEAD_MS, TOKEN_PAUSE_MS, HANDOVER_MS, HANDOVER_CHECK_MS, REQUEST_DEADLINE_MS, DEFAULT_PORT, LOOK_SPREAD_MS, STAY_MS, HEARTBEAT_MS, PONG_DEADLINE_MS, CHECK_DEADLINE_MS, UNANSWERED_MS, PATIENT_MS, BACKGROUND_MS, AWAY_MS, AWAY_CHECK_MS, AWAY_RETRY_MS, CLOCK_ERROR_MS, FRAME_MAX, OPEN_REQUESTS, UNSENT_REQUESTS, BACKOFF_BASE_MS, BACKOFF_CAP_MS, OUTBOX_MAX, PAGE, FIRST_PAGE, PAGE_MESSAGES, LARGE_PAGE, SCANNED_ENTRIES, TIMELINE_ENTRIES, CATCH_UP_ENTRIES, PUSHES_AHEAD, FETCH_TRIES, CHAIN_TRIES, MEMBERS_MAX, SMALL_GROUP, DELIVERY_GROUP, LAST_LINE_BYTES, MENTIONS_MAX, HELLO_OPENINGS, OPENING_FRESH_MS, ADMINS_MAX, FACES_MAX, MARK_PAUSE_MAX_MS, ACCEPTED_ASK_MS, TENTATIVE_MAX, STORE_BYTES, STORE_AGE_MS, STORE_CHECK_EVERY, STORE_SHARES, STORE_FULL_PAUSE_MS, STORE_RETRY_MS, TAB_ANSWER_MS, TAB_SILENCE_MS, STORE_SCAN, SQLITE_ROWS, QUEUED_REQUEST_MS, KEEP_RESPONSES_MS, FIRST_SESSION_MS, HANDOVERS_MAX, CANCELLED_WATCH_MS, CANCELLED_LAST_LOOK_MS, REACTION_ECHO_MS, RESPONSES_MAX, MEETING_ASK_MS, MEETING_MS, ENTER_MS, NAMED_PEOPLE, UPLOAD_PIECE, UPLOAD_PIECE_MIN, TRANSFERS_AT_ONCE, UPLOAD_TRIES, UPLOAD_WAIT_MS, MEDIA_KEY_MS, CDN_PAUSE_MS, FORWARDS, FORWARDED_OFTEN, ATTACHMENTS_MAX, STICKER_KIND, POLL_OPTIONS_MIN, POLL_OPTIONS_MAX, HOLDS_POLL, HOLDS_PACKET, HOLDS_CALL, CALL_TEXT, DRAFT_MAX, DRAFT_PAUSE_MS, HIDE_AT_ONCE, OWN_WAIT_MS, NAMED_GROUPS, THREAD_MARKS_MAX, INBOX_GROUPS, INBOX_GROUPS_MAX, INBOX_READ_ITEMS, INBOX_REFRESH_MS, MESSAGES_AT_ONCE, REPLIERS, LIST_PAGES, LIST_PAUSE_MS, LIST_RETRY_MS, PUSH_TRIES, HELLO_GROUPS, ACTIVE_GROUPS_MAX, WATCHED_USERS, EXPIRED_UNREAD_MAX, BODY_MAX, SIGNAL_NAME_MAX, SIGNAL_VALUE_MAX, SIGNAL_COUNT_MAX, SIGNAL_INTERVAL_MS, WAITING_COUNT_NAMES, WAITING_COUNT_MAX, STREAM_TEXT_MAX, PIECE_INTERVAL_MS, STREAM_ASK_MS, STREAM_IDLE_ASKS, GROWING_TEXTS_MAX, STAY_AT_END_ENTRIES, INCOMING_PAGE, INCOMING_AHEAD, INCOMING_SLOW_MS, INCOMING_CALL_MS, INCOMING_CONCURRENCY_MAX, INCOMING_LIST_MS, INCOMING_GROUPS_MAX, REPORT_QUOTE_MAX;
+var init_limits = __esm({
+  "src/limits.ts"() {
+    "use strict";
+    VERSION_MIN = 1;
+    VERSION_MAX = 1;
+    CONNECT_DEADLINE_MS = 1e4;
+    CARRIER_DEADLINE_MS = 4e3;
+    HTTP_STREAM_MS = 3e3;
+    TOKEN_DEADLINE_MS = 3e4;
+    TOKEN_LEAD_MS = 6e4;
+    TOKEN_PAUSE_MS = 2e3;
+    HANDOVER_MS = 5e3;
+    HANDOVER_CHECK_MS = 50;
+    REQUEST_DEADLINE_MS = 15e3;
+    DEFAULT_PORT = 7443;
+    LOOK_SPREAD_MS = 5e3;
+    STAY_MS = 6e5;
+    HEARTBEAT_MS = 3e4;
+    PONG_DEADLINE_MS = 1e4;
+    CHECK_DEADLINE_MS = 5e3;
+    UNANSWERED_MS = 2e3;
+    PATIENT_MS = 6e4;
+    BACKGROUND_MS = 1e4;
+    AWAY_MS = 18e4;
+    AWAY_CHECK_MS = 5e3;
+    AWAY_RETRY_MS = 5e3;
+    CLOCK_ERROR_MS = 12e4;
+    FRAME_MAX = 256 * 1024;
+    OPEN_REQUESTS = 256;
+    UNSENT_REQUESTS = 1e4;
+    BACKOFF_BASE_MS = 250;
+    BACKOFF_CAP_MS = 1e4;
+    OUTBOX_MAX = 1e4;
+    PAGE = 200;
+    FIRST_PAGE = 50;
+    PAGE_MESSAGES = 50;
+    LARGE_PAGE = 500;
+    SCANNED_ENTRIES = 5e3;
+    TIMELINE_ENTRIES = 5e3;
+    CATCH_UP_ENTRIES = 1e3;
+    PUSHES_AHEAD = 100;
+    FETCH_TRIES = 6;
+    CHAIN_TRIES = 3;
+    MEMBERS_MAX = 2e3;
+    SMALL_GROUP = 200;
+    DELIVERY_GROUP = 20;
+    LAST_LINE_BYTES = 200;
+    MENTIONS_MAX = 100;
+    HELLO_OPENINGS = 4;
+    OPENING_FRESH_MS = 1e4;
+    ADMINS_MAX = 50;
+    FACES_MAX = 1e4;
+    MARK_PAUSE_MAX_MS = 6e4;
+    ACCEPTED_ASK_MS = 3e4;
+    TENTATIVE_MAX = 1e3;
+    STORE_BYTES = 5e8;
+    STORE_AGE_MS = 365 * 24 * 36e5;
+    STORE_CHECK_EVERY = 1e3;
+    STORE_SHARES = [0.1, 0.2, 0.4, 0.7, 1];
+    STORE_FULL_PAUSE_MS = 6e4;
+    STORE_RETRY_MS = 5e3;
+    TAB_ANSWER_MS = 3e3;
+    TAB_SILENCE_MS = 75e3;
+    STORE_SCAN = 500;
+    SQLITE_ROWS = 150;
+    QUEUED_REQUEST_MS = 3e4;
+    KEEP_RESPONSES_MS = 500;
+    FIRST_SESSION_MS = 15e3;
+    HANDOVERS_MAX = 1e3;
+    CANCELLED_WATCH_MS = 24 * 36e5;
+    CANCELLED_LAST_LOOK_MS = 3e4;
+    REACTION_ECHO_MS = 5e3;
+    RESPONSES_MAX = 1e3;
+    MEETING_ASK_MS = 2e3;
+    MEETING_MS = 18e4;
+    ENTER_MS = 3e4;
+    NAMED_PEOPLE = 100;
+    UPLOAD_PIECE = 8 * 1024 * 1024;
+    UPLOAD_PIECE_MIN = 64 * 1024;
+    TRANSFERS_AT_ONCE = 3;
+    UPLOAD_TRIES = 10;
+    UPLOAD_WAIT_MS = 6e4;
+    MEDIA_KEY_MS = 18e5;
+    CDN_PAUSE_MS = 3e5;
+    FORWARDS = 5;
+    FORWARDED_OFTEN = 5;
+    ATTACHMENTS_MAX = 10;
+    STICKER_KIND = "folkmoot.sticker";
+    POLL_OPTIONS_MIN = 2;
+    POLL_OPTIONS_MAX = 12;
+    HOLDS_POLL = 8;
+    HOLDS_PACKET = 16;
+    HOLDS_CALL = 32;
+    CALL_TEXT = "📞 Call";
+    DRAFT_MAX = 4096;
+    DRAFT_PAUSE_MS = 3e3;
+    HIDE_AT_ONCE = 100;
+    OWN_WAIT_MS = 1e3;
+    NAMED_GROUPS = 50;
+    THREAD_MARKS_MAX = 1e3;
+    INBOX_GROUPS = 50;
+    INBOX_GROUPS_MAX = 200;
+    INBOX_READ_ITEMS = 10;
+    INBOX_REFRESH_MS = 3e4;
+    MESSAGES_AT_ONCE = 100;
+    REPLIERS = 3;
+    LIST_PAGES = 500;
+    LIST_PAUSE_MS = 1e3;
+    LIST_RETRY_MS = 5e3;
+    PUSH_TRIES = 4;
+    HELLO_GROUPS = 400;
+    ACTIVE_GROUPS_MAX = 1e3;
+    WATCHED_USERS = 500;
+    EXPIRED_UNREAD_MAX = 1e4;
+    BODY_MAX = 64 * 1024;
+    SIGNAL_NAME_MAX = 64;
+    SIGNAL_VALUE_MAX = 1024;
+    SIGNAL_COUNT_MAX = 100;
+    SIGNAL_INTERVAL_MS = 250;
+    WAITING_COUNT_NAMES = 16;
+    WAITING_COUNT_MAX = 1e3;
+    STREAM_TEXT_MAX = 60 * 1024;
+    PIECE_INTERVAL_MS = 100;
+    STREAM_ASK_MS = 1e3;
+    STREAM_IDLE_ASKS = 65;
+    GROWING_TEXTS_MAX = 100;
+    STAY_AT_END_ENTRIES = 500;
+    INCOMING_PAGE = 50;
+    INCOMING_AHEAD = 3;
+    INCOMING_SLOW_MS = 1e3;
+    INCOMING_CALL_MS = 5e3;
+    INCOMING_CONCURRENCY_MAX = 1e3;
+    INCOMING_LIST_MS = 6e4;
+    INCOMING_GROUPS_MAX = 1e4;
+    REPORT_QUOTE_MAX = 4e3;
   }
 });
 
-// node_modules/@bufbuild/protobuf/dist/esm/is-message.js
+// src/backoff.ts
+function fullJitter(attempt2, random = Math.random) {
+  const ceiling = Math.min(BACKOFF_CAP_MS, BACKOFF_BASE_MS * 2 ** Math.min(attempt2, 16));
+  return Math.floor(random() * ceiling);
+}
+var init_backoff = __esm({
+  "src/backoff.ts"() {
+    "use strict";
+    init_limits();
+  }
+});
+
+// src/calls/summary.ts
+var ANSWERS, beginsCall, summaryOf, answerToWire;
+var init_summary = __esm({
+  "src/calls/summary.ts"() {
+    "use strict";
+    init_limits();
+    ANSWERS = [void 0, "accepted", "declined"];
+    beginsCall = ({ header, text }) => (header.holds & HOLDS_CALL) !== 0 && (!header.cipher || text === CALL_TEXT);
+    summaryOf = (told, own = 0) => ({
+      camera: told?.camera ?? false,
+      answeredAt: Number(told?.answeredMs ?? 0),
+      endedAt: Number(told?.endedMs ?? 0),
+      people: told?.people ?? 0,
+      declined: told?.declined ?? false,
+      ...told?.busy && { busy: true },
+      ...told?.failed && { failed: true },
+      own: ANSWERS[own]
+    });
+    answerToWire = (call) => ANSWERS.indexOf(call?.own);
+  }
+});
+
+// src/gen/codes.ts
+var CODES, Code;
+var init_codes = __esm({
+  "src/gen/codes.ts"() {
+    "use strict";
+    CODES = {
+      100: { name: "malformed_frame", temporary: false, message: "the received data is not a frame of this protocol" },
+      101: { name: "frame_too_large", temporary: false, message: "the frame exceeds the limit in Welcome.max_frame" },
+      102: { name: "unsupported_version", temporary: false, message: "client and node have no protocol version in common: update the older one" },
+      103: { name: "unknown_request", temporary: false, message: "this node does not know the request: it may be older than the client" },
+      104: { name: "hello_expected", temporary: false, message: "the first frame of a session must be Hello" },
+      105: { name: "hello_timeout", temporary: true, message: "no Hello arrived in time: send it immediately after connecting" },
+      106: { name: "draining", temporary: true, message: "this node is shutting down: connect to another node" },
+      107: { name: "too_many_requests", temporary: true, message: "too many requests: wait for retry_after" },
+      108: { name: "idle_timeout", temporary: true, message: "the client sent nothing for too long: connect again" },
+      109: { name: "slow_consumer", temporary: true, message: "the client reads too slowly: connect again and fetch the missing entries" },
+      110: { name: "duplicate_request", temporary: false, message: "another open request of this session has the same id" },
+      200: { name: "token_missing", temporary: false, message: "the token is missing: get one from the server of your application" },
+      201: { name: "token_malformed", temporary: false, message: "the token is not a valid JWT" },
+      202: { name: "token_expired", temporary: false, message: "the token has expired: get a new one" },
+      203: { name: "token_audience", temporary: false, message: "the token is for another audience" },
+      204: { name: "token_issuer", temporary: false, message: "this cluster does not trust the issuer of the token" },
+      205: { name: "token_signature", temporary: false, message: "the signature of the token is invalid, or its algorithm is not accepted" },
+      206: { name: "token_not_yet_valid", temporary: true, message: "the token is not valid yet: check the clocks of the servers" },
+      207: { name: "user_disabled", temporary: false, message: "the application has disabled this user" },
+      300: { name: "not_found", temporary: false, message: "there is no such group, or you are not a member of it" },
+      301: { name: "forbidden", temporary: false, message: "your role in the group does not allow this" },
+      302: { name: "banned", temporary: false, message: "you are banned from this group" },
+      303: { name: "muted", temporary: true, message: "you are muted in this group: after retry_after, send the message again with a new client_msg_id" },
+      304: { name: "dissolved", temporary: false, message: "the group was dissolved" },
+      305: { name: "group_full", temporary: false, message: "the group has reached its maximum number of members" },
+      306: { name: "slow_mode", temporary: false, message: "the group is in slow mode: send the message again after retry_after" },
+      400: { name: "invalid", temporary: false, message: "a field is missing or has an invalid value" },
+      401: { name: "not_utf8", temporary: false, message: "text must be UTF-8" },
+      402: { name: "too_large", temporary: false, message: "the content exceeds the size limit" },
+      403: { name: "conflict", temporary: false, message: "this client_msg_id was already used for other content" },
+      404: { name: "expired", temporary: false, message: "this client_msg_id is too old: send the message with a new id" },
+      405: { name: "cursor_ahead", temporary: false, message: "a cursor cannot be beyond the last entry" },
+      406: { name: "already_exists", temporary: false, message: "the object already exists" },
+      407: { name: "gone", temporary: false, message: "this part of the log was deleted" },
+      408: { name: "target_not_found", temporary: false, message: "the target entry does not exist, or its kind does not allow this" },
+      500: { name: "busy", temporary: true, message: "the node is overloaded: retry after retry_after" },
+      501: { name: "unavailable", temporary: true, message: "the home of the group is unreachable: retry with the same client_msg_id" },
+      502: { name: "not_leader", temporary: true, message: "another node leads this shard" },
+      503: { name: "internal", temporary: true, message: "the node had an internal error: see its log" },
+      504: { name: "clock_drift", temporary: true, message: "a clock is wrong by more than the limit: check the time synchronisation" },
+      505: { name: "deadline", temporary: true, message: "no answer arrived in time, and the request may have succeeded: retry with the same client_msg_id" },
+      506: { name: "not_here", temporary: true, message: "this node does not have this part of the log" },
+      507: { name: "storage_failed", temporary: false, message: "the disk of this node failed, and the node is stopping: retry at another node with the same client_msg_id" },
+      508: { name: "moved", temporary: true, message: "the group has moved to another region: retry" },
+      509: { name: "rekey_first", temporary: true, message: "the encrypted conversation needs a new key: rekey, then send the message again" },
+      510: { name: "old_key", temporary: true, message: "the key of this message has ended: encrypt it again with the current key, and keep its client_msg_id" },
+      600: { name: "join_refused", temporary: false, message: "`folkmoot start` created this cluster for development, and it accepts no other nodes: create one with `folkmoot init`" },
+      601: { name: "join_token_unknown", temporary: false, message: "the join token is unknown: create one with `folkmoot token create`" },
+      602: { name: "join_token_expired", temporary: false, message: "the join token has expired: create a new one" },
+      603: { name: "join_token_used", temporary: false, message: "the join token was already used: create a new one" },
+      604: { name: "wrong_cluster", temporary: false, message: "the peer belongs to another cluster" },
+      605: { name: "unknown_region", temporary: false, message: "the region does not exist" }
+    };
+    Code = {
+      MalformedFrame: 100,
+      FrameTooLarge: 101,
+      UnsupportedVersion: 102,
+      UnknownRequest: 103,
+      HelloExpected: 104,
+      HelloTimeout: 105,
+      Draining: 106,
+      TooManyRequests: 107,
+      IdleTimeout: 108,
+      SlowConsumer: 109,
+      DuplicateRequest: 110,
+      TokenMissing: 200,
+      TokenMalformed: 201,
+      TokenExpired: 202,
+      TokenAudience: 203,
+      TokenIssuer: 204,
+      TokenSignature: 205,
+      TokenNotYetValid: 206,
+      UserDisabled: 207,
+      NotFound: 300,
+      Forbidden: 301,
+      Banned: 302,
+      Muted: 303,
+      Dissolved: 304,
+      GroupFull: 305,
+      SlowMode: 306,
+      Invalid: 400,
+      NotUtf8: 401,
+      TooLarge: 402,
+      Conflict: 403,
+      Expired: 404,
+      CursorAhead: 405,
+      AlreadyExists: 406,
+      Gone: 407,
+      TargetNotFound: 408,
+      Busy: 500,
+      Unavailable: 501,
+      NotLeader: 502,
+      Internal: 503,
+      ClockDrift: 504,
+      Deadline: 505,
+      NotHere: 506,
+      StorageFailed: 507,
+      Moved: 508,
+      RekeyFirst: 509,
+      OldKey: 510,
+      JoinRefused: 600,
+      JoinTokenUnknown: 601,
+      JoinTokenExpired: 602,
+      JoinTokenUsed: 603,
+      WrongCluster: 604,
+      UnknownRegion: 605
+    };
+  }
+});
+
+// src/errors.ts
+function ignorable(result2) {
+  result2.catch(() => {
+  });
+  return result2;
+}
+function asError(thrown) {
+  if (thrown instanceof FolkmootError) return thrown;
+  const text = thrown instanceof Error ? thrown.message : String(thrown);
+  return new FolkmootError(Code.Internal, "internal", text, false, 0, { cause: thrown });
+}
+var LocalCode, FolkmootError, disconnected, closedError, protocolError, encryptionError, noEncryption, deadlineError, canSucceedLater;
+var init_errors = __esm({
+  "src/errors.ts"() {
+    "use strict";
+    init_codes();
+    init_codes();
+    LocalCode = { Disconnected: 1, Closed: 2, QueueFull: 3, Protocol: 4, Chain: 5, Encryption: 6 };
+    FolkmootError = class _FolkmootError extends Error {
+      /** One of `Code` for an error from the server; one of `LocalCode`, below 100, for an error of this client. */
+      code;
+      /** Whether the same request can succeed later. */
+      temporary;
+      /** Milliseconds to wait before a retry; 0 if the server does not say. */
+      retryAfterMs;
+      constructor(code, name, message, temporary, retryAfterMs = 0, options) {
+        super(message, options);
+        this.code = code;
+        this.name = name;
+        this.temporary = temporary;
+        this.retryAfterMs = retryAfterMs;
+      }
+      /** Makes the error that an error frame describes. */
+      static fromWire(error) {
+        return new _FolkmootError(error.code, error.name, error.message, error.temporary, Number(error.retryAfterMs));
+      }
+      /** Makes the error for one of the protocol's codes. */
+      static of(code, retryAfterMs = 0) {
+        const known = CODES[code] ?? {
+          name: "unknown",
+          temporary: false,
+          message: `this client does not know the error code ${code}`
+        };
+        return new _FolkmootError(code, known.name, known.message, known.temporary, retryAfterMs);
+      }
+    };
+    disconnected = (why) => new FolkmootError(LocalCode.Disconnected, "disconnected", `the connection ended: ${why}`, true);
+    closedError = (what = "this client was closed") => new FolkmootError(LocalCode.Closed, "closed", what, false);
+    protocolError = (what) => new FolkmootError(LocalCode.Protocol, "protocol", `the server violated the protocol: ${what}`, false);
+    encryptionError = (name, message, temporary = false) => new FolkmootError(LocalCode.Encryption, name, message, temporary);
+    noEncryption = () => encryptionError("no_encryption", "this client has no encrypted conversations: pass the option `encryption`");
+    deadlineError = () => FolkmootError.of(Code.Deadline);
+    canSucceedLater = (error) => error.temporary || error.code === Code.StorageFailed;
+  }
+});
+
+// src/ids.ts
+function base32Encode(bytes2) {
+  let text = "";
+  let window = 0;
+  let bits = 0;
+  for (const byte of bytes2) {
+    window = (window << 8 | byte) & 4095;
+    bits += 8;
+    while (bits >= 5) {
+      bits -= 5;
+      text += ALPHABET[window >> bits & 31];
+    }
+  }
+  if (bits > 0) text += ALPHABET[window << 5 - bits & 31];
+  return text;
+}
+function base32Decode(text, length) {
+  if (text.length !== Math.ceil(length * 8 / 5)) return void 0;
+  const bytes2 = new Uint8Array(length);
+  let window = 0;
+  let bits = 0;
+  let at = 0;
+  for (const c of text) {
+    const value = ALPHABET.indexOf(c);
+    if (value < 0) return void 0;
+    window = (window << 5 | value) & 4095;
+    bits += 5;
+    if (bits >= 8) {
+      bits -= 8;
+      bytes2[at++] = window >> bits & 255;
+    }
+  }
+  return at === length && (window & (1 << bits) - 1) === 0 ? bytes2 : void 0;
+}
+function placedText(id, what, classes) {
+  const letter = CLASSES[id[CLASS_AT] ?? 0];
+  if (id.length !== PLACED_LEN || letter === void 0 || !classes.includes(letter)) {
+    throw new TypeError(`not a ${what}: ${id.length} bytes of class ${id[CLASS_AT]}`);
+  }
+  const rest = new Uint8Array(15);
+  rest.set(id.subarray(0, CLASS_AT));
+  rest.set(id.subarray(CLASS_AT + 1), CLASS_AT);
+  return letter + base32Encode(rest);
+}
+function placedBytes(text, what, classes) {
+  const letter = text.slice(0, 1);
+  const rest = base32Decode(text.slice(1), 15);
+  if (rest === void 0 || letter === "" || !classes.includes(letter)) {
+    throw new TypeError(
+      `not a ${what}: ${JSON.stringify(text)} (a letter of "${classes}" and 24 characters of 0-9 a-z without i l o u)`
+    );
+  }
+  const id = new Uint8Array(PLACED_LEN);
+  id.set(rest.subarray(0, CLASS_AT));
+  id[CLASS_AT] = Number(Object.keys(CLASSES).find((k) => CLASSES[Number(k)] === letter));
+  id.set(rest.subarray(CLASS_AT), CLASS_AT + 1);
+  return id;
+}
+function isEncrypted(group) {
+  const letter = typeof group === "string" ? group[0] : CLASSES[group[CLASS_AT] ?? 0];
+  return letter === "e" || letter === "x";
+}
+function selfGroupBytes(user) {
+  const group = user.slice();
+  group[CLASS_AT] = 3;
+  return group;
+}
+function messageIdText(id) {
+  if (id.length !== MESSAGE_ID_LEN) throw new TypeError(`a message id is 12 bytes, got ${id.length}`);
+  return `m${base32Encode(id)}`;
+}
+function messageIdBytes(text) {
+  const id = text.startsWith("m") ? base32Decode(text.slice(1), MESSAGE_ID_LEN) : void 0;
+  if (id === void 0) {
+    throw new TypeError(`not a message id: ${JSON.stringify(text)} (m and 20 characters of 0-9 a-z without i l o u)`);
+  }
+  return id;
+}
+function objectIdText(id) {
+  if (id.length !== OBJECT_ID_LEN) throw new TypeError(`an object id is ${OBJECT_ID_LEN} bytes, got ${id.length}`);
+  return `f${base32Encode(id)}`;
+}
+function objectIdBytes(text) {
+  const id = text.startsWith("f") ? base32Decode(text.slice(1), OBJECT_ID_LEN) : void 0;
+  if (id === void 0) throw new TypeError(`not an object id: ${JSON.stringify(text)} (f and 32 characters of 0-9 a-z without i l o u)`);
+  return id;
+}
+function newClientMsgId(stamp, random = randomBytes(8)) {
+  const id = new Uint8Array(16);
+  new DataView(id.buffer).setBigUint64(0, stamp);
+  id.set(random.subarray(0, 8), 8);
+  return id;
+}
+function setRandomSource(fill) {
+  fillRandom = fill;
+}
+function randomBytes(length) {
+  const bytes2 = new Uint8Array(length);
+  if (fillRandom === void 0) crypto.getRandomValues(bytes2);
+  else fillRandom(bytes2);
+  return bytes2;
+}
+function newDevice() {
+  const isSecure = fillRandom !== void 0 || globalThis.crypto?.getRandomValues !== void 0;
+  const bytes2 = isSecure ? randomBytes(8) : new Uint8Array(8).map(() => Math.random() * 256);
+  return new DataView(bytes2.buffer).getBigUint64(0);
+}
+function sameBytes(a, b) {
+  return a.length === b.length && a.every((byte, i) => byte === b[i]);
+}
+var ALPHABET, PLACED_LEN, MESSAGE_ID_LEN, OBJECT_ID_LEN, CLASS_AT, CLASSES, userIdText, userIdBytes, groupIdText, groupIdBytes, isDirect, clientMsgIdText, fillRandom, hlcMillis, hlcText, hex;
+var init_ids = __esm({
+  "src/ids.ts"() {
+    "use strict";
+    ALPHABET = "0123456789abcdefghjkmnpqrstvwxyz";
+    PLACED_LEN = 16;
+    MESSAGE_ID_LEN = 12;
+    OBJECT_ID_LEN = 20;
+    CLASS_AT = 4;
+    CLASSES = { 1: "g", 2: "d", 3: "s", 4: "u", 5: "e", 6: "x" };
+    userIdText = (id) => placedText(id, "user id", "u");
+    userIdBytes = (text) => placedBytes(text, "user id", "u");
+    groupIdText = (id) => placedText(id, "group id", "gdesx");
+    groupIdBytes = (text) => placedBytes(text, "group id", "gdesx");
+    isDirect = (group) => group.startsWith("d") || group.startsWith("x");
+    clientMsgIdText = (id) => `c${base32Encode(id)}`;
+    hlcMillis = (hlc2) => Number(hlc2 >> 16n);
+    hlcText = (hlc2) => hlc2.toString(16).padStart(16, "0");
+    hex = (bytes2) => Array.from(bytes2, (b) => b.toString(16).padStart(2, "0")).join("");
+  }
+});
+
+// src/app_data.ts
+function dataFromWire(text) {
+  try {
+    return text.trimStart().startsWith("{") ? JSON.parse(text) : void 0;
+  } catch {
+    return void 0;
+  }
+}
+var dataToWire;
+var init_app_data = __esm({
+  "src/app_data.ts"() {
+    "use strict";
+    dataToWire = (data) => data ? JSON.stringify(data) : "";
+  }
+});
+
+// src/outbox_records.ts
+function subjectOf(action) {
+  switch (action.kind) {
+    case "edit":
+      return `edit ${action.seq} ${action.body === void 0} ${JSON.stringify(action.options)}`;
+    case "reaction":
+      return `reaction ${action.seq} ${action.emoji}`;
+    case "vote":
+      return `vote ${action.seq}`;
+    case "mark":
+      return "mark";
+    case "threadMark":
+      return action.follow === void 0 ? `thread ${action.root}` : void 0;
+    default:
+      return void 0;
+  }
+}
+var HANDED_OVER, CHANGE, ASKED, errorFields, errorOf, encode, decode, isMark, inOrder, outranks;
+var init_outbox_records = __esm({
+  "src/outbox_records.ts"() {
+    "use strict";
+    init_errors();
+    HANDED_OVER = "handed over ";
+    CHANGE = "change ";
+    ASKED = -1;
+    errorFields = ({ code, name, message, temporary }) => ({
+      code,
+      name,
+      message,
+      temporary
+    });
+    errorOf = ({ code, name, message, temporary }) => new FolkmootError(code, name, message, temporary);
+    encode = (value) => JSON.stringify(value, (_, field) => field instanceof Uint8Array ? { bytes: [...field] } : field);
+    decode = (text) => JSON.parse(text, (_, field) => Array.isArray(field?.bytes) ? Uint8Array.from(field.bytes) : field);
+    isMark = (record) => record.kind === "mark" || record.kind === "threadMark";
+    inOrder = (one, other) => one.order - other.order || (one.id < other.id ? -1 : 1);
+    outranks = (one, other) => (isMark(one) && isMark(other) && one.seq - other.seq || inOrder(one, other)) > 0;
+  }
+});
+
+// ../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/types.js
+var init_types = __esm({
+  "../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/types.js"() {
+  }
+});
+
+// ../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/is-message.js
 function isMessage(arg, schema) {
-  const isMessage2 = arg !== null && typeof arg == "object" && "$typeName" in arg && typeof arg.$typeName == "string";
-  if (!isMessage2) {
+  const isMessage3 = arg !== null && typeof arg == "object" && "$typeName" in arg && typeof arg.$typeName == "string";
+  if (!isMessage3) {
     return false;
   }
   if (schema === void 0) {
@@ -31,14 +565,14 @@ function isMessage(arg, schema) {
   return schema.typeName === arg.$typeName;
 }
 var init_is_message = __esm({
-  "node_modules/@bufbuild/protobuf/dist/esm/is-message.js"() {
+  "../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/is-message.js"() {
   }
 });
 
-// node_modules/@bufbuild/protobuf/dist/esm/descriptors.js
+// ../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/descriptors.js
 var ScalarType;
 var init_descriptors = __esm({
-  "node_modules/@bufbuild/protobuf/dist/esm/descriptors.js"() {
+  "../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/descriptors.js"() {
     (function(ScalarType2) {
       ScalarType2[ScalarType2["DOUBLE"] = 1] = "DOUBLE";
       ScalarType2[ScalarType2["FLOAT"] = 2] = "FLOAT";
@@ -59,7 +593,7 @@ var init_descriptors = __esm({
   }
 });
 
-// node_modules/@bufbuild/protobuf/dist/esm/wire/varint.js
+// ../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/wire/varint.js
 function varint64read() {
   let lowBits = 0;
   let highBits = 0;
@@ -235,7 +769,7 @@ function varint32read() {
 }
 var TWO_PWR_32_DBL, decimalFrom1e7WithLeadingZeros;
 var init_varint = __esm({
-  "node_modules/@bufbuild/protobuf/dist/esm/wire/varint.js"() {
+  "../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/wire/varint.js"() {
     TWO_PWR_32_DBL = 4294967296;
     decimalFrom1e7WithLeadingZeros = (digit1e7) => {
       const partial = String(digit1e7);
@@ -244,7 +778,7 @@ var init_varint = __esm({
   }
 });
 
-// node_modules/@bufbuild/protobuf/dist/esm/proto-int64.js
+// ../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/proto-int64.js
 function makeInt64Support() {
   const dv = new DataView(new ArrayBuffer(8));
   const ok = typeof BigInt === "function" && typeof dv.getBigInt64 === "function" && typeof dv.getBigUint64 === "function" && typeof dv.setBigInt64 === "function" && typeof dv.setBigUint64 === "function" && (!!globalThis.Deno || typeof process != "object" || typeof process.env != "object" || process.env.BUF_BIGINT_DISABLE !== "1");
@@ -347,13 +881,13 @@ function assertUInt64String(value) {
 }
 var protoInt64;
 var init_proto_int64 = __esm({
-  "node_modules/@bufbuild/protobuf/dist/esm/proto-int64.js"() {
+  "../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/proto-int64.js"() {
     init_varint();
     protoInt64 = /* @__PURE__ */ makeInt64Support();
   }
 });
 
-// node_modules/@bufbuild/protobuf/dist/esm/reflect/scalar.js
+// ../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/reflect/scalar.js
 function scalarZeroValue(type, longAsString) {
   switch (type) {
     case ScalarType.STRING:
@@ -388,13 +922,13 @@ function isScalarZeroValue(type, value) {
   }
 }
 var init_scalar = __esm({
-  "node_modules/@bufbuild/protobuf/dist/esm/reflect/scalar.js"() {
+  "../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/reflect/scalar.js"() {
     init_proto_int64();
     init_descriptors();
   }
 });
 
-// node_modules/@bufbuild/protobuf/dist/esm/reflect/unsafe.js
+// ../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/reflect/unsafe.js
 function unsafeOneofCase(target, oneof) {
   const c = target[oneof.localName].case;
   if (c === void 0) {
@@ -473,14 +1007,14 @@ function unsafeClear(target, field) {
 }
 var IMPLICIT, unsafeLocal;
 var init_unsafe = __esm({
-  "node_modules/@bufbuild/protobuf/dist/esm/reflect/unsafe.js"() {
+  "../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/reflect/unsafe.js"() {
     init_scalar();
     IMPLICIT = 2;
     unsafeLocal = /* @__PURE__ */ Symbol.for("reflect unsafe local");
   }
 });
 
-// node_modules/@bufbuild/protobuf/dist/esm/reflect/guard.js
+// ../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/reflect/guard.js
 function isObject(arg) {
   return arg !== null && typeof arg == "object" && !Array.isArray(arg);
 }
@@ -511,12 +1045,12 @@ function isReflectMessage(arg, messageDesc2) {
   return isObject(arg) && unsafeLocal in arg && "desc" in arg && isObject(arg.desc) && arg.desc.kind === "message" && (messageDesc2 === void 0 || arg.desc.typeName == messageDesc2.typeName);
 }
 var init_guard = __esm({
-  "node_modules/@bufbuild/protobuf/dist/esm/reflect/guard.js"() {
+  "../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/reflect/guard.js"() {
     init_unsafe();
   }
 });
 
-// node_modules/@bufbuild/protobuf/dist/esm/wkt/wrappers.js
+// ../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/wkt/wrappers.js
 function isWrapper(arg) {
   return isWrapperTypeName(arg.$typeName);
 }
@@ -538,11 +1072,11 @@ function isWrapperTypeName(name) {
   ].includes(name.substring(16));
 }
 var init_wrappers = __esm({
-  "node_modules/@bufbuild/protobuf/dist/esm/wkt/wrappers.js"() {
+  "../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/wkt/wrappers.js"() {
   }
 });
 
-// node_modules/@bufbuild/protobuf/dist/esm/create.js
+// ../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/create.js
 function create(schema, init) {
   if (isMessage(init, schema)) {
     return init;
@@ -727,7 +1261,7 @@ function createZeroField(field) {
 }
 var EDITION_PROTO3, EDITION_PROTO2, IMPLICIT2, tokenZeroMessageField, messagePrototypes;
 var init_create = __esm({
-  "node_modules/@bufbuild/protobuf/dist/esm/create.js"() {
+  "../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/create.js"() {
     init_is_message();
     init_descriptors();
     init_scalar();
@@ -742,10 +1276,10 @@ var init_create = __esm({
   }
 });
 
-// node_modules/@bufbuild/protobuf/dist/esm/reflect/error.js
+// ../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/reflect/error.js
 var FieldError;
 var init_error = __esm({
-  "node_modules/@bufbuild/protobuf/dist/esm/reflect/error.js"() {
+  "../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/reflect/error.js"() {
     FieldError = class extends Error {
       constructor(fieldOrOneof, message, name = "FieldValueInvalidError") {
         super(message);
@@ -756,7 +1290,7 @@ var init_error = __esm({
   }
 });
 
-// node_modules/@bufbuild/protobuf/dist/esm/wire/text-encoding.js
+// ../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/wire/text-encoding.js
 function getTextEncoding() {
   if (globalThis[symbol] == void 0) {
     const te = new globalThis.TextEncoder();
@@ -782,12 +1316,12 @@ function getTextEncoding() {
 }
 var symbol;
 var init_text_encoding = __esm({
-  "node_modules/@bufbuild/protobuf/dist/esm/wire/text-encoding.js"() {
+  "../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/wire/text-encoding.js"() {
     symbol = /* @__PURE__ */ Symbol.for("@bufbuild/protobuf/text-encoding");
   }
 });
 
-// node_modules/@bufbuild/protobuf/dist/esm/wire/binary-encoding.js
+// ../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/wire/binary-encoding.js
 function assertInt32(arg) {
   if (typeof arg == "string") {
     arg = Number(arg);
@@ -821,7 +1355,7 @@ function assertFloat32(arg) {
 }
 var WireType, FLOAT32_MAX, FLOAT32_MIN, UINT32_MAX, INT32_MAX, INT32_MIN, BinaryWriter, BinaryReader;
 var init_binary_encoding = __esm({
-  "node_modules/@bufbuild/protobuf/dist/esm/wire/binary-encoding.js"() {
+  "../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/wire/binary-encoding.js"() {
     init_varint();
     init_proto_int64();
     init_text_encoding();
@@ -1205,7 +1739,7 @@ var init_binary_encoding = __esm({
   }
 });
 
-// node_modules/@bufbuild/protobuf/dist/esm/reflect/reflect-check.js
+// ../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/reflect/reflect-check.js
 function checkField(field, value) {
   const check = field.fieldKind == "list" ? isReflectList(value, field) : field.fieldKind == "map" ? isReflectMap(value, field) : checkSingular(field, value);
   if (check === true) {
@@ -1422,7 +1956,7 @@ function scalarTypeDescription(scalar) {
   }
 }
 var init_reflect_check = __esm({
-  "node_modules/@bufbuild/protobuf/dist/esm/reflect/reflect-check.js"() {
+  "../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/reflect/reflect-check.js"() {
     init_descriptors();
     init_is_message();
     init_error();
@@ -1433,7 +1967,7 @@ var init_reflect_check = __esm({
   }
 });
 
-// node_modules/@bufbuild/protobuf/dist/esm/reflect/reflect.js
+// ../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/reflect/reflect.js
 function reflect(messageDesc2, message, check = true) {
   return new ReflectMessageImpl(messageDesc2, message, check);
 }
@@ -1650,7 +2184,7 @@ function wktValueToReflect(json) {
 }
 var messageSortedFields, ReflectMessageImpl, ReflectListImpl, ReflectMapImpl;
 var init_reflect = __esm({
-  "node_modules/@bufbuild/protobuf/dist/esm/reflect/reflect.js"() {
+  "../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/reflect/reflect.js"() {
     init_descriptors();
     init_reflect_check();
     init_error();
@@ -1889,13 +2423,13 @@ var init_reflect = __esm({
   }
 });
 
-// node_modules/@bufbuild/protobuf/dist/esm/clone.js
+// ../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/clone.js
 var init_clone = __esm({
-  "node_modules/@bufbuild/protobuf/dist/esm/clone.js"() {
+  "../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/clone.js"() {
   }
 });
 
-// node_modules/@bufbuild/protobuf/dist/esm/wire/base64-encoding.js
+// ../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/wire/base64-encoding.js
 function base64Decode(base64Str) {
   const table = getDecodeTable();
   let es = base64Str.length * 3 / 4;
@@ -2004,11 +2538,11 @@ function getDecodeTable() {
 }
 var encodeTableStd, encodeTableUrl, decodeTable;
 var init_base64_encoding = __esm({
-  "node_modules/@bufbuild/protobuf/dist/esm/wire/base64-encoding.js"() {
+  "../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/wire/base64-encoding.js"() {
   }
 });
 
-// node_modules/@bufbuild/protobuf/dist/esm/reflect/names.js
+// ../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/reflect/names.js
 function protoCamelCase(snakeCase) {
   let capNext = false;
   const b = [];
@@ -2047,7 +2581,7 @@ function safeObjectProperty(name) {
 }
 var reservedObjectProperties;
 var init_names = __esm({
-  "node_modules/@bufbuild/protobuf/dist/esm/reflect/names.js"() {
+  "../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/reflect/names.js"() {
     reservedObjectProperties = /* @__PURE__ */ new Set([
       // names reserved by JavaScript
       "constructor",
@@ -2058,7 +2592,7 @@ var init_names = __esm({
   }
 });
 
-// node_modules/@bufbuild/protobuf/dist/esm/codegenv2/restore-json-names.js
+// ../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/codegenv2/restore-json-names.js
 function restoreJsonNames(message) {
   for (const f of message.field) {
     if (!unsafeIsSetExplicit(f, "jsonName")) {
@@ -2068,13 +2602,13 @@ function restoreJsonNames(message) {
   message.nestedType.forEach(restoreJsonNames);
 }
 var init_restore_json_names = __esm({
-  "node_modules/@bufbuild/protobuf/dist/esm/codegenv2/restore-json-names.js"() {
+  "../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/codegenv2/restore-json-names.js"() {
     init_names();
     init_unsafe();
   }
 });
 
-// node_modules/@bufbuild/protobuf/dist/esm/wire/text-format.js
+// ../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/wire/text-format.js
 function parseTextFormatEnumValue(descEnum, value) {
   const enumValue = descEnum.values.find((v) => v.name === value);
   if (!enumValue) {
@@ -2243,13 +2777,13 @@ function unescapeBytesDefaultValue(str) {
   return new Uint8Array(b);
 }
 var init_text_format = __esm({
-  "node_modules/@bufbuild/protobuf/dist/esm/wire/text-format.js"() {
+  "../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/wire/text-format.js"() {
     init_descriptors();
     init_proto_int64();
   }
 });
 
-// node_modules/@bufbuild/protobuf/dist/esm/reflect/nested-types.js
+// ../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/reflect/nested-types.js
 function* nestedTypes(desc) {
   switch (desc.kind) {
     case "file":
@@ -2272,11 +2806,11 @@ function* nestedTypes(desc) {
   }
 }
 var init_nested_types = __esm({
-  "node_modules/@bufbuild/protobuf/dist/esm/reflect/nested-types.js"() {
+  "../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/reflect/nested-types.js"() {
   }
 });
 
-// node_modules/@bufbuild/protobuf/dist/esm/registry.js
+// ../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/registry.js
 function createFileRegistry(...args) {
   const registry = createBaseRegistry();
   if (!args.length) {
@@ -2905,7 +3439,7 @@ function assert(condition, msg) {
 }
 var EDITION_PROTO22, EDITION_PROTO32, TYPE_STRING, TYPE_GROUP, TYPE_MESSAGE, TYPE_BYTES, TYPE_ENUM, LABEL_REPEATED, LABEL_REQUIRED, JS_STRING, IDEMPOTENCY_UNKNOWN, EXPLICIT, IMPLICIT3, LEGACY_REQUIRED, PACKED, DELIMITED, OPEN, featureDefaults;
 var init_registry = __esm({
-  "node_modules/@bufbuild/protobuf/dist/esm/registry.js"() {
+  "../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/registry.js"() {
     init_descriptors();
     init_text_format();
     init_nested_types();
@@ -3009,7 +3543,7 @@ var init_registry = __esm({
   }
 });
 
-// node_modules/@bufbuild/protobuf/dist/esm/codegenv2/boot.js
+// ../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/codegenv2/boot.js
 function boot(boot2) {
   const root = bootFileDescriptorProto(boot2);
   root.messageType.forEach(restoreJsonNames);
@@ -3081,31 +3615,31 @@ function bootEnumDescriptorProto(init) {
   });
 }
 var init_boot = __esm({
-  "node_modules/@bufbuild/protobuf/dist/esm/codegenv2/boot.js"() {
+  "../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/codegenv2/boot.js"() {
     init_restore_json_names();
     init_registry();
   }
 });
 
-// node_modules/@bufbuild/protobuf/dist/esm/codegenv2/message.js
+// ../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/codegenv2/message.js
 function messageDesc(file, path, ...paths) {
   return paths.reduce((acc, cur) => acc.nestedMessages[cur], file.messages[path]);
 }
 var init_message = __esm({
-  "node_modules/@bufbuild/protobuf/dist/esm/codegenv2/message.js"() {
+  "../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/codegenv2/message.js"() {
   }
 });
 
-// node_modules/@bufbuild/protobuf/dist/esm/codegenv2/enum.js
+// ../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/codegenv2/enum.js
 var init_enum = __esm({
-  "node_modules/@bufbuild/protobuf/dist/esm/codegenv2/enum.js"() {
+  "../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/codegenv2/enum.js"() {
   }
 });
 
-// node_modules/@bufbuild/protobuf/dist/esm/wkt/gen/google/protobuf/descriptor_pb.js
+// ../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/wkt/gen/google/protobuf/descriptor_pb.js
 var file_google_protobuf_descriptor, FileDescriptorProtoSchema, ExtensionRangeOptions_VerificationState, FieldDescriptorProto_Type, FieldDescriptorProto_Label, FileOptions_OptimizeMode, FieldOptions_CType, FieldOptions_JSType, FieldOptions_OptionRetention, FieldOptions_OptionTargetType, MethodOptions_IdempotencyLevel, FeatureSet_VisibilityFeature_DefaultSymbolVisibility, FeatureSet_FieldPresence, FeatureSet_EnumType, FeatureSet_RepeatedFieldEncoding, FeatureSet_Utf8Validation, FeatureSet_MessageEncoding, FeatureSet_JsonFormat, FeatureSet_EnforceNamingStyle, GeneratedCodeInfo_Annotation_Semantic, Edition, SymbolVisibility;
 var init_descriptor_pb = __esm({
-  "node_modules/@bufbuild/protobuf/dist/esm/wkt/gen/google/protobuf/descriptor_pb.js"() {
+  "../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/wkt/gen/google/protobuf/descriptor_pb.js"() {
     init_boot();
     init_message();
     file_google_protobuf_descriptor = /* @__PURE__ */ boot({ "name": "google/protobuf/descriptor.proto", "package": "google.protobuf", "messageType": [{ "name": "FileDescriptorSet", "field": [{ "name": "file", "number": 1, "type": 11, "label": 3, "typeName": ".google.protobuf.FileDescriptorProto" }], "extensionRange": [{ "start": 536e6, "end": 536000001 }] }, { "name": "FileDescriptorProto", "field": [{ "name": "name", "number": 1, "type": 9, "label": 1 }, { "name": "package", "number": 2, "type": 9, "label": 1 }, { "name": "dependency", "number": 3, "type": 9, "label": 3 }, { "name": "public_dependency", "number": 10, "type": 5, "label": 3 }, { "name": "weak_dependency", "number": 11, "type": 5, "label": 3 }, { "name": "option_dependency", "number": 15, "type": 9, "label": 3 }, { "name": "message_type", "number": 4, "type": 11, "label": 3, "typeName": ".google.protobuf.DescriptorProto" }, { "name": "enum_type", "number": 5, "type": 11, "label": 3, "typeName": ".google.protobuf.EnumDescriptorProto" }, { "name": "service", "number": 6, "type": 11, "label": 3, "typeName": ".google.protobuf.ServiceDescriptorProto" }, { "name": "extension", "number": 7, "type": 11, "label": 3, "typeName": ".google.protobuf.FieldDescriptorProto" }, { "name": "options", "number": 8, "type": 11, "label": 1, "typeName": ".google.protobuf.FileOptions" }, { "name": "source_code_info", "number": 9, "type": 11, "label": 1, "typeName": ".google.protobuf.SourceCodeInfo" }, { "name": "syntax", "number": 12, "type": 9, "label": 1 }, { "name": "edition", "number": 14, "type": 14, "label": 1, "typeName": ".google.protobuf.Edition" }] }, { "name": "DescriptorProto", "field": [{ "name": "name", "number": 1, "type": 9, "label": 1 }, { "name": "field", "number": 2, "type": 11, "label": 3, "typeName": ".google.protobuf.FieldDescriptorProto" }, { "name": "extension", "number": 6, "type": 11, "label": 3, "typeName": ".google.protobuf.FieldDescriptorProto" }, { "name": "nested_type", "number": 3, "type": 11, "label": 3, "typeName": ".google.protobuf.DescriptorProto" }, { "name": "enum_type", "number": 4, "type": 11, "label": 3, "typeName": ".google.protobuf.EnumDescriptorProto" }, { "name": "extension_range", "number": 5, "type": 11, "label": 3, "typeName": ".google.protobuf.DescriptorProto.ExtensionRange" }, { "name": "oneof_decl", "number": 8, "type": 11, "label": 3, "typeName": ".google.protobuf.OneofDescriptorProto" }, { "name": "options", "number": 7, "type": 11, "label": 1, "typeName": ".google.protobuf.MessageOptions" }, { "name": "reserved_range", "number": 9, "type": 11, "label": 3, "typeName": ".google.protobuf.DescriptorProto.ReservedRange" }, { "name": "reserved_name", "number": 10, "type": 9, "label": 3 }, { "name": "visibility", "number": 11, "type": 14, "label": 1, "typeName": ".google.protobuf.SymbolVisibility" }], "nestedType": [{ "name": "ExtensionRange", "field": [{ "name": "start", "number": 1, "type": 5, "label": 1 }, { "name": "end", "number": 2, "type": 5, "label": 1 }, { "name": "options", "number": 3, "type": 11, "label": 1, "typeName": ".google.protobuf.ExtensionRangeOptions" }] }, { "name": "ReservedRange", "field": [{ "name": "start", "number": 1, "type": 5, "label": 1 }, { "name": "end", "number": 2, "type": 5, "label": 1 }] }] }, { "name": "ExtensionRangeOptions", "field": [{ "name": "uninterpreted_option", "number": 999, "type": 11, "label": 3, "typeName": ".google.protobuf.UninterpretedOption" }, { "name": "declaration", "number": 2, "type": 11, "label": 3, "typeName": ".google.protobuf.ExtensionRangeOptions.Declaration", "options": { "retention": 2 } }, { "name": "features", "number": 50, "type": 11, "label": 1, "typeName": ".google.protobuf.FeatureSet" }, { "name": "verification", "number": 3, "type": 14, "label": 1, "typeName": ".google.protobuf.ExtensionRangeOptions.VerificationState", "defaultValue": "UNVERIFIED", "options": { "retention": 2 } }], "nestedType": [{ "name": "Declaration", "field": [{ "name": "number", "number": 1, "type": 5, "label": 1 }, { "name": "full_name", "number": 2, "type": 9, "label": 1 }, { "name": "type", "number": 3, "type": 9, "label": 1 }, { "name": "reserved", "number": 5, "type": 8, "label": 1 }, { "name": "repeated", "number": 6, "type": 8, "label": 1 }] }], "enumType": [{ "name": "VerificationState", "value": [{ "name": "DECLARATION", "number": 0 }, { "name": "UNVERIFIED", "number": 1 }] }], "extensionRange": [{ "start": 1e3, "end": 536870912 }] }, { "name": "FieldDescriptorProto", "field": [{ "name": "name", "number": 1, "type": 9, "label": 1 }, { "name": "number", "number": 3, "type": 5, "label": 1 }, { "name": "label", "number": 4, "type": 14, "label": 1, "typeName": ".google.protobuf.FieldDescriptorProto.Label" }, { "name": "type", "number": 5, "type": 14, "label": 1, "typeName": ".google.protobuf.FieldDescriptorProto.Type" }, { "name": "type_name", "number": 6, "type": 9, "label": 1 }, { "name": "extendee", "number": 2, "type": 9, "label": 1 }, { "name": "default_value", "number": 7, "type": 9, "label": 1 }, { "name": "oneof_index", "number": 9, "type": 5, "label": 1 }, { "name": "json_name", "number": 10, "type": 9, "label": 1 }, { "name": "options", "number": 8, "type": 11, "label": 1, "typeName": ".google.protobuf.FieldOptions" }, { "name": "proto3_optional", "number": 17, "type": 8, "label": 1 }], "enumType": [{ "name": "Type", "value": [{ "name": "TYPE_DOUBLE", "number": 1 }, { "name": "TYPE_FLOAT", "number": 2 }, { "name": "TYPE_INT64", "number": 3 }, { "name": "TYPE_UINT64", "number": 4 }, { "name": "TYPE_INT32", "number": 5 }, { "name": "TYPE_FIXED64", "number": 6 }, { "name": "TYPE_FIXED32", "number": 7 }, { "name": "TYPE_BOOL", "number": 8 }, { "name": "TYPE_STRING", "number": 9 }, { "name": "TYPE_GROUP", "number": 10 }, { "name": "TYPE_MESSAGE", "number": 11 }, { "name": "TYPE_BYTES", "number": 12 }, { "name": "TYPE_UINT32", "number": 13 }, { "name": "TYPE_ENUM", "number": 14 }, { "name": "TYPE_SFIXED32", "number": 15 }, { "name": "TYPE_SFIXED64", "number": 16 }, { "name": "TYPE_SINT32", "number": 17 }, { "name": "TYPE_SINT64", "number": 18 }] }, { "name": "Label", "value": [{ "name": "LABEL_OPTIONAL", "number": 1 }, { "name": "LABEL_REPEATED", "number": 3 }, { "name": "LABEL_REQUIRED", "number": 2 }] }] }, { "name": "OneofDescriptorProto", "field": [{ "name": "name", "number": 1, "type": 9, "label": 1 }, { "name": "options", "number": 2, "type": 11, "label": 1, "typeName": ".google.protobuf.OneofOptions" }] }, { "name": "EnumDescriptorProto", "field": [{ "name": "name", "number": 1, "type": 9, "label": 1 }, { "name": "value", "number": 2, "type": 11, "label": 3, "typeName": ".google.protobuf.EnumValueDescriptorProto" }, { "name": "options", "number": 3, "type": 11, "label": 1, "typeName": ".google.protobuf.EnumOptions" }, { "name": "reserved_range", "number": 4, "type": 11, "label": 3, "typeName": ".google.protobuf.EnumDescriptorProto.EnumReservedRange" }, { "name": "reserved_name", "number": 5, "type": 9, "label": 3 }, { "name": "visibility", "number": 6, "type": 14, "label": 1, "typeName": ".google.protobuf.SymbolVisibility" }], "nestedType": [{ "name": "EnumReservedRange", "field": [{ "name": "start", "number": 1, "type": 5, "label": 1 }, { "name": "end", "number": 2, "type": 5, "label": 1 }] }] }, { "name": "EnumValueDescriptorProto", "field": [{ "name": "name", "number": 1, "type": 9, "label": 1 }, { "name": "number", "number": 2, "type": 5, "label": 1 }, { "name": "options", "number": 3, "type": 11, "label": 1, "typeName": ".google.protobuf.EnumValueOptions" }] }, { "name": "ServiceDescriptorProto", "field": [{ "name": "name", "number": 1, "type": 9, "label": 1 }, { "name": "method", "number": 2, "type": 11, "label": 3, "typeName": ".google.protobuf.MethodDescriptorProto" }, { "name": "options", "number": 3, "type": 11, "label": 1, "typeName": ".google.protobuf.ServiceOptions" }] }, { "name": "MethodDescriptorProto", "field": [{ "name": "name", "number": 1, "type": 9, "label": 1 }, { "name": "input_type", "number": 2, "type": 9, "label": 1 }, { "name": "output_type", "number": 3, "type": 9, "label": 1 }, { "name": "options", "number": 4, "type": 11, "label": 1, "typeName": ".google.protobuf.MethodOptions" }, { "name": "client_streaming", "number": 5, "type": 8, "label": 1, "defaultValue": "false" }, { "name": "server_streaming", "number": 6, "type": 8, "label": 1, "defaultValue": "false" }] }, { "name": "FileOptions", "field": [{ "name": "java_package", "number": 1, "type": 9, "label": 1 }, { "name": "java_outer_classname", "number": 8, "type": 9, "label": 1 }, { "name": "java_multiple_files", "number": 10, "type": 8, "label": 1, "defaultValue": "false" }, { "name": "java_generate_equals_and_hash", "number": 20, "type": 8, "label": 1, "options": { "deprecated": true } }, { "name": "java_string_check_utf8", "number": 27, "type": 8, "label": 1, "defaultValue": "false" }, { "name": "optimize_for", "number": 9, "type": 14, "label": 1, "typeName": ".google.protobuf.FileOptions.OptimizeMode", "defaultValue": "SPEED" }, { "name": "go_package", "number": 11, "type": 9, "label": 1 }, { "name": "cc_generic_services", "number": 16, "type": 8, "label": 1, "defaultValue": "false" }, { "name": "java_generic_services", "number": 17, "type": 8, "label": 1, "defaultValue": "false" }, { "name": "py_generic_services", "number": 18, "type": 8, "label": 1, "defaultValue": "false" }, { "name": "deprecated", "number": 23, "type": 8, "label": 1, "defaultValue": "false" }, { "name": "cc_enable_arenas", "number": 31, "type": 8, "label": 1, "defaultValue": "true" }, { "name": "objc_class_prefix", "number": 36, "type": 9, "label": 1 }, { "name": "csharp_namespace", "number": 37, "type": 9, "label": 1 }, { "name": "swift_prefix", "number": 39, "type": 9, "label": 1 }, { "name": "php_class_prefix", "number": 40, "type": 9, "label": 1 }, { "name": "php_namespace", "number": 41, "type": 9, "label": 1 }, { "name": "php_metadata_namespace", "number": 44, "type": 9, "label": 1 }, { "name": "ruby_package", "number": 45, "type": 9, "label": 1 }, { "name": "features", "number": 50, "type": 11, "label": 1, "typeName": ".google.protobuf.FeatureSet" }, { "name": "uninterpreted_option", "number": 999, "type": 11, "label": 3, "typeName": ".google.protobuf.UninterpretedOption" }], "enumType": [{ "name": "OptimizeMode", "value": [{ "name": "SPEED", "number": 1 }, { "name": "CODE_SIZE", "number": 2 }, { "name": "LITE_RUNTIME", "number": 3 }] }], "extensionRange": [{ "start": 1e3, "end": 536870912 }] }, { "name": "MessageOptions", "field": [{ "name": "message_set_wire_format", "number": 1, "type": 8, "label": 1, "defaultValue": "false" }, { "name": "no_standard_descriptor_accessor", "number": 2, "type": 8, "label": 1, "defaultValue": "false" }, { "name": "deprecated", "number": 3, "type": 8, "label": 1, "defaultValue": "false" }, { "name": "map_entry", "number": 7, "type": 8, "label": 1 }, { "name": "deprecated_legacy_json_field_conflicts", "number": 11, "type": 8, "label": 1, "options": { "deprecated": true } }, { "name": "features", "number": 12, "type": 11, "label": 1, "typeName": ".google.protobuf.FeatureSet" }, { "name": "uninterpreted_option", "number": 999, "type": 11, "label": 3, "typeName": ".google.protobuf.UninterpretedOption" }], "extensionRange": [{ "start": 1e3, "end": 536870912 }] }, { "name": "FieldOptions", "field": [{ "name": "ctype", "number": 1, "type": 14, "label": 1, "typeName": ".google.protobuf.FieldOptions.CType", "defaultValue": "STRING" }, { "name": "packed", "number": 2, "type": 8, "label": 1 }, { "name": "jstype", "number": 6, "type": 14, "label": 1, "typeName": ".google.protobuf.FieldOptions.JSType", "defaultValue": "JS_NORMAL" }, { "name": "lazy", "number": 5, "type": 8, "label": 1, "defaultValue": "false" }, { "name": "unverified_lazy", "number": 15, "type": 8, "label": 1, "defaultValue": "false" }, { "name": "deprecated", "number": 3, "type": 8, "label": 1, "defaultValue": "false" }, { "name": "weak", "number": 10, "type": 8, "label": 1, "defaultValue": "false", "options": { "deprecated": true } }, { "name": "debug_redact", "number": 16, "type": 8, "label": 1, "defaultValue": "false" }, { "name": "retention", "number": 17, "type": 14, "label": 1, "typeName": ".google.protobuf.FieldOptions.OptionRetention" }, { "name": "targets", "number": 19, "type": 14, "label": 3, "typeName": ".google.protobuf.FieldOptions.OptionTargetType" }, { "name": "edition_defaults", "number": 20, "type": 11, "label": 3, "typeName": ".google.protobuf.FieldOptions.EditionDefault" }, { "name": "features", "number": 21, "type": 11, "label": 1, "typeName": ".google.protobuf.FeatureSet" }, { "name": "feature_support", "number": 22, "type": 11, "label": 1, "typeName": ".google.protobuf.FieldOptions.FeatureSupport" }, { "name": "uninterpreted_option", "number": 999, "type": 11, "label": 3, "typeName": ".google.protobuf.UninterpretedOption" }], "nestedType": [{ "name": "EditionDefault", "field": [{ "name": "edition", "number": 3, "type": 14, "label": 1, "typeName": ".google.protobuf.Edition" }, { "name": "value", "number": 2, "type": 9, "label": 1 }] }, { "name": "FeatureSupport", "field": [{ "name": "edition_introduced", "number": 1, "type": 14, "label": 1, "typeName": ".google.protobuf.Edition" }, { "name": "edition_deprecated", "number": 2, "type": 14, "label": 1, "typeName": ".google.protobuf.Edition" }, { "name": "deprecation_warning", "number": 3, "type": 9, "label": 1 }, { "name": "edition_removed", "number": 4, "type": 14, "label": 1, "typeName": ".google.protobuf.Edition" }] }], "enumType": [{ "name": "CType", "value": [{ "name": "STRING", "number": 0 }, { "name": "CORD", "number": 1 }, { "name": "STRING_PIECE", "number": 2 }] }, { "name": "JSType", "value": [{ "name": "JS_NORMAL", "number": 0 }, { "name": "JS_STRING", "number": 1 }, { "name": "JS_NUMBER", "number": 2 }] }, { "name": "OptionRetention", "value": [{ "name": "RETENTION_UNKNOWN", "number": 0 }, { "name": "RETENTION_RUNTIME", "number": 1 }, { "name": "RETENTION_SOURCE", "number": 2 }] }, { "name": "OptionTargetType", "value": [{ "name": "TARGET_TYPE_UNKNOWN", "number": 0 }, { "name": "TARGET_TYPE_FILE", "number": 1 }, { "name": "TARGET_TYPE_EXTENSION_RANGE", "number": 2 }, { "name": "TARGET_TYPE_MESSAGE", "number": 3 }, { "name": "TARGET_TYPE_FIELD", "number": 4 }, { "name": "TARGET_TYPE_ONEOF", "number": 5 }, { "name": "TARGET_TYPE_ENUM", "number": 6 }, { "name": "TARGET_TYPE_ENUM_ENTRY", "number": 7 }, { "name": "TARGET_TYPE_SERVICE", "number": 8 }, { "name": "TARGET_TYPE_METHOD", "number": 9 }] }], "extensionRange": [{ "start": 1e3, "end": 536870912 }] }, { "name": "OneofOptions", "field": [{ "name": "features", "number": 1, "type": 11, "label": 1, "typeName": ".google.protobuf.FeatureSet" }, { "name": "uninterpreted_option", "number": 999, "type": 11, "label": 3, "typeName": ".google.protobuf.UninterpretedOption" }], "extensionRange": [{ "start": 1e3, "end": 536870912 }] }, { "name": "EnumOptions", "field": [{ "name": "allow_alias", "number": 2, "type": 8, "label": 1 }, { "name": "deprecated", "number": 3, "type": 8, "label": 1, "defaultValue": "false" }, { "name": "deprecated_legacy_json_field_conflicts", "number": 6, "type": 8, "label": 1, "options": { "deprecated": true } }, { "name": "features", "number": 7, "type": 11, "label": 1, "typeName": ".google.protobuf.FeatureSet" }, { "name": "uninterpreted_option", "number": 999, "type": 11, "label": 3, "typeName": ".google.protobuf.UninterpretedOption" }], "extensionRange": [{ "start": 1e3, "end": 536870912 }] }, { "name": "EnumValueOptions", "field": [{ "name": "deprecated", "number": 1, "type": 8, "label": 1, "defaultValue": "false" }, { "name": "features", "number": 2, "type": 11, "label": 1, "typeName": ".google.protobuf.FeatureSet" }, { "name": "debug_redact", "number": 3, "type": 8, "label": 1, "defaultValue": "false" }, { "name": "feature_support", "number": 4, "type": 11, "label": 1, "typeName": ".google.protobuf.FieldOptions.FeatureSupport" }, { "name": "uninterpreted_option", "number": 999, "type": 11, "label": 3, "typeName": ".google.protobuf.UninterpretedOption" }], "extensionRange": [{ "start": 1e3, "end": 536870912 }] }, { "name": "ServiceOptions", "field": [{ "name": "features", "number": 34, "type": 11, "label": 1, "typeName": ".google.protobuf.FeatureSet" }, { "name": "deprecated", "number": 33, "type": 8, "label": 1, "defaultValue": "false" }, { "name": "uninterpreted_option", "number": 999, "type": 11, "label": 3, "typeName": ".google.protobuf.UninterpretedOption" }], "extensionRange": [{ "start": 1e3, "end": 536870912 }] }, { "name": "MethodOptions", "field": [{ "name": "deprecated", "number": 33, "type": 8, "label": 1, "defaultValue": "false" }, { "name": "idempotency_level", "number": 34, "type": 14, "label": 1, "typeName": ".google.protobuf.MethodOptions.IdempotencyLevel", "defaultValue": "IDEMPOTENCY_UNKNOWN" }, { "name": "features", "number": 35, "type": 11, "label": 1, "typeName": ".google.protobuf.FeatureSet" }, { "name": "uninterpreted_option", "number": 999, "type": 11, "label": 3, "typeName": ".google.protobuf.UninterpretedOption" }], "enumType": [{ "name": "IdempotencyLevel", "value": [{ "name": "IDEMPOTENCY_UNKNOWN", "number": 0 }, { "name": "NO_SIDE_EFFECTS", "number": 1 }, { "name": "IDEMPOTENT", "number": 2 }] }], "extensionRange": [{ "start": 1e3, "end": 536870912 }] }, { "name": "UninterpretedOption", "field": [{ "name": "name", "number": 2, "type": 11, "label": 3, "typeName": ".google.protobuf.UninterpretedOption.NamePart" }, { "name": "identifier_value", "number": 3, "type": 9, "label": 1 }, { "name": "positive_int_value", "number": 4, "type": 4, "label": 1 }, { "name": "negative_int_value", "number": 5, "type": 3, "label": 1 }, { "name": "double_value", "number": 6, "type": 1, "label": 1 }, { "name": "string_value", "number": 7, "type": 12, "label": 1 }, { "name": "aggregate_value", "number": 8, "type": 9, "label": 1 }], "nestedType": [{ "name": "NamePart", "field": [{ "name": "name_part", "number": 1, "type": 9, "label": 2 }, { "name": "is_extension", "number": 2, "type": 8, "label": 2 }] }] }, { "name": "FeatureSet", "field": [{ "name": "field_presence", "number": 1, "type": 14, "label": 1, "typeName": ".google.protobuf.FeatureSet.FieldPresence", "options": { "retention": 1, "targets": [4, 1], "editionDefaults": [{ "value": "EXPLICIT", "edition": 900 }, { "value": "IMPLICIT", "edition": 999 }, { "value": "EXPLICIT", "edition": 1e3 }] } }, { "name": "enum_type", "number": 2, "type": 14, "label": 1, "typeName": ".google.protobuf.FeatureSet.EnumType", "options": { "retention": 1, "targets": [6, 1], "editionDefaults": [{ "value": "CLOSED", "edition": 900 }, { "value": "OPEN", "edition": 999 }] } }, { "name": "repeated_field_encoding", "number": 3, "type": 14, "label": 1, "typeName": ".google.protobuf.FeatureSet.RepeatedFieldEncoding", "options": { "retention": 1, "targets": [4, 1], "editionDefaults": [{ "value": "EXPANDED", "edition": 900 }, { "value": "PACKED", "edition": 999 }] } }, { "name": "utf8_validation", "number": 4, "type": 14, "label": 1, "typeName": ".google.protobuf.FeatureSet.Utf8Validation", "options": { "retention": 1, "targets": [4, 1], "editionDefaults": [{ "value": "NONE", "edition": 900 }, { "value": "VERIFY", "edition": 999 }] } }, { "name": "message_encoding", "number": 5, "type": 14, "label": 1, "typeName": ".google.protobuf.FeatureSet.MessageEncoding", "options": { "retention": 1, "targets": [4, 1], "editionDefaults": [{ "value": "LENGTH_PREFIXED", "edition": 900 }] } }, { "name": "json_format", "number": 6, "type": 14, "label": 1, "typeName": ".google.protobuf.FeatureSet.JsonFormat", "options": { "retention": 1, "targets": [3, 6, 1], "editionDefaults": [{ "value": "LEGACY_BEST_EFFORT", "edition": 900 }, { "value": "ALLOW", "edition": 999 }] } }, { "name": "enforce_naming_style", "number": 7, "type": 14, "label": 1, "typeName": ".google.protobuf.FeatureSet.EnforceNamingStyle", "options": { "retention": 2, "targets": [1, 2, 3, 4, 5, 6, 7, 8, 9], "editionDefaults": [{ "value": "STYLE_LEGACY", "edition": 900 }, { "value": "STYLE2024", "edition": 1001 }] } }, { "name": "default_symbol_visibility", "number": 8, "type": 14, "label": 1, "typeName": ".google.protobuf.FeatureSet.VisibilityFeature.DefaultSymbolVisibility", "options": { "retention": 2, "targets": [1], "editionDefaults": [{ "value": "EXPORT_ALL", "edition": 900 }, { "value": "EXPORT_TOP_LEVEL", "edition": 1001 }] } }], "nestedType": [{ "name": "VisibilityFeature", "enumType": [{ "name": "DefaultSymbolVisibility", "value": [{ "name": "DEFAULT_SYMBOL_VISIBILITY_UNKNOWN", "number": 0 }, { "name": "EXPORT_ALL", "number": 1 }, { "name": "EXPORT_TOP_LEVEL", "number": 2 }, { "name": "LOCAL_ALL", "number": 3 }, { "name": "STRICT", "number": 4 }] }] }], "enumType": [{ "name": "FieldPresence", "value": [{ "name": "FIELD_PRESENCE_UNKNOWN", "number": 0 }, { "name": "EXPLICIT", "number": 1 }, { "name": "IMPLICIT", "number": 2 }, { "name": "LEGACY_REQUIRED", "number": 3 }] }, { "name": "EnumType", "value": [{ "name": "ENUM_TYPE_UNKNOWN", "number": 0 }, { "name": "OPEN", "number": 1 }, { "name": "CLOSED", "number": 2 }] }, { "name": "RepeatedFieldEncoding", "value": [{ "name": "REPEATED_FIELD_ENCODING_UNKNOWN", "number": 0 }, { "name": "PACKED", "number": 1 }, { "name": "EXPANDED", "number": 2 }] }, { "name": "Utf8Validation", "value": [{ "name": "UTF8_VALIDATION_UNKNOWN", "number": 0 }, { "name": "VERIFY", "number": 2 }, { "name": "NONE", "number": 3 }] }, { "name": "MessageEncoding", "value": [{ "name": "MESSAGE_ENCODING_UNKNOWN", "number": 0 }, { "name": "LENGTH_PREFIXED", "number": 1 }, { "name": "DELIMITED", "number": 2 }] }, { "name": "JsonFormat", "value": [{ "name": "JSON_FORMAT_UNKNOWN", "number": 0 }, { "name": "ALLOW", "number": 1 }, { "name": "LEGACY_BEST_EFFORT", "number": 2 }] }, { "name": "EnforceNamingStyle", "value": [{ "name": "ENFORCE_NAMING_STYLE_UNKNOWN", "number": 0 }, { "name": "STYLE2024", "number": 1 }, { "name": "STYLE_LEGACY", "number": 2 }] }], "extensionRange": [{ "start": 1e3, "end": 9995 }, { "start": 9995, "end": 1e4 }, { "start": 1e4, "end": 10001 }] }, { "name": "FeatureSetDefaults", "field": [{ "name": "defaults", "number": 1, "type": 11, "label": 3, "typeName": ".google.protobuf.FeatureSetDefaults.FeatureSetEditionDefault" }, { "name": "minimum_edition", "number": 4, "type": 14, "label": 1, "typeName": ".google.protobuf.Edition" }, { "name": "maximum_edition", "number": 5, "type": 14, "label": 1, "typeName": ".google.protobuf.Edition" }], "nestedType": [{ "name": "FeatureSetEditionDefault", "field": [{ "name": "edition", "number": 3, "type": 14, "label": 1, "typeName": ".google.protobuf.Edition" }, { "name": "overridable_features", "number": 4, "type": 11, "label": 1, "typeName": ".google.protobuf.FeatureSet" }, { "name": "fixed_features", "number": 5, "type": 11, "label": 1, "typeName": ".google.protobuf.FeatureSet" }] }] }, { "name": "SourceCodeInfo", "field": [{ "name": "location", "number": 1, "type": 11, "label": 3, "typeName": ".google.protobuf.SourceCodeInfo.Location" }], "nestedType": [{ "name": "Location", "field": [{ "name": "path", "number": 1, "type": 5, "label": 3, "options": { "packed": true } }, { "name": "span", "number": 2, "type": 5, "label": 3, "options": { "packed": true } }, { "name": "leading_comments", "number": 3, "type": 9, "label": 1 }, { "name": "trailing_comments", "number": 4, "type": 9, "label": 1 }, { "name": "leading_detached_comments", "number": 6, "type": 9, "label": 3 }] }], "extensionRange": [{ "start": 536e6, "end": 536000001 }] }, { "name": "GeneratedCodeInfo", "field": [{ "name": "annotation", "number": 1, "type": 11, "label": 3, "typeName": ".google.protobuf.GeneratedCodeInfo.Annotation" }], "nestedType": [{ "name": "Annotation", "field": [{ "name": "path", "number": 1, "type": 5, "label": 3, "options": { "packed": true } }, { "name": "source_file", "number": 2, "type": 9, "label": 1 }, { "name": "begin", "number": 3, "type": 5, "label": 1 }, { "name": "end", "number": 4, "type": 5, "label": 1 }, { "name": "semantic", "number": 5, "type": 14, "label": 1, "typeName": ".google.protobuf.GeneratedCodeInfo.Annotation.Semantic" }], "enumType": [{ "name": "Semantic", "value": [{ "name": "NONE", "number": 0 }, { "name": "SET", "number": 1 }, { "name": "ALIAS", "number": 2 }] }] }] }], "enumType": [{ "name": "Edition", "value": [{ "name": "EDITION_UNKNOWN", "number": 0 }, { "name": "EDITION_LEGACY", "number": 900 }, { "name": "EDITION_PROTO2", "number": 998 }, { "name": "EDITION_PROTO3", "number": 999 }, { "name": "EDITION_2023", "number": 1e3 }, { "name": "EDITION_2024", "number": 1001 }, { "name": "EDITION_UNSTABLE", "number": 9999 }, { "name": "EDITION_1_TEST_ONLY", "number": 1 }, { "name": "EDITION_2_TEST_ONLY", "number": 2 }, { "name": "EDITION_99997_TEST_ONLY", "number": 99997 }, { "name": "EDITION_99998_TEST_ONLY", "number": 99998 }, { "name": "EDITION_99999_TEST_ONLY", "number": 99999 }, { "name": "EDITION_MAX", "number": 2147483647 }] }, { "name": "SymbolVisibility", "value": [{ "name": "VISIBILITY_UNSET", "number": 0 }, { "name": "VISIBILITY_LOCAL", "number": 1 }, { "name": "VISIBILITY_EXPORT", "number": 2 }] }] });
@@ -3247,7 +3781,7 @@ var init_descriptor_pb = __esm({
   }
 });
 
-// node_modules/@bufbuild/protobuf/dist/esm/from-binary.js
+// ../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/from-binary.js
 function makeReadOptions(options) {
   return options ? Object.assign(Object.assign({}, readDefaults), options) : readDefaults;
 }
@@ -3429,7 +3963,7 @@ function readScalar(reader, type) {
 }
 var readDefaults;
 var init_from_binary = __esm({
-  "node_modules/@bufbuild/protobuf/dist/esm/from-binary.js"() {
+  "../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/from-binary.js"() {
     init_descriptors();
     init_scalar();
     init_reflect();
@@ -3441,7 +3975,7 @@ var init_from_binary = __esm({
   }
 });
 
-// node_modules/@bufbuild/protobuf/dist/esm/codegenv2/file.js
+// ../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/codegenv2/file.js
 function fileDesc(b64, imports) {
   var _a;
   const root = fromBinary(FileDescriptorProtoSchema, base64Decode(b64));
@@ -3451,7 +3985,7 @@ function fileDesc(b64, imports) {
   return reg.getFile(root.name);
 }
 var init_file = __esm({
-  "node_modules/@bufbuild/protobuf/dist/esm/codegenv2/file.js"() {
+  "../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/codegenv2/file.js"() {
     init_base64_encoding();
     init_descriptor_pb();
     init_registry();
@@ -3460,7 +3994,7 @@ var init_file = __esm({
   }
 });
 
-// node_modules/@bufbuild/protobuf/dist/esm/to-binary.js
+// ../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/to-binary.js
 function makeWriteOptions(options) {
   return options ? Object.assign(Object.assign({}, writeDefaults), options) : writeDefaults;
 }
@@ -3629,7 +4163,7 @@ function writeTypeOfScalar(type) {
 }
 var LEGACY_REQUIRED2, writeDefaults;
 var init_to_binary = __esm({
-  "node_modules/@bufbuild/protobuf/dist/esm/to-binary.js"() {
+  "../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/to-binary.js"() {
     init_reflect();
     init_binary_encoding();
     init_descriptors();
@@ -3640,33 +4174,33 @@ var init_to_binary = __esm({
   }
 });
 
-// node_modules/@bufbuild/protobuf/dist/esm/codegenv2/extension.js
+// ../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/codegenv2/extension.js
 var init_extension = __esm({
-  "node_modules/@bufbuild/protobuf/dist/esm/codegenv2/extension.js"() {
+  "../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/codegenv2/extension.js"() {
   }
 });
 
-// node_modules/@bufbuild/protobuf/dist/esm/equals.js
+// ../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/equals.js
 var init_equals = __esm({
-  "node_modules/@bufbuild/protobuf/dist/esm/equals.js"() {
+  "../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/equals.js"() {
   }
 });
 
-// node_modules/@bufbuild/protobuf/dist/esm/fields.js
+// ../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/fields.js
 var init_fields = __esm({
-  "node_modules/@bufbuild/protobuf/dist/esm/fields.js"() {
+  "../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/fields.js"() {
   }
 });
 
-// node_modules/@bufbuild/protobuf/dist/esm/wire/size-delimited.js
+// ../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/wire/size-delimited.js
 var init_size_delimited = __esm({
-  "node_modules/@bufbuild/protobuf/dist/esm/wire/size-delimited.js"() {
+  "../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/wire/size-delimited.js"() {
   }
 });
 
-// node_modules/@bufbuild/protobuf/dist/esm/wire/index.js
+// ../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/wire/index.js
 var init_wire = __esm({
-  "node_modules/@bufbuild/protobuf/dist/esm/wire/index.js"() {
+  "../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/wire/index.js"() {
     init_binary_encoding();
     init_base64_encoding();
     init_text_encoding();
@@ -3675,27 +4209,27 @@ var init_wire = __esm({
   }
 });
 
-// node_modules/@bufbuild/protobuf/dist/esm/to-json.js
+// ../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/to-json.js
 var init_to_json = __esm({
-  "node_modules/@bufbuild/protobuf/dist/esm/to-json.js"() {
+  "../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/to-json.js"() {
   }
 });
 
-// node_modules/@bufbuild/protobuf/dist/esm/from-json.js
+// ../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/from-json.js
 var init_from_json = __esm({
-  "node_modules/@bufbuild/protobuf/dist/esm/from-json.js"() {
+  "../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/from-json.js"() {
   }
 });
 
-// node_modules/@bufbuild/protobuf/dist/esm/merge.js
+// ../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/merge.js
 var init_merge = __esm({
-  "node_modules/@bufbuild/protobuf/dist/esm/merge.js"() {
+  "../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/merge.js"() {
   }
 });
 
-// node_modules/@bufbuild/protobuf/dist/esm/index.js
+// ../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/index.js
 var init_esm = __esm({
-  "node_modules/@bufbuild/protobuf/dist/esm/index.js"() {
+  "../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/index.js"() {
     init_types();
     init_is_message();
     init_create();
@@ -3713,22 +4247,80 @@ var init_esm = __esm({
   }
 });
 
-// node_modules/@bufbuild/protobuf/dist/esm/codegenv2/embed.js
+// src/first_session.ts
+var awaited, whenOpen, FirstSession;
+var init_first_session = __esm({
+  "src/first_session.ts"() {
+    "use strict";
+    init_errors();
+    init_limits();
+    awaited = /* @__PURE__ */ new WeakMap();
+    whenOpen = (session) => awaited.get(session)?.() ?? session;
+    FirstSession = class {
+      #end = Date.now() + FIRST_SESSION_MS;
+      #opened;
+      #settle;
+      #isOver = false;
+      #timer;
+      constructor() {
+        this.#opened = new Promise((resolve) => this.#settle = resolve);
+        this.#opened.catch(() => {
+        });
+      }
+      /** Stands in for the session: its requests wait. Throws when the time of the start is over. */
+      standIn() {
+        const fail = () => {
+          throw disconnected("not connected now");
+        };
+        const left = Math.min(this.#end - Date.now(), FIRST_SESSION_MS);
+        if (this.#isOver || left <= 0) fail();
+        const opened2 = () => {
+          this.#timer ??= setTimeout(() => this.fail(disconnected("not connected now")), left);
+          return this.#opened;
+        };
+        const session = {
+          request: async (request, expect, deadlineMs) => (await opened2()).request(request, expect, deadlineMs),
+          get stamp() {
+            return fail();
+          },
+          get welcome() {
+            return fail();
+          }
+        };
+        awaited.set(session, opened2);
+        return session;
+      }
+      begin(session) {
+        this.#finish(() => session);
+      }
+      fail(why) {
+        this.#finish(() => Promise.reject(why));
+      }
+      #finish(result2) {
+        clearTimeout(this.#timer);
+        if (!this.#isOver) this.#settle(result2());
+        this.#isOver = true;
+      }
+    };
+  }
+});
+
+// ../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/codegenv2/embed.js
 var init_embed = __esm({
-  "node_modules/@bufbuild/protobuf/dist/esm/codegenv2/embed.js"() {
+  "../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/codegenv2/embed.js"() {
   }
 });
 
-// node_modules/@bufbuild/protobuf/dist/esm/codegenv2/service.js
+// ../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/codegenv2/service.js
 var init_service = __esm({
-  "node_modules/@bufbuild/protobuf/dist/esm/codegenv2/service.js"() {
+  "../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/codegenv2/service.js"() {
   }
 });
 
-// node_modules/@bufbuild/protobuf/dist/esm/codegenv2/symbols.js
+// ../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/codegenv2/symbols.js
 var packageName, wktPublicImportPaths, symbols;
 var init_symbols = __esm({
-  "node_modules/@bufbuild/protobuf/dist/esm/codegenv2/symbols.js"() {
+  "../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/codegenv2/symbols.js"() {
     packageName = "@bufbuild/protobuf";
     wktPublicImportPaths = {
       "google/protobuf/compiler/plugin.proto": packageName + "/wkt",
@@ -3778,21 +4370,21 @@ var init_symbols = __esm({
   }
 });
 
-// node_modules/@bufbuild/protobuf/dist/esm/codegenv2/scalar.js
+// ../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/codegenv2/scalar.js
 var init_scalar2 = __esm({
-  "node_modules/@bufbuild/protobuf/dist/esm/codegenv2/scalar.js"() {
+  "../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/codegenv2/scalar.js"() {
   }
 });
 
-// node_modules/@bufbuild/protobuf/dist/esm/codegenv2/types.js
+// ../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/codegenv2/types.js
 var init_types2 = __esm({
-  "node_modules/@bufbuild/protobuf/dist/esm/codegenv2/types.js"() {
+  "../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/codegenv2/types.js"() {
   }
 });
 
-// node_modules/@bufbuild/protobuf/dist/esm/codegenv2/index.js
+// ../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/codegenv2/index.js
 var init_codegenv2 = __esm({
-  "node_modules/@bufbuild/protobuf/dist/esm/codegenv2/index.js"() {
+  "../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/codegenv2/index.js"() {
     init_boot();
     init_embed();
     init_enum();
@@ -3826,6 +4418,16 @@ var init_archive_pb = __esm({
   }
 });
 
+// src/gen/folkmoot/v1/balances_pb.ts
+var file_folkmoot_v1_balances;
+var init_balances_pb = __esm({
+  "src/gen/folkmoot/v1/balances_pb.ts"() {
+    "use strict";
+    init_codegenv2();
+    file_folkmoot_v1_balances = /* @__PURE__ */ fileDesc("Chpmb2xrbW9vdC92MS9iYWxhbmNlcy5wcm90bxILZm9sa21vb3QudjEiTwoMQWNjb3VudFZhbHVlEg4KBmNoYW5nZRgBIAEoBBINCgVjZW50cxgCIAEoBBIgCgVob2xkcxgDIAMoCzIRLmZvbGttb290LnYxLkhvbGQiOQoESG9sZBIOCgZwYWNrZXQYASABKAwSDQoFY2VudHMYAiABKAQSEgoKZW5kc19hdF9tcxgDIAEoBCIsCgxQYXltZW50VmFsdWUSDQoFY2VudHMYASABKAQSDQoFYXRfbXMYAiABKARiBnByb3RvMw");
+  }
+});
+
 // src/gen/folkmoot/v1/erasure_pb.ts
 var file_folkmoot_v1_erasure;
 var init_erasure_pb = __esm({
@@ -3855,6 +4457,21 @@ var init_keys_pb = __esm({
     GetOwnKeysSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_keys, 20);
     SetDevicesSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_keys, 22);
     ReportUnreadableSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_keys, 26);
+  }
+});
+
+// src/gen/folkmoot/v1/live_pb.ts
+var file_folkmoot_v1_live, SendSignalSchema, AppendPieceSchema, GetStreamTextSchema, StopStreamSchema, FindGroupSchema;
+var init_live_pb = __esm({
+  "src/gen/folkmoot/v1/live_pb.ts"() {
+    "use strict";
+    init_codegenv2();
+    file_folkmoot_v1_live = /* @__PURE__ */ fileDesc("ChZmb2xrbW9vdC92MS9saXZlLnByb3RvEgtmb2xrbW9vdC52MSJVCgpTZW5kU2lnbmFsEg0KBWdyb3VwGAEgASgMEgwKBG5hbWUYAiABKAkSDwoFY291bnQYAyABKA1IABIPCgV2YWx1ZRgEIAEoCUgAQggKBnNpZ25hbCK4AQoHU2lnbmFscxINCgVncm91cBgBIAEoDBIoCgZjb3VudHMYAiADKAsyGC5mb2xrbW9vdC52MS5TaWduYWxDb3VudBIoCgZ2YWx1ZXMYAyADKAsyGC5mb2xrbW9vdC52MS5TaWduYWxWYWx1ZRIoCgZwaWVjZXMYBCADKAsyGC5mb2xrbW9vdC52MS5TdHJlYW1QaWVjZRIUCgd2aWV3ZXJzGAUgASgESACIAQFCCgoIX3ZpZXdlcnMiKgoLU2lnbmFsQ291bnQSDAoEbmFtZRgBIAEoCRINCgVjb3VudBgCIAEoBCI6CgtTaWduYWxWYWx1ZRIOCgZzZW5kZXIYASABKAwSDAoEbmFtZRgCIAEoCRINCgV2YWx1ZRgDIAEoCSJaCgtTdHJlYW1QaWVjZRILCgNzZXEYASABKAQSEAoIcmV2aXNpb24YAiABKAYSDgoGb2Zmc2V0GAMgASgNEgwKBHRleHQYBCABKAkSDgoGc2VuZGVyGAUgASgMIkcKC0FwcGVuZFBpZWNlEg0KBWdyb3VwGAEgASgMEgsKA3NlcRgCIAEoBBIOCgZvZmZzZXQYAyABKA0SDAoEdGV4dBgEIAEoCSJFCghBcHBlbmRlZBIOCgZsZW5ndGgYASABKA0SKQoJc3RyZWFtaW5nGAIgASgOMhYuZm9sa21vb3QudjEuU3RyZWFtaW5nIisKDUdldFN0cmVhbVRleHQSDQoFZ3JvdXAYASABKAwSCwoDc2VxGAIgASgEIigKClN0b3BTdHJlYW0SDQoFZ3JvdXAYASABKAwSCwoDc2VxGAIgASgEIhgKCUZpbmRHcm91cBILCgNrZXkYASABKAkiGwoKRm91bmRHcm91cBINCgVncm91cBgBIAEoDCqAAQoJU3RyZWFtaW5nEhIKDlNUUkVBTUlOR19OT05FEAASFQoRU1RSRUFNSU5HX1dSSVRJTkcQARIWChJTVFJFQU1JTkdfRklOSVNIRUQQAhIVChFTVFJFQU1JTkdfU1RPUFBFRBADEhkKFVNUUkVBTUlOR19JTlRFUlJVUFRFRBAEYgZwcm90bzM");
+    SendSignalSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_live, 0);
+    AppendPieceSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_live, 5);
+    GetStreamTextSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_live, 7);
+    StopStreamSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_live, 8);
+    FindGroupSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_live, 9);
   }
 });
 
@@ -3944,15 +4561,17 @@ var init_entry_pb = __esm({
     init_codegenv2();
     init_accounts_pb();
     init_archive_pb();
+    init_balances_pb();
     init_erasure_pb();
     init_keys_pb();
+    init_live_pb();
     init_push_pb();
     init_reports_pb();
     init_notes_pb();
     init_scheduled_pb();
     init_stickers_pb();
     init_threads_pb();
-    file_folkmoot_v1_entry = /* @__PURE__ */ fileDesc("Chdmb2xrbW9vdC92MS9lbnRyeS5wcm90bxILZm9sa21vb3QudjEiKQoFRXBvY2gSEgoKZ2VuZXJhdGlvbhgBIAEoDRIMCgR0ZXJtGAIgASgEIp4GCgtFbnRyeUhlYWRlchILCgNzZXEYASABKAQSCwoDaGxjGAIgASgGEiEKBWVwb2NoGAMgASgLMhIuZm9sa21vb3QudjEuRXBvY2gSCgoCaWQYBCABKAwSHwoEa2luZBgFIAEoDjIRLmZvbGttb290LnYxLktpbmQSDgoGc2VuZGVyGAYgASgMEgwKBG5pY2sYByABKAkSDgoGZGV2aWNlGAggASgGEhUKDWNsaWVudF9tc2dfaWQYCSABKAwSEQoJY291bnRhYmxlGAogASgIEg0KBWNvdW50GAsgASgEEg4KBmF0X2FsbBgMIAEoBBIUCgxtZW50aW9uc19hbGwYDSABKAgSEAoIbWVudGlvbnMYDiADKAwSDgoGdGhyZWFkGA8gASgEEg4KBnRhcmdldBgQIAEoBBIQCghyZXBseV90bxgRIAEoBBIVCg1leHBpcmVzX2F0X21zGBIgASgEEhMKC2VyYXNlX2F0X21zGG4gASgEEiMKBmNpcGhlchgTIAEoDjITLmZvbGttb290LnYxLkNpcGhlchIQCgdzYWlkX21zGIwBIAEoBBIYCg9obGNfaW5fZXZlbnRfaWQYmAIgASgIEg8KB3N1YmplY3QYFCABKAwSDQoFaG9sZHMYFiABKA0SEgoJc2NoZWR1bGVkGKABIAEoCBIQCghrZXlfbmFtZRgXIAEoCRIUCgx3ZWJob29rX25hbWUYGCABKAkSEgoKd2ViaG9va19ieRgjIAEoDBIQCgdhbnN3ZXJzGPABIAEoDBISCglpbl90aHJlYWQY8QEgASgIEhYKDWFsc29faW5fZ3JvdXAY8gEgASgIEhYKDWFkZHNfbWVudGlvbnMY8wEgASgIEhkKEHJlbW92ZWRfbWVudGlvbnMY9AEgAygMEh8KFnJlbW92ZXNfbWVudGlvbl9vZl9hbGwY9QEgASgIEhAKB2ZvcmdldHMYzAMgASgIEg4KBWJsYW5rGM0DIAEoCBIVCgxvbmx5X2ZvcmdldHMYzgMgASgIEgwKA2tleRi0ASABKAQSDgoFZmlsZXMYtQEgAygMIikKCE1lbnRpb25zEg0KBW5hbWVkGAEgAygMEg4KBnRvX2FsbBgCIAMoDCJbCgtTZWFsZWRFbnRyeRIOCgZoZWFkZXIYASABKAwSDAoEc2FsdBgCIAEoDBIMCgRib2R5GAMgASgMEhEKCWJvZHlfaGFzaBgEIAEoDBINCgVjaGFpbhgFIAEoDCKRAgoHQ29udGVudBIMCgR0ZXh0GAEgASgJEhAKCGZhbGxiYWNrGAIgASgIEiwKC2F0dGFjaG1lbnRzGAMgAygLMhcuZm9sa21vb3QudjEuQXR0YWNobWVudBIRCglmb3J3YXJkZWQYBCABKA0SHwoEcG9sbBgFIAEoCzIRLmZvbGttb290LnYxLlBvbGwSIwoGcGFja2V0GAYgASgLMhMuZm9sa21vb3QudjEuUGFja2V0EgwKBGtpbmQYByABKAkSDAoEZGF0YRgIIAEoCRIqCgdwcmV2aWV3GJYBIAEoCzIYLmZvbGttb290LnYxLkxpbmtQcmV2aWV3EhcKDmZvcndhcmRlZF9mcm9tGPABIAEoCSJPCgtMaW5rUHJldmlldxILCgN1cmwYASABKAkSDQoFdGl0bGUYAiABKAkSEwoLZGVzY3JpcHRpb24YAyABKAkSDwoHcGljdHVyZRgEIAEoDCJICgZQYWNrZXQSEAoIZ3JlZXRpbmcYASABKAkSDQoFY2VudHMYAiABKAQSDgoGc2hhcmVzGAMgASgNEg0KBWVxdWFsGAQgASgIIlsKC1BhY2tldFJ1bGVzEgoKAmlkGAEgASgMEg0KBWNlbnRzGAIgASgEEg4KBnNoYXJlcxgDIAEoDRINCgVlcXVhbBgEIAEoCBISCgplbmRzX2F0X21zGAUgASgEImMKBFBvbGwSEAoIcXVlc3Rpb24YASABKAkSDwoHb3B0aW9ucxgCIAMoCRIPCgdzZXZlcmFsGAMgASgIEhEKCWFub255bW91cxgEIAEoCBIUCgxjbG9zZXNfYXRfbXMYBSABKAQiVgoJUG9sbFJ1bGVzEg8KB29wdGlvbnMYASABKA0SDwoHc2V2ZXJhbBgCIAEoCBIRCglhbm9ueW1vdXMYAyABKAgSFAoMY2xvc2VzX2F0X21zGAQgASgEIoACCgpBdHRhY2htZW50Eg4KBm9iamVjdBgBIAEoDBIMCgR0eXBlGAIgASgJEgwKBG5hbWUYAyABKAkSDAoEc2l6ZRgEIAEoBBINCgV3aWR0aBgFIAEoDRIOCgZoZWlnaHQYBiABKA0SEQoJdGh1bWJoYXNoGAcgASgMEhMKC2R1cmF0aW9uX21zGAggASgNEhAKCHdhdmVmb3JtGAkgASgMEhEKCXRodW1ibmFpbBgKIAEoDBIMCgNrZXkYtAEgASgMEg0KBGhhc2gYtQEgASgMEhYKDXRodW1ibmFpbF9rZXkYtgEgASgMEhcKDnRodW1ibmFpbF9oYXNoGLcBIAEoDCImCghKb2luQm9keRIMCgRuaWNrGAEgASgJEgwKBHJvbGUYAiABKA0iJgoKUmVuYW1lQm9keRIMCgRmcm9tGAEgASgJEgoKAnRvGAIgASgJIs8BCgpDcmVhdGVCb2R5EiQKBGtpbmQYASABKA4yFi5mb2xrbW9vdC52MS5Hcm91cEtpbmQSDAoEbmFtZRgCIAEoCRISCgptZW1iZXJfY2FwGAMgASgNEhkKEWhpc3RvcnlfZnJvbV9qb2luGAQgASgIEgwKBG5pY2sYBSABKAkSDAoEb3BlbhgGIAEoCBIWCg10aHJlYWRzX2FwYXJ0GPABIAEoCBIUCgttZW1iZXJzX3BpbhjxASABKAgSFAoLbWVtYmVyc19hZGQY8gEgASgIIhgKCFJvbGVCb2R5EgwKBHJvbGUYASABKA0iLQoITXV0ZUJvZHkSEAoIdW50aWxfbXMYASABKAQSDwoGcmVhc29uGKoBIAEoCSIrCgdCYW5Cb2R5EhAKCHVudGlsX21zGAEgASgEEg4KBnJlYXNvbhgCIAEoCSIwCghTbG93Qm9keRITCgtpbnRlcnZhbF9tcxgBIAEoBBIPCgZyZWFzb24YqgEgASgJIlMKC1Byb2ZpbGVCb2R5Eg8KB2NoYW5nZXMYASADKAwSLQoIc2V0dGluZ3MYAiABKAsyGy5mb2xrbW9vdC52MS5TZXR0aW5nc0NoYW5nZUoECAMQBCIrCg1Hcm91cERhdGFCb2R5EhEKBGRhdGEYAyABKAlIAIgBAUIHCgVfZGF0YSKSBAoOU2V0dGluZ3NDaGFuZ2USEQoEbmFtZRgBIAEoCUgAiAEBEhIKBXRvcGljGAIgASgJSAGIAQESGQoMYW5ub3VuY2VtZW50GAMgASgJSAKIAQESHAoUYW5ub3VuY2VtZW50X3ZlcnNpb24YBCABKAwSCwoDcGluGAUgASgEEg0KBXVucGluGAYgASgEEigKB3BpY3R1cmUYCiABKAsyFy5mb2xrbW9vdC52MS5BdHRhY2htZW50EhEKBG9wZW4YByABKAhIA4gBARIXCgptZW1iZXJfY2FwGAggASgNSASIAQESJgoFcnVsZXMYCSABKAsyFy5mb2xrbW9vdC52MS5Hcm91cFJ1bGVzEhQKB2tlZXBfbXMYbiABKARIBYgBARIaCg1rZWVwX21lc3NhZ2VzGG8gASgESAaIAQESFgoNdGhyZWFkc19hcGFydBjwASABKAgSGQoLbWVtYmVyc19waW4Y8QEgASgISAeIAQESKwoHY2FsbGVycxjyASABKA4yFC5mb2xrbW9vdC52MS5DYWxsZXJzSAiIAQFCBwoFX25hbWVCCAoGX3RvcGljQg8KDV9hbm5vdW5jZW1lbnRCBwoFX29wZW5CDQoLX21lbWJlcl9jYXBCCgoIX2tlZXBfbXNCEAoOX2tlZXBfbWVzc2FnZXNCDgoMX21lbWJlcnNfcGluQgoKCF9jYWxsZXJzImgKCkdyb3VwUnVsZXMSEwoLYWRtaW5zX3Bvc3QYASABKAgSEwoLbWVtYmVyc19hZGQYAiABKAgSFgoOZWRpdF93aXRoaW5fbXMYAyABKAQSGAoQcmVjYWxsX3dpdGhpbl9tcxgEIAEoBCKDAQoKTGlzdGVkQm9keRINCgVncm91cBgBIAEoDBIOCgZsaXN0ZWQYAiABKAgSEgoKc291cmNlX3NlcRgDIAEoBBIMCgRuYW1lGAQgASgJEhQKDHNvdXJjZV9xdWlldBgFIAEoBBIMCgRwZWVyGAYgASgMEhAKB2xlZnRfbXMYjAEgASgEIiIKBkNvdmVycxIMCgRmcm9tGAEgASgEEgoKAnRvGAIgASgEIkIKBUZsb29yEgsKA3NlcRgBIAEoBBINCgVjb3VudBgCIAEoBBINCgVjaGFpbhgDIAEoDBIOCgZhdF9hbGwYBCABKAQirAIKBEhlYWQSCwoDc2VxGAEgASgEEgsKA2hsYxgCIAEoBhINCgVjaGFpbhgDIAEoDBINCgVjb3VudBgEIAEoBBIOCgZhdF9hbGwYBSABKAQSIQoFZXBvY2gYBiABKAsyEi5mb2xrbW9vdC52MS5FcG9jaBIhCgVmbG9vchgHIAEoCzISLmZvbGttb290LnYxLkZsb29yEg8KB3ZlcnNpb24YCCABKAQSEwoLcm93c19kaWdlc3QYCSABKAwSEgoKcm93c19jb3VudBgKIAEoBBISCgp0b21ic3RvbmVzGAsgASgEEiEKBXN0YXJ0GAwgASgLMhIuZm9sa21vb3QudjEuRmxvb3ISJQoIYXJjaGl2ZWQY3AEgASgLMhIuZm9sa21vb3QudjEuRmxvb3IiSgoLQ3Vyc29yVmFsdWUSCwoDc2VxGAEgASgEEg0KBWNvdW50GAIgASgEEg4KBmF0X2FsbBgDIAEoBBIPCgZoaWRkZW4YlgEgASgEIh0KDkRlbGl2ZXJlZFZhbHVlEgsKA3NlcRgBIAEoBCLJAgoPTWVtYmVyQXV0aG9yaXR5EgsKA3NlcRgBIAEoBBIpCgZzdGF0dXMYAiABKA4yGS5mb2xrbW9vdC52MS5NZW1iZXJTdGF0dXMSHwoEcm9sZRgDIAEoDjIRLmZvbGttb290LnYxLlJvbGUSFgoObXV0ZWRfdW50aWxfbXMYBCABKAQSFAoMdmlzaWJsZV9mcm9tGAUgASgEEg0KBXF1aWV0GAYgASgEEhMKC2N1cnNvcl9iYXNlGAcgASgEEhEKCXBvc3RlZF9tcxgIIAEoBBITCgtjaGFuZ2VkX3NlcRgJIAEoBBISCgpvbmx5X2FkZGVkGAogASgIEhgKD2Jhbm5lZF91bnRpbF9tcxiqASABKAQSGQoQYmFubmVkX2FzX21lbWJlchi6ASABKAgSGgoRcmVtb3ZlZF9mcm9tX2NhbGwYvgEgASgEIo4BCgpNZW1iZXJTZWxmEgsKA2hsYxgBIAEoBhIMCgRub2RlGAIgASgNEgwKBG5pY2sYAyABKAkSDQoFbXV0ZWQYBCABKAgSDgoGcGlubmVkGAUgASgIEg4KBmhpZGRlbhgGIAEoCBIoCgZub3RpZnkYByABKA4yGC5mb2xrbW9vdC52MS5Ob3RpZnlBYm91dCJlCgtNZW1iZXJWYWx1ZRIvCglhdXRob3JpdHkYASABKAsyHC5mb2xrbW9vdC52MS5NZW1iZXJBdXRob3JpdHkSJQoEc2VsZhgCIAEoCzIXLmZvbGttb290LnYxLk1lbWJlclNlbGYilQUKCkdyb3VwVmFsdWUSCwoDc2VxGAEgASgEEiQKBGtpbmQYAiABKA4yFi5mb2xrbW9vdC52MS5Hcm91cEtpbmQSEQoJZGlzc29sdmVkGAMgASgIEhIKCm1lbWJlcl9jYXAYBCABKA0SGQoRaGlzdG9yeV9mcm9tX2pvaW4YBSABKAgSDAoEb3BlbhgGIAEoCBIUCgxtZW1iZXJfY291bnQYByABKA0SDAoEbmFtZRgIIAEoCRINCgVvd25lchgJIAEoDBIRCghpbXBvcnRlZBiMASABKAgSGgoRaW1wb3J0ZWRfbWVzc2FnZXMYmAIgASgEEg0KBXF1aWV0GAogASgEEg8KB3Nsb3dfbXMYCyABKAQSJgoFcnVsZXMYDCABKAsyFy5mb2xrbW9vdC52MS5Hcm91cFJ1bGVzEg8KB2tlZXBfbXMYbiABKAQSFQoNa2VlcF9tZXNzYWdlcxhvIAEoBBIPCgdwaWN0dXJlGA0gASgMEhIKCmFwcGxpY2FudHMYDiABKA0SDAoEZGF0YRgPIAEoCRIWCg10aHJlYWRzX2FwYXJ0GPABIAEoCBIUCgttZW1iZXJzX3BpbhjxASABKAgSJwoEY2FsbBi+ASABKAsyGC5mb2xrbW9vdC52MS5SdW5uaW5nQ2FsbBImCgdjYWxsZXJzGL8BIAEoDjIULmZvbGttb290LnYxLkNhbGxlcnMSMQoKdW5hbnN3ZXJlZBjAASABKAsyHC5mb2xrbW9vdC52MS5VbmFuc3dlcmVkQ2FsbHMSJwoDb2ZmGIQCIAMoDjIZLmZvbGttb290LnYxLkdyb3VwRmVhdHVyZRIPCgZmcm96ZW4YpAMgASgIEhMKCmZyb3plbl9obGMYpQMgASgGIkQKDEludml0ZXNWYWx1ZRIOCgZjaGFuZ2UYASABKAQSJAoHaW52aXRlcxgCIAMoCzITLmZvbGttb290LnYxLkludml0ZSLIAQoGSW52aXRlEg4KBnNlY3JldBgBIAEoDBIMCgR1c2VyGAIgASgMEgoKAmJ5GAMgASgMEhAKCHVudGlsX21zGAQgASgEEgwKBHVzZXMYBSABKA0SDAoEdXNlZBgGIAEoDRIQCghhcHByb3ZhbBgHIAEoCBIQCghhY2NvdW50cxgIIAEoCBIQCgdtYWRlX21zGPABIAEoBBIVCgxhY2NvdW50X2tpbmQY8QEgASgJEhkKEGFjY291bnRfdW50aWxfbXMY8gEgASgEIlkKCUJvdHNWYWx1ZRIOCgZjaGFuZ2UYASABKAQSLgoId2ViaG9va3MYAiADKAsyHC5mb2xrbW9vdC52MS5JbmNvbWluZ1dlYmhvb2sSDAoEYm90cxgDIAMoCSJNCg9JbmNvbWluZ1dlYmhvb2sSDAoEaGFzaBgBIAEoDBIMCgRuYW1lGAIgASgJEgoKAmJ5GAMgASgMEhIKCmNyZWF0ZWRfbXMYBCABKAQiawoOQXBwbGljYW50VmFsdWUSCwoDc2VxGAEgASgEEg0KBXF1aWV0GAIgASgEEg0KBXdhaXRzGAMgASgIEgwKBG5hbWUYBCABKAkSDgoGcmVhc29uGAUgASgJEhAKCGFza2VkX21zGAYgASgEImoKC0xpc3RlZFZhbHVlEhIKCnNvdXJjZV9zZXEYASABKAQSDgoGbGlzdGVkGAIgASgIEgwKBG5hbWUYAyABKAkSFAoMc291cmNlX3F1aWV0GAQgASgEEhMKCmpvaW5lZF9zZXEYhAIgASgEIi8KDkRlcGFydHVyZVZhbHVlEg8KB2xlZnRfbXMYASABKAQSDAoEbmFtZRgCIAEoCSLeAwoLUGVyc29uVmFsdWUSCwoDaGxjGAEgASgGEgwKBG5vZGUYAiABKA0SDAoEbmFtZRgDIAEoCRIOCgZjaG9zZW4YBCABKAgSEAoIdW5saXN0ZWQYBSABKAgSFAoMZnJpZW5kc19vbmx5GAYgASgIEhAKCGRpc2FibGVkGAcgASgIEhUKDXNpZ25lZF9vdXRfbXMYCCABKAQSCwoDc3ViGAkgASgJEg8KB3BpY3R1cmUYCiABKAwSEwoLcGljdHVyZV9obGMYCyABKAYSDgoGc3RhdHVzGAwgASgJEhIKCnN0YXR1c19obGMYDSABKAYSFwoOaGlkZXNfcmVjZWlwdHMYlgEgASgIEhUKDHJlY2VpcHRzX2hsYxiXASABKAYSDAoEZGF0YRgOIAEoCRIQCghkYXRhX2hsYxgPIAEoBhIUCgtkaXNhYmxlZF9tcxjwASABKAQSDQoEa2luZBiEAiABKAkSEQoIdW50aWxfbXMYhQIgASgEEhEKCGtpbmRfaGxjGIYCIAEoBhIrCgpxdWlldF90aW1lGPEBIAEoCzIWLmZvbGttb290LnYxLlF1aWV0VGltZRISCglxdWlldF9obGMY8gEgASgGEhIKCWVyYXNlZF9tcxi4AyABKAQibwoJUXVpZXRUaW1lEhMKC2Zyb21fbWludXRlGAEgASgNEhEKCXRvX21pbnV0ZRgCIAEoDRIMCgR6b25lGAMgASgJEhoKEnV0Y19vZmZzZXRfbWludXRlcxgEIAEoERIQCgh1bnRpbF9tcxgFIAEoBCKAAgoMQ29udGFjdFZhbHVlEg8KB2NoYW5nZWQYASABKAYSJgoEbWluZRgCIAEoCzIYLmZvbGttb290LnYxLkNvbnRhY3RIYWxmEigKBnRoZWlycxgDIAEoCzIYLmZvbGttb290LnYxLkNvbnRhY3RIYWxmEhAKCGFuc3dlcmVkGAQgASgGEg4KBnJlbWFyaxgFIAEoCRISCgpyZW1hcmtfaGxjGAYgASgGEg8KB2Jsb2NrZWQYByABKAgSEwoLYmxvY2tlZF9obGMYCCABKAYSMQoLaW52aXRhdGlvbnMYCSADKAsyHC5mb2xrbW9vdC52MS5JbnZpdGF0aW9uVmFsdWUiUAoPSW52aXRhdGlvblZhbHVlEg0KBWdyb3VwGAEgASgMEgwKBG5hbWUYAiABKAkSEAoIdW50aWxfbXMYAyABKAQSDgoGY2hhbmdlGAQgASgEIlQKC0NvbnRhY3RIYWxmEgsKA2hsYxgBIAEoBhINCgV3YW50cxgCIAEoCBIMCgR0ZXh0GAMgASgJEgwKBG5hbWUYBCABKAkSDQoFZW5kZWQYBSABKAYiDAoKVGltZXJWYWx1ZSIRCg9MYXRlSW1wb3J0VmFsdWUiHAoNU2VudEZpbGVWYWx1ZRILCgNzZXEYASABKAQi/AEKCE93blZhbHVlEg8KB2NoYW5nZWQYASABKAYSDQoFZHJhZnQYAiABKAkSDwoHZHJhZnRlZBgDIAEoBhIoCgZoaWRkZW4YBCADKAsyGC5mb2xrbW9vdC52MS5IaWRkZW5SYW5nZRIrCgdub3RpY2VzGAUgAygLMhouZm9sa21vb3QudjEuUHJpdmF0ZU5vdGljZRIWCg5tdXRlZF91bnRpbF9tcxgGIAEoBBIRCgltdXRlZF9obGMYByABKAYSDwoGZm9sZGVyGKoBIAEoCRIWCg1tYXJrZWRfdW5yZWFkGKsBIAEoCBIUCgt1bnJlYWRfZnJvbRjwASABKAQiSgoLSGlkZGVuUmFuZ2USDAoEZnJvbRgBIAEoBBIMCgRtb3JlGAIgASgEEg4KBmJlZm9yZRgDIAEoBBIPCgdjb3VudGVkGAQgASgEIqABCg1Qcml2YXRlTm90aWNlEgoKAmlkGAEgASgMEg4KBnNlbmRlchgCIAEoDBIMCgR0ZXh0GAMgASgJEg4KBmJlaGluZBgEIAEoBBINCgVhdF9tcxgFIAEoBBIQCgh1bnRpbF9tcxgGIAEoBBILCgNib3QYByABKAkSJwoFYWJvdXQYkAMgASgLMhcuZm9sa21vb3QudjEuQ2FzZU5vdGljZSLpAQoOUmVhY3Rpb25zVmFsdWUSDgoGY2hhbmdlGAEgASgEEioKBmNvdW50cxgCIAMoCzIaLmZvbGttb290LnYxLlJlYWN0aW9uQ291bnQSDgoGY2xvc2VkGAMgASgIEiQKBHBvbGwYBCABKAsyFi5mb2xrbW9vdC52MS5Qb2xsVmFsdWUSKAoGcGFja2V0GAUgASgLMhguZm9sa21vb3QudjEuUGFja2V0VmFsdWUSFAoLcmVwbGFjZWRfYnkYhAIgASgEEiUKBGNhbGwYvgEgASgLMhYuZm9sa21vb3QudjEuQ2FsbFZhbHVlIoIBCglDYWxsVmFsdWUSDgoGY2FtZXJhGAEgASgIEhMKC2Fuc3dlcmVkX21zGAIgASgEEhAKCGVuZGVkX21zGAMgASgEEg4KBnBlb3BsZRgEIAEoDRIQCghkZWNsaW5lZBgFIAEoCBIMCgRidXN5GB8gASgIEg4KBmZhaWxlZBggIAEoCCKGAQoLUnVubmluZ0NhbGwSCwoDc2VxGAEgASgEEg4KBmNhbWVyYRgCIAEoCBISCgpzdGFydGVkX21zGAMgASgEEhEKCWZvcndhcmRlchgEIAEoDRIQCghtb3ZlZF9tcxgFIAEoBBIQCghyYW5nX3NlcRgfIAEoBBIPCgdyYW5nX21zGCAgASgEIkEKD1VuYW5zd2VyZWRDYWxscxIOCgZjYWxsZXIYASABKAwSDQoFY291bnQYAiABKA0SDwoHbGFzdF9tcxgDIAEoBCKbAQoLUGFja2V0VmFsdWUSJwoFcnVsZXMYASABKAsyGC5mb2xrbW9vdC52MS5QYWNrZXRSdWxlcxInCgVzdGF0ZRgCIAEoDjIYLmZvbGttb290LnYxLlBhY2tldFN0YXRlEg0KBXRha2VuGAMgASgNEhMKC3Rha2VuX2NlbnRzGAQgASgEEhYKDnJldHVybmVkX2NlbnRzGAUgASgEImEKCVBvbGxWYWx1ZRIlCgVydWxlcxgBIAEoCzIWLmZvbGttb290LnYxLlBvbGxSdWxlcxINCgV2b3RlcxgCIAMoBBIOCgZ2b3RlcnMYAyABKAQSDgoGY2xvc2VkGAQgASgIIkAKBVRha2VuEg0KBWNlbnRzGAEgASgEEigKBnBhY2tldBgCIAEoCzIYLmZvbGttb290LnYxLlBhY2tldFZhbHVlIi0KDVJlYWN0aW9uQ291bnQSDQoFZW1vamkYASABKAkSDQoFY291bnQYAiABKAQi3AEKDVJlYWN0aW9uVmFsdWUSDgoGY2hhbmdlGAEgASgEEigKCXJlYWN0aW9ucxgCIAMoCzIVLmZvbGttb290LnYxLlJlYWN0aW9uEg8KB2Nob2ljZXMYAyADKA0SEQoJdm90ZWRfaGxjGAQgASgGEhMKC3NoYXJlX2NlbnRzGAUgASgEEhMKC3NoYXJlX2F0X21zGAYgASgEEi0KC3JpbmdfYW5zd2VyGL4BIAEoDjIXLmZvbGttb290LnYxLlJpbmdBbnN3ZXISFAoLcmluZ19kZXZpY2UYvwEgASgGIk8KDEFjY291bnRWYWx1ZRIOCgZjaGFuZ2UYASABKAQSDQoFY2VudHMYAiABKAQSIAoFaG9sZHMYAyADKAsyES5mb2xrbW9vdC52MS5Ib2xkIjkKBEhvbGQSDgoGcGFja2V0GAEgASgMEg0KBWNlbnRzGAIgASgEEhIKCmVuZHNfYXRfbXMYAyABKAQiLAoMUGF5bWVudFZhbHVlEg0KBWNlbnRzGAEgASgEEg0KBWF0X21zGAIgASgEIjcKCFJlYWN0aW9uEg0KBWVtb2ppGAEgASgJEgsKA2hsYxgCIAEoBhIPCgdyZW1vdmVkGAMgASgIItwQCgNSb3cSCwoDa2V5GAEgASgMEigKBWdyb3VwGAIgASgLMhcuZm9sa21vb3QudjEuR3JvdXBWYWx1ZUgAEioKBm1lbWJlchgDIAEoCzIYLmZvbGttb290LnYxLk1lbWJlclZhbHVlSAASKgoGY3Vyc29yGAQgASgLMhguZm9sa21vb3QudjEuQ3Vyc29yVmFsdWVIABIxCglkZWxpdmVyZWQYlgEgASgLMhsuZm9sa21vb3QudjEuRGVsaXZlcmVkVmFsdWVIABIRCgdwcm9maWxlGAUgASgMSAASKgoGbGlzdGVkGAYgASgLMhguZm9sa21vb3QudjEuTGlzdGVkVmFsdWVIABIxCglkZXBhcnR1cmUYjAEgASgLMhsuZm9sa21vb3QudjEuRGVwYXJ0dXJlVmFsdWVIABIqCgZwZXJzb24YByABKAsyGC5mb2xrbW9vdC52MS5QZXJzb25WYWx1ZUgAEiwKB2NvbnRhY3QYCCABKAsyGS5mb2xrbW9vdC52MS5Db250YWN0VmFsdWVIABIkCgNvd24YCSABKAsyFS5mb2xrbW9vdC52MS5Pd25WYWx1ZUgAEjAKCXJlYWN0aW9ucxgKIAEoCzIbLmZvbGttb290LnYxLlJlYWN0aW9uc1ZhbHVlSAASLgoIcmVhY3Rpb24YCyABKAsyGi5mb2xrbW9vdC52MS5SZWFjdGlvblZhbHVlSAASKAoFdGltZXIYbiABKAsyFy5mb2xrbW9vdC52MS5UaW1lclZhbHVlSAASNAoLbGF0ZV9pbXBvcnQYmAIgASgLMhwuZm9sa21vb3QudjEuTGF0ZUltcG9ydFZhbHVlSAASMAoJc2VudF9maWxlGJUDIAEoCzIaLmZvbGttb290LnYxLlNlbnRGaWxlVmFsdWVIABIsCgdhY2NvdW50GAwgASgLMhkuZm9sa21vb3QudjEuQWNjb3VudFZhbHVlSAASLAoHcGF5bWVudBgNIAEoCzIZLmZvbGttb290LnYxLlBheW1lbnRWYWx1ZUgAEiwKB2ludml0ZXMYDiABKAsyGS5mb2xrbW9vdC52MS5JbnZpdGVzVmFsdWVIABIwCglhcHBsaWNhbnQYDyABKAsyGy5mb2xrbW9vdC52MS5BcHBsaWNhbnRWYWx1ZUgAEiYKBHB1c2gYECABKAsyFi5mb2xrbW9vdC52MS5QdXNoVmFsdWVIABImCgRib3RzGBEgASgLMhYuZm9sa21vb3QudjEuQm90c1ZhbHVlSAASJwoEbm90ZRigASABKAsyFi5mb2xrbW9vdC52MS5Ob3RlVmFsdWVIABIvCghzdGlja2VycxihASABKAsyGi5mb2xrbW9vdC52MS5TdGlja2Vyc1ZhbHVlSAASMQoJc2NoZWR1bGVkGKIBIAEoCzIbLmZvbGttb290LnYxLlNjaGVkdWxlZFZhbHVlSAASOAoNbm90ZV92ZXJzaW9ucxijASABKAsyHi5mb2xrbW9vdC52MS5Ob3RlVmVyc2lvbnNWYWx1ZUgAEjQKC2NyZWRlbnRpYWxzGBIgASgLMh0uZm9sa21vb3QudjEuQ3JlZGVudGlhbHNWYWx1ZUgAEi4KCHNlc3Npb25zGBMgASgLMhouZm9sa21vb3QudjEuU2Vzc2lvbnNWYWx1ZUgAEi8KCGZvbGxvd2VkGPABIAEoCzIaLmZvbGttb290LnYxLkZvbGxvd2VkVmFsdWVIABIxCglmb2xsb3dlcnMY8QEgASgLMhsuZm9sa21vb3QudjEuRm9sbG93ZXJzVmFsdWVIABInCgRjYXNlGJADIAEoCzIWLmZvbGttb290LnYxLkNhc2VWYWx1ZUgAEjIKCmNhc2VfcGxhY2UYkQMgASgLMhsuZm9sa21vb3QudjEuQ2FzZVBsYWNlVmFsdWVIABI2CgxhdXRob3JfY2FzZXMYkgMgASgLMh0uZm9sa21vb3QudjEuQXV0aG9yQ2FzZXNWYWx1ZUgAEjIKCmNhc2VfY291bnQYkwMgASgLMhsuZm9sa21vb3QudjEuQ2FzZUNvdW50VmFsdWVIABI2Cgxhd2FpdGVkX2ZpbGUYlAMgASgLMh0uZm9sa21vb3QudjEuQXdhaXRlZEZpbGVWYWx1ZUgAEikKBXN3ZWVwGLgDIAEoCzIXLmZvbGttb290LnYxLlN3ZWVwVmFsdWVIABIxCglmb3Jnb3R0ZW4YuQMgASgLMhsuZm9sa21vb3QudjEuRm9yZ290dGVuVmFsdWVIABIpCgV0cmFjZRi6AyABKAsyFy5mb2xrbW9vdC52MS5UcmFjZVZhbHVlSAASMgoKZ3JvdXBfa2V5cxi0ASABKAsyGy5mb2xrbW9vdC52MS5Hcm91cEtleXNWYWx1ZUgAEjIKCmtleV9jb3BpZXMYtQEgASgLMhsuZm9sa21vb3QudjEuS2V5Q29waWVzVmFsdWVIABItCgdkZXZpY2VzGLYBIAEoCzIZLmZvbGttb290LnYxLkRldmljZXNWYWx1ZUgAEi4KCG93bl9rZXlzGLcBIAEoCzIZLmZvbGttb290LnYxLk93bktleXNWYWx1ZUgAEi4KCGtleV90cmVlGLgBIAEoCzIZLmZvbGttb290LnYxLktleVRyZWVWYWx1ZUgAEicKBHBhcnQY3AEgASgLMhYuZm9sa21vb3QudjEuUGFydFZhbHVlSAASKQoFbGlua3MY3QEgASgLMhcuZm9sa21vb3QudjEuTGlua3NWYWx1ZUgAEjIKCnN0YWxlX3BhcnQY3gEgASgLMhsuZm9sa21vb3QudjEuU3RhbGVQYXJ0VmFsdWVIAEIHCgV2YWx1ZSI0CglUb21ic3RvbmUSCwoDa2V5GAEgASgMEgsKA3NlcRgCIAEoBBINCgVxdWlldBgDIAEoBCraAgoES2luZBIUChBLSU5EX1VOU1BFQ0lGSUVEEAASEAoMS0lORF9NRVNTQUdFEAESDwoLS0lORF9BQ1RJT04QAhINCglLSU5EX0pPSU4QAxIOCgpLSU5EX0xFQVZFEAQSDwoLS0lORF9SRU5BTUUQBRIPCgtLSU5EX05PVElDRRAGEg8KC0tJTkRfQ1JFQVRFEAcSDQoJS0lORF9ST0xFEAgSDQoJS0lORF9NVVRFEAkSDAoIS0lORF9CQU4QChIOCgpLSU5EX1VOQkFOEAsSEAoMS0lORF9QUk9GSUxFEAwSDQoJS0lORF9FRElUEA0SDwoLS0lORF9SRUNBTEwQDhIRCg1LSU5EX0RJU1NPTFZFEA8SDwoLS0lORF9MSVNURUQQEBINCglLSU5EX1NMT1cQERIOCgpLSU5EX1JFS0VZEBQiBAgSEBIiBAgTEBMiBAgZEBkiBAgaEBoqKQoGQ2lwaGVyEg8KC0NJUEhFUl9OT05FEAASDgoKQ0lQSEVSX01MUxABKmkKCUdyb3VwS2luZBIaChZHUk9VUF9LSU5EX1VOU1BFQ0lGSUVEEAASFAoQR1JPVVBfS0lORF9HUk9VUBABEhUKEUdST1VQX0tJTkRfRElSRUNUEAISEwoPR1JPVVBfS0lORF9TRUxGEAMqcgoMTWVtYmVyU3RhdHVzEhYKEk1FTUJFUl9TVEFUVVNfTk9ORRAAEhgKFE1FTUJFUl9TVEFUVVNfTUVNQkVSEAESFgoSTUVNQkVSX1NUQVRVU19MRUZUEAISGAoUTUVNQkVSX1NUQVRVU19CQU5ORUQQAypaCgRSb2xlEg0KCVJPTEVfTk9ORRAAEhIKDlJPTEVfUkVBRF9PTkxZEAESDwoLUk9MRV9NRU1CRVIQAhIOCgpST0xFX0FETUlOEAMSDgoKUk9MRV9PV05FUhAEKnIKC05vdGlmeUFib3V0EhgKFE5PVElGWV9BQk9VVF9ERUZBVUxUEAASFAoQTk9USUZZX0FCT1VUX0FMTBABEhkKFU5PVElGWV9BQk9VVF9NRU5USU9OUxACEhgKFE5PVElGWV9BQk9VVF9OT1RISU5HEAMqggIKDEdyb3VwRmVhdHVyZRIdChlHUk9VUF9GRUFUVVJFX1VOU1BFQ0lGSUVEEAASFwoTR1JPVVBfRkVBVFVSRV9QT0xMUxABEhkKFUdST1VQX0ZFQVRVUkVfUEFDS0VUUxACEhcKE0dST1VQX0ZFQVRVUkVfTk9URVMQAxIaChZHUk9VUF9GRUFUVVJFX1NUSUNLRVJTEAQSGAoUR1JPVVBfRkVBVFVSRV9USU1FUlMQBRIZChVHUk9VUF9GRUFUVVJFX1RIUkVBRFMQBhIcChhHUk9VUF9GRUFUVVJFX1NDSEVEVUxJTkcQBxIXChNHUk9VUF9GRUFUVVJFX0ZJTEVTEAgqSAoHQ2FsbGVycxIVChFDQUxMRVJTX0VWRVJZQk9EWRAAEhIKDkNBTExFUlNfQURNSU5TEAESEgoOQ0FMTEVSU19OT0JPRFkQAipWCgpSaW5nQW5zd2VyEhQKEFJJTkdfQU5TV0VSX05PTkUQABIYChRSSU5HX0FOU1dFUl9BQ0NFUFRFRBABEhgKFFJJTkdfQU5TV0VSX0RFQ0xJTkVEEAIqbwoLUGFja2V0U3RhdGUSGAoUUEFDS0VUX1NUQVRFX1dBSVRJTkcQABIVChFQQUNLRVRfU1RBVEVfT1BFThABEhYKElBBQ0tFVF9TVEFURV9FTkRFRBACEhcKE1BBQ0tFVF9TVEFURV9VTlBBSUQQA2IGcHJvdG8z", [file_folkmoot_v1_accounts, file_folkmoot_v1_archive, file_folkmoot_v1_erasure, file_folkmoot_v1_keys, file_folkmoot_v1_push, file_folkmoot_v1_reports, file_folkmoot_v1_notes, file_folkmoot_v1_scheduled, file_folkmoot_v1_stickers, file_folkmoot_v1_threads]);
+    file_folkmoot_v1_entry = /* @__PURE__ */ fileDesc("Chdmb2xrbW9vdC92MS9lbnRyeS5wcm90bxILZm9sa21vb3QudjEiKQoFRXBvY2gSEgoKZ2VuZXJhdGlvbhgBIAEoDRIMCgR0ZXJtGAIgASgEIukGCgtFbnRyeUhlYWRlchILCgNzZXEYASABKAQSCwoDaGxjGAIgASgGEiEKBWVwb2NoGAMgASgLMhIuZm9sa21vb3QudjEuRXBvY2gSCgoCaWQYBCABKAwSHwoEa2luZBgFIAEoDjIRLmZvbGttb290LnYxLktpbmQSDgoGc2VuZGVyGAYgASgMEgwKBG5pY2sYByABKAkSDgoGZGV2aWNlGAggASgGEhUKDWNsaWVudF9tc2dfaWQYCSABKAwSEQoJY291bnRhYmxlGAogASgIEg0KBWNvdW50GAsgASgEEg4KBmF0X2FsbBgMIAEoBBIUCgxtZW50aW9uc19hbGwYDSABKAgSEAoIbWVudGlvbnMYDiADKAwSDgoGdGhyZWFkGA8gASgEEg4KBnRhcmdldBgQIAEoBBIQCghyZXBseV90bxgRIAEoBBIVCg1leHBpcmVzX2F0X21zGBIgASgEEhMKC2VyYXNlX2F0X21zGG4gASgEEiMKBmNpcGhlchgTIAEoDjITLmZvbGttb290LnYxLkNpcGhlchIQCgdzYWlkX21zGIwBIAEoBBIYCg9obGNfaW5fZXZlbnRfaWQYmAIgASgIEg8KB3N1YmplY3QYFCABKAwSDQoFaG9sZHMYFiABKA0SEgoJc2NoZWR1bGVkGKABIAEoCBIQCghrZXlfbmFtZRgXIAEoCRIUCgx3ZWJob29rX25hbWUYGCABKAkSEgoKd2ViaG9va19ieRgjIAEoDBIQCgdhbnN3ZXJzGPABIAEoDBISCglpbl90aHJlYWQY8QEgASgIEhYKDWFsc29faW5fZ3JvdXAY8gEgASgIEhYKDWFkZHNfbWVudGlvbnMY8wEgASgIEhkKEHJlbW92ZWRfbWVudGlvbnMY9AEgAygMEh8KFnJlbW92ZXNfbWVudGlvbl9vZl9hbGwY9QEgASgIEhAKB2ZvcmdldHMYzAMgASgIEg4KBWJsYW5rGM0DIAEoCBIVCgxvbmx5X2ZvcmdldHMYzgMgASgIEioKCXN0cmVhbWluZxj0AyABKA4yFi5mb2xrbW9vdC52MS5TdHJlYW1pbmcSHQoUZm9sbG93c19pbnRlcnJ1cHRpb24YkgQgASgIEgwKA2tleRi0ASABKAQSDgoFZmlsZXMYtQEgAygMIikKCE1lbnRpb25zEg0KBW5hbWVkGAEgAygMEg4KBnRvX2FsbBgCIAMoDCJbCgtTZWFsZWRFbnRyeRIOCgZoZWFkZXIYASABKAwSDAoEc2FsdBgCIAEoDBIMCgRib2R5GAMgASgMEhEKCWJvZHlfaGFzaBgEIAEoDBINCgVjaGFpbhgFIAEoDCKRAgoHQ29udGVudBIMCgR0ZXh0GAEgASgJEhAKCGZhbGxiYWNrGAIgASgIEiwKC2F0dGFjaG1lbnRzGAMgAygLMhcuZm9sa21vb3QudjEuQXR0YWNobWVudBIRCglmb3J3YXJkZWQYBCABKA0SHwoEcG9sbBgFIAEoCzIRLmZvbGttb290LnYxLlBvbGwSIwoGcGFja2V0GAYgASgLMhMuZm9sa21vb3QudjEuUGFja2V0EgwKBGtpbmQYByABKAkSDAoEZGF0YRgIIAEoCRIqCgdwcmV2aWV3GJYBIAEoCzIYLmZvbGttb290LnYxLkxpbmtQcmV2aWV3EhcKDmZvcndhcmRlZF9mcm9tGPABIAEoCSJPCgtMaW5rUHJldmlldxILCgN1cmwYASABKAkSDQoFdGl0bGUYAiABKAkSEwoLZGVzY3JpcHRpb24YAyABKAkSDwoHcGljdHVyZRgEIAEoDCJICgZQYWNrZXQSEAoIZ3JlZXRpbmcYASABKAkSDQoFY2VudHMYAiABKAQSDgoGc2hhcmVzGAMgASgNEg0KBWVxdWFsGAQgASgIIlsKC1BhY2tldFJ1bGVzEgoKAmlkGAEgASgMEg0KBWNlbnRzGAIgASgEEg4KBnNoYXJlcxgDIAEoDRINCgVlcXVhbBgEIAEoCBISCgplbmRzX2F0X21zGAUgASgEImMKBFBvbGwSEAoIcXVlc3Rpb24YASABKAkSDwoHb3B0aW9ucxgCIAMoCRIPCgdzZXZlcmFsGAMgASgIEhEKCWFub255bW91cxgEIAEoCBIUCgxjbG9zZXNfYXRfbXMYBSABKAQiVgoJUG9sbFJ1bGVzEg8KB29wdGlvbnMYASABKA0SDwoHc2V2ZXJhbBgCIAEoCBIRCglhbm9ueW1vdXMYAyABKAgSFAoMY2xvc2VzX2F0X21zGAQgASgEIoACCgpBdHRhY2htZW50Eg4KBm9iamVjdBgBIAEoDBIMCgR0eXBlGAIgASgJEgwKBG5hbWUYAyABKAkSDAoEc2l6ZRgEIAEoBBINCgV3aWR0aBgFIAEoDRIOCgZoZWlnaHQYBiABKA0SEQoJdGh1bWJoYXNoGAcgASgMEhMKC2R1cmF0aW9uX21zGAggASgNEhAKCHdhdmVmb3JtGAkgASgMEhEKCXRodW1ibmFpbBgKIAEoDBIMCgNrZXkYtAEgASgMEg0KBGhhc2gYtQEgASgMEhYKDXRodW1ibmFpbF9rZXkYtgEgASgMEhcKDnRodW1ibmFpbF9oYXNoGLcBIAEoDCImCghKb2luQm9keRIMCgRuaWNrGAEgASgJEgwKBHJvbGUYAiABKA0iJgoKUmVuYW1lQm9keRIMCgRmcm9tGAEgASgJEgoKAnRvGAIgASgJIs8BCgpDcmVhdGVCb2R5EiQKBGtpbmQYASABKA4yFi5mb2xrbW9vdC52MS5Hcm91cEtpbmQSDAoEbmFtZRgCIAEoCRISCgptZW1iZXJfY2FwGAMgASgNEhkKEWhpc3RvcnlfZnJvbV9qb2luGAQgASgIEgwKBG5pY2sYBSABKAkSDAoEb3BlbhgGIAEoCBIWCg10aHJlYWRzX2FwYXJ0GPABIAEoCBIUCgttZW1iZXJzX3BpbhjxASABKAgSFAoLbWVtYmVyc19hZGQY8gEgASgIIhgKCFJvbGVCb2R5EgwKBHJvbGUYASABKA0iLQoITXV0ZUJvZHkSEAoIdW50aWxfbXMYASABKAQSDwoGcmVhc29uGKoBIAEoCSIrCgdCYW5Cb2R5EhAKCHVudGlsX21zGAEgASgEEg4KBnJlYXNvbhgCIAEoCSIwCghTbG93Qm9keRITCgtpbnRlcnZhbF9tcxgBIAEoBBIPCgZyZWFzb24YqgEgASgJIlMKC1Byb2ZpbGVCb2R5Eg8KB2NoYW5nZXMYASADKAwSLQoIc2V0dGluZ3MYAiABKAsyGy5mb2xrbW9vdC52MS5TZXR0aW5nc0NoYW5nZUoECAMQBCIrCg1Hcm91cERhdGFCb2R5EhEKBGRhdGEYAyABKAlIAIgBAUIHCgVfZGF0YSL0BAoOU2V0dGluZ3NDaGFuZ2USEQoEbmFtZRgBIAEoCUgAiAEBEhIKBXRvcGljGAIgASgJSAGIAQESGQoMYW5ub3VuY2VtZW50GAMgASgJSAKIAQESHAoUYW5ub3VuY2VtZW50X3ZlcnNpb24YBCABKAwSCwoDcGluGAUgASgEEg0KBXVucGluGAYgASgEEigKB3BpY3R1cmUYCiABKAsyFy5mb2xrbW9vdC52MS5BdHRhY2htZW50EhEKBG9wZW4YByABKAhIA4gBARIXCgptZW1iZXJfY2FwGAggASgNSASIAQESJgoFcnVsZXMYCSABKAsyFy5mb2xrbW9vdC52MS5Hcm91cFJ1bGVzEhQKB2tlZXBfbXMYbiABKARIBYgBARIaCg1rZWVwX21lc3NhZ2VzGG8gASgESAaIAQESFgoNdGhyZWFkc19hcGFydBjwASABKAgSGQoLbWVtYmVyc19waW4Y8QEgASgISAeIAQESKwoHY2FsbGVycxjyASABKA4yFC5mb2xrbW9vdC52MS5DYWxsZXJzSAiIAQESFwoJd2F0Y2hhYmxlGPQDIAEoCEgJiAEBEiEKE21lbWJlcnNfc2VuZF92YWx1ZXMY9QMgASgISAqIAQFCBwoFX25hbWVCCAoGX3RvcGljQg8KDV9hbm5vdW5jZW1lbnRCBwoFX29wZW5CDQoLX21lbWJlcl9jYXBCCgoIX2tlZXBfbXNCEAoOX2tlZXBfbWVzc2FnZXNCDgoMX21lbWJlcnNfcGluQgoKCF9jYWxsZXJzQgwKCl93YXRjaGFibGVCFgoUX21lbWJlcnNfc2VuZF92YWx1ZXMiaAoKR3JvdXBSdWxlcxITCgthZG1pbnNfcG9zdBgBIAEoCBITCgttZW1iZXJzX2FkZBgCIAEoCBIWCg5lZGl0X3dpdGhpbl9tcxgDIAEoBBIYChByZWNhbGxfd2l0aGluX21zGAQgASgEIoMBCgpMaXN0ZWRCb2R5Eg0KBWdyb3VwGAEgASgMEg4KBmxpc3RlZBgCIAEoCBISCgpzb3VyY2Vfc2VxGAMgASgEEgwKBG5hbWUYBCABKAkSFAoMc291cmNlX3F1aWV0GAUgASgEEgwKBHBlZXIYBiABKAwSEAoHbGVmdF9tcxiMASABKAQiIgoGQ292ZXJzEgwKBGZyb20YASABKAQSCgoCdG8YAiABKAQiQgoFRmxvb3ISCwoDc2VxGAEgASgEEg0KBWNvdW50GAIgASgEEg0KBWNoYWluGAMgASgMEg4KBmF0X2FsbBgEIAEoBCKsAgoESGVhZBILCgNzZXEYASABKAQSCwoDaGxjGAIgASgGEg0KBWNoYWluGAMgASgMEg0KBWNvdW50GAQgASgEEg4KBmF0X2FsbBgFIAEoBBIhCgVlcG9jaBgGIAEoCzISLmZvbGttb290LnYxLkVwb2NoEiEKBWZsb29yGAcgASgLMhIuZm9sa21vb3QudjEuRmxvb3ISDwoHdmVyc2lvbhgIIAEoBBITCgtyb3dzX2RpZ2VzdBgJIAEoDBISCgpyb3dzX2NvdW50GAogASgEEhIKCnRvbWJzdG9uZXMYCyABKAQSIQoFc3RhcnQYDCABKAsyEi5mb2xrbW9vdC52MS5GbG9vchIlCghhcmNoaXZlZBjcASABKAsyEi5mb2xrbW9vdC52MS5GbG9vciJKCgtDdXJzb3JWYWx1ZRILCgNzZXEYASABKAQSDQoFY291bnQYAiABKAQSDgoGYXRfYWxsGAMgASgEEg8KBmhpZGRlbhiWASABKAQiHQoORGVsaXZlcmVkVmFsdWUSCwoDc2VxGAEgASgEIskCCg9NZW1iZXJBdXRob3JpdHkSCwoDc2VxGAEgASgEEikKBnN0YXR1cxgCIAEoDjIZLmZvbGttb290LnYxLk1lbWJlclN0YXR1cxIfCgRyb2xlGAMgASgOMhEuZm9sa21vb3QudjEuUm9sZRIWCg5tdXRlZF91bnRpbF9tcxgEIAEoBBIUCgx2aXNpYmxlX2Zyb20YBSABKAQSDQoFcXVpZXQYBiABKAQSEwoLY3Vyc29yX2Jhc2UYByABKAQSEQoJcG9zdGVkX21zGAggASgEEhMKC2NoYW5nZWRfc2VxGAkgASgEEhIKCm9ubHlfYWRkZWQYCiABKAgSGAoPYmFubmVkX3VudGlsX21zGKoBIAEoBBIZChBiYW5uZWRfYXNfbWVtYmVyGLoBIAEoCBIaChFyZW1vdmVkX2Zyb21fY2FsbBi+ASABKAQijgEKCk1lbWJlclNlbGYSCwoDaGxjGAEgASgGEgwKBG5vZGUYAiABKA0SDAoEbmljaxgDIAEoCRINCgVtdXRlZBgEIAEoCBIOCgZwaW5uZWQYBSABKAgSDgoGaGlkZGVuGAYgASgIEigKBm5vdGlmeRgHIAEoDjIYLmZvbGttb290LnYxLk5vdGlmeUFib3V0ImUKC01lbWJlclZhbHVlEi8KCWF1dGhvcml0eRgBIAEoCzIcLmZvbGttb290LnYxLk1lbWJlckF1dGhvcml0eRIlCgRzZWxmGAIgASgLMhcuZm9sa21vb3QudjEuTWVtYmVyU2VsZiLHBQoKR3JvdXBWYWx1ZRILCgNzZXEYASABKAQSJAoEa2luZBgCIAEoDjIWLmZvbGttb290LnYxLkdyb3VwS2luZBIRCglkaXNzb2x2ZWQYAyABKAgSEgoKbWVtYmVyX2NhcBgEIAEoDRIZChFoaXN0b3J5X2Zyb21fam9pbhgFIAEoCBIMCgRvcGVuGAYgASgIEhQKDG1lbWJlcl9jb3VudBgHIAEoDRIMCgRuYW1lGAggASgJEg0KBW93bmVyGAkgASgMEhEKCGltcG9ydGVkGIwBIAEoCBIaChFpbXBvcnRlZF9tZXNzYWdlcxiYAiABKAQSDQoFcXVpZXQYCiABKAQSDwoHc2xvd19tcxgLIAEoBBImCgVydWxlcxgMIAEoCzIXLmZvbGttb290LnYxLkdyb3VwUnVsZXMSDwoHa2VlcF9tcxhuIAEoBBIVCg1rZWVwX21lc3NhZ2VzGG8gASgEEg8KB3BpY3R1cmUYDSABKAwSEgoKYXBwbGljYW50cxgOIAEoDRIMCgRkYXRhGA8gASgJEhYKDXRocmVhZHNfYXBhcnQY8AEgASgIEhQKC21lbWJlcnNfcGluGPEBIAEoCBInCgRjYWxsGL4BIAEoCzIYLmZvbGttb290LnYxLlJ1bm5pbmdDYWxsEiYKB2NhbGxlcnMYvwEgASgOMhQuZm9sa21vb3QudjEuQ2FsbGVycxIxCgp1bmFuc3dlcmVkGMABIAEoCzIcLmZvbGttb290LnYxLlVuYW5zd2VyZWRDYWxscxInCgNvZmYYhAIgAygOMhkuZm9sa21vb3QudjEuR3JvdXBGZWF0dXJlEg8KBmZyb3plbhikAyABKAgSEwoKZnJvemVuX2hsYxilAyABKAYSEgoJd2F0Y2hhYmxlGPQDIAEoCBIcChNtZW1iZXJzX3NlbmRfdmFsdWVzGPUDIAEoCCJECgxJbnZpdGVzVmFsdWUSDgoGY2hhbmdlGAEgASgEEiQKB2ludml0ZXMYAiADKAsyEy5mb2xrbW9vdC52MS5JbnZpdGUiyAEKBkludml0ZRIOCgZzZWNyZXQYASABKAwSDAoEdXNlchgCIAEoDBIKCgJieRgDIAEoDBIQCgh1bnRpbF9tcxgEIAEoBBIMCgR1c2VzGAUgASgNEgwKBHVzZWQYBiABKA0SEAoIYXBwcm92YWwYByABKAgSEAoIYWNjb3VudHMYCCABKAgSEAoHbWFkZV9tcxjwASABKAQSFQoMYWNjb3VudF9raW5kGPEBIAEoCRIZChBhY2NvdW50X3VudGlsX21zGPIBIAEoBCJZCglCb3RzVmFsdWUSDgoGY2hhbmdlGAEgASgEEi4KCHdlYmhvb2tzGAIgAygLMhwuZm9sa21vb3QudjEuSW5jb21pbmdXZWJob29rEgwKBGJvdHMYAyADKAkiTQoPSW5jb21pbmdXZWJob29rEgwKBGhhc2gYASABKAwSDAoEbmFtZRgCIAEoCRIKCgJieRgDIAEoDBISCgpjcmVhdGVkX21zGAQgASgEImsKDkFwcGxpY2FudFZhbHVlEgsKA3NlcRgBIAEoBBINCgVxdWlldBgCIAEoBBINCgV3YWl0cxgDIAEoCBIMCgRuYW1lGAQgASgJEg4KBnJlYXNvbhgFIAEoCRIQCghhc2tlZF9tcxgGIAEoBCJqCgtMaXN0ZWRWYWx1ZRISCgpzb3VyY2Vfc2VxGAEgASgEEg4KBmxpc3RlZBgCIAEoCBIMCgRuYW1lGAMgASgJEhQKDHNvdXJjZV9xdWlldBgEIAEoBBITCgpqb2luZWRfc2VxGIQCIAEoBCIvCg5EZXBhcnR1cmVWYWx1ZRIPCgdsZWZ0X21zGAEgASgEEgwKBG5hbWUYAiABKAki3gMKC1BlcnNvblZhbHVlEgsKA2hsYxgBIAEoBhIMCgRub2RlGAIgASgNEgwKBG5hbWUYAyABKAkSDgoGY2hvc2VuGAQgASgIEhAKCHVubGlzdGVkGAUgASgIEhQKDGZyaWVuZHNfb25seRgGIAEoCBIQCghkaXNhYmxlZBgHIAEoCBIVCg1zaWduZWRfb3V0X21zGAggASgEEgsKA3N1YhgJIAEoCRIPCgdwaWN0dXJlGAogASgMEhMKC3BpY3R1cmVfaGxjGAsgASgGEg4KBnN0YXR1cxgMIAEoCRISCgpzdGF0dXNfaGxjGA0gASgGEhcKDmhpZGVzX3JlY2VpcHRzGJYBIAEoCBIVCgxyZWNlaXB0c19obGMYlwEgASgGEgwKBGRhdGEYDiABKAkSEAoIZGF0YV9obGMYDyABKAYSFAoLZGlzYWJsZWRfbXMY8AEgASgEEg0KBGtpbmQYhAIgASgJEhEKCHVudGlsX21zGIUCIAEoBBIRCghraW5kX2hsYxiGAiABKAYSKwoKcXVpZXRfdGltZRjxASABKAsyFi5mb2xrbW9vdC52MS5RdWlldFRpbWUSEgoJcXVpZXRfaGxjGPIBIAEoBhISCgllcmFzZWRfbXMYuAMgASgEIm8KCVF1aWV0VGltZRITCgtmcm9tX21pbnV0ZRgBIAEoDRIRCgl0b19taW51dGUYAiABKA0SDAoEem9uZRgDIAEoCRIaChJ1dGNfb2Zmc2V0X21pbnV0ZXMYBCABKBESEAoIdW50aWxfbXMYBSABKAQigAIKDENvbnRhY3RWYWx1ZRIPCgdjaGFuZ2VkGAEgASgGEiYKBG1pbmUYAiABKAsyGC5mb2xrbW9vdC52MS5Db250YWN0SGFsZhIoCgZ0aGVpcnMYAyABKAsyGC5mb2xrbW9vdC52MS5Db250YWN0SGFsZhIQCghhbnN3ZXJlZBgEIAEoBhIOCgZyZW1hcmsYBSABKAkSEgoKcmVtYXJrX2hsYxgGIAEoBhIPCgdibG9ja2VkGAcgASgIEhMKC2Jsb2NrZWRfaGxjGAggASgGEjEKC2ludml0YXRpb25zGAkgAygLMhwuZm9sa21vb3QudjEuSW52aXRhdGlvblZhbHVlIlAKD0ludml0YXRpb25WYWx1ZRINCgVncm91cBgBIAEoDBIMCgRuYW1lGAIgASgJEhAKCHVudGlsX21zGAMgASgEEg4KBmNoYW5nZRgEIAEoBCJUCgtDb250YWN0SGFsZhILCgNobGMYASABKAYSDQoFd2FudHMYAiABKAgSDAoEdGV4dBgDIAEoCRIMCgRuYW1lGAQgASgJEg0KBWVuZGVkGAUgASgGIgwKClRpbWVyVmFsdWUiEQoPTGF0ZUltcG9ydFZhbHVlIhwKDVNlbnRGaWxlVmFsdWUSCwoDc2VxGAEgASgEIvwBCghPd25WYWx1ZRIPCgdjaGFuZ2VkGAEgASgGEg0KBWRyYWZ0GAIgASgJEg8KB2RyYWZ0ZWQYAyABKAYSKAoGaGlkZGVuGAQgAygLMhguZm9sa21vb3QudjEuSGlkZGVuUmFuZ2USKwoHbm90aWNlcxgFIAMoCzIaLmZvbGttb290LnYxLlByaXZhdGVOb3RpY2USFgoObXV0ZWRfdW50aWxfbXMYBiABKAQSEQoJbXV0ZWRfaGxjGAcgASgGEg8KBmZvbGRlchiqASABKAkSFgoNbWFya2VkX3VucmVhZBirASABKAgSFAoLdW5yZWFkX2Zyb20Y8AEgASgEIkoKC0hpZGRlblJhbmdlEgwKBGZyb20YASABKAQSDAoEbW9yZRgCIAEoBBIOCgZiZWZvcmUYAyABKAQSDwoHY291bnRlZBgEIAEoBCKgAQoNUHJpdmF0ZU5vdGljZRIKCgJpZBgBIAEoDBIOCgZzZW5kZXIYAiABKAwSDAoEdGV4dBgDIAEoCRIOCgZiZWhpbmQYBCABKAQSDQoFYXRfbXMYBSABKAQSEAoIdW50aWxfbXMYBiABKAQSCwoDYm90GAcgASgJEicKBWFib3V0GJADIAEoCzIXLmZvbGttb290LnYxLkNhc2VOb3RpY2Ui6QEKDlJlYWN0aW9uc1ZhbHVlEg4KBmNoYW5nZRgBIAEoBBIqCgZjb3VudHMYAiADKAsyGi5mb2xrbW9vdC52MS5SZWFjdGlvbkNvdW50Eg4KBmNsb3NlZBgDIAEoCBIkCgRwb2xsGAQgASgLMhYuZm9sa21vb3QudjEuUG9sbFZhbHVlEigKBnBhY2tldBgFIAEoCzIYLmZvbGttb290LnYxLlBhY2tldFZhbHVlEhQKC3JlcGxhY2VkX2J5GIQCIAEoBBIlCgRjYWxsGL4BIAEoCzIWLmZvbGttb290LnYxLkNhbGxWYWx1ZSKCAQoJQ2FsbFZhbHVlEg4KBmNhbWVyYRgBIAEoCBITCgthbnN3ZXJlZF9tcxgCIAEoBBIQCghlbmRlZF9tcxgDIAEoBBIOCgZwZW9wbGUYBCABKA0SEAoIZGVjbGluZWQYBSABKAgSDAoEYnVzeRgfIAEoCBIOCgZmYWlsZWQYICABKAgihgEKC1J1bm5pbmdDYWxsEgsKA3NlcRgBIAEoBBIOCgZjYW1lcmEYAiABKAgSEgoKc3RhcnRlZF9tcxgDIAEoBBIRCglmb3J3YXJkZXIYBCABKA0SEAoIbW92ZWRfbXMYBSABKAQSEAoIcmFuZ19zZXEYHyABKAQSDwoHcmFuZ19tcxggIAEoBCJBCg9VbmFuc3dlcmVkQ2FsbHMSDgoGY2FsbGVyGAEgASgMEg0KBWNvdW50GAIgASgNEg8KB2xhc3RfbXMYAyABKAQimwEKC1BhY2tldFZhbHVlEicKBXJ1bGVzGAEgASgLMhguZm9sa21vb3QudjEuUGFja2V0UnVsZXMSJwoFc3RhdGUYAiABKA4yGC5mb2xrbW9vdC52MS5QYWNrZXRTdGF0ZRINCgV0YWtlbhgDIAEoDRITCgt0YWtlbl9jZW50cxgEIAEoBBIWCg5yZXR1cm5lZF9jZW50cxgFIAEoBCJhCglQb2xsVmFsdWUSJQoFcnVsZXMYASABKAsyFi5mb2xrbW9vdC52MS5Qb2xsUnVsZXMSDQoFdm90ZXMYAiADKAQSDgoGdm90ZXJzGAMgASgEEg4KBmNsb3NlZBgEIAEoCCJACgVUYWtlbhINCgVjZW50cxgBIAEoBBIoCgZwYWNrZXQYAiABKAsyGC5mb2xrbW9vdC52MS5QYWNrZXRWYWx1ZSItCg1SZWFjdGlvbkNvdW50Eg0KBWVtb2ppGAEgASgJEg0KBWNvdW50GAIgASgEItwBCg1SZWFjdGlvblZhbHVlEg4KBmNoYW5nZRgBIAEoBBIoCglyZWFjdGlvbnMYAiADKAsyFS5mb2xrbW9vdC52MS5SZWFjdGlvbhIPCgdjaG9pY2VzGAMgAygNEhEKCXZvdGVkX2hsYxgEIAEoBhITCgtzaGFyZV9jZW50cxgFIAEoBBITCgtzaGFyZV9hdF9tcxgGIAEoBBItCgtyaW5nX2Fuc3dlchi+ASABKA4yFy5mb2xrbW9vdC52MS5SaW5nQW5zd2VyEhQKC3JpbmdfZGV2aWNlGL8BIAEoBiI3CghSZWFjdGlvbhINCgVlbW9qaRgBIAEoCRILCgNobGMYAiABKAYSDwoHcmVtb3ZlZBgDIAEoCCLcEAoDUm93EgsKA2tleRgBIAEoDBIoCgVncm91cBgCIAEoCzIXLmZvbGttb290LnYxLkdyb3VwVmFsdWVIABIqCgZtZW1iZXIYAyABKAsyGC5mb2xrbW9vdC52MS5NZW1iZXJWYWx1ZUgAEioKBmN1cnNvchgEIAEoCzIYLmZvbGttb290LnYxLkN1cnNvclZhbHVlSAASMQoJZGVsaXZlcmVkGJYBIAEoCzIbLmZvbGttb290LnYxLkRlbGl2ZXJlZFZhbHVlSAASEQoHcHJvZmlsZRgFIAEoDEgAEioKBmxpc3RlZBgGIAEoCzIYLmZvbGttb290LnYxLkxpc3RlZFZhbHVlSAASMQoJZGVwYXJ0dXJlGIwBIAEoCzIbLmZvbGttb290LnYxLkRlcGFydHVyZVZhbHVlSAASKgoGcGVyc29uGAcgASgLMhguZm9sa21vb3QudjEuUGVyc29uVmFsdWVIABIsCgdjb250YWN0GAggASgLMhkuZm9sa21vb3QudjEuQ29udGFjdFZhbHVlSAASJAoDb3duGAkgASgLMhUuZm9sa21vb3QudjEuT3duVmFsdWVIABIwCglyZWFjdGlvbnMYCiABKAsyGy5mb2xrbW9vdC52MS5SZWFjdGlvbnNWYWx1ZUgAEi4KCHJlYWN0aW9uGAsgASgLMhouZm9sa21vb3QudjEuUmVhY3Rpb25WYWx1ZUgAEigKBXRpbWVyGG4gASgLMhcuZm9sa21vb3QudjEuVGltZXJWYWx1ZUgAEjQKC2xhdGVfaW1wb3J0GJgCIAEoCzIcLmZvbGttb290LnYxLkxhdGVJbXBvcnRWYWx1ZUgAEjAKCXNlbnRfZmlsZRiVAyABKAsyGi5mb2xrbW9vdC52MS5TZW50RmlsZVZhbHVlSAASLAoHYWNjb3VudBgMIAEoCzIZLmZvbGttb290LnYxLkFjY291bnRWYWx1ZUgAEiwKB3BheW1lbnQYDSABKAsyGS5mb2xrbW9vdC52MS5QYXltZW50VmFsdWVIABIsCgdpbnZpdGVzGA4gASgLMhkuZm9sa21vb3QudjEuSW52aXRlc1ZhbHVlSAASMAoJYXBwbGljYW50GA8gASgLMhsuZm9sa21vb3QudjEuQXBwbGljYW50VmFsdWVIABImCgRwdXNoGBAgASgLMhYuZm9sa21vb3QudjEuUHVzaFZhbHVlSAASJgoEYm90cxgRIAEoCzIWLmZvbGttb290LnYxLkJvdHNWYWx1ZUgAEicKBG5vdGUYoAEgASgLMhYuZm9sa21vb3QudjEuTm90ZVZhbHVlSAASLwoIc3RpY2tlcnMYoQEgASgLMhouZm9sa21vb3QudjEuU3RpY2tlcnNWYWx1ZUgAEjEKCXNjaGVkdWxlZBiiASABKAsyGy5mb2xrbW9vdC52MS5TY2hlZHVsZWRWYWx1ZUgAEjgKDW5vdGVfdmVyc2lvbnMYowEgASgLMh4uZm9sa21vb3QudjEuTm90ZVZlcnNpb25zVmFsdWVIABI0CgtjcmVkZW50aWFscxgSIAEoCzIdLmZvbGttb290LnYxLkNyZWRlbnRpYWxzVmFsdWVIABIuCghzZXNzaW9ucxgTIAEoCzIaLmZvbGttb290LnYxLlNlc3Npb25zVmFsdWVIABIvCghmb2xsb3dlZBjwASABKAsyGi5mb2xrbW9vdC52MS5Gb2xsb3dlZFZhbHVlSAASMQoJZm9sbG93ZXJzGPEBIAEoCzIbLmZvbGttb290LnYxLkZvbGxvd2Vyc1ZhbHVlSAASJwoEY2FzZRiQAyABKAsyFi5mb2xrbW9vdC52MS5DYXNlVmFsdWVIABIyCgpjYXNlX3BsYWNlGJEDIAEoCzIbLmZvbGttb290LnYxLkNhc2VQbGFjZVZhbHVlSAASNgoMYXV0aG9yX2Nhc2VzGJIDIAEoCzIdLmZvbGttb290LnYxLkF1dGhvckNhc2VzVmFsdWVIABIyCgpjYXNlX2NvdW50GJMDIAEoCzIbLmZvbGttb290LnYxLkNhc2VDb3VudFZhbHVlSAASNgoMYXdhaXRlZF9maWxlGJQDIAEoCzIdLmZvbGttb290LnYxLkF3YWl0ZWRGaWxlVmFsdWVIABIpCgVzd2VlcBi4AyABKAsyFy5mb2xrbW9vdC52MS5Td2VlcFZhbHVlSAASMQoJZm9yZ290dGVuGLkDIAEoCzIbLmZvbGttb290LnYxLkZvcmdvdHRlblZhbHVlSAASKQoFdHJhY2UYugMgASgLMhcuZm9sa21vb3QudjEuVHJhY2VWYWx1ZUgAEjIKCmdyb3VwX2tleXMYtAEgASgLMhsuZm9sa21vb3QudjEuR3JvdXBLZXlzVmFsdWVIABIyCgprZXlfY29waWVzGLUBIAEoCzIbLmZvbGttb290LnYxLktleUNvcGllc1ZhbHVlSAASLQoHZGV2aWNlcxi2ASABKAsyGS5mb2xrbW9vdC52MS5EZXZpY2VzVmFsdWVIABIuCghvd25fa2V5cxi3ASABKAsyGS5mb2xrbW9vdC52MS5Pd25LZXlzVmFsdWVIABIuCghrZXlfdHJlZRi4ASABKAsyGS5mb2xrbW9vdC52MS5LZXlUcmVlVmFsdWVIABInCgRwYXJ0GNwBIAEoCzIWLmZvbGttb290LnYxLlBhcnRWYWx1ZUgAEikKBWxpbmtzGN0BIAEoCzIXLmZvbGttb290LnYxLkxpbmtzVmFsdWVIABIyCgpzdGFsZV9wYXJ0GN4BIAEoCzIbLmZvbGttb290LnYxLlN0YWxlUGFydFZhbHVlSABCBwoFdmFsdWUiNAoJVG9tYnN0b25lEgsKA2tleRgBIAEoDBILCgNzZXEYAiABKAQSDQoFcXVpZXQYAyABKAQq2gIKBEtpbmQSFAoQS0lORF9VTlNQRUNJRklFRBAAEhAKDEtJTkRfTUVTU0FHRRABEg8KC0tJTkRfQUNUSU9OEAISDQoJS0lORF9KT0lOEAMSDgoKS0lORF9MRUFWRRAEEg8KC0tJTkRfUkVOQU1FEAUSDwoLS0lORF9OT1RJQ0UQBhIPCgtLSU5EX0NSRUFURRAHEg0KCUtJTkRfUk9MRRAIEg0KCUtJTkRfTVVURRAJEgwKCEtJTkRfQkFOEAoSDgoKS0lORF9VTkJBThALEhAKDEtJTkRfUFJPRklMRRAMEg0KCUtJTkRfRURJVBANEg8KC0tJTkRfUkVDQUxMEA4SEQoNS0lORF9ESVNTT0xWRRAPEg8KC0tJTkRfTElTVEVEEBASDQoJS0lORF9TTE9XEBESDgoKS0lORF9SRUtFWRAUIgQIEhASIgQIExATIgQIGRAZIgQIGhAaKikKBkNpcGhlchIPCgtDSVBIRVJfTk9ORRAAEg4KCkNJUEhFUl9NTFMQASppCglHcm91cEtpbmQSGgoWR1JPVVBfS0lORF9VTlNQRUNJRklFRBAAEhQKEEdST1VQX0tJTkRfR1JPVVAQARIVChFHUk9VUF9LSU5EX0RJUkVDVBACEhMKD0dST1VQX0tJTkRfU0VMRhADKnIKDE1lbWJlclN0YXR1cxIWChJNRU1CRVJfU1RBVFVTX05PTkUQABIYChRNRU1CRVJfU1RBVFVTX01FTUJFUhABEhYKEk1FTUJFUl9TVEFUVVNfTEVGVBACEhgKFE1FTUJFUl9TVEFUVVNfQkFOTkVEEAMqWgoEUm9sZRINCglST0xFX05PTkUQABISCg5ST0xFX1JFQURfT05MWRABEg8KC1JPTEVfTUVNQkVSEAISDgoKUk9MRV9BRE1JThADEg4KClJPTEVfT1dORVIQBCpyCgtOb3RpZnlBYm91dBIYChROT1RJRllfQUJPVVRfREVGQVVMVBAAEhQKEE5PVElGWV9BQk9VVF9BTEwQARIZChVOT1RJRllfQUJPVVRfTUVOVElPTlMQAhIYChROT1RJRllfQUJPVVRfTk9USElORxADKoICCgxHcm91cEZlYXR1cmUSHQoZR1JPVVBfRkVBVFVSRV9VTlNQRUNJRklFRBAAEhcKE0dST1VQX0ZFQVRVUkVfUE9MTFMQARIZChVHUk9VUF9GRUFUVVJFX1BBQ0tFVFMQAhIXChNHUk9VUF9GRUFUVVJFX05PVEVTEAMSGgoWR1JPVVBfRkVBVFVSRV9TVElDS0VSUxAEEhgKFEdST1VQX0ZFQVRVUkVfVElNRVJTEAUSGQoVR1JPVVBfRkVBVFVSRV9USFJFQURTEAYSHAoYR1JPVVBfRkVBVFVSRV9TQ0hFRFVMSU5HEAcSFwoTR1JPVVBfRkVBVFVSRV9GSUxFUxAIKkgKB0NhbGxlcnMSFQoRQ0FMTEVSU19FVkVSWUJPRFkQABISCg5DQUxMRVJTX0FETUlOUxABEhIKDkNBTExFUlNfTk9CT0RZEAIqVgoKUmluZ0Fuc3dlchIUChBSSU5HX0FOU1dFUl9OT05FEAASGAoUUklOR19BTlNXRVJfQUNDRVBURUQQARIYChRSSU5HX0FOU1dFUl9ERUNMSU5FRBACKm8KC1BhY2tldFN0YXRlEhgKFFBBQ0tFVF9TVEFURV9XQUlUSU5HEAASFQoRUEFDS0VUX1NUQVRFX09QRU4QARIWChJQQUNLRVRfU1RBVEVfRU5ERUQQAhIXChNQQUNLRVRfU1RBVEVfVU5QQUlEEANiBnByb3RvMw", [file_folkmoot_v1_accounts, file_folkmoot_v1_archive, file_folkmoot_v1_balances, file_folkmoot_v1_erasure, file_folkmoot_v1_keys, file_folkmoot_v1_live, file_folkmoot_v1_push, file_folkmoot_v1_reports, file_folkmoot_v1_notes, file_folkmoot_v1_scheduled, file_folkmoot_v1_stickers, file_folkmoot_v1_threads]);
     EntryHeaderSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_entry, 1);
     SealedEntrySchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_entry, 3);
     ContentSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_entry, 4);
@@ -4029,7 +4648,7 @@ var init_invites_pb = __esm({
     "use strict";
     init_codegenv2();
     init_entry_pb();
-    file_folkmoot_v1_invites = /* @__PURE__ */ fileDesc("Chlmb2xrbW9vdC92MS9pbnZpdGVzLnByb3RvEgtmb2xrbW9vdC52MSItCgxQcmV2aWV3R3JvdXASDQoFZ3JvdXAYASABKAwSDgoGc2VjcmV0GAIgASgMIn4KDEdyb3VwUHJldmlldxINCgVncm91cBgBIAEoDBIMCgRuYW1lGAIgASgJEg8KB3BpY3R1cmUYAyABKAwSDwoHbWVtYmVycxgEIAEoDRIQCghhcHByb3ZhbBgFIAEoCBIOCgZtZW1iZXIYBiABKAgSDQoFYXNrZWQYByABKAgiRQoGSm9pbkJ5Eg0KBWdyb3VwGAEgASgMEg4KBnNlY3JldBgCIAEoDBIMCgRuaWNrGAMgASgJEg4KBnJlYXNvbhgEIAEoCSIzCgZKb2luZWQSDQoFZ3JvdXAYASABKAwSCwoDc2VxGAIgASgEEg0KBWFza2VkGAMgASgIIsMBCgxDaGFuZ2VJbnZpdGUSDQoFZ3JvdXAYASABKAwSDgoGc2VjcmV0GAIgASgMEgwKBHVzZXIYAyABKAwSEAoIdmFsaWRfbXMYBCABKAQSDAoEdXNlcxgFIAEoDRIQCghhcHByb3ZhbBgGIAEoCBIQCgh3aXRoZHJhdxgHIAEoCBIQCghhY2NvdW50cxgIIAEoCBIVCgxhY2NvdW50X2tpbmQY8AEgASgJEhkKEGFjY291bnRfdW50aWxfbXMY8QEgASgEIikKCkdldEludml0ZXMSDQoFZ3JvdXAYASABKAwSDAoEcGFnZRgCIAEoDCJpCgdJbnZpdGVzEiQKB2ludml0ZXMYASADKAsyEy5mb2xrbW9vdC52MS5JbnZpdGUSKgoKYXBwbGljYW50cxgCIAMoCzIWLmZvbGttb290LnYxLkFwcGxpY2FudBIMCgRuZXh0GAMgASgMIkkKCUFwcGxpY2FudBIMCgR1c2VyGAEgASgMEgwKBG5hbWUYAiABKAkSDgoGcmVhc29uGAMgASgJEhAKCGFza2VkX21zGAQgASgEIjsKD0Fuc3dlckFwcGxpY2FudBINCgVncm91cBgBIAEoDBIMCgR1c2VyGAIgASgMEgsKA2FkZBgDIAEoCGIGcHJvdG8z", [file_folkmoot_v1_entry]);
+    file_folkmoot_v1_invites = /* @__PURE__ */ fileDesc("Chlmb2xrbW9vdC92MS9pbnZpdGVzLnByb3RvEgtmb2xrbW9vdC52MSItCgxQcmV2aWV3R3JvdXASDQoFZ3JvdXAYASABKAwSDgoGc2VjcmV0GAIgASgMIpIBCgxHcm91cFByZXZpZXcSDQoFZ3JvdXAYASABKAwSDAoEbmFtZRgCIAEoCRIPCgdwaWN0dXJlGAMgASgMEg8KB21lbWJlcnMYBCABKA0SEAoIYXBwcm92YWwYBSABKAgSDgoGbWVtYmVyGAYgASgIEg0KBWFza2VkGAcgASgIEhIKCXdhdGNoYWJsZRiIBCABKAgiRQoGSm9pbkJ5Eg0KBWdyb3VwGAEgASgMEg4KBnNlY3JldBgCIAEoDBIMCgRuaWNrGAMgASgJEg4KBnJlYXNvbhgEIAEoCSIzCgZKb2luZWQSDQoFZ3JvdXAYASABKAwSCwoDc2VxGAIgASgEEg0KBWFza2VkGAMgASgIIsMBCgxDaGFuZ2VJbnZpdGUSDQoFZ3JvdXAYASABKAwSDgoGc2VjcmV0GAIgASgMEgwKBHVzZXIYAyABKAwSEAoIdmFsaWRfbXMYBCABKAQSDAoEdXNlcxgFIAEoDRIQCghhcHByb3ZhbBgGIAEoCBIQCgh3aXRoZHJhdxgHIAEoCBIQCghhY2NvdW50cxgIIAEoCBIVCgxhY2NvdW50X2tpbmQY8AEgASgJEhkKEGFjY291bnRfdW50aWxfbXMY8QEgASgEIikKCkdldEludml0ZXMSDQoFZ3JvdXAYASABKAwSDAoEcGFnZRgCIAEoDCJpCgdJbnZpdGVzEiQKB2ludml0ZXMYASADKAsyEy5mb2xrbW9vdC52MS5JbnZpdGUSKgoKYXBwbGljYW50cxgCIAMoCzIWLmZvbGttb290LnYxLkFwcGxpY2FudBIMCgRuZXh0GAMgASgMIkkKCUFwcGxpY2FudBIMCgR1c2VyGAEgASgMEgwKBG5hbWUYAiABKAkSDgoGcmVhc29uGAMgASgJEhAKCGFza2VkX21zGAQgASgEIjsKD0Fuc3dlckFwcGxpY2FudBINCgVncm91cBgBIAEoDBIMCgR1c2VyGAIgASgMEgsKA2FkZBgDIAEoCGIGcHJvdG8z", [file_folkmoot_v1_entry]);
     PreviewGroupSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_invites, 0);
     JoinBySchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_invites, 2);
     ChangeInviteSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_invites, 4);
@@ -4111,7 +4730,7 @@ var init_team_pb = __esm({
 });
 
 // src/gen/folkmoot/v1/client_pb.ts
-var file_folkmoot_v1_client, ClientFrameSchema, ServerFrameSchema, ErrorSchema, HelloSchema, ResumeSchema, WelcomeSchema, PingSchema, FindEdgesSchema, RoundTripSchema, SendSchema, ActivateSchema, DeactivateSchema, HistorySchema, MarkReadSchema, GetCursorsSchema, GetReceiptsSchema, GetReadersSchema, GetMessagesSchema, PreviewLinkSchema, GetPeopleSchema, GetDetailsSchema, UpdateDetailsSchema, FindUserSchema, GetMembersSchema, WatchPresenceSchema, TypingSchema, CreateGroupSchema, OpenDirectSchema, GetBanSchema, GetGroupSchema, ListGroupsSchema, GetUnreadSchema, UnreadSchema, GetSettingsSchema, SetGroupDataSchema, ChangeSettingsSchema, UpdateSelfSchema;
+var file_folkmoot_v1_client, ClientFrameSchema, ServerFrameSchema, ErrorSchema, HelloSchema, ResumeSchema, WelcomeSchema, PingSchema, FindEdgesSchema, RoundTripSchema, SendSchema, ActivateSchema, DeactivateSchema, HistorySchema, MarkReadSchema, GetCursorsSchema, GetReceiptsSchema, GetReadersSchema, GetMessagesSchema, PreviewLinkSchema, GetPeopleSchema, GetDetailsSchema, UpdateDetailsSchema, FindUserSchema, GetMembersSchema, WatchPresenceSchema, TypingSchema, CreateGroupSchema, OpenDirectSchema, GetBanSchema, GetGroupSchema, ListGroupsSchema, GroupsSchema, GetUnreadSchema, UnreadSchema, GetSettingsSchema, SetGroupDataSchema, ChangeSettingsSchema, UpdateSelfSchema;
 var init_client_pb = __esm({
   "src/gen/folkmoot/v1/client_pb.ts"() {
     "use strict";
@@ -4122,6 +4741,7 @@ var init_client_pb = __esm({
     init_entry_pb();
     init_invites_pb();
     init_keys_pb();
+    init_live_pb();
     init_nearby_pb();
     init_own_pb();
     init_push_pb();
@@ -4133,7 +4753,7 @@ var init_client_pb = __esm({
     init_stickers_pb();
     init_team_pb();
     init_threads_pb();
-    file_folkmoot_v1_client = /* @__PURE__ */ fileDesc("Chhmb2xrbW9vdC92MS9jbGllbnQucHJvdG8SC2ZvbGttb290LnYxIrAiCgtDbGllbnRGcmFtZRIKCgJpZBgBIAEoBBIjCgVoZWxsbxgCIAEoCzISLmZvbGttb290LnYxLkhlbGxvSAASIQoEcGluZxgDIAEoCzIRLmZvbGttb290LnYxLlBpbmdIABIhCgRzZW5kGAQgASgLMhEuZm9sa21vb3QudjEuU2VuZEgAEikKCGFjdGl2YXRlGAUgASgLMhUuZm9sa21vb3QudjEuQWN0aXZhdGVIABItCgpkZWFjdGl2YXRlGAYgASgLMhcuZm9sa21vb3QudjEuRGVhY3RpdmF0ZUgAEicKB2hpc3RvcnkYByABKAsyFC5mb2xrbW9vdC52MS5IaXN0b3J5SAASKgoJbWFya19yZWFkGAggASgLMhUuZm9sa21vb3QudjEuTWFya1JlYWRIABIuCgtnZXRfY3Vyc29ycxgJIAEoCzIXLmZvbGttb290LnYxLkdldEN1cnNvcnNIABIuCgtnZXRfbWVtYmVycxgKIAEoCzIXLmZvbGttb290LnYxLkdldE1lbWJlcnNIABIwCgxjcmVhdGVfZ3JvdXAYCyABKAsyGC5mb2xrbW9vdC52MS5DcmVhdGVHcm91cEgAEioKCWdldF9ncm91cBgMIAEoCzIVLmZvbGttb290LnYxLkdldEdyb3VwSAASLgoLbGlzdF9ncm91cHMYDSABKAsyFy5mb2xrbW9vdC52MS5MaXN0R3JvdXBzSAASLgoLZ2V0X3Byb2ZpbGUYDiABKAsyFy5mb2xrbW9vdC52MS5HZXRQcm9maWxlSAASNAoOdXBkYXRlX3Byb2ZpbGUYDyABKAsyGi5mb2xrbW9vdC52MS5VcGRhdGVQcm9maWxlSAASJwoHZ29vZGJ5ZRgQIAEoCzIULmZvbGttb290LnYxLkdvb2RieWVIABIuCgtvcGVuX2RpcmVjdBgRIAEoCzIXLmZvbGttb290LnYxLk9wZW5EaXJlY3RIABIuCgt1cGRhdGVfc2VsZhgSIAEoCzIXLmZvbGttb290LnYxLlVwZGF0ZVNlbGZIABIuCgtkaWdlc3Rfcm93cxgTIAEoCzIXLmZvbGttb290LnYxLkRpZ2VzdFJvd3NIABIsCgpnZXRfdW5yZWFkGBQgASgLMhYuZm9sa21vb3QudjEuR2V0VW5yZWFkSAASMAoMZ2V0X3JlY2VpcHRzGBUgASgLMhguZm9sa21vb3QudjEuR2V0UmVjZWlwdHNIABIuCgtnZXRfcmVhZGVycxgWIAEoCzIXLmZvbGttb290LnYxLkdldFJlYWRlcnNIABI0Cg53YXRjaF9wcmVzZW5jZRgXIAEoCzIaLmZvbGttb290LnYxLldhdGNoUHJlc2VuY2VIABIlCgZ0eXBpbmcYGCABKAsyEy5mb2xrbW9vdC52MS5UeXBpbmdIABIsCgpmaW5kX2VkZ2VzGBkgASgLMhYuZm9sa21vb3QudjEuRmluZEVkZ2VzSAASKAoIcmVhY3RfdG8YGiABKAsyFC5mb2xrbW9vdC52MS5SZWFjdFRvSAASMgoNZ2V0X3Jlc3BvbnNlcxgbIAEoCzIZLmZvbGttb290LnYxLkdldFJlc3BvbnNlc0gAEjAKDGdldF9yZWFjdG9ycxgcIAEoCzIYLmZvbGttb290LnYxLkdldFJlYWN0b3JzSAASMAoMZ2V0X21lc3NhZ2VzGB0gASgLMhguZm9sa21vb3QudjEuR2V0TWVzc2FnZXNIABIxCgxwcmV2aWV3X2xpbmsYlgEgASgLMhguZm9sa21vb3QudjEuUHJldmlld0xpbmtIABImCgZzZWFyY2gYggEgASgLMhMuZm9sa21vb3QudjEuU2VhcmNoSAASLAoKZ2V0X3Blb3BsZRgeIAEoCzIWLmZvbGttb290LnYxLkdldFBlb3BsZUgAEioKCWZpbmRfdXNlchgfIAEoCzIVLmZvbGttb290LnYxLkZpbmRVc2VySAASKAoIc2V0X2NhcmQYICABKAsyFC5mb2xrbW9vdC52MS5TZXRDYXJkSAASJgoHdm90ZV9pbhghIAEoCzITLmZvbGttb290LnYxLlZvdGVJbkgAEigKCGVuZF9wb2xsGCIgASgLMhQuZm9sa21vb3QudjEuRW5kUG9sbEgAEjAKDGdldF9zZXR0aW5ncxgjIAEoCzIYLmZvbGttb290LnYxLkdldFNldHRpbmdzSAASNgoPY2hhbmdlX3NldHRpbmdzGCQgASgLMhsuZm9sa21vb3QudjEuQ2hhbmdlU2V0dGluZ3NIABIzCg5zZXRfZ3JvdXBfZGF0YRgqIAEoCzIZLmZvbGttb290LnYxLlNldEdyb3VwRGF0YUgAEi4KC2dldF9kZXRhaWxzGCsgASgLMhcuZm9sa21vb3QudjEuR2V0RGV0YWlsc0gAEjQKDnVwZGF0ZV9kZXRhaWxzGCwgASgLMhouZm9sa21vb3QudjEuVXBkYXRlRGV0YWlsc0gAEi4KC3NlbmRfcGFja2V0GC0gASgLMhcuZm9sa21vb3QudjEuU2VuZFBhY2tldEgAEiwKCnRha2Vfc2hhcmUYLiABKAsyFi5mb2xrbW9vdC52MS5UYWtlU2hhcmVIABIuCgtnZXRfYmFsYW5jZRgvIAEoCzIXLmZvbGttb290LnYxLkdldEJhbGFuY2VIABI0Cg51cGRhdGVfY29udGFjdBgoIAEoCzIaLmZvbGttb290LnYxLlVwZGF0ZUNvbnRhY3RIABIwCgxnZXRfY29udGFjdHMYKSABKAsyGC5mb2xrbW9vdC52MS5HZXRDb250YWN0c0gAEiwKCnVwZGF0ZV9vd24YMiABKAsyFi5mb2xrbW9vdC52MS5VcGRhdGVPd25IABImCgdnZXRfb3duGDMgASgLMhMuZm9sa21vb3QudjEuR2V0T3duSAASLgoLdGVsbF9tZW1iZXIYNCABKAsyFy5mb2xrbW9vdC52MS5UZWxsTWVtYmVySAASMgoNcHJldmlld19ncm91cBg3IAEoCzIZLmZvbGttb290LnYxLlByZXZpZXdHcm91cEgAEiYKB2pvaW5fYnkYOCABKAsyEy5mb2xrbW9vdC52MS5Kb2luQnlIABIyCg1jaGFuZ2VfaW52aXRlGDkgASgLMhkuZm9sa21vb3QudjEuQ2hhbmdlSW52aXRlSAASLgoLZ2V0X2ludml0ZXMYOiABKAsyFy5mb2xrbW9vdC52MS5HZXRJbnZpdGVzSAASOAoQYW5zd2VyX2FwcGxpY2FudBg7IAEoCzIcLmZvbGttb290LnYxLkFuc3dlckFwcGxpY2FudEgAEiEKBG1lZXQYPCABKAsyES5mb2xrbW9vdC52MS5NZWV0SAASMgoNZW50ZXJfbWVldGluZxg9IAEoCzIZLmZvbGttb290LnYxLkVudGVyTWVldGluZ0gAEjIKDWxlYXZlX21lZXRpbmcYPiABKAsyGS5mb2xrbW9vdC52MS5MZWF2ZU1lZXRpbmdIABIoCghnZXRfcHVzaBg/IAEoCzIULmZvbGttb290LnYxLkdldFB1c2hIABIoCghzZXRfcHVzaBhAIAEoCzIULmZvbGttb290LnYxLlNldFB1c2hIABIoCghnZXRfYm90cxhBIAEoCzIULmZvbGttb290LnYxLkdldEJvdHNIABI0Cg5jcmVhdGVfd2ViaG9vaxhCIAEoCzIaLmZvbGttb290LnYxLkNyZWF0ZVdlYmhvb2tIABI0Cg5yZXZva2Vfd2ViaG9vaxhDIAEoCzIaLmZvbGttb290LnYxLlJldm9rZVdlYmhvb2tIABIrCglnZXRfbm90ZXMYoAEgASgLMhUuZm9sa21vb3QudjEuR2V0Tm90ZXNIABIpCghnZXRfbm90ZRihASABKAsyFC5mb2xrbW9vdC52MS5HZXROb3RlSAASLQoKd3JpdGVfbm90ZRiiASABKAsyFi5mb2xrbW9vdC52MS5Xcml0ZU5vdGVIABIvCgtkZWxldGVfbm90ZRijASABKAsyFy5mb2xrbW9vdC52MS5EZWxldGVOb3RlSAASMQoMZ2V0X3N0aWNrZXJzGKQBIAEoCzIYLmZvbGttb290LnYxLkdldFN0aWNrZXJzSAASLwoLYWRkX3N0aWNrZXIYpQEgASgLMhcuZm9sa21vb3QudjEuQWRkU3RpY2tlckgAEjUKDnJlbW92ZV9zdGlja2VyGKYBIAEoCzIaLmZvbGttb290LnYxLlJlbW92ZVN0aWNrZXJIABIzCg1nZXRfc2NoZWR1bGVkGKcBIAEoCzIZLmZvbGttb290LnYxLkdldFNjaGVkdWxlZEgAEioKCHNjaGVkdWxlGKgBIAEoCzIVLmZvbGttb290LnYxLlNjaGVkdWxlSAASLgoKcmVzY2hlZHVsZRipASABKAsyFy5mb2xrbW9vdC52MS5SZXNjaGVkdWxlSAASNQoOZWRpdF9zY2hlZHVsZWQYqgEgASgLMhouZm9sa21vb3QudjEuRWRpdFNjaGVkdWxlZEgAEigKCHNldF9hd2F5GCUgASgLMhQuZm9sa21vb3QudjEuU2V0QXdheUgAEi8KC21hcmtfdGhyZWFkGPABIAEoCzIXLmZvbGttb290LnYxLk1hcmtUaHJlYWRIABIrCglnZXRfaW5ib3gY8QEgASgLMhUuZm9sa21vb3QudjEuR2V0SW5ib3hIABIzCg1nZXRfZGlyZWN0b3J5GPIBIAEoCzIZLmZvbGttb290LnYxLkdldERpcmVjdG9yeUgAEicKB2dldF9iYW4Y8wEgASgLMhMuZm9sa21vb3QudjEuR2V0QmFuSAASLwoLc2VuZF9yZXBvcnQYkAMgASgLMhcuZm9sa21vb3QudjEuU2VuZFJlcG9ydEgAEjMKDWFuc3dlcl9ub3RpY2UYkQMgASgLMhkuZm9sa21vb3QudjEuQW5zd2VyTm90aWNlSAASJAoFcmVrZXkYtAEgASgLMhIuZm9sa21vb3QudjEuUmVrZXlIABI0Cg5nZXRfZ3JvdXBfa2V5cxi1ASABKAsyGS5mb2xrbW9vdC52MS5HZXRHcm91cEtleXNIABI0Cg5nZXRfa2V5X2NvcGllcxi2ASABKAsyGS5mb2xrbW9vdC52MS5HZXRLZXlDb3BpZXNIABI0Cg5naXZlX3VwX2xlYXZlcxi3ASABKAsyGS5mb2xrbW9vdC52MS5HaXZlVXBMZWF2ZXNIABIvCgtnZXRfZGV2aWNlcxi4ASABKAsyFy5mb2xrbW9vdC52MS5HZXREZXZpY2VzSAASMAoMZ2V0X293bl9rZXlzGLkBIAEoCzIXLmZvbGttb290LnYxLkdldE93bktleXNIABIvCgtzZXRfZGV2aWNlcxi6ASABKAsyFy5mb2xrbW9vdC52MS5TZXREZXZpY2VzSAASOwoRcmVwb3J0X3VucmVhZGFibGUYuwEgASgLMh0uZm9sa21vb3QudjEuUmVwb3J0VW5yZWFkYWJsZUgAEi0KCnN0YXJ0X2NhbGwYvgEgASgLMhYuZm9sa21vb3QudjEuU3RhcnRDYWxsSAASLwoLYW5zd2VyX3JpbmcYvwEgASgLMhcuZm9sa21vb3QudjEuQW5zd2VyUmluZ0gAEisKCWpvaW5fY2FsbBjAASABKAsyFS5mb2xrbW9vdC52MS5Kb2luQ2FsbEgAEi0KCmxlYXZlX2NhbGwYwQEgASgLMhYuZm9sa21vb3QudjEuTGVhdmVDYWxsSAASKQoIZ2V0X2NhbGwYwgEgASgLMhQuZm9sa21vb3QudjEuR2V0Q2FsbEgAQgkKB3JlcXVlc3Qi3RcKC1NlcnZlckZyYW1lEgoKAmlkGAEgASgEEiMKBWVycm9yGAIgASgLMhIuZm9sa21vb3QudjEuRXJyb3JIABInCgd3ZWxjb21lGAMgASgLMhQuZm9sa21vb3QudjEuV2VsY29tZUgAEiEKBHBvbmcYBCABKAsyES5mb2xrbW9vdC52MS5Qb25nSAASIQoEc2VudBgFIAEoCzIRLmZvbGttb290LnYxLlNlbnRIABIrCglhY3RpdmF0ZWQYBiABKAsyFi5mb2xrbW9vdC52MS5BY3RpdmF0ZWRIABIdCgJvaxgHIAEoCzIPLmZvbGttb290LnYxLk9rSAASJAoDbG9nGAggASgLMhUuZm9sa21vb3QudjEuTG9nU2xpY2VIABInCgdjdXJzb3JzGAkgASgLMhQuZm9sa21vb3QudjEuQ3Vyc29yc0gAEicKB21lbWJlcnMYCiABKAsyFC5mb2xrbW9vdC52MS5NZW1iZXJzSAASMgoNZ3JvdXBfY3JlYXRlZBgLIAEoCzIZLmZvbGttb290LnYxLkdyb3VwQ3JlYXRlZEgAEicKBWdyb3VwGAwgASgLMhYuZm9sa21vb3QudjEuR3JvdXBJbmZvSAASJQoGZ3JvdXBzGA0gASgLMhMuZm9sa21vb3QudjEuR3JvdXBzSAASJwoHcHJvZmlsZRgOIAEoCzIULmZvbGttb290LnYxLlByb2ZpbGVIABIlCgZkaWdlc3QYDyABKAsyEy5mb2xrbW9vdC52MS5EaWdlc3RIABIlCgZ1bnJlYWQYECABKAsyEy5mb2xrbW9vdC52MS5VbnJlYWRIABIpCghyZWNlaXB0cxgRIAEoCzIVLmZvbGttb290LnYxLlJlY2VpcHRzSAASJwoHcmVhZGVycxgSIAEoCzIULmZvbGttb290LnYxLlJlYWRlcnNIABIrCglwcmVzZW5jZXMYEyABKAsyFi5mb2xrbW9vdC52MS5QcmVzZW5jZXNIABIjCgVlZGdlcxgUIAEoCzISLmZvbGttb290LnYxLkVkZ2VzSAASKwoJcmVzcG9uc2VzGBUgASgLMhYuZm9sa21vb3QudjEuUmVzcG9uc2VzSAASKQoIcmVhY3RvcnMYFiABKAsyFS5mb2xrbW9vdC52MS5SZWFjdG9yc0gAEikKCG1lc3NhZ2VzGBcgASgLMhUuZm9sa21vb3QudjEuTWVzc2FnZXNIABIxCgxsaW5rX3ByZXZpZXcYlgEgASgLMhguZm9sa21vb3QudjEuTGlua1ByZXZpZXdIABI1Cg5zZWFyY2hfcmVzdWx0cxiCASABKAsyGi5mb2xrbW9vdC52MS5TZWFyY2hSZXN1bHRzSAASJQoGcGVvcGxlGBggASgLMhMuZm9sa21vb3QudjEuUGVvcGxlSAASKQoIc2V0dGluZ3MYGSABKAsyFS5mb2xrbW9vdC52MS5TZXR0aW5nc0gAEiUKA293bhgaIAEoCzIWLmZvbGttb290LnYxLk93blN0YXRlc0gAEiMKBXRha2VuGB0gASgLMhIuZm9sa21vb3QudjEuVGFrZW5IABInCgdiYWxhbmNlGB4gASgLMhQuZm9sa21vb3QudjEuQmFsYW5jZUgAEikKCGNvbnRhY3RzGBsgASgLMhUuZm9sa21vb3QudjEuQ29udGFjdHNIABIyCg1ncm91cF9wcmV2aWV3GDMgASgLMhkuZm9sa21vb3QudjEuR3JvdXBQcmV2aWV3SAASJQoGam9pbmVkGDQgASgLMhMuZm9sa21vb3QudjEuSm9pbmVkSAASJwoHaW52aXRlcxg1IAEoCzIULmZvbGttb290LnYxLkludml0ZXNIABInCgdtZWV0aW5nGDggASgLMhQuZm9sa21vb3QudjEuTWVldGluZ0gAEiwKCnB1c2hfb2ZmZXIYOSABKAsyFi5mb2xrbW9vdC52MS5QdXNoT2ZmZXJIABIsCgpncm91cF9ib3RzGDogASgLMhYuZm9sa21vb3QudjEuR3JvdXBCb3RzSAASJAoFbm90ZXMYoAEgASgLMhIuZm9sa21vb3QudjEuTm90ZXNIABIvCghzdGlja2VycxihASABKAsyGi5mb2xrbW9vdC52MS5TdGlja2Vyc1ZhbHVlSAASMQoJc2NoZWR1bGVkGKIBIAEoCzIbLmZvbGttb290LnYxLlNjaGVkdWxlZFZhbHVlSAASLgoLbmV3X3dlYmhvb2sYOyABKAsyFy5mb2xrbW9vdC52MS5OZXdXZWJob29rSAASJAoFaW5ib3gY8AEgASgLMhIuZm9sa21vb3QudjEuSW5ib3hIABIsCglkaXJlY3RvcnkY8QEgASgLMhYuZm9sa21vb3QudjEuRGlyZWN0b3J5SAASIAoDYmFuGPIBIAEoCzIQLmZvbGttb290LnYxLkJhbkgAEi0KCmdyb3VwX2tleXMYtAEgASgLMhYuZm9sa21vb3QudjEuR3JvdXBLZXlzSAASLQoKa2V5X2NvcGllcxi1ASABKAsyFi5mb2xrbW9vdC52MS5LZXlDb3BpZXNIABIoCgdkZXZpY2VzGLYBIAEoCzIULmZvbGttb290LnYxLkRldmljZXNIABIpCghvd25fa2V5cxi3ASABKAsyFC5mb2xrbW9vdC52MS5Pd25LZXlzSAASKwoJY2FsbF9zZWF0GL4BIAEoCzIVLmZvbGttb290LnYxLkNhbGxTZWF0SAASJgoEY2FsbBi/ASABKAsyFS5mb2xrbW9vdC52MS5DYWxsSW5mb0gAEiUKBm1hcmtlZBhSIAEoCzITLmZvbGttb290LnYxLk1hcmtlZEgAEhIKCGRlZmxhdGVkGFEgASgMSAASJwoHZGVsaXZlchggIAEoCzIULmZvbGttb290LnYxLkRlbGl2ZXJIABIhCgRidW1wGCEgASgLMhEuZm9sa21vb3QudjEuQnVtcEgAEiMKBWJ1bXBzGFAgASgLMhIuZm9sa21vb3QudjEuQnVtcHNIABIfCgNnYXAYIiABKAsyEC5mb2xrbW9vdC52MS5HYXBIABIwCgxyb3dzX2NoYW5nZWQYIyABKAsyGC5mb2xrbW9vdC52MS5Sb3dzQ2hhbmdlZEgAEicKB2Nsb3NpbmcYJCABKAsyFC5mb2xrbW9vdC52MS5DbG9zaW5nSAASLgoLYWNjZXNzX2xvc3QYJSABKAsyFy5mb2xrbW9vdC52MS5BY2Nlc3NMb3N0SAASKwoJdGVudGF0aXZlGCYgASgLMhYuZm9sa21vb3QudjEuVGVudGF0aXZlSAASMgoQcHJlc2VuY2VfY2hhbmdlZBgnIAEoCzIWLmZvbGttb290LnYxLlByZXNlbmNlc0gAEicKB2JhcnJpZXIYKCABKAsyFC5mb2xrbW9vdC52MS5CYXJyaWVySAASMgoNc3RyZWFtX2hlYWRlchgpIAEoCzIZLmZvbGttb290LnYxLlN0cmVhbUhlYWRlckgAEjMKEXJlc3BvbnNlc19jaGFuZ2VkGCogASgLMhYuZm9sa21vb3QudjEuUmVzcG9uc2VzSAASNAoPcHJvZmlsZV9jaGFuZ2VkGCsgASgLMhkuZm9sa21vb3QudjEuR3JvdXBQcm9maWxlSAASLAoNbm90ZXNfY2hhbmdlZBijASABKAsyEi5mb2xrbW9vdC52MS5Ob3Rlc0gAEjEKEGNvbnRhY3RzX2NoYW5nZWQYLSABKAsyFS5mb2xrbW9vdC52MS5Db250YWN0c0gAEi0KC293bl9jaGFuZ2VkGC4gASgLMhYuZm9sa21vb3QudjEuT3duU3RhdGVzSAASNwoPdGhyZWFkc19jaGFuZ2VkGPMBIAEoCzIbLmZvbGttb290LnYxLlRocmVhZHNDaGFuZ2VkSAASMQoMa2V5c19jaGFuZ2VkGLgBIAEoCzIYLmZvbGttb290LnYxLktleXNDaGFuZ2VkSAASJAoFZmFjZXMYUyABKAsyEy5mb2xrbW9vdC52MS5QZW9wbGVIAEIGCgRib2R5Il8KBUVycm9yEgwKBGNvZGUYASABKA0SDAoEbmFtZRgCIAEoCRIPCgdtZXNzYWdlGAMgASgJEhEKCXRlbXBvcmFyeRgEIAEoCBIWCg5yZXRyeV9hZnRlcl9tcxgFIAEoBCKzAgoFSGVsbG8SEwoLdmVyc2lvbl9taW4YASABKA0SEwoLdmVyc2lvbl9tYXgYAiABKA0SEAoIZmVhdHVyZXMYAyADKAkSDQoFdG9rZW4YBCABKAkSDgoGZGV2aWNlGAUgASgGEg4KBmNsaWVudBgGIAEoCRIVCg1jaGFuZ2VkX3NpbmNlGAcgASgMEiMKBmFjdGl2ZRgIIAMoCzITLmZvbGttb290LnYxLlJlc3VtZRIMCgRhd2F5GAkgASgIEg0KBXZpc2l0GAogASgIEiAKA293bhgLIAEoCzITLmZvbGttb290LnYxLkdldE93bhIqCghjb250YWN0cxgMIAEoCzIYLmZvbGttb290LnYxLkdldENvbnRhY3RzEgoKAm1lGA0gASgIEgwKBGtleXMYDiABKAgiXQoGUmVzdW1lEg0KBWdyb3VwGAEgASgMEgsKA3NlcRgCIAEoBBINCgVjaGFpbhgDIAEoDBIoCgdvcGVuaW5nGAQgASgLMhcuZm9sa21vb3QudjEuR2V0T3BlbmluZyJHCgpHZXRPcGVuaW5nEhcKD3Byb2ZpbGVfdmVyc2lvbhgBIAEoDBIRCglyZXNwb25zZXMYAiABKA0SDQoFaW5ib3gYAyABKAgi/QEKB09wZW5pbmcSJAoEaW5mbxgBIAEoCzIWLmZvbGttb290LnYxLkdyb3VwSW5mbxIqCgdwcm9maWxlGAIgASgLMhkuZm9sa21vb3QudjEuR3JvdXBQcm9maWxlEiMKBmFkbWlucxgDIAMoCzITLmZvbGttb290LnYxLk1lbWJlchIpCglyZXNwb25zZXMYBCABKAsyFi5mb2xrbW9vdC52MS5SZXNwb25zZXMSFgoOcmVzcG9uc2VzX2Zyb20YBSABKAQSIQoFaW5ib3gYBiABKAsyEi5mb2xrbW9vdC52MS5JbmJveBIVCg1oYXNfc2NoZWR1bGVkGAcgASgIIrMECgdXZWxjb21lEg8KB3ZlcnNpb24YASABKA0SEAoIZmVhdHVyZXMYAiADKAkSDAoEdXNlchgDIAEoDBIMCgRub2RlGAQgASgNEg4KBnJlZ2lvbhgFIAEoCRINCgVzdGFtcBgGIAEoBhIUCgxoZWFydGJlYXRfbXMYByABKA0SJAoHY2hhbmdlZBgIIAEoCzITLmZvbGttb290LnYxLkdyb3VwcxImCgZhY3RpdmUYCSADKAsyFi5mb2xrbW9vdC52MS5BY3RpdmF0ZWQSEQoJbWF4X2ZyYW1lGAogASgNEg8KB2NsdXN0ZXIYCyABKAkSIQoFZWRnZXMYDCABKAsyEi5mb2xrbW9vdC52MS5FZGdlcxIkCgR0ZWFtGPABIAEoCzIVLmZvbGttb290LnYxLlRlYW1JbmZvEiQKBnJpZ2h0cxjxASABKAsyEy5mb2xrbW9vdC52MS5SaWdodHMSMAoKZW5jcnlwdGlvbhi0ASABKA4yGy5mb2xrbW9vdC52MS5FbmNyeXB0aW9uTW9kZRIOCgVjYWxscxi+ASABKAgSIwoDb3duGA0gASgLMhYuZm9sa21vb3QudjEuT3duU3RhdGVzEicKCGNvbnRhY3RzGA4gASgLMhUuZm9sa21vb3QudjEuQ29udGFjdHMSHwoCbWUYDyABKAsyEy5mb2xrbW9vdC52MS5QZXJzb24SIgoEa2V5cxgQIAEoCzIULmZvbGttb290LnYxLk93bktleXMiBgoEUGluZyIVCgRQb25nEg0KBXN0YW1wGAEgASgGIgQKAk9rIgkKB0dvb2RieWUiFwoHU2V0QXdheRIMCgRhd2F5GAEgASgIIjgKCUZpbmRFZGdlcxIrCgtyb3VuZF90cmlwcxgBIAMoCzIWLmZvbGttb290LnYxLlJvdW5kVHJpcCIlCglSb3VuZFRyaXASDAoEbm9kZRgBIAEoDRIKCgJtcxgCIAEoDSI+CgVFZGdlcxIkCgVlZGdlcxgBIAMoCzIVLmZvbGttb290LnYxLkVkZ2VJbmZvEg8KB21lYXN1cmUYAiABKAgiYwoIRWRnZUluZm8SDAoEbm9kZRgBIAEoDRIPCgdhZGRyZXNzGAIgASgJEg4KBnJlZ2lvbhgDIAEoCRIVCg1yb3VuZF90cmlwX21zGAQgASgNEhEKCWNob3Nlbl9ieRgFIAEoCSLTAwoEU2VuZBINCgVncm91cBgBIAEoDBIVCg1jbGllbnRfbXNnX2lkGAIgASgMEh8KBGtpbmQYAyABKA4yES5mb2xrbW9vdC52MS5LaW5kEgwKBGJvZHkYBCABKAwSEAoIbWVudGlvbnMYBSADKAwSFAoMbWVudGlvbnNfYWxsGAYgASgIEg4KBnRocmVhZBgHIAEoBBIOCgZ0YXJnZXQYCCABKAQSEAoIcmVwbHlfdG8YCSABKAQSFQoNZXhwaXJlc19hdF9tcxgKIAEoBBIPCgdrZWVwX21zGG4gASgEEiMKBmNpcGhlchgLIAEoDjITLmZvbGttb290LnYxLkNpcGhlchIPCgdzdWJqZWN0GAwgASgMEhYKDWFsc29faW5fZ3JvdXAY8AEgASgIEhkKEHJlbW92ZWRfbWVudGlvbnMY9AEgAygMEh8KFnJlbW92ZXNfbWVudGlvbl9vZl9hbGwY9QEgASgIEhEKCGJhc2VkX29uGIQCIAEoBBIMCgNrZXkYtAEgASgEEhIKCWtleV9jaGVjaxi1ASABKAYSDgoFZmlsZXMYtgEgAygMEiUKBHBvbGwYtwEgASgLMhYuZm9sa21vb3QudjEuUG9sbFJ1bGVzIlEKBFNlbnQSCwoDc2VxGAEgASgEEgsKA2hsYxgCIAEoBhIKCgJpZBgDIAEoDBIRCglkdXBsaWNhdGUYBCABKAgSEAoIYWNjZXB0ZWQYBSABKAgiLwoIQWN0aXZhdGUSIwoGZ3JvdXBzGAEgAygLMhMuZm9sa21vb3QudjEuUmVzdW1lIhwKCkRlYWN0aXZhdGUSDgoGZ3JvdXBzGAEgAygMIvoBCglBY3RpdmF0ZWQSDQoFZ3JvdXAYASABKAwSHwoEaGVhZBgCIAEoCzIRLmZvbGttb290LnYxLkhlYWQSDwoHcmVzdW1lZBgDIAEoCBIRCglsaXZlX2Zyb20YBCABKAQSKAoGY3Vyc29yGAUgASgLMhguZm9sa21vb3QudjEuQ3Vyc29yVmFsdWUSFAoMdmlzaWJsZV9mcm9tGAYgASgEEiEKBWVycm9yGAcgASgLMhIuZm9sa21vb3QudjEuRXJyb3ISDwoHa2VlcF9tcxhuIAEoBBIlCgdvcGVuaW5nGAggASgLMhQuZm9sa21vb3QudjEuT3BlbmluZyJYCgdIaXN0b3J5Eg0KBWdyb3VwGAEgASgMEg0KBWFmdGVyGAIgASgEEg4KBmJlZm9yZRgDIAEoBBINCgVsaW1pdBgEIAEoDRIQCghiYWNrd2FyZBgFIAEoCCKuAQoITG9nU2xpY2USDQoFZ3JvdXAYASABKAwSIwoGY292ZXJzGAIgASgLMhMuZm9sa21vb3QudjEuQ292ZXJzEhQKDGNoYWluX2JlZm9yZRgDIAEoDBIpCgdlbnRyaWVzGAQgAygLMhguZm9sa21vb3QudjEuU2VhbGVkRW50cnkSHwoEaGVhZBgFIAEoCzIRLmZvbGttb290LnYxLkhlYWQSDAoEZ29uZRgGIAEoCCImCghNYXJrUmVhZBINCgVncm91cBgBIAEoDBILCgNzZXEYAiABKAQiGgoGTWFya2VkEhAKCHBhdXNlX21zGAEgASgNIioKCkdldEN1cnNvcnMSDQoFZ3JvdXAYASABKAwSDQoFdXNlcnMYAiADKAwiRAoKVXNlckN1cnNvchIMCgR1c2VyGAEgASgMEigKBmN1cnNvchgCIAEoCzIYLmZvbGttb290LnYxLkN1cnNvclZhbHVlImgKB0N1cnNvcnMSDQoFZ3JvdXAYASABKAwSKAoHY3Vyc29ycxgCIAMoCzIXLmZvbGttb290LnYxLlVzZXJDdXJzb3ISJAoJZGVsaXZlcmVkGJYBIAMoCzIQLmZvbGttb290LnYxLlJvdyIqCgtHZXRSZWNlaXB0cxINCgVncm91cBgBIAEoDBIMCgRzZXFzGAIgAygEIjsKCFJlY2VpcHRzEg0KBWdyb3VwGAEgASgMEg8KB3JlYWRlcnMYAiADKAQSDwoHbWVtYmVycxgDIAEoBCJVCgpHZXRSZWFkZXJzEg0KBWdyb3VwGAEgASgMEgsKA3NlcRgCIAEoBBIOCgZ1bnJlYWQYAyABKAgSDAoEcGFnZRgEIAEoDBINCgVsaW1pdBgFIAEoDSJMCgdSZWFkZXJzEg0KBWdyb3VwGAEgASgMEiQKB21lbWJlcnMYAiADKAsyEy5mb2xrbW9vdC52MS5NZW1iZXISDAoEbmV4dBgDIAEoDCJpCgtHZXRNZXNzYWdlcxINCgVncm91cBgBIAEoDBIMCgRzZXFzGAIgAygEEg4KBnRocmVhZBgDIAEoBBIOCgZiZWZvcmUYBCABKAQSDQoFbGltaXQYBSABKA0SDgoFYXRfbXMY8AEgASgEIpMBCghNZXNzYWdlcxINCgVncm91cBgBIAEoDBIpCgdlbnRyaWVzGAIgAygLMhguZm9sa21vb3QudjEuU2VhbGVkRW50cnkSKQoHY2hhbmdlcxgDIAMoCzIYLmZvbGttb290LnYxLlNlYWxlZEVudHJ5EgwKBG1vcmUYBCABKAgSFAoLc2VxX2F0X3RpbWUY8AEgASgEIhoKC1ByZXZpZXdMaW5rEgsKA3VybBgBIAEoCSIaCglHZXRQZW9wbGUSDQoFdXNlcnMYASADKAwiGwoKR2V0RGV0YWlscxINCgV1c2VycxgBIAMoDCK3AQoNVXBkYXRlRGV0YWlscxIoCgdwaWN0dXJlGAEgASgLMhcuZm9sa21vb3QudjEuQXR0YWNobWVudBITCgZzdGF0dXMYAiABKAlIAIgBARIcCg5oaWRlc19yZWNlaXB0cxiWASABKAhIAYgBARIrCgpxdWlldF90aW1lGPABIAEoCzIWLmZvbGttb290LnYxLlF1aWV0VGltZUIJCgdfc3RhdHVzQhEKD19oaWRlc19yZWNlaXB0cyIbCghGaW5kVXNlchIPCgdzdWJqZWN0GAEgASgJIi0KBlBlb3BsZRIjCgZwZW9wbGUYASADKAsyEy5mb2xrbW9vdC52MS5QZXJzb24i3wEKBlBlcnNvbhIMCgR1c2VyGAEgASgMEgwKBG5hbWUYAiABKAkSDwoHcGljdHVyZRgDIAEoDBIOCgZzdGF0dXMYBCABKAkSDAoEZGF0YRgFIAEoCRIXCg5oaWRlc19yZWNlaXB0cxiWASABKAgSDwoGZXJhc2VkGLgDIAEoCBIRCghkaXNhYmxlZBiEAiABKAgSDQoEa2luZBiFAiABKAkSEQoIdW50aWxfbXMYhgIgASgEEisKCnF1aWV0X3RpbWUY8AEgASgLMhYuZm9sa21vb3QudjEuUXVpZXRUaW1lIrIBCgpHZXRNZW1iZXJzEg0KBWdyb3VwGAEgASgMEgwKBHBhZ2UYAiABKAwSDQoFbGltaXQYAyABKA0SJwoFb3JkZXIYBCABKA4yGC5mb2xrbW9vdC52MS5NZW1iZXJPcmRlchIfCgRyb2xlGAUgASgOMhEuZm9sa21vb3QudjEuUm9sZRIOCgZwcmVmaXgYBiABKAkSDQoFdXNlcnMYDCADKAwSDwoGYmFubmVkGKoBIAEoCCI9CglSb2xlQ291bnQSHwoEcm9sZRgBIAEoDjIRLmZvbGttb290LnYxLlJvbGUSDwoHbWVtYmVycxgCIAEoBCI/CgZNZW1iZXISDAoEdXNlchgBIAEoDBInCgV2YWx1ZRgCIAEoCzIYLmZvbGttb290LnYxLk1lbWJlclZhbHVlInQKB01lbWJlcnMSDQoFZ3JvdXAYASABKAwSJAoHbWVtYmVycxgCIAMoCzITLmZvbGttb290LnYxLk1lbWJlchIMCgRuZXh0GAMgASgMEiYKBmNvdW50cxgEIAMoCzIWLmZvbGttb290LnYxLlJvbGVDb3VudCItCg1XYXRjaFByZXNlbmNlEg0KBWdyb3VwGAEgASgMEg0KBXVzZXJzGAIgAygMIkQKCVByZXNlbmNlcxINCgVncm91cBgBIAEoDBIoCgV1c2VycxgCIAMoCzIZLmZvbGttb290LnYxLlVzZXJQcmVzZW5jZSI8CgxVc2VyUHJlc2VuY2USDAoEdXNlchgBIAEoDBIOCgZvbmxpbmUYAiABKAgSDgoGdHlwaW5nGAMgASgIIigKBlR5cGluZxINCgVncm91cBgBIAEoDBIPCgdzdG9wcGVkGAIgASgIIrkBCgtDcmVhdGVHcm91cBIVCg1jbGllbnRfbXNnX2lkGAEgASgMEgwKBG5hbWUYAiABKAkSDgoGcmVnaW9uGAMgASgJEhIKCm1lbWJlcl9jYXAYBCABKA0SGQoRaGlzdG9yeV9mcm9tX2pvaW4YBSABKAgSDAoEb3BlbhgGIAEoCBIMCgRuaWNrGAcgASgJEhYKDXRocmVhZHNfYXBhcnQY8AEgASgIEhIKCWVuY3J5cHRlZBi0ASABKAgiKgoMR3JvdXBDcmVhdGVkEg0KBWdyb3VwGAEgASgMEgsKA3NlcRgCIAEoBCJdCgpPcGVuRGlyZWN0EgwKBHBlZXIYASABKAwSFQoNY2xpZW50X21zZ19pZBgCIAEoDBIWCg10aHJlYWRzX2FwYXJ0GPABIAEoCBISCgllbmNyeXB0ZWQYtAEgASgIIhcKBkdldEJhbhINCgVncm91cBgBIAEoDCI1CgNCYW4SDAoEbmFtZRgBIAEoCRIOCgZyZWFzb24YAiABKAkSEAoIdW50aWxfbXMYAyABKAQiGQoIR2V0R3JvdXASDQoFZ3JvdXAYASABKAwiwQEKCUdyb3VwSW5mbxINCgVncm91cBgBIAEoDBImCgV2YWx1ZRgCIAEoCzIXLmZvbGttb290LnYxLkdyb3VwVmFsdWUSHwoEaGVhZBgDIAEoCzIRLmZvbGttb290LnYxLkhlYWQSDAoEaG9tZRgEIAEoCRIkCgJtZRgFIAEoCzIYLmZvbGttb290LnYxLk1lbWJlclZhbHVlEigKBmN1cnNvchgGIAEoCzIYLmZvbGttb290LnYxLkN1cnNvclZhbHVlImIKCkxpc3RHcm91cHMSDAoEcGFnZRgBIAEoDBINCgVsaW1pdBgCIAEoDRIVCg1sYXN0X21lc3NhZ2VzGAMgASgIEg4KBmdyb3VwcxgEIAMoDBIQCgd0aHJlYWRzGPABIAEoCCKABAoMR3JvdXBTdW1tYXJ5Eg0KBWdyb3VwGAEgASgMEgwKBG5hbWUYAiABKAkSHwoEaGVhZBgDIAEoCzIRLmZvbGttb290LnYxLkhlYWQSKAoGY3Vyc29yGAQgASgLMhguZm9sa21vb3QudjEuQ3Vyc29yVmFsdWUSDgoGdW5yZWFkGAUgASgEEg4KBmxpc3RlZBgGIAEoCBIOCgZhdF9hbGwYByABKAQSEAoIbWVudGlvbnMYCCABKAQSJgoEbGFzdBgJIAEoCzIYLmZvbGttb290LnYxLkxhc3RNZXNzYWdlEgwKBHBlZXIYCiABKAwSDQoFbXV0ZWQYCyABKAgSDgoGcGlubmVkGAwgASgIEg4KBmhpZGRlbhgNIAEoCBIPCgdwaWN0dXJlGBQgASgMEgwKBGRhdGEYFyABKAkSKAoGbm90aWZ5GBYgASgOMhguZm9sa21vb3QudjEuTm90aWZ5QWJvdXQSDwoHbWVtYmVycxgOIAEoDRISCgphcHBsaWNhbnRzGBUgASgNEhAKB3RocmVhZHMY8AEgASgNEhgKD3RocmVhZF9tZW50aW9ucxjxASABKA0SFgoNZWRpdF9tZW50aW9ucxjyASABKA0SFAoGam9pbmVkGIQCIAEoBEgAiAEBEg4KBXdhaXRzGLQBIAEoCEIJCgdfam9pbmVkIvABCgtMYXN0TWVzc2FnZRILCgNzZXEYASABKAQSCwoDaGxjGAIgASgGEh8KBGtpbmQYAyABKA4yES5mb2xrbW9vdC52MS5LaW5kEg4KBnNlbmRlchgEIAEoDBIMCgRuaWNrGAUgASgJEgwKBHRleHQYBiABKAkSEwoLZXJhc2VfYXRfbXMYbiABKAQSEAoIcmVjYWxsZWQYByABKAgSKAoFZW50cnkYtAEgASgLMhguZm9sa21vb3QudjEuU2VhbGVkRW50cnkSKQoGY2hhbmdlGLUBIAEoCzIYLmZvbGttb290LnYxLlNlYWxlZEVudHJ5InoKBkdyb3VwcxIpCgZncm91cHMYASADKAsyGS5mb2xrbW9vdC52MS5Hcm91cFN1bW1hcnkSFQoNY2hhbmdlZF9zaW5jZRgCIAEoDBIMCgRuZXh0GAMgASgMEg0KBXdob2xlGAQgASgIEhEKCHdpdGhoZWxkGLQBIAEoDSIZCglHZXRVbnJlYWQSDAoEcGFnZRgBIAEoDCJOCgtVbnJlYWRDb3VudBINCgVncm91cBgBIAEoDBIOCgZ1bnJlYWQYAiABKAQSDgoGYXRfYWxsGAMgASgEEhAKCG1lbnRpb25zGAQgASgEIlEKBlVucmVhZBIoCgZncm91cHMYASADKAsyGC5mb2xrbW9vdC52MS5VbnJlYWRDb3VudBIPCgd1bmtub3duGAIgAygMEgwKBG5leHQYAyABKAwiHAoLR2V0U2V0dGluZ3MSDQoFZ3JvdXAYASABKAwiXgoIU2V0dGluZ3MSJgoFdmFsdWUYASABKAsyFy5mb2xrbW9vdC52MS5Hcm91cFZhbHVlEioKB3Byb2ZpbGUYAiABKAsyGS5mb2xrbW9vdC52MS5Hcm91cFByb2ZpbGUibwoMR3JvdXBQcm9maWxlEg0KBWdyb3VwGAEgASgMEgwKBG5hbWUYAiABKAkSDQoFdG9waWMYAyABKAkSFAoMYW5ub3VuY2VtZW50GAQgASgJEgwKBHBpbnMYBSADKAQSDwoHdmVyc2lvbhgGIAEoDCJCCgxTZXRHcm91cERhdGESDQoFZ3JvdXAYASABKAwSFQoNY2xpZW50X21zZ19pZBgCIAEoDBIMCgRkYXRhGAMgASgJImMKDkNoYW5nZVNldHRpbmdzEg0KBWdyb3VwGAEgASgMEhUKDWNsaWVudF9tc2dfaWQYAiABKAwSKwoGY2hhbmdlGAMgASgLMhsuZm9sa21vb3QudjEuU2V0dGluZ3NDaGFuZ2UiGwoKR2V0UHJvZmlsZRINCgVncm91cBgBIAEoDCIqCgdQcm9maWxlEg0KBWdyb3VwGAEgASgMEhAKCGRvY3VtZW50GAIgASgMIkYKDVVwZGF0ZVByb2ZpbGUSDQoFZ3JvdXAYASABKAwSFQoNY2xpZW50X21zZ19pZBgCIAEoDBIPCgdjaGFuZ2VzGAMgAygMIkIKClVwZGF0ZVNlbGYSDQoFZ3JvdXAYASABKAwSJQoEc2VsZhgCIAEoCzIXLmZvbGttb290LnYxLk1lbWJlclNlbGYiGwoKRGlnZXN0Um93cxINCgVncm91cBgBIAEoDCJnCgZEaWdlc3QSDQoFZ3JvdXAYASABKAwSDAoEcm93cxgCIAEoDBIPCgdtZW1iZXJzGAMgASgMEg8KB2N1cnNvcnMYBCABKAwSDwoHcHJvZmlsZRgFIAEoDBINCgVjb3VudBgGIAEoBCJoCgdEZWxpdmVyEg0KBWdyb3VwGAEgASgMEiMKBmNvdmVycxgCIAEoCzITLmZvbGttb290LnYxLkNvdmVycxIpCgdlbnRyaWVzGAMgAygLMhguZm9sa21vb3QudjEuU2VhbGVkRW50cnkiWQoEQnVtcBINCgVncm91cBgBIAEoDBIfCgRoZWFkGAIgASgLMhEuZm9sa21vb3QudjEuSGVhZBIOCgZ1bnJlYWQYAyABKAQSEQoJbWVudGlvbmVkGAQgASgIIikKBUJ1bXBzEiAKBWJ1bXBzGAEgAygLMhEuZm9sa21vb3QudjEuQnVtcCI1CgNHYXASDQoFZ3JvdXAYASABKAwSHwoEaGVhZBgCIAEoCzIRLmZvbGttb290LnYxLkhlYWQiPAoLUm93c0NoYW5nZWQSDQoFZ3JvdXAYASABKAwSHgoEcm93cxgCIAMoCzIQLmZvbGttb290LnYxLlJvdyJiCgdDbG9zaW5nEgwKBGNvZGUYASABKA0SDgoGcmVhc29uGAIgASgJEhYKDnJldHJ5X2FmdGVyX21zGAMgASgEEiEKBWVkZ2VzGAQgASgLMhIuZm9sa21vb3QudjEuRWRnZXMiKQoKQWNjZXNzTG9zdBINCgVncm91cBgBIAEoDBIMCgRjb2RlGAIgASgNIjAKDFN0cmVhbUhlYWRlchIOCgZzdHJlYW0YASABKA0SEAoIYmFycmllcnMYAiABKA0iGQoHQmFycmllchIOCgZzdHJlYW0YASABKA0ibAoJVGVudGF0aXZlEg0KBWdyb3VwGAEgASgMEikKB2VudHJpZXMYAiADKAsyGC5mb2xrbW9vdC52MS5TZWFsZWRFbnRyeRIlCgdzZXR0bGVkGAMgAygLMhQuZm9sa21vb3QudjEuU2V0dGxlZCKJAQoHU2V0dGxlZBIOCgZzZW5kZXIYASABKAwSDgoGZGV2aWNlGAIgASgGEhUKDWNsaWVudF9tc2dfaWQYAyABKAwSCwoDc2VxGAQgASgEEgsKA2hsYxgFIAEoBhIKCgJpZBgGIAEoDBIhCgVlcnJvchgHIAEoCzISLmZvbGttb290LnYxLkVycm9yKlIKC01lbWJlck9yZGVyEhUKEU1FTUJFUl9PUkRFUl9VU0VSEAASFQoRTUVNQkVSX09SREVSX1JPTEUQARIVChFNRU1CRVJfT1JERVJfTklDSxACYgZwcm90bzM", [file_folkmoot_v1_bots, file_folkmoot_v1_calls, file_folkmoot_v1_contacts, file_folkmoot_v1_entry, file_folkmoot_v1_invites, file_folkmoot_v1_keys, file_folkmoot_v1_nearby, file_folkmoot_v1_own, file_folkmoot_v1_push, file_folkmoot_v1_reports, file_folkmoot_v1_responses, file_folkmoot_v1_search, file_folkmoot_v1_notes, file_folkmoot_v1_scheduled, file_folkmoot_v1_stickers, file_folkmoot_v1_team, file_folkmoot_v1_threads]);
+    file_folkmoot_v1_client = /* @__PURE__ */ fileDesc("Chhmb2xrbW9vdC92MS9jbGllbnQucHJvdG8SC2ZvbGttb290LnYxIqwkCgtDbGllbnRGcmFtZRIKCgJpZBgBIAEoBBIjCgVoZWxsbxgCIAEoCzISLmZvbGttb290LnYxLkhlbGxvSAASIQoEcGluZxgDIAEoCzIRLmZvbGttb290LnYxLlBpbmdIABIhCgRzZW5kGAQgASgLMhEuZm9sa21vb3QudjEuU2VuZEgAEikKCGFjdGl2YXRlGAUgASgLMhUuZm9sa21vb3QudjEuQWN0aXZhdGVIABItCgpkZWFjdGl2YXRlGAYgASgLMhcuZm9sa21vb3QudjEuRGVhY3RpdmF0ZUgAEicKB2hpc3RvcnkYByABKAsyFC5mb2xrbW9vdC52MS5IaXN0b3J5SAASKgoJbWFya19yZWFkGAggASgLMhUuZm9sa21vb3QudjEuTWFya1JlYWRIABIuCgtnZXRfY3Vyc29ycxgJIAEoCzIXLmZvbGttb290LnYxLkdldEN1cnNvcnNIABIuCgtnZXRfbWVtYmVycxgKIAEoCzIXLmZvbGttb290LnYxLkdldE1lbWJlcnNIABIwCgxjcmVhdGVfZ3JvdXAYCyABKAsyGC5mb2xrbW9vdC52MS5DcmVhdGVHcm91cEgAEioKCWdldF9ncm91cBgMIAEoCzIVLmZvbGttb290LnYxLkdldEdyb3VwSAASLgoLbGlzdF9ncm91cHMYDSABKAsyFy5mb2xrbW9vdC52MS5MaXN0R3JvdXBzSAASLgoLZ2V0X3Byb2ZpbGUYDiABKAsyFy5mb2xrbW9vdC52MS5HZXRQcm9maWxlSAASNAoOdXBkYXRlX3Byb2ZpbGUYDyABKAsyGi5mb2xrbW9vdC52MS5VcGRhdGVQcm9maWxlSAASJwoHZ29vZGJ5ZRgQIAEoCzIULmZvbGttb290LnYxLkdvb2RieWVIABIuCgtvcGVuX2RpcmVjdBgRIAEoCzIXLmZvbGttb290LnYxLk9wZW5EaXJlY3RIABIuCgt1cGRhdGVfc2VsZhgSIAEoCzIXLmZvbGttb290LnYxLlVwZGF0ZVNlbGZIABIuCgtkaWdlc3Rfcm93cxgTIAEoCzIXLmZvbGttb290LnYxLkRpZ2VzdFJvd3NIABIsCgpnZXRfdW5yZWFkGBQgASgLMhYuZm9sa21vb3QudjEuR2V0VW5yZWFkSAASMAoMZ2V0X3JlY2VpcHRzGBUgASgLMhguZm9sa21vb3QudjEuR2V0UmVjZWlwdHNIABIuCgtnZXRfcmVhZGVycxgWIAEoCzIXLmZvbGttb290LnYxLkdldFJlYWRlcnNIABI0Cg53YXRjaF9wcmVzZW5jZRgXIAEoCzIaLmZvbGttb290LnYxLldhdGNoUHJlc2VuY2VIABIlCgZ0eXBpbmcYGCABKAsyEy5mb2xrbW9vdC52MS5UeXBpbmdIABIsCgpmaW5kX2VkZ2VzGBkgASgLMhYuZm9sa21vb3QudjEuRmluZEVkZ2VzSAASKAoIcmVhY3RfdG8YGiABKAsyFC5mb2xrbW9vdC52MS5SZWFjdFRvSAASMgoNZ2V0X3Jlc3BvbnNlcxgbIAEoCzIZLmZvbGttb290LnYxLkdldFJlc3BvbnNlc0gAEjAKDGdldF9yZWFjdG9ycxgcIAEoCzIYLmZvbGttb290LnYxLkdldFJlYWN0b3JzSAASMAoMZ2V0X21lc3NhZ2VzGB0gASgLMhguZm9sa21vb3QudjEuR2V0TWVzc2FnZXNIABIxCgxwcmV2aWV3X2xpbmsYlgEgASgLMhguZm9sa21vb3QudjEuUHJldmlld0xpbmtIABImCgZzZWFyY2gYggEgASgLMhMuZm9sa21vb3QudjEuU2VhcmNoSAASLAoKZ2V0X3Blb3BsZRgeIAEoCzIWLmZvbGttb290LnYxLkdldFBlb3BsZUgAEioKCWZpbmRfdXNlchgfIAEoCzIVLmZvbGttb290LnYxLkZpbmRVc2VySAASKAoIc2V0X2NhcmQYICABKAsyFC5mb2xrbW9vdC52MS5TZXRDYXJkSAASJgoHdm90ZV9pbhghIAEoCzITLmZvbGttb290LnYxLlZvdGVJbkgAEigKCGVuZF9wb2xsGCIgASgLMhQuZm9sa21vb3QudjEuRW5kUG9sbEgAEjAKDGdldF9zZXR0aW5ncxgjIAEoCzIYLmZvbGttb290LnYxLkdldFNldHRpbmdzSAASNgoPY2hhbmdlX3NldHRpbmdzGCQgASgLMhsuZm9sa21vb3QudjEuQ2hhbmdlU2V0dGluZ3NIABIzCg5zZXRfZ3JvdXBfZGF0YRgqIAEoCzIZLmZvbGttb290LnYxLlNldEdyb3VwRGF0YUgAEi4KC2dldF9kZXRhaWxzGCsgASgLMhcuZm9sa21vb3QudjEuR2V0RGV0YWlsc0gAEjQKDnVwZGF0ZV9kZXRhaWxzGCwgASgLMhouZm9sa21vb3QudjEuVXBkYXRlRGV0YWlsc0gAEi4KC3NlbmRfcGFja2V0GC0gASgLMhcuZm9sa21vb3QudjEuU2VuZFBhY2tldEgAEiwKCnRha2Vfc2hhcmUYLiABKAsyFi5mb2xrbW9vdC52MS5UYWtlU2hhcmVIABIuCgtnZXRfYmFsYW5jZRgvIAEoCzIXLmZvbGttb290LnYxLkdldEJhbGFuY2VIABI0Cg51cGRhdGVfY29udGFjdBgoIAEoCzIaLmZvbGttb290LnYxLlVwZGF0ZUNvbnRhY3RIABIwCgxnZXRfY29udGFjdHMYKSABKAsyGC5mb2xrbW9vdC52MS5HZXRDb250YWN0c0gAEiwKCnVwZGF0ZV9vd24YMiABKAsyFi5mb2xrbW9vdC52MS5VcGRhdGVPd25IABImCgdnZXRfb3duGDMgASgLMhMuZm9sa21vb3QudjEuR2V0T3duSAASLgoLdGVsbF9tZW1iZXIYNCABKAsyFy5mb2xrbW9vdC52MS5UZWxsTWVtYmVySAASMgoNcHJldmlld19ncm91cBg3IAEoCzIZLmZvbGttb290LnYxLlByZXZpZXdHcm91cEgAEiYKB2pvaW5fYnkYOCABKAsyEy5mb2xrbW9vdC52MS5Kb2luQnlIABIyCg1jaGFuZ2VfaW52aXRlGDkgASgLMhkuZm9sa21vb3QudjEuQ2hhbmdlSW52aXRlSAASLgoLZ2V0X2ludml0ZXMYOiABKAsyFy5mb2xrbW9vdC52MS5HZXRJbnZpdGVzSAASOAoQYW5zd2VyX2FwcGxpY2FudBg7IAEoCzIcLmZvbGttb290LnYxLkFuc3dlckFwcGxpY2FudEgAEiEKBG1lZXQYPCABKAsyES5mb2xrbW9vdC52MS5NZWV0SAASMgoNZW50ZXJfbWVldGluZxg9IAEoCzIZLmZvbGttb290LnYxLkVudGVyTWVldGluZ0gAEjIKDWxlYXZlX21lZXRpbmcYPiABKAsyGS5mb2xrbW9vdC52MS5MZWF2ZU1lZXRpbmdIABIoCghnZXRfcHVzaBg/IAEoCzIULmZvbGttb290LnYxLkdldFB1c2hIABIoCghzZXRfcHVzaBhAIAEoCzIULmZvbGttb290LnYxLlNldFB1c2hIABIoCghnZXRfYm90cxhBIAEoCzIULmZvbGttb290LnYxLkdldEJvdHNIABI0Cg5jcmVhdGVfd2ViaG9vaxhCIAEoCzIaLmZvbGttb290LnYxLkNyZWF0ZVdlYmhvb2tIABI0Cg5yZXZva2Vfd2ViaG9vaxhDIAEoCzIaLmZvbGttb290LnYxLlJldm9rZVdlYmhvb2tIABIrCglnZXRfbm90ZXMYoAEgASgLMhUuZm9sa21vb3QudjEuR2V0Tm90ZXNIABIpCghnZXRfbm90ZRihASABKAsyFC5mb2xrbW9vdC52MS5HZXROb3RlSAASLQoKd3JpdGVfbm90ZRiiASABKAsyFi5mb2xrbW9vdC52MS5Xcml0ZU5vdGVIABIvCgtkZWxldGVfbm90ZRijASABKAsyFy5mb2xrbW9vdC52MS5EZWxldGVOb3RlSAASMQoMZ2V0X3N0aWNrZXJzGKQBIAEoCzIYLmZvbGttb290LnYxLkdldFN0aWNrZXJzSAASLwoLYWRkX3N0aWNrZXIYpQEgASgLMhcuZm9sa21vb3QudjEuQWRkU3RpY2tlckgAEjUKDnJlbW92ZV9zdGlja2VyGKYBIAEoCzIaLmZvbGttb290LnYxLlJlbW92ZVN0aWNrZXJIABIzCg1nZXRfc2NoZWR1bGVkGKcBIAEoCzIZLmZvbGttb290LnYxLkdldFNjaGVkdWxlZEgAEioKCHNjaGVkdWxlGKgBIAEoCzIVLmZvbGttb290LnYxLlNjaGVkdWxlSAASLgoKcmVzY2hlZHVsZRipASABKAsyFy5mb2xrbW9vdC52MS5SZXNjaGVkdWxlSAASNQoOZWRpdF9zY2hlZHVsZWQYqgEgASgLMhouZm9sa21vb3QudjEuRWRpdFNjaGVkdWxlZEgAEigKCHNldF9hd2F5GCUgASgLMhQuZm9sa21vb3QudjEuU2V0QXdheUgAEi8KC21hcmtfdGhyZWFkGPABIAEoCzIXLmZvbGttb290LnYxLk1hcmtUaHJlYWRIABIrCglnZXRfaW5ib3gY8QEgASgLMhUuZm9sa21vb3QudjEuR2V0SW5ib3hIABIzCg1nZXRfZGlyZWN0b3J5GPIBIAEoCzIZLmZvbGttb290LnYxLkdldERpcmVjdG9yeUgAEicKB2dldF9iYW4Y8wEgASgLMhMuZm9sa21vb3QudjEuR2V0QmFuSAASLwoLc2VuZF9yZXBvcnQYkAMgASgLMhcuZm9sa21vb3QudjEuU2VuZFJlcG9ydEgAEjMKDWFuc3dlcl9ub3RpY2UYkQMgASgLMhkuZm9sa21vb3QudjEuQW5zd2VyTm90aWNlSAASJAoFcmVrZXkYtAEgASgLMhIuZm9sa21vb3QudjEuUmVrZXlIABI0Cg5nZXRfZ3JvdXBfa2V5cxi1ASABKAsyGS5mb2xrbW9vdC52MS5HZXRHcm91cEtleXNIABI0Cg5nZXRfa2V5X2NvcGllcxi2ASABKAsyGS5mb2xrbW9vdC52MS5HZXRLZXlDb3BpZXNIABI0Cg5naXZlX3VwX2xlYXZlcxi3ASABKAsyGS5mb2xrbW9vdC52MS5HaXZlVXBMZWF2ZXNIABIvCgtnZXRfZGV2aWNlcxi4ASABKAsyFy5mb2xrbW9vdC52MS5HZXREZXZpY2VzSAASMAoMZ2V0X293bl9rZXlzGLkBIAEoCzIXLmZvbGttb290LnYxLkdldE93bktleXNIABIvCgtzZXRfZGV2aWNlcxi6ASABKAsyFy5mb2xrbW9vdC52MS5TZXREZXZpY2VzSAASOwoRcmVwb3J0X3VucmVhZGFibGUYuwEgASgLMh0uZm9sa21vb3QudjEuUmVwb3J0VW5yZWFkYWJsZUgAEi0KCnN0YXJ0X2NhbGwYvgEgASgLMhYuZm9sa21vb3QudjEuU3RhcnRDYWxsSAASLwoLYW5zd2VyX3JpbmcYvwEgASgLMhcuZm9sa21vb3QudjEuQW5zd2VyUmluZ0gAEisKCWpvaW5fY2FsbBjAASABKAsyFS5mb2xrbW9vdC52MS5Kb2luQ2FsbEgAEi0KCmxlYXZlX2NhbGwYwQEgASgLMhYuZm9sa21vb3QudjEuTGVhdmVDYWxsSAASKQoIZ2V0X2NhbGwYwgEgASgLMhQuZm9sa21vb3QudjEuR2V0Q2FsbEgAEi8KC3NlbmRfc2lnbmFsGPQDIAEoCzIXLmZvbGttb290LnYxLlNlbmRTaWduYWxIABIxCgxhcHBlbmRfcGllY2UY9QMgASgLMhguZm9sa21vb3QudjEuQXBwZW5kUGllY2VIABI2Cg9nZXRfc3RyZWFtX3RleHQY9gMgASgLMhouZm9sa21vb3QudjEuR2V0U3RyZWFtVGV4dEgAEi8KC3N0b3Bfc3RyZWFtGPcDIAEoCzIXLmZvbGttb290LnYxLlN0b3BTdHJlYW1IABItCgpmaW5kX2dyb3VwGPgDIAEoCzIWLmZvbGttb290LnYxLkZpbmRHcm91cEgAQgkKB3JlcXVlc3QilRkKC1NlcnZlckZyYW1lEgoKAmlkGAEgASgEEiMKBWVycm9yGAIgASgLMhIuZm9sa21vb3QudjEuRXJyb3JIABInCgd3ZWxjb21lGAMgASgLMhQuZm9sa21vb3QudjEuV2VsY29tZUgAEiEKBHBvbmcYBCABKAsyES5mb2xrbW9vdC52MS5Qb25nSAASIQoEc2VudBgFIAEoCzIRLmZvbGttb290LnYxLlNlbnRIABIrCglhY3RpdmF0ZWQYBiABKAsyFi5mb2xrbW9vdC52MS5BY3RpdmF0ZWRIABIdCgJvaxgHIAEoCzIPLmZvbGttb290LnYxLk9rSAASJAoDbG9nGAggASgLMhUuZm9sa21vb3QudjEuTG9nU2xpY2VIABInCgdjdXJzb3JzGAkgASgLMhQuZm9sa21vb3QudjEuQ3Vyc29yc0gAEicKB21lbWJlcnMYCiABKAsyFC5mb2xrbW9vdC52MS5NZW1iZXJzSAASMgoNZ3JvdXBfY3JlYXRlZBgLIAEoCzIZLmZvbGttb290LnYxLkdyb3VwQ3JlYXRlZEgAEicKBWdyb3VwGAwgASgLMhYuZm9sa21vb3QudjEuR3JvdXBJbmZvSAASJQoGZ3JvdXBzGA0gASgLMhMuZm9sa21vb3QudjEuR3JvdXBzSAASJwoHcHJvZmlsZRgOIAEoCzIULmZvbGttb290LnYxLlByb2ZpbGVIABIlCgZkaWdlc3QYDyABKAsyEy5mb2xrbW9vdC52MS5EaWdlc3RIABIlCgZ1bnJlYWQYECABKAsyEy5mb2xrbW9vdC52MS5VbnJlYWRIABIpCghyZWNlaXB0cxgRIAEoCzIVLmZvbGttb290LnYxLlJlY2VpcHRzSAASJwoHcmVhZGVycxgSIAEoCzIULmZvbGttb290LnYxLlJlYWRlcnNIABIrCglwcmVzZW5jZXMYEyABKAsyFi5mb2xrbW9vdC52MS5QcmVzZW5jZXNIABIjCgVlZGdlcxgUIAEoCzISLmZvbGttb290LnYxLkVkZ2VzSAASKwoJcmVzcG9uc2VzGBUgASgLMhYuZm9sa21vb3QudjEuUmVzcG9uc2VzSAASKQoIcmVhY3RvcnMYFiABKAsyFS5mb2xrbW9vdC52MS5SZWFjdG9yc0gAEikKCG1lc3NhZ2VzGBcgASgLMhUuZm9sa21vb3QudjEuTWVzc2FnZXNIABIxCgxsaW5rX3ByZXZpZXcYlgEgASgLMhguZm9sa21vb3QudjEuTGlua1ByZXZpZXdIABI1Cg5zZWFyY2hfcmVzdWx0cxiCASABKAsyGi5mb2xrbW9vdC52MS5TZWFyY2hSZXN1bHRzSAASJQoGcGVvcGxlGBggASgLMhMuZm9sa21vb3QudjEuUGVvcGxlSAASKQoIc2V0dGluZ3MYGSABKAsyFS5mb2xrbW9vdC52MS5TZXR0aW5nc0gAEiUKA293bhgaIAEoCzIWLmZvbGttb290LnYxLk93blN0YXRlc0gAEiMKBXRha2VuGB0gASgLMhIuZm9sa21vb3QudjEuVGFrZW5IABInCgdiYWxhbmNlGB4gASgLMhQuZm9sa21vb3QudjEuQmFsYW5jZUgAEikKCGNvbnRhY3RzGBsgASgLMhUuZm9sa21vb3QudjEuQ29udGFjdHNIABIyCg1ncm91cF9wcmV2aWV3GDMgASgLMhkuZm9sa21vb3QudjEuR3JvdXBQcmV2aWV3SAASJQoGam9pbmVkGDQgASgLMhMuZm9sa21vb3QudjEuSm9pbmVkSAASJwoHaW52aXRlcxg1IAEoCzIULmZvbGttb290LnYxLkludml0ZXNIABInCgdtZWV0aW5nGDggASgLMhQuZm9sa21vb3QudjEuTWVldGluZ0gAEiwKCnB1c2hfb2ZmZXIYOSABKAsyFi5mb2xrbW9vdC52MS5QdXNoT2ZmZXJIABIsCgpncm91cF9ib3RzGDogASgLMhYuZm9sa21vb3QudjEuR3JvdXBCb3RzSAASJAoFbm90ZXMYoAEgASgLMhIuZm9sa21vb3QudjEuTm90ZXNIABIvCghzdGlja2VycxihASABKAsyGi5mb2xrbW9vdC52MS5TdGlja2Vyc1ZhbHVlSAASMQoJc2NoZWR1bGVkGKIBIAEoCzIbLmZvbGttb290LnYxLlNjaGVkdWxlZFZhbHVlSAASLgoLbmV3X3dlYmhvb2sYOyABKAsyFy5mb2xrbW9vdC52MS5OZXdXZWJob29rSAASJAoFaW5ib3gY8AEgASgLMhIuZm9sa21vb3QudjEuSW5ib3hIABIsCglkaXJlY3RvcnkY8QEgASgLMhYuZm9sa21vb3QudjEuRGlyZWN0b3J5SAASIAoDYmFuGPIBIAEoCzIQLmZvbGttb290LnYxLkJhbkgAEi0KCmdyb3VwX2tleXMYtAEgASgLMhYuZm9sa21vb3QudjEuR3JvdXBLZXlzSAASLQoKa2V5X2NvcGllcxi1ASABKAsyFi5mb2xrbW9vdC52MS5LZXlDb3BpZXNIABIoCgdkZXZpY2VzGLYBIAEoCzIULmZvbGttb290LnYxLkRldmljZXNIABIpCghvd25fa2V5cxi3ASABKAsyFC5mb2xrbW9vdC52MS5Pd25LZXlzSAASKwoJY2FsbF9zZWF0GL4BIAEoCzIVLmZvbGttb290LnYxLkNhbGxTZWF0SAASJgoEY2FsbBi/ASABKAsyFS5mb2xrbW9vdC52MS5DYWxsSW5mb0gAEioKCGFwcGVuZGVkGPUDIAEoCzIVLmZvbGttb290LnYxLkFwcGVuZGVkSAASMAoLc3RyZWFtX3RleHQY9gMgASgLMhguZm9sa21vb3QudjEuU3RyZWFtUGllY2VIABIvCgtmb3VuZF9ncm91cBj4AyABKAsyFy5mb2xrbW9vdC52MS5Gb3VuZEdyb3VwSAASJQoGbWFya2VkGFIgASgLMhMuZm9sa21vb3QudjEuTWFya2VkSAASEgoIZGVmbGF0ZWQYUSABKAxIABInCgdkZWxpdmVyGCAgASgLMhQuZm9sa21vb3QudjEuRGVsaXZlckgAEiEKBGJ1bXAYISABKAsyES5mb2xrbW9vdC52MS5CdW1wSAASIwoFYnVtcHMYUCABKAsyEi5mb2xrbW9vdC52MS5CdW1wc0gAEh8KA2dhcBgiIAEoCzIQLmZvbGttb290LnYxLkdhcEgAEjAKDHJvd3NfY2hhbmdlZBgjIAEoCzIYLmZvbGttb290LnYxLlJvd3NDaGFuZ2VkSAASJwoHY2xvc2luZxgkIAEoCzIULmZvbGttb290LnYxLkNsb3NpbmdIABIuCgthY2Nlc3NfbG9zdBglIAEoCzIXLmZvbGttb290LnYxLkFjY2Vzc0xvc3RIABIrCgl0ZW50YXRpdmUYJiABKAsyFi5mb2xrbW9vdC52MS5UZW50YXRpdmVIABIyChBwcmVzZW5jZV9jaGFuZ2VkGCcgASgLMhYuZm9sa21vb3QudjEuUHJlc2VuY2VzSAASJwoHYmFycmllchgoIAEoCzIULmZvbGttb290LnYxLkJhcnJpZXJIABIyCg1zdHJlYW1faGVhZGVyGCkgASgLMhkuZm9sa21vb3QudjEuU3RyZWFtSGVhZGVySAASMwoRcmVzcG9uc2VzX2NoYW5nZWQYKiABKAsyFi5mb2xrbW9vdC52MS5SZXNwb25zZXNIABI0Cg9wcm9maWxlX2NoYW5nZWQYKyABKAsyGS5mb2xrbW9vdC52MS5Hcm91cFByb2ZpbGVIABIsCg1ub3Rlc19jaGFuZ2VkGKMBIAEoCzISLmZvbGttb290LnYxLk5vdGVzSAASMQoQY29udGFjdHNfY2hhbmdlZBgtIAEoCzIVLmZvbGttb290LnYxLkNvbnRhY3RzSAASLQoLb3duX2NoYW5nZWQYLiABKAsyFi5mb2xrbW9vdC52MS5Pd25TdGF0ZXNIABI3Cg90aHJlYWRzX2NoYW5nZWQY8wEgASgLMhsuZm9sa21vb3QudjEuVGhyZWFkc0NoYW5nZWRIABIxCgxrZXlzX2NoYW5nZWQYuAEgASgLMhguZm9sa21vb3QudjEuS2V5c0NoYW5nZWRIABIkCgVmYWNlcxhTIAEoCzITLmZvbGttb290LnYxLlBlb3BsZUgAEicKB3NpZ25hbHMYVCABKAsyFC5mb2xrbW9vdC52MS5TaWduYWxzSABCBgoEYm9keSJfCgVFcnJvchIMCgRjb2RlGAEgASgNEgwKBG5hbWUYAiABKAkSDwoHbWVzc2FnZRgDIAEoCRIRCgl0ZW1wb3JhcnkYBCABKAgSFgoOcmV0cnlfYWZ0ZXJfbXMYBSABKAQiswIKBUhlbGxvEhMKC3ZlcnNpb25fbWluGAEgASgNEhMKC3ZlcnNpb25fbWF4GAIgASgNEhAKCGZlYXR1cmVzGAMgAygJEg0KBXRva2VuGAQgASgJEg4KBmRldmljZRgFIAEoBhIOCgZjbGllbnQYBiABKAkSFQoNY2hhbmdlZF9zaW5jZRgHIAEoDBIjCgZhY3RpdmUYCCADKAsyEy5mb2xrbW9vdC52MS5SZXN1bWUSDAoEYXdheRgJIAEoCBINCgV2aXNpdBgKIAEoCBIgCgNvd24YCyABKAsyEy5mb2xrbW9vdC52MS5HZXRPd24SKgoIY29udGFjdHMYDCABKAsyGC5mb2xrbW9vdC52MS5HZXRDb250YWN0cxIKCgJtZRgNIAEoCBIMCgRrZXlzGA4gASgIImwKBlJlc3VtZRINCgVncm91cBgBIAEoDBILCgNzZXEYAiABKAQSDQoFY2hhaW4YAyABKAwSKAoHb3BlbmluZxgEIAEoCzIXLmZvbGttb290LnYxLkdldE9wZW5pbmcSDQoFd2F0Y2gYBSABKAgiRwoKR2V0T3BlbmluZxIXCg9wcm9maWxlX3ZlcnNpb24YASABKAwSEQoJcmVzcG9uc2VzGAIgASgNEg0KBWluYm94GAMgASgIIv0BCgdPcGVuaW5nEiQKBGluZm8YASABKAsyFi5mb2xrbW9vdC52MS5Hcm91cEluZm8SKgoHcHJvZmlsZRgCIAEoCzIZLmZvbGttb290LnYxLkdyb3VwUHJvZmlsZRIjCgZhZG1pbnMYAyADKAsyEy5mb2xrbW9vdC52MS5NZW1iZXISKQoJcmVzcG9uc2VzGAQgASgLMhYuZm9sa21vb3QudjEuUmVzcG9uc2VzEhYKDnJlc3BvbnNlc19mcm9tGAUgASgEEiEKBWluYm94GAYgASgLMhIuZm9sa21vb3QudjEuSW5ib3gSFQoNaGFzX3NjaGVkdWxlZBgHIAEoCCLEBAoHV2VsY29tZRIPCgd2ZXJzaW9uGAEgASgNEhAKCGZlYXR1cmVzGAIgAygJEgwKBHVzZXIYAyABKAwSDAoEbm9kZRgEIAEoDRIOCgZyZWdpb24YBSABKAkSDQoFc3RhbXAYBiABKAYSFAoMaGVhcnRiZWF0X21zGAcgASgNEiQKB2NoYW5nZWQYCCABKAsyEy5mb2xrbW9vdC52MS5Hcm91cHMSJgoGYWN0aXZlGAkgAygLMhYuZm9sa21vb3QudjEuQWN0aXZhdGVkEhEKCW1heF9mcmFtZRgKIAEoDRIPCgdjbHVzdGVyGAsgASgJEiEKBWVkZ2VzGAwgASgLMhIuZm9sa21vb3QudjEuRWRnZXMSJAoEdGVhbRjwASABKAsyFS5mb2xrbW9vdC52MS5UZWFtSW5mbxIkCgZyaWdodHMY8QEgASgLMhMuZm9sa21vb3QudjEuUmlnaHRzEjAKCmVuY3J5cHRpb24YtAEgASgOMhsuZm9sa21vb3QudjEuRW5jcnlwdGlvbk1vZGUSDgoFY2FsbHMYvgEgASgIEiMKA293bhgNIAEoCzIWLmZvbGttb290LnYxLk93blN0YXRlcxInCghjb250YWN0cxgOIAEoCzIVLmZvbGttb290LnYxLkNvbnRhY3RzEh8KAm1lGA8gASgLMhMuZm9sa21vb3QudjEuUGVyc29uEiIKBGtleXMYECABKAsyFC5mb2xrbW9vdC52MS5Pd25LZXlzEg8KB3Zpc2l0b3IYESABKAgiBgoEUGluZyIVCgRQb25nEg0KBXN0YW1wGAEgASgGIgQKAk9rIgkKB0dvb2RieWUiFwoHU2V0QXdheRIMCgRhd2F5GAEgASgIIjgKCUZpbmRFZGdlcxIrCgtyb3VuZF90cmlwcxgBIAMoCzIWLmZvbGttb290LnYxLlJvdW5kVHJpcCIlCglSb3VuZFRyaXASDAoEbm9kZRgBIAEoDRIKCgJtcxgCIAEoDSI+CgVFZGdlcxIkCgVlZGdlcxgBIAMoCzIVLmZvbGttb290LnYxLkVkZ2VJbmZvEg8KB21lYXN1cmUYAiABKAgiYwoIRWRnZUluZm8SDAoEbm9kZRgBIAEoDRIPCgdhZGRyZXNzGAIgASgJEg4KBnJlZ2lvbhgDIAEoCRIVCg1yb3VuZF90cmlwX21zGAQgASgNEhEKCWNob3Nlbl9ieRgFIAEoCSL/AwoEU2VuZBINCgVncm91cBgBIAEoDBIVCg1jbGllbnRfbXNnX2lkGAIgASgMEh8KBGtpbmQYAyABKA4yES5mb2xrbW9vdC52MS5LaW5kEgwKBGJvZHkYBCABKAwSEAoIbWVudGlvbnMYBSADKAwSFAoMbWVudGlvbnNfYWxsGAYgASgIEg4KBnRocmVhZBgHIAEoBBIOCgZ0YXJnZXQYCCABKAQSEAoIcmVwbHlfdG8YCSABKAQSFQoNZXhwaXJlc19hdF9tcxgKIAEoBBIPCgdrZWVwX21zGG4gASgEEiMKBmNpcGhlchgLIAEoDjITLmZvbGttb290LnYxLkNpcGhlchIPCgdzdWJqZWN0GAwgASgMEhYKDWFsc29faW5fZ3JvdXAY8AEgASgIEhkKEHJlbW92ZWRfbWVudGlvbnMY9AEgAygMEh8KFnJlbW92ZXNfbWVudGlvbl9vZl9hbGwY9QEgASgIEhEKCGJhc2VkX29uGIQCIAEoBBIqCglzdHJlYW1pbmcY9AMgASgOMhYuZm9sa21vb3QudjEuU3RyZWFtaW5nEgwKA2tleRi0ASABKAQSEgoJa2V5X2NoZWNrGLUBIAEoBhIOCgVmaWxlcxi2ASADKAwSJQoEcG9sbBi3ASABKAsyFi5mb2xrbW9vdC52MS5Qb2xsUnVsZXMiUQoEU2VudBILCgNzZXEYASABKAQSCwoDaGxjGAIgASgGEgoKAmlkGAMgASgMEhEKCWR1cGxpY2F0ZRgEIAEoCBIQCghhY2NlcHRlZBgFIAEoCCIvCghBY3RpdmF0ZRIjCgZncm91cHMYASADKAsyEy5mb2xrbW9vdC52MS5SZXN1bWUiHAoKRGVhY3RpdmF0ZRIOCgZncm91cHMYASADKAwijAIKCUFjdGl2YXRlZBINCgVncm91cBgBIAEoDBIfCgRoZWFkGAIgASgLMhEuZm9sa21vb3QudjEuSGVhZBIPCgdyZXN1bWVkGAMgASgIEhEKCWxpdmVfZnJvbRgEIAEoBBIoCgZjdXJzb3IYBSABKAsyGC5mb2xrbW9vdC52MS5DdXJzb3JWYWx1ZRIUCgx2aXNpYmxlX2Zyb20YBiABKAQSIQoFZXJyb3IYByABKAsyEi5mb2xrbW9vdC52MS5FcnJvchIPCgdrZWVwX21zGG4gASgEEiUKB29wZW5pbmcYCCABKAsyFC5mb2xrbW9vdC52MS5PcGVuaW5nEhAKCHdhdGNoaW5nGAkgASgIIlgKB0hpc3RvcnkSDQoFZ3JvdXAYASABKAwSDQoFYWZ0ZXIYAiABKAQSDgoGYmVmb3JlGAMgASgEEg0KBWxpbWl0GAQgASgNEhAKCGJhY2t3YXJkGAUgASgIIq4BCghMb2dTbGljZRINCgVncm91cBgBIAEoDBIjCgZjb3ZlcnMYAiABKAsyEy5mb2xrbW9vdC52MS5Db3ZlcnMSFAoMY2hhaW5fYmVmb3JlGAMgASgMEikKB2VudHJpZXMYBCADKAsyGC5mb2xrbW9vdC52MS5TZWFsZWRFbnRyeRIfCgRoZWFkGAUgASgLMhEuZm9sa21vb3QudjEuSGVhZBIMCgRnb25lGAYgASgIIiYKCE1hcmtSZWFkEg0KBWdyb3VwGAEgASgMEgsKA3NlcRgCIAEoBCIaCgZNYXJrZWQSEAoIcGF1c2VfbXMYASABKA0iKgoKR2V0Q3Vyc29ycxINCgVncm91cBgBIAEoDBINCgV1c2VycxgCIAMoDCJECgpVc2VyQ3Vyc29yEgwKBHVzZXIYASABKAwSKAoGY3Vyc29yGAIgASgLMhguZm9sa21vb3QudjEuQ3Vyc29yVmFsdWUiaAoHQ3Vyc29ycxINCgVncm91cBgBIAEoDBIoCgdjdXJzb3JzGAIgAygLMhcuZm9sa21vb3QudjEuVXNlckN1cnNvchIkCglkZWxpdmVyZWQYlgEgAygLMhAuZm9sa21vb3QudjEuUm93IioKC0dldFJlY2VpcHRzEg0KBWdyb3VwGAEgASgMEgwKBHNlcXMYAiADKAQiOwoIUmVjZWlwdHMSDQoFZ3JvdXAYASABKAwSDwoHcmVhZGVycxgCIAMoBBIPCgdtZW1iZXJzGAMgASgEIlUKCkdldFJlYWRlcnMSDQoFZ3JvdXAYASABKAwSCwoDc2VxGAIgASgEEg4KBnVucmVhZBgDIAEoCBIMCgRwYWdlGAQgASgMEg0KBWxpbWl0GAUgASgNIkwKB1JlYWRlcnMSDQoFZ3JvdXAYASABKAwSJAoHbWVtYmVycxgCIAMoCzITLmZvbGttb290LnYxLk1lbWJlchIMCgRuZXh0GAMgASgMImkKC0dldE1lc3NhZ2VzEg0KBWdyb3VwGAEgASgMEgwKBHNlcXMYAiADKAQSDgoGdGhyZWFkGAMgASgEEg4KBmJlZm9yZRgEIAEoBBINCgVsaW1pdBgFIAEoDRIOCgVhdF9tcxjwASABKAQikwEKCE1lc3NhZ2VzEg0KBWdyb3VwGAEgASgMEikKB2VudHJpZXMYAiADKAsyGC5mb2xrbW9vdC52MS5TZWFsZWRFbnRyeRIpCgdjaGFuZ2VzGAMgAygLMhguZm9sa21vb3QudjEuU2VhbGVkRW50cnkSDAoEbW9yZRgEIAEoCBIUCgtzZXFfYXRfdGltZRjwASABKAQiGgoLUHJldmlld0xpbmsSCwoDdXJsGAEgASgJIhoKCUdldFBlb3BsZRINCgV1c2VycxgBIAMoDCIbCgpHZXREZXRhaWxzEg0KBXVzZXJzGAEgAygMIrcBCg1VcGRhdGVEZXRhaWxzEigKB3BpY3R1cmUYASABKAsyFy5mb2xrbW9vdC52MS5BdHRhY2htZW50EhMKBnN0YXR1cxgCIAEoCUgAiAEBEhwKDmhpZGVzX3JlY2VpcHRzGJYBIAEoCEgBiAEBEisKCnF1aWV0X3RpbWUY8AEgASgLMhYuZm9sa21vb3QudjEuUXVpZXRUaW1lQgkKB19zdGF0dXNCEQoPX2hpZGVzX3JlY2VpcHRzIhsKCEZpbmRVc2VyEg8KB3N1YmplY3QYASABKAkiLQoGUGVvcGxlEiMKBnBlb3BsZRgBIAMoCzITLmZvbGttb290LnYxLlBlcnNvbiLfAQoGUGVyc29uEgwKBHVzZXIYASABKAwSDAoEbmFtZRgCIAEoCRIPCgdwaWN0dXJlGAMgASgMEg4KBnN0YXR1cxgEIAEoCRIMCgRkYXRhGAUgASgJEhcKDmhpZGVzX3JlY2VpcHRzGJYBIAEoCBIPCgZlcmFzZWQYuAMgASgIEhEKCGRpc2FibGVkGIQCIAEoCBINCgRraW5kGIUCIAEoCRIRCgh1bnRpbF9tcxiGAiABKAQSKwoKcXVpZXRfdGltZRjwASABKAsyFi5mb2xrbW9vdC52MS5RdWlldFRpbWUisgEKCkdldE1lbWJlcnMSDQoFZ3JvdXAYASABKAwSDAoEcGFnZRgCIAEoDBINCgVsaW1pdBgDIAEoDRInCgVvcmRlchgEIAEoDjIYLmZvbGttb290LnYxLk1lbWJlck9yZGVyEh8KBHJvbGUYBSABKA4yES5mb2xrbW9vdC52MS5Sb2xlEg4KBnByZWZpeBgGIAEoCRINCgV1c2VycxgMIAMoDBIPCgZiYW5uZWQYqgEgASgIIj0KCVJvbGVDb3VudBIfCgRyb2xlGAEgASgOMhEuZm9sa21vb3QudjEuUm9sZRIPCgdtZW1iZXJzGAIgASgEIj8KBk1lbWJlchIMCgR1c2VyGAEgASgMEicKBXZhbHVlGAIgASgLMhguZm9sa21vb3QudjEuTWVtYmVyVmFsdWUidAoHTWVtYmVycxINCgVncm91cBgBIAEoDBIkCgdtZW1iZXJzGAIgAygLMhMuZm9sa21vb3QudjEuTWVtYmVyEgwKBG5leHQYAyABKAwSJgoGY291bnRzGAQgAygLMhYuZm9sa21vb3QudjEuUm9sZUNvdW50Ii0KDVdhdGNoUHJlc2VuY2USDQoFZ3JvdXAYASABKAwSDQoFdXNlcnMYAiADKAwiRAoJUHJlc2VuY2VzEg0KBWdyb3VwGAEgASgMEigKBXVzZXJzGAIgAygLMhkuZm9sa21vb3QudjEuVXNlclByZXNlbmNlIjwKDFVzZXJQcmVzZW5jZRIMCgR1c2VyGAEgASgMEg4KBm9ubGluZRgCIAEoCBIOCgZ0eXBpbmcYAyABKAgiKAoGVHlwaW5nEg0KBWdyb3VwGAEgASgMEg8KB3N0b3BwZWQYAiABKAgiuQEKC0NyZWF0ZUdyb3VwEhUKDWNsaWVudF9tc2dfaWQYASABKAwSDAoEbmFtZRgCIAEoCRIOCgZyZWdpb24YAyABKAkSEgoKbWVtYmVyX2NhcBgEIAEoDRIZChFoaXN0b3J5X2Zyb21fam9pbhgFIAEoCBIMCgRvcGVuGAYgASgIEgwKBG5pY2sYByABKAkSFgoNdGhyZWFkc19hcGFydBjwASABKAgSEgoJZW5jcnlwdGVkGLQBIAEoCCIqCgxHcm91cENyZWF0ZWQSDQoFZ3JvdXAYASABKAwSCwoDc2VxGAIgASgEIl0KCk9wZW5EaXJlY3QSDAoEcGVlchgBIAEoDBIVCg1jbGllbnRfbXNnX2lkGAIgASgMEhYKDXRocmVhZHNfYXBhcnQY8AEgASgIEhIKCWVuY3J5cHRlZBi0ASABKAgiFwoGR2V0QmFuEg0KBWdyb3VwGAEgASgMIjUKA0JhbhIMCgRuYW1lGAEgASgJEg4KBnJlYXNvbhgCIAEoCRIQCgh1bnRpbF9tcxgDIAEoBCIZCghHZXRHcm91cBINCgVncm91cBgBIAEoDCLBAQoJR3JvdXBJbmZvEg0KBWdyb3VwGAEgASgMEiYKBXZhbHVlGAIgASgLMhcuZm9sa21vb3QudjEuR3JvdXBWYWx1ZRIfCgRoZWFkGAMgASgLMhEuZm9sa21vb3QudjEuSGVhZBIMCgRob21lGAQgASgJEiQKAm1lGAUgASgLMhguZm9sa21vb3QudjEuTWVtYmVyVmFsdWUSKAoGY3Vyc29yGAYgASgLMhguZm9sa21vb3QudjEuQ3Vyc29yVmFsdWUiYgoKTGlzdEdyb3VwcxIMCgRwYWdlGAEgASgMEg0KBWxpbWl0GAIgASgNEhUKDWxhc3RfbWVzc2FnZXMYAyABKAgSDgoGZ3JvdXBzGAQgAygMEhAKB3RocmVhZHMY8AEgASgIIoAECgxHcm91cFN1bW1hcnkSDQoFZ3JvdXAYASABKAwSDAoEbmFtZRgCIAEoCRIfCgRoZWFkGAMgASgLMhEuZm9sa21vb3QudjEuSGVhZBIoCgZjdXJzb3IYBCABKAsyGC5mb2xrbW9vdC52MS5DdXJzb3JWYWx1ZRIOCgZ1bnJlYWQYBSABKAQSDgoGbGlzdGVkGAYgASgIEg4KBmF0X2FsbBgHIAEoBBIQCghtZW50aW9ucxgIIAEoBBImCgRsYXN0GAkgASgLMhguZm9sa21vb3QudjEuTGFzdE1lc3NhZ2USDAoEcGVlchgKIAEoDBINCgVtdXRlZBgLIAEoCBIOCgZwaW5uZWQYDCABKAgSDgoGaGlkZGVuGA0gASgIEg8KB3BpY3R1cmUYFCABKAwSDAoEZGF0YRgXIAEoCRIoCgZub3RpZnkYFiABKA4yGC5mb2xrbW9vdC52MS5Ob3RpZnlBYm91dBIPCgdtZW1iZXJzGA4gASgNEhIKCmFwcGxpY2FudHMYFSABKA0SEAoHdGhyZWFkcxjwASABKA0SGAoPdGhyZWFkX21lbnRpb25zGPEBIAEoDRIWCg1lZGl0X21lbnRpb25zGPIBIAEoDRIUCgZqb2luZWQYhAIgASgESACIAQESDgoFd2FpdHMYtAEgASgIQgkKB19qb2luZWQi8AEKC0xhc3RNZXNzYWdlEgsKA3NlcRgBIAEoBBILCgNobGMYAiABKAYSHwoEa2luZBgDIAEoDjIRLmZvbGttb290LnYxLktpbmQSDgoGc2VuZGVyGAQgASgMEgwKBG5pY2sYBSABKAkSDAoEdGV4dBgGIAEoCRITCgtlcmFzZV9hdF9tcxhuIAEoBBIQCghyZWNhbGxlZBgHIAEoCBIoCgVlbnRyeRi0ASABKAsyGC5mb2xrbW9vdC52MS5TZWFsZWRFbnRyeRIpCgZjaGFuZ2UYtQEgASgLMhguZm9sa21vb3QudjEuU2VhbGVkRW50cnkiegoGR3JvdXBzEikKBmdyb3VwcxgBIAMoCzIZLmZvbGttb290LnYxLkdyb3VwU3VtbWFyeRIVCg1jaGFuZ2VkX3NpbmNlGAIgASgMEgwKBG5leHQYAyABKAwSDQoFd2hvbGUYBCABKAgSEQoId2l0aGhlbGQYtAEgASgNIhkKCUdldFVucmVhZBIMCgRwYWdlGAEgASgMIk4KC1VucmVhZENvdW50Eg0KBWdyb3VwGAEgASgMEg4KBnVucmVhZBgCIAEoBBIOCgZhdF9hbGwYAyABKAQSEAoIbWVudGlvbnMYBCABKAQiUQoGVW5yZWFkEigKBmdyb3VwcxgBIAMoCzIYLmZvbGttb290LnYxLlVucmVhZENvdW50Eg8KB3Vua25vd24YAiADKAwSDAoEbmV4dBgDIAEoDCIcCgtHZXRTZXR0aW5ncxINCgVncm91cBgBIAEoDCJeCghTZXR0aW5ncxImCgV2YWx1ZRgBIAEoCzIXLmZvbGttb290LnYxLkdyb3VwVmFsdWUSKgoHcHJvZmlsZRgCIAEoCzIZLmZvbGttb290LnYxLkdyb3VwUHJvZmlsZSJvCgxHcm91cFByb2ZpbGUSDQoFZ3JvdXAYASABKAwSDAoEbmFtZRgCIAEoCRINCgV0b3BpYxgDIAEoCRIUCgxhbm5vdW5jZW1lbnQYBCABKAkSDAoEcGlucxgFIAMoBBIPCgd2ZXJzaW9uGAYgASgMIkIKDFNldEdyb3VwRGF0YRINCgVncm91cBgBIAEoDBIVCg1jbGllbnRfbXNnX2lkGAIgASgMEgwKBGRhdGEYAyABKAkiYwoOQ2hhbmdlU2V0dGluZ3MSDQoFZ3JvdXAYASABKAwSFQoNY2xpZW50X21zZ19pZBgCIAEoDBIrCgZjaGFuZ2UYAyABKAsyGy5mb2xrbW9vdC52MS5TZXR0aW5nc0NoYW5nZSIbCgpHZXRQcm9maWxlEg0KBWdyb3VwGAEgASgMIioKB1Byb2ZpbGUSDQoFZ3JvdXAYASABKAwSEAoIZG9jdW1lbnQYAiABKAwiRgoNVXBkYXRlUHJvZmlsZRINCgVncm91cBgBIAEoDBIVCg1jbGllbnRfbXNnX2lkGAIgASgMEg8KB2NoYW5nZXMYAyADKAwiQgoKVXBkYXRlU2VsZhINCgVncm91cBgBIAEoDBIlCgRzZWxmGAIgASgLMhcuZm9sa21vb3QudjEuTWVtYmVyU2VsZiIbCgpEaWdlc3RSb3dzEg0KBWdyb3VwGAEgASgMImcKBkRpZ2VzdBINCgVncm91cBgBIAEoDBIMCgRyb3dzGAIgASgMEg8KB21lbWJlcnMYAyABKAwSDwoHY3Vyc29ycxgEIAEoDBIPCgdwcm9maWxlGAUgASgMEg0KBWNvdW50GAYgASgEImgKB0RlbGl2ZXISDQoFZ3JvdXAYASABKAwSIwoGY292ZXJzGAIgASgLMhMuZm9sa21vb3QudjEuQ292ZXJzEikKB2VudHJpZXMYAyADKAsyGC5mb2xrbW9vdC52MS5TZWFsZWRFbnRyeSJZCgRCdW1wEg0KBWdyb3VwGAEgASgMEh8KBGhlYWQYAiABKAsyES5mb2xrbW9vdC52MS5IZWFkEg4KBnVucmVhZBgDIAEoBBIRCgltZW50aW9uZWQYBCABKAgiKQoFQnVtcHMSIAoFYnVtcHMYASADKAsyES5mb2xrbW9vdC52MS5CdW1wIjUKA0dhcBINCgVncm91cBgBIAEoDBIfCgRoZWFkGAIgASgLMhEuZm9sa21vb3QudjEuSGVhZCI8CgtSb3dzQ2hhbmdlZBINCgVncm91cBgBIAEoDBIeCgRyb3dzGAIgAygLMhAuZm9sa21vb3QudjEuUm93ImIKB0Nsb3NpbmcSDAoEY29kZRgBIAEoDRIOCgZyZWFzb24YAiABKAkSFgoOcmV0cnlfYWZ0ZXJfbXMYAyABKAQSIQoFZWRnZXMYBCABKAsyEi5mb2xrbW9vdC52MS5FZGdlcyIpCgpBY2Nlc3NMb3N0Eg0KBWdyb3VwGAEgASgMEgwKBGNvZGUYAiABKA0iMAoMU3RyZWFtSGVhZGVyEg4KBnN0cmVhbRgBIAEoDRIQCghiYXJyaWVycxgCIAEoDSIZCgdCYXJyaWVyEg4KBnN0cmVhbRgBIAEoDSJsCglUZW50YXRpdmUSDQoFZ3JvdXAYASABKAwSKQoHZW50cmllcxgCIAMoCzIYLmZvbGttb290LnYxLlNlYWxlZEVudHJ5EiUKB3NldHRsZWQYAyADKAsyFC5mb2xrbW9vdC52MS5TZXR0bGVkIokBCgdTZXR0bGVkEg4KBnNlbmRlchgBIAEoDBIOCgZkZXZpY2UYAiABKAYSFQoNY2xpZW50X21zZ19pZBgDIAEoDBILCgNzZXEYBCABKAQSCwoDaGxjGAUgASgGEgoKAmlkGAYgASgMEiEKBWVycm9yGAcgASgLMhIuZm9sa21vb3QudjEuRXJyb3IqUgoLTWVtYmVyT3JkZXISFQoRTUVNQkVSX09SREVSX1VTRVIQABIVChFNRU1CRVJfT1JERVJfUk9MRRABEhUKEU1FTUJFUl9PUkRFUl9OSUNLEAJiBnByb3RvMw", [file_folkmoot_v1_bots, file_folkmoot_v1_calls, file_folkmoot_v1_contacts, file_folkmoot_v1_entry, file_folkmoot_v1_invites, file_folkmoot_v1_keys, file_folkmoot_v1_live, file_folkmoot_v1_nearby, file_folkmoot_v1_own, file_folkmoot_v1_push, file_folkmoot_v1_reports, file_folkmoot_v1_responses, file_folkmoot_v1_search, file_folkmoot_v1_notes, file_folkmoot_v1_scheduled, file_folkmoot_v1_stickers, file_folkmoot_v1_team, file_folkmoot_v1_threads]);
     ClientFrameSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 0);
     ServerFrameSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 1);
     ErrorSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 2);
@@ -4165,6 +4785,7 @@ var init_client_pb = __esm({
     GetBanSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 53);
     GetGroupSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 55);
     ListGroupsSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 57);
+    GroupsSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 60);
     GetUnreadSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 61);
     UnreadSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 63);
     GetSettingsSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 64);
@@ -4174,533 +4795,34 @@ var init_client_pb = __esm({
   }
 });
 
-// src/ids.ts
-function base32Encode(bytes2) {
-  let text = "";
-  let window = 0;
-  let bits = 0;
-  for (const byte of bytes2) {
-    window = (window << 8 | byte) & 4095;
-    bits += 8;
-    while (bits >= 5) {
-      bits -= 5;
-      text += ALPHABET[window >> bits & 31];
-    }
-  }
-  if (bits > 0) text += ALPHABET[window << 5 - bits & 31];
-  return text;
-}
-function base32Decode(text, length) {
-  if (text.length !== Math.ceil(length * 8 / 5)) return void 0;
-  const bytes2 = new Uint8Array(length);
-  let window = 0;
-  let bits = 0;
-  let at = 0;
-  for (const c of text) {
-    const value = ALPHABET.indexOf(c);
-    if (value < 0) return void 0;
-    window = (window << 5 | value) & 4095;
-    bits += 5;
-    if (bits >= 8) {
-      bits -= 8;
-      bytes2[at++] = window >> bits & 255;
-    }
-  }
-  return at === length && (window & (1 << bits) - 1) === 0 ? bytes2 : void 0;
-}
-function placedText(id, what, classes) {
-  const letter = CLASSES[id[CLASS_AT] ?? 0];
-  if (id.length !== PLACED_LEN || letter === void 0 || !classes.includes(letter)) {
-    throw new TypeError(`not a ${what}: ${id.length} bytes of class ${id[CLASS_AT]}`);
-  }
-  const rest = new Uint8Array(15);
-  rest.set(id.subarray(0, CLASS_AT));
-  rest.set(id.subarray(CLASS_AT + 1), CLASS_AT);
-  return letter + base32Encode(rest);
-}
-function placedBytes(text, what, classes) {
-  const letter = text.slice(0, 1);
-  const rest = base32Decode(text.slice(1), 15);
-  if (rest === void 0 || letter === "" || !classes.includes(letter)) {
-    throw new TypeError(
-      `not a ${what}: ${JSON.stringify(text)} (a letter of "${classes}" and 24 characters of 0-9 a-z without i l o u)`
-    );
-  }
-  const id = new Uint8Array(PLACED_LEN);
-  id.set(rest.subarray(0, CLASS_AT));
-  id[CLASS_AT] = Number(Object.keys(CLASSES).find((k) => CLASSES[Number(k)] === letter));
-  id.set(rest.subarray(CLASS_AT), CLASS_AT + 1);
-  return id;
-}
-function isEncrypted(group) {
-  const letter = typeof group === "string" ? group[0] : CLASSES[group[CLASS_AT] ?? 0];
-  return letter === "e" || letter === "x";
-}
-function selfGroupBytes(user) {
-  const group = user.slice();
-  group[CLASS_AT] = 3;
-  return group;
-}
-function messageIdText(id) {
-  if (id.length !== MESSAGE_ID_LEN) throw new TypeError(`a message id is 12 bytes, got ${id.length}`);
-  return `m${base32Encode(id)}`;
-}
-function messageIdBytes(text) {
-  const id = text.startsWith("m") ? base32Decode(text.slice(1), MESSAGE_ID_LEN) : void 0;
-  if (id === void 0) {
-    throw new TypeError(`not a message id: ${JSON.stringify(text)} (m and 20 characters of 0-9 a-z without i l o u)`);
-  }
-  return id;
-}
-function objectIdText(id) {
-  if (id.length !== OBJECT_ID_LEN) throw new TypeError(`an object id is ${OBJECT_ID_LEN} bytes, got ${id.length}`);
-  return `f${base32Encode(id)}`;
-}
-function objectIdBytes(text) {
-  const id = text.startsWith("f") ? base32Decode(text.slice(1), OBJECT_ID_LEN) : void 0;
-  if (id === void 0) throw new TypeError(`not an object id: ${JSON.stringify(text)} (f and 32 characters of 0-9 a-z without i l o u)`);
-  return id;
-}
-function newClientMsgId(stamp, random = randomBytes(8)) {
-  const id = new Uint8Array(16);
-  new DataView(id.buffer).setBigUint64(0, stamp);
-  id.set(random.subarray(0, 8), 8);
-  return id;
-}
-function setRandomSource(fill) {
-  fillRandom = fill;
-}
-function randomBytes(length) {
-  const bytes2 = new Uint8Array(length);
-  if (fillRandom === void 0) crypto.getRandomValues(bytes2);
-  else fillRandom(bytes2);
-  return bytes2;
-}
-function newDevice() {
-  const isSecure = fillRandom !== void 0 || globalThis.crypto?.getRandomValues !== void 0;
-  const bytes2 = isSecure ? randomBytes(8) : new Uint8Array(8).map(() => Math.random() * 256);
-  return new DataView(bytes2.buffer).getBigUint64(0);
-}
-function sameBytes(a, b) {
-  return a.length === b.length && a.every((byte, i) => byte === b[i]);
-}
-var ALPHABET, PLACED_LEN, MESSAGE_ID_LEN, OBJECT_ID_LEN, CLASS_AT, CLASSES, userIdText, userIdBytes, groupIdText, groupIdBytes, isDirect, clientMsgIdText, fillRandom, hlcMillis, hlcText, hex;
-var init_ids = __esm({
-  "src/ids.ts"() {
-    "use strict";
-    ALPHABET = "0123456789abcdefghjkmnpqrstvwxyz";
-    PLACED_LEN = 16;
-    MESSAGE_ID_LEN = 12;
-    OBJECT_ID_LEN = 20;
-    CLASS_AT = 4;
-    CLASSES = { 1: "g", 2: "d", 3: "s", 4: "u", 5: "e", 6: "x" };
-    userIdText = (id) => placedText(id, "user id", "u");
-    userIdBytes = (text) => placedBytes(text, "user id", "u");
-    groupIdText = (id) => placedText(id, "group id", "gdesx");
-    groupIdBytes = (text) => placedBytes(text, "group id", "gdesx");
-    isDirect = (group) => group.startsWith("d") || group.startsWith("x");
-    clientMsgIdText = (id) => `c${base32Encode(id)}`;
-    hlcMillis = (hlc2) => Number(hlc2 >> 16n);
-    hlcText = (hlc2) => hlc2.toString(16).padStart(16, "0");
-    hex = (bytes2) => Array.from(bytes2, (b) => b.toString(16).padStart(2, "0")).join("");
-  }
-});
-
-// src/limits.ts
-var VERSION_MIN, VERSION_MAX, CONNECT_DEADLINE_MS, CARRIER_DEADLINE_MS, HTTP_STREAM_MS, TOKEN_DEADLINE_MS, REQUEST_DEADLINE_MS, DEFAULT_PORT, LOOK_SPREAD_MS, STAY_MS, HEARTBEAT_MS, PONG_DEADLINE_MS, CHECK_DEADLINE_MS, BACKGROUND_MS, AWAY_MS, AWAY_CHECK_MS, AWAY_RETRY_MS, CLOCK_ERROR_MS, FRAME_MAX, OPEN_REQUESTS, UNSENT_REQUESTS, BACKOFF_BASE_MS, BACKOFF_CAP_MS, OUTBOX_MAX, PAGE, FIRST_PAGE, PAGE_MESSAGES, LARGE_PAGE, SCANNED_ENTRIES, TIMELINE_ENTRIES, CATCH_UP_ENTRIES, PUSHES_AHEAD, FETCH_TRIES, CHAIN_TRIES, MEMBERS_MAX, SMALL_GROUP, DELIVERY_GROUP, LAST_LINE_BYTES, MENTIONS_MAX, HELLO_OPENINGS, OPENING_FRESH_MS, ADMINS_MAX, FACES_MAX, MARK_PAUSE_MAX_MS, ACCEPTED_ASK_MS, TENTATIVE_MAX, STORE_BYTES, STORE_AGE_MS, STORE_CHECK_EVERY, STORE_SHARES, STORE_FULL_PAUSE_MS, STORE_RETRY_MS, TAB_ANSWER_MS, TAB_SILENCE_MS, STORE_SCAN, SQLITE_ROWS, QUEUED_REQUEST_MS, KEEP_RESPONSES_MS, DEFERRED_MAX, HANDOVERS_MAX, CANCELLED_WATCH_MS, CANCELLED_LAST_LOOK_MS, REACTION_ECHO_MS, RESPONSES_MAX, MEETING_ASK_MS, MEETING_MS, ENTER_MS, NAMED_PEOPLE, UPLOAD_PIECE, UPLOAD_PIECE_MIN, TRANSFERS_AT_ONCE, UPLOAD_TRIES, UPLOAD_WAIT_MS, MEDIA_KEY_MS, CDN_PAUSE_MS, FORWARDS, FORWARDED_OFTEN, ATTACHMENTS_MAX, STICKER_KIND, POLL_OPTIONS_MIN, POLL_OPTIONS_MAX, HOLDS_POLL, HOLDS_PACKET, HOLDS_CALL, CALL_TEXT, DRAFT_MAX, DRAFT_PAUSE_MS, HIDE_AT_ONCE, OWN_WAIT_MS, NAMED_GROUPS, THREAD_MARKS_MAX, INBOX_GROUPS, INBOX_GROUPS_MAX, INBOX_READ_ITEMS, INBOX_REFRESH_MS, MESSAGES_AT_ONCE, REPLIERS, LIST_PAGES, LIST_PAUSE_MS, LIST_RETRY_MS, PUSH_TRIES, HELLO_GROUPS, ACTIVE_GROUPS_MAX, WATCHED_USERS, EXPIRED_UNREAD_MAX, INCOMING_PAGE, INCOMING_AHEAD, INCOMING_SLOW_MS, INCOMING_LIST_MS, INCOMING_GROUPS_MAX, REPORT_QUOTE_MAX;
-var init_limits = __esm({
-  "src/limits.ts"() {
-    "use strict";
-    VERSION_MIN = 1;
-    VERSION_MAX = 1;
-    CONNECT_DEADLINE_MS = 1e4;
-    CARRIER_DEADLINE_MS = 4e3;
-    HTTP_STREAM_MS = 3e3;
-    TOKEN_DEADLINE_MS = 3e4;
-    REQUEST_DEADLINE_MS = 15e3;
-    DEFAULT_PORT = 7443;
-    LOOK_SPREAD_MS = 5e3;
-    STAY_MS = 6e5;
-    HEARTBEAT_MS = 3e4;
-    PONG_DEADLINE_MS = 1e4;
-    CHECK_DEADLINE_MS = 5e3;
-    BACKGROUND_MS = 1e4;
-    AWAY_MS = 18e4;
-    AWAY_CHECK_MS = 5e3;
-    AWAY_RETRY_MS = 5e3;
-    CLOCK_ERROR_MS = 12e4;
-    FRAME_MAX = 256 * 1024;
-    OPEN_REQUESTS = 256;
-    UNSENT_REQUESTS = 1e4;
-    BACKOFF_BASE_MS = 250;
-    BACKOFF_CAP_MS = 1e4;
-    OUTBOX_MAX = 1e4;
-    PAGE = 200;
-    FIRST_PAGE = 50;
-    PAGE_MESSAGES = 50;
-    LARGE_PAGE = 500;
-    SCANNED_ENTRIES = 5e3;
-    TIMELINE_ENTRIES = 5e3;
-    CATCH_UP_ENTRIES = 1e3;
-    PUSHES_AHEAD = 100;
-    FETCH_TRIES = 6;
-    CHAIN_TRIES = 3;
-    MEMBERS_MAX = 2e3;
-    SMALL_GROUP = 200;
-    DELIVERY_GROUP = 20;
-    LAST_LINE_BYTES = 200;
-    MENTIONS_MAX = 100;
-    HELLO_OPENINGS = 4;
-    OPENING_FRESH_MS = 1e4;
-    ADMINS_MAX = 50;
-    FACES_MAX = 1e4;
-    MARK_PAUSE_MAX_MS = 6e4;
-    ACCEPTED_ASK_MS = 3e4;
-    TENTATIVE_MAX = 1e3;
-    STORE_BYTES = 5e8;
-    STORE_AGE_MS = 365 * 24 * 36e5;
-    STORE_CHECK_EVERY = 1e3;
-    STORE_SHARES = [0.1, 0.2, 0.4, 0.7, 1];
-    STORE_FULL_PAUSE_MS = 6e4;
-    STORE_RETRY_MS = 5e3;
-    TAB_ANSWER_MS = 3e3;
-    TAB_SILENCE_MS = 75e3;
-    STORE_SCAN = 500;
-    SQLITE_ROWS = 150;
-    QUEUED_REQUEST_MS = 3e4;
-    KEEP_RESPONSES_MS = 500;
-    DEFERRED_MAX = 1e3;
-    HANDOVERS_MAX = 1e3;
-    CANCELLED_WATCH_MS = 24 * 36e5;
-    CANCELLED_LAST_LOOK_MS = 3e4;
-    REACTION_ECHO_MS = 5e3;
-    RESPONSES_MAX = 1e3;
-    MEETING_ASK_MS = 2e3;
-    MEETING_MS = 18e4;
-    ENTER_MS = 3e4;
-    NAMED_PEOPLE = 100;
-    UPLOAD_PIECE = 8 * 1024 * 1024;
-    UPLOAD_PIECE_MIN = 64 * 1024;
-    TRANSFERS_AT_ONCE = 3;
-    UPLOAD_TRIES = 10;
-    UPLOAD_WAIT_MS = 6e4;
-    MEDIA_KEY_MS = 18e5;
-    CDN_PAUSE_MS = 3e5;
-    FORWARDS = 5;
-    FORWARDED_OFTEN = 5;
-    ATTACHMENTS_MAX = 10;
-    STICKER_KIND = "folkmoot.sticker";
-    POLL_OPTIONS_MIN = 2;
-    POLL_OPTIONS_MAX = 12;
-    HOLDS_POLL = 8;
-    HOLDS_PACKET = 16;
-    HOLDS_CALL = 32;
-    CALL_TEXT = "📞 Call";
-    DRAFT_MAX = 4096;
-    DRAFT_PAUSE_MS = 3e3;
-    HIDE_AT_ONCE = 100;
-    OWN_WAIT_MS = 1e3;
-    NAMED_GROUPS = 50;
-    THREAD_MARKS_MAX = 1e3;
-    INBOX_GROUPS = 50;
-    INBOX_GROUPS_MAX = 200;
-    INBOX_READ_ITEMS = 10;
-    INBOX_REFRESH_MS = 3e4;
-    MESSAGES_AT_ONCE = 100;
-    REPLIERS = 3;
-    LIST_PAGES = 500;
-    LIST_PAUSE_MS = 1e3;
-    LIST_RETRY_MS = 5e3;
-    PUSH_TRIES = 4;
-    HELLO_GROUPS = 400;
-    ACTIVE_GROUPS_MAX = 1e3;
-    WATCHED_USERS = 500;
-    EXPIRED_UNREAD_MAX = 1e4;
-    INCOMING_PAGE = 50;
-    INCOMING_AHEAD = 3;
-    INCOMING_SLOW_MS = 1e3;
-    INCOMING_LIST_MS = 6e4;
-    INCOMING_GROUPS_MAX = 1e4;
-    REPORT_QUOTE_MAX = 4e3;
-  }
-});
-
-// src/backoff.ts
-function fullJitter(attempt2, random = Math.random) {
-  const ceiling = Math.min(BACKOFF_CAP_MS, BACKOFF_BASE_MS * 2 ** Math.min(attempt2, 16));
-  return Math.floor(random() * ceiling);
-}
-var init_backoff = __esm({
-  "src/backoff.ts"() {
-    "use strict";
-    init_limits();
-  }
-});
-
-// src/calls/summary.ts
-var ANSWERS, beginsCall, summaryOf, answerToWire;
-var init_summary = __esm({
-  "src/calls/summary.ts"() {
-    "use strict";
-    init_limits();
-    ANSWERS = [void 0, "accepted", "declined"];
-    beginsCall = ({ header, text }) => (header.holds & HOLDS_CALL) !== 0 && (!header.cipher || text === CALL_TEXT);
-    summaryOf = (told, own = 0) => ({
-      camera: told?.camera ?? false,
-      answeredAt: Number(told?.answeredMs ?? 0),
-      endedAt: Number(told?.endedMs ?? 0),
-      people: told?.people ?? 0,
-      declined: told?.declined ?? false,
-      ...told?.busy && { busy: true },
-      ...told?.failed && { failed: true },
-      own: ANSWERS[own]
-    });
-    answerToWire = (call) => ANSWERS.indexOf(call?.own);
-  }
-});
-
-// src/gen/codes.ts
-var CODES, Code;
-var init_codes = __esm({
-  "src/gen/codes.ts"() {
-    "use strict";
-    CODES = {
-      100: { name: "malformed_frame", temporary: false, message: "the received data is not a frame of this protocol" },
-      101: { name: "frame_too_large", temporary: false, message: "the frame exceeds the limit in Welcome.max_frame" },
-      102: { name: "unsupported_version", temporary: false, message: "client and node have no protocol version in common: update the older one" },
-      103: { name: "unknown_request", temporary: false, message: "this node does not know the request: it may be older than the client" },
-      104: { name: "hello_expected", temporary: false, message: "the first frame of a session must be Hello" },
-      105: { name: "hello_timeout", temporary: true, message: "no Hello arrived in time: send it immediately after connecting" },
-      106: { name: "draining", temporary: true, message: "this node is shutting down: connect to another node" },
-      107: { name: "too_many_requests", temporary: true, message: "too many requests: wait for retry_after" },
-      108: { name: "idle_timeout", temporary: true, message: "the client sent nothing for too long: connect again" },
-      109: { name: "slow_consumer", temporary: true, message: "the client reads too slowly: connect again and fetch the missing entries" },
-      110: { name: "duplicate_request", temporary: false, message: "another open request of this session has the same id" },
-      200: { name: "token_missing", temporary: false, message: "the token is missing: get one from the server of your application" },
-      201: { name: "token_malformed", temporary: false, message: "the token is not a valid JWT" },
-      202: { name: "token_expired", temporary: false, message: "the token has expired: get a new one" },
-      203: { name: "token_audience", temporary: false, message: "the token is for another audience" },
-      204: { name: "token_issuer", temporary: false, message: "this cluster does not trust the issuer of the token" },
-      205: { name: "token_signature", temporary: false, message: "the signature of the token is invalid, or its algorithm is not accepted" },
-      206: { name: "token_not_yet_valid", temporary: true, message: "the token is not valid yet: check the clocks of the servers" },
-      207: { name: "user_disabled", temporary: false, message: "the application has disabled this user" },
-      300: { name: "not_found", temporary: false, message: "there is no such group, or you are not a member of it" },
-      301: { name: "forbidden", temporary: false, message: "your role in the group does not allow this" },
-      302: { name: "banned", temporary: false, message: "you are banned from this group" },
-      303: { name: "muted", temporary: true, message: "you are muted in this group: after retry_after, send the message again with a new client_msg_id" },
-      304: { name: "dissolved", temporary: false, message: "the group was dissolved" },
-      305: { name: "group_full", temporary: false, message: "the group has reached its maximum number of members" },
-      306: { name: "slow_mode", temporary: false, message: "the group is in slow mode: send the message again after retry_after" },
-      400: { name: "invalid", temporary: false, message: "a field is missing or has an invalid value" },
-      401: { name: "not_utf8", temporary: false, message: "text must be UTF-8" },
-      402: { name: "too_large", temporary: false, message: "the content exceeds the size limit" },
-      403: { name: "conflict", temporary: false, message: "this client_msg_id was already used for other content" },
-      404: { name: "expired", temporary: false, message: "this client_msg_id is too old: send the message with a new id" },
-      405: { name: "cursor_ahead", temporary: false, message: "a cursor cannot be beyond the last entry" },
-      406: { name: "already_exists", temporary: false, message: "the object already exists" },
-      407: { name: "gone", temporary: false, message: "this part of the log was deleted" },
-      408: { name: "target_not_found", temporary: false, message: "the target entry does not exist, or its kind does not allow this" },
-      500: { name: "busy", temporary: true, message: "the node is overloaded: retry after retry_after" },
-      501: { name: "unavailable", temporary: true, message: "the home of the group is unreachable: retry with the same client_msg_id" },
-      502: { name: "not_leader", temporary: true, message: "another node leads this shard" },
-      503: { name: "internal", temporary: true, message: "the node had an internal error: see its log" },
-      504: { name: "clock_drift", temporary: true, message: "a clock is wrong by more than the limit: check the time synchronisation" },
-      505: { name: "deadline", temporary: true, message: "no answer arrived in time, and the request may have succeeded: retry with the same client_msg_id" },
-      506: { name: "not_here", temporary: true, message: "this node does not have this part of the log" },
-      507: { name: "storage_failed", temporary: false, message: "the disk of this node failed, and the node is stopping: retry at another node with the same client_msg_id" },
-      508: { name: "moved", temporary: true, message: "the group has moved to another region: retry" },
-      509: { name: "rekey_first", temporary: true, message: "the encrypted conversation needs a new key: rekey, then send the message again" },
-      510: { name: "old_key", temporary: true, message: "the key of this message has ended: encrypt it again with the current key, and keep its client_msg_id" },
-      600: { name: "join_refused", temporary: false, message: "`folkmoot start` created this cluster for development, and it accepts no other nodes: create one with `folkmoot init`" },
-      601: { name: "join_token_unknown", temporary: false, message: "the join token is unknown: create one with `folkmoot token create`" },
-      602: { name: "join_token_expired", temporary: false, message: "the join token has expired: create a new one" },
-      603: { name: "join_token_used", temporary: false, message: "the join token was already used: create a new one" },
-      604: { name: "wrong_cluster", temporary: false, message: "the peer belongs to another cluster" },
-      605: { name: "unknown_region", temporary: false, message: "the region does not exist" }
-    };
-    Code = {
-      MalformedFrame: 100,
-      FrameTooLarge: 101,
-      UnsupportedVersion: 102,
-      UnknownRequest: 103,
-      HelloExpected: 104,
-      HelloTimeout: 105,
-      Draining: 106,
-      TooManyRequests: 107,
-      IdleTimeout: 108,
-      SlowConsumer: 109,
-      DuplicateRequest: 110,
-      TokenMissing: 200,
-      TokenMalformed: 201,
-      TokenExpired: 202,
-      TokenAudience: 203,
-      TokenIssuer: 204,
-      TokenSignature: 205,
-      TokenNotYetValid: 206,
-      UserDisabled: 207,
-      NotFound: 300,
-      Forbidden: 301,
-      Banned: 302,
-      Muted: 303,
-      Dissolved: 304,
-      GroupFull: 305,
-      SlowMode: 306,
-      Invalid: 400,
-      NotUtf8: 401,
-      TooLarge: 402,
-      Conflict: 403,
-      Expired: 404,
-      CursorAhead: 405,
-      AlreadyExists: 406,
-      Gone: 407,
-      TargetNotFound: 408,
-      Busy: 500,
-      Unavailable: 501,
-      NotLeader: 502,
-      Internal: 503,
-      ClockDrift: 504,
-      Deadline: 505,
-      NotHere: 506,
-      StorageFailed: 507,
-      Moved: 508,
-      RekeyFirst: 509,
-      OldKey: 510,
-      JoinRefused: 600,
-      JoinTokenUnknown: 601,
-      JoinTokenExpired: 602,
-      JoinTokenUsed: 603,
-      WrongCluster: 604,
-      UnknownRegion: 605
-    };
-  }
-});
-
-// src/errors.ts
-function ignorable(result2) {
-  result2.catch(() => {
+// src/act.ts
+async function act(session, group, kind, what = {}) {
+  const value = create(SendSchema, {
+    group,
+    clientMsgId: what.clientMsgId ?? newClientMsgId((await whenOpen(session)).stamp),
+    kind,
+    target: BigInt(what.target ?? 0),
+    subject: what.user === void 0 ? new Uint8Array() : userIdBytes(what.user),
+    body: what.body ?? new Uint8Array(),
+    mentions: what.mentions?.map(userIdBytes) ?? [],
+    removedMentions: what.removedMentions?.map(userIdBytes) ?? [],
+    removesMentionOfAll: what.removesMentionOfAll ?? false,
+    basedOn: BigInt(what.basedOn ?? 0)
   });
-  return result2;
+  const sent = await session.request({ case: "send", value }, "sent");
+  return Number(sent.seq);
 }
-function asError(thrown) {
-  if (thrown instanceof FolkmootError) return thrown;
-  const text = thrown instanceof Error ? thrown.message : String(thrown);
-  return new FolkmootError(Code.Internal, "internal", text, false);
-}
-var LocalCode, FolkmootError, disconnected, closedError, protocolError, encryptionError, noEncryption, deadlineError, canSucceedLater;
-var init_errors = __esm({
-  "src/errors.ts"() {
+var init_act = __esm({
+  "src/act.ts"() {
     "use strict";
-    init_codes();
-    init_codes();
-    LocalCode = { Disconnected: 1, Closed: 2, QueueFull: 3, Protocol: 4, Chain: 5, Encryption: 6 };
-    FolkmootError = class _FolkmootError extends Error {
-      /** One of `Code` for an error from the server; one of `LocalCode`, below 100, for an error of this client. */
-      code;
-      /** Whether the same request can succeed later. */
-      temporary;
-      /** Milliseconds to wait before a retry; 0 if the server does not say. */
-      retryAfterMs;
-      constructor(code, name, message, temporary, retryAfterMs = 0) {
-        super(message);
-        this.code = code;
-        this.name = name;
-        this.temporary = temporary;
-        this.retryAfterMs = retryAfterMs;
-      }
-      /** Makes the error that an error frame describes. */
-      static fromWire(error) {
-        return new _FolkmootError(error.code, error.name, error.message, error.temporary, Number(error.retryAfterMs));
-      }
-      /** Makes the error for one of the protocol's codes. */
-      static of(code, retryAfterMs = 0) {
-        const known = CODES[code] ?? {
-          name: "unknown",
-          temporary: false,
-          message: `this client does not know the error code ${code}`
-        };
-        return new _FolkmootError(code, known.name, known.message, known.temporary, retryAfterMs);
-      }
-    };
-    disconnected = (why) => new FolkmootError(LocalCode.Disconnected, "disconnected", `the connection ended: ${why}`, true);
-    closedError = (what = "this client was closed") => new FolkmootError(LocalCode.Closed, "closed", what, false);
-    protocolError = (what) => new FolkmootError(LocalCode.Protocol, "protocol", `the server violated the protocol: ${what}`, false);
-    encryptionError = (name, message, temporary = false) => new FolkmootError(LocalCode.Encryption, name, message, temporary);
-    noEncryption = () => encryptionError("no_encryption", "this client has no encrypted conversations: pass the option `encryption`");
-    deadlineError = () => FolkmootError.of(Code.Deadline);
-    canSucceedLater = (error) => error.temporary || error.code === Code.StorageFailed;
+    init_esm();
+    init_first_session();
+    init_client_pb();
+    init_ids();
   }
 });
 
-// src/emitter.ts
-var Emitter;
-var init_emitter = __esm({
-  "src/emitter.ts"() {
-    "use strict";
-    Emitter = class {
-      #listeners = /* @__PURE__ */ new Map();
-      /** Calls `listener` for each event. Returns a function that removes the listener. */
-      on(name, listener) {
-        let set2 = this.#listeners.get(name);
-        if (set2 === void 0) this.#listeners.set(name, set2 = /* @__PURE__ */ new Set());
-        set2.add(listener);
-        return () => set2.delete(listener);
-      }
-      emit(name, event) {
-        for (const listener of [...this.#listeners.get(name) ?? []]) {
-          try {
-            listener(event);
-          } catch (error) {
-            queueMicrotask(() => {
-              throw error;
-            });
-          }
-        }
-      }
-    };
-  }
-});
-
-// src/app_data.ts
-function dataFromWire(text) {
-  try {
-    return text.trimStart().startsWith("{") ? JSON.parse(text) : void 0;
-  } catch {
-    return void 0;
-  }
-}
-var dataToWire;
-var init_app_data = __esm({
-  "src/app_data.ts"() {
-    "use strict";
-    dataToWire = (data) => data ? JSON.stringify(data) : "";
-  }
-});
-
-// src/conversation_types.ts
-var HIDDEN_CHANGED;
-var init_conversation_types = __esm({
-  "src/conversation_types.ts"() {
-    "use strict";
-    HIDDEN_CHANGED = -1;
-  }
-});
-
-// node_modules/@noble/hashes/_u64.js
-function setU64FromNum(view, byteOffset, n, isLE3) {
-  const h = fromNumH(n);
-  const l = fromNumL(n);
-  view.setUint32(byteOffset, isLE3 ? l : h, isLE3);
-  view.setUint32(byteOffset + 4, isLE3 ? h : l, isLE3);
-}
-var fromNumH, fromNumL;
-var init_u64 = __esm({
-  "node_modules/@noble/hashes/_u64.js"() {
-    fromNumH = (n) => n / 2 ** 32 | 0;
-    fromNumL = (n) => n >>> 0;
-  }
-});
-
-// node_modules/@noble/hashes/utils.js
+// ../../../../base/client-sdk/web/node_modules/@noble/hashes/utils.js
 function isBytes(a) {
   return a instanceof Uint8Array || ArrayBuffer.isView(a) && a.constructor.name === "Uint8Array" && "BYTES_PER_ELEMENT" in a && a.BYTES_PER_ELEMENT === 1;
 }
@@ -4852,7 +4974,7 @@ function createHasher(hashCons, info = {}) {
 }
 var atitle, aobject, aopts, isLE, swap8IfBE, swap32IfBE, hasHexBuiltin, oidNist;
 var init_utils = __esm({
-  "node_modules/@noble/hashes/utils.js"() {
+  "../../../../base/client-sdk/web/node_modules/@noble/hashes/utils.js"() {
     atitle = (title) => title ? `"${title}" ` : "";
     aobject = (value, label) => {
       if (value === null || typeof value !== "object" || Array.isArray(value))
@@ -4881,7 +5003,244 @@ var init_utils = __esm({
   }
 });
 
-// node_modules/@noble/hashes/_md.js
+// src/file_secret.ts
+function splitSecret(object) {
+  const [id = "", key = "", hash = "", type = ""] = object.split("#");
+  return { id, key: hexToBytes(key), hash: hexToBytes(hash), type };
+}
+var withSecret;
+var init_file_secret = __esm({
+  "src/file_secret.ts"() {
+    "use strict";
+    init_utils();
+    init_ids();
+    withSecret = (id, { key, hash, type }) => `${id}#${hex(key)}#${hex(hash)}#${type}`;
+  }
+});
+
+// src/polls.ts
+function pollOf({ question, options, several = false, anonymous = false, closesAt }) {
+  const texts = options.map((text) => ({ text, votes: 0, own: false }));
+  return { question, options: texts, several, anonymous, closesAt, voters: 0, closed: false };
+}
+function pollAgain({ question, options, several, anonymous }) {
+  return { question, options: options.map(({ text }) => text), several, anonymous };
+}
+function counted(poll, told, own) {
+  const options = poll.options.map(({ text }, at) => ({ text, votes: Number(told.votes[at] ?? 0n), own: own.includes(at) }));
+  return { ...poll, options, voters: Number(told.voters), closed: told.closed };
+}
+function samePoll(one, other) {
+  if (one === void 0 || other === void 0) return one === other;
+  const isSame = ({ votes, own }, at) => votes === other.options[at]?.votes && own === other.options[at].own;
+  return one.closed === other.closed && one.voters === other.voters && one.options.every(isSame);
+}
+function pollFromWire({ question, options, several, anonymous, closesAtMs }) {
+  return { question, options, several, anonymous, closesAt: closesAtMs === 0n ? void 0 : Number(closesAtMs) };
+}
+function pollToWire({ question, options, several = false, anonymous = false, closesAt = 0 }) {
+  return create(PollSchema, { question, options: [...options], several, anonymous, closesAtMs: BigInt(Math.round(closesAt)) });
+}
+function pollInWords({ question, options }) {
+  return [`📊 ${question}`, ...options.map((option) => `• ${option}`)].join("\n");
+}
+var init_polls = __esm({
+  "src/polls.ts"() {
+    "use strict";
+    init_esm();
+    init_entry_pb();
+  }
+});
+
+// src/attachments.ts
+function attachmentOf(wire) {
+  return {
+    object: objectIdText(wire.object),
+    type: wire.type,
+    name: wire.name,
+    size: Number(wire.size),
+    width: wire.width || void 0,
+    height: wire.height || void 0,
+    thumbhash: some(wire.thumbhash),
+    duration: wire.durationMs || void 0,
+    waveform: some(wire.waveform),
+    thumbnail: wire.thumbnail.length === 0 ? void 0 : objectIdText(wire.thumbnail)
+  };
+}
+function encryptedAttachmentOf(wire) {
+  const plain = attachmentOf(wire);
+  const thumbnail = plain.thumbnail && withSecret(plain.thumbnail, { key: wire.thumbnailKey, hash: wire.thumbnailHash, type: "image/jpeg" });
+  return { ...plain, object: withSecret(plain.object, wire), thumbnail };
+}
+function encryptedToWire(attachment) {
+  const [{ id, key, hash }, small] = [splitSecret(attachment.object), splitSecret(attachment.thumbnail ?? "")];
+  return { ...toWire({ ...attachment, object: id, thumbnail: small.id || void 0 }), key, hash, thumbnailKey: small.key, thumbnailHash: small.hash };
+}
+function toWire(attachment) {
+  if (attachment.object.includes("#")) throw new TypeError("an encrypted file can only be sent in a message of its own conversation");
+  const { object, type, name, size, width, height, thumbhash, duration, waveform, thumbnail } = attachment;
+  return create(AttachmentSchema, {
+    object: objectIdBytes(object),
+    type,
+    name,
+    size: BigInt(size),
+    width: width ?? 0,
+    height: height ?? 0,
+    thumbhash: thumbhash ?? new Uint8Array(),
+    durationMs: Math.round(duration ?? 0),
+    waveform: waveform ?? new Uint8Array(),
+    thumbnail: thumbnail === void 0 ? new Uint8Array() : objectIdBytes(thumbnail)
+  });
+}
+function inWords(attachments) {
+  const words = attachments.map(({ type, name, waveform }) => {
+    if (waveform !== void 0) return "[voice message]";
+    const [kind] = type.split("/");
+    if (kind === "image") return "[photo]";
+    return kind === "video" ? "[video]" : `[file: ${name}]`;
+  });
+  const [first] = words;
+  return words.length > 1 && words.every((word) => word === "[photo]") ? `[${words.length} photos]` : first ?? "";
+}
+function contentOf(text, { attachments, forwarded, forwardedFrom = "", poll, preview, contentKind = "", data }, isEncrypted2 = false) {
+  const fallback = text === "" && (attachments.length > 0 || poll !== void 0);
+  const words = poll === void 0 ? inWords(attachments) : pollInWords(poll);
+  return create(ContentSchema, {
+    text: fallback ? words : text,
+    fallback,
+    attachments: attachments.map(isEncrypted2 ? encryptedToWire : toWire),
+    forwarded,
+    forwardedFrom,
+    kind: contentKind,
+    data: dataToWire(data),
+    ...poll && { poll: pollToWire(poll) },
+    ...preview && { preview }
+  });
+}
+var NO_EXTRAS, some;
+var init_attachments = __esm({
+  "src/attachments.ts"() {
+    "use strict";
+    init_esm();
+    init_app_data();
+    init_file_secret();
+    init_entry_pb();
+    init_ids();
+    init_polls();
+    NO_EXTRAS = { attachments: [], forwarded: 0, forwardedFrom: void 0, poll: void 0, preview: void 0, contentKind: void 0, data: void 0 };
+    some = (bytes2) => bytes2.length === 0 ? void 0 : bytes2;
+  }
+});
+
+// src/posts.ts
+function checkPost({ text = "", attach: attachments = [], poll }) {
+  if (text === "" && attachments.length === 0 && poll === void 0) {
+    throw new TypeError("a message needs a text, an attachment or a poll");
+  }
+  if (poll !== void 0 && (poll.options.length < POLL_OPTIONS_MIN || poll.options.length > POLL_OPTIONS_MAX)) {
+    throw new TypeError(`a poll needs ${POLL_OPTIONS_MIN} to ${POLL_OPTIONS_MAX} options`);
+  }
+  if (attachments.length > ATTACHMENTS_MAX) throw new TypeError(`a message can have ${ATTACHMENTS_MAX} attachments`);
+}
+function extrasOf(post) {
+  const data = dataFromWire(dataToWire(post.data));
+  if (post.data && data === void 0) throw new TypeError("the data of a message must be an object");
+  const { mentionsAll, keepFor, alsoInGroup, attach = [], poll, preview, kind, forwarded } = post;
+  return {
+    ...{ attachments: attach, forwarded: forwarded?.times ?? 0, forwardedFrom: forwarded?.from },
+    ...{ poll, preview, contentKind: kind, data, mentionsAll, alsoInGroup, keepFor }
+  };
+}
+async function toForward(from, wanted) {
+  const named = typeof wanted === "number" ? { seq: wanted } : wanted;
+  if (!isEncrypted(from.id)) return from.message(named.seq);
+  if (!("entry" in named)) throw new TypeError("in an encrypted conversation, forward the message, not its seq");
+  return (await from.message(named.seq))?.recalled === false ? named : void 0;
+}
+async function forwardedCopies(message, media, to, author) {
+  if (message === void 0 || message.recalled || message.unreadable) throw FolkmootError.of(Code.TargetNotFound);
+  if (message.packet ?? message.call ?? message.disappears) {
+    throw new TypeError("a red packet, a call or a disappearing message cannot be forwarded");
+  }
+  const { text, forwarded, poll, preview, contentKind, data } = message;
+  const most = forwarded >= FORWARDED_OFTEN ? 1 : FORWARDS;
+  if (to.length > most) throw new TypeError(`this message can go to at most ${most} conversations at once`);
+  const name = forwarded > 0 ? message.forwardedFrom : author;
+  const forwardedFrom = author && name && [...name].slice(0, FORWARDED_FROM_MAX).join("");
+  return Promise.all(
+    to.map(async (group) => {
+      const attachments = await media.copyTo(group.id, message.attachments);
+      const post = {
+        text,
+        attach: attachments,
+        preview,
+        kind: contentKind,
+        data,
+        ...poll && { poll: pollAgain(poll) }
+      };
+      return { group, post: { ...post, forwarded: { times: forwarded + 1, from: forwardedFrom } } };
+    })
+  );
+}
+function newMessageOf(text, post) {
+  const { action = false, mentions = [], replyTo, thread } = post;
+  const extras = extrasOf(post);
+  return { ...extras, kind: "message", text, action, mentions, replyTo, thread, data: dataToWire(extras.data) };
+}
+function sendOf(group, item) {
+  try {
+    return encode2(group, item);
+  } catch (error) {
+    throw new FolkmootError(Code.Invalid, "invalid", asError(error).message, false);
+  }
+}
+function encode2(group, item) {
+  return create(SendSchema, {
+    group,
+    clientMsgId: item.clientMsgId ?? new Uint8Array(),
+    kind: item.action ? 2 /* ACTION */ : 1 /* MESSAGE */,
+    body: toBinary(ContentSchema, contentOf(item.text, item, isEncrypted(group))),
+    mentions: item.mentions.map(userIdBytes),
+    mentionsAll: item.mentionsAll ?? false,
+    keepMs: BigInt(Math.ceil(item.keepFor ?? 0)),
+    replyTo: BigInt(item.replyTo ?? 0),
+    thread: BigInt(item.thread ?? 0),
+    alsoInGroup: item.thread !== void 0 && item.alsoInGroup === true
+  });
+}
+var FORWARDED_FROM_MAX;
+var init_posts = __esm({
+  "src/posts.ts"() {
+    "use strict";
+    init_esm();
+    init_app_data();
+    init_attachments();
+    init_errors();
+    init_client_pb();
+    init_entry_pb();
+    init_ids();
+    init_limits();
+    init_polls();
+    FORWARDED_FROM_MAX = 256;
+  }
+});
+
+// ../../../../base/client-sdk/web/node_modules/@noble/hashes/_u64.js
+function setU64FromNum(view, byteOffset, n, isLE3) {
+  const h = fromNumH(n);
+  const l = fromNumL(n);
+  view.setUint32(byteOffset, isLE3 ? l : h, isLE3);
+  view.setUint32(byteOffset + 4, isLE3 ? h : l, isLE3);
+}
+var fromNumH, fromNumL;
+var init_u64 = __esm({
+  "../../../../base/client-sdk/web/node_modules/@noble/hashes/_u64.js"() {
+    fromNumH = (n) => n / 2 ** 32 | 0;
+    fromNumL = (n) => n >>> 0;
+  }
+});
+
+// ../../../../base/client-sdk/web/node_modules/@noble/hashes/_md.js
 function Chi(a, b, c) {
   return a & b ^ ~a & c;
 }
@@ -4890,7 +5249,7 @@ function Maj(a, b, c) {
 }
 var HashMD, SHA256_IV;
 var init_md = __esm({
-  "node_modules/@noble/hashes/_md.js"() {
+  "../../../../base/client-sdk/web/node_modules/@noble/hashes/_md.js"() {
     init_u64();
     init_utils();
     HashMD = class {
@@ -5001,7 +5360,7 @@ var init_md = __esm({
   }
 });
 
-// node_modules/@noble/hashes/_blake.js
+// ../../../../base/client-sdk/web/node_modules/@noble/hashes/_blake.js
 function G1s(a, b, c, d, x) {
   a = a + b + x | 0;
   d = rotr(d ^ a, 16);
@@ -5017,12 +5376,12 @@ function G2s(a, b, c, d, x) {
   return { a, b, c, d };
 }
 var init_blake = __esm({
-  "node_modules/@noble/hashes/_blake.js"() {
+  "../../../../base/client-sdk/web/node_modules/@noble/hashes/_blake.js"() {
     init_utils();
   }
 });
 
-// node_modules/@noble/hashes/blake2.js
+// ../../../../base/client-sdk/web/node_modules/@noble/hashes/blake2.js
 function _compress(s, offset, msg, rounds, v0, v1, v2, v3, v4, v5, v6, v7, v8, v9, v10, v11, v12, v13, v14, v15) {
   let j = 0;
   for (let i = 0; i < rounds; i++) {
@@ -5047,7 +5406,7 @@ function _compress(s, offset, msg, rounds, v0, v1, v2, v3, v4, v5, v6, v7, v8, v
 }
 var _BLAKE2;
 var init_blake2 = __esm({
-  "node_modules/@noble/hashes/blake2.js"() {
+  "../../../../base/client-sdk/web/node_modules/@noble/hashes/blake2.js"() {
     init_blake();
     init_utils();
     _BLAKE2 = class {
@@ -5151,10 +5510,10 @@ var init_blake2 = __esm({
   }
 });
 
-// node_modules/@noble/hashes/blake3.js
+// ../../../../base/client-sdk/web/node_modules/@noble/hashes/blake3.js
 var B3_Flags, B3_IV, B3_SIGMA, _BLAKE3, blake3;
 var init_blake3 = __esm({
-  "node_modules/@noble/hashes/blake3.js"() {
+  "../../../../base/client-sdk/web/node_modules/@noble/hashes/blake3.js"() {
     init_md();
     init_u64();
     init_blake2();
@@ -5403,135 +5762,6 @@ var init_blake3 = __esm({
   }
 });
 
-// src/file_secret.ts
-function splitSecret(object) {
-  const [id = "", key = "", hash = "", type = ""] = object.split("#");
-  return { id, key: hexToBytes(key), hash: hexToBytes(hash), type };
-}
-var withSecret;
-var init_file_secret = __esm({
-  "src/file_secret.ts"() {
-    "use strict";
-    init_utils();
-    init_ids();
-    withSecret = (id, { key, hash, type }) => `${id}#${hex(key)}#${hex(hash)}#${type}`;
-  }
-});
-
-// src/polls.ts
-function pollOf({ question, options, several = false, anonymous = false, closesAt }) {
-  const texts = options.map((text) => ({ text, votes: 0, own: false }));
-  return { question, options: texts, several, anonymous, closesAt, voters: 0, closed: false };
-}
-function pollAgain({ question, options, several, anonymous }) {
-  return { question, options: options.map(({ text }) => text), several, anonymous };
-}
-function counted(poll, told, own) {
-  const options = poll.options.map(({ text }, at) => ({ text, votes: Number(told.votes[at] ?? 0n), own: own.includes(at) }));
-  return { ...poll, options, voters: Number(told.voters), closed: told.closed };
-}
-function samePoll(one, other) {
-  if (one === void 0 || other === void 0) return one === other;
-  const isSame = ({ votes, own }, at) => votes === other.options[at]?.votes && own === other.options[at].own;
-  return one.closed === other.closed && one.voters === other.voters && one.options.every(isSame);
-}
-function pollFromWire({ question, options, several, anonymous, closesAtMs }) {
-  return { question, options, several, anonymous, closesAt: closesAtMs === 0n ? void 0 : Number(closesAtMs) };
-}
-function pollToWire({ question, options, several = false, anonymous = false, closesAt = 0 }) {
-  return create(PollSchema, { question, options: [...options], several, anonymous, closesAtMs: BigInt(Math.round(closesAt)) });
-}
-function pollInWords({ question, options }) {
-  return [`📊 ${question}`, ...options.map((option) => `• ${option}`)].join("\n");
-}
-var init_polls = __esm({
-  "src/polls.ts"() {
-    "use strict";
-    init_esm();
-    init_entry_pb();
-  }
-});
-
-// src/attachments.ts
-function attachmentOf(wire) {
-  return {
-    object: objectIdText(wire.object),
-    type: wire.type,
-    name: wire.name,
-    size: Number(wire.size),
-    width: wire.width || void 0,
-    height: wire.height || void 0,
-    thumbhash: some(wire.thumbhash),
-    duration: wire.durationMs || void 0,
-    waveform: some(wire.waveform),
-    thumbnail: wire.thumbnail.length === 0 ? void 0 : objectIdText(wire.thumbnail)
-  };
-}
-function encryptedAttachmentOf(wire) {
-  const plain = attachmentOf(wire);
-  const thumbnail = plain.thumbnail && withSecret(plain.thumbnail, { key: wire.thumbnailKey, hash: wire.thumbnailHash, type: "image/jpeg" });
-  return { ...plain, object: withSecret(plain.object, wire), thumbnail };
-}
-function encryptedToWire(attachment) {
-  const [{ id, key, hash }, small] = [splitSecret(attachment.object), splitSecret(attachment.thumbnail ?? "")];
-  return { ...toWire({ ...attachment, object: id, thumbnail: small.id || void 0 }), key, hash, thumbnailKey: small.key, thumbnailHash: small.hash };
-}
-function toWire(attachment) {
-  if (attachment.object.includes("#")) throw new TypeError("an encrypted file can only be sent in a message of its own conversation");
-  const { object, type, name, size, width, height, thumbhash, duration, waveform, thumbnail } = attachment;
-  return create(AttachmentSchema, {
-    object: objectIdBytes(object),
-    type,
-    name,
-    size: BigInt(size),
-    width: width ?? 0,
-    height: height ?? 0,
-    thumbhash: thumbhash ?? new Uint8Array(),
-    durationMs: Math.round(duration ?? 0),
-    waveform: waveform ?? new Uint8Array(),
-    thumbnail: thumbnail === void 0 ? new Uint8Array() : objectIdBytes(thumbnail)
-  });
-}
-function inWords(attachments) {
-  const words = attachments.map(({ type, name, waveform }) => {
-    if (waveform !== void 0) return "[voice message]";
-    const [kind] = type.split("/");
-    if (kind === "image") return "[photo]";
-    return kind === "video" ? "[video]" : `[file: ${name}]`;
-  });
-  const [first] = words;
-  return words.length > 1 && words.every((word) => word === "[photo]") ? `[${words.length} photos]` : first ?? "";
-}
-function contentOf(text, { attachments, forwarded, forwardedFrom = "", poll, preview, contentKind = "", data }, isEncrypted2 = false) {
-  const fallback = text === "" && (attachments.length > 0 || poll !== void 0);
-  const words = poll === void 0 ? inWords(attachments) : pollInWords(poll);
-  return create(ContentSchema, {
-    text: fallback ? words : text,
-    fallback,
-    attachments: attachments.map(isEncrypted2 ? encryptedToWire : toWire),
-    forwarded,
-    forwardedFrom,
-    kind: contentKind,
-    data: dataToWire(data),
-    ...poll && { poll: pollToWire(poll) },
-    ...preview && { preview }
-  });
-}
-var NO_EXTRAS, some;
-var init_attachments = __esm({
-  "src/attachments.ts"() {
-    "use strict";
-    init_esm();
-    init_app_data();
-    init_file_secret();
-    init_entry_pb();
-    init_ids();
-    init_polls();
-    NO_EXTRAS = { attachments: [], forwarded: 0, forwardedFrom: void 0, poll: void 0, preview: void 0, contentKind: void 0, data: void 0 };
-    some = (bytes2) => bytes2.length === 0 ? void 0 : bytes2;
-  }
-});
-
 // src/group_settings.ts
 function changeToWire({ since, pin, unpin, rules, picture, keepFor, keepMessages, callers, ...texts }) {
   const given = Object.fromEntries(Object.entries(texts).filter(([, value]) => value !== void 0));
@@ -5554,7 +5784,7 @@ function changeToWire({ since, pin, unpin, rules, picture, keepFor, keepMessages
     }
   });
 }
-function changeFromWire({ name, topic, announcement, pin, unpin, open, memberCap, rules, picture, keepMs, keepMessages, threadsApart, membersPin, callers }) {
+function changeFromWire({ name, topic, announcement, pin, unpin, open, memberCap, rules, picture, keepMs, keepMessages, threadsApart, membersPin, callers, watchable, membersSendValues }) {
   return {
     name,
     topic,
@@ -5566,6 +5796,8 @@ function changeFromWire({ name, topic, announcement, pin, unpin, open, memberCap
     rules: rules && rulesOf(rules),
     ...threadsApart && { threadsApart },
     ...membersPin !== void 0 && { membersPin },
+    ...watchable !== void 0 && { watchable },
+    ...membersSendValues !== void 0 && { membersSendValues },
     ...callers !== void 0 && { callers: CALLERS[callers] },
     ...keepMs !== void 0 && { keepFor: Number(keepMs) },
     ...keepMessages !== void 0 && { keepMessages: Number(keepMessages) },
@@ -5640,6 +5872,8 @@ var init_group_settings = __esm({
           threadsApart: value.threadsApart,
           membersPin: value.membersPin,
           callers: CALLERS[value.callers],
+          watchable: value.watchable,
+          membersSendValues: value.membersSendValues,
           off: value.off.flatMap((feature) => FEATURES[feature - 1] ?? []),
           version: profile.version,
           ...value.call && { call: { seq: Number(value.call.seq), camera: value.call.camera } }
@@ -5872,7 +6106,7 @@ function readEntry(sealed) {
     header
   };
 }
-var CHAIN_LEN, utf8, checksum, KINDS, userText, EMPTY;
+var CHAIN_LEN, utf8, checksum, KINDS, userText, EMPTY, isMessage2, isOverwritten;
 var init_entry = __esm({
   "src/entry.ts"() {
     "use strict";
@@ -5912,6 +6146,37 @@ var init_entry = __esm({
     };
     userText = (id) => id.length === 0 ? "" : userIdText(id);
     EMPTY = { text: "", fallback: false, ...NO_EXTRAS, packet: void 0 };
+    isMessage2 = ({ kind }) => kind === "message" || kind === "action" || kind === "notice";
+    isOverwritten = (edit, later) => edit.kind === "edit" && later.kind === "edit" && !later.erased && edit.sender === later.sender && edit.signer === later.signer && edit.attachments.length + edit.mentions.length + edit.header.removedMentions.length === 0 && !edit.header.removesMentionOfAll;
+  }
+});
+
+// src/emitter.ts
+var Emitter;
+var init_emitter = __esm({
+  "src/emitter.ts"() {
+    "use strict";
+    Emitter = class {
+      #listeners = /* @__PURE__ */ new Map();
+      /** Calls `listener` for each event. Returns a function that removes the listener. */
+      on(name, listener) {
+        let set2 = this.#listeners.get(name);
+        if (set2 === void 0) this.#listeners.set(name, set2 = /* @__PURE__ */ new Set());
+        set2.add(listener);
+        return () => set2.delete(listener);
+      }
+      emit(name, event) {
+        for (const listener of [...this.#listeners.get(name) ?? []]) {
+          try {
+            listener(event);
+          } catch (error) {
+            queueMicrotask(() => {
+              throw error;
+            });
+          }
+        }
+      }
+    };
   }
 });
 
@@ -6110,7 +6375,8 @@ function messageOf(entry) {
     mentionsAll: entry.mentionsAll,
     alsoInGroup: entry.header.alsoInGroup,
     ...opened(entry),
-    ...beginsCall(entry) && !entry.erased && { call: summaryOf(), text: entry.text }
+    ...beginsCall(entry) && !entry.erased && { call: summaryOf(), text: entry.text },
+    ...entry.header.streaming > 0 && !entry.erased && { streaming: STREAM_STATES[entry.header.streaming - 1] }
   };
 }
 function changed(message, by) {
@@ -6127,19 +6393,26 @@ function changed(message, by) {
   const removed = by.header.removedMentions.map(userIdText);
   const mentions = [.../* @__PURE__ */ new Set([...message.mentions, ...by.mentions])].filter((user) => !removed.includes(user));
   const mentionsAll = message.mentionsAll && !by.header.removesMentionOfAll;
-  return { ...message, mentions, mentionsAll, text: shown(by), contentKind: by.contentKind, data: by.data, preview: by.preview, attachments, edited: by.seq, ...opened(by), ...doubt };
+  return { ...message, mentions, mentionsAll, text: shown(by), contentKind: by.contentKind, data: by.data, preview: by.preview, attachments, edited: by.seq, ...opened(by), ...doubt, ...streamed(message, by) };
 }
-var set, NOT_OPENED, withdrawn, opened, shown, isChange, isReply, isHidden, fillsPage, View;
+function streamed(message, by) {
+  const streaming = STREAM_STATES[by.header.streaming - 1];
+  const isGrown = streaming === "writing" && message.isGrown === true && !by.text.startsWith(message.text);
+  return (streaming ?? message.streaming) && { streaming, isGrown, ...streaming && { edited: message.edited }, ...isGrown && { text: message.text } };
+}
+var STREAM_STATES, set, NOT_OPENED, withdrawn, opened, shown, isChange, isReply, isHidden, fillsPage, isEvent, View;
 var init_view = __esm({
   "src/view.ts"() {
     "use strict";
     init_attachments();
     init_summary();
     init_emitter();
+    init_entry();
     init_ids();
     init_packets();
     init_polls();
     init_responses();
+    STREAM_STATES = ["writing", "finished", "stopped", "interrupted"];
     set = (seq) => seq === 0n ? void 0 : Number(seq);
     NOT_OPENED = { unreadable: void 0, proof: void 0 };
     withdrawn = (message) => ({
@@ -6152,6 +6425,7 @@ var init_view = __esm({
       reactions: NO_REACTIONS,
       ...opened(message) && NOT_OPENED,
       ...message.call && { call: void 0 },
+      ...message.streaming && { streaming: void 0 },
       entry: { ...message.entry, text: "", fallback: false, ...NO_EXTRAS, packet: void 0, erased: true, ...opened(message) && NOT_OPENED }
     });
     opened = ({ unreadable: unreadable2, signer, proof }) => (unreadable2 ?? signer) && { unreadable: unreadable2, signer, proof };
@@ -6159,7 +6433,8 @@ var init_view = __esm({
     isChange = (entry) => entry.kind === "edit" || entry.kind === "recall";
     isReply = (message) => message.thread !== void 0 && (message.kind === "message" || message.kind === "action");
     isHidden = (entry) => entry.kind === "unknown" || entry.kind === "listed" || entry.erased && entry.header.eraseAtMs > 0n;
-    fillsPage = (entry) => !isHidden(entry) && !isChange(entry) && (entry.header.thread === 0n || entry.header.alsoInGroup);
+    fillsPage = (entry) => isMessage2(entry) && !isHidden(entry) && (entry.header.thread === 0n || entry.header.alsoInGroup);
+    isEvent = (entry) => !isMessage2(entry) && !isHidden(entry) && !isChange(entry);
     View = class _View extends Emitter {
       #messages = [];
       /** The edits and recalls, by the message that they change. Some of these messages may be on older pages. */
@@ -6170,16 +6445,18 @@ var init_view = __esm({
       #shown;
       #unsent = [];
       #isUnsentNew = false;
+      /** The texts that wait for a connection, by seq; null for a recall. `shown` has the messages with them. */
+      #expected;
       /** The views of the open windows into the history. */
       #linked = /* @__PURE__ */ new Set();
       /** The messages, oldest first. Unchanged messages are the same objects as before. */
       get messages() {
         const [all, isHidden3] = [this.#messages, this.#isHidden];
-        if (isHidden3 === void 0) return all;
-        if (this.#shown?.all !== all) this.#shown = { all, messages: all.filter(({ seq }) => !isHidden3(seq)) };
+        if ((isHidden3 ?? this.#expected) === void 0) return all;
+        if (this.#shown?.all !== all) this.#shown = { all, messages: all.filter(({ seq }) => !isHidden3?.(seq)).map((one) => this.#asExpected(one)) };
         return this.#shown.messages;
       }
-      /** The messages of this client that are not in `messages` yet, oldest first. Show them after all others. */
+      /** The messages of this client and its other tabs that are not in `messages` yet, oldest first. Show them after all others. */
       get unsent() {
         return this.#unsent;
       }
@@ -6187,6 +6464,23 @@ var init_view = __esm({
       showUnsent(unsent) {
         if (unsent.length === 0 && this.#unsent.length === 0) return;
         this.#unsent = [...unsent];
+        this.#reportUnsent();
+      }
+      /** @internal Shows edits and recalls that wait for a connection. */
+      expectTexts(texts) {
+        if (texts.size === 0 && this.#expected === void 0) return;
+        this.#expected = texts.size === 0 ? void 0 : { texts, shown: /* @__PURE__ */ new WeakMap() };
+        this.#shown = void 0;
+        this.#reportUnsent();
+      }
+      #asExpected(message) {
+        const text = this.#expected?.texts.get(message.seq);
+        if (text === void 0 || message.recalled) return message;
+        const shown2 = this.#expected?.shown.get(message) ?? (text === null ? withdrawn(message) : { ...message, text });
+        this.#expected?.shown.set(message, shown2);
+        return shown2;
+      }
+      #reportUnsent() {
         if (this.#isUnsentNew) return;
         this.#isUnsentNew = true;
         queueMicrotask(() => {
@@ -6221,7 +6515,7 @@ var init_view = __esm({
       get(seq) {
         if (this.#isHidden?.(seq) === true) return void 0;
         const at = this.#place(this.#messages, seq);
-        return at === void 0 ? [...this.#linked].map((view) => view.get(seq)).find(Boolean) : this.#messages[at];
+        return at === void 0 ? [...this.#linked].map((view) => view.get(seq)).find(Boolean) : this.#asExpected(this.#messages[at]);
       }
       /** @internal Adds the next entries of the log, and forgets those before `first`. */
       append(entries, first) {
@@ -6241,7 +6535,7 @@ var init_view = __esm({
             continue;
           }
           const target = Number(entry.header.target);
-          this.#changes.set(target, [...this.#changes.get(target) ?? [], entry]);
+          this.#changes.set(target, [...(this.#changes.get(target) ?? []).filter((earlier) => !isOverwritten(earlier, entry)), entry]);
           const at = this.#place(messages, target);
           const before = at === void 0 ? void 0 : messages[at];
           if (at === void 0 || before === void 0) continue;
@@ -6270,6 +6564,13 @@ var init_view = __esm({
         this.#messages = [...messages, ...this.#messages];
         this.#refresh(messages.map((message) => message.seq));
         this.emit("change", [{ kind: "older" }]);
+      }
+      /** @internal Shows the text so far of a message that is being written. */
+      grow(seq, text) {
+        for (const view of this.#linked) view.grow(seq, text);
+        if (this.#place(this.#messages, seq) === void 0) return;
+        this.#messages = this.#messages.map((message) => message.seq === seq ? { ...message, text, isGrown: true } : message);
+        this.emit("change", [{ kind: "streamed", seq }]);
       }
       /** @internal The `since` of a request for reactions and replies. */
       get moment() {
@@ -6390,8 +6691,331 @@ var init_messages = __esm({
   }
 });
 
+// src/edit_text.ts
+var edit_text_exports = {};
+__export(edit_text_exports, {
+  editText: () => editText
+});
+async function editText(...edit) {
+  for (const pauseMs of PAUSES_MS) {
+    try {
+      return await editOnce(...edit);
+    } catch (error) {
+      if (asError(error).code !== Code.Conflict) throw error;
+    }
+    edit[5] = void 0;
+    await new Promise((resolve) => setTimeout(resolve, pauseMs));
+  }
+  return editOnce(...edit);
+}
+async function editOnce(session, group, seq, text, { preview: newPreview, ...mentions }, clientMsgId) {
+  const value = create(GetMessagesSchema, { group, seqs: [BigInt(seq)] });
+  const found = await session.request({ case: "getMessages", value }, "messages");
+  const [message] = messagesOf(found);
+  const latest = found.changes[0] ?? found.entries[0];
+  if (!message || !latest || message.recalled || !["message", "action", "notice"].includes(message.kind)) {
+    throw FolkmootError.of(Code.TargetNotFound);
+  }
+  if (message.unreadable) throw encryptionError(message.unreadable.reason, "this device cannot read the message");
+  const { signer, header } = readEntry(latest);
+  if (clientMsgId && sameBytes(header.clientMsgId, clientMsgId)) return Number(header.seq);
+  const isOwn = signer === "current" && sameBytes(header.sender, session.welcome.user) && Number(header.target || header.seq) === seq;
+  if (isEncrypted(group) && !isOwn)
+    throw new FolkmootError(
+      Code.Forbidden,
+      "forbidden",
+      "the present keys of this user have not signed the message",
+      false
+    );
+  const { kind, data, preview: oldPreview } = fromBinary(ContentSchema, openings.get(latest)?.content ?? latest.body);
+  const preview = newPreview === void 0 && oldPreview && text.includes(oldPreview.url) ? oldPreview : newPreview;
+  const fallback = text === "" && message.attachments.length > 0;
+  const words = fallback ? inWords(message.attachments) : text;
+  const content = create(ContentSchema, { text: words, fallback, kind, data, ...preview && { preview } });
+  const body = toBinary(ContentSchema, content);
+  return act(session, group, 13 /* EDIT */, {
+    ...mentions,
+    target: seq,
+    basedOn: readEntry(latest).seq,
+    body,
+    clientMsgId
+  });
+}
+var PAUSES_MS;
+var init_edit_text = __esm({
+  "src/edit_text.ts"() {
+    "use strict";
+    init_esm();
+    init_act();
+    init_attachments();
+    init_entry();
+    init_errors();
+    init_client_pb();
+    init_entry_pb();
+    init_ids();
+    init_messages();
+    init_opened();
+    PAUSES_MS = [0, 100, 400, 1500];
+  }
+});
+
+// src/group_lists.ts
+async function allPages(read2) {
+  const pages = [];
+  while (pages.length < LIST_PAGES) {
+    const page = await read2(pages.at(-1)?.next ?? new Uint8Array());
+    pages.push(page);
+    if (page.next.length === 0) return pages;
+  }
+  throw protocolError(`the list of groups has more than ${LIST_PAGES} pages`);
+}
+async function readUnread(server) {
+  const pages = await allPages((page) => server.request({ case: "getUnread", value: create(GetUnreadSchema, { page }) }, "unread"));
+  return create(UnreadSchema, { groups: pages.flatMap(({ groups }) => groups), unknown: pages.flatMap(({ unknown }) => unknown) });
+}
+async function readUnreadCounts(server) {
+  const { groups, unknown } = await readUnread(server);
+  return { groups: groups.map(countsOf), unknown: unknown.map(groupIdText) };
+}
+async function readGroups(server) {
+  const pages = await allPages((page) => server.request({ case: "listGroups", value: create(ListGroupsSchema, { page }) }, "groups"));
+  return pages.flatMap(({ groups }) => groups).map((summary) => ({ ...countsOf(summary), name: summary.name }));
+}
+var countsOf;
+var init_group_lists = __esm({
+  "src/group_lists.ts"() {
+    "use strict";
+    init_esm();
+    init_errors();
+    init_client_pb();
+    init_ids();
+    init_limits();
+    countsOf = ({ group, unread, mentions, atAll }) => ({ group: groupIdText(group), unread: Number(unread), mentions: Number(mentions), atAll: Number(atAll) });
+  }
+});
+
+// src/meetings.ts
+var meetings_exports = {};
+__export(meetings_exports, {
+  Meeting: () => Meeting
+});
+var Meeting;
+var init_meetings = __esm({
+  "src/meetings.ts"() {
+    "use strict";
+    init_esm();
+    init_backoff();
+    init_emitter();
+    init_errors();
+    init_nearby_pb();
+    init_ids();
+    init_limits();
+    Meeting = class _Meeting extends Emitter {
+      /** The others, up to 100, in the order in which they came. */
+      people = [];
+      /** Number of people, with this user. */
+      count = 1;
+      /** Why the last question failed. The meeting continues if the error is temporary. */
+      error;
+      /** Whether the meeting has ended for this user: others no longer see them. */
+      over = false;
+      #host;
+      #where;
+      #end = Date.now() + MEETING_MS;
+      #timer;
+      constructor(host, digits, { latitude, longitude, accuracy }) {
+        super();
+        this.#host = host;
+        this.#where = { digits, place: { latitude, longitude, accuracy } };
+      }
+      /** @internal Use `Folkmoot.meet`. */
+      static async begin(host, digits, place) {
+        const meeting = new _Meeting(host, digits, place);
+        await meeting.#ask();
+        meeting.#wait(MEETING_ASK_MS);
+        return meeting;
+      }
+      /**
+       * Enters the group of these people, and opens it. The first one to enter creates the group and becomes its owner. The
+       * others can follow for three minutes.
+       */
+      async enter() {
+        const end2 = Date.now() + ENTER_MS;
+        for (let attempt2 = 0; ; attempt2++) {
+          try {
+            return await this.#enter();
+          } catch (thrown) {
+            const error = asError(thrown);
+            const wait = Math.max(error.retryAfterMs, fullJitter(attempt2, this.#host.random));
+            if (!error.temporary || Date.now() + wait >= end2) throw error;
+            await new Promise((resolve) => setTimeout(resolve, wait));
+          }
+        }
+      }
+      async #enter() {
+        const value = create(EnterMeetingSchema, this.#where);
+        const { group } = await this.#host.session().request({ case: "enterMeeting", value }, "groupCreated");
+        this.#stop();
+        return this.#host.open(groupIdText(group));
+      }
+      /** Tells the others at once that this user has gone. */
+      leave() {
+        if (this.over) return;
+        this.#stop();
+        const value = create(LeaveMeetingSchema, this.#where);
+        try {
+          this.#host.session().request({ case: "leaveMeeting", value }, "ok").catch(() => {
+          });
+        } catch {
+        }
+      }
+      async #ask() {
+        const value = create(MeetSchema, this.#where);
+        const { people, count } = await this.#host.session().request({ case: "meet", value }, "meeting");
+        this.people = people.map(({ user, name, entered }) => ({ user: userIdText(user), name, entered }));
+        this.count = count;
+      }
+      #wait(ms, failures = 0) {
+        this.#timer = setTimeout(() => void this.#next(failures), ms);
+      }
+      async #next(failures) {
+        if (Date.now() >= this.#end) return this.leave();
+        try {
+          await this.#ask();
+          this.error = void 0;
+          if (!this.over) this.#wait(MEETING_ASK_MS);
+        } catch (thrown) {
+          this.error = asError(thrown);
+          if (!this.error.temporary) this.over = true;
+          else if (!this.over) this.#wait(Math.max(this.error.retryAfterMs, fullJitter(failures, this.#host.random)), failures + 1);
+        }
+        this.emit("change", this);
+      }
+      #stop() {
+        clearTimeout(this.#timer);
+        this.over = true;
+        this.emit("change", this);
+      }
+    };
+  }
+});
+
+// src/search.ts
+function searchForm(text) {
+  const bare = text.normalize("NFKD").toLowerCase().replace(OPTIONAL_MARKS, "");
+  return bare.replace(SPECIAL_LETTERS, (letter) => PLAIN_LETTERS[letter] ?? letter).normalize("NFC");
+}
+function contains({ kind, text, attachments, poll, packet }, wanted) {
+  if (!WRITTEN.has(kind)) return false;
+  const options = poll?.options.map((option) => typeof option === "string" ? option : option.text) ?? [];
+  const parts = [text, ...attachments.map(({ name }) => name), poll?.question ?? "", ...options, packet?.greeting ?? ""];
+  return searchForm(parts.join("\n")).includes(wanted);
+}
+var OPTIONAL_MARKS, PLAIN_LETTERS, SPECIAL_LETTERS, WRITTEN;
+var init_search = __esm({
+  "src/search.ts"() {
+    "use strict";
+    OPTIONAL_MARKS = /[\u0300-\u036f\u0591-\u05bd\u05bf\u05c1\u05c2\u05c7\u064b-\u065f\u0670\u1ab0-\u1aff\u1dc0-\u1dff\ufe00-\ufe0f\ufe20-\ufe2f]/g;
+    PLAIN_LETTERS = { ß: "ss", æ: "ae", œ: "oe", ø: "o", ł: "l", đ: "d", ħ: "h", ı: "i", ς: "σ" };
+    SPECIAL_LETTERS = new RegExp(`[${Object.keys(PLAIN_LETTERS).join("")}]`, "g");
+    WRITTEN = /* @__PURE__ */ new Set(["message", "action", "notice", "edit"]);
+  }
+});
+
+// src/search_pages.ts
+var search_pages_exports = {};
+__export(search_pages_exports, {
+  HOLDS: () => HOLDS,
+  holdsIn: () => holdsIn,
+  search: () => search
+});
+function holdsIn({ signer, entry, attachments, text, poll }) {
+  if (signer === void 0) return entry.header.holds;
+  const others = (/https?:\/\//i.test(text) ? HOLDS.link : 0) | (poll ? HOLDS.poll : 0);
+  return attachments.reduce((bits, { type }) => bits | (/^(image|video|audio)\//.test(type) ? HOLDS.media : HOLDS.file), others);
+}
+function hitsOf({ group, entry, change, similar, words }) {
+  const messages = messagesOf({ entries: entry ? [entry] : [], changes: change ? [change] : [] });
+  return messages.map((message) => ({ ...message, group: groupIdText(group), similar, words }));
+}
+async function searchStore(store, query, options, isAnswered) {
+  const { group, sender, before = Infinity, after = 0, mentionsMe, limit = 50, page } = options;
+  if (store === void 0 || page !== void 0 || mentionsMe === true) return [];
+  const holds = holdsOf(options);
+  const needsAll = group === void 0 && store.openEntries !== void 0;
+  const isEnough = () => options.signal?.aborted === true || isAnswered() && !needsAll;
+  if (needsAll) await store.written;
+  const found = await store.search(query, { group, limit, isEnough, isAnswered });
+  return found.filter((message) => (sender ?? message.sender) === message.sender && message.time < before && message.time > after).filter((message) => holds === 0 || (holdsIn(message) & holds) !== 0).map((message) => ({ ...message, similar: false, words: [searchForm(query).trim()] }));
+}
+async function searchServer(client, query, options) {
+  const { group, sender, before = 0, after = 0, mentionsMe = false, limit = 0, page = "" } = options;
+  const value = create(SearchSchema, {
+    query,
+    limit,
+    mentionsMe,
+    holds: holdsOf(options),
+    beforeMs: BigInt(Math.ceil(before)),
+    afterMs: BigInt(Math.floor(after)),
+    group: group === void 0 ? new Uint8Array() : groupIdBytes(group),
+    sender: sender === void 0 ? new Uint8Array() : userIdBytes(sender),
+    page: Uint8Array.from(page.match(/../g) ?? [], (pair) => parseInt(pair, 16)),
+    utcOffsetMinutes: -(/* @__PURE__ */ new Date()).getTimezoneOffset()
+  });
+  return client.request({ case: "search", value }, "searchResults");
+}
+async function search(client, query, options) {
+  let isAnswered = false;
+  const [local, answer] = await Promise.all([
+    searchStore(client.store, query, options, () => isAnswered).then((hits2) => {
+      if (hits2.length > 0) options.onLocal?.(hits2);
+      return hits2;
+    }),
+    options.onDevice === true ? void 0 : searchServer(client, query, options).then((results) => {
+      isAnswered = results.incompleteRegions.length === 0;
+      return results;
+    }, (thrown) => {
+      isAnswered = options.page !== void 0 || thrown instanceof TypeError || REFUSALS.includes(asError(thrown).code);
+      if (isAnswered) throw thrown;
+      return void 0;
+    })
+  ]);
+  if (answer === void 0) return { hits: local, next: void 0, incompleteRegions: [], isLocal: true };
+  const found = answer.hits.flatMap(hitsOf);
+  const next = answer.next.length === 0 ? void 0 : hex(answer.next);
+  const last = found.at(-1);
+  const oldest = next === void 0 || last === void 0 || last.similar ? 0 : last.time;
+  const isNew = ({ group, seq, time }) => (time > oldest || options.group === void 0 && isEncrypted(group)) && !found.some((hit) => hit.group === group && hit.seq === seq);
+  const hits = [...local.filter(isNew), ...found].sort((a, b) => Number(a.similar) - Number(b.similar) || b.time - a.time);
+  return { hits, next, incompleteRegions: answer.incompleteRegions, archived: answer.archived, isLocal: false };
+}
+var HOLDS, REFUSALS, holdsOf;
+var init_search_pages = __esm({
+  "src/search_pages.ts"() {
+    "use strict";
+    init_esm();
+    init_errors();
+    init_search_pb();
+    init_ids();
+    init_messages();
+    init_search();
+    HOLDS = { media: 1, file: 2, link: 4, poll: 8 };
+    REFUSALS = [Code.Invalid, Code.TooLarge, Code.NotFound, Code.Banned];
+    holdsOf = ({ has = [] }) => has.reduce((bits, what) => bits | HOLDS[what], 0);
+  }
+});
+
+// src/conversation_types.ts
+var HIDDEN_CHANGED;
+var init_conversation_types = __esm({
+  "src/conversation_types.ts"() {
+    "use strict";
+    HIDDEN_CHANGED = -1;
+  }
+});
+
 // src/moderator_notice.ts
-function subjectOf(group, seq) {
+function subjectOf2(group, seq) {
   if (isSelfGroup(group)) return { about: "person", user: `u${group.slice(1)}` };
   return seq === 0 ? { about: "group", group } : { about: "message", group, seq };
 }
@@ -6404,7 +7028,7 @@ function moderatorNoticeOf({ id, text, atMs, untilMs, about }) {
     text,
     time: Number(atMs),
     until: Number(untilMs),
-    ...subjectOf(groupIdText(about.group), Number(about.seq)),
+    ...subjectOf2(groupIdText(about.group), Number(about.seq)),
     name,
     isAuthor,
     decision: DECISIONS[about.decision - 1] ?? "acted",
@@ -6534,59 +7158,31 @@ function threadCounts(followed) {
   const unread = [...followed].filter((thread) => thread.unread > 0);
   return { threads: unread.length, threadMentions: unread.filter(({ mention }) => mention !== void 0).length };
 }
-function merge(earlier, later) {
-  return { ...later, read: Math.max(later.read, earlier?.read ?? 0), follow: later.follow ?? earlier?.follow };
-}
-var ALL_THREADS, keyOf, parse, mergeTexts, ThreadMarks;
+var ALL_THREADS, keyOf, ThreadMarks;
 var init_thread_marks = __esm({
   "src/thread_marks.ts"() {
     "use strict";
-    init_esm();
-    init_backoff();
-    init_errors();
-    init_threads_pb();
-    init_ids();
     init_limits();
     ALL_THREADS = 0;
     keyOf = (group, root) => `${group} ${root}`;
-    parse = (text) => JSON.parse(text);
-    mergeTexts = (earlier, later) => JSON.stringify(merge(parse(earlier), parse(later)));
     ThreadMarks = class {
-      #store;
-      #random;
-      #accepted;
+      /** The latest mark of each thread in the outbox, with the latest decision. */
       #waiting = /* @__PURE__ */ new Map();
-      #callers = /* @__PURE__ */ new Map();
-      /** Positions that this client has marked. Answers of a server can be older. */
+      /** Positions that the tabs have marked. Answers of a server can be older. */
       #read = /* @__PURE__ */ new Map();
-      #session;
-      #sending;
-      #closed;
-      /** `Folkmoot` makes it. `accepted` gets the id of a group whose threads have changed on the server. */
-      constructor(store, random, accepted) {
-        this.#store = store;
-        this.#random = random;
-        this.#accepted = accepted;
-      }
-      /** Takes over the marks of earlier visits. */
-      async restore() {
-        for (const text of await this.#store?.waiting("threadMark") ?? []) {
-          const mark = parse(text);
-          this.#setWaiting(merge(mark, this.#waiting.get(keyOf(mark.group, mark.root)) ?? mark));
-        }
-      }
-      /** Resolves when a server has accepted the mark, or another tab has sent it or a later one. Rejects on a refusal. */
-      add(mark) {
-        if (this.#closed !== void 0) return Promise.reject(this.#closed);
-        const key = keyOf(mark.group, mark.root);
-        const merged = merge(this.#waiting.get(key), mark);
-        const addition = { added: JSON.stringify(mark), merge: mergeTexts };
-        this.#setWaiting(merged);
-        void this.#store?.keepWaiting("threadMark", key, JSON.stringify(merged), addition);
-        return new Promise((resolve, reject) => {
-          this.#callers.set(key, [...this.#callers.get(key) ?? [], (error) => error ? reject(error) : resolve()]);
-          this.#kick();
-        });
+      /** Takes a new item of the outbox. */
+      take({ record, done: done2 }) {
+        if (record.kind !== "threadMark") return;
+        const { group, root, seq } = record;
+        const key = keyOf(group, root);
+        const mark = { group, root, follow: record.follow ?? this.#waiting.get(key)?.follow };
+        const read2 = Math.max(seq, this.#read.get(key) ?? 0);
+        this.#waiting.set(key, mark);
+        this.#read.delete(key);
+        this.#read.set(key, read2);
+        if (this.#read.size > THREAD_MARKS_MAX) this.#read.delete(this.#read.keys().next().value);
+        const end2 = () => this.#waiting.get(key) === mark && this.#waiting.delete(key);
+        done2.then(end2, () => end2() && this.#read.delete(key));
       }
       /** A thread of the server's answer, after the marks of this client. */
       apply(group, state) {
@@ -6611,93 +7207,9 @@ var init_thread_marks = __esm({
       newlyFollowed(group) {
         return [...this.#waiting.values()].filter((mark) => mark.group === group && mark.follow).map(({ root }) => root);
       }
-      /** Gives up the marks of a group: in another history, their seqs name other entries. */
+      /** Forgets the positions in a group: in another history, their seqs name other entries. */
       discard(group) {
         for (const key of this.#read.keys()) if (key.startsWith(`${group} `)) this.#read.delete(key);
-        for (const [key, mark] of this.#waiting) {
-          if (mark.group !== group) continue;
-          this.#settle(key);
-          void this.#store?.deleteWaiting("threadMark", key);
-        }
-      }
-      attach(session) {
-        this.#session = session;
-        this.#kick();
-      }
-      /** Resolves when the current session has sent what it can. */
-      async flush() {
-        await this.#sending;
-      }
-      /** Fails the open calls, and all further ones. The store keeps the marks for the next client. */
-      close(why) {
-        this.#closed = why;
-        for (const settle of [...this.#callers.values()].flat()) settle(why);
-        this.#callers.clear();
-      }
-      #setWaiting(mark) {
-        const key = keyOf(mark.group, mark.root);
-        const read2 = Math.max(mark.read, this.#read.get(key) ?? 0);
-        this.#waiting.set(key, mark);
-        this.#read.delete(key);
-        this.#read.set(key, read2);
-        for (const oldest of this.#read.keys()) {
-          if (this.#read.size <= THREAD_MARKS_MAX) break;
-          this.#read.delete(oldest);
-          this.#settle(oldest);
-        }
-      }
-      #settle(key, error) {
-        const mark = this.#waiting.get(key);
-        if (mark === void 0) return;
-        this.#waiting.delete(key);
-        if (error !== void 0) this.#read.delete(key);
-        void this.#store?.deleteWaiting("threadMark", key, JSON.stringify(mark));
-        for (const settle of this.#callers.get(key) ?? []) settle(error);
-        this.#callers.delete(key);
-      }
-      /** Follows what other tabs have done with a mark. It takes over what they have added, because they may be closed. */
-      async #followOtherTabs(store, key) {
-        const own = this.#waiting.get(key);
-        if (own === void 0) return;
-        const latest = await store.latestWaiting("threadMark", key, JSON.stringify(own));
-        if (this.#waiting.get(key) !== own) return this.#followOtherTabs(store, key);
-        if (latest !== void 0) return this.#setWaiting(parse(latest));
-        this.#settle(key);
-        this.#accepted(own.group);
-      }
-      #kick() {
-        if (this.#sending !== void 0 || this.#waiting.size === 0 || !this.#session?.alive) return;
-        this.#sending = this.#send(this.#session).finally(() => {
-          this.#sending = void 0;
-          this.#kick();
-        });
-      }
-      async #send(session) {
-        let attempt2 = 0;
-        for (const key of this.#waiting.keys()) {
-          if (this.#store !== void 0) await this.#followOtherTabs(this.#store, key);
-          const mark = this.#waiting.get(key);
-          if (mark === void 0) continue;
-          const { group, root, read: read2, follow } = mark;
-          try {
-            const fields = { group: groupIdBytes(group), root: BigInt(root), read: BigInt(read2) };
-            const value = create(MarkThreadSchema, follow === void 0 ? fields : { ...fields, follow });
-            await session.request({ case: "markThread", value }, "ok");
-            if (this.#waiting.get(key) === mark) this.#settle(key);
-            this.#accepted(group);
-          } catch (thrown) {
-            const error = asError(thrown);
-            if (!session.alive) return;
-            if (!error.temporary) {
-              if (this.#waiting.get(key) === mark) this.#settle(key, error);
-              continue;
-            }
-            const latest = this.#waiting.get(key);
-            if (this.#waiting.delete(key) && latest !== void 0) this.#waiting.set(key, latest);
-            const wait = Math.max(error.retryAfterMs, fullJitter(attempt2++, this.#random));
-            await new Promise((resolve) => setTimeout(resolve, wait));
-          }
-        }
       }
     };
   }
@@ -6728,7 +7240,7 @@ function countLoaded({ me, entries, isBlocked }, readTo, end2, kept) {
     mentionsAll: all.filter(([, { ofAll }]) => ofAll).length
   };
 }
-function countsOf(known, log, readTo, news, kept) {
+function countsOf2(known, log, readTo, news, kept) {
   const { me, entries } = log;
   const now = countLoaded(log, readTo, Infinity, kept);
   const isMentionEdit = (entry) => entry.seq > readTo && addsMention(entry, me);
@@ -6793,7 +7305,7 @@ function advanced(known, log, kept, now) {
   const needsServer = ({ kind, settings, subject }) => kind === "dissolve" || settings?.keepFor !== void 0 || kind === "role" && subject === log.me && !log.value;
   if (log.after > headSeq || news.some(needsServer)) return void 0;
   const readTo = Math.max(log.readTo, known.readTo);
-  const [counts, line] = [countsOf(known, log, readTo, news, kept), lineOf(known, log, news, kept, now)];
+  const [counts, line] = [countsOf2(known, log, readTo, news, kept), lineOf(known, log, news, kept, now)];
   if (counts === void 0 || line === void 0) return void 0;
   const { unread, editMentions } = counts;
   const mentions = Math.min(counts.mentions, unread, MENTIONS_MAX) + editMentions;
@@ -6860,6 +7372,20 @@ var init_inflate = __esm({
   }
 });
 
+// src/visitor.ts
+function refusalForVisitor(request) {
+  if (ALLOWED.test(request)) return void 0;
+  return new FolkmootError(Code.Forbidden, "forbidden", "a visitor only watches: connect with a user's token", false);
+}
+var ALLOWED;
+var init_visitor = __esm({
+  "src/visitor.ts"() {
+    "use strict";
+    init_errors();
+    ALLOWED = /^(ping|findEdges|findGroup|(de)?activate|history|get(Messages|Group|Settings|Profile|Responses|People|StreamText)|sendSignal)$/;
+  }
+});
+
 // src/session.ts
 function closeError(close, text) {
   if (close < 4e3 || close > 4999) return disconnected(text || `close code ${close}`);
@@ -6875,7 +7401,7 @@ function isForEncrypted({ value, case: name }) {
   const { group, encrypted: encrypted2 } = value;
   return Boolean(encrypted2) || group !== void 0 && isEncrypted(group) && name !== "getCall";
 }
-var isReply2, isArrayBuffer, Session;
+var PING, isReply2, isArrayBuffer, Session;
 var init_session = __esm({
   "src/session.ts"() {
     "use strict";
@@ -6885,6 +7411,8 @@ var init_session = __esm({
     init_ids();
     init_inflate();
     init_limits();
+    init_visitor();
+    PING = { case: "ping", value: { $typeName: "folkmoot.v1.Ping" } };
     isReply2 = (name, expect) => name === expect || name === "marked" && expect === "ok";
     isArrayBuffer = (data) => Object.prototype.toString.call(data) === "[object ArrayBuffer]";
     Session = class _Session {
@@ -6909,6 +7437,13 @@ var init_session = __esm({
       /** What the server was told last. */
       #isAway = false;
       #awayRetry;
+      #token = "";
+      /** Number of frames that have arrived. */
+      #received = 0;
+      /** Set while the session watches whether its requests are answered. */
+      #watching;
+      /** The session that sends the further requests. */
+      #successor;
       /** The nodes to which the server sent this client when it ended the session. */
       others = [];
       constructor(socket, hooks) {
@@ -6938,6 +7473,7 @@ var init_session = __esm({
           });
           const value = hello();
           session.#isAway = value.away;
+          session.#token = value.token;
           const welcome = await session.request({ case: "hello", value }, "welcome");
           session.#welcome = welcome;
           session.#takeStamp(welcome.stamp);
@@ -6955,6 +7491,10 @@ var init_session = __esm({
         if (this.#welcome === void 0) throw new TypeError("the session has no Welcome yet");
         return this.#welcome;
       }
+      /** The token of Hello. */
+      get token() {
+        return this.#token;
+      }
       /** The latest stamp of the server: new client message ids begin with it. */
       get stamp() {
         return this.#stamp;
@@ -6967,6 +7507,31 @@ var init_session = __esm({
       get alive() {
         return this.#dead === void 0;
       }
+      /** Waits for a time, for the end of the session or for `until`. */
+      async pause(ms, until) {
+        let timer;
+        const time = new Promise((resolve) => timer = setTimeout(resolve, ms));
+        await Promise.race([this.ended, time, until ?? time]);
+        clearTimeout(timer);
+      }
+      /**
+       * Resolves with a session from `open` that can replace this one without a failed request: it sends the new ones, and
+       * this one has its answers. Stays pending if this one ends first.
+       */
+      async replacement(open) {
+        while (this.alive) {
+          const next = await open().catch(() => void 0);
+          if (next === void 0) continue;
+          if (this.alive && this.#successor === void 0) {
+            this.#successor = next;
+            for (let ms = 0; this.#open.size > 0 && ms < HANDOVER_MS; ms += HANDOVER_CHECK_MS) await this.pause(HANDOVER_CHECK_MS);
+            if (this.alive) return next;
+          }
+          next.goodbye();
+        }
+        return new Promise(() => {
+        });
+      }
       /** Sends a request and waits for its reply. Rejects with a FolkmootError. */
       request(request, expect, deadlineMs) {
         const gated = this.#hooks.gate?.request(this, request);
@@ -6977,6 +7542,10 @@ var init_session = __esm({
       /** Sends a request that has passed the gate of this tab or another one. Resolves with its reply, whatever it is. Rejects with a FolkmootError. */
       forward(request) {
         return this.#request(request, void 0);
+      }
+      /** Sends a signal that gets no answer, not even an error. Only for a server with the feature "signals". */
+      sendUnanswered(request) {
+        if (this.alive) this.#send(toBinary(ClientFrameSchema, create(ClientFrameSchema, { request })));
       }
       /** Tells the server not to send the entries of these groups any more. */
       async deactivate(groups) {
@@ -7002,8 +7571,11 @@ var init_session = __esm({
         });
       }
       #request(request, expect, deadlineMs = REQUEST_DEADLINE_MS) {
+        if (this.#successor !== void 0 && request !== PING) return this.#successor.#request(request, expect, deadlineMs);
         return new Promise((resolve, reject) => {
           if (this.#dead !== void 0) return reject(this.#dead);
+          const refusal = this.#welcome?.visitor && refusalForVisitor(request.case);
+          if (refusal) return reject(refusal);
           const isPing = request.case === "ping";
           if (!isPing && this.#unsent.size >= UNSENT_REQUESTS) return reject(FolkmootError.of(Code.TooManyRequests));
           const id = this.#nextId++;
@@ -7019,7 +7591,26 @@ var init_session = __esm({
           if (isPing) this.#send(bytes2);
           else this.#unsent.set(id, bytes2);
           this.#sendUnsent();
+          if (!isPing && this.#welcome !== void 0) this.#watch();
         });
+      }
+      /** Ends the session if nothing arrives while a request is open, not even a Pong. Any frame shows that the node works. */
+      #watch() {
+        const received = this.#received;
+        const isSilent = () => received === this.#received && this.alive;
+        this.#watching ??= setTimeout(async () => {
+          if (this.#open.size > 0 && isSilent()) {
+            const { edges = { leftSilentAt: -Infinity } } = this.#hooks;
+            await this.#request(PING, "pong", Date.now() < edges.leftSilentAt + PATIENT_MS ? REQUEST_DEADLINE_MS : CHECK_DEADLINE_MS).catch(() => {
+            });
+            this.#watching = void 0;
+            if (!isSilent()) return;
+            edges.leftSilentAt = Date.now();
+            return this.end(disconnected("the node does not answer"));
+          }
+          this.#watching = void 0;
+          if (this.#open.size > 0) this.#watch();
+        }, UNANSWERED_MS);
       }
       #forget(id) {
         this.#open.delete(id);
@@ -7061,6 +7652,7 @@ var init_session = __esm({
         this.#dead = why;
         clearInterval(this.#heartbeat);
         clearTimeout(this.#awayRetry);
+        clearTimeout(this.#watching);
         for (const open of this.#open.values()) {
           clearTimeout(open.timer);
           open.reject(why);
@@ -7083,7 +7675,7 @@ var init_session = __esm({
         if (this.alive) this.#heartbeat = setInterval(() => this.#ping(PONG_DEADLINE_MS), every);
       }
       #ping(deadlineMs) {
-        this.request({ case: "ping", value: { $typeName: "folkmoot.v1.Ping" } }, "pong", deadlineMs).then(
+        this.request(PING, "pong", deadlineMs).then(
           (pong) => this.#takeStamp(pong.stamp),
           (error) => this.end(disconnected(asError(error).message))
         );
@@ -7094,6 +7686,7 @@ var init_session = __esm({
       }
       #receive(data) {
         if (this.#dead !== void 0) return;
+        this.#received++;
         let frame;
         try {
           if (!isArrayBuffer(data)) throw new TypeError("it sent a message that is not binary");
@@ -7152,10 +7745,10 @@ var init_session = __esm({
   }
 });
 
-// node_modules/@noble/hashes/hmac.js
+// ../../../../base/client-sdk/web/node_modules/@noble/hashes/hmac.js
 var _HMAC, hmac;
 var init_hmac = __esm({
-  "node_modules/@noble/hashes/hmac.js"() {
+  "../../../../base/client-sdk/web/node_modules/@noble/hashes/hmac.js"() {
     init_utils();
     _HMAC = class {
       oHash;
@@ -7235,7 +7828,7 @@ var init_hmac = __esm({
   }
 });
 
-// node_modules/@noble/hashes/hkdf.js
+// ../../../../base/client-sdk/web/node_modules/@noble/hashes/hkdf.js
 function expand(hash, prk, info, length = 32, _recycled) {
   ahash(hash);
   anumber(length, "length");
@@ -7288,7 +7881,7 @@ function expand(hash, prk, info, length = 32, _recycled) {
 }
 var HKDF_COUNTER, EMPTY_BUFFER, hkdf;
 var init_hkdf = __esm({
-  "node_modules/@noble/hashes/hkdf.js"() {
+  "../../../../base/client-sdk/web/node_modules/@noble/hashes/hkdf.js"() {
     init_hmac();
     init_utils();
     HKDF_COUNTER = /* @__PURE__ */ Uint8Array.of(0);
@@ -7303,10 +7896,10 @@ var init_hkdf = __esm({
   }
 });
 
-// node_modules/@noble/hashes/sha2.js
+// ../../../../base/client-sdk/web/node_modules/@noble/hashes/sha2.js
 var SHA256_K, SHA256_W, SHA2_32B, _SHA256, sha256;
 var init_sha2 = __esm({
-  "node_modules/@noble/hashes/sha2.js"() {
+  "../../../../base/client-sdk/web/node_modules/@noble/hashes/sha2.js"() {
     init_md();
     init_utils();
     SHA256_K = /* @__PURE__ */ Uint32Array.from([
@@ -7618,8 +8211,8 @@ var init_timers = __esm({
             const error = asError(thrown);
             this.#failed(name, error);
             if (!canSucceedLater(error) || error.code === LocalCode.Disconnected) return;
-            const pause4 = fullJitter(failures) + Math.min(failures, 120) * PAUSE_STEP_MS;
-            this.run(name, Math.max(error.retryAfterMs, pause4), work, failures + 1);
+            const pause3 = fullJitter(failures) + Math.min(failures, 120) * PAUSE_STEP_MS;
+            this.run(name, Math.max(error.retryAfterMs, pause3), work, failures + 1);
           });
         }, ms);
         this.#waiting.set(name, { timer, at });
@@ -8040,7 +8633,7 @@ async function fetchEntries(context, group, seqs2) {
   }
   return all;
 }
-var WRITTEN, headerOf, changesKeys, isFromReader;
+var WRITTEN2, headerOf, changesKeys, isFromReader;
 var init_entries = __esm({
   "src/encryption/entries.ts"() {
     "use strict";
@@ -8051,45 +8644,10 @@ var init_entries = __esm({
     init_limits();
     init_opened();
     init_host();
-    WRITTEN = /* @__PURE__ */ new Set([1 /* MESSAGE */, 2 /* ACTION */, 13 /* EDIT */]);
+    WRITTEN2 = /* @__PURE__ */ new Set([1 /* MESSAGE */, 2 /* ACTION */, 13 /* EDIT */]);
     headerOf = (entry) => fromBinary(EntryHeaderSchema, entry.header);
     changesKeys = (entry) => !openings.has(entry) && [3 /* JOIN */, 4 /* LEAVE */, 10 /* BAN */, 20 /* REKEY */].includes(headerOf(entry).kind);
     isFromReader = ({ signer }) => signer !== void 0 && signer !== "non_reader";
-  }
-});
-
-// src/group_lists.ts
-async function allPages(read2) {
-  const pages = [];
-  while (pages.length < LIST_PAGES) {
-    const page = await read2(pages.at(-1)?.next ?? new Uint8Array());
-    pages.push(page);
-    if (page.next.length === 0) return pages;
-  }
-  throw protocolError(`the list of groups has more than ${LIST_PAGES} pages`);
-}
-async function readUnread(server) {
-  const pages = await allPages((page) => server.request({ case: "getUnread", value: create(GetUnreadSchema, { page }) }, "unread"));
-  return create(UnreadSchema, { groups: pages.flatMap(({ groups }) => groups), unknown: pages.flatMap(({ unknown }) => unknown) });
-}
-async function readUnreadCounts(server) {
-  const { groups, unknown } = await readUnread(server);
-  return { groups: groups.map(countsOf2), unknown: unknown.map(groupIdText) };
-}
-async function readGroups(server) {
-  const pages = await allPages((page) => server.request({ case: "listGroups", value: create(ListGroupsSchema, { page }) }, "groups"));
-  return pages.flatMap(({ groups }) => groups).map((summary) => ({ ...countsOf2(summary), name: summary.name }));
-}
-var countsOf2;
-var init_group_lists = __esm({
-  "src/group_lists.ts"() {
-    "use strict";
-    init_esm();
-    init_errors();
-    init_client_pb();
-    init_ids();
-    init_limits();
-    countsOf2 = ({ group, unread, mentions, atAll }) => ({ group: groupIdText(group), unread: Number(unread), mentions: Number(mentions), atAll: Number(atAll) });
   }
 });
 
@@ -8154,7 +8712,7 @@ function liveAs(name) {
   let release = () => {
   };
   const released = new Promise((resolve) => release = resolve);
-  locks()?.request(name, () => released).catch(() => {
+  locks()?.request(name, { mode: "shared" }, () => released).catch(() => {
   });
   return release;
 }
@@ -8829,17 +9387,17 @@ var init_trees = __esm({
       /** The keys or the members of an open group may have changed. */
       changed(group) {
         this.#hooks.changed(group, false);
-        const active = this.#active.get(group);
-        if (active === void 0) return;
-        active.isCurrent = false;
+        const active2 = this.#active.get(group);
+        if (active2 === void 0) return;
+        active2.isCurrent = false;
         const { timers: timers2, host } = this.#context;
         const update = async () => this.#active.has(group) && this.update(group);
         timers2.run(`look at ${group}`, LOOK_AFTER_MS, async () => {
           if (!this.#active.has(group)) return;
           const value = create(GetGroupKeysSchema, { group: groupIdBytes(group) });
           const home = await ask(this.#context, { case: "getGroupKeys", value }, "groupKeys");
-          const pause4 = home.value?.leaving.length ? (host.options.random ?? Math.random)() * REKEY_WITHIN_MS : 0;
-          timers2.run(`update ${group}`, pause4, update);
+          const pause3 = home.value?.leaving.length ? (host.options.random ?? Math.random)() * REKEY_WITHIN_MS : 0;
+          timers2.run(`update ${group}`, pause3, update);
         });
       }
       /** Finds out who waits in a group that is not open. A further message causes no request. */
@@ -8920,15 +9478,15 @@ var init_trees = __esm({
         const { access, lastLeave, waiting } = await readNotes(this.#context, group);
         const choices = await this.#chosen.of(group);
         const isUnfit = () => access !== "ready" || choices.some(({ isDue: isDue2 }) => isDue2) || this.#oldKeys.has(group) || (this.#lastLeaves.get(group) ?? 0) > lastLeave;
-        const active = this.#active.get(group);
-        const mayHaveKeys = choices.some(({ user }) => waiting.includes(user)) && performance.now() > (active?.updatedAt ?? -Infinity) + CHOSEN_CURRENT_MS;
-        if (active?.isCurrent && active.session?.alive && !isUnfit() && !mayHaveKeys) return;
+        const active2 = this.#active.get(group);
+        const mayHaveKeys = choices.some(({ user }) => waiting.includes(user)) && performance.now() > (active2?.updatedAt ?? -Infinity) + CHOSEN_CURRENT_MS;
+        if (active2?.isCurrent && active2.session?.alive && !isUnfit() && !mayHaveKeys) return;
         try {
           checkAccess(await this.#update(group, {}));
         } catch (error) {
           if (isUnfit() || !isUnreachable(asError(error))) throw error;
           this.changed(group);
-          if (active !== void 0) active.isCurrent = true;
+          if (active2 !== void 0) active2.isCurrent = true;
         }
       }
       async #update(group, wish) {
@@ -8956,23 +9514,23 @@ var init_trees = __esm({
         return status;
       }
       #askAgain({ group, access }) {
-        const active = this.#active.get(group);
-        if (active === void 0) return;
-        active.waitsSince = access === "ready" || access === "no_keys" ? void 0 : active.waitsSince ?? performance.now();
-        this.#context.timers.run(`ask about ${group}`, askAgainAfter(active.waitsSince), async () => this.changed(group));
+        const active2 = this.#active.get(group);
+        if (active2 === void 0) return;
+        active2.waitsSince = access === "ready" || access === "no_keys" ? void 0 : active2.waitsSince ?? performance.now();
+        this.#context.timers.run(`ask about ${group}`, askAgainAfter(active2.waitsSince), async () => this.changed(group));
       }
       /** Looks again, ever more rarely, while somebody who was chosen has no keys or is not added yet. */
       #askAboutChosen({ group, access, waiting }, choices) {
         const open = choices.filter(({ user, nick }) => nick !== void 0 || waiting.includes(user));
         if (open.length === 0 || access !== "ready") return;
         const waitedMs = Date.now() - Math.max(...open.map(({ at }) => at));
-        const pause4 = askAgainAfter(performance.now() - waitedMs);
-        this.#context.timers.run(`ask about the chosen of ${group}`, pause4, () => this.update(group));
+        const pause3 = askAgainAfter(performance.now() - waitedMs);
+        this.#context.timers.run(`ask about the chosen of ${group}`, pause3, () => this.update(group));
       }
       async #run(group, update, wish, choices) {
-        const active = this.#active.get(group) ?? { session: void 0, isCurrent: false };
-        active.isCurrent = true;
-        active.updatedAt = performance.now();
+        const active2 = this.#active.get(group) ?? { session: void 0, isCurrent: false };
+        active2.isCurrent = true;
+        active2.updatedAt = performance.now();
         update.isKeyOld = this.#oldKeys.delete(group);
         try {
           const removed = this.#removed.get(group);
@@ -8981,7 +9539,7 @@ var init_trees = __esm({
           if (notes.access === "ready" && this.#removed.get(group) === removed) this.#removed.delete(group);
           return notes;
         } catch (error) {
-          active.isCurrent = false;
+          active2.isCurrent = false;
           if (update.isKeyOld) this.#oldKeys.add(group);
           throw error;
         } finally {
@@ -9791,12 +10349,12 @@ function split(all) {
     parts.push(new Uint8Array(all, at + 4, view.getUint32(at)));
   return parts;
 }
-function encode(results) {
+function encode3(results) {
   const numbers = results.map((one) => one && [one.content.length, one.keepMs]);
   const bytes2 = results.map((one) => Uint8Array.from(one ? [...one.key, ...one.proof] : []));
   return joined([new TextEncoder().encode(JSON.stringify(numbers)), ...bytes2]);
 }
-function decode(record) {
+function decode2(record) {
   const [first, ...parts] = split(record);
   const numbers = JSON.parse(new TextDecoder().decode(first));
   return parts.map((part, at) => {
@@ -9832,7 +10390,7 @@ var init_checked_page = __esm({
         try {
           const [key, record] = await Promise.all([this.#key, this.#vault.get(this.#name)]);
           if (record === void 0) return [];
-          return decode(await crypto.subtle.decrypt({ name: "AES-GCM", iv: record.slice(0, IV) }, key, record.slice(IV)));
+          return decode2(await crypto.subtle.decrypt({ name: "AES-GCM", iv: record.slice(0, IV) }, key, record.slice(IV)));
         } catch {
           return [];
         }
@@ -9840,7 +10398,7 @@ var init_checked_page = __esm({
       async write(results) {
         if (results.reduce((sum, one) => sum + (one?.proof.length ?? 0), 0) > RECORD_MAX) return;
         const iv = randomBytes(IV);
-        const sealed = await crypto.subtle.encrypt({ name: "AES-GCM", iv }, await this.#key, encode(results));
+        const sealed = await crypto.subtle.encrypt({ name: "AES-GCM", iv }, await this.#key, encode3(results));
         const record = new Uint8Array(IV + sealed.byteLength);
         record.set(iv);
         record.set(new Uint8Array(sealed), IV);
@@ -9982,7 +10540,7 @@ var init_opener = __esm({
             continue;
           }
           if (header.kind === 4 /* LEAVE */ || header.kind === 10 /* BAN */) leaves.push(header);
-          if (entry.bodyHash.length > 0 || !(WRITTEN.has(header.kind) || header.kind === 6 /* NOTICE */)) continue;
+          if (entry.bodyHash.length > 0 || !(WRITTEN2.has(header.kind) || header.kind === 6 /* NOTICE */)) continue;
           if (header.kind === 6 /* NOTICE */ || header.cipher !== 1 /* MLS */) {
             openings.set(entry, { isHidden: true });
             continue;
@@ -10228,7 +10786,7 @@ var init_outbound = __esm({
         const sendWith = (plain, fields) => session.forward({ ...plain, value: { ...plain.value, ...fields } });
         switch (request.case) {
           case "send":
-            return WRITTEN.has(request.value.kind) ? this.#sendMessage(session, group, request.value) : this.#sendEvent(session, group, request.value);
+            return WRITTEN2.has(request.value.kind) ? this.#sendMessage(session, group, request.value) : this.#sendEvent(session, group, request.value);
           case "startCall":
             return this.#startCall(session, group, request.value);
           case "reactTo":
@@ -10396,113 +10954,8 @@ var init_outbound = __esm({
   }
 });
 
-// src/search.ts
-function searchForm(text) {
-  const bare = text.normalize("NFKD").toLowerCase().replace(OPTIONAL_MARKS, "");
-  return bare.replace(SPECIAL_LETTERS, (letter) => PLAIN_LETTERS[letter] ?? letter).normalize("NFC");
-}
-function contains({ kind, text, attachments, poll, packet }, wanted) {
-  if (!WRITTEN2.has(kind)) return false;
-  const options = poll?.options.map((option) => typeof option === "string" ? option : option.text) ?? [];
-  const parts = [text, ...attachments.map(({ name }) => name), poll?.question ?? "", ...options, packet?.greeting ?? ""];
-  return searchForm(parts.join("\n")).includes(wanted);
-}
-var OPTIONAL_MARKS, PLAIN_LETTERS, SPECIAL_LETTERS, WRITTEN2;
-var init_search = __esm({
-  "src/search.ts"() {
-    "use strict";
-    OPTIONAL_MARKS = /[\u0300-\u036f\u0591-\u05bd\u05bf\u05c1\u05c2\u05c7\u064b-\u065f\u0670\u1ab0-\u1aff\u1dc0-\u1dff\ufe00-\ufe0f\ufe20-\ufe2f]/g;
-    PLAIN_LETTERS = { ß: "ss", æ: "ae", œ: "oe", ø: "o", ł: "l", đ: "d", ħ: "h", ı: "i", ς: "σ" };
-    SPECIAL_LETTERS = new RegExp(`[${Object.keys(PLAIN_LETTERS).join("")}]`, "g");
-    WRITTEN2 = /* @__PURE__ */ new Set(["message", "action", "notice", "edit"]);
-  }
-});
-
-// src/search_pages.ts
-var search_pages_exports = {};
-__export(search_pages_exports, {
-  HOLDS: () => HOLDS,
-  holdsIn: () => holdsIn,
-  search: () => search
-});
-function holdsIn({ signer, entry, attachments, text, poll }) {
-  if (signer === void 0) return entry.header.holds;
-  const others = (/https?:\/\//i.test(text) ? HOLDS.link : 0) | (poll ? HOLDS.poll : 0);
-  return attachments.reduce((bits, { type }) => bits | (/^(image|video|audio)\//.test(type) ? HOLDS.media : HOLDS.file), others);
-}
-function hitsOf({ group, entry, change, similar, words }) {
-  const messages = messagesOf({ entries: entry ? [entry] : [], changes: change ? [change] : [] });
-  return messages.map((message) => ({ ...message, group: groupIdText(group), similar, words }));
-}
-async function searchStore(store, query, options, isAnswered) {
-  const { group, sender, before = Infinity, after = 0, mentionsMe, limit = 50, page } = options;
-  if (store === void 0 || page !== void 0 || mentionsMe === true) return [];
-  const holds = holdsOf(options);
-  const needsAll = group === void 0 && store.openEntries !== void 0;
-  const isEnough = () => options.signal?.aborted === true || isAnswered() && !needsAll;
-  if (needsAll) await store.written;
-  const found = await store.search(query, { group, limit, isEnough, isAnswered });
-  return found.filter((message) => (sender ?? message.sender) === message.sender && message.time < before && message.time > after).filter((message) => holds === 0 || (holdsIn(message) & holds) !== 0).map((message) => ({ ...message, similar: false, words: [searchForm(query).trim()] }));
-}
-async function searchServer(client, query, options) {
-  const { group, sender, before = 0, after = 0, mentionsMe = false, limit = 0, page = "" } = options;
-  const value = create(SearchSchema, {
-    query,
-    limit,
-    mentionsMe,
-    holds: holdsOf(options),
-    beforeMs: BigInt(Math.ceil(before)),
-    afterMs: BigInt(Math.floor(after)),
-    group: group === void 0 ? new Uint8Array() : groupIdBytes(group),
-    sender: sender === void 0 ? new Uint8Array() : userIdBytes(sender),
-    page: Uint8Array.from(page.match(/../g) ?? [], (pair) => parseInt(pair, 16)),
-    utcOffsetMinutes: -(/* @__PURE__ */ new Date()).getTimezoneOffset()
-  });
-  return client.request({ case: "search", value }, "searchResults");
-}
-async function search(client, query, options) {
-  let isAnswered = false;
-  const [local, answer] = await Promise.all([
-    searchStore(client.store, query, options, () => isAnswered).then((hits2) => {
-      if (hits2.length > 0) options.onLocal?.(hits2);
-      return hits2;
-    }),
-    options.onDevice === true ? void 0 : searchServer(client, query, options).then((results) => {
-      isAnswered = results.incompleteRegions.length === 0;
-      return results;
-    }, (thrown) => {
-      isAnswered = options.page !== void 0 || thrown instanceof TypeError || REFUSALS.includes(asError(thrown).code);
-      if (isAnswered) throw thrown;
-      return void 0;
-    })
-  ]);
-  if (answer === void 0) return { hits: local, next: void 0, incompleteRegions: [], isLocal: true };
-  const found = answer.hits.flatMap(hitsOf);
-  const next = answer.next.length === 0 ? void 0 : hex(answer.next);
-  const last = found.at(-1);
-  const oldest = next === void 0 || last === void 0 || last.similar ? 0 : last.time;
-  const isNew = ({ group, seq, time }) => (time > oldest || options.group === void 0 && isEncrypted(group)) && !found.some((hit) => hit.group === group && hit.seq === seq);
-  const hits = [...local.filter(isNew), ...found].sort((a, b) => Number(a.similar) - Number(b.similar) || b.time - a.time);
-  return { hits, next, incompleteRegions: answer.incompleteRegions, archived: answer.archived, isLocal: false };
-}
-var HOLDS, REFUSALS, holdsOf;
-var init_search_pages = __esm({
-  "src/search_pages.ts"() {
-    "use strict";
-    init_esm();
-    init_errors();
-    init_search_pb();
-    init_ids();
-    init_messages();
-    init_search();
-    HOLDS = { media: 1, file: 2, link: 4, poll: 8 };
-    REFUSALS = [Code.Invalid, Code.TooLarge, Code.NotFound, Code.Banned];
-    holdsOf = ({ has = [] }) => has.reduce((bits, what) => bits | HOLDS[what], 0);
-  }
-});
-
 // src/encryption/search.ts
-function parse2(search2, me) {
+function parse(search2, me) {
   const words = [];
   const tests = [];
   let { holds, mentionsMe } = search2;
@@ -10529,7 +10982,7 @@ function parse2(search2, me) {
 }
 async function searchLog(context, opener, search2) {
   const group = groupIdText(search2.group);
-  const { words, matches } = parse2(search2, userIdText(needSession(context).welcome.user));
+  const { words, matches } = parse(search2, userIdText(needSession(context).welcome.user));
   const limit = Math.min(search2.limit || PAGE_MESSAGES, MESSAGES_AT_ONCE);
   let before = Number(new TextDecoder().decode(search2.page));
   if (!Number.isSafeInteger(before) || before < 0) throw invalid("page: must be `next` of the previous page");
@@ -11144,100 +11597,503 @@ var init_files = __esm({
   }
 });
 
-// src/posts.ts
-function checkPost({ text = "", attach: attachments = [], poll }) {
-  if (text === "" && attachments.length === 0 && poll === void 0) {
-    throw new TypeError("a message needs a text, an attachment or a poll");
+// src/live/text.ts
+function afterBytes(text, bytes2) {
+  let [at, left] = [0, bytes2];
+  for (const character of text) {
+    if (left <= 0) break;
+    const code = character.codePointAt(0) ?? 0;
+    left -= code < 128 ? 1 : code < 2048 ? 2 : code < 65536 ? 3 : 4;
+    at += character.length;
   }
-  if (poll !== void 0 && (poll.options.length < POLL_OPTIONS_MIN || poll.options.length > POLL_OPTIONS_MAX)) {
-    throw new TypeError(`a poll needs ${POLL_OPTIONS_MIN} to ${POLL_OPTIONS_MAX} options`);
+  return text.slice(at);
+}
+var utf82, byteLength, tooLarge;
+var init_text = __esm({
+  "src/live/text.ts"() {
+    "use strict";
+    init_errors();
+    utf82 = new TextEncoder();
+    byteLength = (text) => utf82.encode(text).length;
+    tooLarge = (what, most) => new FolkmootError(Code.TooLarge, "too_large", `${what} can have at most ${most} bytes`, false);
   }
-  if (attachments.length > ATTACHMENTS_MAX) throw new TypeError(`a message can have ${ATTACHMENTS_MAX} attachments`);
+});
+
+// src/live/requests.ts
+var requests_exports = {};
+__export(requests_exports, {
+  CountSender: () => CountSender,
+  refuseEncrypted: () => refuseEncrypted,
+  sendValue: () => sendValue,
+  stopStream: () => stopStream
+});
+function refuseEncrypted(group) {
+  if (!isEncrypted(group)) return;
+  const text = "an encrypted conversation has neither signals nor streamed messages: send a message instead";
+  throw new FolkmootError(Code.Forbidden, "forbidden", text, false);
 }
-function extrasOf(post) {
-  const data = dataFromWire(dataToWire(post.data));
-  if (post.data && data === void 0) throw new TypeError("the data of a message must be an object");
-  const { mentionsAll, keepFor, alsoInGroup, attach = [], poll, preview, kind, forwarded } = post;
-  return {
-    ...{ attachments: attach, forwarded: forwarded?.times ?? 0, forwardedFrom: forwarded?.from },
-    ...{ poll, preview, contentKind: kind, data, mentionsAll, alsoInGroup, keepFor }
-  };
+async function sendSignal(session, group, name, signal) {
+  refuseEncrypted(group);
+  if (byteLength(name) > SIGNAL_NAME_MAX) throw tooLarge("the name of a signal", SIGNAL_NAME_MAX);
+  const request = { case: "sendSignal", value: create(SendSignalSchema, { group, name, signal }) };
+  if (signal.case === "count" && session.welcome.features.includes("signals")) session.sendUnanswered(request);
+  else await session.request(request, "ok");
 }
-async function toForward(from, wanted) {
-  const named = typeof wanted === "number" ? { seq: wanted } : wanted;
-  if (!isEncrypted(from.id)) return from.message(named.seq);
-  if (!("entry" in named)) throw new TypeError("in an encrypted conversation, forward the message, not its seq");
-  return (await from.message(named.seq))?.recalled === false ? named : void 0;
+async function sendValue(session, group, name, value, isWatching) {
+  if (typeof value !== "string") throw new TypeError("the value of a signal must be a string, such as JSON");
+  if (isWatching) throw new FolkmootError(Code.Forbidden, "forbidden", "only members send values: join first", false);
+  if (byteLength(value) > SIGNAL_VALUE_MAX) throw tooLarge("the value of a signal", SIGNAL_VALUE_MAX);
+  await sendSignal(session, group, name, { case: "value", value });
 }
-async function forwardedCopies(message, media, to, author) {
-  if (message === void 0 || message.recalled || message.unreadable) throw FolkmootError.of(Code.TargetNotFound);
-  if (message.packet ?? message.call ?? message.disappears) {
-    throw new TypeError("a red packet, a call or a disappearing message cannot be forwarded");
-  }
-  const { text, forwarded, poll, preview, contentKind, data } = message;
-  const most = forwarded >= FORWARDED_OFTEN ? 1 : FORWARDS;
-  if (to.length > most) throw new TypeError(`this message can go to at most ${most} conversations at once`);
-  const name = forwarded > 0 ? message.forwardedFrom : author;
-  const forwardedFrom = author && name && [...name].slice(0, FORWARDED_FROM_MAX).join("");
-  return Promise.all(
-    to.map(async (group) => {
-      const attachments = await media.copyTo(group.id, message.attachments);
-      const post = {
-        text,
-        attach: attachments,
-        preview,
-        kind: contentKind,
-        data,
-        ...poll && { poll: pollAgain(poll) }
-      };
-      return { group, post: { ...post, forwarded: { times: forwarded + 1, from: forwardedFrom } } };
-    })
-  );
+async function stopStream(session, group, seq) {
+  await session.request({ case: "stopStream", value: create(StopStreamSchema, { group, seq: BigInt(seq) }) }, "ok");
 }
-function keptMessageOf(id, group, item) {
-  const { text, action, mentions, mentionsAll, replyTo, thread, clientMsgId, error } = item;
-  const { attachments, forwarded, poll, preview, keepFor, contentKind, forwardedFrom, alsoInGroup } = item;
-  return {
-    ...{ id, group, text, action, mentions, mentionsAll, replyTo, thread, alsoInGroup, clientMsgId },
-    ...{ attachments, forwarded, forwardedFrom, poll, preview, keepFor, contentKind, data: dataToWire(item.data) },
-    error: error && { code: error.code, name: error.name, message: error.message, temporary: error.temporary }
-  };
-}
-function sendOf(group, item) {
-  try {
-    return encode2(group, item);
-  } catch (error) {
-    throw new FolkmootError(Code.Invalid, "invalid", asError(error).message, false);
-  }
-}
-function encode2(group, item) {
-  return create(SendSchema, {
-    group,
-    clientMsgId: item.clientMsgId ?? new Uint8Array(),
-    kind: item.action ? 2 /* ACTION */ : 1 /* MESSAGE */,
-    body: toBinary(ContentSchema, contentOf(item.text, item, isEncrypted(group))),
-    mentions: item.mentions.map(userIdBytes),
-    mentionsAll: item.mentionsAll ?? false,
-    keepMs: BigInt(Math.ceil(item.keepFor ?? 0)),
-    replyTo: BigInt(item.replyTo ?? 0),
-    thread: BigInt(item.thread ?? 0),
-    alsoInGroup: item.thread !== void 0 && item.alsoInGroup === true
-  });
-}
-var FORWARDED_FROM_MAX;
-var init_posts = __esm({
-  "src/posts.ts"() {
+var CountSender;
+var init_requests = __esm({
+  "src/live/requests.ts"() {
     "use strict";
     init_esm();
-    init_app_data();
-    init_attachments();
+    init_errors();
+    init_live_pb();
+    init_ids();
+    init_limits();
+    init_text();
+    CountSender = class {
+      #group;
+      #session;
+      #refused;
+      #waiting = /* @__PURE__ */ new Map();
+      #isPausing = false;
+      constructor(group, session, refused) {
+        this.#group = group;
+        this.#session = session;
+        this.#refused = refused;
+      }
+      add(name, count) {
+        const before = this.#waiting.get(name);
+        if (before === void 0 && this.#waiting.size >= WAITING_COUNT_NAMES) return;
+        this.#waiting.set(name, Math.min((before ?? 0) + count, WAITING_COUNT_MAX));
+        if (!this.#isPausing) this.#sendNext();
+      }
+      #sendNext() {
+        const session = this.#session();
+        if (session === void 0) this.#waiting.clear();
+        const [next] = this.#waiting;
+        this.#isPausing = next !== void 0;
+        if (session === void 0 || next === void 0) return;
+        const [name, count] = next;
+        this.#waiting.delete(name);
+        if (count > SIGNAL_COUNT_MAX) this.#waiting.set(name, count - SIGNAL_COUNT_MAX);
+        const signal = { case: "count", value: Math.min(count, SIGNAL_COUNT_MAX) };
+        sendSignal(session, this.#group, name, signal).catch((thrown) => {
+          const error = asError(thrown);
+          if (session.alive && (!error.temporary || error.code === Code.Muted)) this.#refused(error);
+        });
+        setTimeout(() => this.#sendNext(), SIGNAL_INTERVAL_MS);
+      }
+    };
+  }
+});
+
+// src/incoming/host.ts
+async function connectionChange(host, signal, ms) {
+  await new Promise((resolve) => {
+    const end2 = () => {
+      clearTimeout(timer);
+      for (const stop of stops) stop();
+      signal?.removeEventListener("abort", end2);
+      resolve();
+    };
+    const timer = ms === void 0 ? void 0 : setTimeout(end2, ms);
+    const stops = [host.on("state", end2), host.on("welcome", end2)];
+    signal?.addEventListener("abort", end2);
+    if (signal?.aborted) end2();
+  });
+  if (signal?.aborted) throw closedError("the signal was aborted");
+}
+async function persist(host, work, signal) {
+  for (let attempt2 = 0; ; ) {
+    const [stopped, session] = [host.stopped(), host.session()];
+    if (stopped !== void 0) throw stopped;
+    if (!session?.alive) {
+      await connectionChange(host, signal);
+      continue;
+    }
+    try {
+      return await work(session);
+    } catch (error) {
+      if (!(error instanceof FolkmootError)) throw error;
+      if (!session.alive) continue;
+      if (!canSucceedLater(error) || error.code === Code.Muted) throw error;
+      await connectionChange(host, signal, retryPause(host, attempt2++, error));
+    }
+  }
+}
+var retryPause;
+var init_host2 = __esm({
+  "src/incoming/host.ts"() {
+    "use strict";
+    init_backoff();
+    init_errors();
+    retryPause = (host, attempt2, error) => Math.max(error?.retryAfterMs ?? 0, fullJitter(attempt2, host.options.random));
+  }
+});
+
+// src/live/writer.ts
+var writer_exports = {};
+__export(writer_exports, {
+  beginStream: () => beginStream,
+  ending: () => ending,
+  streamInGroup: () => streamInGroup
+});
+function sendEntry(retry, value) {
+  let isNew = false;
+  return retry(async (session) => {
+    for (; ; ) {
+      if (value.clientMsgId.length === 0) [value.clientMsgId, isNew] = [newClientMsgId(session.stamp), true];
+      try {
+        const { seq, accepted, duplicate } = await session.request({ case: "send", value }, "sent");
+        if (accepted) throw FolkmootError.of(Code.Unavailable);
+        return { seq: Number(seq), repeated: duplicate && !isNew };
+      } catch (error) {
+        const { code, message } = asError(error);
+        const earlier = code === Code.Conflict && value.kind !== 13 /* EDIT */ && /entry (\d+)/.exec(message);
+        if (earlier) return { seq: Number(earlier[1]), repeated: true };
+        if (code !== Code.Expired || isNew) throw error;
+        value.clientMsgId = new Uint8Array();
+      }
+    }
+  });
+}
+async function readEarlier(session, group, seq) {
+  const wanted = create(GetMessagesSchema, { group, seqs: [BigInt(seq)] });
+  const { entries, changes } = await session.request({ case: "getMessages", value: wanted }, "messages");
+  const [first, latest = first] = [entries[0], changes[0]].map((sealed) => sealed && readEntry(sealed));
+  if (first === void 0 || latest === void 0) return { text: "" };
+  if (first.erased || latest.kind === "recall") return { text: "", over: ending("stopped") };
+  const state = latest.header.streaming;
+  const isOpen2 = state === 1 /* WRITING */ || state === 4 /* INTERRUPTED */;
+  const isPlaceholder = latest.text === first.text && first.header.streaming === 1 /* WRITING */;
+  const text = isPlaceholder ? "" : latest.text;
+  if (!isOpen2) return { text, over: ending(state === 3 /* STOPPED */ ? "stopped" : "finished") };
+  if (state === 4 /* INTERRUPTED */) return { text };
+  const value = create(GetStreamTextSchema, { group, seq: BigInt(seq) });
+  const shown2 = await session.request({ case: "getStreamText", value }, "streamText").catch(() => void 0);
+  return { text: shown2?.text && shown2.text !== first.text ? shown2.text : text };
+}
+async function beginStream(group, given, start) {
+  refuseEncrypted(group);
+  const post = typeof given === "string" ? { text: given } : given;
+  const { action = false, mentions = [], replyTo = start.replyTo, thread = start.thread } = post;
+  const first = { ...extrasOf(post), text: post.text || PLACEHOLDER, action, mentions, replyTo, thread };
+  const send2 = { ...sendOf(group, { ...first, clientMsgId: start.clientMsgId }), streaming: 1 /* WRITING */ };
+  try {
+    const { seq, repeated } = await sendEntry(start.first, send2);
+    if (seq === 0) throw new FolkmootError(Code.Invalid, "invalid", "the placeholder is a command of a bot", false);
+    const earlier = repeated ? await start.first((session) => readEarlier(session, group, seq)) : { text: "" };
+    return new Writer(start, send2, seq, repeated, earlier);
+  } catch (thrown) {
+    const over = asError(thrown);
+    if (!isEnding(over)) throw thrown;
+    return new Writer(start, send2, 0, false, { text: "", over });
+  }
+}
+function streamInGroup(host, group, post, queued, signal) {
+  const first = (work) => persist(host, (session) => queued.then(() => work(session)), signal);
+  return beginStream(group, post, { host, first, last: (work) => persist(host, work, void 0) });
+}
+var PLACEHOLDER, TEXT_OVERHEAD, ENDINGS, ending, isEnding, active, Writer;
+var init_writer = __esm({
+  "src/live/writer.ts"() {
+    "use strict";
+    init_esm();
+    init_entry();
     init_errors();
     init_client_pb();
     init_entry_pb();
+    init_live_pb();
+    init_ids();
+    init_host2();
+    init_limits();
+    init_posts();
+    init_requests();
+    init_text();
+    PLACEHOLDER = "…";
+    TEXT_OVERHEAD = 4;
+    ENDINGS = {
+      stopped: "the message was stopped or recalled",
+      finished: "the message is finished",
+      superseded: "this client has a newer writer for the message",
+      postponed: "the group does not answer for now: the question comes again later"
+    };
+    ending = (name) => new FolkmootError(LocalCode.Closed, name, ENDINGS[name], false);
+    isEnding = ({ name }) => Object.hasOwn(ENDINGS, name);
+    active = /* @__PURE__ */ new WeakMap();
+    Writer = class {
+      seq;
+      repeated;
+      #aborter = new AbortController();
+      signal = this.#aborter.signal;
+      #start;
+      #group;
+      /** What the last edit repeats, with the placeholder as its text. */
+      #content;
+      #most;
+      #others;
+      #key;
+      /** Whole characters, and their bytes. */
+      #text;
+      #bytes;
+      /** The first half of a character whose second half is in the next piece. */
+      #half = "";
+      /** How much of the text the edge of this session has, in code units and in bytes. Undefined: it needs all of it. */
+      #sent;
+      /** Its node knows no pieces. It takes the end as an ordinary edit. */
+      #olderNode;
+      #hasNews = false;
+      #idleAsks = 0;
+      #isRunning = false;
+      /** Ends the wait between two idle requests. */
+      #wake;
+      /** Why no server takes further pieces. */
+      #over;
+      #ending;
+      constructor(start, send2, seq, repeated, earlier) {
+        this.seq = seq;
+        this.repeated = repeated;
+        this.#start = start;
+        this.#group = send2.group;
+        const { text, kind, data, preview } = fromBinary(ContentSchema, send2.body);
+        this.#content = create(ContentSchema, { text, kind, data, ...preview && { preview } });
+        const rest = toBinary(ContentSchema, { ...this.#content, text: "" }).length;
+        this.#most = Math.min(STREAM_TEXT_MAX, BODY_MAX - rest - TEXT_OVERHEAD);
+        this.#text = earlier.text;
+        this.#bytes = byteLength(earlier.text);
+        this.#key = `${groupIdText(send2.group)} ${seq}`;
+        this.#others = active.get(start.host) ?? /* @__PURE__ */ new Map();
+        active.set(start.host, this.#others);
+        if (earlier.over === void 0) void this.#run();
+        else this.#abort(earlier.over);
+      }
+      get text() {
+        return this.#text + this.#half;
+      }
+      append(text) {
+        this.#write(text, false);
+      }
+      replace(text) {
+        this.#write(text, true);
+      }
+      end(text) {
+        this.#ending ??= ignorable(
+          this.#finish(text).catch((error) => {
+            this.#ending = void 0;
+            void this.#run();
+            throw error;
+          })
+        );
+        this.#wake?.();
+        return this.#ending;
+      }
+      #write(piece, replaces) {
+        if (this.#over !== void 0) return;
+        if (this.#ending !== void 0) throw new TypeError("this message has ended: write its text before end()");
+        if (!this.#take(piece, replaces)) return;
+        this.#hasNews = true;
+        this.#idleAsks = 0;
+        this.#wake?.();
+        void this.#run();
+      }
+      /** Returns whether readers get another text. */
+      #take(piece, replaces) {
+        if (typeof piece !== "string") throw new TypeError(`the text of a message must be a string, not ${typeof piece}`);
+        const joined2 = replaces ? piece : this.#half + piece;
+        const half = /[\ud800-\udbff]/.test(joined2.slice(-1)) ? joined2.slice(-1) : "";
+        const whole = joined2.slice(0, joined2.length - half.length);
+        const bytes2 = (replaces ? 0 : this.#bytes) + byteLength(whole);
+        if (bytes2 > this.#most) throw tooLarge("the text so far stays, but a streamed message", this.#most);
+        const before = this.#text;
+        [this.#text, this.#bytes, this.#half] = [replaces ? whole : before + whole, bytes2, half];
+        if (replaces && (before === "" || !whole.startsWith(before))) this.#sent = void 0;
+        return replaces ? whole !== before : whole !== "";
+      }
+      #abort(why) {
+        this.#over ??= why;
+        this.#wake?.();
+        this.#aborter.abort(this.#over);
+      }
+      get #isOpen() {
+        return this.#over === void 0 && this.#ending === void 0;
+      }
+      /** Sends one request at a time. Without news, it asks for a minute whether somebody has stopped the message. */
+      async #run() {
+        if (this.#isRunning || !this.#isOpen) return;
+        this.#isRunning = true;
+        const older2 = this.#others.get(this.#key);
+        this.#others.set(this.#key, this);
+        if (older2 !== void 0) older2.#abort(ending("superseded"));
+        const { host } = this.#start;
+        const stopListening = host.on("state", () => this.#wake?.());
+        try {
+          while (this.#isOpen && (this.#hasNews || this.#idleAsks++ < STREAM_IDLE_ASKS)) {
+            if (!this.#hasNews) await this.#idle();
+            await persist(host, (session) => this.#sendPiece(session), this.signal);
+            if (this.#isOpen) await new Promise((resolve) => setTimeout(resolve, PIECE_INTERVAL_MS));
+          }
+        } catch (thrown) {
+          const error = asError(thrown);
+          if (this.#isOpen) this.#abort(error.code === Code.TargetNotFound ? ending("stopped") : error);
+        }
+        stopListening();
+        if (this.#others.get(this.#key) === this) this.#others.delete(this.#key);
+        this.#isRunning = false;
+      }
+      #idle() {
+        return new Promise((resolve) => {
+          const timer = setTimeout(resolve, STREAM_ASK_MS - PIECE_INTERVAL_MS);
+          this.#wake = () => {
+            clearTimeout(timer);
+            resolve();
+          };
+        });
+      }
+      async #sendPiece(session) {
+        if (session === this.#olderNode) this.#hasNews = false;
+        if (!this.#isOpen || session === this.#olderNode) return;
+        const from = this.#sent?.session === session ? this.#sent : { length: 0, bytes: 0 };
+        const isCleared = this.#hasNews && this.#text === "";
+        const text = isCleared ? this.#content.text : this.#text.slice(from.length);
+        const value = create(AppendPieceSchema, { group: this.#group, seq: BigInt(this.seq), offset: from.bytes, text });
+        const hadNews = this.#hasNews;
+        this.#hasNews = false;
+        this.#sent = { session, length: this.#text.length, bytes: this.#bytes };
+        try {
+          const { length, streaming } = await session.request({ case: "appendPiece", value }, "appended");
+          if (streaming === 3 /* STOPPED */) this.#abort(ending("stopped"));
+          else if (streaming === 2 /* FINISHED */ && this.#isOpen) this.#abort(ending("finished"));
+          else if (streaming === 4 /* INTERRUPTED */ && text === "" && !this.#hasNews) this.#idleAsks = STREAM_IDLE_ASKS;
+          else if (length < from.bytes) [this.#sent, this.#hasNews] = [void 0, true];
+        } catch (error) {
+          this.#sent = void 0;
+          this.#hasNews ||= hadNews;
+          if (asError(error).code !== Code.UnknownRequest) throw error;
+          this.#olderNode = session;
+        }
+      }
+      async #finish(text) {
+        if (this.#over !== void 0 && isEnding(this.#over)) return;
+        if (text === void 0 && this.#over !== void 0) throw this.#over;
+        if (text !== void 0) this.#take(text, true);
+        this.#half = "";
+        const body = toBinary(ContentSchema, { ...this.#content, text: this.#text || this.#content.text });
+        const edit = { group: this.#group, kind: 13 /* EDIT */, target: BigInt(this.seq), streaming: 2 /* FINISHED */, body };
+        try {
+          await sendEntry(this.#start.last, create(SendSchema, edit));
+        } catch (thrown) {
+          const error = asError(thrown);
+          const isStopped = error.code === Code.Conflict || error.code === Code.TargetNotFound;
+          if (!isStopped && !isEnding(error)) throw thrown;
+          this.#abort(isStopped ? ending("stopped") : error);
+        }
+      }
+    };
+  }
+});
+
+// src/live/growing_texts.ts
+var growing_texts_exports = {};
+__export(growing_texts_exports, {
+  GrowingTexts: () => GrowingTexts
+});
+var GrowingTexts;
+var init_growing_texts = __esm({
+  "src/live/growing_texts.ts"() {
+    "use strict";
+    init_esm();
+    init_errors();
+    init_live_pb();
     init_ids();
     init_limits();
-    init_polls();
-    FORWARDED_FROM_MAX = 256;
+    init_text();
+    GrowingTexts = class {
+      #group;
+      #view;
+      #session;
+      #texts = /* @__PURE__ */ new Map();
+      /** The messages up to this seq may have had pieces that did not arrive here. */
+      #missedTo;
+      constructor(group, view, session, missedTo) {
+        this.#missedTo = missedTo;
+        this.#group = group;
+        this.#view = view;
+        this.#session = session;
+      }
+      /** Pushes have been missed while the log ended at `head` or earlier. */
+      missed(head) {
+        this.#missedTo = head;
+        for (const growing of this.#texts.values()) growing.isDoubted = true;
+        this.look();
+      }
+      /** Forgets the messages that have ended, and asks for the start of those that are new in the view. */
+      look() {
+        for (const seq of this.#texts.keys()) if (this.#view.get(seq)?.streaming !== "writing") this.#texts.delete(seq);
+        const writing = this.#view.messages.filter(({ streaming }) => streaming === "writing");
+        for (const { seq } of writing.reverse()) this.#follow(seq);
+        for (const [seq, growing] of this.#texts) void this.#ask(seq, growing);
+      }
+      take(piece) {
+        const seq = Number(piece.seq);
+        const message = this.#view.get(seq);
+        if (message?.streaming !== "writing") this.#missedTo = Math.max(this.#missedTo, seq);
+        else if (message.sender === (piece.sender.length === 0 ? "" : userIdText(piece.sender))) this.#add(seq, piece);
+      }
+      #follow(seq) {
+        if (!this.#texts.has(seq) && this.#texts.size < GROWING_TEXTS_MAX) {
+          const empty = { revision: void 0, text: "", bytes: 0, end: 0, isReplaced: false, isAsking: false };
+          this.#texts.set(seq, { ...empty, isDoubted: seq <= this.#missedTo });
+        }
+        return this.#texts.get(seq);
+      }
+      #add(seq, { revision, offset, text }) {
+        const growing = this.#follow(seq);
+        const end2 = offset + byteLength(text);
+        if (growing === void 0 || revision < (growing.revision ?? 0n) || end2 > STREAM_TEXT_MAX) return;
+        if (revision !== growing.revision) {
+          Object.assign(growing, { revision, text: "", bytes: 0, end: 0, isReplaced: growing.revision !== void 0 });
+        }
+        growing.end = Math.max(growing.end, end2);
+        if (offset <= growing.bytes && end2 > growing.bytes) {
+          growing.text += afterBytes(text, growing.bytes - offset);
+          growing.bytes = end2;
+          const isBehind = !growing.isReplaced && this.#view.get(seq)?.text.startsWith(growing.text);
+          growing.isReplaced = false;
+          if (!isBehind) this.#view.grow(seq, growing.text);
+        }
+        void this.#ask(seq, growing);
+      }
+      async #ask(seq, growing) {
+        const session = this.#session();
+        const lacksText = growing.isDoubted || growing.end > growing.bytes;
+        if (!lacksText || growing.isAsking || session === void 0 || this.#texts.get(seq) !== growing) return;
+        growing.isAsking = true;
+        growing.isDoubted = false;
+        growing.end = growing.bytes;
+        let pause3 = STREAM_ASK_MS;
+        try {
+          const value = create(GetStreamTextSchema, { group: this.#group, seq: BigInt(seq) });
+          const whole = await session.request({ case: "getStreamText", value }, "streamText");
+          if (whole.text !== "") this.take(whole);
+        } catch (thrown) {
+          const error = asError(thrown);
+          growing.isDoubted ||= error.temporary;
+          pause3 = Math.max(pause3, error.retryAfterMs);
+        }
+        setTimeout(() => {
+          growing.isAsking = false;
+          void this.#ask(seq, growing);
+        }, pause3);
+      }
+    };
   }
 });
 
@@ -11268,16 +12124,23 @@ function atOnce(steps) {
   while (step.done !== true) step = steps.next();
   return step.value;
 }
-async function verifyOlder(batch, pause4) {
+async function verifyOlder(batch, pause3) {
   const steps = older(batch);
   let step = steps.next();
   while (step.done !== true) {
-    await pause4();
+    await pause3();
     step = steps.next();
   }
   return step.value;
 }
-var batchOf, broken, STEP, older, chainOf, Timeline;
+function withoutOverwrittenEdits(entries) {
+  const latest = new Map(entries.map((entry) => [entry.header.target, entry]));
+  return entries.filter((entry) => {
+    const later = latest.get(entry.header.target);
+    return later === entry || !isOverwritten(entry, later);
+  });
+}
+var batchOf, broken, STEP, older, chainOf, keptOf2, Timeline;
 var init_timeline = __esm({
   "src/timeline.ts"() {
     "use strict";
@@ -11295,6 +12158,7 @@ var init_timeline = __esm({
     STEP = 25;
     older = (batch) => verify(batch, batch.from - 1, chainOf(batch.chainBefore));
     chainOf = (bytes2) => bytes2 !== void 0 && bytes2.length > 0 ? bytes2 : void 0;
+    keptOf2 = (max) => Math.floor(max * 3 / 4);
     Timeline = class {
       #entries = [];
       #started = false;
@@ -11318,9 +12182,13 @@ var init_timeline = __esm({
       get started() {
         return this.#started;
       }
-      /** Beyond this number of entries, a new one drops the oldest. */
-      get capacity() {
-        return this.#max;
+      /** Number of older messages that it can take without dropping them soon. */
+      get room() {
+        return keptOf2(this.#max) - this.#entries.filter(isMessage2).length;
+      }
+      /** Lowers the limit of messages, from the next entry on. */
+      limit(max) {
+        this.#max = Math.min(this.#max, max);
       }
       /** The first seq of the timeline. */
       get first() {
@@ -11392,8 +12260,19 @@ var init_timeline = __esm({
         if (last !== void 0) this.#resume = { seq: last.seq, chain: last.chain };
         this.#tipChain = last?.seq === to ? last.chain : to === this.#tip ? this.#tipChain : void 0;
         this.#tip = to;
-        if (this.#entries.length > this.#max) {
-          const cut = this.#entries.length - Math.floor(this.#max * 3 / 4);
+        if (this.#entries.length > this.#max) this.#trim();
+      }
+      /** The limit counts messages. Other entries have their own, at which the edits that nobody sees any more go first. */
+      #trim() {
+        const most = this.#max + SCANNED_ENTRIES;
+        let cut = 0;
+        if (this.#entries.length > most) {
+          this.#entries = withoutOverwrittenEdits(this.#entries);
+          cut = this.#entries.length - keptOf2(most);
+        }
+        const messages = this.#entries.filter(isMessage2);
+        if (messages.length > this.#max) cut = Math.max(cut, this.#entries.indexOf(messages.at(-keptOf2(this.#max) - 1)) + 1);
+        if (cut > 0) {
           const edge = this.#entries[cut - 1];
           this.#entries = this.#entries.slice(cut);
           this.#base = edge.seq;
@@ -11560,50 +12439,6 @@ var init_inbox = __esm({
   }
 });
 
-// src/incoming/host.ts
-async function connectionChange(host, signal, ms) {
-  await new Promise((resolve) => {
-    const end2 = () => {
-      clearTimeout(timer);
-      for (const stop of stops) stop();
-      signal?.removeEventListener("abort", end2);
-      resolve();
-    };
-    const timer = ms === void 0 ? void 0 : setTimeout(end2, ms);
-    const stops = [host.on("state", end2), host.on("welcome", end2)];
-    signal?.addEventListener("abort", end2);
-    if (signal?.aborted) end2();
-  });
-  if (signal?.aborted) throw closedError("the signal of incoming() was aborted");
-}
-async function persist(host, work, signal) {
-  for (let attempt2 = 0; ; ) {
-    const [stopped, session] = [host.stopped(), host.session()];
-    if (stopped !== void 0) throw stopped;
-    if (!session?.alive) {
-      await connectionChange(host, signal);
-      continue;
-    }
-    try {
-      return await work(session);
-    } catch (error) {
-      if (!(error instanceof FolkmootError)) throw error;
-      if (!session.alive) continue;
-      if (!canSucceedLater(error) || error.code === Code.Muted) throw error;
-      await connectionChange(host, signal, retryPause(host, attempt2++, error));
-    }
-  }
-}
-var retryPause;
-var init_host2 = __esm({
-  "src/incoming/host.ts"() {
-    "use strict";
-    init_backoff();
-    init_errors();
-    retryPause = (host, attempt2, error) => Math.max(error?.retryAfterMs ?? 0, fullJitter(attempt2, host.options.random));
-  }
-});
-
 // src/incoming/rules.ts
 function advance(from, to) {
   const hlc2 = to.hlc && hlcText(to.hlc) > from.hlc ? hlcText(to.hlc) : from.hlc;
@@ -11619,6 +12454,11 @@ function isOtherHistory(position, { head, covers, chainBefore }) {
   if (Number(head.seq) <= position.seq) return isDue(position, head);
   return Number(covers?.from) === position.seq + 1 && hasOtherChain(position, chainBefore);
 }
+function bringsMessage({ kind, sender, header: { streaming } }, me) {
+  if (sender === me) return false;
+  if (kind === "edit") return [2 /* FINISHED */, 3 /* STOPPED */, 4 /* INTERRUPTED */].includes(streaming);
+  return (kind === "message" || kind === "action") && streaming === 0 /* NONE */;
+}
 function takePage(position, origin, me, page) {
   if (isOtherHistory(position, page)) {
     const seq = Math.min(position.hlc === "" ? position.seq : origin, Number(page.head.seq));
@@ -11627,7 +12467,7 @@ function takePage(position, origin, me, page) {
   const { floor } = page.head;
   const isCut = page.gone && floor !== void 0 && position.seq < floor.seq;
   const entries = page.entries.filter(({ seq }) => seq > position.seq);
-  const isNew = ({ kind, sender, erased: erased2, header, hlc: hlc2 }) => (kind === "message" || kind === "action") && sender !== me && !erased2 && header.saidMs === 0n && hlcText(hlc2) > position.hlc;
+  const isNew = (entry) => bringsMessage(entry, me) && !entry.erased && entry.header.saidMs === 0n && hlcText(entry.hlc) > position.hlc;
   const last = entries.reduce(advance, isCut ? advance(position, { seq: floor.seq }) : position);
   const covered = Number(page.covers?.to ?? 0);
   return {
@@ -11656,8 +12496,37 @@ var init_rules = __esm({
   }
 });
 
+// src/incoming/streamed.ts
+async function withEndedMessages(session, group, entries) {
+  const read2 = async (edit) => {
+    const value = create(GetMessagesSchema, { group: groupIdBytes(group), seqs: [edit.header.target] });
+    const found = await session.request({ case: "getMessages", value }, "messages");
+    const recalls = found.changes.map(readEntry).filter(({ kind }) => kind === "recall");
+    const view = new View();
+    view.append([...found.entries.map(readEntry), edit, ...recalls], 0);
+    const [message] = view.messages;
+    if (message === void 0 || message.recalled) return;
+    if (message.streaming !== "finished" && message.text === message.entry.text) return;
+    endedMessages.set(edit, message);
+  };
+  await Promise.all(entries.filter(({ kind }) => kind === "edit").map(read2));
+  return entries.filter((entry) => entry.kind !== "edit" || endedMessages.has(entry));
+}
+var endedMessages;
+var init_streamed = __esm({
+  "src/incoming/streamed.ts"() {
+    "use strict";
+    init_esm();
+    init_entry();
+    init_client_pb();
+    init_ids();
+    init_view();
+    endedMessages = /* @__PURE__ */ new WeakMap();
+  }
+});
+
 // src/incoming/message.ts
-var isWritten, Delivery;
+var Delivery;
 var init_message2 = __esm({
   "src/incoming/message.ts"() {
     "use strict";
@@ -11667,71 +12536,140 @@ var init_message2 = __esm({
     init_client_pb();
     init_ids();
     init_limits();
+    init_writer();
     init_messages();
     init_posts();
     init_view();
     init_host2();
     init_rules();
-    isWritten = (entry) => ["message", "action", "notice"].includes(entry.kind) && !entry.erased;
+    init_streamed();
     Delivery = class {
       message;
+      /** Set if the message is postponed. Resolves when the call that has caused this has ended. */
+      postponement;
       #host;
       #group;
-      #ownIds;
-      #signal;
+      #options;
       #answersWithoutKey = 0;
       /** Answers leave in the order of the calls. */
       #answers = Promise.resolve();
+      /** From `waitUntil`. */
+      #work = [];
       #isInterrupted = false;
-      /** `ownIds`: the client message ids of this user's entries on the same page, in hex. */
-      constructor(host, group, entry, ownIds, signal) {
+      /** The loop no longer waits for this message. */
+      #isOver = false;
+      constructor(host, group, entry, options) {
         this.#host = host;
         this.#group = groupIdBytes(group);
-        this.#ownIds = ownIds;
-        this.#signal = signal;
+        this.#options = options;
+        const isPostponed = () => this.postponement !== void 0;
+        const answer = (post, options2) => this.#answer(typeof post === "string" ? { text: post } : post, options2?.key, options2?.orEarlier);
         this.message = {
-          ...messageOf(entry),
+          ...endedMessages.get(entry) ?? messageOf(entry),
           group,
-          answer: (post, options) => this.#answer(typeof post === "string" ? { text: post } : post, options?.key),
-          history: (query = {}) => this.#history(query),
-          readThread: (query = {}) => this.#thread(query)
+          get postponed() {
+            return isPostponed();
+          },
+          waitUntil: (work) => {
+            if (this.#isOver) throw new TypeError("call `waitUntil` before the loop asks for the next message");
+            this.#work.push(ignorable(Promise.resolve(work)));
+          },
+          answer,
+          stream: (post = {}, options2) => this.#stream(post, options2?.key),
+          history: (query = {}) => this.#orPostpone(() => this.#history(query), { messages: [], next: void 0 }),
+          readThread: (query = {}) => this.#orPostpone(() => this.#thread(query), { messages: [this.message], more: false })
         };
       }
-      /** Waits for the answers. False if the signal or the end of the client has cut a call short, caught or not. */
+      /**
+       * Waits for the work and the answers. False if the message is postponed, or if the signal or the end of the client has
+       * cut a call short, caught or not.
+       */
       async isFinished() {
-        await this.#answers;
-        return !this.#isInterrupted;
+        try {
+          for (const work of this.#work) await work;
+          await this.#answers;
+        } catch (error) {
+          if (!this.#isInterrupted) throw error;
+        } finally {
+          this.#isOver = true;
+        }
+        return !this.#isInterrupted && this.postponement === void 0;
       }
       async #persist(work) {
         try {
-          return await persist(this.#host, work, this.#signal);
+          return await persist(this.#host, work, this.#options.signal);
         } catch (error) {
           this.#isInterrupted ||= this.#host.stopped() !== void 0 || asError(error).code === LocalCode.Closed;
           throw error;
         }
       }
-      async #answer(post, key = `#${++this.#answersWithoutKey}`) {
-        checkPost(post);
-        const clientMsgId = answerId(this.message.entry.header, key);
-        if (this.#ownIds.has(hex(clientMsgId))) return void 0;
-        const { text = "", action = false, mentions = [], replyTo, thread = this.message.thread } = post;
-        const send2 = sendOf(this.#group, { ...extrasOf(post), text, action, mentions, replyTo, thread, clientMsgId });
-        const sent = this.#answers.then(() => this.#send(send2));
-        this.#answers = sent.catch(() => {
+      /** Resolves with `instead` if the call holds up other groups. A rejection would end the programs that catch nothing. */
+      async #orPostpone(call, instead) {
+        if (this.postponement !== void 0) return instead;
+        const result2 = call();
+        let timer;
+        const postponed = new Promise((resolve) => {
+          let before = this.#host.session();
+          timer = setInterval(() => {
+            const wasConnected = before?.alive === true;
+            before = this.#host.session();
+            if (wasConnected && !this.#isOver && this.#options.holdsUpOthers()) this.#postpone(result2);
+            if (this.postponement !== void 0) resolve(instead);
+          }, INCOMING_CALL_MS);
         });
-        return sent;
+        return Promise.race([result2, postponed]).finally(() => clearInterval(timer));
+      }
+      #postpone(call) {
+        if (this.postponement !== void 0) return;
+        this.postponement = call.catch(() => {
+        });
+        const text = `${this.message.group} does not answer for now: its message comes again later`;
+        this.#host.report(new FolkmootError(Code.Unavailable, "unavailable", text, true));
+      }
+      /** As `#orPostpone`, after the earlier answers. The loop waits for it. */
+      #inOrder(call, instead) {
+        const done2 = this.#answers.then(() => this.#orPostpone(call, instead));
+        this.#answers = done2.catch(() => {
+        });
+        return done2;
+      }
+      async #answer(post, key = `#${++this.#answersWithoutKey}`, orEarlier = false) {
+        checkPost(post);
+        const { ownIds, unconfirmed } = this.#options;
+        const clientMsgId = answerId(this.message.entry.header, key);
+        const id = hex(clientMsgId);
+        let receipt = { seq: ownIds.get(id), repeated: true };
+        if (receipt.seq === void 0) {
+          const { text = "", action = false, mentions = [], replyTo, thread = this.message.thread } = post;
+          const send2 = sendOf(this.#group, { ...extrasOf(post), text, action, mentions, replyTo, thread, clientMsgId });
+          const waiting = { seq: void 0, repeated: false };
+          receipt = await this.#inOrder(() => this.#send(send2), waiting);
+          if (receipt === waiting) unconfirmed.add(id);
+        }
+        if (orEarlier) return receipt;
+        return receipt.repeated && !unconfirmed.has(id) ? void 0 : { seq: receipt.seq };
       }
       async #send(value, hasNewId = false) {
         try {
           const sent = await this.#persist((session) => session.request({ case: "send", value }, "sent"));
-          return sent.duplicate && !hasNewId ? void 0 : { seq: Number(sent.seq) || void 0 };
+          return { seq: Number(sent.seq) || void 0, repeated: sent.duplicate && !hasNewId };
         } catch (error) {
           const { code, message } = asError(error);
-          if (code === Code.Conflict && message.includes("entry ")) return void 0;
+          const earlier = code === Code.Conflict && /entry (\d+)/.exec(message);
+          if (earlier) return { seq: Number(earlier[1]), repeated: true };
           if (code !== Code.Expired || hasNewId) throw error;
           const clientMsgId = await this.#persist(async ({ stamp }) => newClientMsgId(stamp));
           return this.#send({ ...value, clientMsgId }, true);
         }
+      }
+      #stream(post, key = `#${++this.#answersWithoutKey}`) {
+        const inOrder3 = (work) => {
+          const call = async () => ({ result: await this.#persist(work) });
+          return this.#inOrder(call, void 0).then((done2) => done2 ? done2.result : Promise.reject(ending("postponed")));
+        };
+        const { entry, seq, thread } = this.message;
+        const answer = { clientMsgId: answerId(entry.header, key), replyTo: seq, thread };
+        return beginStream(this.#group, post, { ...answer, host: this.#host, first: inOrder3, last: inOrder3 });
       }
       async #history({ before = this.message.seq, limit = PAGE_MESSAGES }) {
         if (!Number.isInteger(limit) || limit < 1 || limit > MESSAGES_AT_ONCE) {
@@ -11745,7 +12683,7 @@ var init_message2 = __esm({
           const value = create(HistorySchema, { group: this.#group, before: BigInt(first), limit: size, backward: true });
           const page = await this.#persist((session) => session.request({ case: "history", value }, "log"));
           const entries = page.entries.map(readEntry);
-          seqs2.unshift(...entries.filter((entry) => isWritten(entry) && fillsPage(entry)).map(({ seq }) => seq));
+          seqs2.unshift(...entries.filter((entry) => fillsPage(entry) && !entry.erased).map(({ seq }) => seq));
           first = entries[0]?.seq ?? 1;
           scanned += entries.length;
         }
@@ -11773,7 +12711,7 @@ var init_message2 = __esm({
 });
 
 // src/incoming/positions.ts
-function parse3(text, place) {
+function parse2(text, place) {
   try {
     return JSON.parse(text);
   } catch {
@@ -11791,7 +12729,7 @@ function inFolder2(folder) {
       for (const name of await files.readdir(folder)) {
         if (!name.endsWith(FILE_ENDING2) || name.startsWith(".")) continue;
         const path = `${folder}/${name}`;
-        positions.set(name.slice(0, -FILE_ENDING2.length), parse3(await files.readFile(path, "utf8"), path));
+        positions.set(name.slice(0, -FILE_ENDING2.length), parse2(await files.readFile(path, "utf8"), path));
       }
       return positions;
     },
@@ -11814,7 +12752,7 @@ function inStore2(store) {
     async load() {
       const rows = await run((db) => db.values(STORE_PREFIX));
       const text = new TextDecoder();
-      return rows.map(([key, bytes2]) => [key.slice(STORE_PREFIX.length), parse3(text.decode(bytes2), key)]);
+      return rows.map(([key, bytes2]) => [key.slice(STORE_PREFIX.length), parse2(text.decode(bytes2), key)]);
     },
     save: (group, position) => run((db) => db.setValue(STORE_PREFIX + group, new TextEncoder().encode(JSON.stringify(position))))
   };
@@ -11875,6 +12813,7 @@ var init_reader = __esm({
     init_timeline();
     init_host2();
     init_rules();
+    init_streamed();
     isRefusal = ({ code }) => [Code.NotFound, Code.Forbidden, Code.Banned].some((one) => one === code);
     Reader = class {
       session;
@@ -11903,12 +12842,15 @@ var init_reader = __esm({
       get #isActive() {
         return !this.#isClosed && this.#failure === void 0 && this.session.alive;
       }
+      get hasTurn() {
+        return this.#turns.length > 0;
+      }
       /** The next fetched page. Throws if the stream cannot continue. */
       take() {
         if (this.#failure !== void 0) throw this.#failure.error;
         const turn = this.#turns.shift();
         this.#fetchMore();
-        return turn;
+        return turn?.group.isLost ? this.take() : turn;
       }
       /** The loop is done with a page. If its group has more, it waits behind the others. */
       finished({ group, from, end: end2, gap }) {
@@ -11921,6 +12863,12 @@ var init_reader = __esm({
         group.isBusy = false;
         group.failures = 0;
         if (isBehind) this.#queue(group, this.#due);
+      }
+      /** The loop has left a page unfinished, or has finished one from an earlier session. */
+      readAgain({ group }) {
+        group.isBusy = false;
+        const current2 = this.#groups.get(group.id);
+        if (current2 !== void 0) this.#queue(current2, this.#due);
       }
       heard(id, seq) {
         if (id === this.#marker) return;
@@ -12069,7 +13017,7 @@ var init_reader = __esm({
         if (only === void 0) await positions.save(this.#marker, BEGINNING);
       }
       #queue(group, lane) {
-        if (!group.isBusy) lane.waiting.add(group);
+        if (!group.isBusy && !this.#options.taken.has(group.id)) lane.waiting.add(group);
         this.#fetchMore();
       }
       #retry(group, error) {
@@ -12125,7 +13073,7 @@ var init_reader = __esm({
           end: advance(BEGINNING, { seq }),
           gap: void 0,
           messages: [],
-          ownIds: /* @__PURE__ */ new Set()
+          ownIds: /* @__PURE__ */ new Map()
         };
       }
       async #nextPage(group) {
@@ -12138,9 +13086,11 @@ var init_reader = __esm({
         const step = takePage(from, group.origin ?? 0, me, { ...slice, head, entries });
         const delay = step.messages.find(({ unreadable: unreadable2 }) => unreadable2 && unreadable2.next !== "ask_sender")?.unreadable;
         if (delay !== void 0) throw encryptionError(delay.reason, "this device does not have their key yet", true);
+        const messages = await withEndedMessages(this.session, group.id, step.messages);
         group.newest = Math.max(group.newest, Number(head.seq));
-        const ownIds = new Set(entries.filter(({ sender }) => sender === me).map(({ clientMsgId }) => hex(clientMsgId)));
-        return { ...step, group, from, ownIds };
+        const own = entries.filter(({ sender }) => sender === me);
+        const ownIds = new Map(own.map(({ clientMsgId, seq }) => [hex(clientMsgId), seq]));
+        return { ...step, messages, group, from, ownIds };
       }
       #history(id, after, limit) {
         const value = create(HistorySchema, { group: groupIdBytes(id), after: BigInt(after), limit });
@@ -12178,25 +13128,56 @@ function checkStream({ options, streams }, start, only) {
     );
   }
 }
-async function* readIncoming(host, { start = "joined", onGap = warn, signal }, only) {
+async function* readIncoming(host, { start = "joined", onGap = warn, signal, concurrency = 1 }, only) {
   checkStream(host, start, only);
+  if (!Number.isInteger(concurrency) || concurrency < 1 || concurrency > INCOMING_CONCURRENCY_MAX) {
+    throw new TypeError(`\`concurrency\` must be 1 to ${INCOMING_CONCURRENCY_MAX}`);
+  }
   let reader;
   let positions;
+  const tasks = /* @__PURE__ */ new Set();
+  const taken = /* @__PURE__ */ new Set();
+  const unconfirmedIds = /* @__PURE__ */ new Map();
+  const offers = [];
+  let failure;
+  let hasEnded = false;
   let resume = () => {
   };
   const wake = () => resume();
-  const isOver = () => signal?.aborted === true || host.stopped() !== void 0;
-  async function* deliver(turn, saved) {
-    const { group, gap, from, end: end2 } = turn;
+  const isOver = () => hasEnded || failure !== void 0 || signal?.aborted === true || host.stopped() !== void 0;
+  const holdsUpOthers = () => only === void 0 && !isOver() && (offers.length > 1 || reader?.hasTurn === true || !reader?.session.alive);
+  async function deliver(turn, saved) {
+    const { group, gap, from, end: end2, ownIds } = turn;
     if (gap !== void 0) await onGap({ group: group.id, reason: gap });
     for (const entry of turn.messages) {
-      if (isOver() || group.isLost) return;
-      const delivery = new Delivery(host, group.id, entry, turn.ownIds, signal);
-      yield delivery.message;
-      if (!await delivery.isFinished()) return;
+      if (isOver()) return void 0;
+      const unconfirmed = unconfirmedIds.get(group.id) ?? /* @__PURE__ */ new Set();
+      const delivery = new Delivery(host, group.id, entry, { ownIds, unconfirmed, signal, holdsUpOthers });
+      const isHandled = await new Promise((resolve) => {
+        offers.push({ turn, message: delivery.message, resolve });
+        wake();
+      });
+      if (!isHandled || !await delivery.isFinished()) {
+        if (unconfirmed.size > 0) unconfirmedIds.set(group.id, unconfirmed);
+        return delivery;
+      }
+      unconfirmedIds.delete(group.id);
       await saved.save(group.id, advance(from, entry));
     }
     if (!group.isLost) await saved.save(group.id, end2);
+    return void 0;
+  }
+  async function work(turn, source, saved) {
+    const { id } = turn.group;
+    taken.add(id);
+    const postponement = (await deliver(turn, saved))?.postponement;
+    const release = () => {
+      taken.delete(id);
+      if (source === reader && !postponement && !turn.group.isLost) source.finished(turn);
+      else reader?.readAgain(turn);
+    };
+    if (postponement === void 0) release();
+    else void postponement.then(release);
   }
   host.streams.set(only, {
     heard: (group, seq) => reader?.heard(group, seq),
@@ -12210,26 +13191,41 @@ async function* readIncoming(host, { start = "joined", onGap = warn, signal }, o
       if (session?.alive && session !== reader?.session) {
         await reader?.close();
         positions ??= await SavedPositions.load(host.options, userIdText(session.welcome.user));
-        reader = new Reader(session, { host, positions, start, only, wake });
+        reader = new Reader(session, { host, positions, start, only, taken, wake });
         continue;
       }
-      const turn = reader?.take();
-      if (turn === void 0 || positions === void 0) {
+      const [offer] = offers;
+      if (offer !== void 0) {
+        const { isLost } = offer.turn.group;
+        if (!isLost) yield offer.message;
+        offers.shift()?.resolve(!isLost);
+        continue;
+      }
+      const turn = tasks.size < concurrency ? reader?.take() : void 0;
+      if (turn === void 0 || reader === void 0 || positions === void 0) {
         await new Promise((resolve) => {
           resume = resolve;
         });
         continue;
       }
-      yield* deliver(turn, positions);
-      reader?.finished(turn);
+      const task = work(turn, reader, positions).catch((error) => {
+        failure ??= { error };
+      }).then(() => {
+        tasks.delete(task);
+        wake();
+      });
+      tasks.add(task);
     }
-    if (!signal?.aborted && !host.isClosed()) throw host.stopped();
   } finally {
+    hasEnded = true;
+    for (const offer of offers) offer.resolve(false);
     for (const stop of stops) stop();
     signal?.removeEventListener("abort", wake);
-    await reader?.close();
+    await Promise.all([reader?.close(), ...tasks]);
     host.streams.delete(only);
   }
+  if (failure !== void 0) throw failure.error;
+  if (!signal?.aborted && !host.isClosed()) throw host.stopped();
 }
 var init_incoming = __esm({
   "src/incoming.ts"() {
@@ -12239,112 +13235,72 @@ var init_incoming = __esm({
     init_positions();
     init_reader();
     init_rules();
+    init_limits();
   }
 });
 
-// src/meetings.ts
-var meetings_exports = {};
-__export(meetings_exports, {
-  Meeting: () => Meeting
+// src/shared_news.ts
+var shared_news_exports = {};
+__export(shared_news_exports, {
+  SharedNews: () => SharedNews
 });
-var Meeting;
-var init_meetings = __esm({
-  "src/meetings.ts"() {
+var SharedNews;
+var init_shared_news = __esm({
+  "src/shared_news.ts"() {
     "use strict";
-    init_esm();
-    init_backoff();
-    init_emitter();
-    init_errors();
-    init_nearby_pb();
+    init_entry();
     init_ids();
-    init_limits();
-    Meeting = class _Meeting extends Emitter {
-      /** The others, up to 100, in the order in which they came. */
-      people = [];
-      /** Number of people, with this user. */
-      count = 1;
-      /** Why the last question failed. The meeting continues if the error is temporary. */
-      error;
-      /** Whether the meeting has ended for this user: others no longer see them. */
-      over = false;
-      #host;
-      #where;
-      #end = Date.now() + MEETING_MS;
-      #timer;
-      constructor(host, digits, { latitude, longitude, accuracy }) {
-        super();
-        this.#host = host;
-        this.#where = { digits, place: { latitude, longitude, accuracy } };
+    SharedNews = class {
+      #list;
+      /** The bumps that wait for the list to have their count, by group. */
+      #bumps = /* @__PURE__ */ new Map();
+      constructor(list, bump) {
+        this.#list = list;
+        list.on("change", (rows) => {
+          for (const [group, { seq, mentioned }] of this.#bumps) {
+            const { headSeq = 0, unread = 0 } = rows.find((row) => row.group === group) ?? {};
+            if (headSeq >= seq && this.#bumps.delete(group)) bump({ group, unread, mentioned });
+          }
+        });
       }
-      /** @internal Use `Folkmoot.meet`. */
-      static async begin(host, digits, place) {
-        const meeting = new _Meeting(host, digits, place);
-        await meeting.#ask();
-        meeting.#wait(MEETING_ASK_MS);
-        return meeting;
-      }
-      /**
-       * Enters the group of these people, and opens it. The first one to enter creates the group and becomes its owner. The
-       * others can follow for three minutes.
-       */
-      async enter() {
-        const end2 = Date.now() + ENTER_MS;
-        for (let attempt2 = 0; ; attempt2++) {
-          try {
-            return await this.#enter();
-          } catch (thrown) {
-            const error = asError(thrown);
-            const wait = Math.max(error.retryAfterMs, fullJitter(attempt2, this.#host.random));
-            if (!error.temporary || Date.now() + wait >= end2) throw error;
-            await new Promise((resolve) => setTimeout(resolve, wait));
+      take(group, body, me) {
+        if (body.case === "deliver") {
+          for (const { seq, sender, mentions, mentionsAll, answers } of body.value.entries.map(readEntry)) {
+            const mentioned = sender !== me && (mentionsAll || answers === me || mentions.includes(me ?? ""));
+            this.#bumps.set(group, { seq, mentioned: mentioned || this.#bumps.get(group)?.mentioned === true });
           }
         }
-      }
-      async #enter() {
-        const value = create(EnterMeetingSchema, this.#where);
-        const { group } = await this.#host.session().request({ case: "enterMeeting", value }, "groupCreated");
-        this.#stop();
-        return this.#host.open(groupIdText(group));
-      }
-      /** Tells the others at once that this user has gone. */
-      leave() {
-        if (this.over) return;
-        this.#stop();
-        const value = create(LeaveMeetingSchema, this.#where);
-        try {
-          this.#host.session().request({ case: "leaveMeeting", value }, "ok").catch(() => {
-          });
-        } catch {
+        if (["deliver", "gap", "profileChanged"].includes(body.case)) this.#list.touch(group);
+        if (body.case !== "rowsChanged") return;
+        for (const { key, value } of body.value.rows) {
+          const isOwn = key.length === 17 && userIdText(key.subarray(1)) === me;
+          if (value.case === "group" || isOwn && value.case === "member") this.#list.touch(group);
+          if (!isOwn || value.case !== "cursor") continue;
+          const { seq, count, atAll } = value.value;
+          this.#list.read(group, { seq: Number(seq), count: Number(count), atAll: Number(atAll) });
         }
-      }
-      async #ask() {
-        const value = create(MeetSchema, this.#where);
-        const { people, count } = await this.#host.session().request({ case: "meet", value }, "meeting");
-        this.people = people.map(({ user, name, entered }) => ({ user: userIdText(user), name, entered }));
-        this.count = count;
-      }
-      #wait(ms, failures = 0) {
-        this.#timer = setTimeout(() => void this.#next(failures), ms);
-      }
-      async #next(failures) {
-        if (Date.now() >= this.#end) return this.leave();
-        try {
-          await this.#ask();
-          this.error = void 0;
-          if (!this.over) this.#wait(MEETING_ASK_MS);
-        } catch (thrown) {
-          this.error = asError(thrown);
-          if (!this.error.temporary) this.over = true;
-          else if (!this.over) this.#wait(Math.max(this.error.retryAfterMs, fullJitter(failures, this.#host.random)), failures + 1);
-        }
-        this.emit("change", this);
-      }
-      #stop() {
-        clearTimeout(this.#timer);
-        this.over = true;
-        this.emit("change", this);
       }
     };
+  }
+});
+
+// src/store/old_changes.ts
+var old_changes_exports = {};
+__export(old_changes_exports, {
+  recordOf: () => recordOf
+});
+async function recordOf(key, text, tip) {
+  const { kind = "threadMark", read: read2, clientMsgId, ...rest } = JSON.parse(text);
+  const last = await tip(rest.group);
+  const anchor = last && { seq: last.seq, chain: hex(last.chain) };
+  const fields = kind === "recall" ? { kind: "cancel", id: `${CHANGE}cancel ${clientMsgId}` } : { kind, id: CHANGE + key };
+  return { seq: read2, ...rest, ...fields, anchor, order: (Date.now() - 6e4) * 1e3, version: 0 };
+}
+var init_old_changes = __esm({
+  "src/store/old_changes.ts"() {
+    "use strict";
+    init_ids();
+    init_outbox_records();
   }
 });
 
@@ -12353,30 +13309,6 @@ var MANY = 99;
 function badge(unread) {
   if (unread <= 0) return "";
   return unread > MANY ? `${MANY}+` : String(unread);
-}
-
-// src/client.ts
-init_esm();
-
-// src/act.ts
-init_esm();
-init_client_pb();
-init_ids();
-async function act(session, group, kind, what = {}) {
-  const value = create(SendSchema, {
-    group,
-    clientMsgId: newClientMsgId(session.stamp),
-    kind,
-    target: BigInt(what.target ?? 0),
-    subject: what.user === void 0 ? new Uint8Array() : userIdBytes(what.user),
-    body: what.body ?? new Uint8Array(),
-    mentions: what.mentions?.map(userIdBytes) ?? [],
-    removedMentions: what.removedMentions?.map(userIdBytes) ?? [],
-    removesMentionOfAll: what.removesMentionOfAll ?? false,
-    basedOn: BigInt(what.basedOn ?? 0)
-  });
-  const sent = await session.request({ case: "send", value }, "sent");
-  return Number(sent.seq);
 }
 
 // src/background.ts
@@ -12400,6 +13332,9 @@ var Background = class {
     if (this.isAsleep || this.#leaving !== void 0) return;
     const leaving = this.#leaving = { end: Date.now() + BACKGROUND_MS, timer: setTimeout(() => this.#sleep(), BACKGROUND_MS) };
     void this.#hooks.flush().then(() => this.#leaving === leaving && this.#sleep());
+  }
+  flush() {
+    return this.#hooks.flush();
   }
   /** Falls asleep if the time for the last requests is over. */
   checkTime() {
@@ -12627,6 +13562,1168 @@ async function carrierSockets(carriers, webSocket) {
   throw new FolkmootError(LocalCode.Closed, "no_carrier", `this platform has none of the carriers ${carriers.join(", ")}`, false);
 }
 
+// src/client_outbox.ts
+init_errors();
+
+// src/outbox.ts
+init_backoff();
+init_errors();
+init_ids();
+init_limits();
+
+// src/outbox_items.ts
+init_app_data();
+init_errors();
+init_limits();
+init_outbox_records();
+function outcome() {
+  let resolve;
+  let reject;
+  const done2 = new Promise((yes, no) => [resolve, reject] = [yes, no]);
+  done2.catch(() => {
+  });
+  return { done: done2, resolve, reject };
+}
+var endedKey = ({ id, order }) => `${id} ${order}`;
+var OutboxItems = class {
+  session;
+  closed;
+  store;
+  /** The items that have no result yet, and failed messages, by id. */
+  waiting = /* @__PURE__ */ new Map();
+  #hooks;
+  /** By group, in order. They include what is committed and not in the timeline yet. */
+  #groups = /* @__PURE__ */ new Map();
+  /** The records that have left lately: a note or a read can be older than that. */
+  #ended = /* @__PURE__ */ new Set();
+  #channel;
+  #nextKey = 1;
+  #lastOrder = 0;
+  constructor(store, hooks) {
+    this.store = store;
+    this.#hooks = hooks;
+    if (store?.channel === void 0 || !("BroadcastChannel" in globalThis)) return;
+    this.#channel = new BroadcastChannel(`${store.channel} outbox`);
+    this.#channel.onmessage = ({ data }) => this.#hear(decode(data));
+  }
+  of(group) {
+    return this.#groups.get(group) ?? [];
+  }
+  get isClosed() {
+    return this.closed !== void 0;
+  }
+  get groups() {
+    return [...this.#groups.keys()];
+  }
+  /** The messages of a group that are not in its timeline yet, oldest first. */
+  messages(group) {
+    return this.of(group).filter(({ record }) => record.kind === "message");
+  }
+  /** Takes over what earlier visits have left. */
+  async open() {
+    await this.load();
+    const items = [...this.waiting.values()];
+    const isEarly = items.some(({ isOwn, record }) => !isOwn && record.order > (Date.now() + 1) * 1e3);
+    for (const item of items) {
+      if (item.isOwn && isEarly) void this.update(item, { order: this.nextOrder() });
+      else if (item.isStored) this.tell({ record: item.record, isStored: true });
+    }
+  }
+  /** Removes the committed items that the timeline of a group has now. */
+  covered(group) {
+    const tip = this.#hooks.tip(group);
+    for (const item of this.of(group).filter(({ seq = Infinity, state }) => state === "committed" && seq <= tip))
+      this.#unlist(item);
+  }
+  /** Fails the open calls, and all further ones. The store keeps what waits, for other tabs and the next client. */
+  close(why) {
+    if (this.closed !== void 0) return;
+    this.closed = why;
+    const open = [...this.waiting.values()].filter(({ state }) => state !== "failed");
+    for (const item of open) {
+      this.fail(item, why);
+      if (item.record.kind === "mark" && item.isStored) this.tell({ record: item.record, isStored: true });
+    }
+    for (const item of new Map(open.map((one) => [one.record.kind + one.record.group, one])).values())
+      this.#hooks.changed(item);
+    void this.store?.written.then(
+      () => setTimeout(() => {
+        this.#channel?.close();
+        this.#channel = void 0;
+      })
+    );
+  }
+  /** Closes the outbox, and deletes what this client has added: the store is another user's. */
+  async abandon(why) {
+    this.close(why);
+    for (const { isOwn, record } of this.waiting.values()) if (isOwn) this.#forget(record, why);
+    await this.store?.written;
+  }
+  nextOrder() {
+    this.#lastOrder = Math.max(this.#lastOrder + 1, Date.now() * 1e3);
+    return this.#lastOrder;
+  }
+  itemOf(record, isOwn) {
+    const item = {
+      record,
+      key: this.#nextKey++,
+      subject: subjectOf(record),
+      isOwn,
+      state: "sending",
+      seq: void 0,
+      ...outcome()
+    };
+    const content = record.kind === "message" && { ...record, data: dataFromWire(record.data ?? ""), error: void 0 };
+    return Object.assign({}, content, item, { delayedBy: void 0 });
+  }
+  insert(item) {
+    const { id, group, order } = item.record;
+    const items = this.#groups.get(group) ?? [];
+    items.splice(items.findLastIndex(({ record }) => inOrder(record, item.record) < 0) + 1, 0, item);
+    this.#groups.set(group, items);
+    this.waiting.set(id, item);
+    this.#lastOrder = Math.max(this.#lastOrder, order);
+    item.wasOffline = !this.session?.alive;
+    this.#hooks.added(item);
+    this.dropReplaced(item);
+  }
+  /** Of the items with this one's subject, only the one that counts stays. The others get its result. */
+  dropReplaced({ subject, record: { group } }) {
+    if (subject === void 0) return;
+    const same = this.of(group).filter((item) => item.subject === subject && this.waits(item));
+    const last = same.reduce((best, item) => outranks(item.record, best.record) ? item : best, same[0]);
+    for (const item of same) {
+      if (item === last || item.isSending) continue;
+      last.isUrgent ||= item.isUrgent === true;
+      item.resolve(last.done);
+      this.#forget(item.record);
+      this.#unlist(item);
+    }
+  }
+  /** Whether an item still needs a result. */
+  waits(item) {
+    return this.waiting.get(item.record.id) === item && item.state !== "failed";
+  }
+  /** Changes a record. Resolves when it is stored, and the other tabs are told. */
+  async update(item, change) {
+    if (this.waiting.get(item.record.id) !== item) return;
+    const record = { ...item.record, ...change, version: item.record.version + 1 };
+    const written2 = this.store?.keepUnsent(record);
+    this.#show(item, record);
+    if (written2 === void 0) return;
+    await written2;
+    item.isStored = this.store?.problem === void 0;
+    const isChecked = item.checkedIn?.alive === true && this.closed === void 0;
+    this.tell({ record, isStored: item.isStored, isChecked });
+  }
+  /** Takes an item out of the outbox of all tabs. */
+  end(item, result2, isHeard = false) {
+    const { record } = item;
+    if (this.waiting.get(record.id) !== item) return;
+    this.#forget(record, isHeard ? void 0 : result2);
+    if (typeof result2 === "number") {
+      Object.assign(item, { state: "committed", seq: result2, error: void 0 });
+      item.resolve(result2);
+    } else if (item.state !== "failed") this.fail(item, result2);
+    const awaitsEntry = ["message", "edit", "recall"].includes(record.kind) && (item.seq ?? 0) > this.#hooks.tip(record.group);
+    if (awaitsEntry) this.#hooks.changed(item);
+    else this.#unlist(item);
+    this.kick(record.group);
+  }
+  fail(item, error) {
+    Object.assign(item, { state: "failed", error });
+    item.reject(error);
+  }
+  /** Follows the store: in one record, or in all. It has what a tab has done whose notes have not arrived. */
+  async load(only) {
+    const { store } = this;
+    if (store === void 0) return;
+    const missing = new Set((only ? [only] : [...this.waiting.values()]).filter(({ isStored }) => isStored));
+    for (const record of await store.unsent(only?.record.id)) missing.delete(this.#take(record, true));
+    if (store.problem !== void 0 || this.closed !== void 0) return;
+    for (const item of missing)
+      this.end(
+        item,
+        item.record.kind === "message" ? closedError("another tab has sent or removed the message") : 0,
+        true
+      );
+  }
+  tell(note) {
+    this.#channel?.postMessage(encode(note));
+  }
+  #hear(note) {
+    if (this.closed !== void 0) return;
+    const { record, result: result2, isStored = false, isChecked = false } = note;
+    const item = this.#take(record, isStored);
+    if (item !== void 0 && result2 !== void 0)
+      this.end(item, typeof result2 === "number" ? result2 : errorOf(result2), true);
+    else if (item !== void 0) {
+      item.isLeftToWriter = isChecked;
+      if (isChecked) item.checkedIn = this.session;
+    }
+    this.heard(note);
+    this.kick(record.group);
+  }
+  /** Takes a record of the store or of another tab, unless this tab knows better. */
+  #take(record, isStored) {
+    if (this.closed !== void 0 || this.#ended.has(endedKey(record))) return void 0;
+    const known = this.waiting.get(record.id);
+    if (known === void 0 && !this.#hooks.serves(record.group)) return void 0;
+    const item = known ?? this.itemOf(record, false);
+    item.isStored ||= isStored;
+    if (known !== void 0 && record.version <= known.record.version) return item;
+    this.store?.holdUnsent(record);
+    if (known === void 0) this.insert(item);
+    if (this.waiting.has(record.id)) this.#show(item, record);
+    return item;
+  }
+  /** Gives an item the state of its record. */
+  #show(item, record) {
+    const { clientMsgId, delayedBy, error, isAccepted, order, group } = record;
+    const asksAgain = record !== item.record && item.record.isAccepted && item.state === "sending";
+    const hasMoved = order !== item.record.order;
+    Object.assign(item, { record, clientMsgId, delayedBy: delayedBy && errorOf(delayedBy) });
+    if (hasMoved) this.#groups.get(group)?.sort((one, other) => inOrder(one.record, other.record));
+    if (error === void 0) {
+      if (item.state === "failed") Object.assign(item, outcome(), { became: void 0 });
+      Object.assign(item, { state: isAccepted && !asksAgain ? "accepted" : "sending", error: void 0 });
+    } else if (item.state !== "failed") this.fail(item, errorOf(error));
+    this.#hooks.changed(item);
+  }
+  /** With a result, the other tabs learn it. */
+  #forget(record, result2) {
+    this.waiting.delete(record.id);
+    this.#ended.add(endedKey(record));
+    if (this.#ended.size > OUTBOX_MAX) this.#ended.delete(this.#ended.values().next().value);
+    const deleted = this.store?.deleteUnsent(record.id);
+    if (result2 === void 0) return;
+    const note = { record, result: result2 instanceof FolkmootError ? errorFields(result2) : result2 };
+    this.tell(note);
+    void deleted?.then(() => this.tell(note));
+  }
+  #unlist(item) {
+    const { group } = item.record;
+    const left = this.of(group).filter((one) => one !== item);
+    if (left.length > 0) this.#groups.set(group, left);
+    else this.#groups.delete(group);
+    this.#hooks.changed(item);
+  }
+};
+
+// src/outbox.ts
+init_outbox_records();
+var OTHER_HISTORY = closedError("the server has another history of this group");
+function unlessOtherHistory(error) {
+  if (error.message !== OTHER_HISTORY.message) throw error;
+}
+var cancelId = (clientMsgId) => `${CHANGE}cancel ${clientMsgIdText(clientMsgId)}`;
+var isWatch = (record) => record.kind === "cancel" && record.seq === 0;
+var makesEntry = ({ kind }) => ["message", "edit", "recall", "cancel", "join", "leave"].includes(kind);
+var Outbox = class extends OutboxItems {
+  #hooks;
+  /** The groups with a request under way, other than a read mark. */
+  #busy = /* @__PURE__ */ new Set();
+  /** By group and kind. A kind that the server puts off holds up no other. */
+  #pauses = /* @__PURE__ */ new Map();
+  #failures = /* @__PURE__ */ new Map();
+  /** The ids of the messages that this tab has cancelled before it knew of an attempt. Another tab may be making one. */
+  #cancelled = /* @__PURE__ */ new Set();
+  /** Wake the calls of `flush`. */
+  #flushes = [];
+  #isLoading = false;
+  #ask;
+  /** `Folkmoot` makes it. */
+  constructor(store, hooks) {
+    super(store, hooks);
+    this.#hooks = hooks;
+  }
+  /** The item fails at once if the outbox is closed, and with `queue_full` if too much waits in the group. */
+  add(group, action, { id, anchor, checkedIn, refusal } = {}) {
+    id ??= (action.kind === "message" ? "" : CHANGE) + hex(randomBytes(8));
+    const known = this.waiting.get(id);
+    if (known !== void 0) return known;
+    const item = this.itemOf({ ...action, id, group, anchor, order: this.nextOrder(), version: 0 }, true);
+    item.checkedIn = checkedIn;
+    const { closed } = this;
+    const why = closed ?? refusal ?? this.#refusalOf(item);
+    if (why === void 0) this.#enter(item);
+    else this.fail(item, why);
+    if (closed !== void 0 && action.kind === "message" && this.#refusalOf(item) === void 0) {
+      this.insert(item);
+      if (closed.code === LocalCode.Closed) this.#hooks.changed(item);
+      else void this.update(item, { error: errorFields(closed) });
+    }
+    return item;
+  }
+  /** Sends a failed message again. */
+  retry(item) {
+    if (item.state !== "failed" || this.closed !== void 0) return;
+    const code = item.error?.code ?? 0;
+    if (code === LocalCode.QueueFull && this.#refusalOf(item) === void 0) {
+      item.record = { ...item.record, order: this.nextOrder() };
+      this.#enter(item);
+      return;
+    }
+    const clientMsgId = code >= 300 && code < 500 ? void 0 : item.clientMsgId;
+    void this.update(item, { clientMsgId, error: void 0, isAccepted: false });
+    this.kick(item.record.group);
+  }
+  /** Removes a failed message. */
+  discard(item) {
+    if (item.error !== void 0) this.end(item, item.error);
+  }
+  /** Removes a message that waits or has failed, and recalls it if it shows up in the log. False: a server has confirmed it. */
+  cancel(item) {
+    const { id, isAccepted } = item.record;
+    if (this.waiting.get(id) !== item || isAccepted && item.state !== "failed") return false;
+    if (this.#cancelled.size >= OUTBOX_MAX) this.#cancelled.clear();
+    this.#cancelled.add(id);
+    this.#watchCancelled(item.record);
+    this.end(item, closedError("the message was cancelled"));
+    return true;
+  }
+  /** A message of this user is in the log. */
+  committed(group, clientMsgId, seq, anchor) {
+    if (this.waiting.size === 0 || clientMsgId.length === 0 || this.closed !== void 0) return;
+    const sent = this.#sentWith(group, clientMsgId);
+    if (sent !== void 0) this.end(sent, seq);
+    const cancelled = this.waiting.get(cancelId(clientMsgId));
+    if (cancelled === void 0 || !isWatch(cancelled.record) || seq === 0) return;
+    void this.update(cancelled, { seq, anchor });
+    this.kick(group);
+  }
+  /** Takes the result of an accepted message: its seq or an error. */
+  settled(group, clientMsgId, result2) {
+    const item = this.#sentWith(group, clientMsgId);
+    if (item?.isSending) item.became = result2;
+    else if (item?.state === "accepted" && this.#hooks.leads()) this.#settle(item, result2);
+  }
+  /** The groups in which a cancelled message may still show up. */
+  get watchedGroups() {
+    return this.groups.filter((group) => this.of(group).some(({ record }) => isWatch(record)));
+  }
+  /** The furthest read mark that waits in a group. */
+  markOf(group) {
+    return this.of(group).findLast((item) => item.record.kind === "mark" && this.waits(item));
+  }
+  /** Ends the pause for a group's read mark. `isAtOnce`: it leaves in this call, also beside an open request or after a failed one. */
+  hurry(group, isAtOnce) {
+    const mark = this.markOf(group);
+    if (mark !== void 0 && (mark.isOwn || !isAtOnce)) mark.isUrgent = true;
+    this.#kickMark(group, isAtOnce);
+  }
+  /** The server has another history of a group. What has an anchor may be from before the two differ. */
+  replaced(group) {
+    for (const item of [...this.of(group)]) {
+      const { record } = item;
+      item.checkedIn = void 0;
+      if ("seq" in record && !isWatch(record) && (isMark(record) || record.anchor === void 0)) this.end(item, OTHER_HISTORY);
+    }
+  }
+  /** Resolves when nothing waits for a server in a group. Without a connection, that can take long. */
+  async flush(group) {
+    for (; ; ) {
+      this.hurry(group, true);
+      const isOpen2 = ({ state, record, isOwn }) => state === "sending" && !isWatch(record) && (isOwn || record.kind !== "mark");
+      if (!this.of(group).some(isOpen2)) return;
+      await new Promise((resolve) => this.#flushes.push(resolve));
+    }
+  }
+  /** Uses a new session. */
+  attach(session) {
+    this.session = session;
+    this.#endPauses();
+    for (const item of this.waiting.values()) {
+      const { record } = item;
+      item.isLeftToWriter = false;
+      if (!isWatch(record) || Date.now() - record.time < CANCELLED_WATCH_MS) continue;
+      const endWatch = () => session.alive && isWatch(item.record) && this.end(item, 0);
+      setTimeout(endWatch, CANCELLED_LAST_LOOK_MS).unref?.();
+    }
+    this.#isLoading = true;
+    const begin = () => {
+      if (this.session !== session) return;
+      this.#isLoading = false;
+      this.#askAgain();
+    };
+    if (this.store === void 0) begin();
+    else void this.load().then(begin);
+  }
+  close(why) {
+    super.close(why);
+    this.#endPauses();
+    clearTimeout(this.#ask);
+    this.#wakeFlushes();
+  }
+  heard({ record, result: result2 }) {
+    if (record.kind !== "message" || record.clientMsgId === void 0) return;
+    this.#watchCancelled(record);
+    if (typeof result2 === "number") this.committed(record.group, record.clientMsgId, result2);
+  }
+  kick(group) {
+    this.#wakeFlushes();
+    const { session } = this;
+    if (!session?.alive || this.#isLoading || this.closed !== void 0) return;
+    this.#kickMark(group, false);
+    const item = this.#busy.has(group) || !this.#hooks.leads() ? void 0 : this.#next(group);
+    if (item === void 0) return;
+    this.#busy.add(group);
+    void this.#attempt(session, item);
+  }
+  #wakeFlushes() {
+    for (const wake of this.#flushes.splice(0)) wake();
+  }
+  #refusalOf({ record: { group, kind } }) {
+    if (this.of(group).length < OUTBOX_MAX || kind === "mark" || kind === "cancel") return void 0;
+    return new FolkmootError(LocalCode.QueueFull, "queue_full", `${OUTBOX_MAX} messages and changes are already waiting`, true);
+  }
+  #enter(item) {
+    this.insert(item);
+    void this.update(item, {});
+    this.kick(item.record.group);
+  }
+  #watchCancelled({ id, group, clientMsgId }) {
+    if (clientMsgId === void 0 || !this.#cancelled.delete(id)) return;
+    this.add(group, { kind: "cancel", seq: 0, time: Date.now() }, { id: cancelId(clientMsgId) });
+  }
+  #sentWith(group, clientMsgId) {
+    const text = clientMsgIdText(clientMsgId);
+    return this.of(group).find((item) => item.record.kind === "message" && item.clientMsgId && clientMsgIdText(item.clientMsgId) === text);
+  }
+  /** The first item that can leave. A join or a leave overtakes nothing, and nothing overtakes it. */
+  #next(group) {
+    let isBehind = false;
+    for (const item of this.of(group)) {
+      const { kind } = item.record;
+      if (kind === "mark" || isWatch(item.record) || !this.waits(item)) continue;
+      const canLeave = item.state === "sending" && !this.#pauses.has(`${group} ${kind}`);
+      if (kind === "join" || kind === "leave") return canLeave && !isBehind ? item : void 0;
+      if (canLeave) return item;
+      isBehind = true;
+    }
+    return void 0;
+  }
+  /** Each tab sends its own marks: only it can do so while its page closes. */
+  #kickMark(group, isAtOnce) {
+    const [{ session }, mark, items] = [this, this.markOf(group), this.of(group)];
+    if (!session?.alive || mark === void 0 || mark.isSending || items.some(({ record }) => record.kind === "join")) return;
+    if (!mark.isOwn && !mark.isUrgent && (mark.isLeftToWriter || !this.#hooks.leads())) return;
+    const key = `${group} mark`;
+    const isPaused = this.#pauses.has(key) && (!mark.isUrgent || this.#failures.has(key));
+    if (isAtOnce || !(isPaused || items.some((item) => item.record.kind === "mark" && item.isSending))) void this.#attempt(session, mark);
+  }
+  async #attempt(session, item) {
+    const { group, kind } = item.record;
+    const key = `${group} ${kind}`;
+    item.isSending = true;
+    try {
+      if ("seq" in item.record && item.checkedIn !== session) {
+        if (!await this.#hooks.hasHistory(session, item.record)) throw OTHER_HISTORY;
+        item.checkedIn = session;
+      }
+      if (makesEntry(item.record) && item.clientMsgId === void 0) await this.#giveId(session, item);
+      if (this.waits(item)) this.#answered(item, key, await this.#hooks.transmit(session, item.record));
+    } catch (thrown) {
+      if (session.alive && this.waits(item)) this.#failed(item, key, asError(thrown));
+    }
+    item.isSending = false;
+    if (kind !== "mark") this.#busy.delete(group);
+    this.dropReplaced(item);
+    this.kick(group);
+  }
+  /** Stores the id before the first attempt. Clients that share the store and no session agree on it there. */
+  async #giveId(session, item) {
+    const give = async () => {
+      if (item.isStored) await this.load(item);
+      if (this.waits(item) && item.clientMsgId === void 0) await this.update(item, { clientMsgId: newClientMsgId(session.stamp) });
+    };
+    await (this.store?.alone(item.record.id, give) ?? give());
+  }
+  #answered(item, key, { seq = 0, accepted, pauseMs = 0 }) {
+    if (this.closed !== void 0) return;
+    const { record, became } = item;
+    this.#failures.delete(key);
+    if (record.kind === "mark") this.#pause(key, record.group, Math.min(pauseMs, MARK_PAUSE_MAX_MS));
+    if (record.kind !== "message") this.end(item, Number(seq));
+    else if (!accepted) {
+      if (!this.waits(item)) this.tell({ record, result: Number(seq) });
+      this.committed(record.group, record.clientMsgId, Number(seq));
+    } else if (!this.waits(item)) return;
+    else if (became !== void 0) this.#settle(item, became);
+    else {
+      item.state = "accepted";
+      void this.update(item, { isAccepted: true });
+      this.#ask ??= setTimeout(() => this.#askAgain(), ACCEPTED_ASK_MS);
+    }
+  }
+  #failed(item, key, error) {
+    const { kind, group } = item.record;
+    const isMessage3 = kind === "message";
+    if (error.name === "earlier_first") this.#askAgain();
+    const lastsLong = error.code === Code.Muted || !isMessage3 && !isMark(item.record) && error.retryAfterMs > QUEUED_REQUEST_MS;
+    const failures = this.#failures.get(key) ?? 0;
+    const needsNewId = !isMessage3 && error.code === Code.Expired && failures === 0;
+    if (needsNewId || canSucceedLater(error) && !lastsLong) {
+      if (needsNewId) void this.update(item, { clientMsgId: void 0 });
+      if (isMessage3 && error.code !== LocalCode.Disconnected) void this.update(item, { delayedBy: errorFields(error) });
+      this.#failures.set(key, failures + 1);
+      this.#pause(key, group, Math.max(1, error.retryAfterMs, fullJitter(failures, this.#hooks.random)));
+      return;
+    }
+    this.#failures.delete(key);
+    if (isMessage3) this.#refuse(item, error);
+    else this.end(item, error);
+  }
+  /** The message stays, so that the user can try again. */
+  #refuse(item, error) {
+    this.fail(item, error);
+    void this.update(item, { error: errorFields(error) });
+    this.kick(item.record.group);
+  }
+  #settle(item, result2) {
+    item.became = void 0;
+    if (typeof result2 === "number") this.end(item, result2);
+    else if (result2.code === Code.RekeyFirst || result2.code === Code.OldKey) this.#askAgain();
+    else this.#refuse(item, result2);
+  }
+  /** Sends the accepted messages again, before any new message, to learn their results. */
+  #askAgain() {
+    clearTimeout(this.#ask);
+    this.#ask = void 0;
+    for (const item of this.waiting.values()) if (item.state === "accepted" && this.#hooks.leads()) item.state = "sending";
+    for (const group of this.groups) this.kick(group);
+  }
+  #pause(key, group, ms) {
+    clearTimeout(this.#pauses.get(key));
+    this.#pauses.delete(key);
+    if (ms === 0) return;
+    const end2 = () => {
+      this.#pauses.delete(key);
+      this.kick(group);
+    };
+    this.#pauses.set(key, setTimeout(end2, ms));
+  }
+  #endPauses() {
+    for (const timer of this.#pauses.values()) clearTimeout(timer);
+    this.#pauses.clear();
+    this.#failures.clear();
+  }
+};
+
+// src/outbox_requests.ts
+init_esm();
+init_act();
+init_app_data();
+init_errors();
+init_client_pb();
+init_entry_pb();
+init_responses_pb();
+init_threads_pb();
+init_ids();
+
+// src/invites.ts
+init_esm();
+init_invites_pb();
+init_ids();
+init_limits();
+var SECRET_LEN = 16;
+function partsOf(text) {
+  const [group = "", secret] = (text.trim().split(/[/#=]/).at(-1) ?? "").split(".");
+  const bytes2 = secret === void 0 ? new Uint8Array() : base32Decode(secret, SECRET_LEN);
+  if (bytes2 === void 0) throw new TypeError("this is no link into a group");
+  return { group: groupIdBytes(group), secret: bytes2 };
+}
+async function previewGroup(session, link2, media) {
+  const { group, secret } = partsOf(link2);
+  const answer = await session.request({ case: "previewGroup", value: create(PreviewGroupSchema, { group, secret }) }, "groupPreview");
+  const { name, members, approval, member, asked, watchable } = answer;
+  const id = groupIdText(group);
+  const url = answer.picture.length === 0 ? void 0 : await media(id).url(objectIdText(answer.picture)).catch(() => void 0);
+  return { group: id, name, members, approval, member, asked, ...watchable && { watchable }, picture: url && `${url}&invite=${base32Encode(secret)}` };
+}
+async function joinBy(session, link2, nick, reason) {
+  const value = create(JoinBySchema, { ...partsOf(link2), nick, reason });
+  const { group, asked } = await session.request({ case: "joinBy", value }, "joined");
+  return { group: groupIdText(group), asked };
+}
+var Invites = class {
+  #group;
+  #session;
+  #changed;
+  /** `Group` makes it. `session` throws while the client is disconnected. */
+  constructor(group, session, changed3) {
+    this.#group = group;
+    this.#session = session;
+    this.#changed = changed3;
+  }
+  /** Makes a link with which users can join. It is safe at the end of a web address. */
+  async link({ uses = 0, validFor = 0, approval = false, accounts = false, accountKind = "", accountUntil = 0 } = {}) {
+    const secret = randomBytes(SECRET_LEN);
+    await this.#change({ secret, uses, validMs: BigInt(Math.ceil(validFor)), approval, accounts, accountKind, accountUntilMs: BigInt(Math.ceil(accountUntil)) });
+    return this.#text(secret);
+  }
+  /**
+   * Invites a user, who then has 7 days to join. The user finds the invitation in `client.people.contacts`. If the user
+   * has blocked this one, no invitation appears there.
+   */
+  async user(user) {
+    await this.#change({ user: userIdBytes(user) });
+  }
+  /** Withdraws an invitation, so that nobody joins with it any more. Members withdraw their own, and admins all of them. */
+  async withdraw({ link: link2, user }) {
+    const who = link2 === void 0 ? { user: userIdBytes(user ?? "") } : { secret: partsOf(link2).secret };
+    await this.#change({ ...who, withdraw: true });
+  }
+  /** Reads the valid invitations: those of this user, or of all members if this user is an admin. */
+  async list() {
+    const { invites } = await this.#read(new Uint8Array());
+    return invites.map((invite) => this.#invitation(invite));
+  }
+  /** Reads the users who wait for an answer of the admins. Empty if this user is no admin. */
+  async applicants() {
+    const all = [];
+    let page = new Uint8Array();
+    for (let pages = 0; pages < LIST_PAGES; pages++) {
+      const { applicants, next } = await this.#read(page);
+      all.push(...applicants.map(({ user, name, reason, askedMs }) => ({ user: userIdText(user), name, reason, askedAt: Number(askedMs) })));
+      if (next.length === 0) break;
+      page = next;
+    }
+    return all;
+  }
+  /**
+   * Lets a user join who has asked for it, or turns the user down. Changes nothing if another admin has answered already.
+   */
+  async answer(user, add) {
+    const value = create(AnswerApplicantSchema, { group: this.#group, user: userIdBytes(user), add });
+    await this.#session().request({ case: "answerApplicant", value }, "ok");
+    this.#changed();
+  }
+  async #change(change) {
+    const value = create(ChangeInviteSchema, { ...change, group: this.#group });
+    await this.#session().request({ case: "changeInvite", value }, "invites");
+  }
+  #read(page) {
+    const value = create(GetInvitesSchema, { group: this.#group, page });
+    return this.#session().request({ case: "getInvites", value }, "invites");
+  }
+  #text(secret) {
+    return `${groupIdText(this.#group)}.${base32Encode(secret)}`;
+  }
+  #invitation({ secret, user, by, untilMs, uses, used, approval, accounts, accountKind, accountUntilMs }) {
+    return {
+      link: secret.length === 0 ? void 0 : this.#text(secret),
+      user: user.length === 0 ? void 0 : userIdText(user),
+      by: userIdText(by),
+      until: Number(untilMs),
+      uses,
+      used,
+      approval,
+      accounts,
+      ...accountKind !== "" && { accountKind },
+      ...accountUntilMs > 0n && { accountUntil: Number(accountUntilMs) }
+    };
+  }
+};
+
+// src/outbox_requests.ts
+init_outbox_records();
+init_posts();
+async function transmit(session, record) {
+  const { clientMsgId } = record;
+  const group = groupIdBytes(record.group);
+  const seq = BigInt("seq" in record ? record.seq : 0);
+  const entry = async (kind, what) => ({
+    seq: await act(session, group, kind, { ...what, clientMsgId })
+  });
+  const ask2 = (request) => session.request(request, "ok");
+  switch (record.kind) {
+    case "message":
+      return session.request(
+        { case: "send", value: sendOf(group, { ...record, clientMsgId, data: dataFromWire(record.data ?? "") }) },
+        "sent"
+      );
+    case "edit": {
+      if (record.body !== void 0)
+        return entry(13 /* EDIT */, { ...record.options, target: record.seq, body: record.body });
+      const { editText: editText2 } = await Promise.resolve().then(() => (init_edit_text(), edit_text_exports)).catch(
+        (error) => Promise.reject(disconnected(asError(error).message))
+      );
+      return { seq: await editText2(session, group, record.seq, record.text, record.options, clientMsgId) };
+    }
+    case "recall":
+    case "cancel":
+      return entry(14 /* RECALL */, { target: record.seq });
+    case "reaction":
+      return ask2({
+        case: "reactTo",
+        value: create(ReactToSchema, { group, seq, emoji: record.emoji, remove: !record.on })
+      });
+    case "vote":
+      return ask2({ case: "voteIn", value: create(VoteInSchema, { group, seq, choices: [...record.choices] }) });
+    case "mark":
+      return ask2({ case: "markRead", value: create(MarkReadSchema, { group, seq }) });
+    case "threadMark": {
+      const { root, follow } = record;
+      return ask2({
+        case: "markThread",
+        value: create(MarkThreadSchema, {
+          group,
+          root: BigInt(root),
+          read: seq,
+          ...follow !== void 0 && { follow }
+        })
+      });
+    }
+    case "join": {
+      const { nick, link: link2, reason = "" } = record;
+      if (link2 !== void 0) return { seq: (await joinBy(session, link2, nick, reason)).asked ? ASKED : 0 };
+      return entry(3 /* JOIN */, { body: toBinary(JoinBodySchema, create(JoinBodySchema, { nick })) });
+    }
+    case "leave":
+      return entry(4 /* LEAVE */);
+  }
+}
+async function isInLog(session, group, { seq, chain }) {
+  const value = create(HistorySchema, { group: groupIdBytes(group), after: BigInt(seq), limit: 1 });
+  const { head, covers, chainBefore, gone } = await session.request({ case: "history", value }, "log");
+  if (head !== void 0 && head.seq <= seq) return hex(head.chain) === chain;
+  return gone || Number(covers?.from) !== seq + 1 || chainBefore.length === 0 || hex(chainBefore) === chain;
+}
+
+// src/client_outbox.ts
+function showMark(list, { record }) {
+  if (record.kind === "mark") list?.read(record.group, { seq: record.seq, count: record.count ?? 0, atAll: 0 });
+}
+function fillList(list, outbox) {
+  for (const group of outbox.groups) {
+    list.outbox(group, outbox.messages(group));
+    for (const item of outbox.of(group)) showMark(list, item);
+  }
+}
+function outboxOf(store, host) {
+  const { groups, threadMarks, list } = host;
+  const succeeded = ({ record: { kind, group } }) => {
+    if (kind === "join") host.joined(group);
+    if (kind === "join" || kind === "leave" || kind === "threadMark") list()?.touch(group);
+    if (kind === "threadMark") groups.get(group)?.threads.refresh();
+  };
+  const failed = ({ record: { kind, group }, isOwn }, error) => {
+    if (kind === "mark") list()?.dropRead(group);
+    else if (kind === "cancel") {
+      if (error.code === LocalCode.Closed) return;
+      groups.get(group)?.report(error);
+      host.emit("notRecalled", { group, error });
+    } else if (!isOwn && kind !== "message" && kind !== "threadMark") host.emit("notApplied", { group, kind, error });
+  };
+  const outbox = new Outbox(store, {
+    ...host,
+    transmit,
+    async hasHistory(session, { group, anchor }) {
+      const open = groups.get(group);
+      await open?.opening.activation;
+      return anchor === void 0 || open?.outbox.confirms(session, anchor) === true || isInLog(session, group, anchor);
+    },
+    tip(group) {
+      const open = groups.get(group);
+      return open === void 0 ? Infinity : open.tip?.seq ?? 0;
+    },
+    added(item) {
+      threadMarks.take(item);
+      groups.get(item.record.group)?.addedToOutbox(item);
+      showMark(list(), item);
+      item.done.then(
+        () => succeeded(item),
+        (error) => outbox.isClosed || failed(item, error)
+      );
+    },
+    changed(item) {
+      const { kind, group } = item.record;
+      groups.get(group)?.changedInOutbox(item);
+      if (kind === "message") list()?.outbox(group, outbox.messages(group));
+    }
+  });
+  return outbox;
+}
+
+// src/client_requests.ts
+init_esm();
+init_emitter();
+init_errors();
+init_first_session();
+init_client_pb();
+init_live_pb();
+init_responses_pb();
+init_group_lists();
+init_ids();
+init_link_preview();
+
+// src/media_http.ts
+init_errors();
+function mediaBase(url) {
+  const http = url.replace(/^ws/, "http");
+  return /\/v1\/ws$/.test(http) ? http.replace(/\/v1\/ws$/, "/v1/media") : `${new URL(http).origin}/v1/media`;
+}
+async function mediaRequest(access, path, request) {
+  for (let renew = false; ; renew = true) {
+    const base = access.base();
+    if (base === void 0) throw disconnected("not connected now");
+    const headers = { authorization: `Bearer ${await access.token(renew)}`, ...request.headers };
+    const response = await send(base + path, { ...request, headers });
+    if (response.status < 400 || response.status === 404 && request.mayMiss === true) return response;
+    if (response.status === 413 && request.mayBeTooLarge === true) return response;
+    if (response.status === 401 && !renew) continue;
+    throw errorOf2(response);
+  }
+}
+function send(url, request) {
+  return request.progress !== void 0 && "XMLHttpRequest" in globalThis ? sendWithProgress(url, request) : fetchAll(url, request);
+}
+async function fetchAll(url, { method, headers, body, signal, progress }) {
+  try {
+    const response = await fetch(url, { method, headers: headers ?? {}, body: body ?? null, signal: signal ?? null, cache: "no-store" });
+    const content = response.ok && method === "GET" ? { file: await response.blob(), text: "" } : { text: await response.text() };
+    if (response.ok && body instanceof Blob) progress?.(body.size);
+    return { status: response.status, header: (name) => response.headers.get(name), ...content };
+  } catch (error) {
+    throw disconnected(asError(error).message);
+  }
+}
+function sendWithProgress(url, { method, headers, body, signal, progress }) {
+  return new Promise((resolve, reject) => {
+    const request = new XMLHttpRequest();
+    const abort = () => request.abort();
+    request.open(method, url);
+    for (const [name, value] of Object.entries(headers ?? {})) request.setRequestHeader(name, value);
+    request.upload.onprogress = ({ loaded }) => progress?.(loaded);
+    request.onload = () => {
+      resolve({ status: request.status, header: (name) => request.getResponseHeader(name), text: request.responseText });
+    };
+    request.onerror = request.onabort = () => reject(disconnected("the connection broke"));
+    request.onloadend = () => signal?.removeEventListener("abort", abort);
+    signal?.addEventListener("abort", abort);
+    if (signal?.aborted === true) return reject(disconnected("aborted"));
+    request.send(body ?? null);
+  });
+}
+function errorOf2({ status, text }) {
+  try {
+    const error = JSON.parse(text);
+    if (typeof error.code === "number") {
+      const temporary = error.temporary || status === 409;
+      return new FolkmootError(error.code, error.name, error.message, temporary, error.retry_after_ms ?? 0);
+    }
+  } catch {
+  }
+  return new FolkmootError(LocalCode.Protocol, "http", `the server answered with status ${status}`, status >= 500);
+}
+
+// src/members.ts
+init_esm();
+init_client_pb();
+init_responses_pb();
+init_ids();
+init_limits();
+
+// src/roster.ts
+init_ids();
+init_limits();
+var ROW_GROUP = 1;
+var ROW_MEMBER = 3;
+var ROW_CURSOR = 4;
+var ROW_DELIVERED = 30;
+var NOWHERE = { seq: 0, quiet: 0 };
+function placeOf(value) {
+  return value === void 0 ? NOWHERE : { seq: Number(value.seq), quiet: Number(value.quiet) };
+}
+var stateOf = (authority) => ({ role: authority?.role ?? 0, mutedUntil: Number(authority?.mutedUntilMs ?? 0), joined: Number(authority?.cursorBase ?? 0) });
+function isBefore(one, other) {
+  return one.seq < other.seq || one.seq === other.seq && one.quiet < other.quiet;
+}
+var Roster = class {
+  cursors = /* @__PURE__ */ new Map();
+  delivered = /* @__PURE__ */ new Map();
+  members = /* @__PURE__ */ new Map();
+  #count;
+  /** The version of the group's row from which `#count` comes. */
+  #countPlace = NOWHERE;
+  #authority = /* @__PURE__ */ new Map();
+  #me;
+  constructor(me = () => void 0) {
+    this.#me = me;
+  }
+  /** Number of members: from the group's row and the later entries. */
+  get count() {
+    return this.#count;
+  }
+  /** Forgets everything, so that earlier versions count again. */
+  clear() {
+    this.cursors.clear();
+    this.delivered.clear();
+    this.members.clear();
+    this.#authority.clear();
+    this.#count = void 0;
+    this.#countPlace = NOWHERE;
+  }
+  /** Takes the row of the group. */
+  group(value) {
+    if (value === void 0) return;
+    const place = placeOf(value);
+    if (this.#count !== void 0 && isBefore(place, this.#countPlace)) return;
+    this.#count = value.memberCount;
+    this.#countPlace = place;
+  }
+  /** Counts an entry with which a member joined or left, unless the group's row already includes it. */
+  #counts(seq, change) {
+    if (this.#count === void 0 || seq <= this.#countPlace.seq) return;
+    this.#count += change;
+    this.#countPlace = { seq, quiet: 0 };
+  }
+  /** Merges a cursor: the greater seq wins. Returns whether the cursor moved. */
+  cursor(user, value) {
+    if (value === void 0) return false;
+    const seq = Number(value.seq);
+    if (seq <= (this.cursors.get(user)?.seq ?? 0)) return false;
+    this.cursors.set(user, { seq, count: Number(value.count), atAll: Number(value.atAll) });
+    return true;
+  }
+  /** Removes the members who have left: those known `before` the member list was read, and not in the list. */
+  gone(before, listed) {
+    for (const [user, member] of before) {
+      if (!listed.has(user) && this.members.get(user) === member) this.members.delete(user);
+    }
+  }
+  /** Merges the row of a member: the later version wins. Returns whether it changed. */
+  member(user, value) {
+    if (value === void 0) return false;
+    const place = placeOf(value.authority);
+    if (isBefore(place, this.#authority.get(user) ?? NOWHERE)) return false;
+    const earlier = value.self?.hlc ? "" : this.members.get(user)?.nick;
+    this.#set(user, place, value.authority?.status === 1 /* MEMBER */ ? { user, nick: value.self?.nick || earlier || "", ...stateOf(value.authority) } : void 0);
+    return true;
+  }
+  /** Applies an entry to the members. Returns whether they changed. */
+  entry(entry) {
+    const known = this.members.get(entry.subject || entry.sender);
+    const user = entry.subject || entry.sender;
+    if (entry.seq <= (this.#authority.get(user) ?? NOWHERE).seq) return false;
+    const place = { seq: entry.seq, quiet: 0 };
+    switch (entry.kind) {
+      case "join":
+        this.#counts(entry.seq, 1);
+        this.#set(user, place, { user, nick: entry.text || entry.nick, role: known?.role ?? 2, mutedUntil: known?.mutedUntil, joined: entry.seq });
+        return true;
+      case "leave":
+      case "ban":
+        if (entry.kind === "leave" || known !== void 0) this.#counts(entry.seq, -1);
+        this.#set(user, place, void 0);
+        return true;
+      case "rename":
+        if (known === void 0) return false;
+        this.members.set(user, { ...known, nick: entry.text });
+        return true;
+      case "mute":
+        if (known === void 0) return false;
+        this.members.set(user, { ...known, mutedUntil: entry.mutedUntil });
+        return true;
+      default:
+        return false;
+    }
+  }
+  /** Takes changed rows. Rows of unknown kinds are ignored. */
+  rows(rows) {
+    const changed3 = { cursors: false, members: false };
+    for (const row of rows) {
+      const kind = row.key[0];
+      if (kind === ROW_GROUP && row.value.case === "group") {
+        this.group(row.value.value);
+        changed3.members = true;
+      } else if (kind === ROW_CURSOR && row.value.case === "cursor" && row.key.length === 17) {
+        changed3.cursors = this.cursor(userIdText(row.key.subarray(1)), row.value.value) || changed3.cursors;
+      } else if (kind === ROW_DELIVERED && row.value.case === "delivered" && row.key.length === 17) {
+        const user = userIdText(row.key.subarray(1));
+        this.delivered.set(user, Math.max(Number(row.value.value.seq), this.delivered.get(user) ?? 0));
+        changed3.cursors = true;
+      } else if (kind === ROW_MEMBER && row.value.case === "member" && row.key.length === 17) {
+        changed3.members = this.member(userIdText(row.key.subarray(1)), row.value.value) || changed3.members;
+      }
+    }
+    return changed3;
+  }
+  #set(user, place, member) {
+    const had = this.members.has(user);
+    this.#authority.set(user, place);
+    if (member === void 0) this.members.delete(user);
+    else if (had || user === this.#me() || this.members.size < MEMBERS_MAX + (member.role >= 3 /* ADMIN */ ? ADMINS_MAX : 0)) this.members.set(user, member);
+    if (this.#authority.size > MEMBERS_MAX * 2) {
+      const oldest = this.#authority.keys().next().value;
+      if (oldest !== void 0) this.#authority.delete(oldest);
+    }
+  }
+};
+
+// src/members.ts
+var membersOf = (rows) => rows.map(({ user, value }) => ({ user: userIdText(user), nick: value?.self?.nick ?? "", ...stateOf(value?.authority) }));
+var nextOf = (next) => next.length === 0 ? void 0 : next;
+var readersPage = (answer) => ({ members: membersOf(answer.members), next: nextOf(answer.next) });
+function memberPage(answer) {
+  return {
+    members: membersOf(answer.members),
+    next: nextOf(answer.next),
+    counts: new Map(answer.counts.map(({ role, members }) => [role, Number(members)]))
+  };
+}
+async function readMembers(session, group, roster) {
+  const before = new Map(roster.members);
+  const listed = /* @__PURE__ */ new Set([userIdText(session.welcome.user)]);
+  let page = new Uint8Array();
+  for (let read2 = 0; read2 < MEMBERS_MAX; ) {
+    const value = create(GetMembersSchema, { group, page, limit: 500 });
+    const answer = await session.request({ case: "getMembers", value }, "members");
+    for (const { user, value: value2 } of answer.members) {
+      listed.add(userIdText(user));
+      roster.member(userIdText(user), value2);
+    }
+    read2 += Math.max(1, answer.members.length);
+    page = answer.next;
+    if (page.length === 0) return roster.gone(before, listed);
+  }
+}
+async function readRole(session, group, role) {
+  const value = create(GetMembersSchema, { group, order: 1 /* ROLE */, role, limit: ADMINS_MAX });
+  return (await session.request({ case: "getMembers", value }, "members")).members;
+}
+async function findMembers(session, group, wanted) {
+  const { users } = wanted;
+  const value = create(GetMembersSchema, {
+    group,
+    page: wanted.page ?? new Uint8Array(),
+    limit: wanted.limit ?? 100,
+    ...users ? { users: users.map(userIdBytes) } : wanted.role === void 0 ? { order: 2 /* NICK */, prefix: wanted.prefix ?? "" } : { order: 1 /* ROLE */, role: wanted.role }
+  });
+  const page = memberPage(await session.request({ case: "getMembers", value }, "members"));
+  return users ? { ...page, members: page.members.filter(({ user }) => users.includes(user)), next: void 0 } : page;
+}
+async function readReceipts(session, group, seqs2) {
+  const value = create(GetReceiptsSchema, { group, seqs: seqs2.map(BigInt) });
+  const answer = await session.request({ case: "getReceipts", value }, "receipts");
+  const readers = answer.readers.map((number, at) => [seqs2[at] ?? 0, Number(number)]);
+  return { readers: new Map(readers), members: Number(answer.members) };
+}
+async function findReaders(session, group, seq, wanted) {
+  const { unread = false, page = new Uint8Array(), limit = 0 } = wanted;
+  const value = create(GetReadersSchema, { group, seq: BigInt(seq), unread, page, limit });
+  return readersPage(await session.request({ case: "getReaders", value }, "readers"));
+}
+async function findReactors(session, group, seq, { emoji = "", page = new Uint8Array() }) {
+  const value = create(GetReactorsSchema, { group, seq: BigInt(seq), emoji, page });
+  const answer = await session.request({ case: "getReactors", value }, "reactors");
+  const reactors = answer.reactors.map(({ user, emoji: emoji2, choices, shareCents, shareAtMs }) => ({
+    user: userIdText(user),
+    emoji: emoji2,
+    choices,
+    share: shareCents === 0n ? void 0 : { cents: Number(shareCents), time: Number(shareAtMs) }
+  }));
+  return { reactors, next: nextOf(answer.next) };
+}
+
+// src/client_requests.ts
+var ClientRequests = class extends Emitter {
+  #random;
+  constructor(random = Math.random) {
+    super();
+    this.#random = random;
+  }
+  /** Creates a group, with this user as its owner, and opens it. */
+  async createGroup(wanted) {
+    const session = await whenOpen(this.need());
+    const value = create(CreateGroupSchema, { ...wanted, clientMsgId: newClientMsgId(session.stamp) });
+    const made = await session.request({ case: "createGroup", value }, "groupCreated");
+    return this.group(groupIdText(made.group));
+  }
+  /** Opens the direct group with another user, and creates it if necessary. `user` is a user id. Two users can have an `encrypted` chat beside their normal one. */
+  async openDirect(user, { threadsApart = false, encrypted: encrypted2 = false } = {}) {
+    const session = await whenOpen(this.need());
+    const value = create(OpenDirectSchema, {
+      peer: userIdBytes(user),
+      threadsApart,
+      encrypted: encrypted2,
+      clientMsgId: newClientMsgId(session.stamp)
+    });
+    const made = await session.request({ case: "openDirect", value }, "groupCreated");
+    return this.group(groupIdText(made.group));
+  }
+  /** The id of the group to which your server has given this key. Undefined: there is none that this user may know of. */
+  async findGroup(key) {
+    try {
+      const found = await this.request({ case: "findGroup", value: create(FindGroupSchema, { key }) }, "foundGroup");
+      return groupIdText(found.group);
+    } catch (error) {
+      if (asError(error).code !== Code.NotFound) throw error;
+      return void 0;
+    }
+  }
+  /** Finds the people nearby who typed the same four digits, to enter one group with them. */
+  async meet(digits, place) {
+    const host = { session: () => this.need(), random: this.#random, open: (group) => this.group(group) };
+    return (await Promise.resolve().then(() => (init_meetings(), meetings_exports))).Meeting.begin(host, digits, place);
+  }
+  /**
+   * Shows a group before this user joins it. `link`: from `group.invites.link`, or an address that ends with it; or the id
+   * of a group that is open, or into which somebody has invited this user. Rejects with `not_found` if the link has ended.
+   */
+  async preview(link2) {
+    return previewGroup(this.need(), link2, (group) => this.media(group));
+  }
+  /** Returns a ZIP archive with the user's profile, contacts, messages and files. It can take minutes. */
+  async exportData() {
+    await whenOpen(this.need());
+    return (await mediaRequest(this.mediaAccess(), "/export", { method: "GET" })).file;
+  }
+  /** As `group.findMembers`, for a group that need not be open. */
+  async findMembers(group, wanted = {}) {
+    return findMembers(this.need(), groupIdBytes(group), wanted);
+  }
+  /**
+   * Asks the server to read a page, for `preview` of a post. Undefined if the page has no preview, or the server cannot or
+   * may not reach it. Rejects with `forbidden` if the operator has turned previews off.
+   */
+  async previewLink(url) {
+    return previewOf(
+      await this.request({ case: "previewLink", value: create(PreviewLinkSchema, { url }) }, "linkPreview")
+    );
+  }
+  /** Reads all groups of this user, once. `conversations` stays up to date. */
+  groups() {
+    return readGroups(this);
+  }
+  /**
+   * Finds a page of messages that this user can read, on the server and in the store. `query` has at most 1,000 characters:
+   * words that must all occur, and the filters `from:NAME`, `in:NAME`, `has:media`, `has:file`, `has:link`, `has:poll`,
+   * `before:2026-01-31`, `after:2026-01-31` and `mentions:me`. Without a connection, the page has only the hits of the store.
+   */
+  async search(query, options = {}) {
+    return (await Promise.resolve().then(() => (init_search_pages(), search_pages_exports))).search(this, query, options);
+  }
+  /** Counts the unread messages in all groups of this user, without fetching them. */
+  unreadCounts() {
+    return readUnreadCounts(this);
+  }
+  /** One page of `groups` in the form of the protocol: ids are bytes, and numbers `bigint`. The next page begins at `next` of the answer. */
+  listGroups(page = new Uint8Array(), limit = 100) {
+    return this.request({ case: "listGroups", value: create(ListGroupsSchema, { page, limit }) }, "groups");
+  }
+  /** `unreadCounts` in the form of the protocol: ids are bytes, and numbers `bigint`. */
+  unread() {
+    return readUnread(this);
+  }
+  /** Reads the money of this user for red packets, in cents. Undefined if your application keeps the accounts. */
+  async balance() {
+    const { cents } = await this.request({ case: "getBalance", value: create(GetBalanceSchema) }, "balance");
+    return cents === void 0 ? void 0 : Number(cents);
+  }
+};
+
 // src/edges.ts
 init_esm();
 init_client_pb();
@@ -12636,6 +14733,8 @@ var MEASUREMENTS = 3;
 var EdgeList = class {
   /** Whether nodes recommend others to this client. */
   follows;
+  /** When the client has last left a node because it was silent. */
+  leftSilentAt = -Infinity;
   #configured;
   #url;
   #key;
@@ -12728,7 +14827,7 @@ var EdgeFinder = class {
         edges = await find(session, this.#roundTrips.values);
         continue;
       }
-      await pause(session, this.#random() * LOOK_SPREAD_MS);
+      await session.pause(this.#random() * LOOK_SPREAD_MS);
       const first = edges.edges[0];
       if (edges.measure && !measured) {
         measured = true;
@@ -12737,7 +14836,7 @@ var EdgeFinder = class {
         this.#staysUntil = Date.now() + STAY_MS;
         return this.#list.url(first);
       } else {
-        await pause(session, STAY_MS, new Promise((resolve) => this.#look = resolve));
+        await session.pause(STAY_MS, new Promise((resolve) => this.#look = resolve));
         measured = false;
         edges = await find(session, []);
       }
@@ -12773,12 +14872,6 @@ async function shortest(session, node, measure2) {
 async function find(session, roundTrips) {
   const value = create(FindEdgesSchema, { roundTrips });
   return session.request({ case: "findEdges", value }, "edges").catch(() => void 0);
-}
-async function pause(session, ms, until) {
-  let timer;
-  const time = new Promise((resolve) => timer = setTimeout(resolve, ms));
-  await Promise.race([session.ended, time, ...until === void 0 ? [] : [until]]);
-  clearTimeout(timer);
 }
 async function timeToOpen(Socket, url) {
   const start = performance.now();
@@ -13287,9 +15380,11 @@ function knownOf2(summary) {
     readTo: head && Number(summary.cursor?.seq ?? 0)
   };
 }
-function conversationOf({ shown: shown2, count, time, editMentions = 0 }, own, cursor, unsent) {
+var readCount = ({ shown: shown2, count }, cursor) => cursor === void 0 ? 0 : cursor.seq >= (shown2.headSeq ?? Infinity) ? count : cursor.count;
+function conversationOf(known, own, cursor, unsent) {
+  const { shown: shown2, count, time, editMentions = 0 } = known;
   const { group, peer, picture, data, last, applicants = 0, notify = "default" } = shown2;
-  const [kept, read2] = [own.get(group), cursor?.count ?? 0];
+  const [kept, read2] = [own.get(group), readCount(known, cursor)];
   const unread = Math.min(shown2.unread, Math.max(0, count - read2 - hiddenUnread(kept, read2)));
   const hasReadAll = cursor !== void 0 && cursor.seq >= (shown2.headSeq ?? 0);
   const mentions = Math.min(unread, shown2.mentions - editMentions) + (hasReadAll ? 0 : editMentions);
@@ -13319,7 +15414,7 @@ function conversationOf({ shown: shown2, count, time, editMentions = 0 }, own, c
     changedAt: hlcMillis(BigInt(`0x${time}`)) || void 0
   };
 }
-function inOrder(a, b) {
+function inOrder2(a, b) {
   if (a.shown.pinned !== b.shown.pinned) return a.shown.pinned ? -1 : 1;
   return a.time > b.time ? -1 : 1;
 }
@@ -13330,7 +15425,7 @@ var Conversations = class extends Emitter {
   /** Returns what an open group knows, if the client can compute its row. */
   #logOf;
   #groups = /* @__PURE__ */ new Map();
-  /** How far the user has read in open groups. Answers of the server can be older. */
+  /** How far the user has read, in any tab. Answers of the server can be older. */
   #read = /* @__PURE__ */ new Map();
   /** The timers of `#recount`. */
   #recounts = /* @__PURE__ */ new Map();
@@ -13444,6 +15539,11 @@ var Conversations = class extends Emitter {
     const left = this.#list.find((one) => one.group === group);
     if (left?.mentions || left?.mentionsAll) this.#recount(group);
   }
+  /** @internal How many messages of a group the user has read, as far as the list knows. */
+  countRead(group) {
+    const known = this.#groups.get(group);
+    return known && known.count - known.shown.unread;
+  }
   /** Unless the unread rest is loaded, only the home knows its mentions. Asks it when it has stored the read position. */
   #recount(group) {
     clearTimeout(this.#recounts.get(group));
@@ -13503,7 +15603,7 @@ var Conversations = class extends Emitter {
   #keep() {
     void this.#store?.keepGroups(JSON.stringify([...this.#groups.values()].map((known) => {
       const { shown: shown2, count } = known;
-      const unread = Math.min(shown2.unread, Math.max(0, count - (this.#read.get(shown2.group)?.count ?? 0)));
+      const unread = Math.min(shown2.unread, Math.max(0, count - readCount(known, this.#read.get(shown2.group))));
       return { ...known, readTo: void 0, shown: { ...shown2, unread } };
     })));
   }
@@ -13516,7 +15616,7 @@ var Conversations = class extends Emitter {
       for (; ; ) {
         const session = this.#session();
         if (session === void 0 || !this.#allStale && this.#stale.size + this.#news.size === 0) return;
-        let pause4 = LIST_PAUSE_MS;
+        let pause3 = LIST_PAUSE_MS;
         try {
           if (this.#advanced === void 0 && [...this.#news.keys()].some(this.#logOf)) {
             this.#advanced = await Promise.resolve().then(() => (init_open_row(), open_row_exports)).then(({ advanced: advanced2 }) => advanced2, () => void 0);
@@ -13526,9 +15626,9 @@ var Conversations = class extends Emitter {
           this.#keep();
         } catch (error) {
           if (asError(error).code === LocalCode.Disconnected) return;
-          pause4 = LIST_RETRY_MS;
+          pause3 = LIST_RETRY_MS;
         }
-        await new Promise((resolve) => setTimeout(resolve, pause4));
+        await new Promise((resolve) => setTimeout(resolve, pause3));
       }
     } finally {
       this.#running = false;
@@ -13578,6 +15678,7 @@ var Conversations = class extends Emitter {
     }
   }
   #ask(session, page, groups) {
+    if (session.welcome.visitor) return Promise.resolve(create(GroupsSchema));
     const value = create(ListGroupsSchema, { page, groups, lastMessages: true, threads: true });
     return session.request({ case: "listGroups", value }, "groups");
   }
@@ -13627,7 +15728,7 @@ var Conversations = class extends Emitter {
   }
   #show() {
     this.#expire();
-    this.#list = [...this.#groups.values()].sort(inOrder).map((known) => {
+    this.#list = [...this.#groups.values()].sort(inOrder2).map((known) => {
       const { group } = known.shown;
       const conversation = conversationOf(known, this.#own, this.#read.get(group), this.#unsent.get(group));
       const uncounted = this.#marked.uncounted(group, conversation.unreadFrom);
@@ -13640,206 +15741,7 @@ var Conversations = class extends Emitter {
   }
 };
 
-// src/deferred.ts
-init_esm();
-init_backoff();
-init_errors();
-init_client_pb();
-init_responses_pb();
-init_ids();
-init_limits();
-var recallKey = (group, clientMsgId) => `${group} recall ${clientMsgId}`;
-var keyOf2 = (change) => change.kind === "recall" ? recallKey(change.group, change.clientMsgId) : `${change.group} ${change.seq} ${change.kind === "mark" ? "" : change.emoji}`;
-var markText = (group, seq) => JSON.stringify({ kind: "mark", group, seq });
-var furtherMark = (one, other) => JSON.parse(one).seq > JSON.parse(other).seq ? one : other;
-var Deferred = class {
-  #store;
-  #hooks;
-  #items = /* @__PURE__ */ new Map();
-  /** The read positions that this client has stored, by group. */
-  #keptMarks = /* @__PURE__ */ new Map();
-  #session;
-  #sending;
-  #failures = 0;
-  #closed;
-  /** `Folkmoot` makes it. */
-  constructor(store, hooks) {
-    this.#store = store;
-    this.#hooks = hooks;
-  }
-  /** Takes over what earlier visits have left. */
-  async restore() {
-    const kept = await Promise.all([this.#store?.waiting("deferred"), this.#store?.waiting("mark")]);
-    for (const text of kept.flatMap((texts) => texts ?? [])) {
-      const change = JSON.parse(text);
-      if (!this.#items.has(keyOf2(change))) void this.#add(change, true);
-    }
-  }
-  /** Resolves when a server has accepted the reaction, or a later call has replaced it. */
-  react(group, seq, emoji, on) {
-    if (!Number.isSafeInteger(seq) || seq < 1) return Promise.reject(new TypeError("a message is named by its seq"));
-    return this.#add({ kind: "reaction", group, seq, emoji, on });
-  }
-  /** Resolves when a server has accepted this read position. */
-  markRead(group, seq) {
-    return this.#add({ kind: "mark", group, seq });
-  }
-  /** Stores a read position for the next visit, unless another tab has stored a further one. */
-  keepMark(group, seq) {
-    const text = markText(group, seq);
-    this.#keptMarks.set(group, seq);
-    void this.#store?.keepWaiting("mark", group, text, { added: text, merge: furtherMark });
-  }
-  /** Deletes it from the store, unless a further one waits there. */
-  forgetMark(group, seq) {
-    if (this.#keptMarks.get(group) === seq) this.#keptMarks.delete(group);
-    void this.#store?.deleteWaiting("mark", group, markText(group, seq));
-  }
-  /** The furthest read position that waits here; otherwise 0. */
-  waitingMark(group) {
-    const seqOf = ({ change }) => change.kind === "mark" && change.group === group ? change.seq : 0;
-    return Math.max(0, ...[...this.#items.values()].map(seqOf));
-  }
-  /** The reactions that wait in a group. */
-  reactions(group) {
-    return [...this.#items.values()].flatMap(
-      ({ change, done: done2 }) => change.kind === "reaction" && change.group === group ? [[change, done2]] : []
-    );
-  }
-  /** Recalls the message with this id if it shows up in the log. */
-  recall(group, id) {
-    const change = { kind: "recall", group, clientMsgId: clientMsgIdText(id), time: Date.now(), seq: 0 };
-    this.#addRecall(change);
-  }
-  /** The groups in which a cancelled message may still show up. */
-  get watchedGroups() {
-    return new Set([...this.#items.values()].flatMap(({ change }) => change.seq === 0 ? [change.group] : []));
-  }
-  /** Looks for cancelled messages among entries of a group. */
-  findCancelled(group, me, entries) {
-    if (this.#items.size === 0) return;
-    for (const { sender, clientMsgId, seq } of entries) {
-      if (sender === me && clientMsgId.length > 0) this.committed(group, clientMsgId, seq);
-    }
-  }
-  /** A message of this user is in the log. If it was cancelled, its recall can leave. */
-  committed(group, clientMsgId, seq) {
-    const change = this.#items.get(recallKey(group, clientMsgIdText(clientMsgId)))?.change;
-    if (change?.kind === "recall" && change.seq === 0 && seq > 0) this.#addRecall({ ...change, seq });
-  }
-  attach(session) {
-    this.#session = session;
-    for (const [key, { change }] of this.#items) {
-      if (change.kind !== "recall" || change.seq > 0) continue;
-      if (Date.now() - change.time < CANCELLED_WATCH_MS) continue;
-      setTimeout(() => this.#endWatch(key, session), CANCELLED_LAST_LOOK_MS).unref?.();
-    }
-    this.#kick();
-  }
-  /** Resolves when the current session has sent what it can. */
-  async flush() {
-    await this.#sending;
-  }
-  /** In another history of a group, the seqs name other entries. */
-  discard(group) {
-    const error = closedError("the server has another history of this group");
-    for (const [key, { change }] of this.#items) if (change.group === group && change.seq > 0) this.#end(key, error);
-  }
-  /** Gives up what this client has added: the store is another user's. */
-  discardNew(why) {
-    for (const [key, { isRestored }] of this.#items) if (!isRestored) this.#end(key, why);
-    for (const [group, seq] of this.#keptMarks) this.forgetMark(group, seq);
-  }
-  /** Fails the open calls, and all further ones. The store keeps what waits for the next client. */
-  close(why) {
-    this.#closed = why;
-    for (const item of this.#items.values()) item.settle(why);
-    this.#items.clear();
-  }
-  #addRecall(recall2) {
-    if (this.#closed === void 0) void this.#add(recall2).catch((error) => this.#notRecalled(recall2, asError(error)));
-  }
-  #notRecalled({ group }, error) {
-    if (error.code !== LocalCode.Closed) this.#hooks.notRecalled(group, error);
-  }
-  #endWatch(key, session) {
-    if (session.alive && this.#items.get(key)?.change.seq === 0) this.#end(key);
-  }
-  #add(change, isRestored = false) {
-    const key = keyOf2(change);
-    const replaced = this.#items.get(key);
-    let settle;
-    const done2 = new Promise((resolve, reject) => {
-      settle = (error) => error ? reject(error) : resolve();
-    });
-    if (isRestored) done2.catch((error) => change.kind === "recall" && this.#notRecalled(change, asError(error)));
-    if (this.#closed !== void 0) settle(this.#closed);
-    else if (replaced === void 0 && !isRestored && this.#items.size >= DEFERRED_MAX) {
-      settle(new FolkmootError(LocalCode.QueueFull, "queue_full", `${DEFERRED_MAX} changes are already waiting`, true));
-    } else {
-      replaced?.settle();
-      this.#items.set(key, { change, isRestored, done: done2, settle });
-      if (!isRestored && change.kind !== "mark") void this.#store?.keepWaiting("deferred", key, JSON.stringify(change));
-      if (change.kind === "reaction") this.#hooks.reacted(change, done2);
-      this.#kick();
-    }
-    return done2;
-  }
-  #end(key, error) {
-    const item = this.#items.get(key);
-    if (item === void 0) return;
-    item.settle(error);
-    this.#items.delete(key);
-    const { change } = item;
-    if (change.kind === "mark") this.forgetMark(change.group, change.seq);
-    else void this.#store?.deleteWaiting("deferred", key, JSON.stringify(change));
-  }
-  /** Follows what other tabs have done with a reaction. It takes over a later one, because that tab may be closed. */
-  async #followOtherTabs(key, item) {
-    if (this.#store === void 0 || item.change.kind !== "reaction") return;
-    const own = JSON.stringify(item.change);
-    const latest = await this.#store.latestWaiting("deferred", key, own);
-    if (latest === own || this.#items.get(key) !== item) return;
-    if (latest === void 0) this.#end(key);
-    else void this.#add(JSON.parse(latest), true);
-  }
-  #kick() {
-    const ready = [...this.#items].filter(([, { change }]) => change.seq > 0);
-    if (this.#sending !== void 0 || ready.length === 0 || !this.#session?.alive) return;
-    this.#sending = this.#send(this.#session, ready).finally(() => {
-      this.#sending = void 0;
-      this.#kick();
-    });
-  }
-  /** Tries each item once, so that a group whose home is unreachable holds up no other. */
-  async #send(session, items) {
-    let wait;
-    for (const [key, item] of items) {
-      await this.#followOtherTabs(key, item);
-      if (this.#items.get(key) !== item) continue;
-      const error = await transmit(session, item.change).then(() => void 0, asError);
-      if (error !== void 0 && !session.alive) return;
-      if (error !== void 0 && canSucceedLater(error)) wait = Math.max(wait ?? 0, error.retryAfterMs);
-      else if (this.#items.get(key) === item) this.#end(key, error);
-    }
-    this.#failures = wait === void 0 ? 0 : this.#failures + 1;
-    if (wait === void 0) return;
-    const pause4 = Math.max(wait, fullJitter(this.#failures, this.#hooks.random));
-    await new Promise((resolve) => setTimeout(resolve, pause4));
-  }
-};
-async function transmit(session, change) {
-  const group = groupIdBytes(change.group);
-  if (change.kind === "recall") return act(session, group, 14 /* RECALL */, { target: change.seq });
-  const seq = BigInt(change.seq);
-  if (change.kind === "mark")
-    return session.request({ case: "markRead", value: create(MarkReadSchema, { group, seq }) }, "ok");
-  const value = create(ReactToSchema, { group, seq, emoji: change.emoji, remove: !change.on });
-  return session.request({ case: "reactTo", value }, "ok");
-}
-
 // src/client.ts
-init_emitter();
 init_errors();
 
 // src/faces.ts
@@ -13874,6 +15776,9 @@ var Faces = class {
     if (changed3.size > 0) this.#changed(changed3);
   }
 };
+
+// src/client.ts
+init_first_session();
 
 // src/gate.ts
 init_errors();
@@ -13954,11 +15859,6 @@ var Gate = class {
   }
 };
 
-// src/client.ts
-init_client_pb();
-init_responses_pb();
-init_entry_pb();
-
 // src/group.ts
 init_app_data();
 
@@ -13966,7 +15866,7 @@ init_app_data();
 init_esm();
 init_bots_pb();
 init_ids();
-var SECRET_LEN = 16;
+var SECRET_LEN2 = 16;
 var HASH_LEN = 32;
 var Bots = class {
   #group;
@@ -13983,7 +15883,7 @@ var Bots = class {
    * knows the URL can post, and nobody can read it again. Only admins can do this.
    */
   async createWebhook(name) {
-    const value = create(CreateWebhookSchema, { group: this.#group, secret: randomBytes(SECRET_LEN), name });
+    const value = create(CreateWebhookSchema, { group: this.#group, secret: randomBytes(SECRET_LEN2), name });
     const { path } = await this.#session().request({ case: "createWebhook", value }, "newWebhook");
     return this.#url(path);
   }
@@ -14007,124 +15907,15 @@ var Bots = class {
   }
 };
 
-// src/edit_text.ts
-init_esm();
-init_attachments();
-init_entry();
-init_errors();
-init_client_pb();
-init_entry_pb();
-init_ids();
-init_messages();
-init_opened();
-var PAUSES_MS = [0, 100, 400, 1500];
-async function editText(...edit) {
-  for (const pauseMs of PAUSES_MS) {
-    try {
-      return await editOnce(...edit);
-    } catch (error) {
-      if (asError(error).code !== Code.Conflict) throw error;
-    }
-    await new Promise((resolve) => setTimeout(resolve, pauseMs));
-  }
-  return editOnce(...edit);
-}
-async function editOnce(session, group, seq, text, { preview: newPreview, ...mentions }) {
-  const value = create(GetMessagesSchema, { group, seqs: [BigInt(seq)] });
-  const found = await session.request({ case: "getMessages", value }, "messages");
-  const [message] = messagesOf(found);
-  const latest = found.changes[0] ?? found.entries[0];
-  if (!message || !latest || message.recalled || !["message", "action", "notice"].includes(message.kind)) {
-    throw FolkmootError.of(Code.TargetNotFound);
-  }
-  if (message.unreadable) throw encryptionError(message.unreadable.reason, "this device cannot read the message");
-  const { signer, header } = readEntry(latest);
-  const isOwn = signer === "current" && sameBytes(header.sender, session.welcome.user) && Number(header.target || header.seq) === seq;
-  if (isEncrypted(group) && !isOwn)
-    throw new FolkmootError(
-      Code.Forbidden,
-      "forbidden",
-      "the present keys of this user have not signed the message",
-      false
-    );
-  const { kind, data, preview: oldPreview } = fromBinary(ContentSchema, openings.get(latest)?.content ?? latest.body);
-  const preview = newPreview === void 0 && oldPreview && text.includes(oldPreview.url) ? oldPreview : newPreview;
-  const fallback = text === "" && message.attachments.length > 0;
-  const words = fallback ? inWords(message.attachments) : text;
-  const content = create(ContentSchema, { text: words, fallback, kind, data, ...preview && { preview } });
-  const body = toBinary(ContentSchema, content);
-  return act(session, group, 13 /* EDIT */, { ...mentions, target: seq, basedOn: readEntry(latest).seq, body });
-}
-
 // src/group.ts
-init_emitter();
 init_errors();
+init_first_session();
 init_ids();
 init_limits();
 
 // src/cdn.ts
 init_errors();
 init_limits();
-
-// src/media_http.ts
-init_errors();
-function mediaBase(url) {
-  const http = url.replace(/^ws/, "http");
-  return /\/v1\/ws$/.test(http) ? http.replace(/\/v1\/ws$/, "/v1/media") : `${new URL(http).origin}/v1/media`;
-}
-async function mediaRequest(access, path, request) {
-  for (let renew = false; ; renew = true) {
-    const base = access.base();
-    if (base === void 0) throw disconnected("not connected now");
-    const headers = { authorization: `Bearer ${await access.token(renew)}`, ...request.headers };
-    const response = await send(base + path, { ...request, headers });
-    if (response.status < 400 || response.status === 404 && request.mayMiss === true) return response;
-    if (response.status === 413 && request.mayBeTooLarge === true) return response;
-    if (response.status === 401 && !renew) continue;
-    throw errorOf(response);
-  }
-}
-function send(url, request) {
-  return request.progress !== void 0 && "XMLHttpRequest" in globalThis ? sendWithProgress(url, request) : fetchAll(url, request);
-}
-async function fetchAll(url, { method, headers, body, signal, progress }) {
-  try {
-    const response = await fetch(url, { method, headers: headers ?? {}, body: body ?? null, signal: signal ?? null, cache: "no-store" });
-    const content = response.ok && method === "GET" ? { file: await response.blob(), text: "" } : { text: await response.text() };
-    if (response.ok && body instanceof Blob) progress?.(body.size);
-    return { status: response.status, header: (name) => response.headers.get(name), ...content };
-  } catch (error) {
-    throw disconnected(asError(error).message);
-  }
-}
-function sendWithProgress(url, { method, headers, body, signal, progress }) {
-  return new Promise((resolve, reject) => {
-    const request = new XMLHttpRequest();
-    const abort = () => request.abort();
-    request.open(method, url);
-    for (const [name, value] of Object.entries(headers ?? {})) request.setRequestHeader(name, value);
-    request.upload.onprogress = ({ loaded }) => progress?.(loaded);
-    request.onload = () => {
-      resolve({ status: request.status, header: (name) => request.getResponseHeader(name), text: request.responseText });
-    };
-    request.onerror = request.onabort = () => reject(disconnected("the connection broke"));
-    request.onloadend = () => signal?.removeEventListener("abort", abort);
-    signal?.addEventListener("abort", abort);
-    if (signal?.aborted === true) return reject(disconnected("aborted"));
-    request.send(body ?? null);
-  });
-}
-function errorOf({ status, text }) {
-  try {
-    const error = JSON.parse(text);
-    if (typeof error.code === "number") {
-      const temporary = error.temporary || status === 409;
-      return new FolkmootError(error.code, error.name, error.message, temporary, error.retry_after_ms ?? 0);
-    }
-  } catch {
-  }
-  return new FolkmootError(LocalCode.Protocol, "http", `the server answered with status ${status}`, status >= 500);
-}
 
 // src/transfers.ts
 init_errors();
@@ -14365,7 +16156,7 @@ var Upload = class _Upload extends Emitter {
         }
         this.#error = error;
         this.#set("waiting");
-        await pause2(Math.max(error.retryAfterMs, fullJitter(isLost ? ++failures : failures, this.#access.random)), signal);
+        await pause(Math.max(error.retryAfterMs, fullJitter(isLost ? ++failures : failures, this.#access.random)), signal);
         if (this.#state === "waiting") this.#set("sending");
       }
     }
@@ -14443,7 +16234,7 @@ function attachmentOfJson(text) {
   const unknown = { width: void 0, height: void 0, duration: void 0, waveform: void 0, thumbnail: void 0 };
   return { ...unknown, ...rest, thumbhash: placeholder };
 }
-function pause2(ms, signal) {
+function pause(ms, signal) {
   return new Promise((resolve) => {
     const end2 = () => {
       clearTimeout(timer);
@@ -14460,6 +16251,7 @@ var MediaKeys = class {
   access;
   downloads;
   #key;
+  #isVisitor = false;
   constructor(access) {
     this.access = access;
     this.downloads = new Downloads(access);
@@ -14467,12 +16259,14 @@ var MediaKeys = class {
   /** Returns a key for the current node, the address of its media service, and whether it has a CDN. */
   async get() {
     const base = this.access.base() ?? "";
-    if (this.#key === void 0 || this.#key.base !== base || this.#key.until < Date.now()) {
+    const token = this.#isVisitor ? await this.access.token(false) : void 0;
+    if (this.#key === void 0 || this.#key.base !== base || this.#key.token !== token || this.#key.until < Date.now()) {
       const answer2 = mediaRequest(this.access, "/key", { method: "POST" });
       answer2.catch(() => this.#key = void 0);
-      this.#key = { base, answer: answer2, until: Date.now() + MEDIA_KEY_MS };
+      this.#key = { base, token, answer: answer2, until: Date.now() + MEDIA_KEY_MS };
     }
     const answer = await this.#key.answer;
+    this.#isVisitor = answer.text.startsWith("visitor");
     return { base, key: answer.text, hasCdn: answer.header("folkmoot-cdn") !== null };
   }
 };
@@ -14490,7 +16284,8 @@ var Media = class {
   }
   /**
    * Returns the address of a file for an `img`, `video` or link: `object` or `thumbnail` of an attachment. It is valid
-   * for at least half an hour, and only while this user is a member. An encrypted file is first read as a whole.
+   * for at least half an hour (a visitor's: until the token ends), and only while this user is a member or a watcher.
+   * An encrypted file is first read as a whole.
    */
   async url(object) {
     if (object.includes("#")) return (await Promise.resolve().then(() => (init_files(), files_exports))).addressOf(object, () => this.read(object));
@@ -14580,487 +16375,97 @@ async function keepResponses(store, group, view) {
   });
 }
 
-// src/members.ts
-init_esm();
-init_client_pb();
-init_responses_pb();
-init_ids();
-init_limits();
-
-// src/roster.ts
-init_ids();
-init_limits();
-var ROW_GROUP = 1;
-var ROW_MEMBER = 3;
-var ROW_CURSOR = 4;
-var ROW_DELIVERED = 30;
-var NOWHERE = { seq: 0, quiet: 0 };
-function placeOf(value) {
-  return value === void 0 ? NOWHERE : { seq: Number(value.seq), quiet: Number(value.quiet) };
-}
-var stateOf = (authority) => ({ role: authority?.role ?? 0, mutedUntil: Number(authority?.mutedUntilMs ?? 0), joined: Number(authority?.cursorBase ?? 0) });
-function isBefore(one, other) {
-  return one.seq < other.seq || one.seq === other.seq && one.quiet < other.quiet;
-}
-var Roster = class {
-  cursors = /* @__PURE__ */ new Map();
-  delivered = /* @__PURE__ */ new Map();
-  members = /* @__PURE__ */ new Map();
-  #count;
-  /** The version of the group's row from which `#count` comes. */
-  #countPlace = NOWHERE;
-  #authority = /* @__PURE__ */ new Map();
-  /** Number of members: from the group's row and the later entries. */
-  get count() {
-    return this.#count;
-  }
-  /** Forgets everything, so that earlier versions count again. */
-  clear() {
-    this.cursors.clear();
-    this.delivered.clear();
-    this.members.clear();
-    this.#authority.clear();
-    this.#count = void 0;
-    this.#countPlace = NOWHERE;
-  }
-  /** Takes the row of the group. */
-  group(value) {
-    if (value === void 0) return;
-    const place = placeOf(value);
-    if (this.#count !== void 0 && isBefore(place, this.#countPlace)) return;
-    this.#count = value.memberCount;
-    this.#countPlace = place;
-  }
-  /** Counts an entry with which a member joined or left, unless the group's row already includes it. */
-  #counts(seq, change) {
-    if (this.#count === void 0 || seq <= this.#countPlace.seq) return;
-    this.#count += change;
-    this.#countPlace = { seq, quiet: 0 };
-  }
-  /** Merges a cursor: the greater seq wins. Returns whether the cursor moved. */
-  cursor(user, value) {
-    if (value === void 0) return false;
-    const seq = Number(value.seq);
-    if (seq <= (this.cursors.get(user)?.seq ?? 0)) return false;
-    this.cursors.set(user, { seq, count: Number(value.count), atAll: Number(value.atAll) });
-    return true;
-  }
-  /** Removes the members who have left: those known `before` the member list was read, and not in the list. */
-  gone(before, listed) {
-    for (const [user, member] of before) {
-      if (!listed.has(user) && this.members.get(user) === member) this.members.delete(user);
-    }
-  }
-  /** Merges the row of a member: the later version wins. Returns whether it changed. */
-  member(user, value) {
-    if (value === void 0) return false;
-    const place = placeOf(value.authority);
-    if (isBefore(place, this.#authority.get(user) ?? NOWHERE)) return false;
-    const earlier = value.self?.hlc ? "" : this.members.get(user)?.nick;
-    this.#set(user, place, value.authority?.status === 1 /* MEMBER */ ? { user, nick: value.self?.nick || earlier || "", ...stateOf(value.authority) } : void 0);
-    return true;
-  }
-  /** Applies an entry to the members. Returns whether they changed. */
-  entry(entry) {
-    const known = this.members.get(entry.subject || entry.sender);
-    const user = entry.subject || entry.sender;
-    if (entry.seq <= (this.#authority.get(user) ?? NOWHERE).seq) return false;
-    const place = { seq: entry.seq, quiet: 0 };
-    switch (entry.kind) {
-      case "join":
-        this.#counts(entry.seq, 1);
-        this.#set(user, place, { user, nick: entry.text || entry.nick, role: known?.role ?? 2, mutedUntil: known?.mutedUntil, joined: entry.seq });
-        return true;
-      case "leave":
-      case "ban":
-        if (entry.kind === "leave" || known !== void 0) this.#counts(entry.seq, -1);
-        this.#set(user, place, void 0);
-        return true;
-      case "rename":
-        if (known === void 0) return false;
-        this.members.set(user, { ...known, nick: entry.text });
-        return true;
-      case "mute":
-        if (known === void 0) return false;
-        this.members.set(user, { ...known, mutedUntil: entry.mutedUntil });
-        return true;
-      default:
-        return false;
-    }
-  }
-  /** Takes changed rows. Rows of unknown kinds are ignored. */
-  rows(rows) {
-    const changed3 = { cursors: false, members: false };
-    for (const row of rows) {
-      const kind = row.key[0];
-      if (kind === ROW_GROUP && row.value.case === "group") {
-        this.group(row.value.value);
-        changed3.members = true;
-      } else if (kind === ROW_CURSOR && row.value.case === "cursor" && row.key.length === 17) {
-        changed3.cursors = this.cursor(userIdText(row.key.subarray(1)), row.value.value) || changed3.cursors;
-      } else if (kind === ROW_DELIVERED && row.value.case === "delivered" && row.key.length === 17) {
-        const user = userIdText(row.key.subarray(1));
-        this.delivered.set(user, Math.max(Number(row.value.value.seq), this.delivered.get(user) ?? 0));
-        changed3.cursors = true;
-      } else if (kind === ROW_MEMBER && row.value.case === "member" && row.key.length === 17) {
-        changed3.members = this.member(userIdText(row.key.subarray(1)), row.value.value) || changed3.members;
-      }
-    }
-    return changed3;
-  }
-  #set(user, place, member) {
-    const had = this.members.has(user);
-    this.#authority.set(user, place);
-    if (member === void 0) this.members.delete(user);
-    else if (had || this.members.size < MEMBERS_MAX + (member.role >= 3 /* ADMIN */ ? ADMINS_MAX : 0)) this.members.set(user, member);
-    if (this.#authority.size > MEMBERS_MAX * 2) {
-      const oldest = this.#authority.keys().next().value;
-      if (oldest !== void 0) this.#authority.delete(oldest);
-    }
-  }
-};
-
-// src/members.ts
-var membersOf = (rows) => rows.map(({ user, value }) => ({ user: userIdText(user), nick: value?.self?.nick ?? "", ...stateOf(value?.authority) }));
-var nextOf = (next) => next.length === 0 ? void 0 : next;
-var readersPage = (answer) => ({ members: membersOf(answer.members), next: nextOf(answer.next) });
-function memberPage(answer) {
-  return {
-    members: membersOf(answer.members),
-    next: nextOf(answer.next),
-    counts: new Map(answer.counts.map(({ role, members }) => [role, Number(members)]))
-  };
-}
-async function readMembers(session, group, roster) {
-  const before = new Map(roster.members);
-  const listed = /* @__PURE__ */ new Set([userIdText(session.welcome.user)]);
-  let page = new Uint8Array();
-  for (let read2 = 0; read2 < MEMBERS_MAX; ) {
-    const value = create(GetMembersSchema, { group, page, limit: 500 });
-    const answer = await session.request({ case: "getMembers", value }, "members");
-    for (const { user, value: value2 } of answer.members) {
-      listed.add(userIdText(user));
-      roster.member(userIdText(user), value2);
-    }
-    read2 += Math.max(1, answer.members.length);
-    page = answer.next;
-    if (page.length === 0) return roster.gone(before, listed);
-  }
-}
-async function readRole(session, group, role) {
-  const value = create(GetMembersSchema, { group, order: 1 /* ROLE */, role, limit: ADMINS_MAX });
-  return (await session.request({ case: "getMembers", value }, "members")).members;
-}
-async function findMembers(session, group, wanted) {
-  const { users } = wanted;
-  const value = create(GetMembersSchema, {
-    group,
-    page: wanted.page ?? new Uint8Array(),
-    limit: wanted.limit ?? 100,
-    ...users ? { users: users.map(userIdBytes) } : wanted.role === void 0 ? { order: 2 /* NICK */, prefix: wanted.prefix ?? "" } : { order: 1 /* ROLE */, role: wanted.role }
-  });
-  const page = memberPage(await session.request({ case: "getMembers", value }, "members"));
-  return users ? { ...page, members: page.members.filter(({ user }) => users.includes(user)), next: void 0 } : page;
-}
-async function readReceipts(session, group, seqs2) {
-  const value = create(GetReceiptsSchema, { group, seqs: seqs2.map(BigInt) });
-  const answer = await session.request({ case: "getReceipts", value }, "receipts");
-  const readers = answer.readers.map((number, at) => [seqs2[at] ?? 0, Number(number)]);
-  return { readers: new Map(readers), members: Number(answer.members) };
-}
-async function findReaders(session, group, seq, wanted) {
-  const { unread = false, page = new Uint8Array(), limit = 0 } = wanted;
-  const value = create(GetReadersSchema, { group, seq: BigInt(seq), unread, page, limit });
-  return readersPage(await session.request({ case: "getReaders", value }, "readers"));
-}
-async function findReactors(session, group, seq, { emoji = "", page = new Uint8Array() }) {
-  const value = create(GetReactorsSchema, { group, seq: BigInt(seq), emoji, page });
-  const answer = await session.request({ case: "getReactors", value }, "reactors");
-  const reactors = answer.reactors.map(({ user, emoji: emoji2, choices, shareCents, shareAtMs }) => ({
-    user: userIdText(user),
-    emoji: emoji2,
-    choices,
-    share: shareCents === 0n ? void 0 : { cents: Number(shareCents), time: Number(shareAtMs) }
-  }));
-  return { reactors, next: nextOf(answer.next) };
-}
-
-// src/group.ts
-init_messages();
-
 // src/group_outbox.ts
-init_errors();
-init_ids();
-
-// src/outbox.ts
-init_app_data();
-init_attachments();
-init_backoff();
-init_errors();
 init_ids();
 init_limits();
-var HANDED_OVER = "handed over ";
-function outcome() {
-  let resolve;
-  let reject;
-  const done2 = new Promise((yes, no) => [resolve, reject] = [yes, no]);
-  done2.catch(() => {
-  });
-  return { done: done2, resolve, reject };
-}
-var REFUSED = /* @__PURE__ */ new Set([Code.Muted]);
-var Outbox = class {
-  #hooks;
-  #items = [];
-  /** Number of messages from an earlier visit, which come first. */
-  #restored = 0;
-  /** Messages that failed because the outbox was full. `retry` adds them. */
-  #overflow = /* @__PURE__ */ new WeakSet();
-  #next = 1;
-  #running = false;
-  #closed;
-  #ask;
-  constructor(hooks) {
-    this.#hooks = hooks;
+init_outbox_records();
+var anchorOf = ({ seq, chain }) => ({ seq, chain: hex(chain) });
+var GroupOutbox = class {
+  /** The session whose server has confirmed the timeline. */
+  checkedIn;
+  /** Why the group takes nothing more. */
+  refusal;
+  #id;
+  #outbox;
+  #timeline;
+  #messages;
+  /** `Group` makes it. */
+  constructor(id, outbox, timeline) {
+    this.#id = id;
+    this.#outbox = outbox;
+    this.#timeline = timeline;
   }
-  /** All messages that are not in the timeline yet, oldest first. */
-  get items() {
-    return this.#items;
+  get messages() {
+    if (this.#messages === void 0 || this.refusal !== void 0) this.#messages = this.#outbox.messages(this.#id);
+    return this.#messages;
   }
-  /** Queues a message. It fails at once if the outbox is closed, and with `queue_full` if too many messages are waiting. */
-  add(text, action, mentions, replyTo, thread, extras = NO_EXTRAS, handoverId) {
-    const id = handoverId === void 0 ? hex(randomBytes(8)) : HANDED_OVER + handoverId;
-    const item = {
-      key: this.#next++,
-      text,
-      action,
-      mentions,
-      replyTo,
-      thread,
-      ...extras,
-      state: "sending",
-      id,
-      clientMsgId: void 0,
-      seq: void 0,
-      error: void 0,
-      became: void 0,
-      ...outcome()
-    };
-    if (this.#items.length >= OUTBOX_MAX) {
-      const full = new FolkmootError(LocalCode.QueueFull, "queue_full", `${OUTBOX_MAX} messages are already waiting`, true);
-      this.#fail(item, this.#closed ?? full, false);
-      this.#overflow.add(item);
-      return item;
-    }
-    this.#items.push(item);
-    if (this.#closed === void 0) void this.#hooks.keep(item.id, item);
-    else this.#fail(item, this.#closed, this.#closed.code !== LocalCode.Closed);
-    this.#hooks.changed();
-    this.kick();
-    return item;
+  get mark() {
+    return this.#outbox.markOf(this.#id);
   }
-  /** Takes over a message from an earlier visit, in their order. */
-  restore({ group: _, data = "", error, replyTo, thread, clientMsgId, ...message }) {
-    const refused = error && new FolkmootError(error.code, error.name, error.message, error.temporary);
-    this.#items.splice(this.#restored++, 0, {
-      ...message,
-      key: this.#next++,
-      replyTo,
-      thread,
-      clientMsgId,
-      data: dataFromWire(data),
-      state: refused === void 0 ? "sending" : "failed",
-      seq: void 0,
-      error: refused,
-      became: void 0,
-      ...outcome()
+  send(message, handoverId) {
+    const id = handoverId === void 0 ? void 0 : HANDED_OVER + handoverId;
+    return this.#outbox.add(this.#id, message, { id, refusal: this.refusal });
+  }
+  /** Throws a TypeError if the change names no seq. */
+  add(change, evenIfClosed = false) {
+    if (!Number.isSafeInteger(change.seq) || change.seq < 0) throw new TypeError("a message is named by its seq");
+    const seq = Math.max(change.seq, "root" in change ? change.root : 0);
+    const entry = this.#timeline.entries.find((one) => one.seq >= seq) ?? this.#timeline.entries.at(-1);
+    return this.#outbox.add(this.#id, change, {
+      anchor: entry && anchorOf(entry),
+      checkedIn: this.checkedIn,
+      refusal: evenIfClosed ? void 0 : this.refusal
     });
-    this.#hooks.changed();
-    this.kick();
   }
-  /** Sends a failed message again. */
-  retry(outgoing) {
-    if (this.#items.length < OUTBOX_MAX && this.#overflow.delete(outgoing)) this.#items.push(outgoing);
-    const item = this.#items.find((i) => i.key === outgoing.key);
-    if (item === void 0 || item.state !== "failed" || this.#closed !== void 0) return;
-    const code = item.error?.code ?? 0;
-    if (code >= 300 && code < 500) item.clientMsgId = void 0;
-    item.state = "sending";
-    item.error = item.became = void 0;
-    item.wasAccepted = false;
-    Object.assign(item, outcome());
-    void this.#hooks.keep(item.id, item);
-    this.#hooks.changed();
-    this.kick();
+  /** Does something with a message that this group has returned. */
+  with(action, outgoing) {
+    const item = this.#outbox.of(this.#id).find(({ key }) => key === outgoing.key) ?? outgoing;
+    return item.record?.group === this.#id && this.#outbox[action](item);
   }
-  /** Removes a failed message. */
-  discard(outgoing) {
-    const item = this.#items.find((i) => i.key === outgoing.key && i.state === "failed");
-    if (item !== void 0) this.#remove(item);
+  hurry(isAtOnce) {
+    this.#outbox.hurry(this.#id, isAtOnce);
   }
-  /** Removes a message that waits or has failed. Returns false if a server has confirmed it. */
-  cancel(outgoing) {
-    const item = this.#items.find((i) => i.key === outgoing.key && (i.state === "sending" && !i.wasAccepted || i.state === "failed"));
-    if (item === void 0) return false;
-    if (item.clientMsgId !== void 0) this.#hooks.recall(item.clientMsgId);
-    if (item.state === "sending") this.#fail(item, closedError("the message was cancelled"), false);
-    this.#remove(item);
-    return true;
+  flush() {
+    return this.#outbox.flush(this.#id);
   }
-  /** Sends the accepted messages again, before any new message, to learn their results. */
-  again() {
-    clearTimeout(this.#ask);
-    this.#ask = void 0;
-    for (const item of this.#items) if (item.state === "accepted") item.state = "sending";
-    this.kick();
+  /** Whether a server has confirmed this entry of the timeline. */
+  confirms(session, { seq, chain }) {
+    return this.checkedIn === session && this.#timeline.entries.some((entry) => entry.seq === seq && hex(entry.chain) === chain);
   }
-  /** Takes the result of an accepted message: its seq or an error. */
-  settled(clientMsgId, result2) {
-    const id = clientMsgIdText(clientMsgId);
-    const item = this.#items.find((i) => i.clientMsgId !== void 0 && clientMsgIdText(i.clientMsgId) === id);
-    if (item?.state === "sending") item.became = result2;
-    if (item?.state !== "accepted") return;
-    this.#settle(item, result2);
-    this.#hooks.changed();
+  /** Looks for the user's messages among entries of the timeline. */
+  saw(entries, me) {
+    for (const entry of entries)
+      if (entry.sender === me) this.#outbox.committed(this.#id, entry.clientMsgId, entry.seq, anchorOf(entry));
+    this.#outbox.covered(this.#id);
   }
-  /** Starts to send, if there is a session and something to send. */
-  kick() {
-    if (!this.#running && this.#closed === void 0) void this.#run();
+  /** Shows all that waits in a new view. */
+  fill(view) {
+    view.showUnsent(this.messages);
+    this.#showTexts(view);
+    for (const item of this.#outbox.of(this.#id)) if (item.state === "sending") this.added(item, view);
   }
-  /** Removes a message whose entry is now in the timeline. */
-  seen(clientMsgId, seq) {
-    const id = clientMsgIdText(clientMsgId);
-    const at = this.#items.findIndex((i) => i.clientMsgId !== void 0 && clientMsgIdText(i.clientMsgId) === id);
-    const item = this.#items[at];
-    if (item === void 0) return;
-    this.#commit(item, seq);
-    this.#items.splice(at, 1);
-    this.#hooks.changed();
+  added({ record, done: done2 }, view) {
+    if (record.kind !== "reaction" || view === void 0) return;
+    const end2 = view.expectReaction(record.seq, record.emoji, record.on);
+    done2.then(() => setTimeout(end2, REACTION_ECHO_MS).unref?.(), end2);
   }
-  /** Removes the committed messages up to the seq `tip`: the timeline includes them. */
-  covered(tip) {
-    const left = this.#items.filter((i) => i.state !== "committed" || (i.seq ?? 0) > tip);
-    if (left.length === this.#items.length) return;
-    this.#items = left;
-    this.#hooks.changed();
+  changed({ record: { kind }, wasOffline }, view) {
+    if (kind === "message") {
+      this.#messages = void 0;
+      view?.showUnsent(this.messages);
+    } else if (wasOffline && view !== void 0 && (kind === "edit" || kind === "recall")) this.#showTexts(view);
   }
-  /** Fails the remaining messages. Further ones fail with `why` too. */
-  close(why) {
-    this.#closed = why;
-    clearTimeout(this.#ask);
-    const open = this.#items.filter((item) => item.state === "sending" || item.state === "accepted");
-    for (const item of open) this.#fail(item, why, false);
-    if (open.length > 0) this.#hooks.changed();
-  }
-  #remove(item) {
-    this.#items = this.#items.filter((i) => i !== item);
-    this.#hooks.forget(item.id);
-    this.#hooks.changed();
-  }
-  #accept(item) {
-    if (item.became !== void 0) return this.#settle(item, item.became);
-    item.state = "accepted";
-    item.wasAccepted = true;
-    this.#ask ??= setTimeout(() => this.again(), ACCEPTED_ASK_MS);
-  }
-  #settle(item, result2) {
-    if (typeof result2 === "number") this.#commit(item, result2);
-    else if (result2.code !== Code.RekeyFirst && result2.code !== Code.OldKey) this.#fail(item, result2);
-    else {
-      item.became = void 0;
-      this.again();
+  /** With a connection, the entry arrives in a moment, and programs expect a new text to come with it. */
+  #showTexts(view) {
+    const texts = /* @__PURE__ */ new Map();
+    for (const { record, wasOffline, state } of this.#outbox.of(this.#id)) {
+      if (!wasOffline || state === "failed") continue;
+      if (record.kind === "recall") texts.set(record.seq, null);
+      if (record.kind === "edit" && texts.get(record.seq) !== null) texts.set(record.seq, record.text);
     }
-  }
-  #commit(item, seq) {
-    item.state = "committed";
-    item.error = void 0;
-    item.seq = seq;
-    item.resolve(seq);
-    this.#hooks.forget(item.id);
-  }
-  #fail(item, error, keep = true) {
-    item.state = "failed";
-    item.error = error;
-    item.reject(error);
-    if (keep) void this.#hooks.keep(item.id, item);
-  }
-  async #run() {
-    this.#running = true;
-    let attempt2 = 0;
-    try {
-      for (; ; ) {
-        const item = this.#items.find((i) => i.state === "sending");
-        if (item === void 0 || this.#closed !== void 0) return;
-        if (item.clientMsgId === void 0) {
-          item.clientMsgId = this.#hooks.newId();
-          if (item.clientMsgId === void 0) return;
-          await this.#hooks.keep(item.id, item);
-          if (item.state !== "sending") continue;
-        }
-        try {
-          const sent = await this.#hooks.transmit(item);
-          if (item.state === "sending") {
-            if (sent.accepted) this.#accept(item);
-            else this.#commit(item, Number(sent.seq));
-            if (item.seq === 0) this.#items = this.#items.filter((one) => one !== item);
-          }
-          attempt2 = 0;
-          this.#hooks.changed();
-        } catch (thrown) {
-          if (item.state !== "sending") continue;
-          const error = asError(thrown);
-          if (error.code === LocalCode.Disconnected) return;
-          if (error.name === "earlier_first") this.again();
-          if (canSucceedLater(error) && !REFUSED.has(error.code)) {
-            item.delayedBy = error;
-            this.#hooks.changed();
-            const wait = Math.max(error.retryAfterMs, fullJitter(attempt2++, this.#hooks.random));
-            await new Promise((resolve) => setTimeout(resolve, wait));
-          } else {
-            attempt2 = 0;
-            this.#fail(item, error);
-            this.#hooks.changed();
-          }
-        }
-      }
-    } finally {
-      this.#running = false;
-    }
+    view.expectTexts(texts);
   }
 };
-
-// src/group_outbox.ts
-init_posts();
-function outboxOf(bytes2, options, hooks) {
-  const { store, deferred, random } = options;
-  const group = groupIdText(bytes2);
-  const transmit2 = async (item) => {
-    try {
-      const sent = await hooks.need().request({ case: "send", value: sendOf(bytes2, item) }, "sent");
-      if (!sent.accepted && item.clientMsgId !== void 0)
-        deferred.committed(group, item.clientMsgId, Number(sent.seq));
-      queueMicrotask(() => outbox.covered(hooks.tip()));
-      return sent;
-    } catch (thrown) {
-      const error = asError(thrown);
-      if (hooks.session()?.alive) throw error;
-      throw new FolkmootError(LocalCode.Disconnected, "disconnected", error.message, true);
-    }
-  };
-  const outbox = new Outbox({
-    newId() {
-      const session = hooks.session();
-      return session && newClientMsgId(session.stamp);
-    },
-    transmit: transmit2,
-    changed: hooks.changed,
-    keep: async (id, item) => store?.keepMessage(keptMessageOf(id, group, item)),
-    recall: (clientMsgId) => deferred.recall(group, clientMsgId),
-    forget: (id) => void store?.deleteMessage(id),
-    random
-  });
-  return outbox;
-}
 
 // src/group_own.ts
 init_limits();
@@ -15085,340 +16490,15 @@ async function changeOwn(own, queue, settings, group, change) {
   if (Object.keys(wanted).length > 0) await settings.set(wanted);
 }
 
-// src/group_rows.ts
-init_esm();
-init_client_pb();
+// src/group_live.ts
+init_errors();
+
+// src/group_requests.ts
+init_emitter();
+init_first_session();
 init_ids();
-init_limits();
-var GroupRows = class {
-  #group;
-  #roster;
-  #wantsAllMembers;
-  #hooks;
-  /** At the last activation, the group was too large for its cursors to be read. */
-  #wasLarge = false;
-  /** `Group` makes it. */
-  constructor(group, roster, wantsAllMembers, hooks) {
-    this.#group = group;
-    this.#roster = roster;
-    this.#wantsAllMembers = wantsAllMembers;
-    this.#hooks = hooks;
-  }
-  /**
-   * Reads what an `Opening` does not have. `hasAllEntries`: the timeline continues without a gap, so it shows who has
-   * left. The timeline works without members and cursors, so errors are ignored.
-   */
-  async activated(info, admins, hasAllEntries) {
-    const roster = this.#roster;
-    this.#wasLarge = false;
-    const before = new Map([...roster.members].filter(([, { role }]) => !hasAllEntries || role >= 3 /* ADMIN */));
-    if (info === void 0) await this.info().catch(() => {
-    });
-    else this.#take(info);
-    if (roster.count === void 0) return;
-    const isSmall = roster.count <= SMALL_GROUP;
-    this.#wasLarge = !isSmall;
-    const readAdmins = async () => {
-      const byRole = (role) => readRole(this.#hooks.session(), this.#group, role);
-      const rows = info ? admins : (await Promise.all([4 /* OWNER */, 3 /* ADMIN */].map(byRole))).flat();
-      for (const { user, value } of rows) roster.member(userIdText(user), value);
-      roster.gone(before, new Set([this.#hooks.session().welcome, ...rows].map(({ user }) => userIdText(user))));
-      this.#hooks.membersChanged();
-    };
-    await Promise.allSettled([
-      isSmall || this.#wantsAllMembers ? this.members() : readAdmins(),
-      isSmall && this.cursors([])
-    ]);
-  }
-  /** Reads what applications expect of a small group, once a large one has become small. */
-  readIfShrunk() {
-    if (!this.#wasLarge || (this.#roster.count ?? Infinity) > SMALL_GROUP) return;
-    this.#wasLarge = false;
-    void Promise.allSettled([this.#wantsAllMembers || this.members(), this.cursors([])]);
-  }
-  async info() {
-    const value = create(GetGroupSchema, { group: this.#group });
-    const info = await this.#hooks.session().request({ case: "getGroup", value }, "group");
-    this.#take(info);
-    return info;
-  }
-  async members() {
-    await readMembers(this.#hooks.session(), this.#group, this.#roster);
-    this.#hooks.membersChanged();
-  }
-  async cursors(users) {
-    const value = create(GetCursorsSchema, { group: this.#group, users: users.map(userIdBytes) });
-    const answer = await this.#hooks.session().request({ case: "getCursors", value }, "cursors");
-    let moved2 = this.#roster.rows(answer.delivered).cursors;
-    for (const { user, cursor } of answer.cursors) moved2 = this.#roster.cursor(userIdText(user), cursor) || moved2;
-    if (moved2) this.#hooks.cursorsChanged();
-  }
-  #take(info) {
-    this.#roster.group(info.value);
-    this.#hooks.info(info);
-    this.#hooks.membersChanged();
-  }
-};
-
-// src/group.ts
-init_group_settings();
-
-// src/invites.ts
-init_esm();
-init_invites_pb();
-init_ids();
-init_limits();
-var SECRET_LEN2 = 16;
-function partsOf(text) {
-  const [group = "", secret] = (text.trim().split(/[/#=]/).at(-1) ?? "").split(".");
-  const bytes2 = secret === void 0 ? new Uint8Array() : base32Decode(secret, SECRET_LEN2);
-  if (bytes2 === void 0) throw new TypeError("this is no link into a group");
-  return { group: groupIdBytes(group), secret: bytes2 };
-}
-async function previewGroup(session, link2, media) {
-  const { group, secret } = partsOf(link2);
-  const answer = await session.request({ case: "previewGroup", value: create(PreviewGroupSchema, { group, secret }) }, "groupPreview");
-  const { name, members, approval, member, asked } = answer;
-  const id = groupIdText(group);
-  const url = answer.picture.length === 0 ? void 0 : await media(id).url(objectIdText(answer.picture)).catch(() => void 0);
-  return { group: id, name, members, approval, member, asked, picture: url && `${url}&invite=${base32Encode(secret)}` };
-}
-async function joinBy(session, link2, nick, reason) {
-  const value = create(JoinBySchema, { ...partsOf(link2), nick, reason });
-  const { group, asked } = await session.request({ case: "joinBy", value }, "joined");
-  return { group: groupIdText(group), asked };
-}
-var Invites = class {
-  #group;
-  #session;
-  #changed;
-  /** `Group` makes it. `session` throws while the client is disconnected. */
-  constructor(group, session, changed3) {
-    this.#group = group;
-    this.#session = session;
-    this.#changed = changed3;
-  }
-  /** Makes a link with which users can join. It is safe at the end of a web address. */
-  async link({ uses = 0, validFor = 0, approval = false, accounts = false, accountKind = "", accountUntil = 0 } = {}) {
-    const secret = randomBytes(SECRET_LEN2);
-    await this.#change({ secret, uses, validMs: BigInt(Math.ceil(validFor)), approval, accounts, accountKind, accountUntilMs: BigInt(Math.ceil(accountUntil)) });
-    return this.#text(secret);
-  }
-  /**
-   * Invites a user, who then has 7 days to join. The user finds the invitation in `client.people.contacts`. If the user
-   * has blocked this one, no invitation appears there.
-   */
-  async user(user) {
-    await this.#change({ user: userIdBytes(user) });
-  }
-  /** Withdraws an invitation, so that nobody joins with it any more. Members withdraw their own, and admins all of them. */
-  async withdraw({ link: link2, user }) {
-    const who = link2 === void 0 ? { user: userIdBytes(user ?? "") } : { secret: partsOf(link2).secret };
-    await this.#change({ ...who, withdraw: true });
-  }
-  /** Reads the valid invitations: those of this user, or of all members if this user is an admin. */
-  async list() {
-    const { invites } = await this.#read(new Uint8Array());
-    return invites.map((invite) => this.#invitation(invite));
-  }
-  /** Reads the users who wait for an answer of the admins. Empty if this user is no admin. */
-  async applicants() {
-    const all = [];
-    let page = new Uint8Array();
-    for (let pages = 0; pages < LIST_PAGES; pages++) {
-      const { applicants, next } = await this.#read(page);
-      all.push(...applicants.map(({ user, name, reason, askedMs }) => ({ user: userIdText(user), name, reason, askedAt: Number(askedMs) })));
-      if (next.length === 0) break;
-      page = next;
-    }
-    return all;
-  }
-  /**
-   * Lets a user join who has asked for it, or turns the user down. Changes nothing if another admin has answered already.
-   */
-  async answer(user, add) {
-    const value = create(AnswerApplicantSchema, { group: this.#group, user: userIdBytes(user), add });
-    await this.#session().request({ case: "answerApplicant", value }, "ok");
-    this.#changed();
-  }
-  async #change(change) {
-    const value = create(ChangeInviteSchema, { ...change, group: this.#group });
-    await this.#session().request({ case: "changeInvite", value }, "invites");
-  }
-  #read(page) {
-    const value = create(GetInvitesSchema, { group: this.#group, page });
-    return this.#session().request({ case: "getInvites", value }, "invites");
-  }
-  #text(secret) {
-    return `${groupIdText(this.#group)}.${base32Encode(secret)}`;
-  }
-  #invitation({ secret, user, by, untilMs, uses, used, approval, accounts, accountKind, accountUntilMs }) {
-    return {
-      link: secret.length === 0 ? void 0 : this.#text(secret),
-      user: user.length === 0 ? void 0 : userIdText(user),
-      by: userIdText(by),
-      until: Number(untilMs),
-      uses,
-      used,
-      approval,
-      accounts,
-      ...accountKind !== "" && { accountKind },
-      ...accountUntilMs > 0n && { accountUntil: Number(accountUntilMs) }
-    };
-  }
-};
-
-// src/moderation.ts
-init_esm();
-init_app_data();
-init_attachments();
-init_client_pb();
-init_entry_pb();
-init_ids();
-var Moderation = class {
-  #group;
-  #session;
-  /** `Group` makes it. `session` throws while the client is disconnected. */
-  constructor(group, session) {
-    this.#group = group;
-    this.#session = session;
-  }
-  /** Replaces text, kind, data and link preview of a message of this user. What you leave out, the message no longer has: `group.editText` keeps it. */
-  edit(seq, text, { kind = "", data, preview, mentions, removedMentions, removesMentionOfAll, keptFiles = [] } = {}) {
-    const fallback = text === "" && keptFiles.length > 0;
-    const content = create(ContentSchema, { text: fallback ? inWords(keptFiles) : text, fallback, kind, data: dataToWire(data), ...preview && { preview } });
-    return this.#act(13 /* EDIT */, { target: seq, mentions, removedMentions, removesMentionOfAll, body: toBinary(ContentSchema, content) });
-  }
-  /** Recalls a message of this user. Admins can recall the messages of all members. */
-  recall(seq) {
-    return this.#act(14 /* RECALL */, { target: seq });
-  }
-  /** Gives a member a role below the role of this user. An owner can pass on the ownership, and becomes an admin. */
-  setRole(user, role) {
-    const body = toBinary(RoleBodySchema, create(RoleBodySchema, { role }));
-    return this.#act(8 /* ROLE */, { user, body });
-  }
-  /** Stops a member from sending messages until this time. All members can read a `reason`: at most 300 characters. */
-  mute(user, until, reason = "") {
-    const body = toBinary(MuteBodySchema, create(MuteBodySchema, { untilMs: BigInt(until.getTime()), reason }));
-    return this.#act(9 /* MUTE */, { user, body });
-  }
-  /** Adds a user with this nick, even if the group is closed. */
-  add(user, nick) {
-    const body = toBinary(JoinBodySchema, create(JoinBodySchema, { nick }));
-    return this.#act(3 /* JOIN */, { user, body });
-  }
-  /** Removes a member, who can join again if the group is open. */
-  remove(user) {
-    return this.#act(4 /* LEAVE */, { user });
-  }
-  /** Removes a member, who cannot join again before `until`, or before `unban`. */
-  ban(user, until, reason = "") {
-    const body = toBinary(BanBodySchema, create(BanBodySchema, { untilMs: BigInt(until?.getTime() ?? 0), reason }));
-    return this.#act(10 /* BAN */, { user, body });
-  }
-  /** Ends a ban. The user can join again if the group is open; otherwise an admin can add them. */
-  unban(user) {
-    return this.#act(11 /* UNBAN */, { user });
-  }
-  /** Lists the banned users, one page at a time. A page can be empty even if more pages follow. For admins. */
-  async bans(page = new Uint8Array()) {
-    const value = create(GetMembersSchema, { group: this.#group, page, banned: true });
-    const { members, next } = await this.#session().request({ case: "getMembers", value }, "members");
-    const bans = members.filter(({ value: value2 }) => value2?.authority?.status === 3 /* BANNED */).map(({ user, value: value2 }) => ({ user: userIdText(user), nick: value2?.self?.nick ?? "", until: Number(value2?.authority?.bannedUntilMs) || void 0 }));
-    return { bans, next: next.length === 0 ? void 0 : next };
-  }
-  /** Sets the minimum time between two messages of one member, in milliseconds; 0 disables it. Admins are exempt. */
-  setSlowMode(ms, reason = "") {
-    const body = toBinary(SlowBodySchema, create(SlowBodySchema, { intervalMs: BigInt(ms), reason }));
-    return this.#act(17 /* SLOW */, { body });
-  }
-  /** Closes the group. Nobody can open it again, but members can still read it and leave it. Only the owner can do this. */
-  dissolve() {
-    return this.#act(15 /* DISSOLVE */, {});
-  }
-  #act(kind, what) {
-    return act(this.#session(), this.#group, kind, what);
-  }
-};
-
-// src/opening.ts
-init_limits();
-var PARTS = ["settings", "inbox", "nothingScheduled"];
-var GroupOpening = class {
-  #settings;
-  #threads;
-  #responses;
-  #savesRequests;
-  /** Set while the first attempt to activate the group is under way. */
-  #activation;
-  /** The parts that nothing has changed since the client asked. */
-  #parts = /* @__PURE__ */ new Set();
-  #arrivedAt = -Infinity;
-  /** `Group` makes it. */
-  constructor(settings, threads, responses, savesRequests) {
-    this.#settings = settings;
-    this.#threads = threads;
-    this.#responses = responses;
-    this.#savesRequests = savesRequests;
-  }
-  /** Returns the request. */
-  asking() {
-    this.#parts = new Set(PARTS);
-    this.#arrivedAt = -Infinity;
-    this.#threads.asking();
-    return { profileVersion: this.#settings.asking(), responses: this.#responses.asking(), inbox: true };
-  }
-  /** Lets questions wait until `ended` resolves. */
-  activating(ended) {
-    const activation = ended.then(() => {
-      if (this.#activation === activation) this.#activation = void 0;
-    });
-    this.#activation = activation;
-  }
-  /** The group is active, with its newest entry at `head`. Each part that is missing takes a request. */
-  take(session, head, opening) {
-    this.#arrivedAt = opening === void 0 ? -Infinity : Date.now();
-    if (opening?.hasScheduled) this.outdate("nothingScheduled");
-    this.#responses.attach(session, head, opening);
-    this.#threads.attach(session, opening);
-    if (this.#settings.opened(opening)) return;
-    this.outdate("settings");
-    if (this.#settings.known !== void 0) this.#settings.read(session).catch(() => {
-    });
-  }
-  /** Pushes may be missing from now on. */
-  doubt() {
-    this.#arrivedAt = -Infinity;
-    this.#settings.current = {};
-    this.#responses.forgetOpening();
-  }
-  outdate(part) {
-    this.#parts.delete(part);
-  }
-  /** Undefined: ask a server. A program that reads them again expects a change of which no push has told yet. */
-  async settings() {
-    const isEarly = this.#settings.known === void 0 || this.#activation !== void 0;
-    return isEarly && await this.#has("settings") ? this.#settings.use() : void 0;
-  }
-  /** Whether the user has neither mentions nor threads in the group. False: ask a server. */
-  async hasEmptyInbox() {
-    return await this.#has("inbox") && this.#threads.hasEmptyInbox;
-  }
-  /** True at most once, because no push reports what other devices schedule. */
-  async hasNothingScheduled() {
-    return await this.#has("nothingScheduled") && this.#parts.delete("nothingScheduled");
-  }
-  async #has(part) {
-    if (!this.#savesRequests) return false;
-    await void 0;
-    await this.#activation;
-    return this.#parts.has(part) && Math.abs(Date.now() - this.#arrivedAt) < OPENING_FRESH_MS;
-  }
-};
-
-// src/group.ts
-init_posts();
+init_messages();
+init_own_values();
 
 // src/request_queue.ts
 init_esm();
@@ -15440,14 +16520,6 @@ var RequestQueue = class {
   constructor(group, random) {
     this.#group = group;
     this.#random = random;
-  }
-  /** Resolves when a server has accepted the reaction, or its removal. */
-  async react(seq, emoji, on) {
-    await this.#queue({ case: "reactTo", value: create(ReactToSchema, { group: this.#group, seq: BigInt(seq), emoji, remove: !on }) }, "ok");
-  }
-  /** Resolves when a server has accepted the vote. */
-  async vote(seq, choices) {
-    await this.#queue({ case: "voteIn", value: create(VoteInSchema, { group: this.#group, seq: BigInt(seq), choices: [...choices] }) }, "ok");
   }
   async closePoll(seq) {
     await this.#queue({ case: "endPoll", value: create(EndPollSchema, { group: this.#group, seq: BigInt(seq) }) }, "ok");
@@ -15533,20 +16605,482 @@ var RequestQueue = class {
   }
 };
 
+// src/group_requests.ts
+var GroupRequests = class extends Emitter {
+  id;
+  /** @internal */
+  requestQueue;
+  #bytes;
+  #own;
+  constructor(bytes2, options) {
+    super();
+    this.id = groupIdText(bytes2);
+    this.requestQueue = new RequestQueue(bytes2, options.random);
+    this.#bytes = bytes2;
+    this.#own = options.own;
+  }
+  /** Deletes messages for this user, on all devices. Nobody else notices. Resolves and rejects like `set`. */
+  hide(seqs2) {
+    return hideMessages(this.#own, this.requestQueue, seqs2);
+  }
+  /**
+   * Shows a line of at most 300 characters to one member, and to nobody else, for 30 days. Only admins can do this. `user` is a
+   * user id.
+   */
+  async tell(user, text) {
+    await this.requestQueue.tell(userIdBytes(user), text, newClientMsgId((await whenOpen(this.need())).stamp));
+  }
+  /** Closes a poll for good. Only its author and admins can do this. */
+  async closePoll(seq) {
+    await this.requestQueue.closePoll(seq);
+  }
+  /**
+   * Sends a red packet with money from the account of this user. Resolves with the seq of its message. Rejects with
+   * `too_large` if the account contains less.
+   */
+  async sendPacket(packet) {
+    const { seq } = await this.requestQueue.sendPacket(packet, newClientMsgId((await whenOpen(this.need())).stamp));
+    return Number(seq);
+  }
+  /**
+   * Takes a share out of the red packet of a message. Resolves with its cents, or with undefined if this user came too
+   * late. A second call returns the same share.
+   */
+  async take(seq) {
+    const { cents } = await this.requestQueue.take(seq);
+    return cents === 0n ? void 0 : Number(cents);
+  }
+  /** Lists the members who reacted to a message, voted in its poll or took a share of its red packet, one page at a time. */
+  async reactors(seq, wanted = {}) {
+    return findReactors(this.need(), this.#bytes, seq, wanted);
+  }
+  /**
+   * Reads replies in the thread that begins with the message `root`, without recalled ones. Only messages that are also
+   * in the view have reactions.
+   */
+  async thread(root, wanted = {}) {
+    return readShownReplies(this.need(), this.#bytes, root, wanted, (messages) => {
+      const latest = messages.map((message) => this.loaded(message.seq) ?? message);
+      return latest.filter((message) => !message.recalled && !isHidden2(this.#own.get(this.id), message.seq));
+    });
+  }
+  /** Returns any message of the group, such as a quoted one. It comes from the view or, without reactions, from a server. */
+  async message(seq) {
+    if (isHidden2(this.#own.get(this.id), seq)) return void 0;
+    return this.loaded(seq) ?? (await readMessages(this.need(), this.#bytes, [seq]))[0];
+  }
+  /** Reads a message and up to `reach` entries on each side of it, at most 49, without the entries up to the timeline. */
+  async around(seq, reach = 25) {
+    const seqs2 = Array.from({ length: 2 * reach + 1 }, (_, at) => seq - reach + at).filter((near) => near > 0);
+    const own = this.#own.get(this.id);
+    return (await readMessages(this.need(), this.#bytes, seqs2)).filter((message) => !isHidden2(own, message.seq));
+  }
+  /** Finds the seq of the first entry at or after a time in milliseconds since 1970, or else of the newest one. */
+  async seqAt(time) {
+    return readSeqAt(this.need(), this.#bytes, time);
+  }
+  /** Reads the pinned messages, the latest first. */
+  async pinned() {
+    const { pins } = this.knownSettings ?? await this.settings();
+    if (pins.length === 0) return [];
+    const messages = await readMessages(this.need(), this.#bytes, pins);
+    const own = this.#own.get(this.id);
+    return messages.filter((message) => !message.recalled && !isHidden2(own, message.seq)).reverse();
+  }
+  /** Finds members by the start of their nick, by their role or by their ids, one page at a time. */
+  async findMembers(wanted = {}) {
+    return findMembers(this.need(), this.#bytes, wanted);
+  }
+  /** Counts the members who have read each of these entries, including its sender. At most 100 entries. */
+  async receipts(seqs2) {
+    return readReceipts(this.need(), this.#bytes, seqs2);
+  }
+  /**
+   * Lists the members who have read an entry, one page at a time, in groups of up to 200 members. With `unread`, it
+   * lists the members who can see the entry but have not read it, in groups of up to 10,000 members.
+   */
+  async readers(seq, wanted = {}) {
+    return findReaders(this.need(), this.#bytes, seq, wanted);
+  }
+};
+
+// src/group_live.ts
+init_ids();
+var GroupLive = class extends GroupRequests {
+  #bytes;
+  #host;
+  #wanted = {};
+  /** The session in which the group is active. */
+  #session;
+  /** Undefined until a server has said it. */
+  #watching;
+  #viewers;
+  #counts;
+  #view;
+  #texts;
+  /** The newest seq at the last time when pieces may have been missed. */
+  #missedTo = 0;
+  constructor(bytes2, options) {
+    super(bytes2, options);
+    this.#bytes = bytes2;
+    this.#host = options.host;
+  }
+  /** Whether the user reads the group without being a member. A watcher sends only counts, and has no read position. */
+  get watching() {
+    return this.#watching === true;
+  }
+  /** Number of sessions that have the group open, in all regions; undefined until a server has named it. */
+  get viewers() {
+    return this.#viewers;
+  }
+  /**
+   * Adds to a count that all viewers get as "counts", such as hearts. Call it for each tap: the client sends the sums.
+   * Nothing is stored, and it is lost without a connection or if the server refuses it. A `name` above 64 bytes is an "error" event.
+   */
+  sendCount(name, count = 1) {
+    if (!name || !Number.isInteger(count) || count < 1)
+      throw new TypeError("a count needs a name and a whole number above 0");
+    const report = (error) => this.emit("error", asError(error));
+    Promise.resolve().then(() => (init_requests(), requests_exports)).then(({ CountSender: CountSender2 }) => {
+      this.#counts ??= new CountSender2(this.#bytes, () => this.#session, report);
+      this.#counts.add(name, count);
+    }, report);
+  }
+  /**
+   * Sends at most 1 KiB to the current viewers, who get it as "value". It is not stored, and can be lost or replaced by
+   * this user's next value of that name. With more than 200 members, see `membersSendValues`. You need not await or catch it.
+   */
+  sendValue(name, value) {
+    return ignorable(
+      Promise.resolve().then(() => (init_requests(), requests_exports)).then(
+        ({ sendValue: sendValue2 }) => sendValue2(this.need(), this.#bytes, name, value, this.watching)
+      )
+    );
+  }
+  /** Begins a message whose text grows, after the messages that wait. It waits for a connection, but no store keeps it. */
+  async stream(post = {}, { signal } = {}) {
+    return (await Promise.resolve().then(() => (init_writer(), writer_exports))).streamInGroup(this.#host, this.#bytes, post, this.flush(), signal);
+  }
+  /** Ends a streamed message with its text so far. For its writer, the user whom it answers, and admins. */
+  async stopStream(seq) {
+    await (await Promise.resolve().then(() => (init_requests(), requests_exports))).stopStream(this.need(), this.#bytes, seq);
+  }
+  /** @internal Adds options. */
+  want(options) {
+    this.#wanted = {
+      watch: options.watch || this.#wanted.watch,
+      stayAtEnd: options.stayAtEnd || this.#wanted.stayAtEnd
+    };
+  }
+  /** @internal */
+  get wanted() {
+    return this.#wanted;
+  }
+  /** @internal Whether the user is a watcher, or may turn out to be one. */
+  get mayWatch() {
+    return this.#watching ?? this.#wanted.watch === true;
+  }
+  /** @internal Without arguments: the group is no longer active. */
+  setActive(session, answer) {
+    this.#session = session;
+    if (answer === void 0) return;
+    const before = this.watching;
+    this.#watching = answer.watching;
+    if (before !== answer.watching) this.emit("watching", answer.watching);
+    this.missedPieces(Number(answer.head?.seq ?? 0));
+  }
+  /** @internal */
+  missedPieces(head) {
+    this.#missedTo = head;
+    this.#withTexts((texts) => texts.missed(head));
+  }
+  /** @internal Lets the texts of this view grow. */
+  growIn(view) {
+    this.#view = view;
+    const look = () => this.#withTexts((texts) => texts.look());
+    view.on("change", ([change]) => change?.kind === "streamed" || look());
+    look();
+  }
+  /** @internal */
+  takeSignals({ counts, values, pieces, viewers }) {
+    if (counts.length > 0) this.emit("counts", new Map(counts.map(({ name, count }) => [name, Number(count)])));
+    for (const { sender, name, value } of values) {
+      this.emit("value", { sender: sender.length === 0 ? "" : userIdText(sender), name, value });
+    }
+    if (viewers !== void 0 && Number(viewers) !== this.#viewers) {
+      this.#viewers = Number(viewers);
+      this.emit("viewers", this.#viewers);
+    }
+    for (const piece of pieces) {
+      if (this.#texts === void 0) this.#missedTo = Math.max(this.#missedTo, Number(piece.seq));
+      this.#withTexts((texts) => texts.take(piece));
+    }
+  }
+  #withTexts(use) {
+    const view = this.#view;
+    if (this.#texts === void 0 && view?.messages.some(({ streaming }) => streaming === "writing")) {
+      this.#texts = Promise.resolve().then(() => (init_growing_texts(), growing_texts_exports)).then(
+        ({ GrowingTexts: GrowingTexts2 }) => new GrowingTexts2(this.#bytes, view, () => this.#session, this.#missedTo)
+      );
+    }
+    this.#texts?.then(use, () => {
+      this.#texts = void 0;
+    });
+  }
+};
+
+// src/group_rows.ts
+init_esm();
+init_client_pb();
+init_ids();
+init_limits();
+var GroupRows = class {
+  #group;
+  #roster;
+  #wantsAllMembers;
+  #hooks;
+  /** At the last activation, the group was too large for its cursors to be read. */
+  #wasLarge = false;
+  /** `Group` makes it. */
+  constructor(group, roster, wantsAllMembers, hooks) {
+    this.#group = group;
+    this.#roster = roster;
+    this.#wantsAllMembers = wantsAllMembers;
+    this.#hooks = hooks;
+  }
+  /**
+   * Reads what an `Opening` does not have. `hasAllEntries`: the timeline continues without a gap, so it shows who has
+   * left. The timeline works without members and cursors, so errors are ignored.
+   */
+  async activated(info, admins, hasAllEntries, isWatching) {
+    const roster = this.#roster;
+    this.#wasLarge = false;
+    const before = new Map([...roster.members].filter(([, { role }]) => !hasAllEntries || role >= 3 /* ADMIN */));
+    if (info === void 0) await this.info().catch(() => {
+    });
+    else this.#take(info);
+    if (roster.count === void 0 || isWatching) return;
+    const isSmall = roster.count <= SMALL_GROUP;
+    this.#wasLarge = !isSmall;
+    const readAdmins = async () => {
+      const byRole = (role) => readRole(this.#hooks.session(), this.#group, role);
+      const rows = info ? admins : (await Promise.all([4 /* OWNER */, 3 /* ADMIN */].map(byRole))).flat();
+      for (const { user, value } of rows) roster.member(userIdText(user), value);
+      roster.gone(before, new Set([this.#hooks.session().welcome, ...rows].map(({ user }) => userIdText(user))));
+      this.#hooks.membersChanged();
+    };
+    await Promise.allSettled([
+      isSmall || this.#wantsAllMembers ? this.members() : readAdmins(),
+      isSmall && this.cursors([])
+    ]);
+  }
+  /** Reads what applications expect of a small group, once a large one has become small. */
+  readIfShrunk() {
+    if (!this.#wasLarge || (this.#roster.count ?? Infinity) > SMALL_GROUP) return;
+    this.#wasLarge = false;
+    void Promise.allSettled([this.#wantsAllMembers || this.members(), this.cursors([])]);
+  }
+  async info() {
+    const value = create(GetGroupSchema, { group: this.#group });
+    const info = await this.#hooks.session().request({ case: "getGroup", value }, "group");
+    this.#take(info);
+    return info;
+  }
+  async members() {
+    await readMembers(this.#hooks.session(), this.#group, this.#roster);
+    this.#hooks.membersChanged();
+  }
+  async cursors(users) {
+    const value = create(GetCursorsSchema, { group: this.#group, users: users.map(userIdBytes) });
+    const answer = await this.#hooks.session().request({ case: "getCursors", value }, "cursors");
+    let moved2 = this.#roster.rows(answer.delivered).cursors;
+    for (const { user, cursor } of answer.cursors) moved2 = this.#roster.cursor(userIdText(user), cursor) || moved2;
+    if (moved2) this.#hooks.cursorsChanged();
+  }
+  #take(info) {
+    this.#roster.group(info.value);
+    this.#hooks.info(info);
+    this.#hooks.membersChanged();
+  }
+};
+
+// src/group.ts
+init_group_settings();
+
+// src/moderation.ts
+init_esm();
+init_act();
+init_app_data();
+init_attachments();
+init_client_pb();
+init_entry_pb();
+init_ids();
+var Moderation = class {
+  #group;
+  #session;
+  #outbox;
+  /** `Group` makes it. `session` throws while the client is disconnected. */
+  constructor(group, session, outbox) {
+    this.#outbox = outbox;
+    this.#group = group;
+    this.#session = session;
+  }
+  /** Replaces text, kind, data and link preview of a message of this user. What you leave out, the message no longer has: `group.editText` keeps it. */
+  async edit(seq, text, { kind = "", data, preview, mentions, removedMentions, removesMentionOfAll, keptFiles = [] } = {}) {
+    const fallback = text === "" && keptFiles.length > 0;
+    const content = create(ContentSchema, { text: fallback ? inWords(keptFiles) : text, fallback, kind, data: dataToWire(data), ...preview && { preview } });
+    const options = { mentions, removedMentions, removesMentionOfAll };
+    return this.#outbox.add({ kind: "edit", seq, text, options, body: toBinary(ContentSchema, content) }).done;
+  }
+  /** Recalls a message of this user. Admins can recall the messages of all members. */
+  async recall(seq) {
+    return this.#outbox.add({ kind: "recall", seq }).done;
+  }
+  /** @internal For a task that counts its attempts, and that the user can stop. */
+  recallOnce(seq) {
+    return this.#act(14 /* RECALL */, { target: seq });
+  }
+  /** Gives a member a role below the role of this user. An owner can pass on the ownership, and becomes an admin. */
+  setRole(user, role) {
+    const body = toBinary(RoleBodySchema, create(RoleBodySchema, { role }));
+    return this.#act(8 /* ROLE */, { user, body });
+  }
+  /** Stops a member from sending messages until this time. All members can read a `reason`: at most 300 characters. */
+  mute(user, until, reason = "") {
+    const body = toBinary(MuteBodySchema, create(MuteBodySchema, { untilMs: BigInt(until.getTime()), reason }));
+    return this.#act(9 /* MUTE */, { user, body });
+  }
+  /** Adds a user with this nick, even if the group is closed. */
+  add(user, nick) {
+    const body = toBinary(JoinBodySchema, create(JoinBodySchema, { nick }));
+    return this.#act(3 /* JOIN */, { user, body });
+  }
+  /** Removes a member, who can join again if the group is open. */
+  remove(user) {
+    return this.#act(4 /* LEAVE */, { user });
+  }
+  /** Removes a member, who cannot join again before `until`, or before `unban`. */
+  ban(user, until, reason = "") {
+    const body = toBinary(BanBodySchema, create(BanBodySchema, { untilMs: BigInt(until?.getTime() ?? 0), reason }));
+    return this.#act(10 /* BAN */, { user, body });
+  }
+  /** Ends a ban. The user can join again if the group is open; otherwise an admin can add them. */
+  unban(user) {
+    return this.#act(11 /* UNBAN */, { user });
+  }
+  /** Lists the banned users, one page at a time. A page can be empty even if more pages follow. For admins. */
+  async bans(page = new Uint8Array()) {
+    const value = create(GetMembersSchema, { group: this.#group, page, banned: true });
+    const { members, next } = await this.#session().request({ case: "getMembers", value }, "members");
+    const bans = members.filter(({ value: value2 }) => value2?.authority?.status === 3 /* BANNED */).map(({ user, value: value2 }) => ({ user: userIdText(user), nick: value2?.self?.nick ?? "", until: Number(value2?.authority?.bannedUntilMs) || void 0 }));
+    return { bans, next: next.length === 0 ? void 0 : next };
+  }
+  /** Sets the minimum time between two messages of one member, in milliseconds; 0 disables it. Admins are exempt. */
+  setSlowMode(ms, reason = "") {
+    const body = toBinary(SlowBodySchema, create(SlowBodySchema, { intervalMs: BigInt(ms), reason }));
+    return this.#act(17 /* SLOW */, { body });
+  }
+  /** Closes the group. Nobody can open it again, but members can still read it and leave it. Only the owner can do this. */
+  dissolve() {
+    return this.#act(15 /* DISSOLVE */, {});
+  }
+  #act(kind, what) {
+    return act(this.#session(), this.#group, kind, what);
+  }
+};
+
+// src/opening.ts
+init_limits();
+var PARTS = ["settings", "inbox", "nothingScheduled"];
+var GroupOpening = class {
+  #settings;
+  #threads;
+  #responses;
+  #savesRequests;
+  /** Set while the first attempt to activate the group is under way. */
+  activation;
+  /** The parts that nothing has changed since the client asked. */
+  #parts = /* @__PURE__ */ new Set();
+  #arrivedAt = -Infinity;
+  /** `Group` makes it. */
+  constructor(settings, threads, responses, savesRequests) {
+    this.#settings = settings;
+    this.#threads = threads;
+    this.#responses = responses;
+    this.#savesRequests = savesRequests;
+  }
+  /** Returns the request. */
+  asking() {
+    this.#parts = new Set(PARTS);
+    this.#arrivedAt = -Infinity;
+    this.#threads.asking();
+    return { profileVersion: this.#settings.asking(), responses: this.#responses.asking(), inbox: true };
+  }
+  /** Lets questions wait until `ended` resolves. */
+  activating(ended) {
+    const activation = ended.then(() => {
+      if (this.activation === activation) this.activation = void 0;
+    });
+    this.activation = activation;
+  }
+  /** The group is active, with its newest entry at `head`. Each part that is missing takes a request. */
+  take(session, head, opening, isWatching) {
+    this.#arrivedAt = opening === void 0 ? -Infinity : Date.now();
+    if (opening?.hasScheduled) this.outdate("nothingScheduled");
+    this.#responses.attach(session, head, opening);
+    this.#threads.attach(isWatching ? void 0 : session, opening);
+    if (this.#settings.opened(opening)) return;
+    this.outdate("settings");
+    if (this.#settings.known !== void 0) this.#settings.read(session).catch(() => {
+    });
+  }
+  /** Pushes may be missing from now on. */
+  doubt() {
+    this.#arrivedAt = -Infinity;
+    this.#settings.current = {};
+    this.#responses.forgetOpening();
+  }
+  outdate(part) {
+    this.#parts.delete(part);
+  }
+  /** Undefined: ask a server. A program that reads them again expects a change of which no push has told yet. */
+  async settings() {
+    const isEarly = this.#settings.known === void 0 || this.activation !== void 0;
+    return isEarly && await this.#has("settings") ? this.#settings.use() : void 0;
+  }
+  /** Whether the user has neither mentions nor threads in the group. False: ask a server. */
+  async hasEmptyInbox() {
+    return await this.#has("inbox") && this.#threads.hasEmptyInbox;
+  }
+  /** True at most once, because no push reports what other devices schedule. */
+  async hasNothingScheduled() {
+    return await this.#has("nothingScheduled") && this.#parts.delete("nothingScheduled");
+  }
+  async #has(part) {
+    if (!this.#savesRequests) return false;
+    await void 0;
+    await this.activation;
+    return this.#parts.has(part) && Math.abs(Date.now() - this.#arrivedAt) < OPENING_FRESH_MS;
+  }
+};
+
+// src/group.ts
+init_posts();
+
 // src/read_position.ts
 init_errors();
 var ReadPosition = class {
   /** Whether a server has named the cursor. */
   isKnown = false;
-  #reading;
+  /** Whether a read mark has moved it. */
+  isMarked = false;
+  #outbox;
   #roster;
   #timeline;
   #hooks;
-  /** How often the server has replaced the history. */
-  #histories = 0;
   /** `Group` makes it. */
-  constructor(reading, roster, timeline, hooks) {
-    this.#reading = reading;
+  constructor(outbox, roster, timeline, hooks) {
+    this.#outbox = outbox;
     this.#roster = roster;
     this.#timeline = timeline;
     this.#hooks = hooks;
@@ -15554,166 +17088,55 @@ var ReadPosition = class {
   get cursor() {
     return this.#roster.cursors.get(this.#hooks.me() ?? "");
   }
-  /** Moves the cursor when a server has accepted it. */
+  /** Resolves when a server has accepted this position or a later one. */
   read(seq) {
-    return ignorable(this.#send(seq, false));
+    return ignorable(this.#mark(seq, false));
   }
-  /** Moves the cursor at once, as far as the timeline goes. */
   seen(seq) {
-    void ignorable(this.#send(seq, true));
-    if (this.#hooks.isAway()) this.#reading.sendNow();
-    this.#move(Math.min(seq, this.#timeline.tip));
+    void ignorable(this.#mark(seq, true));
+  }
+  /** Shows the mark that waits, of any tab or an earlier visit, as far as the timeline goes. */
+  showWaiting() {
+    const [mark, me, before] = [this.#outbox.mark, this.#hooks.me(), this.cursor];
+    if (mark === void 0 || me === void 0 || !this.#move(Math.min(mark.record.seq, this.#timeline.tip))) return;
+    const moved2 = this.cursor;
+    mark.done.catch((error) => {
+      if (this.cursor !== moved2 || error.code === LocalCode.Closed && error.message !== OTHER_HISTORY.message) return;
+      if (before === void 0) this.#roster.cursors.delete(me);
+      else this.#roster.cursors.set(me, before);
+      this.#hooks.moved();
+      this.#hooks.refused(me);
+    });
   }
   /** In another history, each seq names another entry. */
   forget() {
-    this.#histories++;
-    this.isKnown = false;
-    this.#reading.discard();
+    this.isKnown = this.isMarked = false;
   }
-  async #send(seq, canWait) {
-    const known = this.cursor?.seq ?? 0;
-    if (seq === 0 || known >= seq && (canWait || this.#reading.unconfirmed < known)) return;
-    const history = this.#histories;
-    await this.#reading.upTo(seq, canWait);
-    if (history === this.#histories) this.#move(seq);
-    this.#hooks.accepted();
+  async #mark(seq, canWait) {
+    if (this.#hooks.mayWatch()) return;
+    let mark = this.#outbox.mark;
+    if (seq > Math.max(this.cursor?.seq ?? 0, this.#outbox.mark?.record.seq ?? 0)) {
+      mark = this.#outbox.add({ kind: "mark", seq, count: this.#entryAt(seq)?.count });
+    }
+    if (mark === void 0 || seq === 0) return;
+    const isAway = this.#hooks.isAway();
+    if (!canWait || isAway) this.#outbox.hurry(canWait);
+    const accepted = () => {
+      this.#move(seq);
+      this.#hooks.accepted();
+    };
+    await mark.done.then(accepted, unlessOtherHistory);
+  }
+  #entryAt(seq) {
+    return this.#timeline.entries.findLast((one) => one.seq <= seq);
   }
   #move(seq) {
-    const [me, entry] = [this.#hooks.me(), this.#timeline.entries.findLast((one) => one.seq <= seq)];
-    if (me && entry && this.#roster.cursor(me, { seq, count: entry.count, atAll: entry.atAll })) this.#hooks.moved();
-  }
-};
-
-// src/reading.ts
-init_esm();
-init_backoff();
-init_errors();
-init_client_pb();
-init_ids();
-init_limits();
-function pending() {
-  let resolve;
-  let reject;
-  const done2 = new Promise((yes, no) => [resolve, reject] = [yes, no]);
-  return { done: done2, resolve, reject };
-}
-var Reading = class {
-  #group;
-  #id;
-  #random;
-  #deferred;
-  /** Takes over the unconfirmed position after `close`. */
-  #left;
-  #session;
-  #seq = 0;
-  #pending;
-  /** The position of the latest request, until it has ended; otherwise 0. */
-  #sent = 0;
-  /** Above 0, the pause is the wait before a repetition, which only `sendNow` ends. */
-  #attempt = 0;
-  #pause;
-  /** The pending position does not wait for the pause. */
-  #isUrgent = false;
-  /** The position that the user is shown although no server has accepted it; otherwise 0. */
-  unconfirmed = 0;
-  #closed;
-  /** `Group` makes it. */
-  constructor(group, random, deferred, left) {
-    this.#group = group;
-    this.#id = groupIdText(group);
-    this.#random = random;
-    this.#deferred = deferred;
-    this.#left = left;
-  }
-  /** Resolves when a server has accepted this position or a later one. Rejects if the server refuses it. */
-  async upTo(seq, canWait) {
-    if (this.#closed !== void 0) throw this.#closed;
-    if (this.#pending === void 0 || seq > this.#seq) this.#deferred.keepMark(this.#id, this.#seq = seq);
-    const { done: done2 } = this.#pending ??= pending();
-    if (canWait) this.unconfirmed = this.#seq;
-    else this.#isUrgent = true;
-    this.#kick();
-    await done2;
-  }
-  /** Sends the position that waits before this call returns, also beside an open request or after a failed one. */
-  sendNow() {
-    this.#isUrgent = this.#pending !== void 0;
-    this.#kick(true);
-  }
-  /** Resolves when the position that waits is accepted or refused. */
-  async flush() {
-    this.sendNow();
-    await this.#pending?.done.catch(() => {
-    });
-  }
-  /** Uses a new session. */
-  attach(session) {
-    this.#session = session;
-    this.#kick();
-  }
-  detach() {
-    this.#session = void 0;
-    this.#pauseFor(0);
-  }
-  /** Gives up the position that waits: in another history, its seq names another entry. */
-  discard() {
-    this.unconfirmed = 0;
-    this.#end();
-  }
-  /** Fails the open request, and all further ones. */
-  close(why) {
-    this.#closed = why;
-    this.#settle(why);
-    this.#handOver();
-  }
-  #handOver() {
-    if (this.#closed === void 0 || this.#sent > 0 || this.unconfirmed === 0) return;
-    this.#left(this.unconfirmed);
-    this.unconfirmed = 0;
-  }
-  /** The position needs no further request, also not after a reload. */
-  #end(error) {
-    this.#deferred.forgetMark(this.#id, this.#seq);
-    this.#settle(error);
-  }
-  #settle(error) {
-    const settled = this.#pending;
-    this.#pending = void 0;
-    this.#isUrgent = false;
-    if (error === void 0) settled?.resolve();
-    else settled?.reject(error);
-  }
-  #pauseFor(ms) {
-    clearTimeout(this.#pause);
-    this.#pause = ms > 0 ? setTimeout(() => this.#pauseFor(0), Math.min(ms, MARK_PAUSE_MAX_MS)) : void 0;
-    this.#kick();
-  }
-  #kick(isAtOnce = false) {
-    const session = this.#session;
-    if (this.#pending === void 0 || !session?.alive || this.#sent === this.#seq) return;
-    const waits = this.#sent > 0 || this.#pause !== void 0 && (!this.#isUrgent || this.#attempt > 0);
-    if (isAtOnce || !waits) void this.#send(session, this.#sent = this.#seq);
-  }
-  async #send(session, seq) {
-    let pauseMs = 0;
-    try {
-      const value = create(MarkReadSchema, { group: this.#group, seq: BigInt(seq) });
-      const answer = await session.request({ case: "markRead", value }, "ok");
-      if ("pauseMs" in answer) pauseMs = answer.pauseMs;
-      this.#attempt = 0;
-      if (this.unconfirmed <= seq) this.unconfirmed = 0;
-      if (this.#seq === seq) this.#end();
-    } catch (thrown) {
-      const error = asError(thrown);
-      if (session.alive && error.temporary) {
-        pauseMs = Math.max(1, error.retryAfterMs, fullJitter(this.#attempt++, this.#random));
-      } else if (session.alive) {
-        this.#end(error);
-      }
-    }
-    if (this.#sent === seq) this.#sent = 0;
-    this.#pauseFor(this.#session === session ? pauseMs : 0);
-    this.#handOver();
+    if (this.#hooks.mayWatch()) return false;
+    const [me, entry] = [this.#hooks.me(), this.#entryAt(seq)];
+    if (!me || !entry || !this.#roster.cursor(me, { seq, count: entry.count, atAll: entry.atAll })) return false;
+    this.isMarked = true;
+    this.#hooks.moved();
+    return true;
   }
 };
 
@@ -15848,7 +17271,7 @@ init_client_pb();
 init_limits();
 
 // src/platform/platform.ts
-function pause3() {
+function pause2() {
   const { scheduler } = globalThis;
   return scheduler?.yield?.() ?? new Promise((resolve) => setTimeout(resolve));
 }
@@ -15877,6 +17300,7 @@ var Sync = class {
   /** The timeline has got its first messages, or the client has given up looking for them. */
   #isFilled = false;
   #broken = 0;
+  #askedToWatch = false;
   /** Pushed entries that wait for the page before them. */
   #ahead = [];
   constructor(group, timeline, hooks) {
@@ -15888,7 +17312,9 @@ var Sync = class {
   resume(withOpening) {
     const point = this.timeline.resume;
     const opening = withOpening ? this.#hooks.opening() : void 0;
+    this.#askedToWatch = this.#hooks.wanted().watch === true;
     return create(ResumeSchema, {
+      watch: this.#askedToWatch,
       group: this.#group,
       seq: BigInt(point?.seq ?? 0),
       chain: point?.chain ?? new Uint8Array(),
@@ -15940,6 +17366,7 @@ var Sync = class {
         const error = asError(thrown);
         activated = void 0;
         if (error.code === LocalCode.Disconnected) return void 0;
+        if (!this.#askedToWatch && this.#hooks.wanted().watch) continue;
         if (!error.temporary && session.alive) return void this.#hooks.refused(error);
         this.#hooks.error(error);
         if (!error.temporary) return void 0;
@@ -15993,18 +17420,19 @@ var Sync = class {
   loadOlder(limit = PAGE) {
     return this.#loadMessages(Math.min(limit, PAGE_MESSAGES), limit, SCANNED_ENTRIES);
   }
-  /** Gives a new timeline its first messages, if its newest entries are mostly edits, recalls and replies. */
+  /** Gives a new timeline its first messages, if its newest entries are mostly events, edits, recalls and replies. */
   async fill() {
     for (let attempt2 = 0; ; attempt2++) {
       while (this.#older !== void 0) await this.#older.catch(() => {
       });
-      const { entries, started, capacity } = this.timeline;
+      const { entries, started, room } = this.timeline;
       if (this.#isFilled || !started) return;
       const session = this.#session;
-      const wanted = PAGE_MESSAGES - entries.filter(fillsPage).length;
-      const most = Math.min(SCANNED_ENTRIES, capacity) - entries.length;
+      const events = Math.min(entries.filter(isEvent).length, PAGE_MESSAGES / 2);
+      const wanted = Math.min(PAGE_MESSAGES - entries.filter(fillsPage).length - events, room);
+      const most = SCANNED_ENTRIES - entries.length;
       try {
-        const hasMore = wanted <= 0 || most <= 0 || await this.#loadMessages(wanted, PAGE, most);
+        const hasMore = wanted <= 0 || most <= 0 || await this.#loadMessages(wanted, Math.min(PAGE, room), most);
         this.#isFilled = (hasMore || this.complete) && this.timeline.started;
         return;
       } catch (thrown) {
@@ -16036,7 +17464,7 @@ var Sync = class {
     if (kept.length > 0 && this.timeline.first === before) {
       try {
         const batch2 = { from: before - kept.length, to: before - 1, entries: kept, proven: true };
-        this.#hooks.prepended(this.timeline.prepend(batch2, await verifyOlder(batch2, pause3)));
+        this.#hooks.prepended(this.timeline.prepend(batch2, await verifyOlder(batch2, pause2)));
         return !this.complete;
       } catch {
       }
@@ -16045,7 +17473,7 @@ var Sync = class {
     if (session === void 0) return false;
     const slice = await this.#history(session, { before, limit, backward: true });
     const batch = batchOf(slice);
-    const verified = await verifyOlder(batch, pause3);
+    const verified = await verifyOlder(batch, pause2);
     if (!this.timeline.started || this.timeline.first !== before) return !this.complete;
     if (slice.gone && slice.entries.length === 0) this.#floor = before - 1;
     if (batch.to !== before - 1) return !this.complete;
@@ -16132,8 +17560,10 @@ var Sync = class {
   }
   /** Fetches the newest page for an empty timeline, otherwise the page after its last entry. */
   async #page(session) {
-    if (this.timeline.started && this.#target - this.timeline.tip > CATCH_UP_ENTRIES) this.#reset();
-    if (!this.timeline.started) {
+    const missing = this.timeline.started ? this.#target - this.timeline.tip : 0;
+    const skips = this.#hooks.wanted().stayAtEnd && missing > FIRST_PAGE;
+    if (!skips && missing > CATCH_UP_ENTRIES) this.#reset();
+    if (skips || !this.timeline.started) {
       if (this.#target === 0) {
         this.timeline.start({ from: 1, to: 0, entries: [] });
         return;
@@ -16142,6 +17572,7 @@ var Sync = class {
       if (this.#session !== session) return;
       const batch2 = batchOf(slice2);
       if (batch2.from < 1 || batch2.to < batch2.from) return;
+      if (this.timeline.started) this.#reset();
       if (slice2.gone) this.#floor = Math.max(this.#floor, batch2.from - 1);
       this.#appended(batch2, this.timeline.start(batch2));
       return;
@@ -16187,7 +17618,6 @@ var Sync = class {
 
 // src/tentative.ts
 init_entry();
-init_errors();
 init_ids();
 init_limits();
 var attempt = (of) => of.clientMsgId.length === 0 ? "" : `${of.sender} ${of.device} ${clientMsgIdText(of.clientMsgId)}`;
@@ -16197,17 +17627,15 @@ var TentativeMessages = class {
   get list() {
     return [...this.#entries.values()].sort((a, b) => a.hlc < b.hlc ? -1 : 1);
   }
-  /** Takes a push, and tells the outbox what has become of the messages of the user `me`. */
-  take(push, me, outbox) {
+  /** Takes a push. */
+  take(push, outgoing) {
     for (const sealed of push.entries) {
       const entry = readEntry(sealed);
-      const isOwn = outbox.items.some(({ clientMsgId }) => clientMsgId && sameBytes(clientMsgId, entry.clientMsgId));
+      const isOwn = outgoing.some(({ clientMsgId }) => clientMsgId && sameBytes(clientMsgId, entry.clientMsgId));
       if (!isOwn && this.#entries.size < TENTATIVE_MAX) this.#entries.set(attempt(entry), entry);
     }
-    for (const { sender, device, clientMsgId, seq, error } of push.settled) {
-      const user = userIdText(sender);
-      this.#entries.delete(attempt({ sender: user, device, clientMsgId }));
-      if (user === me) outbox.settled(clientMsgId, error === void 0 ? Number(seq) : FolkmootError.fromWire(error));
+    for (const { sender, device, clientMsgId } of push.settled) {
+      this.#entries.delete(attempt({ sender: userIdText(sender), device, clientMsgId }));
     }
   }
   /** Returns whether this entry of the log was among them. */
@@ -16230,6 +17658,7 @@ init_thread_marks();
 var Threads = class extends Emitter {
   #group;
   #marks;
+  #outbox;
   /** Returns the newest seq that the timeline has. */
   #tip;
   #states = /* @__PURE__ */ new Map();
@@ -16247,10 +17676,11 @@ var Threads = class extends Emitter {
   /** Set from the request for an `Opening` until the threads change. */
   #forgetMarks;
   /** `Group` makes it. */
-  constructor(group, marks, tip) {
+  constructor(group, marks, outbox, tip) {
     super();
     this.#group = group;
     this.#marks = marks;
+    this.#outbox = outbox;
     this.#tip = tip;
   }
   /** By the seq of their first message: at most 500. From the first use on, they stay up to date. */
@@ -16285,14 +17715,18 @@ var Threads = class extends Emitter {
     if (!Number.isSafeInteger(root) || root < 0 || !Number.isSafeInteger(read2) || read2 < 0) {
       throw new TypeError("a thread and a position in it are seqs of the group");
     }
-    const accepted = this.#marks.add({ group: this.#group, root, read: read2, follow });
-    this.#show();
-    try {
-      await accepted;
+    await this.#outbox.add({ kind: "threadMark", root, seq: read2, follow }, true).done.catch(unlessOtherHistory);
+  }
+  /** @internal Shows a new item of the outbox, from any tab. */
+  marked({ record, done: done2 }) {
+    if (record.kind !== "threadMark") return;
+    const { root, follow } = record;
+    const accepted = () => {
       if (follow !== void 0) this.#states.set(root, { ...this.#stateOf(root), off: !follow });
-    } finally {
       this.#show();
-    }
+    };
+    this.#show();
+    done2.then(accepted, () => this.#show());
   }
   /** @internal Whether the server's latest answer has neither threads nor mentions. */
   get hasEmptyInbox() {
@@ -16335,18 +17769,18 @@ var Threads = class extends Emitter {
     this.#isAsking = true;
     while (this.#isStale && this.#session?.alive) {
       this.#isStale = false;
-      let pause4 = LIST_PAUSE_MS;
+      let pause3 = LIST_PAUSE_MS;
       try {
         const value = create(GetInboxSchema, { groups: [groupIdBytes(this.#group)] });
         const forgetMarks = this.#marks.asking(this.#group);
         const inbox = await this.#session.request({ case: "getInbox", value }, "inbox");
-        if (inbox.unknown.length > 0) [this.#isStale, pause4] = [true, LIST_RETRY_MS];
+        if (inbox.unknown.length > 0) [this.#isStale, pause3] = [true, LIST_RETRY_MS];
         else this.#take(inbox, forgetMarks);
       } catch (thrown) {
         if (asError(thrown).temporary) this.#isStale = true;
-        if (this.#session?.alive) pause4 = LIST_RETRY_MS;
+        if (this.#session?.alive) pause3 = LIST_RETRY_MS;
       }
-      await new Promise((resolve) => setTimeout(resolve, pause4));
+      await new Promise((resolve) => setTimeout(resolve, pause3));
     }
     this.#isAsking = false;
   }
@@ -16414,8 +17848,7 @@ function recalledSeqs(read2, entries) {
 // src/group.ts
 init_timeline();
 init_view();
-var Group = class extends Emitter {
-  id;
+var Group = class extends GroupLive {
   /** Shows which members are online or typing. */
   presence;
   moderation;
@@ -16431,23 +17864,22 @@ var Group = class extends Emitter {
   incoming;
   /** @internal */
   opening;
+  /** @internal */
+  outbox;
   #bytes;
   #timeline;
   #sync;
-  #outbox;
-  #reading;
   #position;
-  #requestQueue;
   #responses;
   #settings;
   #live;
   #unread = new UnreadCount();
   #own;
-  #deferred;
+  #need;
   /** The draft and the notices that the application knows. */
   #draft = "";
   #notices = [];
-  #roster = new Roster();
+  #roster = new Roster(() => this.me);
   #rows;
   #tentative = new TentativeMessages();
   #store;
@@ -16466,30 +17898,31 @@ var Group = class extends Emitter {
   #outside = false;
   /** Use `Folkmoot.group` instead. */
   constructor(bytes2, options, incoming) {
-    super();
+    super(bytes2, options);
     this.incoming = incoming;
-    this.id = groupIdText(bytes2);
     this.#bytes = bytes2;
     this.#store = options.store;
     this.#own = options.own;
-    this.#deferred = options.deferred;
+    this.#need = options.need;
+    this.#timeline = new Timeline(options.maxEntries);
+    this.outbox = new GroupOutbox(this.id, options.outbox, this.#timeline);
     this.#user = options.user;
-    this.#changed = options.changed;
-    this.#advanced = options.advanced;
+    this.#changed = () => this.watching || options.changed();
+    this.#advanced = () => this.watching || options.advanced();
     this.presence = new PresenceWatch(bytes2, options.random, () => this.emit("presence", this.presence.people));
     this.media = new Media(this.id, options.media);
-    const changing = () => (this.opening.outdate("settings"), this.#need());
-    this.moderation = new Moderation(bytes2, changing);
+    const changing = () => (this.opening.outdate("settings"), this.need());
+    this.moderation = new Moderation(bytes2, changing, this.outbox);
     this.invites = new Invites(bytes2, changing, options.changed);
-    this.bots = new Bots(bytes2, () => this.#need(), (path) => new URL(options.media.access.base() ?? "").origin + path);
-    this.#timeline = new Timeline(options.maxEntries);
-    this.threads = new Threads(this.id, options.threadMarks, () => this.#timeline.tip);
+    this.bots = new Bots(bytes2, () => this.need(), (path) => new URL(options.media.access.base() ?? "").origin + path);
+    this.threads = new Threads(this.id, options.threadMarks, this.outbox, () => this.#timeline.tip);
     this.#sync = new Sync(bytes2, this.#timeline, {
       appended: (entries) => this.#appended(entries),
       prepended: (entries) => {
         this.#view?.prepend(entries);
         this.#sync.expire(entries);
         if (this.#view !== void 0) this.#responses.ask(entries[0]?.seq ?? 1, entries.at(-1)?.seq ?? 0);
+        this.outbox.saw(entries, this.me);
         this.emit("older", entries);
       },
       reset: () => {
@@ -16503,9 +17936,10 @@ var Group = class extends Emitter {
       },
       opening: () => isEncrypted(bytes2) ? void 0 : this.opening.asking(),
       activated: options.activated,
+      wanted: () => this.wanted,
       periodChanged: options.changed,
       head: (head) => this.#sawHead(head),
-      keep: (entries) => void this.#store?.keep(this.id, entries),
+      keep: (entries) => void (this.watching || this.#store?.keep(this.id, entries)),
       kept: async (before, limit) => await this.#store?.page(this.id, before, limit) ?? [],
       error: (error) => this.emit("error", error),
       refused: (error) => this.#setLost(error),
@@ -16519,7 +17953,7 @@ var Group = class extends Emitter {
       random: options.random
     });
     this.#rows = new GroupRows(bytes2, this.#roster, !options.saveRequests, {
-      session: () => this.#need(),
+      session: () => this.need(),
       info: ({ me, head }) => {
         if (this.me !== void 0) this.#roster.member(this.me, me);
         this.#settings.saw(me?.self);
@@ -16528,32 +17962,34 @@ var Group = class extends Emitter {
       membersChanged: () => this.emit("members", this.members),
       cursorsChanged: () => this.emit("cursors", this.cursors)
     });
-    this.#reading = new Reading(bytes2, options.random, options.deferred, options.markLeft);
-    this.#position = new ReadPosition(this.#reading, this.#roster, this.#timeline, {
+    this.#position = new ReadPosition(this.outbox, this.#roster, this.#timeline, {
       me: () => this.me,
       moved: () => this.emit("cursors", this.cursors),
       accepted: options.advanced,
-      isAway: options.isAway
+      isAway: options.isAway,
+      mayWatch: () => this.mayWatch,
+      refused: (me) => void this.#rows.cursors([me]).catch(() => {
+      })
     });
-    this.#requestQueue = new RequestQueue(bytes2, options.random);
     this.#responses = new ResponseRequests(bytes2, options.random, this.#timeline, () => this.#view);
-    this.#settings = new Settings(bytes2, { session: () => this.#need(), read: () => this.info(), changed: options.set });
+    this.#settings = new Settings(bytes2, { session: () => this.need(), read: () => this.info(), changed: options.set });
     this.#live = new LiveSettings(bytes2, (settings) => this.emit("settings", settings));
     this.opening = new GroupOpening(this.#live, this.threads, this.#responses, options.saveRequests);
-    this.#outbox = outboxOf(bytes2, options, {
-      session: () => this.#session,
-      need: () => this.#need(),
-      tip: () => this.#timeline.tip,
-      changed: () => {
-        this.#view?.showUnsent(this.#outbox.items);
-        this.emit("outbox", this.#outbox.items);
-      }
-    });
     this.on("cursors", (cursors) => {
       const own = cursors.get(this.me ?? "");
       if (own !== void 0) options.read(own);
     });
     this.on("members", () => this.#rows.readIfShrunk());
+    let tried;
+    const activateAsMember = () => {
+      const joined2 = this.members.get(this.me ?? "")?.joined;
+      if (joined2 === void 0) tried = void 0;
+      if (!this.watching || joined2 === tried || this.#session === void 0) return;
+      tried = joined2;
+      this.attach(this.#session);
+    };
+    this.on("members", activateAsMember);
+    this.on("watching", (watching) => watching ? activateAsMember() : options.changed());
     this.restored = Promise.all([this.#restore(), this.#own.restored]).then(() => {
     });
   }
@@ -16563,14 +17999,14 @@ var Group = class extends Emitter {
       this.#view = new View();
       if (!this.#own.isKnown || this.#own.get(this.id).hidden.length > 0) leaveOutHidden(this.#own, this.id, this.#view);
       this.#view.append(this.#timeline.entries, this.#timeline.first);
-      this.#view.showUnsent(this.#outbox.items);
-      for (const waiting of this.#deferred.reactions(this.id)) this.showReaction(...waiting);
+      this.outbox.fill(this.#view);
       void this.restored.then(() => this.#store && keepResponses(this.#store, this.id, this.view));
       this.#responses.askNewest(this.#head.seq);
+      this.growIn(this.#view);
     }
     return this.#view;
   }
-  /** The loaded part of the log: without gaps, and oldest first. */
+  /** The loaded part of the log, oldest first. It lacks only expired entries, and overwritten edits if there are thousands. */
   get entries() {
     return this.#timeline.entries;
   }
@@ -16591,9 +18027,9 @@ var Group = class extends Emitter {
   get head() {
     return this.#head;
   }
-  /** Messages of this client that are not in the timeline yet, oldest first. */
+  /** Messages of this client and its other tabs that are not in the timeline yet, oldest first. */
   get outgoing() {
-    return this.#outbox.items;
+    return this.outbox.messages;
   }
   /** Messages of other users in this region that are not committed yet, ordered by time. They have no seq. */
   get tentative() {
@@ -16628,12 +18064,13 @@ var Group = class extends Emitter {
     const user = this.#session?.welcome.user;
     return user === void 0 || user.length === 0 ? this.#user() : userIdText(user);
   }
-  /** Seq up to which this user has read on any device; undefined until a server has told it. */
+  /** Seq up to which this user has read on any device; undefined until a server has told it, or a read mark has moved it. */
   get readTo() {
-    return this.#position.isKnown ? this.#position.cursor?.seq ?? 0 : void 0;
+    return this.#position.isKnown || this.#position.isMarked ? this.#position.cursor?.seq ?? 0 : void 0;
   }
   /** Number of unread messages. Unlike `client.conversations`, it counts recalled ones that are older than `entries`. */
   get unread() {
+    if (this.watching) return 0;
     const read2 = Math.max(this.#position.cursor?.count ?? 0, Number(this.#sync.deleted?.count ?? 0));
     return this.#unread.between(read2, this.#head.count, this.entries, this.#own.get(this.id));
   }
@@ -16646,13 +18083,12 @@ var Group = class extends Emitter {
     return this.#own.get(this.id).notices.filter((notice) => notice.until > this.#own.now());
   }
   /**
-   * Queues a message. The messages are sent in the order of the calls. `mentions` are user ids, `replyTo` is the seq of
+   * Queues a message. The messages are sent in the order of the calls, in all tabs. `mentions` are user ids, `replyTo` is the seq of
    * the message that this one answers, and `thread` that of the first message of its thread. If the client has stopped,
    * or too many messages wait, the result has the state `failed`.
    */
   send(text, options = {}) {
-    const { action = false, mentions = [], replyTo, thread, handoverId } = options;
-    return this.#outbox.add(text, action, mentions, replyTo, thread, extrasOf(options), handoverId);
+    return this.outbox.send(newMessageOf(text, options), options.handoverId);
   }
   /** The commands of the bots that serve this group. Sending `/` and the name of one runs it: nobody sees that message. */
   commands() {
@@ -16663,9 +18099,12 @@ var Group = class extends Emitter {
     checkPost(message);
     return this.send(message.text ?? "", message);
   }
-  /** Changes the text of any message of this user, and keeps its kind, data and files. Resolves with the seq of the edit. */
+  /**
+   * Changes the text of any message of this user, and keeps its kind, data and files. It waits for a connection like a message.
+   * Resolves with the seq of the edit, or with that of a later one with the same options, which replaces it while it waits.
+   */
   async editText(seq, text, options = {}) {
-    return editText(this.#need(), this.#bytes, seq, text, options);
+    return this.outbox.add({ kind: "edit", seq, text, options }).done;
   }
   /**
    * Forwards a message with its files to up to 5 groups, but only to one if it was forwarded 5 times before. The copy
@@ -16681,24 +18120,19 @@ var Group = class extends Emitter {
    * Without a connection, that can take long.
    */
   async flush() {
-    await Promise.all([this.#reading.flush(), this.#requestQueue.flush()]);
-    while (this.outgoing.some(({ state }) => state === "sending")) {
-      await new Promise((resolve) => {
-        const stop = this.on("outbox", () => (stop(), resolve()));
-      });
-    }
+    await Promise.all([this.outbox.flush(), this.requestQueue.flush()]);
   }
   /** Sends a failed message again. */
   retry(outgoing) {
-    this.#outbox.retry(outgoing);
+    this.outbox.with("retry", outgoing);
   }
   /** Removes a failed message. */
   discard(outgoing) {
-    this.#outbox.discard(outgoing);
+    this.outbox.with("discard", outgoing);
   }
   /** Removes a message that waits or has failed, and recalls it if an attempt has arrived. Returns false if a server has confirmed it. */
   cancel(outgoing) {
-    return this.#outbox.cancel(outgoing);
+    return this.outbox.with("cancel", outgoing);
   }
   /**
    * Keeps what the user is writing. The other devices get it some seconds after the last change, if it has at most 4 KiB.
@@ -16709,21 +18143,10 @@ var Group = class extends Emitter {
     this.#draft = text;
     this.#own.write(this.id, text);
   }
-  /** Deletes messages for this user, on all devices. Nobody else notices. Resolves and rejects like `react`. */
-  hide(seqs2) {
-    return hideMessages(this.#own, this.#requestQueue, seqs2);
-  }
   /** Deletes all current messages for this user, on all devices. Nobody else notices. */
   async clear() {
     if (this.#head.seq === 0) await this.info();
-    this.#own.take(await this.#requestQueue.keep({ clearTo: BigInt(this.#head.seq) }));
-  }
-  /**
-   * Shows a line of at most 300 characters to one member, and to nobody else, for 30 days. Only admins can do this. `user` is a
-   * user id.
-   */
-  async tell(user, text) {
-    await this.#requestQueue.tell(userIdBytes(user), text, newClientMsgId(this.#need().stamp));
+    this.#own.take(await this.requestQueue.keep({ clearTo: BigInt(this.#head.seq) }));
   }
   /** @internal The user keeps something else about this group. */
   kept(hidden) {
@@ -16736,105 +18159,41 @@ var Group = class extends Emitter {
   }
   /**
    * Adds a reaction of this user to a message, or removes it if `on` is false. Resolves when a server has accepted this,
-   * even if the client has to reconnect first. Rejects after 30 seconds without success. The view shows it at once, and
-   * takes it back if it fails.
+   * however long a connection takes. With a store, it survives a reload. The view shows it at once, and takes it back if it fails.
    */
   async react(seq, emoji, on = true) {
-    await this.showReaction({ seq, emoji, on }, this.#requestQueue.react(seq, emoji, on));
+    await this.outbox.add({ kind: "reaction", seq, emoji, on }).done;
   }
-  /** As `react`, but it waits for a connection however long that takes. With a store, it survives a reload. */
-  queueReaction(seq, emoji, on = true) {
-    return this.#deferred.react(this.id, seq, emoji, on);
-  }
-  /** @internal Shows a reaction that no server has confirmed. Returns `done`. */
-  showReaction({ seq, emoji, on }, done2) {
-    const end2 = this.#view?.expectReaction(seq, emoji, on) ?? (() => {
-    });
-    done2.then(() => setTimeout(end2, REACTION_ECHO_MS).unref?.(), end2);
-    return done2;
+  /** As `react`, but also after `closeGroup`. */
+  async queueReaction(seq, emoji, on = true) {
+    await this.outbox.add({ kind: "reaction", seq, emoji, on }, true).done;
   }
   /**
    * Votes in the poll of a message: `choices` replace the earlier vote of this user, and an empty list withdraws it.
    * Resolves and rejects like `react`.
    */
   async vote(seq, choices) {
-    await this.#requestQueue.vote(seq, choices);
-  }
-  /** Closes a poll for good. Only its author and admins can do this. */
-  async closePoll(seq) {
-    await this.#requestQueue.closePoll(seq);
-  }
-  /**
-   * Sends a red packet with money from the account of this user. Resolves with the seq of its message. Rejects with
-   * `too_large` if the account contains less.
-   */
-  async sendPacket(packet) {
-    const { seq } = await this.#requestQueue.sendPacket(packet, newClientMsgId(this.#need().stamp));
-    return Number(seq);
-  }
-  /**
-   * Takes a share out of the red packet of a message. Resolves with its cents, or with undefined if this user came too
-   * late. A second call returns the same share.
-   */
-  async take(seq) {
-    const { cents } = await this.#requestQueue.take(seq);
-    return cents === 0n ? void 0 : Number(cents);
-  }
-  /** Lists the members who reacted to a message, voted in its poll or took a share of its red packet, one page at a time. */
-  async reactors(seq, wanted = {}) {
-    return findReactors(this.#need(), this.#bytes, seq, wanted);
-  }
-  /**
-   * Reads replies in the thread that begins with the message `root`, without recalled ones. Only messages that are also
-   * in the view have reactions.
-   */
-  async thread(root, wanted = {}) {
-    return readShownReplies(this.#need(), this.#bytes, root, wanted, (messages) => {
-      const latest = messages.map((message) => this.#view?.get(message.seq) ?? message);
-      return latest.filter((message) => !message.recalled && !isHidden2(this.#own.get(this.id), message.seq));
-    });
-  }
-  /** Returns any message of the group, such as a quoted one. It comes from the view or, without reactions, from a server. */
-  async message(seq) {
-    if (isHidden2(this.#own.get(this.id), seq)) return void 0;
-    return this.#view?.get(seq) ?? (await readMessages(this.#need(), this.#bytes, [seq]))[0];
-  }
-  /** Reads a message and up to `reach` entries on each side of it, at most 49, without the entries up to the timeline. */
-  async around(seq, reach = 25) {
-    const seqs2 = Array.from({ length: 2 * reach + 1 }, (_, at) => seq - reach + at).filter((near) => near > 0);
-    const own = this.#own.get(this.id);
-    return (await readMessages(this.#need(), this.#bytes, seqs2)).filter((message) => !isHidden2(own, message.seq));
-  }
-  /** Finds the seq of the first entry at or after a time in milliseconds since 1970, or else of the newest one. */
-  async seqAt(time) {
-    return readSeqAt(this.#need(), this.#bytes, time);
+    await this.outbox.add({ kind: "vote", seq, choices: [...choices] }).done;
   }
   /**
    * Reads the settings that are the same for all members. While the group is open, "settings" reports changes. With
    * `saveRequests`, the first call just after the opening may miss another client's change, which follows as that event.
    */
   async settings() {
-    return await this.opening.settings() ?? this.#live.read(this.#need());
+    if (this.#session === void 0) await whenOpen(this.need());
+    return await this.opening.settings() ?? this.#live.read(this.need());
   }
   /** The settings as this client knows them; undefined before `settings()`. */
   get knownSettings() {
     return this.#live.known;
   }
-  /** Reads the pinned messages, the latest first. */
-  async pinned() {
-    const { pins } = this.knownSettings ?? await this.settings();
-    if (pins.length === 0) return [];
-    const messages = await readMessages(this.#need(), this.#bytes, pins);
-    const own = this.#own.get(this.id);
-    return messages.filter((message) => !message.recalled && !isHidden2(own, message.seq)).reverse();
-  }
-  /** Changes settings of the group. Resolves and rejects like `react`. */
+  /** Changes settings of the group. Resolves when a server has accepted this. Rejects after 30 seconds without success. */
   async set(change) {
-    await this.#refreshSettings(this.#requestQueue.set(changeToWire(change)));
+    await this.#refreshSettings(this.requestQueue.set(changeToWire(change)));
   }
-  /** Replaces your own data of the group: at most 1 KiB as JSON; null removes it. For admins. Resolves and rejects like `react`. */
+  /** Replaces your own data of the group: at most 1 KiB as JSON; null removes it. For admins. Resolves and rejects like `set`. */
   async setData(data) {
-    await this.#refreshSettings(this.#requestQueue.setData(dataToWire(data)));
+    await this.#refreshSettings(this.requestQueue.setData(dataToWire(data)));
   }
   async #refreshSettings(change) {
     await change?.finally(() => this.opening.outdate("settings"));
@@ -16848,29 +18207,29 @@ var Group = class extends Emitter {
    * `folder` has at most 32 characters; an empty one takes the group out of its folder. `unreadFrom` goes with `markedUnread`.
    */
   setOwn(change) {
-    return changeOwn(this.#own, this.#requestQueue, this.#settings, this.id, change);
+    return changeOwn(this.#own, this.requestQueue, this.#settings, this.id, change);
   }
   /** Loads `limit` older entries, and more until 50 are messages outside of threads, at most 5,000. Returns whether there may be more. Rejects with a FolkmootError. */
   loadOlder(limit) {
     return this.complete ? Promise.resolve(false) : this.#sync.loadOlder(limit);
   }
   /**
-   * Marks the entries up to `seq` as read, by default all of the timeline. Resolves when a server has accepted this,
-   * even if the client has to reconnect first. With a store, the mark survives a reload.
+   * Marks the entries up to `seq` as read, by default all of the timeline. `readTo`, `unread` and the conversations change at once.
+   * Resolves when a server has accepted this, even if the client has to reconnect first. With a store, the mark survives a reload.
    */
   markRead(seq = this.tip?.seq ?? 0) {
     return this.#position.read(seq);
   }
   /**
-   * As `markRead`, for a screen that shows new messages. `readTo`, `unread` and the conversations change at once. In a large
-   * group, the server learns it some seconds later, or when the user turns away or the group is closed.
+   * As `markRead`, for a screen that shows new messages. In a large group,
+   * the server learns it some seconds later, or when the user turns away or the group is closed.
    */
   markSeen(seq = this.tip?.seq ?? 0) {
     this.#position.seen(seq);
   }
   /** @internal */
   sendMark() {
-    this.#reading.sendNow();
+    this.outbox.hurry(true);
   }
   /** Reads how far these users have read. Without `users`, it reads the cursors of all members of a small group. */
   async refreshCursors(users = []) {
@@ -16883,28 +18242,20 @@ var Group = class extends Emitter {
     await this.#rows.members();
     return this.#roster.members;
   }
-  /** Finds members by the start of their nick, by their role or by their ids, one page at a time. */
-  async findMembers(wanted = {}) {
-    return findMembers(this.#need(), this.#bytes, wanted);
-  }
-  /** Counts the members who have read each of these entries, including its sender. At most 100 entries. */
-  async receipts(seqs2) {
-    return readReceipts(this.#need(), this.#bytes, seqs2);
-  }
-  /**
-   * Lists the members who have read an entry, one page at a time, in groups of up to 200 members. With `unread`, it
-   * lists the members who can see the entry but have not read it, in groups of up to 10,000 members.
-   */
-  async readers(seq, wanted = {}) {
-    return findReaders(this.#need(), this.#bytes, seq, wanted);
-  }
   /** Reads the name, kind, number of members and home region of the group. */
   info() {
     return this.#rows.info();
   }
-  /** @internal Takes over a message from an earlier visit. */
-  restore(message) {
-    this.#outbox.restore(message);
+  /** @internal */
+  addedToOutbox(item) {
+    this.outbox.added(item, this.#view);
+    this.threads.marked(item);
+    if (item.record.kind === "mark") this.#position.showWaiting();
+  }
+  /** @internal */
+  changedInOutbox(item) {
+    this.outbox.changed(item, this.#view);
+    if (item.record.kind === "message") this.emit("outbox", this.outgoing);
   }
   /** Begins the timeline with the newest entries of the store. */
   async #restore() {
@@ -16960,8 +18311,16 @@ var Group = class extends Emitter {
       isBlocked
     };
   }
+  /** @internal */
+  want(options) {
+    const retries = options.watch && !this.wanted.watch && this.#outside;
+    super.want(options);
+    if (options.stayAtEnd) this.#timeline.limit(STAY_AT_END_ENTRIES);
+    if (retries && this.#session !== void 0) this.attach(this.#session);
+  }
   /** @internal Uses a new session. */
   attach(session, activated) {
+    super.want({ watch: session.welcome.visitor });
     let stop = () => {
     };
     const failed = new Promise((resolve) => stop = this.on("error", resolve));
@@ -16972,28 +18331,27 @@ var Group = class extends Emitter {
     if (this.#stopped) return;
     this.#session = session;
     this.#outside = false;
-    this.#requestQueue.attach(session);
+    this.requestQueue.attach(session);
     this.#tentative.clear();
-    this.#outbox.again();
     const answer = await this.#sync.attach(session, activated);
     if (this.#session !== session) return;
-    this.#reading.attach(session);
+    this.outbox.checkedIn = answer && session;
     this.#outside = answer === void 0;
     if (answer !== void 0) void this.#readState(session, answer, isEncrypted(this.#bytes) ? void 0 : answer.opening);
   }
   /** Reads what the log and the `Opening` do not contain, after the server has activated the group. */
   async #readState(session, answer, opening) {
     const { started } = this.#timeline;
+    this.setActive(session, answer);
     this.#setLost(void 0);
     if (this.#sync.waitsForKeys) this.#changed();
-    this.presence.attach(session);
-    this.opening.take(session, this.#head.seq, opening);
+    if (!answer.watching) this.presence.attach(session);
+    this.opening.take(session, this.#head.seq, opening, answer.watching);
     if (this.me !== void 0) this.#roster.cursor(this.me, answer.cursor);
-    this.#position.isKnown = true;
-    this.markSeen(this.#deferred.waitingMark(this.id));
-    const read2 = this.#rows.activated(opening?.info, opening?.admins ?? [], started);
+    this.#position.isKnown = !answer.watching;
+    this.#position.showWaiting();
+    const read2 = this.#rows.activated(opening?.info, opening?.admins ?? [], started, answer.watching);
     this.emit("cursors", this.#roster.cursors);
-    this.#outbox.kick();
     if (started && this.#computesRow) this.#advanced();
     await read2;
     this.emit("cursors", this.#roster.cursors);
@@ -17005,9 +18363,10 @@ var Group = class extends Emitter {
   /** @internal Stops using the session, which has ended. */
   detach() {
     this.#session = void 0;
+    this.setActive();
     this.opening.doubt();
-    this.#reading.detach();
-    this.#requestQueue.detach();
+    this.outbox.checkedIn = void 0;
+    this.requestQueue.detach();
     this.#responses.detach();
     this.threads.attach(void 0);
     this.presence.detach();
@@ -17019,7 +18378,7 @@ var Group = class extends Emitter {
       case "activated": {
         const answer = body.value;
         this.#sync.activated(answer);
-        if (!answer.resumed && answer.error === void 0 && this.#session !== void 0) void this.#readState(this.#session, answer);
+        if ((!answer.resumed || answer.watching !== this.watching) && answer.error === void 0 && this.#session !== void 0) void this.#readState(this.#session, answer);
         return;
       }
       case "deliver":
@@ -17027,10 +18386,11 @@ var Group = class extends Emitter {
       case "gap":
         this.opening.doubt();
         this.threads.refresh();
+        this.missedPieces(Number(body.value.head?.seq ?? 0));
         void this.#refreshSettings();
         return this.#sync.behind(body.value.head);
       case "bump":
-        if (this.#outside && this.#session !== void 0) return this.attach(this.#session);
+        if ((this.#outside || this.watching) && this.#session !== void 0) return this.attach(this.#session);
         return this.#sync.behind(body.value.head);
       case "rowsChanged": {
         const { rows } = body.value;
@@ -17051,6 +18411,8 @@ var Group = class extends Emitter {
         return this.#computesRow ? this.#advanced() : void 0;
       case "presenceChanged":
         return this.presence.told(body.value);
+      case "signals":
+        return this.takeSignals(body.value);
       case "tentative":
         return this.#tell(body.value);
       case "accessLost":
@@ -17059,25 +18421,28 @@ var Group = class extends Emitter {
   }
   #setLost(why) {
     this.#outside = why !== void 0;
+    if (this.#outside) this.setActive();
     if (why?.code !== this.#lost?.code) this.emit("lost", this.#lost = why);
     if (why !== void 0) this.emit("error", why);
   }
-  /** @internal Stops this group for good. Everything that waits for a session fails with `why`. */
+  /** @internal Stops this group for good. The outbox goes on, and all else that waits for a session fails with `why`. */
   shut(why) {
-    this.#stopped = why;
+    this.#stopped = this.outbox.refusal = why;
     this.sendMark();
     this.detach();
-    this.#reading.close(why);
-    this.#requestQueue.close(why);
-    this.#outbox.close(why);
+    this.requestQueue.close(why);
   }
-  #need() {
-    if (this.#session === void 0) throw this.#stopped ?? disconnected("not connected now");
-    return this.#session;
+  /** @internal */
+  loaded(seq) {
+    return this.#view?.get(seq);
+  }
+  /** @internal */
+  need() {
+    if (this.#stopped !== void 0) throw this.#stopped;
+    return this.#session ?? this.#need();
   }
   #tell(push) {
-    this.#tentative.take(push, this.me, this.#outbox);
-    this.#outbox.covered(this.#timeline.tip);
+    this.#tentative.take(push, this.outgoing);
     this.emit("tentative", this.tentative);
   }
   #appended(entries) {
@@ -17089,7 +18454,6 @@ var Group = class extends Emitter {
       members = this.#roster.entry(entry) || members;
       const own = entry.sender !== "" && entry.sender === this.me;
       if (entry.mentions.includes(this.me ?? "") || entry.answers === this.me) this.opening.outdate("inbox");
-      if (own) this.#outbox.seen(entry.clientMsgId, entry.seq);
       if (entry.header.countable && !entry.header.scheduled && (own || this.#roster.cursors.has(entry.sender))) {
         read2 = this.#roster.cursor(entry.sender, entry) || read2;
       }
@@ -17098,12 +18462,13 @@ var Group = class extends Emitter {
     if (last !== void 0 && last.seq > this.#head.seq) {
       this.#head = { seq: last.seq, count: last.count, atAll: last.atAll };
     }
-    this.#outbox.covered(this.#timeline.tip);
+    this.outbox.saw(entries, this.me);
     const begins = this.#view?.messages.length === 0;
     this.#view?.append(entries, this.#timeline.first);
     this.#sync.expire(entries);
     if (begins) this.#responses.askNewest(this.#head.seq);
     this.threads.appended(entries);
+    this.#position.showWaiting();
     this.#advanced();
     this.emit("entries", entries);
     if (told) this.emit("tentative", this.tentative);
@@ -17118,28 +18483,36 @@ var Group = class extends Emitter {
   }
 };
 
-// src/client.ts
-init_group_lists();
-
 // src/hello.ts
 init_esm();
 init_client_pb();
 init_ids();
 init_inflate();
 init_limits();
-var FEATURES2 = ["rows", "bumps", "bump_lists", "tentative", "chat", "threads", "blanks", "faces", "mark_pauses"];
+var FEATURES2 = [
+  "rows",
+  "bumps",
+  "bump_lists",
+  "tentative",
+  "chat",
+  "threads",
+  "blanks",
+  "faces",
+  "mark_pauses",
+  "signals"
+];
 function resumePoints(open, used) {
   const latest = [...used].filter(({ id }) => !isEncrypted(id)).slice(-HELLO_OPENINGS);
   return [...open].slice(0, HELLO_GROUPS).map((group) => group.resumePoint(latest.includes(group)));
 }
-function helloOf(options, followsEdges, active, fields) {
+function helloOf(options, followsEdges, active2, fields) {
   const { own, contacts, ...rest } = fields;
   const { encryption, client = "folkmoot-web/0.1.0", visit = false } = options;
   return create(HelloSchema, {
     ...rest,
     ...own && { own },
     ...contacts && { contacts },
-    active,
+    active: active2,
     versionMin: VERSION_MIN,
     versionMax: VERSION_MAX,
     features: [
@@ -17157,8 +18530,8 @@ function helloOf(options, followsEdges, active, fields) {
 // src/client.ts
 init_ids();
 init_limits();
-init_link_preview();
 init_moderator_notice();
+init_outbox_records();
 
 // src/own.ts
 init_esm();
@@ -17393,6 +18766,7 @@ init_own_values();
 init_esm();
 init_app_data();
 init_attachments();
+init_first_session();
 init_client_pb();
 init_contacts_pb();
 init_ids();
@@ -17483,7 +18857,7 @@ var People = class {
   }
   /** Uploads a picture, which all users then see as that of this user; null removes it. */
   async setPicture(file) {
-    const picture = file === null ? {} : toWire(await this.#filesOf(this.#session().welcome.user).upload(file).done);
+    const picture = file === null ? {} : toWire(await this.#filesOf((await whenOpen(this.#session())).welcome.user).upload(file).done);
     await this.#session().request({ case: "updateDetails", value: create(UpdateDetailsSchema, { picture }) }, "ok");
   }
   /** Sets the status of this user: a line of at most 140 characters. */
@@ -17722,8 +19096,8 @@ var StoreOwner = class {
   }
   /** Ends the session and throws if the store belongs to another user. */
   check(session) {
-    const { cluster, user } = session.welcome;
-    const owner = { cluster, user: user.length === 0 ? "" : userIdText(user) };
+    const { cluster, user, visitor } = session.welcome;
+    const owner = { cluster, user: user.length === 0 || visitor ? "" : userIdText(user) };
     const known = this.#known;
     if (known === void 0) {
       this.#known = owner;
@@ -17822,7 +19196,9 @@ var Tabs = class _Tabs {
   #inUse = /* @__PURE__ */ new Map();
   #sockets = /* @__PURE__ */ new Map();
   #lead;
+  #isLeaderOlder = false;
   #isClosed = false;
+  #replaced;
   constructor(name, hooks) {
     this.#hooks = hooks;
     this.#channel = new BroadcastChannel(name);
@@ -17844,6 +19220,10 @@ var Tabs = class _Tabs {
   get leads() {
     return this.#lead.leads;
   }
+  /** Whether this tab has to send what waits in the outbox. */
+  get sendsOutbox() {
+    return this.leads || this.#isLeaderOlder;
+  }
   /** Returns whether another tab uses the group through this one. */
   uses(group) {
     return [...this.#others.values()].some(({ groups }) => groups.has(group));
@@ -17854,7 +19234,11 @@ var Tabs = class _Tabs {
   }
   /** The session of this tab began. */
   online() {
-    if (this.leads) this.#tell({ kind: "online" });
+    if (this.leads) this.#tell({ kind: "online", continues: this.#others.size > 0 });
+  }
+  /** Resolves when the leading tab has replaced its session. The groups of this tab are not active in the new one. */
+  replaced() {
+    return new Promise((resolve) => this.#replaced = resolve);
   }
   /** The session of this tab ended. */
   offline() {
@@ -17902,16 +19286,18 @@ var Tabs = class _Tabs {
   }
   #hear(note) {
     if (note.kind === "online") {
+      if (note.continues && this.#hooks.session() !== void 0) return this.#replaced?.();
       this.#end("the leading tab has another session");
       return this.#hooks.connect();
     }
     if (note.kind === "offline") return this.#end("the leading tab is not connected");
+    if (note.kind === "opened") this.#isLeaderOlder = !note.sendsOutbox;
     if (!this.leads) return this.#sockets.get(note.tab)?.hear(note);
     switch (note.kind) {
       case "open":
         if (this.#hooks.session() === void 0) return this.#tell({ kind: "wait", tab: note.tab });
         this.#others.set(note.tab, { groups: /* @__PURE__ */ new Set() });
-        return this.#tell({ kind: "opened", tab: note.tab });
+        return this.#tell({ kind: "opened", tab: note.tab, sendsOutbox: true });
       case "close":
         return this.#gone(note.tab);
       case "frame":
@@ -17934,6 +19320,7 @@ var Tabs = class _Tabs {
     const session = this.#hooks.session();
     const other = this.#others.get(tab);
     if (session === void 0 || other === void 0) return this.#tell({ kind: "close", tab });
+    if (id === 0n && request.case === "sendSignal") return session.sendUnanswered(request);
     const { groups } = other;
     try {
       switch (request.case) {
@@ -18021,27 +19408,59 @@ init_thread_marks();
 
 // src/token.ts
 init_errors();
+init_ids();
 init_limits();
-async function newToken(token) {
-  if (typeof token === "string") return token;
+async function newToken(source) {
+  if (typeof source === "string") return source;
   let timer;
   const late = new Promise((_, reject) => {
     timer = setTimeout(() => reject(deadlineError()), TOKEN_DEADLINE_MS);
   });
   try {
-    return await Promise.race([token(), late]);
-  } catch (thrown) {
-    throw new FolkmootError(LocalCode.Disconnected, "no_token", `cannot get a token: ${asError(thrown).message}`, true);
+    const token = await Promise.race([source(), late]);
+    if (token !== null) return token;
+  } catch (cause) {
+    const message = `cannot get a token: ${asError(cause).message}`;
+    throw new FolkmootError(LocalCode.Disconnected, "no_token", message, true, 0, { cause });
   } finally {
     clearTimeout(timer);
   }
+  throw new FolkmootError(Code.Forbidden, "no_token", "the application gives this user no token", false);
+}
+function expiryOf(token) {
+  try {
+    return JSON.parse(atob((token.split(".")[1] ?? "").replace(/-/g, "+").replace(/_/g, "/"))).exp * 1e3;
+  } catch {
+    return NaN;
+  }
+}
+function laterTokens(session, getToken, random) {
+  const expiry = expiryOf(session.token);
+  const end2 = expiry - hlcMillis(session.stamp) + Date.now();
+  const lead = TOKEN_LEAD_MS * (1 - random() / 2);
+  return async () => {
+    while (session.alive && expiry > 0) {
+      const left = end2 - Date.now();
+      const wait = Math.max(left - lead, left / 2, TOKEN_PAUSE_MS);
+      await session.pause(Math.min(wait, STAY_MS));
+      if (!session.alive || wait > STAY_MS) continue;
+      try {
+        const token = await getToken();
+        if (expiryOf(token) > expiry) return token;
+      } catch (error) {
+        if (!asError(error).temporary) break;
+      }
+    }
+    return new Promise(() => {
+    });
+  };
 }
 
 // src/client.ts
 var SETTLED_MS = 5e3;
 var TOKEN_TRIES = 5;
 var BOT_DEVICE = 0x626f74n;
-var Folkmoot = class _Folkmoot extends Emitter {
+var Folkmoot = class _Folkmoot extends ClientRequests {
   /** Resolves when the client is connected for the first time. Rejects if the server refuses this client. */
   ready;
   /** The best nodes for this client, the best one first, if it finds them by itself (`cluster`). */
@@ -18051,7 +19470,7 @@ var Folkmoot = class _Folkmoot extends Emitter {
   /** Notifications for this device while the user has no session in use. */
   push;
   /** Reports to the moderators, and their notices. */
-  reports = new Reports(() => this.#need());
+  reports = new Reports(() => this.need());
   #options;
   #platform;
   #background;
@@ -18062,18 +19481,21 @@ var Folkmoot = class _Folkmoot extends Emitter {
   /** The open groups, the one that `group` has returned last at the end. */
   #used = /* @__PURE__ */ new Set();
   #streams = /* @__PURE__ */ new Map();
+  #host;
   #kept;
   #faces = new Faces((faces) => this.emit("faces", faces));
-  #threadMarks;
-  #deferred;
+  #threadMarks = new ThreadMarks();
+  #outbox;
+  #first = new FirstSession();
   #gate;
-  /** Resolves when the groups have the unsent messages of earlier visits. */
+  /** Resolves when the outbox has what earlier visits have left. */
   #storeOpened;
   /** @internal */
   addToDraft = (group, text) => this.#kept.addToDraft(group, text);
   #device;
   #owner;
   #tabs;
+  #sharedNews;
   #conversations;
   #session;
   /** The session whose handshake began last. */
@@ -18082,6 +19504,7 @@ var Folkmoot = class _Folkmoot extends Emitter {
   #Socket;
   #state = "connecting";
   #isAway = false;
+  #isVisitor = false;
   #error;
   #media;
   /** Address of the node of the current session. */
@@ -18091,8 +19514,18 @@ var Folkmoot = class _Folkmoot extends Emitter {
   #changedSince = new Uint8Array();
   #wake;
   constructor(options) {
-    super();
+    super(options.random);
     this.#options = options;
+    this.#host = {
+      options,
+      streams: this.#streams,
+      session: () => this.#session,
+      stopped: () => this.#stopped(),
+      isClosed: () => this.#state === "closed",
+      on: (event, listener) => this.on(event, listener),
+      hides: (group, seq) => this.hides(group, seq),
+      report: (error) => this.emit("error", error)
+    };
     this.#owner = new StoreOwner(options.store);
     this.#platform = options.platform ?? browserPlatform;
     setRandomSource(this.#platform.fillRandom.bind(this.#platform));
@@ -18111,24 +19544,23 @@ var Folkmoot = class _Folkmoot extends Emitter {
       hides: (group, seq) => this.hides(group, seq),
       gotKeys: (id, readsAgain) => (this.#groups.get(id)?.gotKeys(readsAgain), this.#conversations?.gotKeys(id, readsAgain))
     });
-    this.people = new People(() => this.#need(), new Contacts(options.store, this.#random), this.#faces, (group) => this.media(group));
-    this.push = new Push(() => this.#need());
+    this.people = new People(() => this.need(), new Contacts(options.store, this.#random), this.#faces, (group) => this.media(group));
+    this.push = new Push(() => this.need());
     this.#kept = new Own(options.store, (group, hidden) => {
       this.#conversations?.kept(group, hidden);
       this.#groups.get(group)?.kept(hidden);
       if (isSelfGroup(group)) this.#showNotices(group);
     }, (body) => this.#gate?.open(body));
-    this.#threadMarks = new ThreadMarks(options.store, this.#random, (group) => {
-      this.#conversations?.touch(group);
-      this.#groups.get(group)?.threads.refresh();
-    });
-    this.#deferred = new Deferred(options.store, {
-      reacted: (reaction, done2) => void this.#groups.get(reaction.group)?.showReaction(reaction, done2),
-      notRecalled: (group, error) => {
-        this.#groups.get(group)?.report(error);
-        this.emit("notRecalled", { group, error });
-      },
-      random: this.#random
+    this.#outbox = outboxOf(options.store, {
+      groups: this.#groups,
+      threadMarks: this.#threadMarks,
+      list: () => this.#conversations,
+      random: this.#random,
+      leads: () => this.#tabs?.sendsOutbox !== false,
+      serves: (group) => this.#gate !== void 0 || !isEncrypted(group),
+      // If the group was open before, the server answered that there is no such group. Ask again.
+      joined: (group) => this.#session && this.#groups.get(group)?.attach(this.#session),
+      emit: (name, event) => this.emit(name, event)
     });
     this.#media = new MediaKeys({
       base: () => this.#session === void 0 || this.#url === void 0 ? void 0 : mediaBase(this.#url),
@@ -18139,7 +19571,7 @@ var Folkmoot = class _Folkmoot extends Emitter {
       flush: async () => {
         await this.#storeOpened;
         const groups = [...this.#groups.values()].map((group) => group.flush());
-        await Promise.all([this.#kept.saveNow(), this.#conversations?.flush(), this.#threadMarks.flush(), this.#deferred.flush(), ...groups]);
+        await Promise.all([this.#kept.saveNow(), this.#conversations?.flush(), ...this.#outbox.groups.map((id) => this.#outbox.flush(id)), ...groups]);
       },
       sleep: () => {
         this.#session?.goodbye();
@@ -18211,6 +19643,10 @@ var Folkmoot = class _Folkmoot extends Emitter {
   get welcome() {
     return this.#session?.welcome;
   }
+  /** Whether the token names groups to watch, and no user. False before the first connection. */
+  get isVisitor() {
+    return this.#isVisitor;
+  }
   /** The conversations of this user, with their last lines and unread counts. */
   get conversations() {
     if (this.#conversations === void 0) {
@@ -18218,7 +19654,7 @@ var Folkmoot = class _Folkmoot extends Emitter {
       const logOf = (id) => this.#groups.get(id)?.openLog((sender) => !isDirect(id) && contacts.get(sender).blocked);
       this.#conversations = new Conversations(() => this.#session, this.#options.store, this.#kept, logOf);
       contacts.on("change", (list) => this.#conversations?.blocked(list.filter(({ blocked }) => blocked).map(({ user }) => user)));
-      for (const group of this.#groups.values()) this.#conversations.outbox(group.id, group.outgoing);
+      fillList(this.#conversations, this.#outbox);
     }
     return this.#conversations;
   }
@@ -18227,7 +19663,7 @@ var Folkmoot = class _Folkmoot extends Emitter {
    * some others of the latest conversations. Call it again when the counts in `conversations` change.
    */
   async inbox() {
-    const session = this.#need();
+    const session = await whenOpen(this.need());
     const [{ readInbox: readInbox2 }] = await Promise.all([Promise.resolve().then(() => (init_inbox(), inbox_exports)), this.conversations.whenLoaded()]);
     const isEmpty = (id) => this.openingOf(id)?.hasEmptyInbox();
     return readInbox2({ session, marks: this.#threadMarks, own: this.#kept, isEmpty }, this.conversations.list);
@@ -18255,26 +19691,17 @@ var Folkmoot = class _Folkmoot extends Emitter {
   }
   async *#incoming(options, only) {
     const { readIncoming: readIncoming2 } = await Promise.resolve().then(() => (init_incoming(), incoming_exports));
-    const host = {
-      options: this.#options,
-      streams: this.#streams,
-      session: () => this.#session,
-      stopped: () => this.#stopped(),
-      isClosed: () => this.#state === "closed",
-      on: (event, listener) => this.on(event, listener),
-      hides: (group, seq) => this.hides(group, seq),
-      report: (error) => this.emit("error", error)
-    };
-    yield* readIncoming2(host, options, only);
+    yield* readIncoming2(this.#host, options, only);
   }
   #showNotices(selfGroup) {
     this.reports.take(this.#kept.get(selfGroup).moderatorNotices ?? [], this.now());
   }
   #streamOf(group) {
+    if (this.#groups.get(group)?.watching) return void 0;
     return this.#streams.get(group) ?? this.#streams.get(void 0);
   }
   /** Opens a group, whose timeline stays up to date until `closeGroup`. Beyond 1,000, it is `lost` until another one closes. */
-  group(id) {
+  group(id, wanted = {}) {
     const bytes2 = groupIdBytes(id);
     let group = this.#groups.get(id);
     if (group === void 0) {
@@ -18286,6 +19713,7 @@ var Folkmoot = class _Folkmoot extends Emitter {
         store,
         own: this.#kept,
         media: this.#media,
+        host: this.#host,
         user: () => this.#owner.user,
         changed: () => this.#conversations?.touch(id),
         advanced: () => this.#conversations?.advance(id),
@@ -18293,25 +19721,26 @@ var Folkmoot = class _Folkmoot extends Emitter {
         set: (own) => this.#conversations?.set(id, own),
         replaced: () => this.#replaced(id),
         threadMarks: this.#threadMarks,
-        deferred: this.#deferred,
+        outbox: this.#outbox,
+        need: () => this.need(),
         activated: (isResumed) => this.#gate?.tell((engine) => engine.activated(id, isResumed)),
-        markLeft: (seq) => void this.#deferred.markRead(id, seq).catch(() => this.#conversations?.dropRead(id)),
         isAway: () => this.#isAway
       }, (options = {}) => this.#incoming(options, id));
       group.on("head", ({ seq }) => this.#streamOf(id)?.heard(id, seq));
+      group.on("watching", () => this.#streamOf(id)?.heard(id));
       const { threads } = group;
       threads.on("change", (followed) => threads.loaded && this.#conversations?.threads(id, followed.values()));
-      group.on("outbox", (outgoing) => this.#conversations?.outbox(id, outgoing));
       const opened2 = group;
       const rings = (entry) => beginsCall(entry) && entry.mentions.includes(opened2.me ?? "");
       group.on("entries", (entries) => entries.filter(rings).forEach(({ time }) => this.emit("called", { group: id, time })));
-      for (const event of ["entries", "older"]) group.on(event, (entries) => this.#deferred.findCancelled(id, opened2.me, entries));
       this.#groups.set(id, group);
+      group.want(wanted);
       if (this.#session !== void 0) group.attach(this.#session);
       const stopped = this.#stopped();
       if (stopped !== void 0) group.shut(stopped);
       this.emit("opened", id);
     }
+    group.want(wanted);
     this.#used.delete(group);
     this.#used.add(group);
     return group;
@@ -18320,11 +19749,11 @@ var Folkmoot = class _Folkmoot extends Emitter {
   #replaced(group) {
     this.#conversations?.replaced(group);
     this.#threadMarks.discard(group);
-    this.#deferred.discard(group);
+    this.#outbox.replaced(group);
     this.#kept.readAgain();
     this.people.contacts.readAgain();
   }
-  /** Closes a group, which then receives no more entries. */
+  /** Closes a group, which then receives no more entries. What waits in the outbox still leaves. */
   closeGroup(id) {
     const group = this.#groups.get(id);
     if (group === void 0) return;
@@ -18332,7 +19761,7 @@ var Folkmoot = class _Folkmoot extends Emitter {
     this.#used.delete(group);
     this.#gate?.tell((engine) => engine.deactivated(id));
     group.shut(closedError("this group was closed"));
-    this.#conversations?.outbox(id, []);
+    this.#outbox.covered(id);
     if (this.#tabs?.uses(id) === true) return;
     void this.#session?.deactivate([groupIdBytes(id)]).then(() => {
       this.#streamOf(id)?.heard(id);
@@ -18345,113 +19774,45 @@ var Folkmoot = class _Folkmoot extends Emitter {
     const closed = activated.filter((a) => a.error === void 0 && !isUsed(groupIdText(a.group)));
     if (closed.length > 0) session.deactivate(closed.map((a) => a.group));
   }
-  /** Creates a group, with this user as its owner, and opens it. */
-  async createGroup(wanted) {
-    const session = this.#need();
-    const value = create(CreateGroupSchema, { ...wanted, clientMsgId: newClientMsgId(session.stamp) });
-    const made = await session.request({ case: "createGroup", value }, "groupCreated");
-    return this.group(groupIdText(made.group));
-  }
-  /** Opens the direct group with another user, and creates it if necessary. `user` is a user id. Two users can have an `encrypted` chat beside their normal one. */
-  async openDirect(user, { threadsApart = false, encrypted: encrypted2 = false } = {}) {
-    const session = this.#need();
-    const value = create(OpenDirectSchema, { peer: userIdBytes(user), threadsApart, encrypted: encrypted2, clientMsgId: newClientMsgId(session.stamp) });
-    const made = await session.request({ case: "openDirect", value }, "groupCreated");
-    return this.group(groupIdText(made.group));
-  }
-  /** Finds the people nearby who typed the same four digits, to enter one group with them. */
-  async meet(digits, place) {
-    const host = { session: () => this.#need(), random: this.#random, open: (group) => this.group(group) };
-    return (await Promise.resolve().then(() => (init_meetings(), meetings_exports))).Meeting.begin(host, digits, place);
-  }
-  /** Joins an open group, and opens it. Existing members can call it too. */
+  /** Joins an open group, and opens it. Existing members can call it too. It waits for a connection like a message. */
   async joinGroup(id, nick) {
-    const session = this.#need();
-    await act(session, groupIdBytes(id), 3 /* JOIN */, { body: toBinary(JoinBodySchema, create(JoinBodySchema, { nick })) });
-    return this.#joined(session, id);
-  }
-  #joined(session, id) {
-    const known = this.#groups.get(id);
-    if (known !== void 0 && session.alive) known.attach(session);
-    return known ?? this.group(id);
-  }
-  /**
-   * Shows a group before this user joins it. `link`: from `group.invites.link`, or an address that ends with it; or the id
-   * of a group that is open, or into which somebody has invited this user. Rejects with `not_found` if the link has ended.
-   */
-  async preview(link2) {
-    return previewGroup(this.#need(), link2, (group) => this.media(group));
+    groupIdBytes(id);
+    await this.#outbox.add(id, { kind: "join", nick }).done;
+    return this.group(id);
   }
   /**
    * Joins a group with a link, and opens it. If its admins decide who joins, this asks them with a reason of at most 200
-   * bytes, and resolves with undefined. Without a nick, this user has the same name as elsewhere.
+   * bytes, and resolves with undefined. Without a nick, this user has the same name as elsewhere. It waits like `joinGroup`.
    */
   async joinBy(link2, nick = "", reason = "") {
-    const session = this.#need();
-    const { group, asked } = await joinBy(session, link2, nick, reason);
-    return asked ? void 0 : this.#joined(session, group);
-  }
-  /** Returns a ZIP archive with the user's profile, contacts, messages and files. It can take minutes. */
-  async exportData() {
-    return (await mediaRequest(this.#media.access, "/export", { method: "GET" })).file;
+    const id = groupIdText(partsOf(link2).group);
+    return await this.#outbox.add(id, { kind: "join", nick, link: link2, reason }).done === ASKED ? void 0 : this.group(id);
   }
   /** Reads files of a group that need not be open, such as its picture. */
   media(group) {
     return new Media(group, this.#media);
   }
-  /** As `group.findMembers`, for a group that need not be open. */
-  async findMembers(group, wanted = {}) {
-    return findMembers(this.#need(), groupIdBytes(group), wanted);
-  }
-  /**
-   * Asks the server to read a page, for `preview` of a post. Undefined if the page has no preview, or the server cannot or
-   * may not reach it. Rejects with `forbidden` if the operator has turned previews off.
-   */
-  async previewLink(url) {
-    return previewOf(await this.request({ case: "previewLink", value: create(PreviewLinkSchema, { url }) }, "linkPreview"));
-  }
-  /** Leaves a group and closes it. */
+  /** Leaves a group, after all that waits in it, and closes it. It waits for a connection like a message. */
   async leaveGroup(id) {
-    await act(this.#need(), groupIdBytes(id), 4 /* LEAVE */);
+    groupIdBytes(id);
+    this.#outbox.hurry(id, true);
+    await this.#outbox.add(id, { kind: "leave" }).done;
     this.closeGroup(id);
   }
-  /** Reads all groups of this user, once. `conversations` stays up to date. */
-  groups() {
-    return readGroups(this);
-  }
-  /**
-   * Finds a page of messages that this user can read, on the server and in the store. `query` has at most 1,000 characters:
-   * words that must all occur, and the filters `from:NAME`, `in:NAME`, `has:media`, `has:file`, `has:link`, `has:poll`,
-   * `before:2026-01-31`, `after:2026-01-31` and `mentions:me`. Without a connection, the page has only the hits of the store.
-   */
-  async search(query, options = {}) {
-    return (await Promise.resolve().then(() => (init_search_pages(), search_pages_exports))).search(this, query, options);
-  }
-  /** Counts the unread messages in all groups of this user, without fetching them. */
-  unreadCounts() {
-    return readUnreadCounts(this);
-  }
-  /** One page of `groups` in the form of the protocol: ids are bytes, and numbers `bigint`. The next page begins at `next` of the answer. */
-  listGroups(page = new Uint8Array(), limit = 100) {
-    return this.request({ case: "listGroups", value: create(ListGroupsSchema, { page, limit }) }, "groups");
-  }
-  /** `unreadCounts` in the form of the protocol: ids are bytes, and numbers `bigint`. */
-  unread() {
-    return readUnread(this);
-  }
-  /** Reads the money of this user for red packets, in cents. Undefined if your application keeps the accounts. */
-  async balance() {
-    const { cents } = await this.request({ case: "getBalance", value: create(GetBalanceSchema) }, "balance");
-    return cents === void 0 ? void 0 : Number(cents);
-  }
   /** Sends any request of the protocol, once. Rejects with a FolkmootError. */
-  request(request, expect) {
-    if (this.#session === void 0) return Promise.reject(this.#stopped() ?? disconnected("not connected now"));
-    return this.#session.request(request, expect);
+  async request(request, expect) {
+    if (request.case === "search" && this.store && this.#error) throw this.#stopped() ?? disconnected("not connected now");
+    return this.need().request(request, expect);
   }
-  #need() {
-    if (this.#session === void 0) throw this.#stopped() ?? disconnected("not connected now");
-    return this.#session;
+  /** @internal */
+  mediaAccess() {
+    return this.#media.access;
+  }
+  /** @internal */
+  need() {
+    const stopped = this.#stopped();
+    if (stopped !== void 0) throw stopped;
+    return this.#session ?? this.#first.standIn();
   }
   /** The reason why this client will never connect again, if there is one. */
   #stopped() {
@@ -18481,15 +19842,19 @@ var Folkmoot = class _Folkmoot extends Emitter {
   reconnectNow() {
     this.#wake?.();
   }
+  /** As `group.flush`, for all that this client has to send. Without a connection, that can take long. */
+  async flush() {
+    await this.#background.flush();
+  }
   /** Disconnects and closes all groups. The client cannot be used again. */
   close() {
     if (this.#state === "closed") return;
     this.#set("closed");
     for (const group of this.#groups.values()) group.shut(closedError());
+    this.#outbox.close(closedError());
+    this.#first.fail(closedError());
     this.#groups.clear();
     this.#used.clear();
-    this.#threadMarks.close(closedError());
-    this.#deferred.close(closedError());
     this.#session?.goodbye();
     this.#session = void 0;
     this.#tabs?.close();
@@ -18512,14 +19877,14 @@ var Folkmoot = class _Folkmoot extends Emitter {
     });
   }
   /** Starts a session over the first carrier that works. Returns undefined if this client was closed or fell asleep meanwhile. */
-  async #open(url, Sockets) {
-    const token = await this.#token();
+  async #open(url, Sockets, knownToken) {
+    const token = knownToken ?? await this.#token();
     await Promise.all([...this.#groups.values(), this.#kept, this.people.contacts].map(({ restored }) => restored));
     let failure;
     for (const Socket of Sockets) {
       if (this.#mayNotConnect()) return void 0;
       const deadline = Sockets.length === 1 ? CONNECT_DEADLINE_MS : CARRIER_DEADLINE_MS;
-      const hooks = { gate: this.#gate, push: (body) => this.#push(body), opening: (session) => this.#opening = session };
+      const hooks = { gate: this.#gate, edges: this.#edges, push: (body) => this.#push(body), opening: (session) => this.#opening = session };
       try {
         const session = await Session.open(Socket, url, () => this.#hello(token), hooks, deadline);
         if (this.#tabs?.leads === false && Socket !== this.#tabs.Socket && this.#state !== "closed") {
@@ -18550,32 +19915,30 @@ var Folkmoot = class _Folkmoot extends Emitter {
     const isBlocked = failures >= this.#edges.count || this.#Socket !== void 0 && this.#Socket !== all[0];
     return isBlocked ? all : all.slice(0, 1);
   }
-  /** Uses a session until it ends, and replaces it when another node is nearer. Returns the last one and why it ended. */
+  /** Uses a session until it ends, and replaces it without an outage where it can. Returns the last one and why it ended. */
   async #serve(session) {
     for (; ; ) {
       this.#begin(session);
-      const next = await Promise.race([session.ended, this.#nearer(session)]);
+      const next = await Promise.race([session.ended, ...this.#replacements(session)]);
       this.#session = void 0;
-      this.#tabs?.offline();
+      if (next instanceof FolkmootError) this.#tabs?.offline();
       for (const group of this.#groups.values()) group.detach();
       this.people.contacts.detach();
       this.#kept.detach();
       if (next instanceof FolkmootError) return [session, next];
-      session.goodbye();
+      if (next !== session) session.goodbye();
       session = next;
     }
   }
-  /** Resolves with a session at a nearer node if there is one. Otherwise it stays pending. */
-  async #nearer(session) {
-    const Socket = this.#Socket;
-    while (session.alive) {
-      const url = await this.#finder.nearer(session, Socket);
-      const next = await this.#open(url, [Socket]).catch(() => void 0);
-      if (next !== void 0 && session.alive) return next;
-      next?.goodbye();
-    }
-    return new Promise(() => {
-    });
+  /** A session at a nearer node, and one with a later token. A tab that follows begins its own again when the leading tab has one. */
+  #replacements(session) {
+    if (this.#tabs?.leads === false) return [this.#tabs.replaced().then(() => session)];
+    const [url, Socket] = [this.#url, this.#Socket];
+    const laterToken = laterTokens(session, () => this.#token(), this.#random);
+    return [
+      session.replacement(async () => this.#open(await this.#finder.nearer(session, Socket), [Socket])),
+      session.replacement(async () => this.#open(url, [Socket], await laterToken()))
+    ];
   }
   async #run() {
     let attempt2 = 0;
@@ -18610,8 +19973,7 @@ var Folkmoot = class _Folkmoot extends Emitter {
         if (!canSucceedLater(error) && !local && !(tokenFault && ++refusals < TOKEN_TRIES)) {
           if (error.name === "wrong_store" && !this.#owner.isConfirmed) {
             this.#kept.undoDrafts();
-            await this.#options.store?.deleteNewMessages();
-            this.#deferred.discardNew(error);
+            await this.#outbox.abandon(error);
           }
           if (this.#state !== "closed") this.#refused(error);
           return;
@@ -18628,12 +19990,11 @@ var Folkmoot = class _Folkmoot extends Emitter {
       await this.#sleep(asked + fullJitter(attempt2++, this.#random));
     }
   }
-  /** Opens the store, and takes over the messages that were not sent before. */
+  /** Opens the store, and takes over what was not sent before. */
   async #openStore() {
     const { store, device, visit } = this.#options;
     if (device === void 0 && store === void 0 && this.#gate) this.#device = await this.#gate.storedDevice() ?? this.#device;
     if (store === void 0) return;
-    store.beginClient();
     await store.open();
     await this.#owner.restore();
     if (device === void 0) this.#device = await store.claimDevice(this.#device);
@@ -18647,36 +20008,33 @@ var Folkmoot = class _Folkmoot extends Emitter {
       });
       if (this.#state === "closed") return this.#tabs.close();
     }
-    await Promise.all([this.#adopt(), this.#threadMarks.restore(), this.#deferred.restore()]);
-  }
-  async #adopt() {
-    for (const message of await this.#options.store?.adopt() ?? []) this.group(message.group).restore(message);
+    await this.#outbox.open();
   }
   #begin(session) {
     const { welcome } = session;
     this.#session = session;
     this.#error = void 0;
+    this.#isVisitor = welcome.visitor;
     this.#reportAway();
     if (welcome.changed !== void 0) this.#changedSince = welcome.changed.changedSince;
     this.#gate?.tell((engine) => engine.attach());
     this.people.attach(session);
     this.#set("online");
     this.emit("welcome", welcome);
-    const active = new Map(welcome.active.map((a) => [groupIdText(a.group), a]));
-    for (const group of this.#groups.values()) group.attach(session, active.get(group.id));
+    const active2 = new Map(welcome.active.map((a) => [groupIdText(a.group), a]));
+    for (const group of this.#groups.values()) group.attach(session, active2.get(group.id));
     this.#dropClosed(session, welcome.active);
     this.#tabs?.online();
     this.#conversations?.refresh();
     this.people.contacts.attach(session);
     this.#kept.attach(session);
     if (welcome.user.length > 0) this.#showNotices(groupIdText(selfGroupBytes(welcome.user)));
-    this.#threadMarks.attach(session);
-    this.#deferred.attach(session);
-    for (const id of this.#deferred.watchedGroups) {
+    this.#outbox.attach(session);
+    for (const id of this.#outbox.watchedGroups) {
       const group = this.group(id);
-      this.#deferred.findCancelled(id, group.me, group.entries);
+      group.outbox.saw(group.entries, group.me);
     }
-    void this.#adopt();
+    this.#first.begin(session);
   }
   #push(body) {
     if (body.case === "bumps") return body.value.bumps.forEach((value) => this.#push({ case: "bump", value }));
@@ -18694,8 +20052,15 @@ var Folkmoot = class _Folkmoot extends Emitter {
     const id = groupIdText(bytes2);
     if (body.case === "accessLost" || body.case === "threadsChanged") this.#conversations?.touch(id);
     this.#streamOf(id)?.pushed(id, body);
+    for (const { sender, clientMsgId, seq, error } of body.case === "tentative" ? body.value.settled : []) {
+      if (userIdText(sender) === this.#owner.user) this.#outbox.settled(id, clientMsgId, error ? FolkmootError.fromWire(error) : Number(seq));
+    }
     const group = this.#groups.get(id);
     if (group !== void 0) return group.push(body);
+    if (this.#tabs !== void 0 && body.case !== "bump" && (!this.#tabs.leads || this.#tabs.uses(id))) {
+      this.#sharedNews ??= Promise.resolve().then(() => (init_shared_news(), shared_news_exports)).then(({ SharedNews: SharedNews2 }) => new SharedNews2(this.conversations, (news) => this.emit("bump", news)));
+      this.#sharedNews.then((news) => news.take(id, body, this.#owner.user), () => (this.#sharedNews = void 0, this.#conversations?.touch(id)));
+    }
     if (body.case === "activated" && this.#session !== void 0) {
       this.#dropClosed(this.#session, [body.value]);
     }
@@ -18712,8 +20077,8 @@ var Folkmoot = class _Folkmoot extends Emitter {
     const error = isFixed ? new FolkmootError(code, name, message + hint, temporary) : refusal;
     this.#fail(error);
     for (const group of this.#groups.values()) group.shut(error);
-    this.#threadMarks.close(error);
-    this.#deferred.close(error);
+    this.#outbox.close(error);
+    this.#first.fail(error);
     this.#set("refused");
   }
   #fail(error) {
@@ -18747,7 +20112,7 @@ init_moderator_notice();
 init_polls();
 init_posts();
 
-// node_modules/@noble/ciphers/utils.js
+// ../../../../base/client-sdk/web/node_modules/@noble/ciphers/utils.js
 function isBytes2(a) {
   return a instanceof Uint8Array || ArrayBuffer.isView(a) && a.constructor.name === "Uint8Array" && "BYTES_PER_ELEMENT" in a && a.BYTES_PER_ELEMENT === 1;
 }
@@ -18854,7 +20219,7 @@ function copyBytes2(bytes2) {
   return res;
 }
 
-// node_modules/@noble/ciphers/_polyval.js
+// ../../../../base/client-sdk/web/node_modules/@noble/ciphers/_polyval.js
 var BLOCK_SIZE = 16;
 var BIG_THRESHOLD = 512;
 var R8 = /* @__PURE__ */ (() => {
@@ -19133,7 +20498,7 @@ function _ghashScratchWipe(wipeLen) {
   W3.fill(0, 0, wipeLen);
 }
 
-// node_modules/@noble/ciphers/aes.js
+// ../../../../base/client-sdk/web/node_modules/@noble/ciphers/aes.js
 var BLOCK_SIZE2 = 16;
 var POLY = 283;
 function validateKeyLength(key) {
@@ -19638,6 +21003,7 @@ init_errors();
 init_entry_pb();
 init_ids();
 init_limits();
+init_outbox_records();
 init_own_values();
 init_search();
 init_view();
@@ -19648,6 +21014,7 @@ init_limits();
 
 // src/store/tables.ts
 var SECRET = "secret ";
+var ALL_TABS = "all";
 var Unusable = class extends Error {
 };
 
@@ -19702,10 +21069,10 @@ var Database = class {
       if (await this.#run(write)) await this.#catchUp();
     });
   }
-  /** Notes a value that this store has read, to write it again if the system deletes the database. */
-  holds(write) {
+  /** Notes a value that this store has read, to write it again if the system deletes the database. `isNewer`: than its own last write. */
+  holds(write, isNewer = false) {
     const { name } = write;
-    if (name !== void 0 && !this.#latest.has(name) && !this.#missing.has(name)) this.#latest.set(name, write);
+    if (name !== void 0 && (isNewer || !this.#latest.has(name) && !this.#missing.has(name))) this.#latest.set(name, write);
   }
   /** Closes the connection after the writes until now. The next operation opens another one. */
   pause() {
@@ -19834,8 +21201,8 @@ var Database = class {
 var DRAFT = "draft ";
 var RESPONSES = "responses ";
 var NOTE = "note ";
-var WAITING2 = { threadMark: "thread mark ", deferred: "deferred ", mark: "read mark " };
-var UNSENT_VALUES = [DRAFT, WAITING2.deferred, `${NOTE}unsent-text `];
+var OLD_CHANGES = ["deferred ", "read mark ", "thread mark "];
+var UNSENT_VALUES = [DRAFT, CHANGE, OLD_CHANGES[0], `${NOTE}unsent-text `];
 var IV2 = 12;
 var KEY_CHECK = new TextEncoder().encode("folkmoot");
 function erased(sealed) {
@@ -19843,9 +21210,9 @@ function erased(sealed) {
   const hash = bodyHash(sealed.salt, sealed.body);
   return create(SealedEntrySchema, { header: sealed.header, bodyHash: hash, chain: sealed.chain });
 }
-var withBytes = (_, value) => Array.isArray(value?.bytes) ? Uint8Array.from(value.bytes) : value;
 var UNSENT = "unsent ";
 async function rememberHandover(db, id) {
+  if (await db.value(id) !== void 0) return;
   const known = (await db.values(HANDED_OVER)).map(([key, bytes2]) => ({ key, number: Number(new TextDecoder().decode(bytes2)) }));
   const next = Math.max(0, ...known.map(({ number }) => number)) + 1;
   await db.setValue(id, new TextEncoder().encode(`${next}`));
@@ -19861,13 +21228,6 @@ var Store = class {
   #key;
   /** The user of this store's client. */
   #owner;
-  /** The last place of the unsent messages that the database had when this store opened it. */
-  #lastOldOrder;
-  #order = 0;
-  /** The places of this tab's unsent messages after `#lastOldOrder`, by id. A new state of a message keeps its place. */
-  #orders = /* @__PURE__ */ new Map();
-  /** The ids of the unsent messages that the current client has written. */
-  #newMessages = /* @__PURE__ */ new Set();
   #kept = 0;
   /** @internal With a `key`, the store seals texts and names. */
   constructor(driver, limits, key) {
@@ -19890,10 +21250,6 @@ var Store = class {
   /** Resolves when the writes until now have ended. */
   get written() {
     return this.#database.written;
-  }
-  /** @internal Notes that the unsent messages until now are those of earlier clients. */
-  beginClient() {
-    this.#newMessages.clear();
   }
   /** @internal Opens the database. */
   open() {
@@ -19925,7 +21281,6 @@ var Store = class {
       await Promise.resolve().then(() => (init_expiry(), expiry_exports)).then(({ expireStore: expireStore2 }) => expireStore2(this, db, (row) => this.#withoutText(row))).catch(() => {
       });
     }
-    this.#lastOldOrder ??= (await db.messages()).reduce((last, row) => Math.max(last, row.order), 0);
   }
   /** The client checks this too, but not if the database failed when it started. */
   async #checkOwner(db) {
@@ -19959,7 +21314,7 @@ var Store = class {
   rememberOwner(owner) {
     return this.#database.write(this.#ownerWrite(this.#owner = owner));
   }
-  /** @internal Keeps entries of a group. If one of them recalls a message, the store deletes its text. */
+  /** @internal Keeps entries of a group. If one of them recalls a message, the store deletes its text. After a gap, it deletes the earlier ones. */
   keep(group, entries) {
     return this.#database.write({ run: (db) => this.#keep(db, group, entries) });
   }
@@ -19968,7 +21323,7 @@ var Store = class {
     if (rows.length === 0) return;
     const [from, to] = [rows[0]?.seq ?? 0, rows.at(-1)?.seq ?? 0];
     const isOther = await this.#isOtherHistory(db, group, from, to, new Map(rows.map(({ seq }, at) => [seq, entries[at]])));
-    if (isOther) await db.deleteEntries(group);
+    if (isOther || await db.lastSeq(group) < from - 1) await db.deleteEntries(group);
     const bySeq = new Map(rows.map((row) => [row.seq, row]));
     const recalls = [...rows, ...await db.changes(group, from, to)].filter((row) => row.recalls);
     for (const target of new Set(recalls.map((row) => row.target ?? 0))) {
@@ -20082,39 +21437,6 @@ var Store = class {
       return drafts;
     }, /* @__PURE__ */ new Map());
   }
-  /** @internal Keeps a change that the server does not have. It replaces that of any tab under this key, or adds to it. */
-  keepWaiting(kind, key, change, addition) {
-    const name = WAITING2[kind] + key;
-    const write = this.#textWrite(name, change);
-    if (addition === void 0) return this.#writeAlone(write);
-    this.#database.recover();
-    let runs = 0;
-    const run = async (db) => {
-      const later = runs++ === 0 && this.problem === void 0 ? addition.added : change;
-      const earlier = await this.#textIn(db, name);
-      await this.#textWrite(name, earlier === void 0 ? later : addition.merge(earlier, later)).run(db);
-    };
-    return this.#writeAlone({ ...write, run });
-  }
-  /** @internal Deletes it, unless another tab has changed it. Without `change`, it deletes that of any tab. */
-  deleteWaiting(kind, key, change) {
-    const name = WAITING2[kind] + key;
-    const deletion = this.#textWrite(name, void 0);
-    const run = async (db) => {
-      if (change === void 0 || this.problem !== void 0 || await this.#textIn(db, name) === change) await deletion.run(db);
-    };
-    return this.#writeAlone({ ...deletion, run });
-  }
-  /** @internal What has become of this tab's change. Undefined: another tab has sent it, or a later one. */
-  async latestWaiting(kind, key, own) {
-    this.#database.recover();
-    await this.written;
-    return this.problem === void 0 ? this.#database.read((db) => this.#textIn(db, WAITING2[kind] + key), own) : own;
-  }
-  /** @internal */
-  waiting(kind) {
-    return this.#heldTexts(WAITING2[kind]);
-  }
   /** @internal Keeps a text under one of the keys of `Notebook`. Undefined deletes it. */
   keepNote(key, text) {
     return this.#keepText(NOTE + key, text);
@@ -20128,20 +21450,61 @@ var Store = class {
       return notes;
     }, /* @__PURE__ */ new Map());
   }
-  /** @internal Keeps a message, or its new state. */
-  keepMessage(message) {
-    if (!this.#orders.has(message.id)) this.#newMessages.add(message.id);
-    return this.#database.write(this.#messageWrite(message));
+  /** @internal Keeps a record of the outbox, or its new state. */
+  keepUnsent(record) {
+    return this.#database.write(this.#unsentWrite(record));
+  }
+  /** @internal Writes a record of another tab again if the system deletes the database. */
+  holdUnsent(record) {
+    this.#database.holds(this.#unsentWrite(record), true);
   }
   /** @internal */
-  deleteMessage(id) {
-    this.#orders.delete(id);
-    this.#newMessages.delete(id);
+  deleteUnsent(id) {
     const run = async (db) => {
       if (id.startsWith(HANDED_OVER)) await rememberHandover(db, id);
-      await db.deleteMessage(id);
+      await (id.startsWith(CHANGE) ? db.setValue(id, void 0) : db.deleteMessage(id));
     };
     return this.#database.write({ name: UNSENT + id, deletes: true, run });
+  }
+  /** @internal Returns the records of the outbox, or the one with this id. With a `problem`, some may be missing. */
+  async unsent(only) {
+    this.#database.recover();
+    if (only === void 0) await this.#takeOverOld();
+    await this.written;
+    return this.#database.read(async (db) => {
+      const messages = (await db.messages(only)).filter(({ tab }) => tab === ALL_TABS).map(async ({ id, group, order, bytes: bytes2 }) => {
+        const kept = decode(await this.#textOf(bytes2));
+        const clientMsgId = kept.clientMsgId && Uint8Array.from(kept.clientMsgId);
+        return Object.assign({ ...NO_EXTRAS, kind: "message", order, version: 0 }, kept, { id, group, clientMsgId });
+      });
+      const changes = (await db.values(only ?? CHANGE)).filter(([key]) => key.startsWith(CHANGE) && key === (only ?? key));
+      return Promise.all([...messages, ...changes.map(async ([, bytes2]) => decode(await this.#textOf(bytes2)))]);
+    }, []);
+  }
+  /** Moves into the outbox what older clients have left. The messages of one that is still open are its own. */
+  async #takeOverOld() {
+    const records = await this.#database.read(async (db) => {
+      if ((await db.messages()).some(({ tab }) => tab !== ALL_TABS)) await db.adopt(ALL_TABS);
+      const tip = async (group) => {
+        const seq = await db.lastSeq(group);
+        const [row] = await db.entries(group, seq, seq);
+        return row && { seq, chain: (await this.#sealedEntry(row)).chain };
+      };
+      const old = (await Promise.all(OLD_CHANGES.map((start) => db.values(start)))).flat();
+      return Promise.all(old.map(async ([key, bytes2]) => {
+        const { recordOf: recordOf2 } = await Promise.resolve().then(() => (init_old_changes(), old_changes_exports));
+        return [key, await recordOf2(key, await this.#textOf(bytes2), tip)];
+      }));
+    }, []);
+    for (const [key, record] of records) {
+      await this.keepUnsent(record);
+      if (this.problem === void 0) await this.#keepText(key, void 0);
+    }
+  }
+  /** @internal Runs `work`, which must not reject, while no other tab does for this name. It does not wait for a frozen tab. */
+  async alone(name, work) {
+    const locks2 = this.channel === void 0 ? void 0 : globalThis.navigator?.locks;
+    await (locks2?.request(`${this.channel} ${name}`, { signal: AbortSignal.timeout(TAB_ANSWER_MS) }, work).catch(work) ?? work());
   }
   /**
    * Whether the message with this `handoverId` is in the outbox of any tab, or has left it. Delete a posted message from
@@ -20150,29 +21513,7 @@ var Store = class {
   async hasTaken(handoverId) {
     const id = HANDED_OVER + handoverId;
     await this.written;
-    return this.#database.read(async (db) => (await db.messages()).some((row) => row.id === id) || await db.value(id) !== void 0, false);
-  }
-  /** @internal Deletes the unsent messages of the current client, also those that it writes meanwhile. */
-  async deleteNewMessages() {
-    do {
-      for (const id of this.#newMessages) void this.deleteMessage(id);
-      await this.written;
-    } while (this.#newMessages.size > 0);
-  }
-  /** @internal Takes over the messages of closed tabs and earlier runs. Returns them in order. */
-  async adopt() {
-    await this.#database.written;
-    const messages = await this.#database.read(async (db) => {
-      const orphans = await db.adopt(this.tab);
-      orphans.sort((a, b) => a.order - b.order);
-      return Promise.all(orphans.map(async ({ id, group, bytes: bytes2 }) => {
-        const kept = JSON.parse(new TextDecoder().decode(await this.#unseal(bytes2)), withBytes);
-        const clientMsgId = kept.clientMsgId && Uint8Array.from(kept.clientMsgId);
-        return { ...NO_EXTRAS, ...kept, id, group, clientMsgId };
-      }));
-    }, []);
-    for (const message of messages) this.#database.holds(this.#messageWrite(message));
-    return messages;
+    return this.#database.read(async (db) => (await db.messages(id)).length > 0 || await db.value(id) !== void 0, false);
   }
   /**
    * Returns the newest messages with this text, in one group or in all. It also looks into file names and polls, and
@@ -20293,13 +21634,12 @@ var Store = class {
   #ownerWrite(owner) {
     return { name: "owner", isOnlyCopy: true, run: (db) => this.#checkOwner(db).then(() => db.setValue("owner", owner)) };
   }
-  #messageWrite({ id, group, ...rest }) {
-    const order = this.#orders.get(id) ?? ++this.#order;
-    this.#orders.set(id, order);
+  /** Older clients take each row of the table for a message, so changes are among the values. */
+  #unsentWrite(record) {
+    const { id, group, order } = record;
     const run = async (db) => {
-      const text = JSON.stringify(rest, (_, field) => field instanceof Uint8Array ? { bytes: [...field] } : field);
-      const bytes2 = await this.#seal(new TextEncoder().encode(text));
-      await db.putMessage({ id, order: (this.#lastOldOrder ?? 0) + order, tab: this.tab, group, bytes: bytes2 });
+      const bytes2 = await this.#seal(new TextEncoder().encode(encode(record)));
+      await (id.startsWith(CHANGE) ? db.setValue(id, bytes2) : db.putMessage({ id, order, tab: ALL_TABS, group, bytes: bytes2 }));
     };
     return { name: UNSENT + id, isOnlyCopy: true, run };
   }
@@ -20308,17 +21648,10 @@ var Store = class {
     const run = async (db) => {
       await db.setValue(key, text === void 0 ? void 0 : await this.#seal(new TextEncoder().encode(text)));
     };
-    return { name: key, isOnlyCopy: [DRAFT, ...Object.values(WAITING2), `${NOTE}unsent`].some((prefix) => key.startsWith(prefix)), deletes: text === void 0, run };
+    return { name: key, isOnlyCopy: [DRAFT, `${NOTE}unsent`].some((prefix) => key.startsWith(prefix)), deletes: text === void 0, run };
   }
-  async #textIn(db, key) {
-    const kept = await db.value(key);
-    return kept && new TextDecoder().decode(await this.#unseal(kept));
-  }
-  /** No other tab makes a write of this name meanwhile. */
-  #writeAlone(write) {
-    const locks2 = this.channel === void 0 ? void 0 : globalThis.navigator?.locks;
-    const run = async (db) => locks2?.request(`${this.channel} ${write.name}`, () => write.run(db)) ?? write.run(db);
-    return this.#database.write({ ...write, run });
+  async #textOf(bytes2) {
+    return new TextDecoder().decode(await this.#unseal(bytes2));
   }
   #keepText(key, text) {
     return this.#database.write(this.#textWrite(key, text));
@@ -20329,12 +21662,9 @@ var Store = class {
       return kept && this.#heldText(key, kept);
     }, void 0);
   }
-  #heldTexts(prefix) {
-    return this.#database.read(async (db) => Promise.all((await db.values(prefix)).map(([key, bytes2]) => this.#heldText(key, bytes2))), []);
-  }
   /** Decodes a text, and remembers it in case the system deletes the database. */
   async #heldText(key, bytes2) {
-    const text = new TextDecoder().decode(await this.#unseal(bytes2));
+    const text = await this.#textOf(bytes2);
     this.#database.holds(this.#textWrite(key, text));
     return text;
   }
@@ -20356,7 +21686,7 @@ var BrowserStore = class extends Store {
     await this.#closeAndClear(false);
   }
   /**
-   * The same, but unsent messages, drafts and reactions stay too, for the next client of this user. Of a note, only the
+   * The same, but the outbox and the drafts stay too, for the next client of this user. Of a note, only the
    * text of unsent edits stays, which `Notebook.resume` adds to the group's draft. Resolves with whether there are any.
    */
   async closeKeepingUnsent() {
@@ -20408,16 +21738,16 @@ var done = (transaction) => new Promise((resolve, reject) => {
 var seqs = (group, from = 0, to = Infinity) => IDBKeyRange.bound([group, from], [group, to]);
 function indexedDbDriver(name, tab) {
   const lockOf = (tab2) => `folkmoot ${name} tab ${tab2}`;
-  let release;
+  let releases;
   return {
     title: "the browser's store",
     async open(events, isClosing) {
       const db = await openDatabase(name, events, isClosing);
-      release ??= liveAs(lockOf(tab()));
+      releases ??= [tab(), ALL_TABS].map((one) => liveAs(lockOf(one)));
       return tablesOf(db, lockOf);
     },
     faultOf: (error) => FAULTS[error?.name ?? ""],
-    release: () => release?.()
+    release: () => releases?.forEach((release) => release())
   };
 }
 async function openDatabase(name, events, isClosing) {
@@ -20502,7 +21832,7 @@ function tablesOf(db, lockOf) {
       for (const key of await result(table.index("time").getAllKeys(null, Math.ceil(count * share)))) table.delete(key);
       return true;
     }),
-    messages: () => result(read2("outbox").getAll()),
+    messages: (id) => result(read2("outbox").getAll(id)),
     putMessage: (row) => write("outbox", async (table) => {
       const known = await result(table.get(row.id));
       table.put({ ...row, order: known?.order ?? row.order });
@@ -20514,7 +21844,6 @@ function tablesOf(db, lockOf) {
         const rows = await result(table.getAll());
         const orphans = rows.filter((row) => row.tab !== tab && !living.has(lockOf(row.tab)));
         for (const row of orphans) table.put({ ...row, tab });
-        return orphans;
       });
     },
     close: () => db.close()
@@ -20623,11 +21952,11 @@ function adapted(db) {
   return { execute: async (sql, values) => ({ rows: await db.getAllAsync(sql, values) }), close: () => db.closeAsync() };
 }
 var bytesOf2 = (blob) => new Uint8Array(blob);
-function encode3(value) {
+function encode4(value) {
   if (value instanceof Uint8Array) return value;
   return typeof value === "bigint" ? `${value}n` : JSON.stringify(value);
 }
-function decode2(value) {
+function decode3(value) {
   if (typeof value !== "string") return bytesOf2(value);
   return value.endsWith("n") ? BigInt(value.slice(0, -1)) : JSON.parse(value);
 }
@@ -20664,10 +21993,10 @@ var SqliteTables = class {
   }
   async value(key) {
     const [row] = await this.#rows("SELECT value FROM state WHERE key = ?", key);
-    return row && decode2(row.value);
+    return row && decode3(row.value);
   }
   setValue(key, value) {
-    if (value !== void 0) return this.#run("INSERT OR REPLACE INTO state VALUES (?, coalesce(?, x''))", key, encode3(value));
+    if (value !== void 0) return this.#run("INSERT OR REPLACE INTO state VALUES (?, coalesce(?, x''))", key, encode4(value));
     return this.#run("DELETE FROM state WHERE key = ?", key);
   }
   async values(prefix) {
@@ -20714,8 +22043,8 @@ var SqliteTables = class {
     await this.#run("DELETE FROM entries WHERE rowid IN (SELECT rowid FROM entries ORDER BY time LIMIT ?)", Math.ceil(count * share));
     return true;
   }
-  async messages() {
-    const rows = await this.#rows("SELECT * FROM outbox");
+  async messages(only) {
+    const rows = await (only === void 0 ? this.#rows("SELECT * FROM outbox") : this.#rows("SELECT * FROM outbox WHERE id = ?", only));
     return rows.map(({ id, place, tab, group_id, bytes: bytes2 }) => ({ id, order: place, tab, group: group_id, bytes: bytesOf2(bytes2) }));
   }
   putMessage({ id, order, tab, group, bytes: bytes2 }) {
@@ -20726,10 +22055,8 @@ var SqliteTables = class {
     return this.#run("DELETE FROM outbox WHERE id = ?", id);
   }
   /** All other tabs are earlier runs of the app. */
-  async adopt(tab) {
-    const orphans = (await this.messages()).filter((row) => row.tab !== tab);
-    if (orphans.length > 0) await this.#run("UPDATE outbox SET tab = ?", tab);
-    return orphans;
+  adopt(tab) {
+    return this.#run("UPDATE outbox SET tab = ?", tab);
   }
   async #entries(condition, ...values) {
     const rows = await this.#rows(`SELECT * FROM entries WHERE ${condition}`, ...values);
@@ -22260,21 +23587,21 @@ var Note = class extends Emitter {
   async #write() {
     if (this.#isWriting || this.#draft.isSaved) return;
     this.#isWriting = true;
-    let [failures, pause4] = [0, WRITE_EVERY_MS];
+    let [failures, pause3] = [0, WRITE_EVERY_MS];
     while (!this.#draft.isSaved && this.#error === void 0) {
-      await sleep(pause4);
+      await sleep(pause3);
       if (this.#isEnded || this.#host.client.state !== "online") break;
       const slow = setTimeout(() => this.#wait(true), SLOW_MS2);
       try {
         await this.#writeOnce();
-        [failures, pause4] = [0, WRITE_EVERY_MS];
+        [failures, pause3] = [0, WRITE_EVERY_MS];
         this.#wait(false);
       } catch (thrown) {
         const error = asError(thrown);
         const isOpen2 = error.code !== Code.Muted && (canSucceedLater(error) || error.code === Code.UnknownRequest);
         if (!isOpen2) this.#draft.refused(error.code);
         if (!isOpen2 && error.code !== Code.Conflict) this.#error = error;
-        pause4 = error.retryAfterMs + fullJitter(failures++) * Number(isOpen2 || failures > 1);
+        pause3 = error.retryAfterMs + fullJitter(failures++) * Number(isOpen2 || failures > 1);
         this.#wait(isOpen2);
       }
       clearTimeout(slow);
@@ -22602,7 +23929,7 @@ var SenderRecall = class {
   }
   async #recall(seq) {
     try {
-      await this.#client.group(this.#group).moderation.recall(seq);
+      await this.#client.group(this.#group).moderation.recallOnce(seq);
       this.recalled++;
     } catch (error) {
       const { code } = asError(error);

@@ -19,8 +19,11 @@ export interface ConnectOptions {
     cluster?: ClusterName;
     /** Addresses of nodes, such as `wss://chat.example:7443/v1/ws`, instead of `cluster`. The client tries them in turn. */
     urls?: readonly string[];
-    /** A JWT, or a function that fetches one. The client calls the function for each connection, and again if it fails. */
-    token: string | (() => string | Promise<string>);
+    /**
+     * A JWT, or a function that fetches one. The client calls the function for each connection, shortly before a token expires,
+     * and again if it throws. If it returns null, the user gets no further token, and the client stops as `refused`.
+     */
+    token: string | (() => string | null | Promise<string | null>);
     /**
      * Keeps what the user has seen and written: groups open without a connection, and messages are sent later. All tabs
      * with the same store share one session.
@@ -58,7 +61,7 @@ export interface ConnectOptions {
     saveRequests?: boolean;
     /** Name and version of the application. Nodes write it to their logs. */
     client?: string;
-    /** Maximum number of entries in each timeline. Default: 5,000. */
+    /** Maximum number of messages in each timeline. It holds up to 5,000 edits and events beside them. Default: 5,000. */
     maxEntries?: number;
     /** Returns random numbers in [0, 1) for the time between retries. For tests. */
     random?: () => number;
@@ -115,6 +118,12 @@ export type ClientEvents = {
     /** A cancelled message may stay in its group, because its recall has failed. The group need not be open. */
     notRecalled: {
         readonly group: string;
+        readonly error: FolkmootError;
+    };
+    /** A server has refused what the user did in an earlier visit or another tab, so no call of this client rejects. */
+    notApplied: {
+        readonly group: string;
+        readonly kind: "edit" | "recall" | "reaction" | "vote" | "join" | "leave";
         readonly error: FolkmootError;
     };
     error: FolkmootError;

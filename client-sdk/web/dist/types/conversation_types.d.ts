@@ -25,7 +25,7 @@ export interface Conversation extends OwnSettings {
     readonly threads?: number | undefined;
     /** In how many of them an unread reply mentions or answers this user. `mentions` leaves these out. */
     readonly threadMentions?: number | undefined;
-    /** Whether a message of this client waits to be sent, or has failed. */
+    /** Whether a message of any tab waits to be sent, or has failed. */
     readonly unsent?: Unsent;
     /** Number of users who have asked to join, if this user is an admin. */
     readonly applicants: number;

@@ -8,6 +8,8 @@ export declare class EdgeList {
     #private;
     /** Whether nodes recommend others to this client. */
     readonly follows: boolean;
+    /** When the client has last left a node because it was silent. */
+    leftSilentAt: number;
     constructor(urls: readonly string[], cluster: ClusterName | undefined, platform: Platform);
     /** The address to try next. */
     get first(): string;

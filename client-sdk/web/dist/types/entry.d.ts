@@ -83,3 +83,7 @@ export interface Entry {
 }
 /** Decodes a sealed entry. Throws when its header or an id is malformed. */
 export declare function readEntry(sealed: SealedEntry): Entry;
+/** Whether somebody has written it as a message. Edits, recalls and events such as joins are none. */
+export declare const isMessage: ({ kind }: Entry) => boolean;
+/** Whether a message looks the same without an edit, if it has this later change. Files and mentions outlast their edit. */
+export declare const isOverwritten: (edit: Entry, later: Entry) => boolean;

@@ -17,7 +17,9 @@ export declare class FolkmootError extends Error {
     readonly temporary: boolean;
     /** Milliseconds to wait before a retry; 0 if the server does not say. */
     readonly retryAfterMs: number;
-    constructor(code: number, name: string, message: string, temporary: boolean, retryAfterMs?: number);
+    constructor(code: number, name: string, message: string, temporary: boolean, retryAfterMs?: number, options?: {
+        cause: unknown;
+    });
     /** Makes the error that an error frame describes. */
     static fromWire(error: WireError): FolkmootError;
     /** Makes the error for one of the protocol's codes. */

@@ -1,29 +1,25 @@
 /** One group: its timeline, outgoing messages, read cursors and members. */
 import { type AppData } from "./app_data.js";
 import { Bots, type SlashCommand } from "./bots.js";
-import { Emitter } from "./emitter.js";
 import type { Entry } from "./entry.js";
 import { FolkmootError } from "./errors.js";
 import type { GroupInfo } from "./gen/folkmoot/v1/client_pb.js";
 import { Media } from "./media.js";
-import type { MemberPage, MemberQuery, ReactorPage, ReactorQuery, ReaderPage, ReaderQuery, Receipts } from "./members.js";
-import { type ThreadPage, type ThreadQuery } from "./messages.js";
+import { GroupLive, type LiveOptions } from "./group_live.js";
 import { type GroupSettings, type SettingsChange } from "./group_settings.js";
-import type { GroupEvents, GroupHead, GroupOptions, OwnChange, Post, TextEdit } from "./group_types.js";
+import type { GroupHead, OwnChange, Post, TextEdit } from "./group_types.js";
 import type { IncomingMessage, IncomingOptions } from "./incoming/types.js";
 import { Invites } from "./invites.js";
 import { Moderation } from "./moderation.js";
-import type { Outgoing } from "./outbox.js";
-import type { NewPacket } from "./packets.js";
+import type { Outgoing } from "./outbox_records.js";
 import { type Forwarded } from "./posts.js";
 import { type Cursor, type Member } from "./roster.js";
 import { type Notice } from "./own_values.js";
 import { PresenceWatch } from "./presence.js";
 import { Threads } from "./threads.js";
-import { View, type Message } from "./view.js";
-export declare class Group extends Emitter<GroupEvents> {
+import { View } from "./view.js";
+export declare class Group extends GroupLive {
     #private;
-    readonly id: string;
     /** Shows which members are online or typing. */
     readonly presence: PresenceWatch;
     readonly moderation: Moderation;
@@ -40,10 +36,10 @@ export declare class Group extends Emitter<GroupEvents> {
     /** Resolves when the group has its messages and its draft from the store. */
     readonly restored: Promise<void>;
     /** Use `Folkmoot.group` instead. */
-    constructor(bytes: Uint8Array, options: GroupOptions, incoming: Group["incoming"]);
+    constructor(bytes: Uint8Array, options: LiveOptions, incoming: Group["incoming"]);
     /** The loaded messages as users see them, with edits and recalls applied. */
     get view(): View;
-    /** The loaded part of the log: without gaps, and oldest first. */
+    /** The loaded part of the log, oldest first. It lacks only expired entries, and overwritten edits if there are thousands. */
     get entries(): readonly Entry[];
     /** Seq and chain value of the newest entry in the timeline; undefined before the first page. */
     get tip(): {
@@ -55,7 +51,7 @@ export declare class Group extends Emitter<GroupEvents> {
     /** Whether a message is in the archive, where it takes no reaction and no pin. */
     isArchived(seq: number): boolean;
     get head(): GroupHead;
-    /** Messages of this client that are not in the timeline yet, oldest first. */
+    /** Messages of this client and its other tabs that are not in the timeline yet, oldest first. */
     get outgoing(): readonly Outgoing[];
     /** Messages of other users in this region that are not committed yet, ordered by time. They have no seq. */
     get tentative(): readonly Entry[];
@@ -73,7 +69,7 @@ export declare class Group extends Emitter<GroupEvents> {
     get lost(): FolkmootError | undefined;
     /** Id of this user; undefined before the first connection. */
     get me(): string | undefined;
-    /** Seq up to which this user has read on any device; undefined until a server has told it. */
+    /** Seq up to which this user has read on any device; undefined until a server has told it, or a read mark has moved it. */
     get readTo(): number | undefined;
     /** Number of unread messages. Unlike `client.conversations`, it counts recalled ones that are older than `entries`. */
     get unread(): number;
@@ -82,7 +78,7 @@ export declare class Group extends Emitter<GroupEvents> {
     /** The lines that only this user sees, oldest first. */
     get notices(): readonly Notice[];
     /**
-     * Queues a message. The messages are sent in the order of the calls. `mentions` are user ids, `replyTo` is the seq of
+     * Queues a message. The messages are sent in the order of the calls, in all tabs. `mentions` are user ids, `replyTo` is the seq of
      * the message that this one answers, and `thread` that of the first message of its thread. If the client has stopped,
      * or too many messages wait, the result has the state `failed`.
      */
@@ -91,7 +87,10 @@ export declare class Group extends Emitter<GroupEvents> {
     commands(): Promise<readonly SlashCommand[]>;
     /** As `send`, but the text is optional. Throws a TypeError if no server would take the message. */
     post(message: Post): Outgoing;
-    /** Changes the text of any message of this user, and keeps its kind, data and files. Resolves with the seq of the edit. */
+    /**
+     * Changes the text of any message of this user, and keeps its kind, data and files. It waits for a connection like a message.
+     * Resolves with the seq of the edit, or with that of a later one with the same options, which replaces it while it waits.
+     */
     editText(seq: number, text: string, options?: TextEdit): Promise<number>;
     /**
      * Forwards a message with its files to up to 5 groups, but only to one if it was forwarded 5 times before. The copy
@@ -116,53 +115,20 @@ export declare class Group extends Emitter<GroupEvents> {
      * text then.
      */
     setDraft(text: string): void;
-    /** Deletes messages for this user, on all devices. Nobody else notices. Resolves and rejects like `react`. */
-    hide(seqs: readonly number[]): Promise<void>;
     /** Deletes all current messages for this user, on all devices. Nobody else notices. */
     clear(): Promise<void>;
     /**
-     * Shows a line of at most 300 characters to one member, and to nobody else, for 30 days. Only admins can do this. `user` is a
-     * user id.
-     */
-    tell(user: string, text: string): Promise<void>;
-    /**
      * Adds a reaction of this user to a message, or removes it if `on` is false. Resolves when a server has accepted this,
-     * even if the client has to reconnect first. Rejects after 30 seconds without success. The view shows it at once, and
-     * takes it back if it fails.
+     * however long a connection takes. With a store, it survives a reload. The view shows it at once, and takes it back if it fails.
      */
     react(seq: number, emoji: string, on?: boolean): Promise<void>;
-    /** As `react`, but it waits for a connection however long that takes. With a store, it survives a reload. */
+    /** As `react`, but also after `closeGroup`. */
     queueReaction(seq: number, emoji: string, on?: boolean): Promise<void>;
     /**
      * Votes in the poll of a message: `choices` replace the earlier vote of this user, and an empty list withdraws it.
      * Resolves and rejects like `react`.
      */
     vote(seq: number, choices: readonly number[]): Promise<void>;
-    /** Closes a poll for good. Only its author and admins can do this. */
-    closePoll(seq: number): Promise<void>;
-    /**
-     * Sends a red packet with money from the account of this user. Resolves with the seq of its message. Rejects with
-     * `too_large` if the account contains less.
-     */
-    sendPacket(packet: NewPacket): Promise<number>;
-    /**
-     * Takes a share out of the red packet of a message. Resolves with its cents, or with undefined if this user came too
-     * late. A second call returns the same share.
-     */
-    take(seq: number): Promise<number | undefined>;
-    /** Lists the members who reacted to a message, voted in its poll or took a share of its red packet, one page at a time. */
-    reactors(seq: number, wanted?: ReactorQuery): Promise<ReactorPage>;
-    /**
-     * Reads replies in the thread that begins with the message `root`, without recalled ones. Only messages that are also
-     * in the view have reactions.
-     */
-    thread(root: number, wanted?: ThreadQuery): Promise<ThreadPage>;
-    /** Returns any message of the group, such as a quoted one. It comes from the view or, without reactions, from a server. */
-    message(seq: number): Promise<Message | undefined>;
-    /** Reads a message and up to `reach` entries on each side of it, at most 49, without the entries up to the timeline. */
-    around(seq: number, reach?: number): Promise<readonly Message[]>;
-    /** Finds the seq of the first entry at or after a time in milliseconds since 1970, or else of the newest one. */
-    seqAt(time: number): Promise<number | undefined>;
     /**
      * Reads the settings that are the same for all members. While the group is open, "settings" reports changes. With
      * `saveRequests`, the first call just after the opening may miss another client's change, which follows as that event.
@@ -170,11 +136,9 @@ export declare class Group extends Emitter<GroupEvents> {
     settings(): Promise<GroupSettings>;
     /** The settings as this client knows them; undefined before `settings()`. */
     get knownSettings(): GroupSettings | undefined;
-    /** Reads the pinned messages, the latest first. */
-    pinned(): Promise<readonly Message[]>;
-    /** Changes settings of the group. Resolves and rejects like `react`. */
+    /** Changes settings of the group. Resolves when a server has accepted this. Rejects after 30 seconds without success. */
     set(change: SettingsChange): Promise<void>;
-    /** Replaces your own data of the group: at most 1 KiB as JSON; null removes it. For admins. Resolves and rejects like `react`. */
+    /** Replaces your own data of the group: at most 1 KiB as JSON; null removes it. For admins. Resolves and rejects like `set`. */
     setData(data: AppData | null): Promise<void>;
     /**
      * Changes settings of this user for the group. Those that you leave out stay as they are. `mutedFor` turns off
@@ -185,28 +149,19 @@ export declare class Group extends Emitter<GroupEvents> {
     /** Loads `limit` older entries, and more until 50 are messages outside of threads, at most 5,000. Returns whether there may be more. Rejects with a FolkmootError. */
     loadOlder(limit?: number): Promise<boolean>;
     /**
-     * Marks the entries up to `seq` as read, by default all of the timeline. Resolves when a server has accepted this,
-     * even if the client has to reconnect first. With a store, the mark survives a reload.
+     * Marks the entries up to `seq` as read, by default all of the timeline. `readTo`, `unread` and the conversations change at once.
+     * Resolves when a server has accepted this, even if the client has to reconnect first. With a store, the mark survives a reload.
      */
     markRead(seq?: number): Promise<void>;
     /**
-     * As `markRead`, for a screen that shows new messages. `readTo`, `unread` and the conversations change at once. In a large
-     * group, the server learns it some seconds later, or when the user turns away or the group is closed.
+     * As `markRead`, for a screen that shows new messages. In a large group,
+     * the server learns it some seconds later, or when the user turns away or the group is closed.
      */
     markSeen(seq?: number): void;
     /** Reads how far these users have read. Without `users`, it reads the cursors of all members of a small group. */
     refreshCursors(users?: readonly string[]): Promise<ReadonlyMap<string, Cursor>>;
     /** Reads the member list again, up to 2,000 members. */
     refreshMembers(): Promise<ReadonlyMap<string, Member>>;
-    /** Finds members by the start of their nick, by their role or by their ids, one page at a time. */
-    findMembers(wanted?: MemberQuery): Promise<MemberPage>;
-    /** Counts the members who have read each of these entries, including its sender. At most 100 entries. */
-    receipts(seqs: readonly number[]): Promise<Receipts>;
-    /**
-     * Lists the members who have read an entry, one page at a time, in groups of up to 200 members. With `unread`, it
-     * lists the members who can see the entry but have not read it, in groups of up to 10,000 members.
-     */
-    readers(seq: number, wanted?: ReaderQuery): Promise<ReaderPage>;
     /** Reads the name, kind, number of members and home region of the group. */
     info(): Promise<GroupInfo>;
 }

@@ -61,6 +61,10 @@ export interface GroupSettings {
     /** Members pin messages, and not only admins. */
     readonly membersPin?: boolean | undefined;
     readonly callers?: Callers | undefined;
+    /** While the group is open, others can read it without joining: see `watch` of `client.group`. */
+    readonly watchable?: boolean | undefined;
+    /** Members call `group.sendValue` also if they are more than 200. */
+    readonly membersSendValues?: boolean | undefined;
     /** What the application has turned off for members. */
     readonly off?: readonly GroupFeature[] | undefined;
     /** The running call: the seq of its message, and whether it is a video call. `readCall` says who is in it. */
@@ -101,10 +105,13 @@ export interface SettingsChange {
     readonly threadsApart?: true | undefined;
     readonly membersPin?: boolean | undefined;
     readonly callers?: Callers | undefined;
+    /** Admins change these two. */
+    readonly watchable?: boolean | undefined;
+    readonly membersSendValues?: boolean | undefined;
 }
 export declare function changeToWire({ since, pin, unpin, rules, picture, keepFor, keepMessages, callers, ...texts }: SettingsChange): WireChange;
 /** The change in an entry. */
-export declare function changeFromWire({ name, topic, announcement, pin, unpin, open, memberCap, rules, picture, keepMs, keepMessages, threadsApart, membersPin, callers }: WireChange): SettingsChange;
+export declare function changeFromWire({ name, topic, announcement, pin, unpin, open, memberCap, rules, picture, keepMs, keepMessages, threadsApart, membersPin, callers, watchable, membersSendValues }: WireChange): SettingsChange;
 /** Keeps the settings of one group up to date. It reports them once somebody has asked for them. */
 export declare class LiveSettings {
     #private;

@@ -1,18 +1,18 @@
 /** What a group takes and reports. */
 import type { AppData } from "./app_data.js";
 import type { Attachment } from "./attachments.js";
-import type { Deferred } from "./deferred.js";
 import type { Entry } from "./entry.js";
 import type { FolkmootError } from "./errors.js";
 import type { GroupSettings } from "./group_settings.js";
 import type { LinkPreview } from "./link_preview.js";
 import type { MediaKeys } from "./media.js";
-import type { Outgoing } from "./outbox.js";
+import type { Outbox, Outgoing } from "./outbox.js";
 import type { Own } from "./own.js";
 import type { Notice } from "./own_values.js";
 import type { NewPoll } from "./polls.js";
 import type { Presence } from "./presence.js";
 import type { Cursor, Member } from "./roster.js";
+import type { Session } from "./session.js";
 import type { OwnSettings } from "./settings.js";
 import type { Store } from "./store/store.js";
 import type { ThreadMarks } from "./thread_marks.js";
@@ -23,6 +23,23 @@ export interface GroupHead {
     readonly count: number;
     /** Number of messages that mention all members. */
     readonly atAll: number;
+}
+/** How `client.group` opens a group. Once an option is on, it stays on until `closeGroup`. */
+export interface OpenOptions {
+    /** A user who is no member reads the group without joining, if it is `watchable`. A visitor always does. */
+    readonly watch?: boolean | undefined;
+    /**
+     * For the chat of a live stream. If more than 50 entries were missed, the timeline begins again with the newest ones
+     * ("reset"). It keeps at most 500.
+     */
+    readonly stayAtEnd?: boolean | undefined;
+}
+/** Every member can send any value: check it before you use it. */
+export interface SignalValue {
+    /** User id; empty for the application. */
+    readonly sender: string;
+    readonly name: string;
+    readonly value: string;
 }
 export type GroupEvents = {
     /** New entries at the end of the timeline: in order, and each only once. */
@@ -48,6 +65,14 @@ export type GroupEvents = {
     draft: string;
     /** There are other private notices. */
     notices: readonly Notice[];
+    /** The sums of `sendCount` since the last event, by name, with those of this user. At most four times a second. */
+    counts: ReadonlyMap<string, number>;
+    /** From `sendValue`, also of this user. */
+    value: SignalValue;
+    /** The new value of `group.viewers`. */
+    viewers: number;
+    /** The new value of `group.watching`. */
+    watching: boolean;
     /** The new value of `group.lost`. */
     lost: FolkmootError | undefined;
     error: FolkmootError;
@@ -86,16 +111,7 @@ export interface Post {
     /** If the message comes from a durable queue of yours: its unique id there. See `Store.hasTaken`. */
     readonly handoverId?: string;
 }
-/** What can change together with the text of a message. */
-export interface TextEdit {
-    /** Another link preview; null: none. Default: the message keeps its preview if the new text has its link. */
-    readonly preview?: LinkPreview | null | undefined;
-    /** Ids of users that the new text mentions, in addition to those of the message. */
-    readonly mentions?: readonly string[] | undefined;
-    /** Ids of users that the message no longer mentions. */
-    readonly removedMentions?: readonly string[] | undefined;
-    readonly removesMentionOfAll?: boolean | undefined;
-}
+export type { TextEdit } from "./outbox_records.js";
 /** See `group.setOwn`. */
 export type OwnChange = Partial<OwnSettings & {
     mutedFor: number;
@@ -111,7 +127,9 @@ export interface GroupOptions {
     store?: Store | undefined;
     own: Own;
     threadMarks: ThreadMarks;
-    deferred: Deferred;
+    outbox: Outbox;
+    /** The session of the client, or a stand-in before its first one. Throws while the client is disconnected. */
+    need: () => Session;
     media: MediaKeys;
     /** Id of the user, if the store knows it. */
     user: () => string | undefined;
@@ -121,8 +139,6 @@ export interface GroupOptions {
     advanced: () => void;
     /** Called with the position up to which the user has read. */
     read: (cursor: Cursor) => void;
-    /** Called with a position from `markSeen` that no server has accepted, when the group has stopped. */
-    markLeft: (seq: number) => void;
     isAway: () => boolean;
     /** Called with the user's settings of this group. */
     set: (own: OwnSettings) => void;

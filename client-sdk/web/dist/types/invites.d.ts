@@ -59,7 +59,18 @@ export interface GroupPreview {
     readonly member: boolean;
     /** This user has asked to join, and no admin has answered yet. */
     readonly asked: boolean;
+    /** This user can read the group without joining it: see `watch` of `client.group`. */
+    readonly watchable?: boolean | undefined;
 }
+interface Parts {
+    readonly group: Uint8Array;
+    readonly secret: Uint8Array;
+}
+/**
+ * Reads a link, or an address that ends with one. The id of a group is a link without a secret: with it, users join open
+ * groups, and groups into which somebody invited them. Throws a TypeError if the text is neither.
+ */
+export declare function partsOf(text: string): Parts;
 /** Shows a group before the user joins it. */
 export declare function previewGroup(session: Session, link: string, media: (group: string) => Media): Promise<GroupPreview>;
 /** Joins a group, or asks its admins. Returns the id of the group, and whether the user has to wait. */
@@ -93,3 +104,4 @@ export declare class Invites {
      */
     answer(user: string, add: boolean): Promise<void>;
 }
+export {};

@@ -23,7 +23,8 @@ export declare class Media {
     upload(file: FileData, options?: UploadOptions): Upload;
     /**
      * Returns the address of a file for an `img`, `video` or link: `object` or `thumbnail` of an attachment. It is valid
-     * for at least half an hour, and only while this user is a member. An encrypted file is first read as a whole.
+     * for at least half an hour (a visitor's: until the token ends), and only while this user is a member or a watcher.
+     * An encrypted file is first read as a whole.
      */
     url(object: string): Promise<string>;
     /**

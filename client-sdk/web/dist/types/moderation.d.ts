@@ -1,6 +1,7 @@
 import { type AppData } from "./app_data.js";
 import { type Attachment } from "./attachments.js";
 import { type Role } from "./gen/folkmoot/v1/entry_pb.js";
+import type { GroupOutbox } from "./group_outbox.js";
 import type { LinkPreview } from "./link_preview.js";
 import type { Session } from "./session.js";
 /** A page of banned users. */
@@ -14,11 +15,11 @@ export interface BanPage {
     /** The `page` of the next call; undefined on the last page. */
     readonly next: Uint8Array | undefined;
 }
-/** Each command is sent once. It returns the seq of its entry. */
+/** A command returns the seq of its entry. `edit` and `recall` wait for a connection like a message; the others are sent once. */
 export declare class Moderation {
     #private;
     /** `Group` makes it. `session` throws while the client is disconnected. */
-    constructor(group: Uint8Array, session: () => Session);
+    constructor(group: Uint8Array, session: () => Session, outbox: GroupOutbox);
     /** Replaces text, kind, data and link preview of a message of this user. What you leave out, the message no longer has: `group.editText` keeps it. */
     edit(seq: number, text: string, { kind, data, preview, mentions, removedMentions, removesMentionOfAll, keptFiles }?: {
         readonly kind?: string | undefined;

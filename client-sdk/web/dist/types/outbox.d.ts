@@ -1,95 +1,68 @@
-import { type Extras } from "./attachments.js";
 import { FolkmootError } from "./errors.js";
-import type { Sent } from "./gen/folkmoot/v1/client_pb.js";
-/** Start of the id of a kept message that has a `handoverId`. */
-export declare const HANDED_OVER = "handed over ";
-/** `accepted`: stored in this region; the group's home is unreachable, so the message is not in the log yet. */
-export type SendState = "sending" | "accepted" | "committed" | "failed";
-/** An outgoing message. */
-export interface Outgoing extends Extras {
-    /** Identifies the message in this outbox. */
-    readonly key: number;
-    readonly text: string;
-    readonly action: boolean;
-    /** Ids of the mentioned users. */
-    readonly mentions: readonly string[];
-    /** Seq of the message that this one answers. */
-    readonly replyTo: number | undefined;
-    /** Seq of the first message of the thread. */
-    readonly thread: number | undefined;
-    readonly state: SendState;
-    /** Set at the first attempt to send. */
-    readonly clientMsgId: Uint8Array | undefined;
-    /** Set when the message is committed. */
-    readonly seq: number | undefined;
-    /** Set when the message has failed. */
-    readonly error: FolkmootError | undefined;
-    /** Why the server has last put the message off, such as a full disk. The client tries again while the state is "sending". */
-    readonly delayedBy?: FolkmootError;
-    /** Resolves with the seq of the committed message, or with 0 if a bot got it as a command. Rejects if the message fails; `retry` sets a new promise. */
-    readonly done: Promise<number>;
+import { type Item, type ItemsHooks, type Note, OutboxItems } from "./outbox_items.js";
+import { type Action, type Anchor, type Waiting } from "./outbox_records.js";
+import type { Session } from "./session.js";
+import type { Store } from "./store/store.js";
+export type { Outgoing } from "./outbox_records.js";
+/** What a server has answered. */
+export interface Answer {
+    readonly seq?: number | bigint;
+    readonly accepted?: boolean;
+    readonly pauseMs?: number;
 }
-/** A message that is not in the log yet, as the local store keeps it. */
-export interface KeptMessage extends Omit<Extras, "data"> {
-    /** Identifies the message in the store. */
-    readonly id: string;
-    readonly group: string;
-    readonly text: string;
-    readonly action: boolean;
-    readonly mentions: readonly string[];
-    readonly replyTo: number | undefined;
-    readonly thread: number | undefined;
-    /** As a text, so that the store takes no part of it for its own notation of bytes. */
-    readonly data?: string | undefined;
-    readonly clientMsgId: Uint8Array | undefined;
-    /** Why a server refused the message. */
-    readonly error: {
-        code: number;
-        name: string;
-        message: string;
-        temporary: boolean;
-    } | undefined;
-}
-export interface OutboxHooks {
-    /** Makes a client message id. Returns undefined while disconnected. */
-    newId(): Uint8Array | undefined;
-    /** Sends the message once. Rejects with a FolkmootError. */
-    transmit(item: Outgoing): Promise<Sent>;
-    /** Called when a message changes its state. */
-    changed(): void;
-    /** Keeps the message for later visits. Resolves when it is stored. */
-    keep(id: string, item: Outgoing): Promise<void>;
-    /** Deletes the message from the local store. */
-    forget(id: string): void;
-    /** The user has cancelled a message that a server may have got. */
-    recall(clientMsgId: Uint8Array): void;
+export interface OutboxHooks extends ItemsHooks {
+    /** Whether this tab sends for all. */
+    leads(): boolean;
+    /** Sends a record once. Rejects with a FolkmootError. */
+    transmit(session: Session, record: Waiting): Promise<Answer>;
+    /** Whether the server has the history in which the user did it. Rejects with a FolkmootError. */
+    hasHistory(session: Session, record: Waiting): Promise<boolean>;
     random(): number;
 }
-export declare class Outbox {
+export interface Origin {
+    readonly id?: string | undefined;
+    readonly anchor?: Anchor | undefined;
+    /** The session in which the group is active. */
+    readonly checkedIn?: Session | undefined;
+    /** The group is closed. */
+    readonly refusal?: FolkmootError | undefined;
+}
+/** A read mark of another history needs no request, so its call succeeds. */
+export declare const OTHER_HISTORY: FolkmootError;
+export declare function unlessOtherHistory(error: FolkmootError): void;
+export declare class Outbox extends OutboxItems {
     #private;
-    constructor(hooks: OutboxHooks);
-    /** All messages that are not in the timeline yet, oldest first. */
-    get items(): readonly Outgoing[];
-    /** Queues a message. It fails at once if the outbox is closed, and with `queue_full` if too many messages are waiting. */
-    add(text: string, action: boolean, mentions: readonly string[], replyTo?: number, thread?: number, extras?: Extras, handoverId?: string): Outgoing;
-    /** Takes over a message from an earlier visit, in their order. */
-    restore({ group: _, data, error, replyTo, thread, clientMsgId, ...message }: KeptMessage): void;
+    /** `Folkmoot` makes it. */
+    constructor(store: Store | undefined, hooks: OutboxHooks);
+    /** The item fails at once if the outbox is closed, and with `queue_full` if too much waits in the group. */
+    add(group: string, action: Action, { id, anchor, checkedIn, refusal }?: Origin): Item;
     /** Sends a failed message again. */
-    retry(outgoing: Outgoing): void;
+    retry(item: Item): void;
     /** Removes a failed message. */
-    discard(outgoing: Outgoing): void;
-    /** Removes a message that waits or has failed. Returns false if a server has confirmed it. */
-    cancel(outgoing: Outgoing): boolean;
-    /** Sends the accepted messages again, before any new message, to learn their results. */
-    again(): void;
+    discard(item: Item): void;
+    /** Removes a message that waits or has failed, and recalls it if it shows up in the log. False: a server has confirmed it. */
+    cancel(item: Item): boolean;
+    /** A message of this user is in the log. */
+    committed(group: string, clientMsgId: Uint8Array, seq: number, anchor?: Anchor): void;
     /** Takes the result of an accepted message: its seq or an error. */
-    settled(clientMsgId: Uint8Array, result: number | FolkmootError): void;
-    /** Starts to send, if there is a session and something to send. */
-    kick(): void;
-    /** Removes a message whose entry is now in the timeline. */
-    seen(clientMsgId: Uint8Array, seq: number): void;
-    /** Removes the committed messages up to the seq `tip`: the timeline includes them. */
-    covered(tip: number): void;
-    /** Fails the remaining messages. Further ones fail with `why` too. */
+    settled(group: string, clientMsgId: Uint8Array, result: number | FolkmootError): void;
+    /** The groups in which a cancelled message may still show up. */
+    get watchedGroups(): string[];
+    /** The furthest read mark that waits in a group. */
+    markOf(group: string): (Item & {
+        record: {
+            kind: "mark";
+        };
+    }) | undefined;
+    /** Ends the pause for a group's read mark. `isAtOnce`: it leaves in this call, also beside an open request or after a failed one. */
+    hurry(group: string, isAtOnce: boolean): void;
+    /** The server has another history of a group. What has an anchor may be from before the two differ. */
+    replaced(group: string): void;
+    /** Resolves when nothing waits for a server in a group. Without a connection, that can take long. */
+    flush(group: string): Promise<void>;
+    /** Uses a new session. */
+    attach(session: Session): void;
     close(why: FolkmootError): void;
+    protected heard({ record, result }: Note): void;
+    protected kick(group: string): void;
 }

@@ -2,7 +2,7 @@ import { type Extras } from "./attachments.js";
 import { type Send } from "./gen/folkmoot/v1/client_pb.js";
 import type { Post } from "./group_types.js";
 import type { Media } from "./media.js";
-import type { KeptMessage, Outgoing } from "./outbox.js";
+import type { NewMessage, Outgoing } from "./outbox_records.js";
 import type { Message } from "./view.js";
 /** Throws a TypeError if no server would take this message. */
 export declare function checkPost({ text, attach: attachments, poll }: Post): void;
@@ -24,8 +24,8 @@ export declare function forwardedCopies<Target extends {
     group: Target;
     post: Post;
 }[]>;
-/** `id` identifies the message in the store. */
-export declare function keptMessageOf(id: string, group: string, item: Outgoing): KeptMessage;
+/** Throws a TypeError if the data is no object. */
+export declare function newMessageOf(text: string, post: Omit<Post, "text">): NewMessage;
 type Sendable = Extras & Pick<Outgoing, "text" | "action" | "mentions" | "replyTo" | "thread" | "clientMsgId">;
 /** Throws `invalid` for a wrong id or number, as a server would. */
 export declare function sendOf(group: Uint8Array, item: Sendable): Send;

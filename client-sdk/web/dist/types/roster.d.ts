@@ -27,6 +27,7 @@ export declare class Roster {
     readonly cursors: Map<string, Cursor>;
     readonly delivered: Map<string, number>;
     readonly members: Map<string, Member>;
+    constructor(me?: () => string | undefined);
     /** Number of members: from the group's row and the later entries. */
     get count(): number | undefined;
     /** Forgets everything, so that earlier versions count again. */

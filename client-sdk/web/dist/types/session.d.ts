@@ -42,6 +42,10 @@ export interface SessionGate {
 export interface SessionHooks {
     /** Without it, no request for an encrypted conversation leaves. */
     readonly gate?: SessionGate | undefined;
+    /** What the sessions of one client share. */
+    readonly edges?: {
+        leftSilentAt: number;
+    };
     /** Called for each message that the server sends without a request. */
     push(body: Body): void;
     /** Called before the handshake, so that the caller can end it. */
@@ -58,16 +62,29 @@ export declare class Session {
     static open(WebSocket: SocketConstructor, url: string, hello: () => Hello, hooks: SessionHooks, deadlineMs?: number): Promise<Session>;
     /** The server's greeting. */
     get welcome(): Welcome;
+    /** The token of Hello. */
+    get token(): string;
     /** The latest stamp of the server: new client message ids begin with it. */
     get stamp(): bigint;
     /** The time in milliseconds since 1970, also on a device with a wrong clock. */
     now(): number;
     /** Whether the connection is still open. */
     get alive(): boolean;
+    /** Waits for a time, for the end of the session or for `until`. */
+    pause(ms: number, until?: Promise<void>): Promise<void>;
+    /**
+     * Resolves with a session from `open` that can replace this one without a failed request: it sends the new ones, and
+     * this one has its answers. Stays pending if this one ends first.
+     */
+    replacement(open: () => Promise<Session | undefined>): Promise<Session>;
     /** Sends a request and waits for its reply. Rejects with a FolkmootError. */
     request<K extends ReplyCase>(request: Request, expect: K, deadlineMs?: number): Promise<Reply<K>>;
     /** Sends a request that has passed the gate of this tab or another one. Resolves with its reply, whatever it is. Rejects with a FolkmootError. */
     forward(request: Request): Promise<PushBody>;
+    /** Sends a signal that gets no answer, not even an error. Only for a server with the feature "signals". */
+    sendUnanswered(request: Extract<Request, {
+        case: "sendSignal";
+    }>): void;
     /** Tells the server not to send the entries of these groups any more. */
     deactivate(groups: Uint8Array[]): Promise<void>;
     /** Tells the server whether the user has turned away, unless it knows this. */

@@ -1,4 +1,5 @@
 import { Emitter } from "./emitter.js";
+import type { GroupOutbox } from "./group_outbox.js";
 import { type FollowedThread, type ThreadMarks } from "./thread_marks.js";
 export type ThreadsEvents = {
     /** `followed` is a new map. */
@@ -7,7 +8,7 @@ export type ThreadsEvents = {
 export declare class Threads extends Emitter<ThreadsEvents> {
     #private;
     /** `Group` makes it. */
-    constructor(group: string, marks: ThreadMarks, tip: () => number);
+    constructor(group: string, marks: ThreadMarks, outbox: GroupOutbox, tip: () => number);
     /** By the seq of their first message: at most 500. From the first use on, they stay up to date. */
     get followed(): ReadonlyMap<number, FollowedThread>;
     /** Whether a server has named the threads. Until then, `followed` is empty. */

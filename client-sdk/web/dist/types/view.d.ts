@@ -3,13 +3,17 @@ import type { AppData } from "./app_data.js";
 import { type Attachment } from "./attachments.js";
 import { type CallSummary } from "./calls/summary.js";
 import { Emitter } from "./emitter.js";
-import type { Entry, EntryKind } from "./entry.js";
+import { type Entry, type EntryKind } from "./entry.js";
 import type { LinkPreview } from "./link_preview.js";
 import type { Signer, Unreadable } from "./opened.js";
-import type { Outgoing } from "./outbox.js";
+import type { Outgoing } from "./outbox_records.js";
 import { type Packet } from "./packets.js";
 import { type Poll } from "./polls.js";
 import { type Reaction } from "./responses.js";
+/** In the order of their numbers in the protocol, from 1. */
+declare const STREAM_STATES: readonly ["writing", "finished", "stopped", "interrupted"];
+/** `stopped`: by the asker or an admin. `interrupted`: the writer has fallen silent, and can continue. */
+export type StreamState = (typeof STREAM_STATES)[number];
 /** A message, or another entry that users see, such as a join. A changed message is a new object. */
 export interface Message {
     /** Position in the log; identifies the message in its group. */
@@ -43,8 +47,10 @@ export interface Message {
     readonly packet: Packet | undefined;
     /** The call that this message has begun. Its text is only for applications that show no calls. */
     readonly call?: CallSummary | undefined;
-    /** Seq of the latest edit. */
+    /** Seq of the latest edit. Those that write a streamed message do not count. */
     readonly edited: number | undefined;
+    /** Of a streamed message, until an ordinary edit. While it is "writing", `text` grows from a placeholder. */
+    readonly streaming?: StreamState | undefined;
     readonly recalled: boolean;
     /** It is encrypted, and this device cannot open it or its latest edit. Show a line that says why. */
     readonly unreadable?: Unreadable | undefined;
@@ -80,6 +86,11 @@ export type Change =
     readonly kind: "edited";
     readonly seq: number;
 }
+/** A message that is being written has more text, or another one. Only the screen needs it: "edited" follows. */
+ | {
+    readonly kind: "streamed";
+    readonly seq: number;
+}
 /** The message has no text anymore. Applications with a store of their own delete it there too. */
  | {
     readonly kind: "recalled";
@@ -98,7 +109,7 @@ export type Change =
  | {
     readonly kind: "expired";
 }
-/** There are other unsent messages, or one of them has another state. */
+/** There are other unsent messages, one of them has another state, or an edit or recall waits for a connection. */
  | {
     readonly kind: "unsent";
 }
@@ -114,14 +125,15 @@ export type ViewEvents = {
     /** The view changed: `messages` or `unsent` is a new array. */
     change: readonly Change[];
 };
-/** Whether an entry counts for the size of a page: edits, recalls and replies in threads do not. */
+/** Whether an entry counts for the size of a page: events, edits, recalls and replies in threads do not. */
 export declare const fillsPage: (entry: Entry) => boolean;
 export declare class View extends Emitter<ViewEvents> {
     #private;
     /** The messages, oldest first. Unchanged messages are the same objects as before. */
     get messages(): readonly Message[];
-    /** The messages of this client that are not in `messages` yet, oldest first. Show them after all others. */
+    /** The messages of this client and its other tabs that are not in `messages` yet, oldest first. Show them after all others. */
     get unsent(): readonly Outgoing[];
     /** Returns the message with this seq, if the view or an open `HistoryWindow` has it. */
     get(seq: number): Message | undefined;
 }
+export {};

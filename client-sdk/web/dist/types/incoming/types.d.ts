@@ -1,5 +1,6 @@
 /** What the stream of new messages takes and gives. */
 import type { Post } from "../group_types.js";
+import type { StreamPost, StreamWriter } from "../live/types.js";
 import type { ThreadPage, ThreadQuery } from "../messages.js";
 import type { Signal } from "../platform/platform.js";
 import type { Message } from "../view.js";
@@ -32,6 +33,8 @@ export interface IncomingOptions {
     readonly onGap?: (gap: IncomingGap) => unknown;
     /** Ends the loop after the current message. If a call of that message has to wait, it fails, and the message comes again. */
     readonly signal?: Signal;
+    /** Groups whose messages can be unfinished at once, 1 to 1,000: see `waitUntil`. Each group keeps its order. Default: 1. */
+    readonly concurrency?: number;
 }
 export interface HistoryQuery {
     /** Only messages before this seq. Default: that of the incoming message. */
@@ -46,13 +49,34 @@ export interface HistoryPage {
     readonly next: number | undefined;
 }
 export interface AnswerReceipt {
-    /** Undefined if the answer is not in the log: it waits in this region for the group's home, or was a bot's command. */
+    /** Undefined if the answer is not in the log: it waits for the group's home, or was a bot's command. */
     readonly seq: number | undefined;
 }
-/** A message of somebody else, as it was first sent. Its calls wait for a connection, and open no group. */
+/**
+ * A message of somebody else, as it was first sent; a streamed one comes when it is finished, stopped or interrupted,
+ * with that text, and again if it is continued and ends anew. Its calls wait for a connection, and open no group. If one
+ * of them waits for seconds while other groups have news, the message is `postponed`.
+ */
 export interface IncomingMessage extends Message {
     /** Id of its group. */
     readonly group: string;
+    /**
+     * Its group does not answer for now, so the message will come again. Its calls resolve at once meanwhile: `answer`
+     * without a seq, `stream` with an aborted writer, and the others without earlier messages.
+     */
+    readonly postponed: boolean;
+    /**
+     * The message is finished only when `work` is, while the loop goes on with other groups: see `concurrency`. Call it
+     * before the loop asks for the next message. If `work` rejects, the loop throws, and the message comes again.
+     */
+    waitUntil(work: Promise<unknown>): void;
+    /** As without `orEarlier`, but it also resolves with the seq of an answer that was sent before. */
+    answer(post: string | Omit<Post, "handoverId">, options: {
+        readonly key?: string;
+        readonly orEarlier: true;
+    }): Promise<AnswerReceipt & {
+        readonly repeated: boolean;
+    }>;
     /**
      * Sends a message to its group, and into its thread if it is in one. Resolves with undefined if the answer with this
      * `key` was sent before. Without keys, the order of the calls identifies the answers. Rejects if the group
@@ -61,6 +85,14 @@ export interface IncomingMessage extends Message {
     answer(post: string | Omit<Post, "handoverId">, options?: {
         readonly key?: string;
     }): Promise<AnswerReceipt | undefined>;
+    /**
+     * Begins an answer whose text grows, and which names this message in `replyTo`, so that its sender can stop it. `key`
+     * is as for `answer`: a later run gets the same message, as `repeated`. The loop waits for an `end` that was called.
+     * Otherwise the writer goes on beside the loop, but after a crash this message then does not come again.
+     */
+    stream(post?: StreamPost, options?: {
+        readonly key?: string;
+    }): Promise<StreamWriter>;
     /** Reads earlier messages of its group, without events, recalled messages and replies in threads. */
     history(query?: HistoryQuery): Promise<HistoryPage>;
     /** Reads the thread that it is in, or that it begins. The oldest page also has the thread's first message. */

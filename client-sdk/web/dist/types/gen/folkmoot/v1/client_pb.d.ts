@@ -5,6 +5,7 @@ import type { Contacts, GetContacts, SetCard, UpdateContact } from "./contacts_p
 import type { Attachment, Cipher, Covers, CursorValue, GroupValue, Head, Kind, LinkPreview, MemberSelf, MemberValue, NotifyAbout, PollRules, QuietTime, Role, Row, SealedEntry, SettingsChange, Taken } from "./entry_pb.js";
 import type { AnswerApplicant, ChangeInvite, GetInvites, GroupPreview, Invites, JoinBy, Joined, PreviewGroup } from "./invites_pb.js";
 import type { Devices, EncryptionMode, GetDevices, GetGroupKeys, GetKeyCopies, GetOwnKeys, GiveUpLeaves, GroupKeys, KeyCopies, KeysChanged, OwnKeys, Rekey, ReportUnreadable, SetDevices } from "./keys_pb.js";
+import type { Appended, AppendPiece, FindGroup, FoundGroup, GetStreamText, SendSignal, Signals, StopStream, Streaming, StreamPiece } from "./live_pb.js";
 import type { EnterMeeting, LeaveMeeting, Meet, Meeting } from "./nearby_pb.js";
 import type { GetOwn, OwnStates, TellMember, UpdateOwn } from "./own_pb.js";
 import type { GetPush, PushOffer, SetPush } from "./push_pb.js";
@@ -26,7 +27,7 @@ export declare const file_folkmoot_v1_client: GenFile;
  */
 export type ClientFrame = Message<"folkmoot.v1.ClientFrame"> & {
     /**
-     * repeated in the reply; unique among the open requests of the session
+     * Repeated in the reply; unique among the open requests of the session. Only SendSignal may have 0.
      *
      * @generated from field: uint64 id = 1;
      */
@@ -587,6 +588,36 @@ export type ClientFrame = Message<"folkmoot.v1.ClientFrame"> & {
         value: GetCall;
         case: "getCall";
     } | {
+        /**
+         * @generated from field: folkmoot.v1.SendSignal send_signal = 500;
+         */
+        value: SendSignal;
+        case: "sendSignal";
+    } | {
+        /**
+         * @generated from field: folkmoot.v1.AppendPiece append_piece = 501;
+         */
+        value: AppendPiece;
+        case: "appendPiece";
+    } | {
+        /**
+         * @generated from field: folkmoot.v1.GetStreamText get_stream_text = 502;
+         */
+        value: GetStreamText;
+        case: "getStreamText";
+    } | {
+        /**
+         * @generated from field: folkmoot.v1.StopStream stop_stream = 503;
+         */
+        value: StopStream;
+        case: "stopStream";
+    } | {
+        /**
+         * @generated from field: folkmoot.v1.FindGroup find_group = 504;
+         */
+        value: FindGroup;
+        case: "findGroup";
+    } | {
         case: undefined;
         value?: undefined;
     };
@@ -905,6 +936,24 @@ export type ServerFrame = Message<"folkmoot.v1.ServerFrame"> & {
         case: "call";
     } | {
         /**
+         * @generated from field: folkmoot.v1.Appended appended = 501;
+         */
+        value: Appended;
+        case: "appended";
+    } | {
+        /**
+         * @generated from field: folkmoot.v1.StreamPiece stream_text = 502;
+         */
+        value: StreamPiece;
+        case: "streamText";
+    } | {
+        /**
+         * @generated from field: folkmoot.v1.FoundGroup found_group = 504;
+         */
+        value: FoundGroup;
+        case: "foundGroup";
+    } | {
+        /**
          * answers MarkRead instead of Ok, with the feature "mark_pauses"
          *
          * @generated from field: folkmoot.v1.Marked marked = 82;
@@ -1052,6 +1101,14 @@ export type ServerFrame = Message<"folkmoot.v1.ServerFrame"> & {
          */
         value: People;
         case: "faces";
+    } | {
+        /**
+         * for sessions with the feature "signals"
+         *
+         * @generated from field: folkmoot.v1.Signals signals = 84;
+         */
+        value: Signals;
+        case: "signals";
     } | {
         case: undefined;
         value?: undefined;
@@ -1202,6 +1259,12 @@ export type Resume = Message<"folkmoot.v1.Resume"> & {
      * @generated from field: folkmoot.v1.GetOpening opening = 4;
      */
     opening?: GetOpening;
+    /**
+     * a user who is no member watches the group, if it is watchable
+     *
+     * @generated from field: bool watch = 5;
+     */
+    watch: boolean;
 };
 /**
  * Describes the message folkmoot.v1.Resume.
@@ -1387,6 +1450,12 @@ export type Welcome = Message<"folkmoot.v1.Welcome"> & {
      * @generated from field: folkmoot.v1.OwnKeys keys = 16;
      */
     keys?: OwnKeys;
+    /**
+     * the token names groups to watch, and no user; `user` is only for this session
+     *
+     * @generated from field: bool visitor = 17;
+     */
+    visitor: boolean;
 };
 /**
  * Describes the message folkmoot.v1.Welcome.
@@ -1633,6 +1702,13 @@ export type Send = Message<"folkmoot.v1.Send"> & {
      */
     basedOn: bigint;
     /**
+     * WRITING in a message: it is streamed, and its text is a placeholder. FINISHED in an edit: the
+     * whole text of such a message. Only nodes set the other states.
+     *
+     * @generated from field: folkmoot.v1.Streaming streaming = 500;
+     */
+    streaming: Streaming;
+    /**
      * The rest: only in encrypted conversations.
      *
      * the number of the group key
@@ -1783,6 +1859,12 @@ export type Activated = Message<"folkmoot.v1.Activated"> & {
      * @generated from field: folkmoot.v1.Opening opening = 8;
      */
     opening?: Opening;
+    /**
+     * the user is no member: it only reads, sends counts, and has no cursor
+     *
+     * @generated from field: bool watching = 9;
+     */
+    watching: boolean;
 };
 /**
  * Describes the message folkmoot.v1.Activated.

@@ -1,8 +1,10 @@
 import type { GenEnum, GenFile, GenMessage } from "@bufbuild/protobuf/codegenv2";
 import type { CredentialsValue, SessionsValue } from "./accounts_pb.js";
 import type { LinksValue, PartValue, StalePartValue } from "./archive_pb.js";
+import type { AccountValue, PaymentValue } from "./balances_pb.js";
 import type { ForgottenValue, SweepValue, TraceValue } from "./erasure_pb.js";
 import type { DevicesValue, GroupKeysValue, KeyCopiesValue, KeyTreeValue, OwnKeysValue } from "./keys_pb.js";
+import type { Streaming } from "./live_pb.js";
 import type { PushValue } from "./push_pb.js";
 import type { AuthorCasesValue, AwaitedFileValue, CaseCountValue, CaseNotice, CasePlaceValue, CaseValue } from "./reports_pb.js";
 import type { NoteValue, NoteVersionsValue } from "./notes_pb.js";
@@ -254,6 +256,18 @@ export type EntryHeader = Message<"folkmoot.v1.EntryHeader"> & {
      * @generated from field: bool only_forgets = 462;
      */
     onlyForgets: boolean;
+    /**
+     * Of a streamed message, and of the edits that write it. From apply version 17 on.
+     *
+     * @generated from field: folkmoot.v1.Streaming streaming = 500;
+     */
+    streaming: Streaming;
+    /**
+     * such an edit after an interruption, which hooks have heard of
+     *
+     * @generated from field: bool follows_interruption = 530;
+     */
+    followsInterruption: boolean;
     /**
      * These two: only in encrypted conversations.
      *
@@ -966,6 +980,16 @@ export type SettingsChange = Message<"folkmoot.v1.SettingsChange"> & {
      * @generated from field: optional folkmoot.v1.Callers callers = 242;
      */
     callers?: Callers;
+    /**
+     * Like those of GroupValue; from apply version 17 on. Admins change them.
+     *
+     * @generated from field: optional bool watchable = 500;
+     */
+    watchable?: boolean;
+    /**
+     * @generated from field: optional bool members_send_values = 501;
+     */
+    membersSendValues?: boolean;
 };
 /**
  * Describes the message folkmoot.v1.SettingsChange.
@@ -1526,6 +1550,20 @@ export type GroupValue = Message<"folkmoot.v1.GroupValue"> & {
      * @generated from field: fixed64 frozen_hlc = 421;
      */
     frozenHlc: bigint;
+    /**
+     * These two: from apply version 17 on.
+     *
+     * while the group is open, others read it without joining
+     *
+     * @generated from field: bool watchable = 500;
+     */
+    watchable: boolean;
+    /**
+     * as signals, also with more than 200 members
+     *
+     * @generated from field: bool members_send_values = 501;
+     */
+    membersSendValues: boolean;
 };
 /**
  * Describes the message folkmoot.v1.GroupValue.
@@ -2667,85 +2705,6 @@ export type ReactionValue = Message<"folkmoot.v1.ReactionValue"> & {
  * Use `create(ReactionValueSchema)` to create a new message.
  */
 export declare const ReactionValueSchema: GenMessage<ReactionValue>;
-/**
- * The account of a user in the built-in ledger. In the user's self group. The value with the
- * higher `change` wins.
- *
- * @generated from message folkmoot.v1.AccountValue
- */
-export type AccountValue = Message<"folkmoot.v1.AccountValue"> & {
-    /**
-     * number of this change of the row
-     *
-     * @generated from field: uint64 change = 1;
-     */
-    change: bigint;
-    /**
-     * without the money in `holds`
-     *
-     * @generated from field: uint64 cents = 2;
-     */
-    cents: bigint;
-    /**
-     * @generated from field: repeated folkmoot.v1.Hold holds = 3;
-     */
-    holds: Hold[];
-};
-/**
- * Describes the message folkmoot.v1.AccountValue.
- * Use `create(AccountValueSchema)` to create a new message.
- */
-export declare const AccountValueSchema: GenMessage<AccountValue>;
-/**
- * Money for a red packet that is not confirmed yet. It returns to the account by itself.
- *
- * @generated from message folkmoot.v1.Hold
- */
-export type Hold = Message<"folkmoot.v1.Hold"> & {
-    /**
-     * id of the payment
-     *
-     * @generated from field: bytes packet = 1;
-     */
-    packet: Uint8Array;
-    /**
-     * @generated from field: uint64 cents = 2;
-     */
-    cents: bigint;
-    /**
-     * milliseconds since 1970
-     *
-     * @generated from field: uint64 ends_at_ms = 3;
-     */
-    endsAtMs: bigint;
-};
-/**
- * Describes the message folkmoot.v1.Hold.
- * Use `create(HoldSchema)` to create a new message.
- */
-export declare const HoldSchema: GenMessage<Hold>;
-/**
- * A payment that the account contains already, so that it never counts twice.
- *
- * @generated from message folkmoot.v1.PaymentValue
- */
-export type PaymentValue = Message<"folkmoot.v1.PaymentValue"> & {
-    /**
-     * @generated from field: uint64 cents = 1;
-     */
-    cents: bigint;
-    /**
-     * milliseconds since 1970
-     *
-     * @generated from field: uint64 at_ms = 2;
-     */
-    atMs: bigint;
-};
-/**
- * Describes the message folkmoot.v1.PaymentValue.
- * Use `create(PaymentValueSchema)` to create a new message.
- */
-export declare const PaymentValueSchema: GenMessage<PaymentValue>;
 /**
  * @generated from message folkmoot.v1.Reaction
  */

@@ -68,6 +68,12 @@ export type GroupPreview = Message<"folkmoot.v1.GroupPreview"> & {
      * @generated from field: bool asked = 7;
      */
     asked: boolean;
+    /**
+     * this user can read the group without joining it: see Resume.watch
+     *
+     * @generated from field: bool watchable = 520;
+     */
+    watchable: boolean;
 };
 /**
  * Describes the message folkmoot.v1.GroupPreview.

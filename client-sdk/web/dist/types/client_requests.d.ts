@@ -1,0 +1,61 @@
+import type { ClientEvents, NewGroup } from "./client_types.js";
+import { Emitter } from "./emitter.js";
+import { type Groups, type Unread } from "./gen/folkmoot/v1/client_pb.js";
+import type { Group } from "./group.js";
+import { type ListedGroup, type UnreadCounts } from "./group_lists.js";
+import { type GroupPreview } from "./invites.js";
+import { type LinkPreview } from "./link_preview.js";
+import type { Media } from "./media.js";
+import type { Meeting, Place } from "./meetings.js";
+import { type MemberPage, type MemberQuery } from "./members.js";
+import type { FileData } from "./platform/platform.js";
+import type { SearchOptions, SearchPage } from "./search_pages.js";
+import type { Reply, ReplyCase, Request } from "./session.js";
+import type { Store } from "./store/store.js";
+/** A part of `Folkmoot`. */
+export declare abstract class ClientRequests extends Emitter<ClientEvents> {
+    #private;
+    constructor(random?: () => number);
+    abstract get store(): Store | undefined;
+    abstract group(id: string): Group;
+    abstract media(group: string): Media;
+    abstract request<K extends ReplyCase>(request: Request, expect: K): Promise<Reply<K>>;
+    /** Creates a group, with this user as its owner, and opens it. */
+    createGroup(wanted: NewGroup): Promise<Group>;
+    /** Opens the direct group with another user, and creates it if necessary. `user` is a user id. Two users can have an `encrypted` chat beside their normal one. */
+    openDirect(user: string, { threadsApart, encrypted }?: Pick<NewGroup, "threadsApart" | "encrypted">): Promise<Group>;
+    /** The id of the group to which your server has given this key. Undefined: there is none that this user may know of. */
+    findGroup(key: string): Promise<string | undefined>;
+    /** Finds the people nearby who typed the same four digits, to enter one group with them. */
+    meet(digits: string, place: Place): Promise<Meeting>;
+    /**
+     * Shows a group before this user joins it. `link`: from `group.invites.link`, or an address that ends with it; or the id
+     * of a group that is open, or into which somebody has invited this user. Rejects with `not_found` if the link has ended.
+     */
+    preview(link: string): Promise<GroupPreview>;
+    /** Returns a ZIP archive with the user's profile, contacts, messages and files. It can take minutes. */
+    exportData(): Promise<FileData>;
+    /** As `group.findMembers`, for a group that need not be open. */
+    findMembers(group: string, wanted?: MemberQuery): Promise<MemberPage>;
+    /**
+     * Asks the server to read a page, for `preview` of a post. Undefined if the page has no preview, or the server cannot or
+     * may not reach it. Rejects with `forbidden` if the operator has turned previews off.
+     */
+    previewLink(url: string): Promise<LinkPreview | undefined>;
+    /** Reads all groups of this user, once. `conversations` stays up to date. */
+    groups(): Promise<readonly ListedGroup[]>;
+    /**
+     * Finds a page of messages that this user can read, on the server and in the store. `query` has at most 1,000 characters:
+     * words that must all occur, and the filters `from:NAME`, `in:NAME`, `has:media`, `has:file`, `has:link`, `has:poll`,
+     * `before:2026-01-31`, `after:2026-01-31` and `mentions:me`. Without a connection, the page has only the hits of the store.
+     */
+    search(query: string, options?: SearchOptions): Promise<SearchPage>;
+    /** Counts the unread messages in all groups of this user, without fetching them. */
+    unreadCounts(): Promise<UnreadCounts>;
+    /** One page of `groups` in the form of the protocol: ids are bytes, and numbers `bigint`. The next page begins at `next` of the answer. */
+    listGroups(page?: Uint8Array, limit?: number): Promise<Groups>;
+    /** `unreadCounts` in the form of the protocol: ids are bytes, and numbers `bigint`. */
+    unread(): Promise<Unread>;
+    /** Reads the money of this user for red packets, in cents. Undefined if your application keeps the accounts. */
+    balance(): Promise<number | undefined>;
+}

@@ -1,0 +1,32 @@
+import { GroupRequests } from "./group_requests.js";
+import type { GroupOptions } from "./group_types.js";
+import type { IncomingHost } from "./incoming/host.js";
+import type { StreamOptions, StreamPost, StreamWriter } from "./live/types.js";
+/** A writer outlasts its group, so it uses the client's sessions. */
+export type LiveOptions = GroupOptions & {
+    readonly host: IncomingHost;
+};
+/** A part of `Group`. */
+export declare abstract class GroupLive extends GroupRequests {
+    #private;
+    constructor(bytes: Uint8Array, options: LiveOptions);
+    abstract flush(): Promise<void>;
+    /** Whether the user reads the group without being a member. A watcher sends only counts, and has no read position. */
+    get watching(): boolean;
+    /** Number of sessions that have the group open, in all regions; undefined until a server has named it. */
+    get viewers(): number | undefined;
+    /**
+     * Adds to a count that all viewers get as "counts", such as hearts. Call it for each tap: the client sends the sums.
+     * Nothing is stored, and it is lost without a connection or if the server refuses it. A `name` above 64 bytes is an "error" event.
+     */
+    sendCount(name: string, count?: number): void;
+    /**
+     * Sends at most 1 KiB to the current viewers, who get it as "value". It is not stored, and can be lost or replaced by
+     * this user's next value of that name. With more than 200 members, see `membersSendValues`. You need not await or catch it.
+     */
+    sendValue(name: string, value: string): Promise<void>;
+    /** Begins a message whose text grows, after the messages that wait. It waits for a connection, but no store keeps it. */
+    stream(post?: StreamPost, { signal }?: StreamOptions): Promise<StreamWriter>;
+    /** Ends a streamed message with its text so far. For its writer, the user whom it answers, and admins. */
+    stopStream(seq: number): Promise<void>;
+}

@@ -1,0 +1,128 @@
+/** What waits in the outbox, in the form in which the store keeps it and tabs tell each other of it. */
+import type { Extras } from "./attachments.js";
+import { FolkmootError } from "./errors.js";
+import type { LinkPreview } from "./link_preview.js";
+/** Start of the id of a message that has a `handoverId`. */
+export declare const HANDED_OVER = "handed over ";
+/** Start of the id of all that is no message. */
+export declare const CHANGE = "change ";
+/** The result of a join with a link if the admins have to decide. */
+export declare const ASKED = -1;
+/** `accepted`: stored in this region; the group's home is unreachable, so the message is not in the log yet. */
+export type SendState = "sending" | "accepted" | "committed" | "failed";
+/** An outgoing message. */
+export interface Outgoing extends Extras {
+    /** Identifies the message in this client. */
+    readonly key: number;
+    readonly text: string;
+    readonly action: boolean;
+    /** Ids of the mentioned users. */
+    readonly mentions: readonly string[];
+    /** Seq of the message that this one answers. */
+    readonly replyTo: number | undefined;
+    /** Seq of the first message of the thread. */
+    readonly thread: number | undefined;
+    readonly state: SendState;
+    /** Set at the first attempt to send. */
+    readonly clientMsgId: Uint8Array | undefined;
+    /** Set when the message is committed. */
+    readonly seq: number | undefined;
+    /** Set when the message has failed. */
+    readonly error: FolkmootError | undefined;
+    /** Why the server has last put the message off, such as a full disk. The client tries again while the state is "sending". */
+    readonly delayedBy?: FolkmootError;
+    /** Resolves with the seq of the committed message, or with 0 if a bot got it as a command. Rejects if the message fails; `retry` sets a new promise. */
+    readonly done: Promise<number>;
+}
+/** What can change together with the text of a message. */
+export interface TextEdit {
+    /** Another link preview; null: none. Default: the message keeps its preview if the new text has its link. */
+    readonly preview?: LinkPreview | null | undefined;
+    /** Ids of users that the new text mentions, in addition to those of the message. */
+    readonly mentions?: readonly string[] | undefined;
+    /** Ids of users that the message no longer mentions. */
+    readonly removedMentions?: readonly string[] | undefined;
+    readonly removesMentionOfAll?: boolean | undefined;
+}
+export interface NewMessage extends Omit<Extras, "data">, Pick<Outgoing, "text" | "action" | "mentions" | "replyTo" | "thread"> {
+    readonly kind: "message";
+    /** As a text, so that no part of it is taken for the notation of bytes. */
+    readonly data?: string | undefined;
+}
+/** What a user does to the entries of a group up to `seq`, or to the one with this seq. */
+export type EntryChange = {
+    readonly seq: number;
+} /** With `body`, it replaces all of the content. */ & ({
+    readonly kind: "edit";
+    readonly text: string;
+    readonly options: TextEdit;
+    readonly body?: Uint8Array;
+} | {
+    readonly kind: "recall";
+}
+/** The recall of a cancelled message. `seq` is 0 until that shows up in the log, which it may never do. */
+ | {
+    readonly kind: "cancel";
+    readonly time: number;
+} | {
+    readonly kind: "reaction";
+    readonly emoji: string;
+    readonly on: boolean;
+} | {
+    readonly kind: "vote";
+    readonly choices: readonly number[];
+}
+/** `count` is that of the entry, if the client knows it. */
+ | {
+    readonly kind: "mark";
+    readonly count?: number | undefined;
+} | {
+    readonly kind: "threadMark";
+    readonly root: number;
+    readonly follow?: boolean | undefined;
+});
+export type Action = NewMessage | EntryChange | {
+    readonly kind: "join";
+    readonly nick: string;
+    readonly link?: string;
+    readonly reason?: string;
+} | {
+    readonly kind: "leave";
+};
+/** An entry of the history that the user saw. After a restored backup, the same seqs can name other entries. */
+export interface Anchor {
+    readonly seq: number;
+    /** In hex. */
+    readonly chain: string;
+}
+export type ErrorFields = Pick<FolkmootError, "code" | "name" | "message" | "temporary">;
+export interface Progress {
+    readonly id: string;
+    readonly group: string;
+    /** When the user did it, in microseconds by the clock of the device, and after all that its tab knew. */
+    readonly order: number;
+    /** Rises with each change, so that a tab recognizes old news. */
+    readonly version: number;
+    readonly anchor?: Anchor | undefined;
+    /** All attempts of all tabs use it, so that the server makes one entry. */
+    readonly clientMsgId?: Uint8Array | undefined;
+    /** A region has stored the message. */
+    readonly isAccepted?: boolean;
+    readonly delayedBy?: ErrorFields | undefined;
+    /** Why a server refused the message. */
+    readonly error?: ErrorFields | undefined;
+}
+export type Waiting = Action & Progress;
+export declare const errorFields: ({ code, name, message, temporary }: ErrorFields) => ErrorFields;
+export declare const errorOf: ({ code, name, message, temporary }: ErrorFields) => FolkmootError;
+export declare const encode: (value: object) => string;
+export declare const decode: <T>(text: string) => T;
+/** Of the records of a group with the same subject, only the last one has to leave. Undefined: each has to. */
+export declare function subjectOf(action: Action): string | undefined;
+export declare const isMark: (record: Waiting) => record is Waiting & {
+    kind: "mark" | "threadMark";
+};
+/** All tabs agree on this order. */
+export declare const inOrder: (one: Waiting, other: Waiting) => number;
+/** Which of two records with the same subject counts. Read positions only grow. */
+export declare const outranks: (one: Waiting, other: Waiting) => boolean;

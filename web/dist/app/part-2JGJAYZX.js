@@ -1,1 +1,0 @@
-import{a as i,b as e,c as f,d as x,e as a,f as b}from"./part-D6BLPRSI.js";import"./part-VPXVZM43.js";import{Md as o,Nd as r,Pd as m,Qd as p,Sd as t}from"./part-FOYU76BA.js";export{b as Confirm,a as Dialog,f as Menu,e as Popover,o as anchorOf,t as copy,r as pointOf,p as retract,m as tell,i as useBackCloses,x as useModal};

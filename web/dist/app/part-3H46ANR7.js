@@ -1,1 +1,0 @@
-import{a as o}from"./part-NF7N4U3G.js";import"./part-F6RM3PI7.js";import"./part-7HIPICY2.js";import"./part-JGHJBWD6.js";import"./part-D6BLPRSI.js";import"./part-VPXVZM43.js";import"./part-FOYU76BA.js";export{o as Devices};

@@ -1,1 +1,0 @@
-import{a as o}from"./part-JOKHOSC3.js";import"./part-X7NFDD5V.js";import"./part-YC36LZRP.js";import"./part-HNKDKBFL.js";import"./part-JPNLU6G2.js";import"./part-3KBLYFW2.js";import"./part-6IGYO53Q.js";import"./part-BVSQHWNQ.js";import"./part-MHOZUMXC.js";import"./part-INIDPLL5.js";import"./part-VPXVZM43.js";import"./part-FOYU76BA.js";export{o as notebookOf};

@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-GURHINEG.js";import"./part-F2IMXRKV.js";import"./part-GEN7WVCT.js";import"./part-D6BLPRSI.js";import"./part-VPXVZM43.js";import"./part-FOYU76BA.js";export{o as Report,r as ReportMessage};

@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m}from"./part-ROQTQPUY.js";import"./part-F2IMXRKV.js";import"./part-GEN7WVCT.js";import"./part-Z3DUW4JK.js";import"./part-D6BLPRSI.js";import"./part-VPXVZM43.js";import"./part-FOYU76BA.js";export{o as NewNotices,m as Notices,r as NoticesSetting};

@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-PTYCT3BM.js";import"./part-VEBYBFRS.js";import"./part-OOS7HE2Y.js";import"./part-L33MZK3C.js";import"./part-4TPGFCYU.js";import"./part-D6BLPRSI.js";import"./part-VPXVZM43.js";import"./part-FOYU76BA.js";export{r as EncryptionPanel,o as EncryptionSummary};

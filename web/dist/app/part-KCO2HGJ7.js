@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-FHUCNOAG.js";import"./part-DRU7PNA3.js";import"./part-3MSYEVN2.js";import"./part-7HIPICY2.js";import"./part-JGHJBWD6.js";import"./part-D6BLPRSI.js";import"./part-VPXVZM43.js";import"./part-FOYU76BA.js";export{r as ApproveLink,o as PasteLink};

@@ -1,1 +1,0 @@
-import{e as o,f as r,g as m}from"./part-GVZCRYY7.js";import"./part-D6BLPRSI.js";import"./part-VPXVZM43.js";import"./part-FOYU76BA.js";export{r as setNotifications,o as showNotification,m as useNotifications};

@@ -1,1 +1,0 @@
-import{c as o,d as r,e as m,f as p}from"./part-TVPB3KHF.js";import"./part-D6BLPRSI.js";import"./part-VPXVZM43.js";import"./part-FOYU76BA.js";export{p as PacketCard,o as useEnded,m as useIsDirect,r as useStateOf};

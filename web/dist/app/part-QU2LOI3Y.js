@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m}from"./part-RR6EOUSR.js";import"./part-RWRUKA6G.js";import"./part-4CCARV4L.js";import"./part-VPXVZM43.js";import"./part-FOYU76BA.js";export{o as NAMED_MOST,r as membersFor,m as search};
