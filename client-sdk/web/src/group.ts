@@ -112,7 +112,7 @@ export class Group extends GroupLive {
     this.moderation = new Moderation(bytes, changing, this.outbox);
     this.invites = new Invites(bytes, changing, options.changed);
     this.bots = new Bots(bytes, () => this.need(), (path) => new URL(options.media.access.base() ?? "").origin + path);
-    this.threads = new Threads(this.id, options.threadMarks, this.outbox, () => this.#timeline.tip);
+    this.threads = new Threads(this.id, options.threadMarks, this.outbox, () => this.#timeline.tip, () => this.mayWatch);
     this.#sync = new Sync(bytes, this.#timeline, {
       appended: (entries) => this.#appended(entries),
       prepended: (entries) => {

@@ -191,6 +191,8 @@ export class Outbox extends OutboxItems {
     for (const item of this.waiting.values()) {
       const { record } = item;
       item.isLeftToWriter = false;
+      // The tab that leads now may have been opened after the note, and cannot read what the store has failed to keep.
+      if (!item.isStored && this.store?.problem !== undefined && this.waits(item)) this.tell({ record });
       // Only a session that began after that time ends the watch: the device may have been off for long.
       if (!isWatch(record) || Date.now() - record.time < CANCELLED_WATCH_MS) continue;
       const endWatch = (): unknown => session.alive && isWatch(item.record) && this.end(item, 0);

@@ -24,6 +24,7 @@ export class Threads extends Emitter<ThreadsEvents> {
   readonly #outbox: GroupOutbox;
   /** Returns the newest seq that the timeline has. */
   readonly #tip: () => number;
+  readonly #mayWatch: () => boolean;
   #states = new Map<number, ThreadState>();
   #followed: ReadonlyMap<number, FollowedThread> = new Map();
   #session: Session | undefined;
@@ -40,12 +41,13 @@ export class Threads extends Emitter<ThreadsEvents> {
   #forgetMarks: (() => void) | undefined;
 
   /** `Group` makes it. */
-  constructor(group: string, marks: ThreadMarks, outbox: GroupOutbox, tip: () => number) {
+  constructor(group: string, marks: ThreadMarks, outbox: GroupOutbox, tip: () => number, mayWatch: () => boolean) {
     super();
     this.#group = group;
     this.#marks = marks;
     this.#outbox = outbox;
     this.#tip = tip;
+    this.#mayWatch = mayWatch;
   }
 
   /** By the seq of their first message: at most 500. From the first use on, they stay up to date. */
@@ -85,6 +87,7 @@ export class Threads extends Emitter<ThreadsEvents> {
     if (!Number.isSafeInteger(root) || root < 0 || !Number.isSafeInteger(read) || read < 0) {
       throw new TypeError("a thread and a position in it are seqs of the group");
     }
+    if (follow === undefined && this.#mayWatch()) return; // a watcher has no read position
     await this.#outbox.add({ kind: "threadMark", root, seq: read, follow }, true).done.catch(unlessOtherHistory);
   }
 

@@ -159,7 +159,8 @@ test("a watcher only reads, keeps nothing, and becomes a member in the same grou
   log.append({ sender: BOB, nick: "bob", text: "new" });
   await until(() => group.entries.length === 6, "the push");
   group.markSeen();
-  await group.markRead();
+  await Promise.all([group.markRead(), group.threads.markRead(3), group.threads.markAllRead()]);
+  assert.deepEqual(await store.unsent(), []);
   await assert.rejects(group.presence.typing());
   await assert.rejects(group.sendValue("mood", "fine"), { code: Code.Forbidden });
   await pass(10_000);

@@ -71,6 +71,22 @@ test("a message fails in all tabs, and any of them can send it again", async (t)
   assert.deepEqual([await outgoing.done, added()], [9, ["message again"]]);
 });
 
+test("a message that the store cannot keep reaches a leading tab that has missed it", async (t) => {
+  const { w, withGroup, goOffline, added } = browser(t);
+  const [leader, follower] = [await withGroup(), await withGroup()];
+  await goOffline(leader, follower);
+  t.mock.method(follower.store, "keepUnsent", async () => {});
+  Object.defineProperty(follower.store, "problem", { value: "the disk is full" });
+  const notes = t.mock.method(BroadcastChannel.prototype, "postMessage", () => {});
+  const outgoing = follower.group.send("only in memory");
+  await moment();
+  notes.mock.restore();
+  assert.equal(leader.group.outgoing.length, 0);
+  w.network.down.clear();
+  await eventually(() => outgoing.state === "committed", "the message");
+  assert.deepEqual(added(), ["message only in memory"]);
+});
+
 test("two clients with one store and a session each send a message once", async (t) => {
   const { w, openTab, withGroup, added } = browser(t);
   const [page, worker] = [await withGroup(), openTab({ visit: true })];
