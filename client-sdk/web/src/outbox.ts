@@ -81,7 +81,7 @@ export class Outbox extends OutboxItems {
 
   /** The item fails at once if the outbox is closed, and with `queue_full` if too much waits in the group. */
   add(group: string, action: Action, { id, anchor, checkedIn, refusal }: Origin = {}): Item {
-    id ??= (action.kind === "message" ? "" : CHANGE) + hex(randomBytes(8));
+    id ??= (action.kind === "message" ? "" : `${CHANGE}${action.kind} `) + hex(randomBytes(8));
     const known = this.waiting.get(id);
     if (known !== undefined) return known;
     const item = this.itemOf({ ...action, id, group, anchor, order: this.nextOrder(), version: 0 }, true);

@@ -12,7 +12,9 @@ export async function recordOf(
   const last = await tip(rest.group);
   const anchor = last && { seq: last.seq, chain: hex(last.chain) };
   const fields =
-    kind === "recall" ? { kind: "cancel", id: `${CHANGE}cancel ${clientMsgId}` } : { kind, id: CHANGE + key };
+    kind === "recall"
+      ? { kind: "cancel", id: `${CHANGE}cancel ${clientMsgId}` }
+      : { kind, id: `${CHANGE}${kind} ${key}` };
   // They are older than all that a tab does from now on.
   return { seq: read, ...rest, ...fields, anchor, order: (Date.now() - 60_000) * 1_000, version: 0 };
 }
