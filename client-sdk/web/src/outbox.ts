@@ -81,7 +81,7 @@ export class Outbox extends OutboxItems {
 
   /** The item fails at once if the outbox is closed, and with `queue_full` if too much waits in the group. */
   add(group: string, action: Action, { id, anchor, checkedIn, refusal }: Origin = {}): Item {
-    id ??= (action.kind === "message" ? "" : CHANGE) + hex(randomBytes(8));
+    id ??= (action.kind === "message" ? "" : `${CHANGE}${action.kind} `) + hex(randomBytes(8));
     const known = this.waiting.get(id);
     if (known !== undefined) return known;
     const item = this.itemOf({ ...action, id, group, anchor, order: this.nextOrder(), version: 0 }, true);
@@ -191,6 +191,8 @@ export class Outbox extends OutboxItems {
     for (const item of this.waiting.values()) {
       const { record } = item;
       item.isLeftToWriter = false;
+      // The tab that leads now may have been opened after the note, and cannot read what the store has failed to keep.
+      if (!item.isStored && this.store?.problem !== undefined && this.waits(item)) this.tell({ record });
       // Only a session that began after that time ends the watch: the device may have been off for long.
       if (!isWatch(record) || Date.now() - record.time < CANCELLED_WATCH_MS) continue;
       const endWatch = (): unknown => session.alive && isWatch(item.record) && this.end(item, 0);
