@@ -13293,7 +13293,7 @@ async function recordOf(key, text, tip) {
   const { kind = "threadMark", read: read2, clientMsgId, ...rest } = JSON.parse(text);
   const last = await tip(rest.group);
   const anchor = last && { seq: last.seq, chain: hex(last.chain) };
-  const fields = kind === "recall" ? { kind: "cancel", id: `${CHANGE}cancel ${clientMsgId}` } : { kind, id: CHANGE + key };
+  const fields = kind === "recall" ? { kind: "cancel", id: `${CHANGE}cancel ${clientMsgId}` } : { kind, id: `${CHANGE}${kind} ${key}` };
   return { seq: read2, ...rest, ...fields, anchor, order: (Date.now() - 6e4) * 1e3, version: 0 };
 }
 var init_old_changes = __esm({
@@ -13839,7 +13839,7 @@ var Outbox = class extends OutboxItems {
   }
   /** The item fails at once if the outbox is closed, and with `queue_full` if too much waits in the group. */
   add(group, action, { id, anchor, checkedIn, refusal } = {}) {
-    id ??= (action.kind === "message" ? "" : CHANGE) + hex(randomBytes(8));
+    id ??= (action.kind === "message" ? "" : `${CHANGE}${action.kind} `) + hex(randomBytes(8));
     const known = this.waiting.get(id);
     if (known !== void 0) return known;
     const item = this.itemOf({ ...action, id, group, anchor, order: this.nextOrder(), version: 0 }, true);
@@ -13936,6 +13936,7 @@ var Outbox = class extends OutboxItems {
     for (const item of this.waiting.values()) {
       const { record } = item;
       item.isLeftToWriter = false;
+      if (!item.isStored && this.store?.problem !== void 0 && this.waits(item)) this.tell({ record });
       if (!isWatch(record) || Date.now() - record.time < CANCELLED_WATCH_MS) continue;
       const endWatch = () => session.alive && isWatch(item.record) && this.end(item, 0);
       setTimeout(endWatch, CANCELLED_LAST_LOOK_MS).unref?.();
@@ -17661,6 +17662,7 @@ var Threads = class extends Emitter {
   #outbox;
   /** Returns the newest seq that the timeline has. */
   #tip;
+  #mayWatch;
   #states = /* @__PURE__ */ new Map();
   #followed = /* @__PURE__ */ new Map();
   #session;
@@ -17676,12 +17678,13 @@ var Threads = class extends Emitter {
   /** Set from the request for an `Opening` until the threads change. */
   #forgetMarks;
   /** `Group` makes it. */
-  constructor(group, marks, outbox, tip) {
+  constructor(group, marks, outbox, tip, mayWatch) {
     super();
     this.#group = group;
     this.#marks = marks;
     this.#outbox = outbox;
     this.#tip = tip;
+    this.#mayWatch = mayWatch;
   }
   /** By the seq of their first message: at most 500. From the first use on, they stay up to date. */
   get followed() {
@@ -17715,6 +17718,7 @@ var Threads = class extends Emitter {
     if (!Number.isSafeInteger(root) || root < 0 || !Number.isSafeInteger(read2) || read2 < 0) {
       throw new TypeError("a thread and a position in it are seqs of the group");
     }
+    if (follow === void 0 && this.#mayWatch()) return;
     await this.#outbox.add({ kind: "threadMark", root, seq: read2, follow }, true).done.catch(unlessOtherHistory);
   }
   /** @internal Shows a new item of the outbox, from any tab. */
@@ -17915,7 +17919,7 @@ var Group = class extends GroupLive {
     this.moderation = new Moderation(bytes2, changing, this.outbox);
     this.invites = new Invites(bytes2, changing, options.changed);
     this.bots = new Bots(bytes2, () => this.need(), (path) => new URL(options.media.access.base() ?? "").origin + path);
-    this.threads = new Threads(this.id, options.threadMarks, this.outbox, () => this.#timeline.tip);
+    this.threads = new Threads(this.id, options.threadMarks, this.outbox, () => this.#timeline.tip, () => this.mayWatch);
     this.#sync = new Sync(bytes2, this.#timeline, {
       appended: (entries) => this.#appended(entries),
       prepended: (entries) => {
@@ -21706,7 +21710,7 @@ var BrowserStore = class extends Store {
     transaction.objectStore("entries").clear();
     const state = transaction.objectStore("state");
     const [messages, keys] = await Promise.all([result(outbox.count()), result(state.getAllKeys())]);
-    const isUnsent = (key) => keepsUnsent && UNSENT_VALUES.some((start) => key.startsWith(start));
+    const isUnsent = (key) => keepsUnsent && !/^change (mark|threadMark) /.test(key) && UNSENT_VALUES.some((start) => key.startsWith(start));
     for (const key of keys.map(String)) if (!belongsToKeys(key) && !isUnsent(key)) state.delete(key);
     await done(transaction);
     return messages > 0 || keys.map(String).some(isUnsent);

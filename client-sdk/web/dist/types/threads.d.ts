@@ -8,7 +8,7 @@ export type ThreadsEvents = {
 export declare class Threads extends Emitter<ThreadsEvents> {
     #private;
     /** `Group` makes it. */
-    constructor(group: string, marks: ThreadMarks, outbox: GroupOutbox, tip: () => number);
+    constructor(group: string, marks: ThreadMarks, outbox: GroupOutbox, tip: () => number, mayWatch: () => boolean);
     /** By the seq of their first message: at most 500. From the first use on, they stay up to date. */
     get followed(): ReadonlyMap<number, FollowedThread>;
     /** Whether a server has named the threads. Until then, `followed` is empty. */

@@ -1,1 +1,0 @@
-import{c as o,d as r,e as m,f as p}from"./part-2ALF7DEP.js";import"./part-Y5QLIIGS.js";import"./part-EGH2KJSW.js";import"./part-VINVW2JF.js";export{p as PacketCard,o as useEnded,m as useIsDirect,r as useStateOf};

@@ -1,1 +1,0 @@
-import{c as o,d as r,e as m}from"./part-B4RY5EBF.js";import"./part-CR4JGSNY.js";import"./part-ZZ4FZVIO.js";import"./part-EGH2KJSW.js";import"./part-VINVW2JF.js";export{r as beginStream,o as ending,m as streamInGroup};

@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m,d as p}from"./part-CR4JGSNY.js";import"./part-ZZ4FZVIO.js";import"./part-EGH2KJSW.js";import"./part-VINVW2JF.js";export{p as CountSender,o as refuseEncrypted,r as sendValue,m as stopStream};

@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-J27JHIA3.js";import"./part-HWG53O7Z.js";import"./part-CMG2REEA.js";import"./part-EIZNESG2.js";import"./part-O4IZU4BA.js";import"./part-Y5QLIIGS.js";import"./part-EGH2KJSW.js";import"./part-VINVW2JF.js";export{r as EncryptionPanel,o as EncryptionSummary};

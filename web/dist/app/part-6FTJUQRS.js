@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-SA64FTKA.js";import"./part-CPWBXB4O.js";import"./part-3MSYEVN2.js";import"./part-CVS3GK2K.js";import"./part-TASB3FNV.js";import"./part-Y5QLIIGS.js";import"./part-EGH2KJSW.js";import"./part-VINVW2JF.js";export{r as ApproveLink,o as PasteLink};

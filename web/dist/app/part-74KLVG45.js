@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-6YEKT7DD.js";import"./part-U74DF47L.js";import"./part-GUS2VRRC.js";import"./part-Y5QLIIGS.js";import"./part-EGH2KJSW.js";import"./part-VINVW2JF.js";export{o as Report,r as ReportMessage};

@@ -1,1 +1,0 @@
-import{g as o,h as r,i as m}from"./part-PVBH4KTL.js";import"./part-Y5QLIIGS.js";import"./part-EGH2KJSW.js";import"./part-VINVW2JF.js";export{r as setNotifications,o as showNotification,m as useNotifications};

@@ -1,1 +1,0 @@
-import{a as o}from"./part-S4KFGR2W.js";import"./part-KMCDR7XE.js";import"./part-245AC5DS.js";import"./part-LYSZ7R6X.js";import"./part-V2XWFBL7.js";import"./part-CPTIYWSQ.js";import"./part-XFQBVXYQ.js";import"./part-DI527BIA.js";import"./part-XC276MMN.js";import"./part-INIDPLL5.js";import"./part-EGH2KJSW.js";import"./part-VINVW2JF.js";export{o as notebookOf};

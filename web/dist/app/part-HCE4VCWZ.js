@@ -1,1 +1,0 @@
-import{a as o}from"./part-EYDK7GF5.js";import"./part-XDIQ33G3.js";import"./part-CVS3GK2K.js";import"./part-TASB3FNV.js";import"./part-Y5QLIIGS.js";import"./part-EGH2KJSW.js";import"./part-VINVW2JF.js";export{o as Devices};

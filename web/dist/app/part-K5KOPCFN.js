@@ -1,1 +1,0 @@
-import"./part-EGH2KJSW.js";import{Va as t,Ya as n}from"./part-VINVW2JF.js";async function l(o,s,a){let{kind:e="threadMark",read:c,clientMsgId:d,...i}=JSON.parse(s),r=await a(i.group),m=r&&{seq:r.seq,chain:t(r.chain)},p=e==="recall"?{kind:"cancel",id:`${n}cancel ${d}`}:{kind:e,id:n+o};return{seq:c,...i,...p,anchor:m,order:(Date.now()-6e4)*1e3,version:0}}export{l as recordOf};

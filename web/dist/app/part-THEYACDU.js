@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m}from"./part-FCZIHK22.js";import"./part-U74DF47L.js";import"./part-GUS2VRRC.js";import"./part-QSESKXCF.js";import"./part-Y5QLIIGS.js";import"./part-EGH2KJSW.js";import"./part-VINVW2JF.js";export{o as NewNotices,m as Notices,r as NoticesSetting};

@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m}from"./part-V2ILXBO6.js";import"./part-VOX2DJZ5.js";import"./part-DQYFYHFA.js";import"./part-EGH2KJSW.js";import"./part-VINVW2JF.js";export{o as NAMED_MOST,r as membersFor,m as search};
