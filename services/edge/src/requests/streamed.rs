@@ -55,6 +55,8 @@ pub(super) async fn get_text(
     let from = session.viewer(group).await?.visible_from;
     let stored = StreamedMessage::read(&*core.cluster_port, group, request.seq, from).await?;
     let piece = streamed::live_text(core, group, &stored).await;
+    // The read may have waited for new entries, and one of them may end the user's access.
+    session.viewer(group).await?;
     Ok(Body::StreamText(piece.unwrap_or(StreamPiece {
         seq: request.seq,
         sender: stored.header.sender,

@@ -307,6 +307,30 @@ async fn a_recall_and_a_ban_end_the_pieces() {
 }
 
 #[tokio::test(start_paused = true)]
+async fn a_user_who_is_banned_during_a_read_gets_no_text_of_a_later_message() {
+    let mut chat = Chat::new().await;
+    let mut eve = Client::connect(&chat.world, "eve").await;
+    eve.join(chat.group, "eve").await;
+    let (group, user) = (chat.group, eve.user());
+    let seq = chat.ann.say(group, "before the ban").await + 2;
+    // The read begins with the row of a member.
+    *chat.world.row_latency.lock() = Duration::from_secs(2);
+    let request = Request::GetStreamText(GetStreamText {
+        group: group.to_bytes(),
+        seq,
+    });
+    let meanwhile = async {
+        sleep(Duration::from_millis(100)).await;
+        *chat.world.row_latency.lock() = Duration::ZERO;
+        chat.ann.ban(group, user).await;
+        chat.begin().await;
+        chat.append(0, "after the ban").await.unwrap();
+    };
+    let (answer, ()) = tokio::join!(eve.call(request), meanwhile);
+    assert_eq!((error(answer).0, chat.seq), (Code::Banned, seq));
+}
+
+#[tokio::test(start_paused = true)]
 async fn a_user_streams_many_messages_at_once_but_not_more() {
     let mut chat = Chat::new().await;
     for _ in 0..OF_USER {
