@@ -508,6 +508,18 @@ abstract class FolkmootCalls internal constructor(internal val calls: Calls) {
     fun watchRings(): Flow<List<Ring>> {
         return calls.stream("Folkmoot.watch_rings").map { it.asItems().map { readRing(it.asItems(), calls) } }
     }
+
+    /** The group to which your application has given this key. Null if there is none. */
+    suspend fun findGroup(key: String): Group? {
+        val result = calls.call("Folkmoot.find_group", Datum.Text(key))
+        return result.unlessAbsent()?.let { Group(calls, it.asText()) }
+    }
+
+    /** Whether the token names no user, but only groups to watch. */
+    suspend fun isVisitor(): Boolean {
+        val result = calls.call("Folkmoot.is_visitor")
+        return (result as Datum.Flag).value
+    }
 }
 
 /** Most calls of [Group]. */
@@ -817,7 +829,10 @@ abstract class GroupCalls internal constructor(private val calls: Calls, val id:
         )
     }
 
-    /** Marks all messages up to this one as read. */
+    /**
+     * Marks all messages up to this one as read. Without a connection, the list of conversations shows that at
+     * once, and the client sends it later.
+     */
     suspend fun markRead(seq: Long): Unit {
         calls.call("Group.mark_read", Datum.Text(this.id), Datum.Whole(seq.toULong()))
     }
@@ -1010,7 +1025,9 @@ abstract class GroupCalls internal constructor(private val calls: Calls, val id:
         open: Boolean? = null,
         memberCap: Int? = null,
         membersPin: Boolean? = null,
-        callers: String? = null
+        callers: String? = null,
+        watchable: Boolean? = null,
+        membersSendValues: Boolean? = null
     ): Unit {
         calls.call(
             "Group.configure",
@@ -1019,7 +1036,9 @@ abstract class GroupCalls internal constructor(private val calls: Calls, val id:
             open?.let { Datum.Flag(it) } ?: Datum.Absent,
             memberCap?.let { Datum.Whole(it.toULong()) } ?: Datum.Absent,
             membersPin?.let { Datum.Flag(it) } ?: Datum.Absent,
-            callers?.let { Datum.Text(it) } ?: Datum.Absent
+            callers?.let { Datum.Text(it) } ?: Datum.Absent,
+            watchable?.let { Datum.Flag(it) } ?: Datum.Absent,
+            membersSendValues?.let { Datum.Flag(it) } ?: Datum.Absent
         )
     }
 
@@ -1438,6 +1457,84 @@ abstract class GroupCalls internal constructor(private val calls: Calls, val id:
     suspend fun waitForRingEnd(seq: Long): Unit {
         calls.call("Group.wait_for_ring_end", Datum.Text(this.id), Datum.Whole(seq.toULong()))
     }
+
+    /**
+     * From now on, this client can also read the group without joining it, if it is watchable. A watcher sends
+     * only counts.
+     */
+    suspend fun allowWatching(): Unit {
+        calls.call("Group.allow_watching", Datum.Text(this.id))
+    }
+
+    /**
+     * From now on, the timeline keeps at most this many messages, from 10 to 5,000. If it falls far behind, it
+     * continues with the newest.
+     */
+    suspend fun stayAtEnd(maxMessages: Int = 200): Unit {
+        calls.call("Group.stay_at_end", Datum.Text(this.id), Datum.Whole(maxMessages.toULong()))
+    }
+
+    /** Whether the open group is only watched, because this user is no member. */
+    suspend fun isWatching(): Boolean {
+        val result = calls.call("Group.is_watching", Datum.Text(this.id))
+        return (result as Datum.Flag).value
+    }
+
+    /**
+     * The counts and values from now on, at most four times a second. Nobody stores them, and some may be
+     * lost.
+     */
+    fun signals(): Flow<SignalBatch> {
+        return calls.stream("Group.signals", Datum.Text(this.id)).map { readSignalBatch(it.asItems(), calls) }
+    }
+
+    /** The number of sessions that have this group open, and then each later one. */
+    fun watchViewers(): Flow<Long> {
+        return calls.stream("Group.watch_viewers", Datum.Text(this.id)).map { it.asLong() }
+    }
+
+    /**
+     * Adds to a count, such as that of hearts. Call it for each tap: the client sends the sum four times a
+     * second, each at most 100. While it waits for a connection, this does nothing.
+     */
+    suspend fun sendCount(name: String, count: Int = 1): Unit {
+        calls.call("Group.send_count", Datum.Text(this.id), Datum.Text(name), Datum.Whole(count.toULong()))
+    }
+
+    /**
+     * Sends a message whose text you write piece by piece. `placeholder` shows until the first piece. The
+     * sender of the message `replyTo` can stop it.
+     */
+    suspend fun stream(
+        placeholder: String = "",
+        kind: String? = null,
+        data: String? = null,
+        replyTo: Long? = null,
+        thread: Long? = null,
+        mentions: List<String> = emptyList()
+    ): StreamWriter {
+        val result = calls.call(
+            "Group.stream",
+            Datum.Text(this.id),
+            Datum.Text(placeholder),
+            kind?.let { Datum.Text(it) } ?: Datum.Absent,
+            data?.let { Datum.Text(it) } ?: Datum.Absent,
+            replyTo?.let { Datum.Whole(it.toULong()) } ?: Datum.Absent,
+            thread?.let { Datum.Whole(it.toULong()) } ?: Datum.Absent,
+            Datum.Items(mentions.map { Datum.Text(it) })
+        )
+        return readStreamWriter(result.asItems(), calls)
+    }
+
+    /** Replaces this user's value of a name, with at most 1 KiB. Only the current viewers get it. */
+    suspend fun sendValue(name: String, value: String): Unit {
+        calls.call("Group.send_value", Datum.Text(this.id), Datum.Text(name), Datum.Text(value))
+    }
+
+    /** Ends a streamed message with its text so far. For its writer, the user whom it answers, and admins. */
+    suspend fun stopStream(seq: Long): Unit {
+        calls.call("Group.stop_stream", Datum.Text(this.id), Datum.Whole(seq.toULong()))
+    }
 }
 
 /** A user who has asked to join. */
@@ -1505,6 +1602,17 @@ private fun readBannedUser(fields: List<Datum>, calls: Calls) = BannedUser(
     fields[0].asText(),
     fields[1].asText(),
     fields[2].unlessAbsent()?.let { Instant.ofEpochMilli(it.asLong()) }
+)
+
+/** The answer of a bot. If it is `repeated`, it was sent before, perhaps with other words. */
+data class BotAnswer(
+    val seq: Long,
+    val repeated: Boolean,
+)
+
+private fun readBotAnswer(fields: List<Datum>, calls: Calls) = BotAnswer(
+    fields[0].asLong(),
+    (fields[1] as Datum.Flag).value
 )
 
 /** A message of the data channel. It has one of the three, which replaces the earlier one. */
@@ -1926,6 +2034,10 @@ data class GroupSettings @JvmOverloads constructor(
     val isFrozen: Boolean = false,
     /** `callers` is one of `everybody`, `admins`, `nobody`. Who may start a call, among those who may post. */
     val callers: String = "everybody",
+    /** Whether others can read the group without joining it, while it is open. */
+    val isWatchable: Boolean = false,
+    /** Whether members can `sendValue` also if there are more than 200 of them. */
+    val membersSendValues: Boolean = false,
 ) {
     @Transient internal var origin: Origin? = null
 }
@@ -1953,8 +2065,10 @@ private fun readGroupSettings(fields: List<Datum>, calls: Calls) = GroupSettings
     (fields[19] as Datum.Flag).value,
     fields[20].asItems().map { it.asText() },
     (fields[21] as Datum.Flag).value,
-    fields[22].asText()
-).apply { origin = fields.getOrNull(23)?.let { Origin(calls, it) } }
+    fields[22].asText(),
+    (fields[23] as Datum.Flag).value,
+    (fields[24] as Datum.Flag).value
+).apply { origin = fields.getOrNull(25)?.let { Origin(calls, it) } }
 
 data class Inbox(
     val groups: List<GroupInbox>,
@@ -2153,6 +2267,11 @@ data class Message @JvmOverloads constructor(
     val signedWith: String? = null,
     /** The call that this message has begun. Only timelines have its state. */
     val call: CallSummary? = null,
+    /**
+     * `streaming` is one of `writing`, `finished`, `stopped`, `interrupted`. The state of a streamed message.
+     * While it is being written, timelines have its text so far.
+     */
+    val streaming: String? = null,
 ) {
     @Transient internal var origin: Origin? = null
 
@@ -2160,7 +2279,9 @@ data class Message @JvmOverloads constructor(
      * Answers a message from `incoming`, in its thread if it has one, and waits for the cluster. If the
      * message comes again after a crash, the same answer is not sent again: the result is then null instead of
      * the seq. Several answers are told apart by `key`, or else by their order. The seq is 0 if the cluster
-     * has accepted the answer while the home of the group is unreachable.
+     * has accepted the answer while the home of the group is unreachable. It is also 0 if no node takes it for
+     * 15 seconds while `incoming` of all groups waits: the message then comes again later, and the same answer
+     * returns its seq.
      */
     suspend fun answer(
         text: String = "",
@@ -2184,6 +2305,58 @@ data class Message @JvmOverloads constructor(
             key?.let { Datum.Text(it) } ?: Datum.Absent
         )
         return result.unlessAbsent()?.let { it.asLong() }
+    }
+
+    /**
+     * Like `answer`, but also returns the seq of an answer that was sent before, so that you can edit it after
+     * a crash.
+     */
+    suspend fun answerOrEarlier(
+        text: String = "",
+        kind: String? = null,
+        data: String? = null,
+        replyTo: Long? = null,
+        mentions: List<String> = emptyList(),
+        files: List<File> = emptyList(),
+        key: String? = null
+    ): BotAnswer {
+        val (calls, original) = origin.required()
+        val result = calls.call(
+            "Message.answer_or_earlier",
+            original,
+            Datum.Text(text),
+            kind?.let { Datum.Text(it) } ?: Datum.Absent,
+            data?.let { Datum.Text(it) } ?: Datum.Absent,
+            replyTo?.let { Datum.Whole(it.toULong()) } ?: Datum.Absent,
+            Datum.Items(mentions.map { Datum.Text(it) }),
+            Datum.Items(files.map { Datum.Text(it.absolutePath) }),
+            key?.let { Datum.Text(it) } ?: Datum.Absent
+        )
+        return readBotAnswer(result.asItems(), calls)
+    }
+
+    /**
+     * Like `answer`, with a text that you write piece by piece. The sender of this message can stop it. If
+     * this message comes again after a crash, the writer is that of the same answer.
+     */
+    suspend fun stream(
+        placeholder: String = "",
+        kind: String? = null,
+        data: String? = null,
+        mentions: List<String> = emptyList(),
+        key: String? = null
+    ): StreamWriter {
+        val (calls, original) = origin.required()
+        val result = calls.call(
+            "Message.stream",
+            original,
+            Datum.Text(placeholder),
+            kind?.let { Datum.Text(it) } ?: Datum.Absent,
+            data?.let { Datum.Text(it) } ?: Datum.Absent,
+            Datum.Items(mentions.map { Datum.Text(it) }),
+            key?.let { Datum.Text(it) } ?: Datum.Absent
+        )
+        return readStreamWriter(result.asItems(), calls)
     }
 }
 
@@ -2217,8 +2390,9 @@ private fun readMessage(fields: List<Datum>, calls: Calls) = Message(
     fields[26].unlessAbsent()?.let { it.asText() },
     fields[27].unlessAbsent()?.let { it.asText() },
     fields[28].unlessAbsent()?.let { it.asText() },
-    fields[29].unlessAbsent()?.let { readCallSummary(it.asItems(), calls) }
-).apply { origin = fields.getOrNull(30)?.let { Origin(calls, it) } }
+    fields[29].unlessAbsent()?.let { readCallSummary(it.asItems(), calls) },
+    fields[30].unlessAbsent()?.let { it.asText() }
+).apply { origin = fields.getOrNull(31)?.let { Origin(calls, it) } }
 
 /** A part of the history, the oldest message first. */
 data class MessagePage(
@@ -2687,18 +2861,48 @@ private fun readSearchHit(fields: List<Datum>, calls: Calls) = SearchHit(
 )
 
 /** Some hits, the newest one first. */
-data class SearchPage(
+data class SearchPage @JvmOverloads constructor(
     val hits: List<SearchHit>,
     /** Pass it as `page` for further hits. Null after the last page. */
     val nextPage: ByteArray?,
     /** The regions that did not answer. */
     val incompleteRegions: List<String>,
+    /** Old messages of these groups are in the archive, which no search covers. */
+    val archived: Boolean = false,
 )
 
 private fun readSearchPage(fields: List<Datum>, calls: Calls) = SearchPage(
     fields[0].asItems().map { readSearchHit(it.asItems(), calls) },
     fields[1].unlessAbsent()?.let { (it as Datum.Binary).value },
-    fields[2].asItems().map { it.asText() }
+    fields[2].asItems().map { it.asText() },
+    (fields[3] as Datum.Flag).value
+)
+
+/** The signals of a group since the last batch, with those of this client. */
+data class SignalBatch(
+    /** The sum for each name. */
+    val counts: Map<String, Long>,
+    /** The newest value for each sender and name. */
+    val values: List<SignalValue>,
+)
+
+private fun readSignalBatch(fields: List<Datum>, calls: Calls) = SignalBatch(
+    fields[0].asMap { it.asLong() },
+    fields[1].asItems().map { readSignalValue(it.asItems(), calls) }
+)
+
+/** Members can send any text: check it before you use it. */
+data class SignalValue(
+    /** Null: your application. */
+    val sender: String?,
+    val name: String,
+    val value: String,
+)
+
+private fun readSignalValue(fields: List<Datum>, calls: Calls) = SignalValue(
+    fields[0].unlessAbsent()?.let { it.asText() },
+    fields[1].asText(),
+    fields[2].asText()
 )
 
 /** To run it, send a slash, its name and more text, such as `/dice 2`. */
@@ -2730,6 +2934,60 @@ private fun readSticker(fields: List<Datum>, calls: Calls) = Sticker(
     fields[2].unlessAbsent()?.let { it.asText() },
     readAttachment(fields[3].asItems(), calls)
 ).apply { origin = fields.getOrNull(4)?.let { Origin(calls, it) } }
+
+/** A message that is being written. After a minute without new text, it is marked as interrupted. */
+data class StreamWriter(
+    val seq: Long,
+    /** Whether an earlier run has begun this message. Its `text` is then what viewers last saw. */
+    val isRepeated: Boolean,
+) {
+    @Transient internal var origin: Origin? = null
+
+    /** The text so far. */
+    suspend fun text(): String {
+        val (calls, original) = origin.required()
+        val result = calls.call("StreamWriter.text", original)
+        return result.asText()
+    }
+
+    /**
+     * Adds text, up to 60 KiB in all. Await one call before the next; none waits for the network. Returns
+     * false if the message takes no more, because it was stopped, recalled or finished.
+     */
+    suspend fun append(text: String): Boolean {
+        val (calls, original) = origin.required()
+        val result = calls.call("StreamWriter.append", original, Datum.Text(text))
+        return (result as Datum.Flag).value
+    }
+
+    /** Replaces the whole text, also one that the cluster has refused. Returns the same as `append`. */
+    suspend fun replace(text: String): Boolean {
+        val (calls, original) = origin.required()
+        val result = calls.call("StreamWriter.replace", original, Datum.Text(text))
+        return (result as Datum.Flag).value
+    }
+
+    /** Waits until `append` would add nothing. Use it to cancel the work that makes the text. */
+    suspend fun waitForStop(): Unit {
+        val (calls, original) = origin.required()
+        calls.call("StreamWriter.wait_for_stop", original)
+    }
+
+    /**
+     * Stores the whole text, and waits for the cluster. Returns false if somebody has stopped or recalled the
+     * message first.
+     */
+    suspend fun end(): Boolean {
+        val (calls, original) = origin.required()
+        val result = calls.call("StreamWriter.end", original)
+        return (result as Datum.Flag).value
+    }
+}
+
+private fun readStreamWriter(fields: List<Datum>, calls: Calls) = StreamWriter(
+    fields[0].asLong(),
+    (fields[1] as Datum.Flag).value
+).apply { origin = fields.getOrNull(2)?.let { Origin(calls, it) } }
 
 /** Internal: the seqs of all messages in their order, and those that this reader lacks. */
 internal data class TimelineChange(

@@ -19,6 +19,7 @@ __all__ = [
     "Attachment",
     "Attendee",
     "BannedUser",
+    "BotAnswer",
     "CallNews",
     "CallPerson",
     "CallPlace",
@@ -70,8 +71,11 @@ __all__ = [
     "ScheduledMessage",
     "SearchHit",
     "SearchPage",
+    "SignalBatch",
+    "SignalValue",
     "SlashCommand",
     "Sticker",
+    "StreamWriter",
     "Unread",
     "UnreadCount",
     "Unsent",
@@ -146,6 +150,17 @@ class BannedUser:
             fields[1].value,
             None if isinstance(fields[2], Datum.ABSENT) else _data.to_time(fields[2])
         )
+
+
+@dataclass(frozen=True)
+class BotAnswer:
+    """The answer of a bot. If it is `repeated`, it was sent before, perhaps with other words."""
+    seq: int
+    repeated: bool
+
+    @staticmethod
+    def _read(fields: list[Any], calls: Calls) -> BotAnswer:
+        return BotAnswer(fields[0].value, fields[1].value)
 
 
 @dataclass(frozen=True)
@@ -589,6 +604,10 @@ class GroupSettings(_data.Kept):
     """A moderator has frozen the group: nobody can write or join."""
     callers: Literal["everybody", "admins", "nobody"] = "everybody"
     """Who may start a call, among those who may post."""
+    is_watchable: bool = False
+    """Whether others can read the group without joining it, while it is open."""
+    members_send_values: bool = False
+    """Whether members can `send_value` also if there are more than 200 of them."""
 
     @staticmethod
     def _read(fields: list[Any], calls: Calls) -> GroupSettings:
@@ -615,8 +634,10 @@ class GroupSettings(_data.Kept):
             fields[19].value,
             tuple(item.value for item in fields[20].value),
             fields[21].value,
-            fields[22].value
-        )._keep(fields[23:], calls)
+            fields[22].value,
+            fields[23].value,
+            fields[24].value
+        )._keep(fields[25:], calls)
 
 
 @dataclass(frozen=True)
@@ -815,6 +836,8 @@ class Message(_data.Kept):
     """The keys of its sender that have signed it. Mark the message unless they are the current ones."""
     call: CallSummary | None = None
     """The call that this message has begun. Only timelines have its state."""
+    streaming: Literal["writing", "finished", "stopped", "interrupted"] | None = None
+    """The state of a streamed message. While it is being written, timelines have its text so far."""
 
     async def answer(
         self,
@@ -829,7 +852,9 @@ class Message(_data.Kept):
         """Answers a message from `incoming`, in its thread if it has one, and waits for the cluster. If the
         message comes again after a crash, the same answer is not sent again: the result is then None instead of
         the seq. Several answers are told apart by `key`, or else by their order. The seq is 0 if the cluster
-        has accepted the answer while the home of the group is unreachable."""
+        has accepted the answer while the home of the group is unreachable. It is also 0 if no node takes it for
+        15 seconds while `incoming` of all groups waits: the message then comes again later, and the same answer
+        returns its seq."""
         calls = _data.origin_of(self).calls
         result = await calls.call("Message.answer", [
             _data.origin_of(self).datum,
@@ -842,6 +867,52 @@ class Message(_data.Kept):
             Datum.ABSENT() if key is None else Datum.TEXT(value=key)
         ])
         return None if isinstance(result, Datum.ABSENT) else result.value
+
+    async def answer_or_earlier(
+        self,
+        text: str = "",
+        kind: str | None = None,
+        data: dict[str, Any] | None = None,
+        reply_to: int | None = None,
+        mentions: Iterable[str] = (),
+        files: Iterable[_data.Source] = (),
+        key: str | None = None
+    ) -> BotAnswer:
+        """Like `answer`, but also returns the seq of an answer that was sent before, so that you can edit it after
+        a crash."""
+        calls = _data.origin_of(self).calls
+        result = await calls.call("Message.answer_or_earlier", [
+            _data.origin_of(self).datum,
+            Datum.TEXT(value=text),
+            Datum.ABSENT() if kind is None else Datum.TEXT(value=kind),
+            Datum.ABSENT() if data is None else _data.of_json(data),
+            Datum.ABSENT() if reply_to is None else Datum.WHOLE(value=reply_to),
+            Datum.ITEMS(value=[Datum.TEXT(value=item) for item in _data.items(mentions, "mentions")]),
+            Datum.ITEMS(value=[_data.of_source(item) for item in _data.items(files, "files")]),
+            Datum.ABSENT() if key is None else Datum.TEXT(value=key)
+        ])
+        return BotAnswer._read(result.value, calls)
+
+    async def stream(
+        self,
+        placeholder: str = "",
+        kind: str | None = None,
+        data: dict[str, Any] | None = None,
+        mentions: Iterable[str] = (),
+        key: str | None = None
+    ) -> StreamWriter:
+        """Like `answer`, with a text that you write piece by piece. The sender of this message can stop it. If
+        this message comes again after a crash, the writer is that of the same answer."""
+        calls = _data.origin_of(self).calls
+        result = await calls.call("Message.stream", [
+            _data.origin_of(self).datum,
+            Datum.TEXT(value=placeholder),
+            Datum.ABSENT() if kind is None else Datum.TEXT(value=kind),
+            Datum.ABSENT() if data is None else _data.of_json(data),
+            Datum.ITEMS(value=[Datum.TEXT(value=item) for item in _data.items(mentions, "mentions")]),
+            Datum.ABSENT() if key is None else Datum.TEXT(value=key)
+        ])
+        return StreamWriter._read(result.value, calls)
 
     @staticmethod
     def _read(fields: list[Any], calls: Calls) -> Message:
@@ -875,8 +946,9 @@ class Message(_data.Kept):
             None if isinstance(fields[26], Datum.ABSENT) else fields[26].value,
             None if isinstance(fields[27], Datum.ABSENT) else fields[27].value,
             None if isinstance(fields[28], Datum.ABSENT) else fields[28].value,
-            None if isinstance(fields[29], Datum.ABSENT) else CallSummary._read(fields[29].value, calls)
-        )._keep(fields[30:], calls)
+            None if isinstance(fields[29], Datum.ABSENT) else CallSummary._read(fields[29].value, calls),
+            None if isinstance(fields[30], Datum.ABSENT) else fields[30].value
+        )._keep(fields[31:], calls)
 
 
 @dataclass(frozen=True)
@@ -1376,13 +1448,49 @@ class SearchPage:
     """Pass it as `page` for further hits. None after the last page."""
     incomplete_regions: tuple[str, ...]
     """The regions that did not answer."""
+    archived: bool = False
+    """Old messages of these groups are in the archive, which no search covers."""
 
     @staticmethod
     def _read(fields: list[Any], calls: Calls) -> SearchPage:
         return SearchPage(
             tuple(SearchHit._read(item.value, calls) for item in fields[0].value),
             None if isinstance(fields[1], Datum.ABSENT) else fields[1].value,
-            tuple(item.value for item in fields[2].value)
+            tuple(item.value for item in fields[2].value),
+            fields[3].value
+        )
+
+
+@dataclass(frozen=True)
+class SignalBatch:
+    """The signals of a group since the last batch, with those of this client."""
+    counts: dict[str, int]
+    """The sum for each name."""
+    values: tuple[SignalValue, ...]
+    """The newest value for each sender and name."""
+
+    @staticmethod
+    def _read(fields: list[Any], calls: Calls) -> SignalBatch:
+        return SignalBatch(
+            {key.value: item.value for key, item in _data.pairs(fields[0])},
+            tuple(SignalValue._read(item.value, calls) for item in fields[1].value)
+        )
+
+
+@dataclass(frozen=True)
+class SignalValue:
+    """Members can send any text: check it before you use it."""
+    sender: str | None
+    """None: your application."""
+    name: str
+    value: str
+
+    @staticmethod
+    def _read(fields: list[Any], calls: Calls) -> SignalValue:
+        return SignalValue(
+            None if isinstance(fields[0], Datum.ABSENT) else fields[0].value,
+            fields[1].value,
+            fields[2].value
         )
 
 
@@ -1414,6 +1522,49 @@ class Sticker(_data.Kept):
             None if isinstance(fields[2], Datum.ABSENT) else fields[2].value,
             Attachment._read(fields[3].value, calls)
         )._keep(fields[4:], calls)
+
+
+@dataclass(frozen=True)
+class StreamWriter(_data.Kept):
+    """A message that is being written. After a minute without new text, it is marked as interrupted."""
+    seq: int
+    is_repeated: bool
+    """Whether an earlier run has begun this message. Its `text` is then what viewers last saw."""
+
+    async def text(self) -> str:
+        """The text so far."""
+        calls = _data.origin_of(self).calls
+        result = await calls.call("StreamWriter.text", [_data.origin_of(self).datum])
+        return result.value
+
+    async def append(self, text: str) -> bool:
+        """Adds text, up to 60 KiB in all. Await one call before the next; none waits for the network. Returns
+        false if the message takes no more, because it was stopped, recalled or finished."""
+        calls = _data.origin_of(self).calls
+        result = await calls.call("StreamWriter.append", [_data.origin_of(self).datum, Datum.TEXT(value=text)])
+        return result.value
+
+    async def replace(self, text: str) -> bool:
+        """Replaces the whole text, also one that the cluster has refused. Returns the same as `append`."""
+        calls = _data.origin_of(self).calls
+        result = await calls.call("StreamWriter.replace", [_data.origin_of(self).datum, Datum.TEXT(value=text)])
+        return result.value
+
+    async def wait_for_stop(self) -> None:
+        """Waits until `append` would add nothing. Use it to cancel the work that makes the text."""
+        calls = _data.origin_of(self).calls
+        await calls.call("StreamWriter.wait_for_stop", [_data.origin_of(self).datum])
+
+    async def end(self) -> bool:
+        """Stores the whole text, and waits for the cluster. Returns false if somebody has stopped or recalled the
+        message first."""
+        calls = _data.origin_of(self).calls
+        result = await calls.call("StreamWriter.end", [_data.origin_of(self).datum])
+        return result.value
+
+    @staticmethod
+    def _read(fields: list[Any], calls: Calls) -> StreamWriter:
+        return StreamWriter(fields[0].value, fields[1].value)._keep(fields[2:], calls)
 
 
 @dataclass(frozen=True)
@@ -2002,6 +2153,18 @@ class FolkmootCalls:
         calls = self._calls
         return calls.stream("Folkmoot.watch_rings", [], lambda result: [Ring._read(item.value, calls) for item in result.value])
 
+    async def find_group(self, key: str) -> Group | None:
+        """The group to which your application has given this key. None if there is none."""
+        calls = self._calls
+        result = await calls.call("Folkmoot.find_group", [Datum.TEXT(value=key)])
+        return None if isinstance(result, Datum.ABSENT) else calls.group(result.value)
+
+    async def is_visitor(self) -> bool:
+        """Whether the token names no user, but only groups to watch."""
+        calls = self._calls
+        result = await calls.call("Folkmoot.is_visitor", [])
+        return result.value
+
 
 class GroupCalls:
     _calls: Calls
@@ -2316,7 +2479,8 @@ class GroupCalls:
         ])
 
     async def mark_read(self, seq: int) -> None:
-        """Marks all messages up to this one as read."""
+        """Marks all messages up to this one as read. Without a connection, the list of conversations shows that at
+        once, and the client sends it later."""
         calls = self._calls
         await calls.call("Group.mark_read", [Datum.TEXT(value=self.id), Datum.WHOLE(value=seq)])
 
@@ -2509,7 +2673,9 @@ class GroupCalls:
         open: bool | None = None,
         member_cap: int | None = None,
         members_pin: bool | None = None,
-        callers: Literal["everybody", "admins", "nobody"] | None = None
+        callers: Literal["everybody", "admins", "nobody"] | None = None,
+        watchable: bool | None = None,
+        members_send_values: bool | None = None
     ) -> None:
         """Changes the settings that you pass."""
         calls = self._calls
@@ -2519,7 +2685,9 @@ class GroupCalls:
             Datum.ABSENT() if open is None else Datum.FLAG(value=open),
             Datum.ABSENT() if member_cap is None else Datum.WHOLE(value=member_cap),
             Datum.ABSENT() if members_pin is None else Datum.FLAG(value=members_pin),
-            Datum.ABSENT() if callers is None else Datum.TEXT(value=callers)
+            Datum.ABSENT() if callers is None else Datum.TEXT(value=callers),
+            Datum.ABSENT() if watchable is None else Datum.FLAG(value=watchable),
+            Datum.ABSENT() if members_send_values is None else Datum.FLAG(value=members_send_values)
         ])
 
     async def set_announcement(self, text: str, since: GroupSettings | None = None) -> None:
@@ -2938,3 +3106,81 @@ class GroupCalls:
         device, also this one, the call has ended, or 45 seconds are over."""
         calls = self._calls
         await calls.call("Group.wait_for_ring_end", [Datum.TEXT(value=self.id), Datum.WHOLE(value=seq)])
+
+    async def allow_watching(self) -> None:
+        """From now on, this client can also read the group without joining it, if it is watchable. A watcher sends
+        only counts."""
+        calls = self._calls
+        await calls.call("Group.allow_watching", [Datum.TEXT(value=self.id)])
+
+    async def stay_at_end(self, max_messages: int = 200) -> None:
+        """From now on, the timeline keeps at most this many messages, from 10 to 5,000. If it falls far behind, it
+        continues with the newest."""
+        calls = self._calls
+        await calls.call("Group.stay_at_end", [Datum.TEXT(value=self.id), Datum.WHOLE(value=max_messages)])
+
+    async def is_watching(self) -> bool:
+        """Whether the open group is only watched, because this user is no member."""
+        calls = self._calls
+        result = await calls.call("Group.is_watching", [Datum.TEXT(value=self.id)])
+        return result.value
+
+    def signals(self) -> AsyncIterator[SignalBatch]:
+        """The counts and values from now on, at most four times a second. Nobody stores them, and some may be
+        lost."""
+        calls = self._calls
+        return calls.stream("Group.signals", [
+            Datum.TEXT(value=self.id)
+        ], lambda result: SignalBatch._read(result.value, calls))
+
+    def watch_viewers(self) -> AsyncIterator[int]:
+        """The number of sessions that have this group open, and then each later one."""
+        calls = self._calls
+        return calls.stream("Group.watch_viewers", [Datum.TEXT(value=self.id)], lambda result: result.value)
+
+    async def send_count(self, name: str, count: int = 1) -> None:
+        """Adds to a count, such as that of hearts. Call it for each tap: the client sends the sum four times a
+        second, each at most 100. While it waits for a connection, this does nothing."""
+        calls = self._calls
+        await calls.call("Group.send_count", [
+            Datum.TEXT(value=self.id),
+            Datum.TEXT(value=name),
+            Datum.WHOLE(value=count)
+        ])
+
+    async def stream(
+        self,
+        placeholder: str = "",
+        kind: str | None = None,
+        data: dict[str, Any] | None = None,
+        reply_to: int | None = None,
+        thread: int | None = None,
+        mentions: Iterable[str] = ()
+    ) -> StreamWriter:
+        """Sends a message whose text you write piece by piece. `placeholder` shows until the first piece. The
+        sender of the message `reply_to` can stop it."""
+        calls = self._calls
+        result = await calls.call("Group.stream", [
+            Datum.TEXT(value=self.id),
+            Datum.TEXT(value=placeholder),
+            Datum.ABSENT() if kind is None else Datum.TEXT(value=kind),
+            Datum.ABSENT() if data is None else _data.of_json(data),
+            Datum.ABSENT() if reply_to is None else Datum.WHOLE(value=reply_to),
+            Datum.ABSENT() if thread is None else Datum.WHOLE(value=thread),
+            Datum.ITEMS(value=[Datum.TEXT(value=item) for item in _data.items(mentions, "mentions")])
+        ])
+        return StreamWriter._read(result.value, calls)
+
+    async def send_value(self, name: str, value: str) -> None:
+        """Replaces this user's value of a name, with at most 1 KiB. Only the current viewers get it."""
+        calls = self._calls
+        await calls.call("Group.send_value", [
+            Datum.TEXT(value=self.id),
+            Datum.TEXT(value=name),
+            Datum.TEXT(value=value)
+        ])
+
+    async def stop_stream(self, seq: int) -> None:
+        """Ends a streamed message with its text so far. For its writer, the user whom it answers, and admins."""
+        calls = self._calls
+        await calls.call("Group.stop_stream", [Datum.TEXT(value=self.id), Datum.WHOLE(value=seq)])

@@ -528,6 +528,20 @@ extension Folkmoot {
         return calls.stream("Folkmoot.watch_rings", []) { result, calls in try result.asItems().map { try Folkmoot.Ring($0.asItems(), calls) } }
     }
 
+    /// The group to which your application has given this key. Nil if there is none.
+    @discardableResult
+    public func findGroup(_ key: String) async throws -> Folkmoot.Group? {
+        let result = try await calls.call("Folkmoot.find_group", [Datum.text(value: key)])
+        return try result.asOptional { try Folkmoot.Group(id: $0.asText(), calls: calls) }
+    }
+
+    /// Whether the token names no user, but only groups to watch.
+    @discardableResult
+    public func isVisitor() async throws -> Bool {
+        let result = try await calls.call("Folkmoot.is_visitor", [])
+        return try result.asFlag()
+    }
+
     /// A user who has asked to join.
     public struct Applicant: Equatable, Sendable {
         public let user: String
@@ -596,6 +610,18 @@ extension Folkmoot {
             user = try fields[0].asText()
             nick = try fields[1].asText()
             until = try fields[2].asOptional { try Date(timeIntervalSince1970: $0.asSeconds()) }
+        }
+    }
+
+    /// The answer of a bot. If it is `repeated`, it was sent before, perhaps with other words.
+    public struct BotAnswer: Equatable, Sendable {
+        public let seq: UInt64
+        public let repeated: Bool
+
+        init(_ fields: [Datum], _ calls: Calls) throws {
+            guard fields.count >= 2 else { throw FolkmootError.wrongAnswer }
+            seq = try fields[0].asWhole()
+            repeated = try fields[1].asFlag()
         }
     }
 
@@ -1028,10 +1054,14 @@ extension Folkmoot {
         public let isFrozen: Bool
         /// `callers` is one of `everybody`, `admins`, `nobody`. Who may start a call, among those who may post.
         public let callers: String
+        /// Whether others can read the group without joining it, while it is open.
+        public let isWatchable: Bool
+        /// Whether members can `sendValue` also if there are more than 200 of them.
+        public let membersSendValues: Bool
         let origin: Origin?
 
         init(_ fields: [Datum], _ calls: Calls) throws {
-            guard fields.count >= 23 else { throw FolkmootError.wrongAnswer }
+            guard fields.count >= 25 else { throw FolkmootError.wrongAnswer }
             name = try fields[0].asText()
             topic = try fields[1].asText()
             announcement = try fields[2].asText()
@@ -1055,7 +1085,9 @@ extension Folkmoot {
             off = try fields[20].asItems().map { try $0.asText() }
             isFrozen = try fields[21].asFlag()
             callers = try fields[22].asText()
-            origin = fields.dropFirst(23).first.map { Origin(calls: calls, datum: $0) }
+            isWatchable = try fields[23].asFlag()
+            membersSendValues = try fields[24].asFlag()
+            origin = fields.dropFirst(25).first.map { Origin(calls: calls, datum: $0) }
         }
     }
 
@@ -1261,10 +1293,13 @@ extension Folkmoot {
         public let signedWith: String?
         /// The call that this message has begun. Only timelines have its state.
         public let call: Folkmoot.CallSummary?
+        /// `streaming` is one of `writing`, `finished`, `stopped`, `interrupted`. The state of a streamed message.
+        /// While it is being written, timelines have its text so far.
+        public let streaming: String?
         let origin: Origin?
 
         init(_ fields: [Datum], _ calls: Calls) throws {
-            guard fields.count >= 30 else { throw FolkmootError.wrongAnswer }
+            guard fields.count >= 31 else { throw FolkmootError.wrongAnswer }
             group = try fields[0].asText()
             seq = try fields[1].asWhole()
             event = try fields[2].asText()
@@ -1295,13 +1330,16 @@ extension Folkmoot {
             unreadableText = try fields[27].asOptional { try $0.asText() }
             signedWith = try fields[28].asOptional { try $0.asText() }
             call = try fields[29].asOptional { try Folkmoot.CallSummary($0.asItems(), calls) }
-            origin = fields.dropFirst(30).first.map { Origin(calls: calls, datum: $0) }
+            streaming = try fields[30].asOptional { try $0.asText() }
+            origin = fields.dropFirst(31).first.map { Origin(calls: calls, datum: $0) }
         }
 
         /// Answers a message from `incoming`, in its thread if it has one, and waits for the cluster. If the
         /// message comes again after a crash, the same answer is not sent again: the result is then nil instead of
         /// the seq. Several answers are told apart by `key`, or else by their order. The seq is 0 if the cluster
-        /// has accepted the answer while the home of the group is unreachable.
+        /// has accepted the answer while the home of the group is unreachable. It is also 0 if no node takes it for
+        /// 15 seconds while `incoming` of all groups waits: the message then comes again later, and the same answer
+        /// returns its seq.
         @discardableResult
         public func answer(
             _ text: String = "",
@@ -1324,6 +1362,54 @@ extension Folkmoot {
                 Datum(optional: key) { Datum.text(value: $0) }
             ])
             return try result.asOptional { try $0.asWhole() }
+        }
+
+        /// Like `answer`, but also returns the seq of an answer that was sent before, so that you can edit it after
+        /// a crash.
+        @discardableResult
+        public func answerOrEarlier(
+            _ text: String = "",
+            kind: String? = nil,
+            data: String? = nil,
+            replyTo: UInt64? = nil,
+            mentions: [String] = [],
+            files: [URL] = [],
+            key: String? = nil
+        ) async throws -> Folkmoot.BotAnswer {
+            let calls = try Origin.required(origin).calls
+            let result = try await calls.call("Message.answer_or_earlier", [
+                Datum(origin: origin),
+                Datum.text(value: text),
+                Datum(optional: kind) { Datum.text(value: $0) },
+                Datum(optional: data) { Datum.text(value: $0) },
+                Datum(optional: replyTo) { Datum.whole(value: $0) },
+                Datum(list: mentions) { Datum.text(value: $0) },
+                Datum(list: files) { Datum.text(value: $0.path) },
+                Datum(optional: key) { Datum.text(value: $0) }
+            ])
+            return try Folkmoot.BotAnswer(result.asItems(), calls)
+        }
+
+        /// Like `answer`, with a text that you write piece by piece. The sender of this message can stop it. If
+        /// this message comes again after a crash, the writer is that of the same answer.
+        @discardableResult
+        public func stream(
+            placeholder: String = "",
+            kind: String? = nil,
+            data: String? = nil,
+            mentions: [String] = [],
+            key: String? = nil
+        ) async throws -> Folkmoot.StreamWriter {
+            let calls = try Origin.required(origin).calls
+            let result = try await calls.call("Message.stream", [
+                Datum(origin: origin),
+                Datum.text(value: placeholder),
+                Datum(optional: kind) { Datum.text(value: $0) },
+                Datum(optional: data) { Datum.text(value: $0) },
+                Datum(list: mentions) { Datum.text(value: $0) },
+                Datum(optional: key) { Datum.text(value: $0) }
+            ])
+            return try Folkmoot.StreamWriter(result.asItems(), calls)
         }
     }
 
@@ -1821,12 +1907,44 @@ extension Folkmoot {
         public let nextPage: Data?
         /// The regions that did not answer.
         public let incompleteRegions: [String]
+        /// Old messages of these groups are in the archive, which no search covers.
+        public let archived: Bool
 
         init(_ fields: [Datum], _ calls: Calls) throws {
-            guard fields.count >= 3 else { throw FolkmootError.wrongAnswer }
+            guard fields.count >= 4 else { throw FolkmootError.wrongAnswer }
             hits = try fields[0].asItems().map { try Folkmoot.SearchHit($0.asItems(), calls) }
             nextPage = try fields[1].asOptional { try $0.asData() }
             incompleteRegions = try fields[2].asItems().map { try $0.asText() }
+            archived = try fields[3].asFlag()
+        }
+    }
+
+    /// The signals of a group since the last batch, with those of this client.
+    public struct SignalBatch: Equatable, Sendable {
+        /// The sum for each name.
+        public let counts: [String: Int]
+        /// The newest value for each sender and name.
+        public let values: [Folkmoot.SignalValue]
+
+        init(_ fields: [Datum], _ calls: Calls) throws {
+            guard fields.count >= 2 else { throw FolkmootError.wrongAnswer }
+            counts = try fields[0].asMap { try Int(clamping: $0.asWhole()) }
+            values = try fields[1].asItems().map { try Folkmoot.SignalValue($0.asItems(), calls) }
+        }
+    }
+
+    /// Members can send any text: check it before you use it.
+    public struct SignalValue: Equatable, Sendable {
+        /// Nil: your application.
+        public let sender: String?
+        public let name: String
+        public let value: String
+
+        init(_ fields: [Datum], _ calls: Calls) throws {
+            guard fields.count >= 3 else { throw FolkmootError.wrongAnswer }
+            sender = try fields[0].asOptional { try $0.asText() }
+            name = try fields[1].asText()
+            value = try fields[2].asText()
         }
     }
 
@@ -1859,6 +1977,61 @@ extension Folkmoot {
             addedBy = try fields[2].asOptional { try $0.asText() }
             picture = try Folkmoot.Attachment(fields[3].asItems(), calls)
             origin = fields.dropFirst(4).first.map { Origin(calls: calls, datum: $0) }
+        }
+    }
+
+    /// A message that is being written. After a minute without new text, it is marked as interrupted.
+    public struct StreamWriter: Equatable, Sendable {
+        public let seq: UInt64
+        /// Whether an earlier run has begun this message. Its `text` is then what viewers last saw.
+        public let isRepeated: Bool
+        let origin: Origin?
+
+        init(_ fields: [Datum], _ calls: Calls) throws {
+            guard fields.count >= 2 else { throw FolkmootError.wrongAnswer }
+            seq = try fields[0].asWhole()
+            isRepeated = try fields[1].asFlag()
+            origin = fields.dropFirst(2).first.map { Origin(calls: calls, datum: $0) }
+        }
+
+        /// The text so far.
+        @discardableResult
+        public func text() async throws -> String {
+            let calls = try Origin.required(origin).calls
+            let result = try await calls.call("StreamWriter.text", [Datum(origin: origin)])
+            return try result.asText()
+        }
+
+        /// Adds text, up to 60 KiB in all. Await one call before the next; none waits for the network. Returns
+        /// false if the message takes no more, because it was stopped, recalled or finished.
+        @discardableResult
+        public func append(_ text: String) async throws -> Bool {
+            let calls = try Origin.required(origin).calls
+            let result = try await calls.call("StreamWriter.append", [Datum(origin: origin), Datum.text(value: text)])
+            return try result.asFlag()
+        }
+
+        /// Replaces the whole text, also one that the cluster has refused. Returns the same as `append`.
+        @discardableResult
+        public func replace(_ text: String) async throws -> Bool {
+            let calls = try Origin.required(origin).calls
+            let result = try await calls.call("StreamWriter.replace", [Datum(origin: origin), Datum.text(value: text)])
+            return try result.asFlag()
+        }
+
+        /// Waits until `append` would add nothing. Use it to cancel the work that makes the text.
+        public func waitForStop() async throws {
+            let calls = try Origin.required(origin).calls
+            _ = try await calls.call("StreamWriter.wait_for_stop", [Datum(origin: origin)])
+        }
+
+        /// Stores the whole text, and waits for the cluster. Returns false if somebody has stopped or recalled the
+        /// message first.
+        @discardableResult
+        public func end() async throws -> Bool {
+            let calls = try Origin.required(origin).calls
+            let result = try await calls.call("StreamWriter.end", [Datum(origin: origin)])
+            return try result.asFlag()
         }
     }
 
@@ -2280,7 +2453,8 @@ extension Folkmoot.Group {
         ])
     }
 
-    /// Marks all messages up to this one as read.
+    /// Marks all messages up to this one as read. Without a connection, the list of conversations shows that at
+    /// once, and the client sends it later.
     public func markRead(_ seq: UInt64) async throws {
         _ = try await calls.call("Group.mark_read", [Datum.text(value: self.id), Datum.whole(value: seq)])
     }
@@ -2489,7 +2663,9 @@ extension Folkmoot.Group {
         isOpen open: Bool? = nil,
         memberCap: Int? = nil,
         membersPin: Bool? = nil,
-        callers: String? = nil
+        callers: String? = nil,
+        isWatchable watchable: Bool? = nil,
+        membersSendValues: Bool? = nil
     ) async throws {
         _ = try await calls.call("Group.configure", [
             Datum.text(value: self.id),
@@ -2497,7 +2673,9 @@ extension Folkmoot.Group {
             Datum(optional: open) { Datum.flag(value: $0) },
             Datum(optional: memberCap) { Datum.whole(value: UInt64(truncatingIfNeeded: $0)) },
             Datum(optional: membersPin) { Datum.flag(value: $0) },
-            Datum(optional: callers) { Datum.text(value: $0) }
+            Datum(optional: callers) { Datum.text(value: $0) },
+            Datum(optional: watchable) { Datum.flag(value: $0) },
+            Datum(optional: membersSendValues) { Datum.flag(value: $0) }
         ])
     }
 
@@ -2950,5 +3128,89 @@ extension Folkmoot.Group {
     /// device, also this one, the call has ended, or 45 seconds are over.
     public func waitForRingEnd(_ seq: UInt64) async throws {
         _ = try await calls.call("Group.wait_for_ring_end", [Datum.text(value: self.id), Datum.whole(value: seq)])
+    }
+
+    /// From now on, this client can also read the group without joining it, if it is watchable. A watcher sends
+    /// only counts.
+    public func allowWatching() async throws {
+        _ = try await calls.call("Group.allow_watching", [Datum.text(value: self.id)])
+    }
+
+    /// From now on, the timeline keeps at most this many messages, from 10 to 5,000. If it falls far behind, it
+    /// continues with the newest.
+    public func stayAtEnd(maxMessages: Int = 200) async throws {
+        _ = try await calls.call("Group.stay_at_end", [
+            Datum.text(value: self.id),
+            Datum.whole(value: UInt64(truncatingIfNeeded: maxMessages))
+        ])
+    }
+
+    /// Whether the open group is only watched, because this user is no member.
+    @discardableResult
+    public func isWatching() async throws -> Bool {
+        let result = try await calls.call("Group.is_watching", [Datum.text(value: self.id)])
+        return try result.asFlag()
+    }
+
+    /// The counts and values from now on, at most four times a second. Nobody stores them, and some may be
+    /// lost.
+    public func signals() -> AsyncThrowingStream<Folkmoot.SignalBatch, Error> {
+        return calls.stream("Group.signals", [
+            Datum.text(value: self.id)
+        ]) { result, calls in try Folkmoot.SignalBatch(result.asItems(), calls) }
+    }
+
+    /// The number of sessions that have this group open, and then each later one.
+    public func watchViewers() -> AsyncThrowingStream<Int, Error> {
+        return calls.stream("Group.watch_viewers", [
+            Datum.text(value: self.id)
+        ]) { result, calls in try Int(clamping: result.asWhole()) }
+    }
+
+    /// Adds to a count, such as that of hearts. Call it for each tap: the client sends the sum four times a
+    /// second, each at most 100. While it waits for a connection, this does nothing.
+    public func sendCount(_ name: String, count: Int = 1) async throws {
+        _ = try await calls.call("Group.send_count", [
+            Datum.text(value: self.id),
+            Datum.text(value: name),
+            Datum.whole(value: UInt64(truncatingIfNeeded: count))
+        ])
+    }
+
+    /// Sends a message whose text you write piece by piece. `placeholder` shows until the first piece. The
+    /// sender of the message `replyTo` can stop it.
+    @discardableResult
+    public func stream(
+        placeholder: String = "",
+        kind: String? = nil,
+        data: String? = nil,
+        replyTo: UInt64? = nil,
+        thread: UInt64? = nil,
+        mentions: [String] = []
+    ) async throws -> Folkmoot.StreamWriter {
+        let result = try await calls.call("Group.stream", [
+            Datum.text(value: self.id),
+            Datum.text(value: placeholder),
+            Datum(optional: kind) { Datum.text(value: $0) },
+            Datum(optional: data) { Datum.text(value: $0) },
+            Datum(optional: replyTo) { Datum.whole(value: $0) },
+            Datum(optional: thread) { Datum.whole(value: $0) },
+            Datum(list: mentions) { Datum.text(value: $0) }
+        ])
+        return try Folkmoot.StreamWriter(result.asItems(), calls)
+    }
+
+    /// Replaces this user's value of a name, with at most 1 KiB. Only the current viewers get it.
+    public func sendValue(_ name: String, value: String) async throws {
+        _ = try await calls.call("Group.send_value", [
+            Datum.text(value: self.id),
+            Datum.text(value: name),
+            Datum.text(value: value)
+        ])
+    }
+
+    /// Ends a streamed message with its text so far. For its writer, the user whom it answers, and admins.
+    public func stopStream(_ seq: UInt64) async throws {
+        _ = try await calls.call("Group.stop_stream", [Datum.text(value: self.id), Datum.whole(value: seq)])
     }
 }
