@@ -12,11 +12,11 @@ use std::time::Duration;
 use folkmoot_ports::moderation::Screened;
 use folkmoot_ports::streamed::{StreamedMessage, Writer};
 use folkmoot_wire::limits::live::{STREAM_SILENCE, STREAM_TEXT_MAX};
-use folkmoot_wire::proto::{Appended, Role, StreamPiece, Streaming, row};
+use folkmoot_wire::proto::{Appended, GetMessages, Role, StreamPiece, Streaming, row};
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, Fault, GroupId, UserId};
 use parking_lot::Mutex;
-use tokio::time::Instant;
+use tokio::time::{Instant, sleep_until};
 
 use crate::overload::user_quota::UserQuota;
 use crate::signals::{publish_piece, text_so_far};
@@ -55,7 +55,7 @@ pub(crate) async fn append(
             shared
         }
         None => {
-            let visible_from = check_writer(core, writer).await?;
+            let visible_from = check_or_interrupt(core, writer).await?;
             let stored = read_own(core, writer, visible_from).await?;
             let resumes = stored.state == Streaming::Interrupted && !piece.text.is_empty();
             if stored.state != Streaming::Writing && !resumes {
@@ -132,6 +132,54 @@ async fn check_writer(core: &Core, writer: Writer) -> Result<u64, Fault> {
     }
 }
 
+/// As [`check_writer`]. The message of a writer who has lost the right to post is interrupted.
+async fn check_or_interrupt(core: &Arc<Core>, writer: Writer) -> Result<u64, Fault> {
+    let checked = check_writer(core, writer).await;
+    let has_lost_right = checked.as_ref().is_err_and(|fault| match fault.code {
+        Code::Banned | Code::Muted | Code::Forbidden => true,
+        // A stranger must not cause a read of the log.
+        Code::NotFound => core.streams.get(key_of(writer)).is_some(),
+        _ => false,
+    });
+    if has_lost_right {
+        // If this fails, the next check or the home does it.
+        _ = Box::pin(interrupt(core, writer)).await;
+    }
+    checked
+}
+
+/// Ends a message with the text that viewers have got.
+async fn interrupt(core: &Arc<Core>, writer: Writer) -> Result<(), Fault> {
+    let stored = read_own(core, writer, 0).await?;
+    if stored.state == Streaming::Writing {
+        let shown = live_text(core, writer.group, &stored).await;
+        let edit = saves::Edit {
+            group: writer.group,
+            stored: &stored,
+            state: Streaming::Interrupted,
+            subject: "",
+            stopped_by: None,
+        };
+        edit.end_with(core, &shown.unwrap_or_default().text).await?;
+    }
+    core.streams.remove(key_of(writer));
+    Ok(())
+}
+
+/// Checks the writer's rights while no piece does, and once after the end: the home may have
+/// refused the last edit before this node knew the reason.
+async fn watch_rights(core: &Arc<Core>, writer: Writer, shared: &SharedStream) {
+    let mut is_open = true;
+    while is_open {
+        sleep_until(core.cluster_port.next_beat(saves::TICK)).await;
+        is_open = core.streams.has(key_of(writer), shared);
+        let check_at = shared.lock().check_at;
+        if !is_open || Instant::now() >= check_at {
+            _ = check_or_interrupt(core, writer).await;
+        }
+    }
+}
+
 async fn read_own(core: &Core, writer: Writer, from: u64) -> Result<StreamedMessage, Fault> {
     let stored = StreamedMessage::read(&*core.cluster_port, writer.group, writer.seq, from).await?;
     if sender_of(&stored) != writer.user {
@@ -156,11 +204,16 @@ fn open(
     let shared = Arc::new(Mutex::new(stream));
     core.streams.add(key_of(writer), &shared)?;
     saves::start(Arc::clone(core), key_of(writer), Arc::clone(&shared));
+    let (core, watched) = (Arc::clone(core), Arc::clone(&shared));
+    tokio::spawn(async move {
+        let work = watch_rights(&core, writer, &watched);
+        core.stopped.run_until_cancelled(work).await;
+    });
     Ok(shared)
 }
 
 /// Learns of a ban, a stop or a recall. The message itself is read only if its row has changed.
-async fn refresh(core: &Core, writer: Writer, shared: &SharedStream) -> Result<(), Fault> {
+async fn refresh(core: &Arc<Core>, writer: Writer, shared: &SharedStream) -> Result<(), Fault> {
     let (check_at, latest) = {
         let stream = shared.lock();
         (stream.check_at, stream.stored.latest)
@@ -169,7 +222,7 @@ async fn refresh(core: &Core, writer: Writer, shared: &SharedStream) -> Result<(
     if now < check_at {
         return Ok(());
     }
-    let visible_from = check_writer(core, writer).await?;
+    let visible_from = check_or_interrupt(core, writer).await?;
     let key = RowKey::Reactions(writer.seq);
     let found = core.cluster_port.row(writer.group, key).await?;
     if let Some(row::Value::Reactions(responses)) = found.and_then(|found| found.value)
@@ -224,8 +277,11 @@ fn take(core: &Core, writer: Writer, piece: Piece<'_>, stream: &mut Stream) -> R
 }
 
 /// Forgets the text of a message that its writer finishes. Returns the bytes that they have paid for.
-pub(crate) fn finish(core: &Core, user: UserId, group: GroupId, seq: u64) -> usize {
-    let shared = core.streams.remove((Some(user), group, seq));
+pub(crate) async fn finish(core: &Arc<Core>, writer: Writer) -> usize {
+    let shared = core.streams.get(key_of(writer));
+    // The home gives the answer, because the edit may repeat one that it has accepted.
+    _ = check_or_interrupt(core, writer).await;
+    core.streams.remove(key_of(writer));
     shared.map_or(0, |shared| shared.lock().text.len())
 }
 
@@ -260,6 +316,23 @@ pub(crate) async fn live_text(
         .max_by_key(|piece| (piece.revision, piece.text.len()))
 }
 
+/// Waits until this node has the latest edit that the home has of a message. Returns its seq.
+async fn await_latest_edit(core: &Core, group: GroupId, seq: u64) -> Result<u64, Fault> {
+    let port = &*core.cluster_port;
+    let found = port.row_at_home(group, RowKey::Reactions(seq)).await?;
+    let Some(row::Value::Reactions(responses)) = found.and_then(|found| found.value) else {
+        return Ok(seq);
+    };
+    let latest = seq.max(responses.replaced_by);
+    let wanted = GetMessages {
+        group: group.to_bytes(),
+        seqs: vec![latest],
+        ..GetMessages::default()
+    };
+    port.messages(group, wanted, 0).await?;
+    Ok(latest)
+}
+
 /// Ends a message with its text so far. The home checks the right of the member `by`.
 pub(crate) async fn stop(
     core: &Arc<Core>,
@@ -272,7 +345,7 @@ pub(crate) async fn stop(
         None => None,
     };
     let visible_from = authority.map_or(0, |authority| authority.visible_from);
-    let stored = StreamedMessage::read(&*core.cluster_port, group, seq, visible_from).await?;
+    let mut stored = StreamedMessage::read(&*core.cluster_port, group, seq, visible_from).await?;
     if !stored.state.is_open() {
         return Ok(());
     }
@@ -280,6 +353,17 @@ pub(crate) async fn stop(
         .await
         .unwrap_or_default()
         .text;
+    if stored.content.text.starts_with(&text) {
+        // The stop repeats the stored text, and the home takes it even after a newer save.
+        let latest = await_latest_edit(core, group, seq).await?;
+        if latest > stored.latest {
+            stored = StreamedMessage::read(&*core.cluster_port, group, seq, visible_from).await?;
+        }
+        if latest > stored.latest && stored.state.is_open() {
+            let detail = "this node does not have the latest text yet: try again";
+            return Err(Fault::new(Code::Unavailable, detail));
+        }
+    }
     let edit = saves::Edit {
         group,
         stored: &stored,

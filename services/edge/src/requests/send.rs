@@ -65,7 +65,7 @@ pub(super) async fn send(session: &Arc<Session>, request: PendingRequest, mut se
         Ok(checked) => checked,
         Err(fault) => return request.reply_first(Err(fault)).await,
     };
-    if let Err(fault) = streamed::admit(session, group, &send) {
+    if let Err(fault) = streamed::admit(session, group, &send).await {
         return request.reply_first(Err(fault)).await;
     }
     let mut applicant = None;

@@ -15,11 +15,18 @@ use crate::session::Session;
 use crate::streamed::{self, Piece};
 
 /// Checks an entry that may begin or finish a streamed message, and charges the rest of its text.
-pub(super) fn admit(session: &Session, group: GroupId, send: &Send) -> Result<(), Fault> {
+pub(super) async fn admit(session: &Session, group: GroupId, send: &Send) -> Result<(), Fault> {
     match (send.kind(), Streaming::try_from(send.streaming)) {
         (_, Ok(Streaming::None)) | (Kind::Message, Ok(Streaming::Writing)) => Ok(()),
         (Kind::Edit, Ok(Streaming::Finished)) => {
-            let paid = streamed::finish(&session.core, session.user, group, send.target);
+            let writer = Writer {
+                group,
+                seq: send.target,
+                user: Some(session.user),
+                session: session.recipient.id,
+            };
+            // Boxed, which keeps the future of a plain message small.
+            let paid = Box::pin(streamed::finish(&session.core, writer)).await;
             let rest = send.body.len().saturating_sub(paid);
             let charged = session.quota.may_store(rest, Instant::now());
             charged.map_err(|wait| too_many("the daily amount of messages", wait))

@@ -14,7 +14,7 @@ use crate::state::Core;
 use crate::state::streams::{SharedStream, Stream, StreamKey};
 
 /// How often the task of a stream looks whether a step is due.
-const TICK: Duration = Duration::from_secs(1);
+pub(super) const TICK: Duration = Duration::from_secs(1);
 
 /// An edit that this node makes in the name of the writer.
 pub(super) struct Edit<'a> {

@@ -16,10 +16,11 @@ use folkmoot_wire::proto::client_frame::Request;
 use folkmoot_wire::proto::command::Op;
 use folkmoot_wire::proto::server_frame::Body;
 use folkmoot_wire::proto::{
-    Append, AppendPiece, GetStreamText, Kind, ListGroups, Outcome, RuleReport, Send, StopStream,
-    StreamPiece,
+    Append, AppendPiece, Freeze, GetStreamText, Kind, ListGroups, MuteBody, Outcome, RuleReport,
+    Send, StopStream, StreamPiece,
 };
 use folkmoot_wire::{Code, Fault, GroupId, RegionId, ShardId, Slot, UserId};
+use prost::Message as _;
 use tokio::time::sleep;
 
 use super::client::{Client, error, said, text};
@@ -303,7 +304,44 @@ async fn a_recall_and_a_ban_end_the_pieces() {
     sleep(Duration::from_secs(1)).await;
     assert_eq!(chat.append(4, "r").await, Err(Code::Banned));
     chat.wait(65).await;
-    assert_eq!(chat.edits(), [(Interrupted, "…".to_owned())]);
+    assert_eq!(chat.edits(), [(Interrupted, "rude".to_owned())]);
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_ban_a_mute_and_a_freeze_interrupt_at_once_with_the_text_that_viewers_have() {
+    for code in [Code::Banned, Code::Muted, Code::Forbidden] {
+        for next in ["piece", "end", "silence"] {
+            let mut chat = Chat::new().await;
+            chat.append(0, "Because").await.unwrap();
+            let (group, bot) = (chat.group, chat.bot.user());
+            if code == Code::Banned {
+                chat.ann.ban(group, bot).await;
+            } else if code == Code::Muted {
+                let until = MuteBody {
+                    until_ms: chat.world.wall_ms() + 3_600_000,
+                    ..MuteBody::default()
+                };
+                let body = until.encode_to_vec().into();
+                let mut mute = chat.ann.entry(group, Kind::Mute, body);
+                mute.subject = bot;
+                chat.ann.send(mute).await;
+            } else {
+                let hlc = chat.world.stamp().unwrap().as_u64();
+                let freeze = Op::Freeze(Freeze { frozen: true, hlc });
+                chat.world.propose(group, freeze).await.unwrap();
+            }
+            match next {
+                "piece" => {
+                    sleep(Duration::from_millis(600)).await;
+                    assert_eq!(chat.append(7, " so").await, Err(code));
+                }
+                "end" => assert_eq!(chat.finish("Because so").await, Err(code)),
+                _ => sleep(Duration::from_secs(3)).await,
+            }
+            let expected = [(Interrupted, "Because".to_owned())];
+            assert_eq!(chat.edits(), expected, "{code:?}, {next}");
+        }
+    }
 }
 
 #[tokio::test(start_paused = true)]
