@@ -82,8 +82,36 @@ test("an unfinished text has no link to half an address, and its code is a block
     assert.deepEqual(linked(text), [text.includes(")") && "https://example.com/a", text.includes("/b ") && "https://example.org/b"].filter(Boolean), text);
     assert.ok(shown(text).every(([type]) => type === "text"), text);
   }
-  assert.equal(shown("See [the page](https://example.co").map(([, content]) => content).join(""), "See [the page](https://example.co");
+  assert.equal(shown("See [the page](https://example.co").map(([, content]) => content).join(""), "See the page");
   for (const end of ["", "\n", "\n`", "\n``", "\n```"]) {
     assert.deepEqual(shown(`\`\`\`py\n# A **note**${end}`).map(([type, content]) => [type, content.trimEnd()]), [["fence", "# A **note**"]]);
+  }
+});
+
+/** The elements and words of an unfinished text. */
+const shape = (text) => flat(parse(text, true)).map(({ tag, nesting, content }) => {
+  if (["", "p", "thead", "tbody", "tr"].includes(tag)) return content;
+  return nesting === 0 ? `<${tag}>${content}` : nesting === 1 ? `<${tag}>` : "</>";
+}).join("");
+
+test("the marks at the end of an unfinished text are closed or hidden", () => {
+  for (const [text, shown] of [
+    ["Here **", "Here"], ["Here **bo", "Here <strong>bo</>"], ["**bold*", "<strong>bold</>"], ["**a _b ", "<strong>a <em>b</></>"], ["~~go", "<s>go</>"],
+    ["a `", "a"], ["a\n\n``", "a"], ["a `b *c [d", "a <code>b *c [d"], ["**a\n`", "<strong>a</>"], ["> a\n> **b", "<blockquote>a<br><strong>b</></>"],
+    ["a [li", "a li"], ["[link](https://exa", "link"], ["![a](https://example.org/b_(c)", "a"], ["_https://example.co", "<em>https://example.co</>"],
+    ["| a | b |\n", "<table><th>a</><th>b</></>"], ["| a | b |\n|--", "<table><th>a</><th>b</></>"], ["a\n\n##", "a"], ["a\n- **", "a"],
+    ["**a\n\n", "**a"], ["2*3 a_b it`s list[0 *.txt [1]", "2*3 a_b it`s list[0 *.txt [1]"], ["42.", "42."], ["**<b>a", "<strong><b>a</>"],
+  ]) assert.equal(shape(text), shown, text);
+});
+
+test("no sign of a mark shows while a text grows, and no word goes away", () => {
+  const whole = "## Head\nHere **bold _and_ more**, `code`, ~~gone~~ and [a **link**](https://example.org/a).\n\n- one\n- *two*\n\n| a | **b** |\n|:--|--:|\n| `c` | d |\n\n```js\nlet a\n```\nEnd";
+  let before = "";
+  for (let end = 1; end <= whole.length; end++) {
+    const text = whole.slice(0, end);
+    const words = flat(parse(text, true)).map(({ content }) => content).join("").replace(/\s/g, "");
+    assert.match(words, /^[a-z,.]*$/i, text);
+    assert.ok(words.startsWith(before), text);
+    before = words;
   }
 });

@@ -163,23 +163,91 @@ function unprotect(tokens: readonly Token[]): void {
 
 /** The longest address that is looked for at the end of an unfinished text. */
 const ADDRESS_MOST = 4_000;
+/** `[words`, `[words]` or `[words](address` at the end. A number in brackets is a footnote. */
+const HALF_LINK = /(?<=^|[\s(*_~])!?\[(?!\d+\]?$)([^[\]\n]{0,200})(?:\](?:\((?:[^\s()]|\([^\s()]*(?:\)|$))*(?: "[^"\n]*"?)?)?)?$/;
+/** A last line that has only the mark of a list, quote or heading so far. A number alone may be the whole answer. */
+const BARE_LINE_MARK = /(?:^ {0,12}(?:[-*>|]|#{1,6})|\n {0,12}(?:[-*>|]|#{1,6}|\d\d?\.)) ?$/;
 
-/** An address in the last word may go on, and so lead elsewhere. It stays text. */
-function unlinkLastWord(tokens: readonly Token[], text: string): void {
-  const word = text.slice(-ADDRESS_MOST).split(/\s/).at(-1) ?? "";
+const lastWords = (tokens: readonly Token[]): Token | undefined => tokens.findLast(({ nesting, content }) => nesting === 0 && content !== "");
+
+/** An address in the last word of one of the texts may go on, and so lead elsewhere. It stays text. */
+function unlinkLastWord(tokens: readonly Token[], texts: readonly string[]): void {
+  const words = texts.map((text) => text.slice(-ADDRESS_MOST).split(/\s/).at(-1)).join(" ");
   const last = tokens.findLast(({ type, content }) => type === "inline" && content !== "")?.children ?? [];
   const at = last.findLastIndex(({ type }) => type === "link_open");
-  if (last[at]?.markup === "linkify" && word.includes(last[at + 1]?.content ?? "")) last.splice(at, 3, ...last.slice(at + 1, at + 2));
+  if (last[at]?.markup === "linkify" && words.includes(last[at + 1]?.content ?? "")) last.splice(at, 3, ...last.slice(at + 1, at + 2));
+}
+
+/** The marks that are open at the end of a paragraph, innermost first, and where its open code begins. */
+function openMarks(paragraph: string): { marks: string[]; codeAt?: number } {
+  const state = new InlineState(paragraph, parser, {}, []);
+  const open: string[] = [];
+  let code: RegExpMatchArray | undefined;
+  for (const match of paragraph.matchAll(/`+|\*+|_+|~~+/g)) {
+    const { 0: run, index = 0 } = match;
+    if (code !== undefined) {
+      if (run === code[0]) code = undefined;
+    } else if (paragraph[index - 1] === "\\") continue;
+    else if (run[0] === "`") {
+      if (!ENDS_IN_WORD.test(textBefore(paragraph, index))) code = match;
+    } else if (run.length <= 3) {
+      const { can_open, can_close } = state.scanDelims(index, run[0] !== "_");
+      if (can_close && open.at(-1) === run[0]) for (const sign of run) open.length -= Number(open.at(-1) === sign);
+      else if (can_open) open.push(...run);
+    }
+  }
+  const marks = open.reverse();
+  return code === undefined ? { marks } : { marks: [code[0], ...marks], codeAt: code.index ?? 0 };
+}
+
+/** Closes the marks that are open in a paragraph, and drops those that have no words yet. Of half a link, the words remain. */
+function closeMarks(paragraph: string, isInWord: boolean): string {
+  const { marks, codeAt } = openMarks(paragraph);
+  if (codeAt !== undefined) {
+    const words = paragraph.replace(/`{1,9}$/, "").trimEnd();
+    if (words.length > codeAt + (marks[0]?.length ?? 0)) return words.replace(HALF_LINK, (all, label, at) => (at < codeAt ? label : all)) + marks.join("");
+  }
+  const words = paragraph.slice(0, codeAt).replace(HALF_LINK, "$1");
+  const shown = (isInWord ? words.replace(/[*_~]{1,9}$/, "") : words).trimEnd();
+  return shown + openMarks(shown).marks.join("");
+}
+
+/** The text as it will probably look when its last marks are complete, so that it keeps its shape while it grows. */
+function completed(text: string, tokens: readonly Token[]): string {
+  const last = lastWords(tokens);
+  const written = text.trimEnd();
+  if (last?.type !== "inline" || text.slice(written.length).split("\n").length > 2) return text;
+  const lineAt = last.content.lastIndexOf("\n") + 1;
+  const line = last.content.slice(lineAt);
+  if (!written.endsWith(line)) return text;
+  const closed = closeMarks(last.content, written === text);
+  // Earlier lines stand in the text with the marks of their quote or list, so only the end is replaced.
+  const before = written.slice(0, written.length - line.length);
+  const kept = last.content.slice(0, lineAt).trimEnd();
+  const whole = closed.startsWith(last.content.slice(0, lineAt)) ? before + closed.slice(lineAt) : before.replace(/\n[ >]*$/, "") + closed.slice(kept.length);
+  if (whole === written && tokens.at(-1)?.type === "table_close") return text;
+  // The first row of a table needs the line of dashes below it.
+  const [, start, indent = "", head = ""] = /^((?:[^]*\n)??)( {0,12})(\| *[^\s|:-][^\n]*)(?:\n[ |:-]*)?$/.exec(whole) ?? [];
+  if (start !== undefined && tokens.at(-1)?.type !== "table_close") return `${start}${indent}${head}\n${indent}|${"-|".repeat(cellsIn(head))} `;
+  return whole.replace(BARE_LINE_MARK, "") + text.slice(written.length);
+}
+
+function tokensOf(text: string, isUnfinished: boolean): Token[] {
+  const tokens = parser.parse(protectLines(text, isUnfinished), {});
+  unprotect(tokens);
+  return tokens;
 }
 
 /**
- * The tokens of a text. All their links lead to web pages or mail addresses. `isUnfinished`: the text breaks off, so a block
- * of code needs no end. Its lines would otherwise be read as Markdown until then.
+ * The tokens of a text. All their links lead to web pages or mail addresses. `isUnfinished`: the text breaks off, so its last
+ * marks and its last block of code need no end.
  */
 export function parse(text: string, isUnfinished = false): Token[] {
-  const tokens = parser.parse(protectLines(text, isUnfinished), {});
-  unprotect(tokens);
-  if (isUnfinished) unlinkLastWord(tokens, text);
+  const asWritten = tokensOf(text, isUnfinished);
+  if (!isUnfinished) return asWritten;
+  const whole = completed(text, asWritten);
+  const tokens = whole === text ? asWritten : tokensOf(whole, true);
+  unlinkLastWord(tokens, [text, whole]);
   return tokens;
 }
 
