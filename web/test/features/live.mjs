@@ -71,7 +71,7 @@ test("the app shows an answer as it grows, and a group before one joins it", { t
     const answer = await group.stream({ replyTo: question });
     const row = rowOf(answer);
     answer.append("Read <b>this</b>: [the guide](https://example.co");
-    await ann.reads("<b>this</b>: [the guide](https://example.co", row);
+    await ann.reads("<b>this</b>: the guide", row);
     await ann.lacks(`${row} .text :is(a, b)`);
     await ann.reads("Stop", `${row} button`);
     await ann.audit("a message that is being written");
@@ -85,6 +85,27 @@ test("the app shows an answer as it grows, and a group before one joins it", { t
     await ann.lacks(`${row} :is(.stream-line, .edited)`);
     await ann.sees("heard.length > 0", "the announcement");
     assert.match(json(await browser.value("heard")), /^\["Bob: Read [^"]*Done"\]$/);
+  });
+
+  await step("a selection stays while its paragraph grows, gets marks and ends", async () => {
+    const answer = await group.stream();
+    const row = rowOf(answer);
+    answer.append("Please select me");
+    await ann.reads("select me", row);
+    await browser.value(`{
+      const words = document.querySelector(${json(`${row} .text p`)}).firstChild;
+      getSelection().setBaseAndExtent(words, 13, words, 7);
+    }`);
+    const selected = () => browser.value("[String(getSelection()), getSelection().direction]");
+    for (const [piece, shown] of [[" now", "now"], [" **and", "now and"], [" here**\n\nNext", "Next"]]) {
+      answer.append(piece);
+      await ann.reads(shown, row);
+      assert.deepEqual(await selected(), ["select", "backward"], piece);
+    }
+    await answer.end(`${answer.text} one`);
+    await ann.lacks(".stream-line");
+    assert.deepEqual(await selected(), ["select", "backward"]);
+    await browser.value("getSelection().removeAllRanges()");
   });
 
   await step("a reader at the end follows, and one who has scrolled up stays", async () => {

@@ -16,6 +16,7 @@ import { useFeatures } from "../rights.ts";
 import { badge, type Group, type Message } from "../sdk.ts";
 import { useActions, useSelection } from "./actions.ts";
 import { MessageBody } from "./body.ts";
+import { GrowingText } from "./growing_text.tsx";
 import { CardOutline, Forwarded, Head, PollCard, Quote, Side, Text, withTime } from "./parts.tsx";
 import { ReactionButton } from "./reaction.tsx";
 import { Receipt } from "./receipt.tsx";
@@ -117,11 +118,11 @@ function ShownMessage(props: MessageProps) {
         ) : (
           <MessageBody group={group.id} message={message} sender={sender} text={text} contentKind={message.contentKind} data={message.data}>
             {!isSticker(message) && (text !== "" || (attachments.length === 0 && poll === undefined && packet === undefined)) && (
-              <div className={`text${entry.kind === "action" ? " is-action" : ""}${edited === undefined ? "" : " is-edited"}`}>
+              <GrowingText isGrowing={isUnfinished} className={`text${entry.kind === "action" ? " is-action" : ""}${edited === undefined ? "" : " is-edited"}`}>
                 {entry.kind === "action" && <span className="actor">{nick} </span>}
                 <NoteOrText group={group} message={message}><Text group={group} text={text} mentions={mentions} mentionsAll={message.mentionsAll === true} isUnfinished={isUnfinished} /></NoteOrText>
                 {edited !== undefined && <span className="edited">{t.edited}</span>}
-              </div>
+              </GrowingText>
             )}
             {preview !== undefined && <Suspense><LinkCard preview={preview} /></Suspense>}
           </MessageBody>
