@@ -20,5 +20,5 @@ export function ConnectionState() {
   }, [isOnline]);
   if (client.state === "refused") return <div className="connection is-bad" role="status"><Icon name="alert" size={18} /><span>{t.refused(reason(client.error))}</span></div>;
   if (isOnline || !isLong) return null;
-  return <div className="connection" role="status"><Icon name="offline" size={18} /><span><strong>{t.offline}.</strong> {t.offlineHelp}</span></div>;
+  return <div className="connection" role="status"><Icon name="offline" size={18} /><span><strong>{t.offline}.</strong> {!client.isVisitor && t.offlineHelp}</span></div>;
 }
