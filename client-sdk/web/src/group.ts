@@ -246,7 +246,7 @@ export class Group extends GroupLive {
   get memberCount(): number | undefined {
     return this.#roster.count;
   }
-  /** Why the server does not send this group: the user is no member, or 1,000 others are open (`invalid`). It clears when that changes. */
+  /** Why the server does not send this group: the user is no member, or 1,000 others are open (`invalid`). It clears when that changes; for a watcher, within five minutes. */
   get lost(): FolkmootError | undefined {
     return this.#lost;
   }
@@ -649,7 +649,7 @@ export class Group extends GroupLive {
 
   #setLost(why: FolkmootError | undefined): void {
     this.#outside = why !== undefined;
-    if (this.#outside) this.setActive();
+    if (why !== undefined) this.loseAccess(why, () => this.#outside && this.#session && this.attach(this.#session));
     if (why?.code !== this.#lost?.code) this.emit("lost", (this.#lost = why));
     if (why !== undefined) this.emit("error", why);
   }

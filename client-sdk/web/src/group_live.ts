@@ -1,11 +1,12 @@
 /** The calls of a group for live rooms: signals, watching, and streamed messages. Most of their work is in `live/`. */
-import { asError, ignorable } from "./errors.ts";
+import { asError, Code, type FolkmootError, ignorable } from "./errors.ts";
 import type { Activated } from "./gen/folkmoot/v1/client_pb.ts";
 import type { Signals } from "./gen/folkmoot/v1/live_pb.ts";
 import { GroupRequests } from "./group_requests.ts";
 import type { GroupOptions, OpenOptions } from "./group_types.ts";
 import { userIdText } from "./ids.ts";
 import type { IncomingHost } from "./incoming/host.ts";
+import { WATCH_AGAIN_MAX_MS, WATCH_AGAIN_MS } from "./limits.ts";
 import type { GrowingTexts } from "./live/growing_texts.ts";
 import type { CountSender } from "./live/requests.ts";
 import type { StreamOptions, StreamPost, StreamWriter } from "./live/types.ts";
@@ -19,6 +20,7 @@ export type LiveOptions = GroupOptions & { readonly host: IncomingHost };
 export abstract class GroupLive extends GroupRequests {
   readonly #bytes: Uint8Array;
   readonly #host: IncomingHost;
+  readonly #random: () => number;
   #wanted: OpenOptions = {};
   /** The session in which the group is active. */
   #session: Session | undefined;
@@ -30,11 +32,15 @@ export abstract class GroupLive extends GroupRequests {
   #texts: Promise<GrowingTexts> | undefined;
   /** The newest seq at the last time when pieces may have been missed. */
   #missedTo = 0;
+  /** The refusals in a row, and the timer of the next attempt to watch. */
+  #refusals = 0;
+  #retry: ReturnType<typeof setTimeout> | undefined;
 
   constructor(bytes: Uint8Array, options: LiveOptions) {
     super(bytes, options);
     this.#bytes = bytes;
     this.#host = options.host;
+    this.#random = options.random;
   }
 
   abstract flush(): Promise<void>;
@@ -44,7 +50,7 @@ export abstract class GroupLive extends GroupRequests {
     return this.#watching === true;
   }
 
-  /** Number of sessions that have the group open, in all regions; undefined until a server has named it. */
+  /** Number of sessions that have the group open, in all regions; undefined until a server has named it, and while `lost`. */
   get viewers(): number | undefined {
     return this.#viewers;
   }
@@ -106,11 +112,25 @@ export abstract class GroupLive extends GroupRequests {
   /** @internal Without arguments: the group is no longer active. */
   protected setActive(session?: Session, answer?: Activated): void {
     this.#session = session;
+    clearTimeout(this.#retry);
     if (answer === undefined) return;
+    this.#refusals = 0;
     const before = this.watching;
     this.#watching = answer.watching;
     if (before !== answer.watching) this.emit("watching", answer.watching);
     this.missedPieces(Number(answer.head?.seq ?? 0));
+  }
+
+  /** @internal No server tells a watcher that a group is watchable again, so it asks: rarely, as thousands may wait. */
+  protected loseAccess(why: FolkmootError, activate: () => void): void {
+    this.setActive();
+    if (this.#wanted.watch && why.code === Code.NotFound) {
+      const longest = Math.min(WATCH_AGAIN_MAX_MS, WATCH_AGAIN_MS * 2 ** this.#refusals++);
+      this.#retry = setTimeout(activate, (longest * (1 + this.#random())) / 2);
+    }
+    if (this.#viewers === undefined) return;
+    this.#viewers = undefined;
+    this.emit("viewers", undefined);
   }
 
   /** @internal */

@@ -259,6 +259,9 @@ export const STREAM_ASK_MS = 1_000;
 export const STREAM_IDLE_ASKS = 65;
 /** Messages of a view that grow piece by piece at the same time. Further ones show the text of the log. */
 export const GROWING_TEXTS_MAX = 100;
+/** A refused watcher asks again after half of this time to all of it. It doubles with each refusal, up to the second. */
+export const WATCH_AGAIN_MS = 30_000;
+export const WATCH_AGAIN_MAX_MS = 300_000;
 /** With `stayAtEnd`, the size of a timeline is at most this. */
 export const STAY_AT_END_ENTRIES = 500;
 /** Entries of a group that the stream of new messages reads before the next group has its turn. */

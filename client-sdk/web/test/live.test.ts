@@ -1,8 +1,10 @@
 /** Signals, watching and staying at the end, with a simulated server. */
 import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
+import { create } from "@bufbuild/protobuf";
 import { IDBFactory, IDBKeyRange } from "fake-indexeddb";
 import { Code, type FolkmootError } from "../src/errors.ts";
+import { AccessLostSchema } from "../src/gen/folkmoot/v1/client_pb.ts";
 import { Kind } from "../src/gen/folkmoot/v1/entry_pb.ts";
 import type { Group } from "../src/group.ts";
 import { changeFromWire, changeToWire } from "../src/group_settings.ts";
@@ -91,7 +93,7 @@ test("taps leave as four sums a second, the names in turn, and a flood is cut of
 test("values and viewers arrive, and bad signals get a clear error without a request", async (t) => {
   const { connect, edge, log } = room(t);
   const group = connect().group(GROUP);
-  const [values, viewers, errors] = [[] as unknown[], [] as number[], [] as FolkmootError[]];
+  const [values, viewers, errors] = [[] as unknown[], [] as unknown[], [] as FolkmootError[]];
   group.on("value", (value) => values.push(value));
   group.on("viewers", (count) => viewers.push(count));
   group.on("error", (error) => errors.push(error));
@@ -211,6 +213,40 @@ test("the wish to watch also counts for a group that was refused, or is being op
   log.watchable = false;
   const closed = client.group(GROUP, { watch: true });
   await until(() => closed.lost?.code === Code.NotFound, "the refusal of a watcher");
+});
+
+test("a watcher who has lost access has no viewers, and asks again after growing pauses, but not after a ban", async (t) => {
+  const pass = mockTime(t);
+  const { connect, edge, log, network } = room(t);
+  const client = connect({ token: "cy" });
+  const group = client.group(GROUP, { watch: true });
+  const viewers: unknown[] = [];
+  group.on("viewers", (number) => viewers.push(number));
+  await until(() => group.entries.length === 5, "the first page");
+  pushSignals(log, { viewers: 9n });
+  await until(() => group.viewers === 9, "the viewers");
+  const lose = async (code: number) => {
+    network.push({ case: "accessLost", value: create(AccessLostSchema, { group: log.bytes, code }) });
+    await until(() => group.lost?.code === code, "the loss");
+    edge.requests.length = 0;
+  };
+  const attemptsAfter = async (ms: number) => {
+    await pass(ms);
+    return edge.requests.filter((name) => name === "activate").length;
+  };
+  log.watchable = false;
+  await lose(Code.NotFound);
+  assert.deepEqual([viewers, group.viewers], [[9, undefined], undefined]);
+  assert.deepEqual([await attemptsAfter(14_000), await attemptsAfter(30_000), await attemptsAfter(3_000)], [0, 1, 2]);
+  log.watchable = true;
+  log.append({ sender: BOB, nick: "bob", text: "meanwhile" });
+  assert.deepEqual([await attemptsAfter(61_000), group.lost, group.entries.length], [3, undefined, 6]);
+
+  await lose(Code.Banned);
+  assert.equal(await attemptsAfter(40_000), 0);
+  await lose(Code.NotFound);
+  client.closeGroup(GROUP);
+  assert.equal(await attemptsAfter(40_000), 0);
 });
 
 test("a visitor finds and watches a group, and asks for nothing of a user", async (t) => {
