@@ -263,5 +263,33 @@ test("<Conversation> stays at its end, for visitors, watchers and members", { ti
       await showsLast(`Missed of ${count}: ${count}`);
     }
   });
+
+  await step("who has scrolled up keeps their rows through a skipped gap and a full timeline", async () => {
+    const list = chat.find(".timeline");
+    await browser.value(`void (${list}.scrollTop -= 400)`);
+    await user.sees(chat.find(".jump-down"), "the arrow");
+    const edge = `${list}.getBoundingClientRect().top`;
+    const seq = await browser.value(
+      `[...${list}.querySelectorAll(".message")].find((row) => row.getBoundingClientRect().top > ${edge}).dataset.seq`,
+    );
+    const top = `${chat.find(`.message[data-seq="${seq}"]`)}?.getBoundingClientRect().top`;
+    const before = await browser.value(top);
+    const stays = async (count, name) => {
+      for (let sent = 0; sent < count; sent += 20) await Promise.all(Array.from({ length: 20 }, () => post(name)));
+      const last = await post(`Last of ${name}`);
+      server.cut = false;
+      await user.sees(`client.group(${json(group.id)}).tip?.seq >= ${last}`, "the newest message");
+      // Only rows that are kept up to date show this.
+      await group.react(Number(seq), name);
+      await chat.reads(`.message[data-seq="${seq}"] .reaction`, name);
+      await user.sees(`Math.abs(${top} - ${before}) < 5`, "the same row at the same place");
+    };
+    server.cut = true;
+    await user.sees(`client.state !== "online"`, "the loss of the connection");
+    await stays(60, "🎉");
+    await stays(size(20, 520), "🔥");
+    await chat.click(".jump-down");
+    await showsLast("Last of 🔥");
+  });
   assert.deepEqual(user.faults, []);
 });

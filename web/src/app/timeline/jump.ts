@@ -142,3 +142,12 @@ async function land(jump: Jump, seq: number, aim: Aim): Promise<number | undefin
   else if (at >= 0) mark(at, seq);
   return undefined;
 }
+
+/** Opens the messages around a seq. A timeline that begins again meanwhile closes the window before it has any. */
+export async function openWindow(client: Jump["client"], group: Jump["group"], seq: number): Promise<HistoryWindow> {
+  let isReset = false;
+  const stop = group.on("reset", () => (isReset = true));
+  const opened = await HistoryWindow.open(client, group, seq).finally(stop);
+  if (isReset) throw new Error("the timeline has begun again");
+  return opened;
+}

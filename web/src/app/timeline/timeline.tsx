@@ -1,5 +1,5 @@
 /** The messages of a group: where it opens, what counts as read, and jumps to a message. */
-import { Suspense, useEffect, useMemo, useRef, useState } from "react";
+import { Suspense, useEffect, useLayoutEffect, useMemo, useRef, useState } from "react";
 import { isActive, useChat, useConversation } from "../chat.ts";
 import { useConversationKeys } from "../encryption/hooks.ts";
 import { hasUnopened } from "../encryption/unopened.ts";
@@ -17,6 +17,7 @@ import { isEncrypted, type Group } from "../sdk.ts";
 import type { HistoryWindow } from "../sdk_extras.ts";
 import { useActions } from "./actions.ts";
 import { useBubbles } from "./bubbles.ts";
+import { useHeld } from "./held.ts";
 import type { Aim } from "./jump.ts";
 import { Outlines, RowList, ToUnread, useList } from "./list.tsx";
 import { MessageRow } from "./message.tsx";
@@ -85,9 +86,11 @@ export function Timeline({ group, handle, onWrite, isReplay = false, stayAtEnd =
     };
   }, [group, past]);
   const { messages } = group.view;
-  const listed = past?.messages ?? messages;
+  const held = useHeld(group, past?.messages ?? messages, past, setPast);
+  const listed = held.messages ?? past?.messages ?? messages;
+  const isPast = (held.messages ?? past) !== undefined;
   /** The rows end before the newest message. */
-  const isCut = past?.hasNewer === true;
+  const isCut = held.messages !== undefined || past?.hasNewer === true;
   const rows = useRef(new Rows()).current;
   const outgoing = group.outgoing;
   const sending = outgoing.map((one) => `${one.key}${one.state}${one.clientMsgId === undefined}`).join();
@@ -112,7 +115,8 @@ export function Timeline({ group, handle, onWrite, isReplay = false, stayAtEnd =
     return made.filter((row) => row.kind !== "events" || !(hidesEvents || (hidesDepartures && row.messages[0]?.kind === "leave")));
   }, [rows, listed, isCut, sending, uploading, others, told, changed, hidesEvents, hidesDepartures]);
 
-  const list = useList(all, past !== undefined);
+  const list = useList(all, isPast);
+  useLayoutEffect(() => held.note(stayAtEnd || group.watching ? list : undefined));
   const { box, isAtEnd, show } = list;
   // The line "New" stays at a message that the user has marked as unread, although opening the group ends that mark.
   const { unreadFrom: markedFrom, mentions = 0, waits } = useConversation(group.id) ?? {};
@@ -157,9 +161,10 @@ export function Timeline({ group, handle, onWrite, isReplay = false, stayAtEnd =
   useEffect(() => group.on("reset", () => {
     head.current = undefined;
     isPlaced.current = false;
-    setPast(undefined);
     setBefore(undefined);
     setSkipped(false);
+    if (held.isScrolledUp()) return;
+    setPast(undefined);
     if (skipsUnread) list.toEnd();
   }), [group, isPlaced, skipsUnread]);
   useEffect(() => {
@@ -214,7 +219,7 @@ export function Timeline({ group, handle, onWrite, isReplay = false, stayAtEnd =
   const mayBeLarge = isLarge(group) || (online && group.memberCount === undefined);
   // No row is above the screen until the list has scrolled to its place.
   const staysAtEnd = mayBeLarge && (isAtEnd || missed.isMoving) && list.virtualizer.getTotalSize() > (box.current?.clientHeight ?? 0);
-  const older = useOlder(group, past === undefined && list.rowsAbove <= (mayBeLarge ? AHEAD_IN_LARGE : AHEAD) && !staysAtEnd);
+  const older = useOlder(group, !isPast && list.rowsAbove <= (mayBeLarge ? AHEAD_IN_LARGE : AHEAD) && !staysAtEnd);
 
   const shown = useRef({ list, past });
   shown.current = { list, past };
@@ -252,6 +257,7 @@ export function Timeline({ group, handle, onWrite, isReplay = false, stayAtEnd =
     openThread(root);
   });
   const toEnd = (): void => {
+    held.note();
     setPast(undefined);
     list.toEnd();
   };
@@ -299,7 +305,7 @@ export function Timeline({ group, handle, onWrite, isReplay = false, stayAtEnd =
           {isNewGroup && <Welcome group={group} />}
         </RowList>
         <Suspense>
-          {past !== undefined && leap !== "moving" && <Past past={past} list={list} onJump={(seq) => void jump(seq, "near")} onEnd={toEnd} />}
+          {past !== undefined && held.messages === undefined && leap !== "moving" && <Past past={past} list={list} onJump={(seq) => void jump(seq, "near")} onEnd={toEnd} />}
           {mentions > 0 && !isReplay && <NextMention group={group} count={mentions} isHidden={isAtEnd && !isBehind} />}
         </Suspense>
         <Spoken group={group} messages={messages} isLive={!isReplay && isActive(group)} />
