@@ -19,8 +19,8 @@ if (names.length === 0) {
   process.exit(1);
 }
 // Most tests share one process, which saves the start of a process for each file. Tests with a real node run beside
-// them: they mostly wait.
-const alone = names.filter(needsNode);
+// them, and so does the seeded test of the outbox: they mostly wait.
+const alone = names.filter((name) => needsNode(name) || name === "shared_outbox.test.ts");
 const together = names.filter((name) => !alone.includes(name));
 const options = {
   absWorkingDir: root, bundle: true, packages: "external", format: "esm", platform: "node", target: "node20", sourcemap: "inline", logLevel: "warning",
@@ -35,10 +35,11 @@ await Promise.all([
   }),
 ]);
 // The longest files start first, so that none runs alone at the end.
-const LONGEST = ["package", "unit", "node_devices", "node_encryption", "node_incoming_killed"].map((name) => `${name}.test.mjs`);
+const LONGEST = ["package", "unit", "shared_outbox", "node_devices", "node_encryption", "node_incoming_killed"].map((name) => `${name}.test.mjs`);
 const built = [...alone.map((name) => name.replace(/ts$/, "mjs")), ...(together.length > 0 ? ["unit.test.mjs"] : [])];
 const files = built.sort((a, b) => LONGEST.includes(b) - LONGEST.includes(a)).map((name) => `.test-out/${name}`);
-const timeout = process.env.BOT_GROUPS === undefined ? 240_000 : 900_000;
+// Node 20 applies it to a whole file.
+const timeout = process.env.BOT_GROUPS === undefined ? 360_000 : 900_000;
 const flags = ["--enable-source-maps", "--test-concurrency=4", "--test-force-exit", `--test-timeout=${timeout}`];
 const run = spawnSync(process.execPath, ["../../scripts/retry/node.mjs", ...flags, ...files], { stdio: "inherit" });
 process.exit(run.status ?? 1);

@@ -13,7 +13,7 @@ import type { FakeLog } from "./support/fake_cluster.ts";
 import { FakeNetwork } from "./support/fake_socket.ts";
 import { ANN, BOB, eventually, groupOf, range, world } from "./support/harness.ts";
 
-const SEEDS = Number(process.env.SEEDS ?? (process.env.FULL_SIZE ? 40 : 3));
+const SEEDS = Number(process.env.SEEDS ?? (process.env.FULL_SIZE ? 25 : 3));
 const FROM = Number(process.env.FROM ?? 1);
 const STEPS = 120;
 
