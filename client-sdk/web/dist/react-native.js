@@ -14,7 +14,7 @@ var __export = (target, all) => {
 };
 
 // src/limits.ts
-var VERSION_MIN, VERSION_MAX, CONNECT_DEADLINE_MS, CARRIER_DEADLINE_MS, HTTP_STREAM_MS, TOKEN_DEADLINE_MS, TOKEN_LEAD_MS, TOKEN_PAUSE_MS, HANDOVER_MS, HANDOVER_CHECK_MS, REQUEST_DEADLINE_MS, DEFAULT_PORT, LOOK_SPREAD_MS, STAY_MS, HEARTBEAT_MS, PONG_DEADLINE_MS, CHECK_DEADLINE_MS, UNANSWERED_MS, PATIENT_MS, BACKGROUND_MS, AWAY_MS, AWAY_CHECK_MS, AWAY_RETRY_MS, CLOCK_ERROR_MS, FRAME_MAX, OPEN_REQUESTS, UNSENT_REQUESTS, BACKOFF_BASE_MS, BACKOFF_CAP_MS, OUTBOX_MAX, PAGE, FIRST_PAGE, PAGE_MESSAGES, LARGE_PAGE, SCANNED_ENTRIES, TIMELINE_ENTRIES, CATCH_UP_ENTRIES, PUSHES_AHEAD, FETCH_TRIES, CHAIN_TRIES, MEMBERS_MAX, SMALL_GROUP, DELIVERY_GROUP, LAST_LINE_BYTES, MENTIONS_MAX, HELLO_OPENINGS, OPENING_FRESH_MS, ADMINS_MAX, FACES_MAX, MARK_PAUSE_MAX_MS, ACCEPTED_ASK_MS, TENTATIVE_MAX, STORE_BYTES, STORE_AGE_MS, STORE_CHECK_EVERY, STORE_SHARES, STORE_FULL_PAUSE_MS, STORE_RETRY_MS, TAB_ANSWER_MS, TAB_SILENCE_MS, STORE_SCAN, SQLITE_ROWS, QUEUED_REQUEST_MS, KEEP_RESPONSES_MS, FIRST_SESSION_MS, HANDOVERS_MAX, CANCELLED_WATCH_MS, CANCELLED_LAST_LOOK_MS, REACTION_ECHO_MS, RESPONSES_MAX, MEETING_ASK_MS, MEETING_MS, ENTER_MS, NAMED_PEOPLE, UPLOAD_PIECE, UPLOAD_PIECE_MIN, TRANSFERS_AT_ONCE, UPLOAD_TRIES, UPLOAD_WAIT_MS, MEDIA_KEY_MS, CDN_PAUSE_MS, FORWARDS, FORWARDED_OFTEN, ATTACHMENTS_MAX, STICKER_KIND, POLL_OPTIONS_MIN, POLL_OPTIONS_MAX, HOLDS_POLL, HOLDS_PACKET, HOLDS_CALL, CALL_TEXT, DRAFT_MAX, DRAFT_PAUSE_MS, HIDE_AT_ONCE, OWN_WAIT_MS, NAMED_GROUPS, THREAD_MARKS_MAX, INBOX_GROUPS, INBOX_GROUPS_MAX, INBOX_READ_ITEMS, INBOX_REFRESH_MS, MESSAGES_AT_ONCE, REPLIERS, LIST_PAGES, LIST_PAUSE_MS, LIST_RETRY_MS, PUSH_TRIES, HELLO_GROUPS, ACTIVE_GROUPS_MAX, WATCHED_USERS, EXPIRED_UNREAD_MAX, BODY_MAX, SIGNAL_NAME_MAX, SIGNAL_VALUE_MAX, SIGNAL_COUNT_MAX, SIGNAL_INTERVAL_MS, WAITING_COUNT_NAMES, WAITING_COUNT_MAX, STREAM_TEXT_MAX, PIECE_INTERVAL_MS, STREAM_ASK_MS, STREAM_IDLE_ASKS, GROWING_TEXTS_MAX, STAY_AT_END_ENTRIES, INCOMING_PAGE, INCOMING_AHEAD, INCOMING_SLOW_MS, INCOMING_CALL_MS, INCOMING_CONCURRENCY_MAX, INCOMING_LIST_MS, INCOMING_GROUPS_MAX, REPORT_QUOTE_MAX;
+var VERSION_MIN, VERSION_MAX, CONNECT_DEADLINE_MS, CARRIER_DEADLINE_MS, HTTP_STREAM_MS, TOKEN_DEADLINE_MS, TOKEN_LEAD_MS, TOKEN_PAUSE_MS, HANDOVER_MS, HANDOVER_CHECK_MS, REQUEST_DEADLINE_MS, DEFAULT_PORT, LOOK_SPREAD_MS, STAY_MS, HEARTBEAT_MS, PONG_DEADLINE_MS, CHECK_DEADLINE_MS, UNANSWERED_MS, PATIENT_MS, BACKGROUND_MS, AWAY_MS, AWAY_CHECK_MS, AWAY_RETRY_MS, CLOCK_ERROR_MS, FRAME_MAX, OPEN_REQUESTS, UNSENT_REQUESTS, BACKOFF_BASE_MS, BACKOFF_CAP_MS, OUTBOX_MAX, PAGE, FIRST_PAGE, PAGE_MESSAGES, LARGE_PAGE, SCANNED_ENTRIES, TIMELINE_ENTRIES, CATCH_UP_ENTRIES, PUSHES_AHEAD, FETCH_TRIES, CHAIN_TRIES, MEMBERS_MAX, SMALL_GROUP, DELIVERY_GROUP, LAST_LINE_BYTES, MENTIONS_MAX, HELLO_OPENINGS, OPENING_FRESH_MS, ADMINS_MAX, FACES_MAX, MARK_PAUSE_MAX_MS, ACCEPTED_ASK_MS, TENTATIVE_MAX, STORE_BYTES, STORE_AGE_MS, STORE_CHECK_EVERY, STORE_SHARES, STORE_FULL_PAUSE_MS, STORE_RETRY_MS, TAB_ANSWER_MS, TAB_SILENCE_MS, STORE_SCAN, SQLITE_ROWS, QUEUED_REQUEST_MS, KEEP_RESPONSES_MS, FIRST_SESSION_MS, HANDOVERS_MAX, CANCELLED_WATCH_MS, CANCELLED_LAST_LOOK_MS, REACTION_ECHO_MS, RESPONSES_MAX, MEETING_ASK_MS, MEETING_MS, ENTER_MS, NAMED_PEOPLE, UPLOAD_PIECE, UPLOAD_PIECE_MIN, TRANSFERS_AT_ONCE, UPLOAD_TRIES, UPLOAD_WAIT_MS, MEDIA_KEY_MS, CDN_PAUSE_MS, FORWARDS, FORWARDED_OFTEN, ATTACHMENTS_MAX, STICKER_KIND, POLL_OPTIONS_MIN, POLL_OPTIONS_MAX, HOLDS_POLL, HOLDS_PACKET, HOLDS_CALL, CALL_TEXT, DRAFT_MAX, DRAFT_PAUSE_MS, HIDE_AT_ONCE, OWN_WAIT_MS, NAMED_GROUPS, THREAD_MARKS_MAX, INBOX_GROUPS, INBOX_GROUPS_MAX, INBOX_READ_ITEMS, INBOX_REFRESH_MS, MESSAGES_AT_ONCE, REPLIERS, LIST_PAGES, LIST_PAUSE_MS, LIST_RETRY_MS, PUSH_TRIES, HELLO_GROUPS, ACTIVE_GROUPS_MAX, WATCHED_USERS, EXPIRED_UNREAD_MAX, BODY_MAX, SIGNAL_NAME_MAX, SIGNAL_VALUE_MAX, SIGNAL_COUNT_MAX, SIGNAL_INTERVAL_MS, WAITING_COUNT_NAMES, WAITING_COUNT_MAX, STREAM_TEXT_MAX, PIECE_INTERVAL_MS, STREAM_ASK_MS, STREAM_IDLE_ASKS, GROWING_TEXTS_MAX, WATCH_AGAIN_MS, WATCH_AGAIN_MAX_MS, STAY_AT_END_ENTRIES, INCOMING_PAGE, INCOMING_AHEAD, INCOMING_SLOW_MS, INCOMING_CALL_MS, INCOMING_CONCURRENCY_MAX, INCOMING_LIST_MS, INCOMING_GROUPS_MAX, REPORT_QUOTE_MAX;
 var init_limits = __esm({
   "src/limits.ts"() {
     "use strict";
@@ -141,6 +141,8 @@ var init_limits = __esm({
     STREAM_ASK_MS = 1e3;
     STREAM_IDLE_ASKS = 65;
     GROWING_TEXTS_MAX = 100;
+    WATCH_AGAIN_MS = 3e4;
+    WATCH_AGAIN_MAX_MS = 3e5;
     STAY_AT_END_ENTRIES = 500;
     INCOMING_PAGE = 50;
     INCOMING_AHEAD = 3;
@@ -17077,9 +17079,11 @@ var GroupRequests = class extends Emitter {
 
 // src/group_live.ts
 init_ids();
+init_limits();
 var GroupLive = class extends GroupRequests {
   #bytes;
   #host;
+  #random;
   #wanted = {};
   /** The session in which the group is active. */
   #session;
@@ -17091,16 +17095,20 @@ var GroupLive = class extends GroupRequests {
   #texts;
   /** The newest seq at the last time when pieces may have been missed. */
   #missedTo = 0;
+  /** The refusals in a row, and the timer of the next attempt to watch. */
+  #refusals = 0;
+  #retry;
   constructor(bytes2, options) {
     super(bytes2, options);
     this.#bytes = bytes2;
     this.#host = options.host;
+    this.#random = options.random;
   }
   /** Whether the user reads the group without being a member. A watcher sends only counts, and has no read position. */
   get watching() {
     return this.#watching === true;
   }
-  /** Number of sessions that have the group open, in all regions; undefined until a server has named it. */
+  /** Number of sessions that have the group open, in all regions; undefined until a server has named it, and while `lost`. */
   get viewers() {
     return this.#viewers;
   }
@@ -17154,11 +17162,24 @@ var GroupLive = class extends GroupRequests {
   /** @internal Without arguments: the group is no longer active. */
   setActive(session, answer) {
     this.#session = session;
+    clearTimeout(this.#retry);
     if (answer === void 0) return;
+    this.#refusals = 0;
     const before = this.watching;
     this.#watching = answer.watching;
     if (before !== answer.watching) this.emit("watching", answer.watching);
     this.missedPieces(Number(answer.head?.seq ?? 0));
+  }
+  /** @internal No server tells a watcher that a group is watchable again, so it asks: rarely, as thousands may wait. */
+  loseAccess(why, activate) {
+    this.setActive();
+    if (this.#wanted.watch && why.code === Code.NotFound) {
+      const longest = Math.min(WATCH_AGAIN_MAX_MS, WATCH_AGAIN_MS * 2 ** this.#refusals++);
+      this.#retry = setTimeout(activate, longest * (1 + this.#random()) / 2);
+    }
+    if (this.#viewers === void 0) return;
+    this.#viewers = void 0;
+    this.emit("viewers", void 0);
   }
   /** @internal */
   missedPieces(head) {
@@ -18429,7 +18450,7 @@ var Group = class extends GroupLive {
   get memberCount() {
     return this.#roster.count;
   }
-  /** Why the server does not send this group: the user is no member, or 1,000 others are open (`invalid`). It clears when that changes. */
+  /** Why the server does not send this group: the user is no member, or 1,000 others are open (`invalid`). It clears when that changes; for a watcher, within five minutes. */
   get lost() {
     return this.#lost;
   }
@@ -18795,7 +18816,7 @@ var Group = class extends GroupLive {
   }
   #setLost(why) {
     this.#outside = why !== void 0;
-    if (this.#outside) this.setActive();
+    if (why !== void 0) this.loseAccess(why, () => this.#outside && this.#session && this.attach(this.#session));
     if (why?.code !== this.#lost?.code) this.emit("lost", this.#lost = why);
     if (why !== void 0) this.emit("error", why);
   }

@@ -65,7 +65,7 @@ export declare class Group extends GroupLive {
     get hasAllMembers(): boolean;
     /** Number of members; undefined until the client knows it. */
     get memberCount(): number | undefined;
-    /** Why the server does not send this group: the user is no member, or 1,000 others are open (`invalid`). It clears when that changes. */
+    /** Why the server does not send this group: the user is no member, or 1,000 others are open (`invalid`). It clears when that changes; for a watcher, within five minutes. */
     get lost(): FolkmootError | undefined;
     /** Id of this user; undefined before the first connection. */
     get me(): string | undefined;

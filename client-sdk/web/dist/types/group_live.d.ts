@@ -13,7 +13,7 @@ export declare abstract class GroupLive extends GroupRequests {
     abstract flush(): Promise<void>;
     /** Whether the user reads the group without being a member. A watcher sends only counts, and has no read position. */
     get watching(): boolean;
-    /** Number of sessions that have the group open, in all regions; undefined until a server has named it. */
+    /** Number of sessions that have the group open, in all regions; undefined until a server has named it, and while `lost`. */
     get viewers(): number | undefined;
     /**
      * Adds to a count that all viewers get as "counts", such as hearts. Call it for each tap: the client sends the sums.

@@ -70,7 +70,7 @@ export type GroupEvents = {
     /** From `sendValue`, also of this user. */
     value: SignalValue;
     /** The new value of `group.viewers`. */
-    viewers: number;
+    viewers: number | undefined;
     /** The new value of `group.watching`. */
     watching: boolean;
     /** The new value of `group.lost`. */

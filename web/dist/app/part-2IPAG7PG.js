@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m,d as p}from"./part-TEUXWSOM.js";import"./part-DLQOFZDH.js";import"./part-WZGBCDBM.js";import"./part-AJV24D6M.js";export{p as CountSender,o as refuseEncrypted,r as sendValue,m as stopStream};

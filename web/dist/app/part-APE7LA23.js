@@ -1,1 +1,0 @@
-import{a as o}from"./part-DY362IUK.js";import"./part-VYDX5M2Y.js";import"./part-XUAEH5F6.js";import"./part-TGU3XNXF.js";import"./part-CWKM3XBY.js";import"./part-WZGBCDBM.js";import"./part-AJV24D6M.js";export{o as Devices};

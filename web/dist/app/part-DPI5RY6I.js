@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-UKJSYJNU.js";import"./part-KHIMMTCT.js";import"./part-3MSYEVN2.js";import"./part-XUAEH5F6.js";import"./part-TGU3XNXF.js";import"./part-CWKM3XBY.js";import"./part-WZGBCDBM.js";import"./part-AJV24D6M.js";export{r as ApproveLink,o as PasteLink};

@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-OBRL7UJO.js";import"./part-N2I3RKPQ.js";import"./part-L5W62SMI.js";import"./part-Q5BTXF5Q.js";import"./part-LIVRRG6Q.js";import"./part-CWKM3XBY.js";import"./part-WZGBCDBM.js";import"./part-AJV24D6M.js";export{r as EncryptionPanel,o as EncryptionSummary};

@@ -1,1 +1,0 @@
-import{g as o,h as r,i as m}from"./part-XW7ECGBW.js";import"./part-CWKM3XBY.js";import"./part-WZGBCDBM.js";import"./part-AJV24D6M.js";export{r as setNotifications,o as showNotification,m as useNotifications};

@@ -1,1 +1,0 @@
-import{c as o,d as r,e as m}from"./part-STYBQARB.js";import"./part-TEUXWSOM.js";import"./part-DLQOFZDH.js";import"./part-WZGBCDBM.js";import"./part-AJV24D6M.js";export{r as beginStream,o as ending,m as streamInGroup};

@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-LMFUQLPZ.js";import"./part-65ZHJ5ZM.js";import"./part-QKH5PC4J.js";import"./part-CWKM3XBY.js";import"./part-WZGBCDBM.js";import"./part-AJV24D6M.js";export{o as Report,r as ReportMessage};

@@ -1,1 +1,0 @@
-import{c as o,d as r,e as m,f as p}from"./part-AEUZJ2A6.js";import"./part-CWKM3XBY.js";import"./part-WZGBCDBM.js";import"./part-AJV24D6M.js";export{p as PacketCard,o as useEnded,m as useIsDirect,r as useStateOf};

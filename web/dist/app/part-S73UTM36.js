@@ -1,1 +1,0 @@
-import{a as o}from"./part-OLFHVOAL.js";import"./part-ZFRVI5PP.js";import"./part-XBNMXKVO.js";import"./part-QFCVLZJQ.js";import"./part-IKTNR3BG.js";import"./part-656SR2NA.js";import"./part-GVFOML4Y.js";import"./part-AAIEQQMN.js";import"./part-GDD4WQK3.js";import"./part-INIDPLL5.js";import"./part-WZGBCDBM.js";import"./part-AJV24D6M.js";export{o as notebookOf};

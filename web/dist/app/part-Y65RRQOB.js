@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m}from"./part-HB46BCNS.js";import"./part-6Q75SLGM.js";import"./part-35PIL2SA.js";import"./part-WZGBCDBM.js";import"./part-AJV24D6M.js";export{o as NAMED_MOST,r as membersFor,m as search};
