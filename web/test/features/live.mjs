@@ -97,7 +97,11 @@ test("the app shows an answer as it grows, and a group before one joins it", { t
       getSelection().setBaseAndExtent(words, 13, words, 7);
     }`);
     const selected = () => browser.value("[String(getSelection()), getSelection().direction]");
-    for (const [piece, shown] of [[" now", "now"], [" **and", "now and"], [" here**\n\nNext", "Next"]]) {
+    for (const [piece, shown] of [
+      [" now", "now"],
+      [" **and", "now and"],
+      [" here**\n\nNext", "Next"],
+    ]) {
       answer.append(piece);
       await ann.reads(shown, row);
       assert.deepEqual(await selected(), ["select", "backward"], piece);

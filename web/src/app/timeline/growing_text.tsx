@@ -1,10 +1,15 @@
 /** The browser drops a selection when the text of its node is set, or the node is replaced. Both happen while a text grows. */
-import { Component, createRef, type ComponentProps, type ReactNode } from "react";
+import { Component, type ComponentProps, createRef, type ReactNode } from "react";
 
 type Point = [node: Node, offset: number];
 /** An end of a selection: the number of characters before it, or its place outside the text. */
 type End = number | Point;
-interface Selected { start: End; end: End; isBackward: boolean; words: string }
+interface Selected {
+  start: End;
+  end: End;
+  isBackward: boolean;
+  words: string;
+}
 
 /** The selection, also inside a shadow root, where browsers differ. */
 function selectionAt(element: Element): { range: Range; isBackward: boolean } | undefined {
@@ -12,12 +17,17 @@ function selectionAt(element: Element): { range: Range; isBackward: boolean } | 
   const ofRoot = root.getSelection?.();
   const selection = ofRoot ?? getSelection();
   if (selection === null || selection.rangeCount === 0) return undefined;
-  const composed = ofRoot === undefined && root instanceof ShadowRoot ? selection.getComposedRanges?.({ shadowRoots: [root] })[0] : undefined;
+  const composed =
+    ofRoot === undefined && root instanceof ShadowRoot
+      ? selection.getComposedRanges?.({ shadowRoots: [root] })[0]
+      : undefined;
   const { startContainer, startOffset, endContainer, endOffset } = composed ?? selection.getRangeAt(0);
   const range = new Range();
   range.setStart(startContainer, startOffset);
   range.setEnd(endContainer, endOffset);
-  const isBackward = selection.direction === "backward" || (selection.anchorNode === endContainer && selection.anchorOffset === endOffset);
+  const isBackward =
+    selection.direction === "backward" ||
+    (selection.anchorNode === endContainer && selection.anchorOffset === endOffset);
   return range.collapsed ? undefined : { range, isBackward };
 }
 
@@ -52,7 +62,10 @@ export class GrowingText extends Component<Props> {
     if (element === null || !before.isGrowing) return null;
     const { range, isBackward = false } = selectionAt(element) ?? {};
     if (range === undefined || !range.intersectsNode(element)) return null;
-    const [start, end] = [endOf(element, range.startContainer, range.startOffset), endOf(element, range.endContainer, range.endOffset)];
+    const [start, end] = [
+      endOf(element, range.startContainer, range.startOffset),
+      endOf(element, range.endContainer, range.endOffset),
+    ];
     return { start, end, isBackward, words: range.toString() };
   }
 
@@ -62,7 +75,12 @@ export class GrowingText extends Component<Props> {
     const [start, end] = [pointOf(element, selected.start, true), pointOf(element, selected.end, false)];
     if (start === undefined || end === undefined) return;
     // The writer may have replaced the words.
-    if (typeof selected.start === "number" && typeof selected.end === "number" && element.textContent?.slice(selected.start, selected.end) !== selected.words) return;
+    if (
+      typeof selected.start === "number" &&
+      typeof selected.end === "number" &&
+      element.textContent?.slice(selected.start, selected.end) !== selected.words
+    )
+      return;
     const [anchor, focus] = selected.isBackward ? [end, start] : [start, end];
     getSelection()?.setBaseAndExtent(...anchor, ...focus);
   }
