@@ -12,7 +12,7 @@ import { eventually } from "./support/harness.ts";
 import { RealNode } from "./support/real_node.ts";
 
 const RELEASE = "351b374";
-const isFullSize = process.env["FULL_SIZE"] !== undefined;
+const isFullSize = process.env.FULL_SIZE !== undefined;
 
 /**
  * Connects with the SDK as that commit has it. In a checkout without the commit, today's SDK takes its place, and
