@@ -1,5 +1,5 @@
 /** Stands in the place of the composer while the user selects messages, and does something with all of them. */
-import { useEffect, useState } from "react";
+import { useLayoutEffect, useState } from "react";
 import { isInTime, useRole, useSettings } from "../group/live.ts";
 import { inWords } from "../media/files.ts";
 import { Forward } from "../media/forward.tsx";
@@ -34,7 +34,8 @@ export function SelectionBar({ group, selected, onEnd }: { group: Group; selecte
   const senderName = useSenderNames(group);
   const { root } = useHost();
   useBackCloses(onEnd);
-  useEffect(() => {
+  // Before the bar is drawn, so that it gets the first key.
+  useLayoutEffect(() => {
     if (asks !== undefined) return;
     const keys = (event: KeyboardEvent): void => {
       const [target] = event.composedPath();
