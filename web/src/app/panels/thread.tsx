@@ -119,9 +119,13 @@ export function Thread({ group, root }: { group: Group; root: number }) {
 
   // As in the timeline, the replies that the arrow skips stay unread until the user has seen or dismissed them.
   const [leap, setLeap] = useState<"moving" | "landed">();
-  const nextUnread = leap === "landed" && unread !== undefined ? firstUnread(rows, Math.max(unread.read, root), Infinity, me) : undefined;
+  // The server's count arrives later than the replies.
+  const followed = group.threads.followed.get(root);
+  const read = unread?.read ?? (followed?.isFollowed === true ? followed.read : Infinity);
+  const nextUnread = leap === "landed" ? firstUnread(rows, Math.max(read, root), Infinity, me) : undefined;
   const skipped = nextUnread === undefined ? -1 : rows.slice(0, list.rowsAbove).findIndex(({ key }) => key === nextUnread);
-  if (leap === "landed" && skipped < 0) setLeap(undefined);
+  const isSettled = isKnown && isPlaced && !missed.isMoving && reaches(read);
+  if (leap === "landed" && isSettled && skipped < 0) setLeap(undefined);
 
   // At the end, the mark is the newest entry, shown or not: a reply that the user has deleted must not stay unread.
   const { bottom } = list;
@@ -135,6 +139,7 @@ export function Thread({ group, root }: { group: Group; root: number }) {
   useSeen(list.box, seen, mayMark, (seq) => markThreadRead(group, root, seq), { pauseMs: MARK_PAUSE_MS, glanceMs: 0 });
   const down = (): void => {
     if (mayMark) markThreadRead(group, root, seen);
+    missed.stop();
     setLeap("moving");
     list.toEnd();
     void list.landed().then(() => setLeap("landed"));
@@ -157,7 +162,7 @@ export function Thread({ group, root }: { group: Group; root: number }) {
   return (
     <ActionsProvider value={actions}>
       {settings?.threadsApart === true && !group.watching && <Following group={group} root={root} mayFollow={!isFirstMissing} />}
-      {skipped >= 0 && <ToUnread count={unread?.count ?? 0} onGo={() => list.show(Math.max(0, skipped - 1))} onRead={() => setLeap(undefined)} />}
+      {skipped >= 0 && unread !== undefined && <ToUnread count={unread.count} onGo={() => list.show(Math.max(0, skipped - 1))} onRead={() => setLeap(undefined)} />}
       <div className={`timeline-frame${bubbles}`}>
         <RowList
           group={group} list={list} className="thread is-list" label={t.replyList} isComplete={false} firstUnread={missed.line ?? newKey} unread={unread?.count ?? 0}

@@ -16,13 +16,14 @@ const LATE_MS = 5_000;
  * Leads to the first missed message when the user is back. `isOpen`: the list has found its first place. `readTo` gets the
  * last seq from before the absence, and returns up to where nothing is new. `line` is the key of the row below the line
  * "New". While `isMoving`, the screen says nothing about what the user has read. `move` leads there without an absence.
+ * `stop` is for a user who asks for the end meanwhile: the next step would take them back.
  */
 export function useMissed(
   group: Group,
   list: List,
   isOpen: boolean,
   readTo: (known: number) => number,
-): { line: string | undefined; isMoving: boolean; move: () => void } {
+): { line: string | undefined; isMoving: boolean; move: () => void; stop: () => void } {
   const { client, me } = useChat();
   const [line, setLine] = useState<string>();
   const [isMoving, setMoving] = useState(false);
@@ -85,5 +86,5 @@ export function useMissed(
       end();
     };
   }, [isMoving, client, gap, me]);
-  return { line, isMoving, move: () => setMoving(true) };
+  return { line, isMoving, move: () => setMoving(true), stop: () => setMoving(false) };
 }

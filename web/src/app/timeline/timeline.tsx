@@ -262,6 +262,7 @@ export function Timeline({ group, handle, onWrite, isReplay = false, stayAtEnd =
     list.toEnd();
   };
   const down = (): void => {
+    missed.stop();
     setBack(undefined);
     void (back === undefined ? leapBy(toEnd) : jump(back, "top"));
   };
