@@ -1,1 +1,0 @@
-import{c as o,d as r,e as m}from"./part-T3H3XVIK.js";import"./part-ARVNI7B3.js";import"./part-LHADS72Y.js";import"./part-IS2TOOME.js";import"./part-NBJ7DMMM.js";export{r as beginStream,o as ending,m as streamInGroup};

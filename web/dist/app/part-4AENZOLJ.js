@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-7WH7HVM4.js";import"./part-N2HSW7CH.js";import"./part-XY57YOT7.js";import"./part-SELTYQTK.js";import"./part-HY7XDHJ6.js";import"./part-4L7GXEQ6.js";import"./part-IS2TOOME.js";import"./part-NBJ7DMMM.js";export{r as EncryptionPanel,o as EncryptionSummary};

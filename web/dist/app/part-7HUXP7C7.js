@@ -1,1 +1,0 @@
-import{c as o,d as r,e as m,f as p}from"./part-MPGNYVNB.js";import"./part-4L7GXEQ6.js";import"./part-IS2TOOME.js";import"./part-NBJ7DMMM.js";export{p as PacketCard,o as useEnded,m as useIsDirect,r as useStateOf};

@@ -1,1 +1,0 @@
-import{g as o,h as r,i as m}from"./part-KSL56723.js";import"./part-4L7GXEQ6.js";import"./part-IS2TOOME.js";import"./part-NBJ7DMMM.js";export{r as setNotifications,o as showNotification,m as useNotifications};

@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m}from"./part-ADT34HPP.js";import"./part-KS6Q3FYE.js";import"./part-CNEOOGKW.js";import"./part-EJI6EHD2.js";import"./part-4L7GXEQ6.js";import"./part-IS2TOOME.js";import"./part-NBJ7DMMM.js";export{o as NewNotices,m as Notices,r as NoticesSetting};

@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-CIGIDCHT.js";import"./part-Z644SKCC.js";import"./part-3MSYEVN2.js";import"./part-5FGG3KLS.js";import"./part-E7QZSZBC.js";import"./part-4L7GXEQ6.js";import"./part-IS2TOOME.js";import"./part-NBJ7DMMM.js";export{r as ApproveLink,o as PasteLink};

@@ -1,1 +1,0 @@
-import{a as o}from"./part-J7KMRV3O.js";import"./part-KIPEZK67.js";import"./part-5FGG3KLS.js";import"./part-E7QZSZBC.js";import"./part-4L7GXEQ6.js";import"./part-IS2TOOME.js";import"./part-NBJ7DMMM.js";export{o as Devices};

@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-JUFRK4YW.js";import"./part-KS6Q3FYE.js";import"./part-CNEOOGKW.js";import"./part-4L7GXEQ6.js";import"./part-IS2TOOME.js";import"./part-NBJ7DMMM.js";export{o as Report,r as ReportMessage};

@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m}from"./part-44OWDU6Y.js";import"./part-F6F3Q6RT.js";import"./part-KUGX67FQ.js";import"./part-IS2TOOME.js";import"./part-NBJ7DMMM.js";export{o as NAMED_MOST,r as membersFor,m as search};

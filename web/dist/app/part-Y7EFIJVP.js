@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m,d as p}from"./part-ARVNI7B3.js";import"./part-LHADS72Y.js";import"./part-IS2TOOME.js";import"./part-NBJ7DMMM.js";export{p as CountSender,o as refuseEncrypted,r as sendValue,m as stopStream};

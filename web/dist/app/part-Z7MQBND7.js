@@ -1,1 +1,0 @@
-import{a as o}from"./part-QXS7O5PH.js";import"./part-YZZ3ESVK.js";import"./part-DJW6PTVZ.js";import"./part-CPEDAVQM.js";import"./part-UAP2G5ER.js";import"./part-F5BYYU2M.js";import"./part-U5CIP47Y.js";import"./part-ULUUQASZ.js";import"./part-BYBKJNJS.js";import"./part-INIDPLL5.js";import"./part-IS2TOOME.js";import"./part-NBJ7DMMM.js";export{o as notebookOf};
