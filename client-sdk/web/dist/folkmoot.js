@@ -549,13 +549,13 @@ var init_outbox_records = __esm({
   }
 });
 
-// ../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/types.js
+// node_modules/@bufbuild/protobuf/dist/esm/types.js
 var init_types = __esm({
-  "../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/types.js"() {
+  "node_modules/@bufbuild/protobuf/dist/esm/types.js"() {
   }
 });
 
-// ../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/is-message.js
+// node_modules/@bufbuild/protobuf/dist/esm/is-message.js
 function isMessage(arg, schema) {
   const isMessage3 = arg !== null && typeof arg == "object" && "$typeName" in arg && typeof arg.$typeName == "string";
   if (!isMessage3) {
@@ -567,14 +567,14 @@ function isMessage(arg, schema) {
   return schema.typeName === arg.$typeName;
 }
 var init_is_message = __esm({
-  "../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/is-message.js"() {
+  "node_modules/@bufbuild/protobuf/dist/esm/is-message.js"() {
   }
 });
 
-// ../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/descriptors.js
+// node_modules/@bufbuild/protobuf/dist/esm/descriptors.js
 var ScalarType;
 var init_descriptors = __esm({
-  "../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/descriptors.js"() {
+  "node_modules/@bufbuild/protobuf/dist/esm/descriptors.js"() {
     (function(ScalarType2) {
       ScalarType2[ScalarType2["DOUBLE"] = 1] = "DOUBLE";
       ScalarType2[ScalarType2["FLOAT"] = 2] = "FLOAT";
@@ -595,7 +595,7 @@ var init_descriptors = __esm({
   }
 });
 
-// ../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/wire/varint.js
+// node_modules/@bufbuild/protobuf/dist/esm/wire/varint.js
 function varint64read() {
   let lowBits = 0;
   let highBits = 0;
@@ -771,7 +771,7 @@ function varint32read() {
 }
 var TWO_PWR_32_DBL, decimalFrom1e7WithLeadingZeros;
 var init_varint = __esm({
-  "../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/wire/varint.js"() {
+  "node_modules/@bufbuild/protobuf/dist/esm/wire/varint.js"() {
     TWO_PWR_32_DBL = 4294967296;
     decimalFrom1e7WithLeadingZeros = (digit1e7) => {
       const partial = String(digit1e7);
@@ -780,7 +780,7 @@ var init_varint = __esm({
   }
 });
 
-// ../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/proto-int64.js
+// node_modules/@bufbuild/protobuf/dist/esm/proto-int64.js
 function makeInt64Support() {
   const dv = new DataView(new ArrayBuffer(8));
   const ok = typeof BigInt === "function" && typeof dv.getBigInt64 === "function" && typeof dv.getBigUint64 === "function" && typeof dv.setBigInt64 === "function" && typeof dv.setBigUint64 === "function" && (!!globalThis.Deno || typeof process != "object" || typeof process.env != "object" || process.env.BUF_BIGINT_DISABLE !== "1");
@@ -883,13 +883,13 @@ function assertUInt64String(value) {
 }
 var protoInt64;
 var init_proto_int64 = __esm({
-  "../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/proto-int64.js"() {
+  "node_modules/@bufbuild/protobuf/dist/esm/proto-int64.js"() {
     init_varint();
     protoInt64 = /* @__PURE__ */ makeInt64Support();
   }
 });
 
-// ../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/reflect/scalar.js
+// node_modules/@bufbuild/protobuf/dist/esm/reflect/scalar.js
 function scalarZeroValue(type, longAsString) {
   switch (type) {
     case ScalarType.STRING:
@@ -924,13 +924,13 @@ function isScalarZeroValue(type, value) {
   }
 }
 var init_scalar = __esm({
-  "../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/reflect/scalar.js"() {
+  "node_modules/@bufbuild/protobuf/dist/esm/reflect/scalar.js"() {
     init_proto_int64();
     init_descriptors();
   }
 });
 
-// ../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/reflect/unsafe.js
+// node_modules/@bufbuild/protobuf/dist/esm/reflect/unsafe.js
 function unsafeOneofCase(target, oneof) {
   const c = target[oneof.localName].case;
   if (c === void 0) {
@@ -1009,14 +1009,14 @@ function unsafeClear(target, field) {
 }
 var IMPLICIT, unsafeLocal;
 var init_unsafe = __esm({
-  "../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/reflect/unsafe.js"() {
+  "node_modules/@bufbuild/protobuf/dist/esm/reflect/unsafe.js"() {
     init_scalar();
     IMPLICIT = 2;
     unsafeLocal = /* @__PURE__ */ Symbol.for("reflect unsafe local");
   }
 });
 
-// ../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/reflect/guard.js
+// node_modules/@bufbuild/protobuf/dist/esm/reflect/guard.js
 function isObject(arg) {
   return arg !== null && typeof arg == "object" && !Array.isArray(arg);
 }
@@ -1047,12 +1047,12 @@ function isReflectMessage(arg, messageDesc2) {
   return isObject(arg) && unsafeLocal in arg && "desc" in arg && isObject(arg.desc) && arg.desc.kind === "message" && (messageDesc2 === void 0 || arg.desc.typeName == messageDesc2.typeName);
 }
 var init_guard = __esm({
-  "../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/reflect/guard.js"() {
+  "node_modules/@bufbuild/protobuf/dist/esm/reflect/guard.js"() {
     init_unsafe();
   }
 });
 
-// ../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/wkt/wrappers.js
+// node_modules/@bufbuild/protobuf/dist/esm/wkt/wrappers.js
 function isWrapper(arg) {
   return isWrapperTypeName(arg.$typeName);
 }
@@ -1074,11 +1074,11 @@ function isWrapperTypeName(name) {
   ].includes(name.substring(16));
 }
 var init_wrappers = __esm({
-  "../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/wkt/wrappers.js"() {
+  "node_modules/@bufbuild/protobuf/dist/esm/wkt/wrappers.js"() {
   }
 });
 
-// ../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/create.js
+// node_modules/@bufbuild/protobuf/dist/esm/create.js
 function create(schema, init) {
   if (isMessage(init, schema)) {
     return init;
@@ -1263,7 +1263,7 @@ function createZeroField(field) {
 }
 var EDITION_PROTO3, EDITION_PROTO2, IMPLICIT2, tokenZeroMessageField, messagePrototypes;
 var init_create = __esm({
-  "../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/create.js"() {
+  "node_modules/@bufbuild/protobuf/dist/esm/create.js"() {
     init_is_message();
     init_descriptors();
     init_scalar();
@@ -1278,10 +1278,10 @@ var init_create = __esm({
   }
 });
 
-// ../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/reflect/error.js
+// node_modules/@bufbuild/protobuf/dist/esm/reflect/error.js
 var FieldError;
 var init_error = __esm({
-  "../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/reflect/error.js"() {
+  "node_modules/@bufbuild/protobuf/dist/esm/reflect/error.js"() {
     FieldError = class extends Error {
       constructor(fieldOrOneof, message, name = "FieldValueInvalidError") {
         super(message);
@@ -1292,7 +1292,7 @@ var init_error = __esm({
   }
 });
 
-// ../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/wire/text-encoding.js
+// node_modules/@bufbuild/protobuf/dist/esm/wire/text-encoding.js
 function getTextEncoding() {
   if (globalThis[symbol] == void 0) {
     const te = new globalThis.TextEncoder();
@@ -1318,12 +1318,12 @@ function getTextEncoding() {
 }
 var symbol;
 var init_text_encoding = __esm({
-  "../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/wire/text-encoding.js"() {
+  "node_modules/@bufbuild/protobuf/dist/esm/wire/text-encoding.js"() {
     symbol = /* @__PURE__ */ Symbol.for("@bufbuild/protobuf/text-encoding");
   }
 });
 
-// ../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/wire/binary-encoding.js
+// node_modules/@bufbuild/protobuf/dist/esm/wire/binary-encoding.js
 function assertInt32(arg) {
   if (typeof arg == "string") {
     arg = Number(arg);
@@ -1357,7 +1357,7 @@ function assertFloat32(arg) {
 }
 var WireType, FLOAT32_MAX, FLOAT32_MIN, UINT32_MAX, INT32_MAX, INT32_MIN, BinaryWriter, BinaryReader;
 var init_binary_encoding = __esm({
-  "../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/wire/binary-encoding.js"() {
+  "node_modules/@bufbuild/protobuf/dist/esm/wire/binary-encoding.js"() {
     init_varint();
     init_proto_int64();
     init_text_encoding();
@@ -1741,7 +1741,7 @@ var init_binary_encoding = __esm({
   }
 });
 
-// ../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/reflect/reflect-check.js
+// node_modules/@bufbuild/protobuf/dist/esm/reflect/reflect-check.js
 function checkField(field, value) {
   const check = field.fieldKind == "list" ? isReflectList(value, field) : field.fieldKind == "map" ? isReflectMap(value, field) : checkSingular(field, value);
   if (check === true) {
@@ -1958,7 +1958,7 @@ function scalarTypeDescription(scalar) {
   }
 }
 var init_reflect_check = __esm({
-  "../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/reflect/reflect-check.js"() {
+  "node_modules/@bufbuild/protobuf/dist/esm/reflect/reflect-check.js"() {
     init_descriptors();
     init_is_message();
     init_error();
@@ -1969,7 +1969,7 @@ var init_reflect_check = __esm({
   }
 });
 
-// ../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/reflect/reflect.js
+// node_modules/@bufbuild/protobuf/dist/esm/reflect/reflect.js
 function reflect(messageDesc2, message, check = true) {
   return new ReflectMessageImpl(messageDesc2, message, check);
 }
@@ -2186,7 +2186,7 @@ function wktValueToReflect(json) {
 }
 var messageSortedFields, ReflectMessageImpl, ReflectListImpl, ReflectMapImpl;
 var init_reflect = __esm({
-  "../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/reflect/reflect.js"() {
+  "node_modules/@bufbuild/protobuf/dist/esm/reflect/reflect.js"() {
     init_descriptors();
     init_reflect_check();
     init_error();
@@ -2425,13 +2425,13 @@ var init_reflect = __esm({
   }
 });
 
-// ../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/clone.js
+// node_modules/@bufbuild/protobuf/dist/esm/clone.js
 var init_clone = __esm({
-  "../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/clone.js"() {
+  "node_modules/@bufbuild/protobuf/dist/esm/clone.js"() {
   }
 });
 
-// ../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/wire/base64-encoding.js
+// node_modules/@bufbuild/protobuf/dist/esm/wire/base64-encoding.js
 function base64Decode(base64Str) {
   const table = getDecodeTable();
   let es = base64Str.length * 3 / 4;
@@ -2540,11 +2540,11 @@ function getDecodeTable() {
 }
 var encodeTableStd, encodeTableUrl, decodeTable;
 var init_base64_encoding = __esm({
-  "../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/wire/base64-encoding.js"() {
+  "node_modules/@bufbuild/protobuf/dist/esm/wire/base64-encoding.js"() {
   }
 });
 
-// ../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/reflect/names.js
+// node_modules/@bufbuild/protobuf/dist/esm/reflect/names.js
 function protoCamelCase(snakeCase) {
   let capNext = false;
   const b = [];
@@ -2583,7 +2583,7 @@ function safeObjectProperty(name) {
 }
 var reservedObjectProperties;
 var init_names = __esm({
-  "../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/reflect/names.js"() {
+  "node_modules/@bufbuild/protobuf/dist/esm/reflect/names.js"() {
     reservedObjectProperties = /* @__PURE__ */ new Set([
       // names reserved by JavaScript
       "constructor",
@@ -2594,7 +2594,7 @@ var init_names = __esm({
   }
 });
 
-// ../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/codegenv2/restore-json-names.js
+// node_modules/@bufbuild/protobuf/dist/esm/codegenv2/restore-json-names.js
 function restoreJsonNames(message) {
   for (const f of message.field) {
     if (!unsafeIsSetExplicit(f, "jsonName")) {
@@ -2604,13 +2604,13 @@ function restoreJsonNames(message) {
   message.nestedType.forEach(restoreJsonNames);
 }
 var init_restore_json_names = __esm({
-  "../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/codegenv2/restore-json-names.js"() {
+  "node_modules/@bufbuild/protobuf/dist/esm/codegenv2/restore-json-names.js"() {
     init_names();
     init_unsafe();
   }
 });
 
-// ../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/wire/text-format.js
+// node_modules/@bufbuild/protobuf/dist/esm/wire/text-format.js
 function parseTextFormatEnumValue(descEnum, value) {
   const enumValue = descEnum.values.find((v) => v.name === value);
   if (!enumValue) {
@@ -2779,13 +2779,13 @@ function unescapeBytesDefaultValue(str) {
   return new Uint8Array(b);
 }
 var init_text_format = __esm({
-  "../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/wire/text-format.js"() {
+  "node_modules/@bufbuild/protobuf/dist/esm/wire/text-format.js"() {
     init_descriptors();
     init_proto_int64();
   }
 });
 
-// ../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/reflect/nested-types.js
+// node_modules/@bufbuild/protobuf/dist/esm/reflect/nested-types.js
 function* nestedTypes(desc) {
   switch (desc.kind) {
     case "file":
@@ -2808,11 +2808,11 @@ function* nestedTypes(desc) {
   }
 }
 var init_nested_types = __esm({
-  "../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/reflect/nested-types.js"() {
+  "node_modules/@bufbuild/protobuf/dist/esm/reflect/nested-types.js"() {
   }
 });
 
-// ../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/registry.js
+// node_modules/@bufbuild/protobuf/dist/esm/registry.js
 function createFileRegistry(...args) {
   const registry = createBaseRegistry();
   if (!args.length) {
@@ -3441,7 +3441,7 @@ function assert(condition, msg) {
 }
 var EDITION_PROTO22, EDITION_PROTO32, TYPE_STRING, TYPE_GROUP, TYPE_MESSAGE, TYPE_BYTES, TYPE_ENUM, LABEL_REPEATED, LABEL_REQUIRED, JS_STRING, IDEMPOTENCY_UNKNOWN, EXPLICIT, IMPLICIT3, LEGACY_REQUIRED, PACKED, DELIMITED, OPEN, featureDefaults;
 var init_registry = __esm({
-  "../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/registry.js"() {
+  "node_modules/@bufbuild/protobuf/dist/esm/registry.js"() {
     init_descriptors();
     init_text_format();
     init_nested_types();
@@ -3545,7 +3545,7 @@ var init_registry = __esm({
   }
 });
 
-// ../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/codegenv2/boot.js
+// node_modules/@bufbuild/protobuf/dist/esm/codegenv2/boot.js
 function boot(boot2) {
   const root = bootFileDescriptorProto(boot2);
   root.messageType.forEach(restoreJsonNames);
@@ -3617,31 +3617,31 @@ function bootEnumDescriptorProto(init) {
   });
 }
 var init_boot = __esm({
-  "../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/codegenv2/boot.js"() {
+  "node_modules/@bufbuild/protobuf/dist/esm/codegenv2/boot.js"() {
     init_restore_json_names();
     init_registry();
   }
 });
 
-// ../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/codegenv2/message.js
+// node_modules/@bufbuild/protobuf/dist/esm/codegenv2/message.js
 function messageDesc(file, path, ...paths) {
   return paths.reduce((acc, cur) => acc.nestedMessages[cur], file.messages[path]);
 }
 var init_message = __esm({
-  "../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/codegenv2/message.js"() {
+  "node_modules/@bufbuild/protobuf/dist/esm/codegenv2/message.js"() {
   }
 });
 
-// ../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/codegenv2/enum.js
+// node_modules/@bufbuild/protobuf/dist/esm/codegenv2/enum.js
 var init_enum = __esm({
-  "../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/codegenv2/enum.js"() {
+  "node_modules/@bufbuild/protobuf/dist/esm/codegenv2/enum.js"() {
   }
 });
 
-// ../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/wkt/gen/google/protobuf/descriptor_pb.js
+// node_modules/@bufbuild/protobuf/dist/esm/wkt/gen/google/protobuf/descriptor_pb.js
 var file_google_protobuf_descriptor, FileDescriptorProtoSchema, ExtensionRangeOptions_VerificationState, FieldDescriptorProto_Type, FieldDescriptorProto_Label, FileOptions_OptimizeMode, FieldOptions_CType, FieldOptions_JSType, FieldOptions_OptionRetention, FieldOptions_OptionTargetType, MethodOptions_IdempotencyLevel, FeatureSet_VisibilityFeature_DefaultSymbolVisibility, FeatureSet_FieldPresence, FeatureSet_EnumType, FeatureSet_RepeatedFieldEncoding, FeatureSet_Utf8Validation, FeatureSet_MessageEncoding, FeatureSet_JsonFormat, FeatureSet_EnforceNamingStyle, GeneratedCodeInfo_Annotation_Semantic, Edition, SymbolVisibility;
 var init_descriptor_pb = __esm({
-  "../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/wkt/gen/google/protobuf/descriptor_pb.js"() {
+  "node_modules/@bufbuild/protobuf/dist/esm/wkt/gen/google/protobuf/descriptor_pb.js"() {
     init_boot();
     init_message();
     file_google_protobuf_descriptor = /* @__PURE__ */ boot({ "name": "google/protobuf/descriptor.proto", "package": "google.protobuf", "messageType": [{ "name": "FileDescriptorSet", "field": [{ "name": "file", "number": 1, "type": 11, "label": 3, "typeName": ".google.protobuf.FileDescriptorProto" }], "extensionRange": [{ "start": 536e6, "end": 536000001 }] }, { "name": "FileDescriptorProto", "field": [{ "name": "name", "number": 1, "type": 9, "label": 1 }, { "name": "package", "number": 2, "type": 9, "label": 1 }, { "name": "dependency", "number": 3, "type": 9, "label": 3 }, { "name": "public_dependency", "number": 10, "type": 5, "label": 3 }, { "name": "weak_dependency", "number": 11, "type": 5, "label": 3 }, { "name": "option_dependency", "number": 15, "type": 9, "label": 3 }, { "name": "message_type", "number": 4, "type": 11, "label": 3, "typeName": ".google.protobuf.DescriptorProto" }, { "name": "enum_type", "number": 5, "type": 11, "label": 3, "typeName": ".google.protobuf.EnumDescriptorProto" }, { "name": "service", "number": 6, "type": 11, "label": 3, "typeName": ".google.protobuf.ServiceDescriptorProto" }, { "name": "extension", "number": 7, "type": 11, "label": 3, "typeName": ".google.protobuf.FieldDescriptorProto" }, { "name": "options", "number": 8, "type": 11, "label": 1, "typeName": ".google.protobuf.FileOptions" }, { "name": "source_code_info", "number": 9, "type": 11, "label": 1, "typeName": ".google.protobuf.SourceCodeInfo" }, { "name": "syntax", "number": 12, "type": 9, "label": 1 }, { "name": "edition", "number": 14, "type": 14, "label": 1, "typeName": ".google.protobuf.Edition" }] }, { "name": "DescriptorProto", "field": [{ "name": "name", "number": 1, "type": 9, "label": 1 }, { "name": "field", "number": 2, "type": 11, "label": 3, "typeName": ".google.protobuf.FieldDescriptorProto" }, { "name": "extension", "number": 6, "type": 11, "label": 3, "typeName": ".google.protobuf.FieldDescriptorProto" }, { "name": "nested_type", "number": 3, "type": 11, "label": 3, "typeName": ".google.protobuf.DescriptorProto" }, { "name": "enum_type", "number": 4, "type": 11, "label": 3, "typeName": ".google.protobuf.EnumDescriptorProto" }, { "name": "extension_range", "number": 5, "type": 11, "label": 3, "typeName": ".google.protobuf.DescriptorProto.ExtensionRange" }, { "name": "oneof_decl", "number": 8, "type": 11, "label": 3, "typeName": ".google.protobuf.OneofDescriptorProto" }, { "name": "options", "number": 7, "type": 11, "label": 1, "typeName": ".google.protobuf.MessageOptions" }, { "name": "reserved_range", "number": 9, "type": 11, "label": 3, "typeName": ".google.protobuf.DescriptorProto.ReservedRange" }, { "name": "reserved_name", "number": 10, "type": 9, "label": 3 }, { "name": "visibility", "number": 11, "type": 14, "label": 1, "typeName": ".google.protobuf.SymbolVisibility" }], "nestedType": [{ "name": "ExtensionRange", "field": [{ "name": "start", "number": 1, "type": 5, "label": 1 }, { "name": "end", "number": 2, "type": 5, "label": 1 }, { "name": "options", "number": 3, "type": 11, "label": 1, "typeName": ".google.protobuf.ExtensionRangeOptions" }] }, { "name": "ReservedRange", "field": [{ "name": "start", "number": 1, "type": 5, "label": 1 }, { "name": "end", "number": 2, "type": 5, "label": 1 }] }] }, { "name": "ExtensionRangeOptions", "field": [{ "name": "uninterpreted_option", "number": 999, "type": 11, "label": 3, "typeName": ".google.protobuf.UninterpretedOption" }, { "name": "declaration", "number": 2, "type": 11, "label": 3, "typeName": ".google.protobuf.ExtensionRangeOptions.Declaration", "options": { "retention": 2 } }, { "name": "features", "number": 50, "type": 11, "label": 1, "typeName": ".google.protobuf.FeatureSet" }, { "name": "verification", "number": 3, "type": 14, "label": 1, "typeName": ".google.protobuf.ExtensionRangeOptions.VerificationState", "defaultValue": "UNVERIFIED", "options": { "retention": 2 } }], "nestedType": [{ "name": "Declaration", "field": [{ "name": "number", "number": 1, "type": 5, "label": 1 }, { "name": "full_name", "number": 2, "type": 9, "label": 1 }, { "name": "type", "number": 3, "type": 9, "label": 1 }, { "name": "reserved", "number": 5, "type": 8, "label": 1 }, { "name": "repeated", "number": 6, "type": 8, "label": 1 }] }], "enumType": [{ "name": "VerificationState", "value": [{ "name": "DECLARATION", "number": 0 }, { "name": "UNVERIFIED", "number": 1 }] }], "extensionRange": [{ "start": 1e3, "end": 536870912 }] }, { "name": "FieldDescriptorProto", "field": [{ "name": "name", "number": 1, "type": 9, "label": 1 }, { "name": "number", "number": 3, "type": 5, "label": 1 }, { "name": "label", "number": 4, "type": 14, "label": 1, "typeName": ".google.protobuf.FieldDescriptorProto.Label" }, { "name": "type", "number": 5, "type": 14, "label": 1, "typeName": ".google.protobuf.FieldDescriptorProto.Type" }, { "name": "type_name", "number": 6, "type": 9, "label": 1 }, { "name": "extendee", "number": 2, "type": 9, "label": 1 }, { "name": "default_value", "number": 7, "type": 9, "label": 1 }, { "name": "oneof_index", "number": 9, "type": 5, "label": 1 }, { "name": "json_name", "number": 10, "type": 9, "label": 1 }, { "name": "options", "number": 8, "type": 11, "label": 1, "typeName": ".google.protobuf.FieldOptions" }, { "name": "proto3_optional", "number": 17, "type": 8, "label": 1 }], "enumType": [{ "name": "Type", "value": [{ "name": "TYPE_DOUBLE", "number": 1 }, { "name": "TYPE_FLOAT", "number": 2 }, { "name": "TYPE_INT64", "number": 3 }, { "name": "TYPE_UINT64", "number": 4 }, { "name": "TYPE_INT32", "number": 5 }, { "name": "TYPE_FIXED64", "number": 6 }, { "name": "TYPE_FIXED32", "number": 7 }, { "name": "TYPE_BOOL", "number": 8 }, { "name": "TYPE_STRING", "number": 9 }, { "name": "TYPE_GROUP", "number": 10 }, { "name": "TYPE_MESSAGE", "number": 11 }, { "name": "TYPE_BYTES", "number": 12 }, { "name": "TYPE_UINT32", "number": 13 }, { "name": "TYPE_ENUM", "number": 14 }, { "name": "TYPE_SFIXED32", "number": 15 }, { "name": "TYPE_SFIXED64", "number": 16 }, { "name": "TYPE_SINT32", "number": 17 }, { "name": "TYPE_SINT64", "number": 18 }] }, { "name": "Label", "value": [{ "name": "LABEL_OPTIONAL", "number": 1 }, { "name": "LABEL_REPEATED", "number": 3 }, { "name": "LABEL_REQUIRED", "number": 2 }] }] }, { "name": "OneofDescriptorProto", "field": [{ "name": "name", "number": 1, "type": 9, "label": 1 }, { "name": "options", "number": 2, "type": 11, "label": 1, "typeName": ".google.protobuf.OneofOptions" }] }, { "name": "EnumDescriptorProto", "field": [{ "name": "name", "number": 1, "type": 9, "label": 1 }, { "name": "value", "number": 2, "type": 11, "label": 3, "typeName": ".google.protobuf.EnumValueDescriptorProto" }, { "name": "options", "number": 3, "type": 11, "label": 1, "typeName": ".google.protobuf.EnumOptions" }, { "name": "reserved_range", "number": 4, "type": 11, "label": 3, "typeName": ".google.protobuf.EnumDescriptorProto.EnumReservedRange" }, { "name": "reserved_name", "number": 5, "type": 9, "label": 3 }, { "name": "visibility", "number": 6, "type": 14, "label": 1, "typeName": ".google.protobuf.SymbolVisibility" }], "nestedType": [{ "name": "EnumReservedRange", "field": [{ "name": "start", "number": 1, "type": 5, "label": 1 }, { "name": "end", "number": 2, "type": 5, "label": 1 }] }] }, { "name": "EnumValueDescriptorProto", "field": [{ "name": "name", "number": 1, "type": 9, "label": 1 }, { "name": "number", "number": 2, "type": 5, "label": 1 }, { "name": "options", "number": 3, "type": 11, "label": 1, "typeName": ".google.protobuf.EnumValueOptions" }] }, { "name": "ServiceDescriptorProto", "field": [{ "name": "name", "number": 1, "type": 9, "label": 1 }, { "name": "method", "number": 2, "type": 11, "label": 3, "typeName": ".google.protobuf.MethodDescriptorProto" }, { "name": "options", "number": 3, "type": 11, "label": 1, "typeName": ".google.protobuf.ServiceOptions" }] }, { "name": "MethodDescriptorProto", "field": [{ "name": "name", "number": 1, "type": 9, "label": 1 }, { "name": "input_type", "number": 2, "type": 9, "label": 1 }, { "name": "output_type", "number": 3, "type": 9, "label": 1 }, { "name": "options", "number": 4, "type": 11, "label": 1, "typeName": ".google.protobuf.MethodOptions" }, { "name": "client_streaming", "number": 5, "type": 8, "label": 1, "defaultValue": "false" }, { "name": "server_streaming", "number": 6, "type": 8, "label": 1, "defaultValue": "false" }] }, { "name": "FileOptions", "field": [{ "name": "java_package", "number": 1, "type": 9, "label": 1 }, { "name": "java_outer_classname", "number": 8, "type": 9, "label": 1 }, { "name": "java_multiple_files", "number": 10, "type": 8, "label": 1, "defaultValue": "false" }, { "name": "java_generate_equals_and_hash", "number": 20, "type": 8, "label": 1, "options": { "deprecated": true } }, { "name": "java_string_check_utf8", "number": 27, "type": 8, "label": 1, "defaultValue": "false" }, { "name": "optimize_for", "number": 9, "type": 14, "label": 1, "typeName": ".google.protobuf.FileOptions.OptimizeMode", "defaultValue": "SPEED" }, { "name": "go_package", "number": 11, "type": 9, "label": 1 }, { "name": "cc_generic_services", "number": 16, "type": 8, "label": 1, "defaultValue": "false" }, { "name": "java_generic_services", "number": 17, "type": 8, "label": 1, "defaultValue": "false" }, { "name": "py_generic_services", "number": 18, "type": 8, "label": 1, "defaultValue": "false" }, { "name": "deprecated", "number": 23, "type": 8, "label": 1, "defaultValue": "false" }, { "name": "cc_enable_arenas", "number": 31, "type": 8, "label": 1, "defaultValue": "true" }, { "name": "objc_class_prefix", "number": 36, "type": 9, "label": 1 }, { "name": "csharp_namespace", "number": 37, "type": 9, "label": 1 }, { "name": "swift_prefix", "number": 39, "type": 9, "label": 1 }, { "name": "php_class_prefix", "number": 40, "type": 9, "label": 1 }, { "name": "php_namespace", "number": 41, "type": 9, "label": 1 }, { "name": "php_metadata_namespace", "number": 44, "type": 9, "label": 1 }, { "name": "ruby_package", "number": 45, "type": 9, "label": 1 }, { "name": "features", "number": 50, "type": 11, "label": 1, "typeName": ".google.protobuf.FeatureSet" }, { "name": "uninterpreted_option", "number": 999, "type": 11, "label": 3, "typeName": ".google.protobuf.UninterpretedOption" }], "enumType": [{ "name": "OptimizeMode", "value": [{ "name": "SPEED", "number": 1 }, { "name": "CODE_SIZE", "number": 2 }, { "name": "LITE_RUNTIME", "number": 3 }] }], "extensionRange": [{ "start": 1e3, "end": 536870912 }] }, { "name": "MessageOptions", "field": [{ "name": "message_set_wire_format", "number": 1, "type": 8, "label": 1, "defaultValue": "false" }, { "name": "no_standard_descriptor_accessor", "number": 2, "type": 8, "label": 1, "defaultValue": "false" }, { "name": "deprecated", "number": 3, "type": 8, "label": 1, "defaultValue": "false" }, { "name": "map_entry", "number": 7, "type": 8, "label": 1 }, { "name": "deprecated_legacy_json_field_conflicts", "number": 11, "type": 8, "label": 1, "options": { "deprecated": true } }, { "name": "features", "number": 12, "type": 11, "label": 1, "typeName": ".google.protobuf.FeatureSet" }, { "name": "uninterpreted_option", "number": 999, "type": 11, "label": 3, "typeName": ".google.protobuf.UninterpretedOption" }], "extensionRange": [{ "start": 1e3, "end": 536870912 }] }, { "name": "FieldOptions", "field": [{ "name": "ctype", "number": 1, "type": 14, "label": 1, "typeName": ".google.protobuf.FieldOptions.CType", "defaultValue": "STRING" }, { "name": "packed", "number": 2, "type": 8, "label": 1 }, { "name": "jstype", "number": 6, "type": 14, "label": 1, "typeName": ".google.protobuf.FieldOptions.JSType", "defaultValue": "JS_NORMAL" }, { "name": "lazy", "number": 5, "type": 8, "label": 1, "defaultValue": "false" }, { "name": "unverified_lazy", "number": 15, "type": 8, "label": 1, "defaultValue": "false" }, { "name": "deprecated", "number": 3, "type": 8, "label": 1, "defaultValue": "false" }, { "name": "weak", "number": 10, "type": 8, "label": 1, "defaultValue": "false", "options": { "deprecated": true } }, { "name": "debug_redact", "number": 16, "type": 8, "label": 1, "defaultValue": "false" }, { "name": "retention", "number": 17, "type": 14, "label": 1, "typeName": ".google.protobuf.FieldOptions.OptionRetention" }, { "name": "targets", "number": 19, "type": 14, "label": 3, "typeName": ".google.protobuf.FieldOptions.OptionTargetType" }, { "name": "edition_defaults", "number": 20, "type": 11, "label": 3, "typeName": ".google.protobuf.FieldOptions.EditionDefault" }, { "name": "features", "number": 21, "type": 11, "label": 1, "typeName": ".google.protobuf.FeatureSet" }, { "name": "feature_support", "number": 22, "type": 11, "label": 1, "typeName": ".google.protobuf.FieldOptions.FeatureSupport" }, { "name": "uninterpreted_option", "number": 999, "type": 11, "label": 3, "typeName": ".google.protobuf.UninterpretedOption" }], "nestedType": [{ "name": "EditionDefault", "field": [{ "name": "edition", "number": 3, "type": 14, "label": 1, "typeName": ".google.protobuf.Edition" }, { "name": "value", "number": 2, "type": 9, "label": 1 }] }, { "name": "FeatureSupport", "field": [{ "name": "edition_introduced", "number": 1, "type": 14, "label": 1, "typeName": ".google.protobuf.Edition" }, { "name": "edition_deprecated", "number": 2, "type": 14, "label": 1, "typeName": ".google.protobuf.Edition" }, { "name": "deprecation_warning", "number": 3, "type": 9, "label": 1 }, { "name": "edition_removed", "number": 4, "type": 14, "label": 1, "typeName": ".google.protobuf.Edition" }] }], "enumType": [{ "name": "CType", "value": [{ "name": "STRING", "number": 0 }, { "name": "CORD", "number": 1 }, { "name": "STRING_PIECE", "number": 2 }] }, { "name": "JSType", "value": [{ "name": "JS_NORMAL", "number": 0 }, { "name": "JS_STRING", "number": 1 }, { "name": "JS_NUMBER", "number": 2 }] }, { "name": "OptionRetention", "value": [{ "name": "RETENTION_UNKNOWN", "number": 0 }, { "name": "RETENTION_RUNTIME", "number": 1 }, { "name": "RETENTION_SOURCE", "number": 2 }] }, { "name": "OptionTargetType", "value": [{ "name": "TARGET_TYPE_UNKNOWN", "number": 0 }, { "name": "TARGET_TYPE_FILE", "number": 1 }, { "name": "TARGET_TYPE_EXTENSION_RANGE", "number": 2 }, { "name": "TARGET_TYPE_MESSAGE", "number": 3 }, { "name": "TARGET_TYPE_FIELD", "number": 4 }, { "name": "TARGET_TYPE_ONEOF", "number": 5 }, { "name": "TARGET_TYPE_ENUM", "number": 6 }, { "name": "TARGET_TYPE_ENUM_ENTRY", "number": 7 }, { "name": "TARGET_TYPE_SERVICE", "number": 8 }, { "name": "TARGET_TYPE_METHOD", "number": 9 }] }], "extensionRange": [{ "start": 1e3, "end": 536870912 }] }, { "name": "OneofOptions", "field": [{ "name": "features", "number": 1, "type": 11, "label": 1, "typeName": ".google.protobuf.FeatureSet" }, { "name": "uninterpreted_option", "number": 999, "type": 11, "label": 3, "typeName": ".google.protobuf.UninterpretedOption" }], "extensionRange": [{ "start": 1e3, "end": 536870912 }] }, { "name": "EnumOptions", "field": [{ "name": "allow_alias", "number": 2, "type": 8, "label": 1 }, { "name": "deprecated", "number": 3, "type": 8, "label": 1, "defaultValue": "false" }, { "name": "deprecated_legacy_json_field_conflicts", "number": 6, "type": 8, "label": 1, "options": { "deprecated": true } }, { "name": "features", "number": 7, "type": 11, "label": 1, "typeName": ".google.protobuf.FeatureSet" }, { "name": "uninterpreted_option", "number": 999, "type": 11, "label": 3, "typeName": ".google.protobuf.UninterpretedOption" }], "extensionRange": [{ "start": 1e3, "end": 536870912 }] }, { "name": "EnumValueOptions", "field": [{ "name": "deprecated", "number": 1, "type": 8, "label": 1, "defaultValue": "false" }, { "name": "features", "number": 2, "type": 11, "label": 1, "typeName": ".google.protobuf.FeatureSet" }, { "name": "debug_redact", "number": 3, "type": 8, "label": 1, "defaultValue": "false" }, { "name": "feature_support", "number": 4, "type": 11, "label": 1, "typeName": ".google.protobuf.FieldOptions.FeatureSupport" }, { "name": "uninterpreted_option", "number": 999, "type": 11, "label": 3, "typeName": ".google.protobuf.UninterpretedOption" }], "extensionRange": [{ "start": 1e3, "end": 536870912 }] }, { "name": "ServiceOptions", "field": [{ "name": "features", "number": 34, "type": 11, "label": 1, "typeName": ".google.protobuf.FeatureSet" }, { "name": "deprecated", "number": 33, "type": 8, "label": 1, "defaultValue": "false" }, { "name": "uninterpreted_option", "number": 999, "type": 11, "label": 3, "typeName": ".google.protobuf.UninterpretedOption" }], "extensionRange": [{ "start": 1e3, "end": 536870912 }] }, { "name": "MethodOptions", "field": [{ "name": "deprecated", "number": 33, "type": 8, "label": 1, "defaultValue": "false" }, { "name": "idempotency_level", "number": 34, "type": 14, "label": 1, "typeName": ".google.protobuf.MethodOptions.IdempotencyLevel", "defaultValue": "IDEMPOTENCY_UNKNOWN" }, { "name": "features", "number": 35, "type": 11, "label": 1, "typeName": ".google.protobuf.FeatureSet" }, { "name": "uninterpreted_option", "number": 999, "type": 11, "label": 3, "typeName": ".google.protobuf.UninterpretedOption" }], "enumType": [{ "name": "IdempotencyLevel", "value": [{ "name": "IDEMPOTENCY_UNKNOWN", "number": 0 }, { "name": "NO_SIDE_EFFECTS", "number": 1 }, { "name": "IDEMPOTENT", "number": 2 }] }], "extensionRange": [{ "start": 1e3, "end": 536870912 }] }, { "name": "UninterpretedOption", "field": [{ "name": "name", "number": 2, "type": 11, "label": 3, "typeName": ".google.protobuf.UninterpretedOption.NamePart" }, { "name": "identifier_value", "number": 3, "type": 9, "label": 1 }, { "name": "positive_int_value", "number": 4, "type": 4, "label": 1 }, { "name": "negative_int_value", "number": 5, "type": 3, "label": 1 }, { "name": "double_value", "number": 6, "type": 1, "label": 1 }, { "name": "string_value", "number": 7, "type": 12, "label": 1 }, { "name": "aggregate_value", "number": 8, "type": 9, "label": 1 }], "nestedType": [{ "name": "NamePart", "field": [{ "name": "name_part", "number": 1, "type": 9, "label": 2 }, { "name": "is_extension", "number": 2, "type": 8, "label": 2 }] }] }, { "name": "FeatureSet", "field": [{ "name": "field_presence", "number": 1, "type": 14, "label": 1, "typeName": ".google.protobuf.FeatureSet.FieldPresence", "options": { "retention": 1, "targets": [4, 1], "editionDefaults": [{ "value": "EXPLICIT", "edition": 900 }, { "value": "IMPLICIT", "edition": 999 }, { "value": "EXPLICIT", "edition": 1e3 }] } }, { "name": "enum_type", "number": 2, "type": 14, "label": 1, "typeName": ".google.protobuf.FeatureSet.EnumType", "options": { "retention": 1, "targets": [6, 1], "editionDefaults": [{ "value": "CLOSED", "edition": 900 }, { "value": "OPEN", "edition": 999 }] } }, { "name": "repeated_field_encoding", "number": 3, "type": 14, "label": 1, "typeName": ".google.protobuf.FeatureSet.RepeatedFieldEncoding", "options": { "retention": 1, "targets": [4, 1], "editionDefaults": [{ "value": "EXPANDED", "edition": 900 }, { "value": "PACKED", "edition": 999 }] } }, { "name": "utf8_validation", "number": 4, "type": 14, "label": 1, "typeName": ".google.protobuf.FeatureSet.Utf8Validation", "options": { "retention": 1, "targets": [4, 1], "editionDefaults": [{ "value": "NONE", "edition": 900 }, { "value": "VERIFY", "edition": 999 }] } }, { "name": "message_encoding", "number": 5, "type": 14, "label": 1, "typeName": ".google.protobuf.FeatureSet.MessageEncoding", "options": { "retention": 1, "targets": [4, 1], "editionDefaults": [{ "value": "LENGTH_PREFIXED", "edition": 900 }] } }, { "name": "json_format", "number": 6, "type": 14, "label": 1, "typeName": ".google.protobuf.FeatureSet.JsonFormat", "options": { "retention": 1, "targets": [3, 6, 1], "editionDefaults": [{ "value": "LEGACY_BEST_EFFORT", "edition": 900 }, { "value": "ALLOW", "edition": 999 }] } }, { "name": "enforce_naming_style", "number": 7, "type": 14, "label": 1, "typeName": ".google.protobuf.FeatureSet.EnforceNamingStyle", "options": { "retention": 2, "targets": [1, 2, 3, 4, 5, 6, 7, 8, 9], "editionDefaults": [{ "value": "STYLE_LEGACY", "edition": 900 }, { "value": "STYLE2024", "edition": 1001 }] } }, { "name": "default_symbol_visibility", "number": 8, "type": 14, "label": 1, "typeName": ".google.protobuf.FeatureSet.VisibilityFeature.DefaultSymbolVisibility", "options": { "retention": 2, "targets": [1], "editionDefaults": [{ "value": "EXPORT_ALL", "edition": 900 }, { "value": "EXPORT_TOP_LEVEL", "edition": 1001 }] } }], "nestedType": [{ "name": "VisibilityFeature", "enumType": [{ "name": "DefaultSymbolVisibility", "value": [{ "name": "DEFAULT_SYMBOL_VISIBILITY_UNKNOWN", "number": 0 }, { "name": "EXPORT_ALL", "number": 1 }, { "name": "EXPORT_TOP_LEVEL", "number": 2 }, { "name": "LOCAL_ALL", "number": 3 }, { "name": "STRICT", "number": 4 }] }] }], "enumType": [{ "name": "FieldPresence", "value": [{ "name": "FIELD_PRESENCE_UNKNOWN", "number": 0 }, { "name": "EXPLICIT", "number": 1 }, { "name": "IMPLICIT", "number": 2 }, { "name": "LEGACY_REQUIRED", "number": 3 }] }, { "name": "EnumType", "value": [{ "name": "ENUM_TYPE_UNKNOWN", "number": 0 }, { "name": "OPEN", "number": 1 }, { "name": "CLOSED", "number": 2 }] }, { "name": "RepeatedFieldEncoding", "value": [{ "name": "REPEATED_FIELD_ENCODING_UNKNOWN", "number": 0 }, { "name": "PACKED", "number": 1 }, { "name": "EXPANDED", "number": 2 }] }, { "name": "Utf8Validation", "value": [{ "name": "UTF8_VALIDATION_UNKNOWN", "number": 0 }, { "name": "VERIFY", "number": 2 }, { "name": "NONE", "number": 3 }] }, { "name": "MessageEncoding", "value": [{ "name": "MESSAGE_ENCODING_UNKNOWN", "number": 0 }, { "name": "LENGTH_PREFIXED", "number": 1 }, { "name": "DELIMITED", "number": 2 }] }, { "name": "JsonFormat", "value": [{ "name": "JSON_FORMAT_UNKNOWN", "number": 0 }, { "name": "ALLOW", "number": 1 }, { "name": "LEGACY_BEST_EFFORT", "number": 2 }] }, { "name": "EnforceNamingStyle", "value": [{ "name": "ENFORCE_NAMING_STYLE_UNKNOWN", "number": 0 }, { "name": "STYLE2024", "number": 1 }, { "name": "STYLE_LEGACY", "number": 2 }] }], "extensionRange": [{ "start": 1e3, "end": 9995 }, { "start": 9995, "end": 1e4 }, { "start": 1e4, "end": 10001 }] }, { "name": "FeatureSetDefaults", "field": [{ "name": "defaults", "number": 1, "type": 11, "label": 3, "typeName": ".google.protobuf.FeatureSetDefaults.FeatureSetEditionDefault" }, { "name": "minimum_edition", "number": 4, "type": 14, "label": 1, "typeName": ".google.protobuf.Edition" }, { "name": "maximum_edition", "number": 5, "type": 14, "label": 1, "typeName": ".google.protobuf.Edition" }], "nestedType": [{ "name": "FeatureSetEditionDefault", "field": [{ "name": "edition", "number": 3, "type": 14, "label": 1, "typeName": ".google.protobuf.Edition" }, { "name": "overridable_features", "number": 4, "type": 11, "label": 1, "typeName": ".google.protobuf.FeatureSet" }, { "name": "fixed_features", "number": 5, "type": 11, "label": 1, "typeName": ".google.protobuf.FeatureSet" }] }] }, { "name": "SourceCodeInfo", "field": [{ "name": "location", "number": 1, "type": 11, "label": 3, "typeName": ".google.protobuf.SourceCodeInfo.Location" }], "nestedType": [{ "name": "Location", "field": [{ "name": "path", "number": 1, "type": 5, "label": 3, "options": { "packed": true } }, { "name": "span", "number": 2, "type": 5, "label": 3, "options": { "packed": true } }, { "name": "leading_comments", "number": 3, "type": 9, "label": 1 }, { "name": "trailing_comments", "number": 4, "type": 9, "label": 1 }, { "name": "leading_detached_comments", "number": 6, "type": 9, "label": 3 }] }], "extensionRange": [{ "start": 536e6, "end": 536000001 }] }, { "name": "GeneratedCodeInfo", "field": [{ "name": "annotation", "number": 1, "type": 11, "label": 3, "typeName": ".google.protobuf.GeneratedCodeInfo.Annotation" }], "nestedType": [{ "name": "Annotation", "field": [{ "name": "path", "number": 1, "type": 5, "label": 3, "options": { "packed": true } }, { "name": "source_file", "number": 2, "type": 9, "label": 1 }, { "name": "begin", "number": 3, "type": 5, "label": 1 }, { "name": "end", "number": 4, "type": 5, "label": 1 }, { "name": "semantic", "number": 5, "type": 14, "label": 1, "typeName": ".google.protobuf.GeneratedCodeInfo.Annotation.Semantic" }], "enumType": [{ "name": "Semantic", "value": [{ "name": "NONE", "number": 0 }, { "name": "SET", "number": 1 }, { "name": "ALIAS", "number": 2 }] }] }] }], "enumType": [{ "name": "Edition", "value": [{ "name": "EDITION_UNKNOWN", "number": 0 }, { "name": "EDITION_LEGACY", "number": 900 }, { "name": "EDITION_PROTO2", "number": 998 }, { "name": "EDITION_PROTO3", "number": 999 }, { "name": "EDITION_2023", "number": 1e3 }, { "name": "EDITION_2024", "number": 1001 }, { "name": "EDITION_UNSTABLE", "number": 9999 }, { "name": "EDITION_1_TEST_ONLY", "number": 1 }, { "name": "EDITION_2_TEST_ONLY", "number": 2 }, { "name": "EDITION_99997_TEST_ONLY", "number": 99997 }, { "name": "EDITION_99998_TEST_ONLY", "number": 99998 }, { "name": "EDITION_99999_TEST_ONLY", "number": 99999 }, { "name": "EDITION_MAX", "number": 2147483647 }] }, { "name": "SymbolVisibility", "value": [{ "name": "VISIBILITY_UNSET", "number": 0 }, { "name": "VISIBILITY_LOCAL", "number": 1 }, { "name": "VISIBILITY_EXPORT", "number": 2 }] }] });
@@ -3783,7 +3783,7 @@ var init_descriptor_pb = __esm({
   }
 });
 
-// ../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/from-binary.js
+// node_modules/@bufbuild/protobuf/dist/esm/from-binary.js
 function makeReadOptions(options) {
   return options ? Object.assign(Object.assign({}, readDefaults), options) : readDefaults;
 }
@@ -3965,7 +3965,7 @@ function readScalar(reader, type) {
 }
 var readDefaults;
 var init_from_binary = __esm({
-  "../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/from-binary.js"() {
+  "node_modules/@bufbuild/protobuf/dist/esm/from-binary.js"() {
     init_descriptors();
     init_scalar();
     init_reflect();
@@ -3977,7 +3977,7 @@ var init_from_binary = __esm({
   }
 });
 
-// ../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/codegenv2/file.js
+// node_modules/@bufbuild/protobuf/dist/esm/codegenv2/file.js
 function fileDesc(b64, imports) {
   var _a;
   const root = fromBinary(FileDescriptorProtoSchema, base64Decode(b64));
@@ -3987,7 +3987,7 @@ function fileDesc(b64, imports) {
   return reg.getFile(root.name);
 }
 var init_file = __esm({
-  "../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/codegenv2/file.js"() {
+  "node_modules/@bufbuild/protobuf/dist/esm/codegenv2/file.js"() {
     init_base64_encoding();
     init_descriptor_pb();
     init_registry();
@@ -3996,7 +3996,7 @@ var init_file = __esm({
   }
 });
 
-// ../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/to-binary.js
+// node_modules/@bufbuild/protobuf/dist/esm/to-binary.js
 function makeWriteOptions(options) {
   return options ? Object.assign(Object.assign({}, writeDefaults), options) : writeDefaults;
 }
@@ -4165,7 +4165,7 @@ function writeTypeOfScalar(type) {
 }
 var LEGACY_REQUIRED2, writeDefaults;
 var init_to_binary = __esm({
-  "../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/to-binary.js"() {
+  "node_modules/@bufbuild/protobuf/dist/esm/to-binary.js"() {
     init_reflect();
     init_binary_encoding();
     init_descriptors();
@@ -4176,33 +4176,33 @@ var init_to_binary = __esm({
   }
 });
 
-// ../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/codegenv2/extension.js
+// node_modules/@bufbuild/protobuf/dist/esm/codegenv2/extension.js
 var init_extension = __esm({
-  "../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/codegenv2/extension.js"() {
+  "node_modules/@bufbuild/protobuf/dist/esm/codegenv2/extension.js"() {
   }
 });
 
-// ../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/equals.js
+// node_modules/@bufbuild/protobuf/dist/esm/equals.js
 var init_equals = __esm({
-  "../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/equals.js"() {
+  "node_modules/@bufbuild/protobuf/dist/esm/equals.js"() {
   }
 });
 
-// ../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/fields.js
+// node_modules/@bufbuild/protobuf/dist/esm/fields.js
 var init_fields = __esm({
-  "../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/fields.js"() {
+  "node_modules/@bufbuild/protobuf/dist/esm/fields.js"() {
   }
 });
 
-// ../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/wire/size-delimited.js
+// node_modules/@bufbuild/protobuf/dist/esm/wire/size-delimited.js
 var init_size_delimited = __esm({
-  "../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/wire/size-delimited.js"() {
+  "node_modules/@bufbuild/protobuf/dist/esm/wire/size-delimited.js"() {
   }
 });
 
-// ../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/wire/index.js
+// node_modules/@bufbuild/protobuf/dist/esm/wire/index.js
 var init_wire = __esm({
-  "../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/wire/index.js"() {
+  "node_modules/@bufbuild/protobuf/dist/esm/wire/index.js"() {
     init_binary_encoding();
     init_base64_encoding();
     init_text_encoding();
@@ -4211,27 +4211,27 @@ var init_wire = __esm({
   }
 });
 
-// ../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/to-json.js
+// node_modules/@bufbuild/protobuf/dist/esm/to-json.js
 var init_to_json = __esm({
-  "../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/to-json.js"() {
+  "node_modules/@bufbuild/protobuf/dist/esm/to-json.js"() {
   }
 });
 
-// ../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/from-json.js
+// node_modules/@bufbuild/protobuf/dist/esm/from-json.js
 var init_from_json = __esm({
-  "../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/from-json.js"() {
+  "node_modules/@bufbuild/protobuf/dist/esm/from-json.js"() {
   }
 });
 
-// ../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/merge.js
+// node_modules/@bufbuild/protobuf/dist/esm/merge.js
 var init_merge = __esm({
-  "../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/merge.js"() {
+  "node_modules/@bufbuild/protobuf/dist/esm/merge.js"() {
   }
 });
 
-// ../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/index.js
+// node_modules/@bufbuild/protobuf/dist/esm/index.js
 var init_esm = __esm({
-  "../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/index.js"() {
+  "node_modules/@bufbuild/protobuf/dist/esm/index.js"() {
     init_types();
     init_is_message();
     init_create();
@@ -4307,22 +4307,22 @@ var init_first_session = __esm({
   }
 });
 
-// ../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/codegenv2/embed.js
+// node_modules/@bufbuild/protobuf/dist/esm/codegenv2/embed.js
 var init_embed = __esm({
-  "../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/codegenv2/embed.js"() {
+  "node_modules/@bufbuild/protobuf/dist/esm/codegenv2/embed.js"() {
   }
 });
 
-// ../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/codegenv2/service.js
+// node_modules/@bufbuild/protobuf/dist/esm/codegenv2/service.js
 var init_service = __esm({
-  "../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/codegenv2/service.js"() {
+  "node_modules/@bufbuild/protobuf/dist/esm/codegenv2/service.js"() {
   }
 });
 
-// ../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/codegenv2/symbols.js
+// node_modules/@bufbuild/protobuf/dist/esm/codegenv2/symbols.js
 var packageName, wktPublicImportPaths, symbols;
 var init_symbols = __esm({
-  "../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/codegenv2/symbols.js"() {
+  "node_modules/@bufbuild/protobuf/dist/esm/codegenv2/symbols.js"() {
     packageName = "@bufbuild/protobuf";
     wktPublicImportPaths = {
       "google/protobuf/compiler/plugin.proto": packageName + "/wkt",
@@ -4372,21 +4372,21 @@ var init_symbols = __esm({
   }
 });
 
-// ../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/codegenv2/scalar.js
+// node_modules/@bufbuild/protobuf/dist/esm/codegenv2/scalar.js
 var init_scalar2 = __esm({
-  "../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/codegenv2/scalar.js"() {
+  "node_modules/@bufbuild/protobuf/dist/esm/codegenv2/scalar.js"() {
   }
 });
 
-// ../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/codegenv2/types.js
+// node_modules/@bufbuild/protobuf/dist/esm/codegenv2/types.js
 var init_types2 = __esm({
-  "../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/codegenv2/types.js"() {
+  "node_modules/@bufbuild/protobuf/dist/esm/codegenv2/types.js"() {
   }
 });
 
-// ../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/codegenv2/index.js
+// node_modules/@bufbuild/protobuf/dist/esm/codegenv2/index.js
 var init_codegenv2 = __esm({
-  "../../../../base/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/codegenv2/index.js"() {
+  "node_modules/@bufbuild/protobuf/dist/esm/codegenv2/index.js"() {
     init_boot();
     init_embed();
     init_enum();
@@ -4824,7 +4824,7 @@ var init_act = __esm({
   }
 });
 
-// ../../../../base/client-sdk/web/node_modules/@noble/hashes/utils.js
+// node_modules/@noble/hashes/utils.js
 function isBytes(a) {
   return a instanceof Uint8Array || ArrayBuffer.isView(a) && a.constructor.name === "Uint8Array" && "BYTES_PER_ELEMENT" in a && a.BYTES_PER_ELEMENT === 1;
 }
@@ -4976,7 +4976,7 @@ function createHasher(hashCons, info = {}) {
 }
 var atitle, aobject, aopts, isLE, swap8IfBE, swap32IfBE, hasHexBuiltin, oidNist;
 var init_utils = __esm({
-  "../../../../base/client-sdk/web/node_modules/@noble/hashes/utils.js"() {
+  "node_modules/@noble/hashes/utils.js"() {
     atitle = (title) => title ? `"${title}" ` : "";
     aobject = (value, label) => {
       if (value === null || typeof value !== "object" || Array.isArray(value))
@@ -5227,7 +5227,7 @@ var init_posts = __esm({
   }
 });
 
-// ../../../../base/client-sdk/web/node_modules/@noble/hashes/_u64.js
+// node_modules/@noble/hashes/_u64.js
 function setU64FromNum(view, byteOffset, n, isLE3) {
   const h = fromNumH(n);
   const l = fromNumL(n);
@@ -5236,13 +5236,13 @@ function setU64FromNum(view, byteOffset, n, isLE3) {
 }
 var fromNumH, fromNumL;
 var init_u64 = __esm({
-  "../../../../base/client-sdk/web/node_modules/@noble/hashes/_u64.js"() {
+  "node_modules/@noble/hashes/_u64.js"() {
     fromNumH = (n) => n / 2 ** 32 | 0;
     fromNumL = (n) => n >>> 0;
   }
 });
 
-// ../../../../base/client-sdk/web/node_modules/@noble/hashes/_md.js
+// node_modules/@noble/hashes/_md.js
 function Chi(a, b, c) {
   return a & b ^ ~a & c;
 }
@@ -5251,7 +5251,7 @@ function Maj(a, b, c) {
 }
 var HashMD, SHA256_IV;
 var init_md = __esm({
-  "../../../../base/client-sdk/web/node_modules/@noble/hashes/_md.js"() {
+  "node_modules/@noble/hashes/_md.js"() {
     init_u64();
     init_utils();
     HashMD = class {
@@ -5362,7 +5362,7 @@ var init_md = __esm({
   }
 });
 
-// ../../../../base/client-sdk/web/node_modules/@noble/hashes/_blake.js
+// node_modules/@noble/hashes/_blake.js
 function G1s(a, b, c, d, x) {
   a = a + b + x | 0;
   d = rotr(d ^ a, 16);
@@ -5378,12 +5378,12 @@ function G2s(a, b, c, d, x) {
   return { a, b, c, d };
 }
 var init_blake = __esm({
-  "../../../../base/client-sdk/web/node_modules/@noble/hashes/_blake.js"() {
+  "node_modules/@noble/hashes/_blake.js"() {
     init_utils();
   }
 });
 
-// ../../../../base/client-sdk/web/node_modules/@noble/hashes/blake2.js
+// node_modules/@noble/hashes/blake2.js
 function _compress(s, offset, msg, rounds, v0, v1, v2, v3, v4, v5, v6, v7, v8, v9, v10, v11, v12, v13, v14, v15) {
   let j = 0;
   for (let i = 0; i < rounds; i++) {
@@ -5408,7 +5408,7 @@ function _compress(s, offset, msg, rounds, v0, v1, v2, v3, v4, v5, v6, v7, v8, v
 }
 var _BLAKE2;
 var init_blake2 = __esm({
-  "../../../../base/client-sdk/web/node_modules/@noble/hashes/blake2.js"() {
+  "node_modules/@noble/hashes/blake2.js"() {
     init_blake();
     init_utils();
     _BLAKE2 = class {
@@ -5512,10 +5512,10 @@ var init_blake2 = __esm({
   }
 });
 
-// ../../../../base/client-sdk/web/node_modules/@noble/hashes/blake3.js
+// node_modules/@noble/hashes/blake3.js
 var B3_Flags, B3_IV, B3_SIGMA, _BLAKE3, blake3;
 var init_blake3 = __esm({
-  "../../../../base/client-sdk/web/node_modules/@noble/hashes/blake3.js"() {
+  "node_modules/@noble/hashes/blake3.js"() {
     init_md();
     init_u64();
     init_blake2();
@@ -7747,10 +7747,10 @@ var init_session = __esm({
   }
 });
 
-// ../../../../base/client-sdk/web/node_modules/@noble/hashes/hmac.js
+// node_modules/@noble/hashes/hmac.js
 var _HMAC, hmac;
 var init_hmac = __esm({
-  "../../../../base/client-sdk/web/node_modules/@noble/hashes/hmac.js"() {
+  "node_modules/@noble/hashes/hmac.js"() {
     init_utils();
     _HMAC = class {
       oHash;
@@ -7830,7 +7830,7 @@ var init_hmac = __esm({
   }
 });
 
-// ../../../../base/client-sdk/web/node_modules/@noble/hashes/hkdf.js
+// node_modules/@noble/hashes/hkdf.js
 function expand(hash, prk, info, length = 32, _recycled) {
   ahash(hash);
   anumber(length, "length");
@@ -7883,7 +7883,7 @@ function expand(hash, prk, info, length = 32, _recycled) {
 }
 var HKDF_COUNTER, EMPTY_BUFFER, hkdf;
 var init_hkdf = __esm({
-  "../../../../base/client-sdk/web/node_modules/@noble/hashes/hkdf.js"() {
+  "node_modules/@noble/hashes/hkdf.js"() {
     init_hmac();
     init_utils();
     HKDF_COUNTER = /* @__PURE__ */ Uint8Array.of(0);
@@ -7898,10 +7898,10 @@ var init_hkdf = __esm({
   }
 });
 
-// ../../../../base/client-sdk/web/node_modules/@noble/hashes/sha2.js
+// node_modules/@noble/hashes/sha2.js
 var SHA256_K, SHA256_W, SHA2_32B, _SHA256, sha256;
 var init_sha2 = __esm({
-  "../../../../base/client-sdk/web/node_modules/@noble/hashes/sha2.js"() {
+  "node_modules/@noble/hashes/sha2.js"() {
     init_md();
     init_utils();
     SHA256_K = /* @__PURE__ */ Uint32Array.from([
@@ -20137,7 +20137,7 @@ init_moderator_notice();
 init_polls();
 init_posts();
 
-// ../../../../base/client-sdk/web/node_modules/@noble/ciphers/utils.js
+// node_modules/@noble/ciphers/utils.js
 function isBytes2(a) {
   return a instanceof Uint8Array || ArrayBuffer.isView(a) && a.constructor.name === "Uint8Array" && "BYTES_PER_ELEMENT" in a && a.BYTES_PER_ELEMENT === 1;
 }
@@ -20244,7 +20244,7 @@ function copyBytes2(bytes2) {
   return res;
 }
 
-// ../../../../base/client-sdk/web/node_modules/@noble/ciphers/_polyval.js
+// node_modules/@noble/ciphers/_polyval.js
 var BLOCK_SIZE = 16;
 var BIG_THRESHOLD = 512;
 var R8 = /* @__PURE__ */ (() => {
@@ -20523,7 +20523,7 @@ function _ghashScratchWipe(wipeLen) {
   W3.fill(0, 0, wipeLen);
 }
 
-// ../../../../base/client-sdk/web/node_modules/@noble/ciphers/aes.js
+// node_modules/@noble/ciphers/aes.js
 var BLOCK_SIZE2 = 16;
 var POLY = 283;
 function validateKeyLength(key) {

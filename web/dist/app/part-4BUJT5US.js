@@ -1,1 +1,0 @@
-import{c as o,d as r,e as m,f as p}from"./part-KDZSGKFT.js";import"./part-UNY5I3VM.js";import"./part-Z4SJTM5M.js";import"./part-NMVXSSVN.js";export{p as PacketCard,o as useEnded,m as useIsDirect,r as useStateOf};

@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m,d as p}from"./part-6AVI7FWQ.js";import"./part-KM67PA7A.js";import"./part-Z4SJTM5M.js";import"./part-NMVXSSVN.js";export{p as CountSender,o as refuseEncrypted,r as sendValue,m as stopStream};

@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m}from"./part-NACFRWRR.js";import"./part-7X64OGFC.js";import"./part-CEMVOP47.js";import"./part-RBCCW7WQ.js";import"./part-UNY5I3VM.js";import"./part-Z4SJTM5M.js";import"./part-NMVXSSVN.js";export{o as NewNotices,m as Notices,r as NoticesSetting};

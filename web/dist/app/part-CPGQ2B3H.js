@@ -1,1 +1,0 @@
-import{g as o,h as r,i as m}from"./part-LV73OM3N.js";import"./part-UNY5I3VM.js";import"./part-Z4SJTM5M.js";import"./part-NMVXSSVN.js";export{r as setNotifications,o as showNotification,m as useNotifications};

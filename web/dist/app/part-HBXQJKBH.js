@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-KJN7LVZ5.js";import"./part-VEJB4SKS.js";import"./part-3MSYEVN2.js";import"./part-WZX6BA3D.js";import"./part-WDTY4VVA.js";import"./part-UNY5I3VM.js";import"./part-Z4SJTM5M.js";import"./part-NMVXSSVN.js";export{r as ApproveLink,o as PasteLink};

@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m}from"./part-FWA3T5E5.js";import"./part-QUHZ3CSP.js";import"./part-4B37UBNM.js";import"./part-Z4SJTM5M.js";import"./part-NMVXSSVN.js";export{o as NAMED_MOST,r as membersFor,m as search};

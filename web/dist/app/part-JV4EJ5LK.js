@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-FU3EY26W.js";import"./part-SGNCDHEE.js";import"./part-JS6GY7FM.js";import"./part-6UMTVSZL.js";import"./part-N632XC6K.js";import"./part-UNY5I3VM.js";import"./part-Z4SJTM5M.js";import"./part-NMVXSSVN.js";export{r as EncryptionPanel,o as EncryptionSummary};

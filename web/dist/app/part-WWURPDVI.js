@@ -1,1 +1,0 @@
-import{c as o,d as r,e as m}from"./part-M3SNU6UR.js";import"./part-6AVI7FWQ.js";import"./part-KM67PA7A.js";import"./part-Z4SJTM5M.js";import"./part-NMVXSSVN.js";export{r as beginStream,o as ending,m as streamInGroup};

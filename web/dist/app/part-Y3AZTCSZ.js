@@ -1,1 +1,0 @@
-import{a as o}from"./part-PUUBHWQD.js";import"./part-67KJMUY3.js";import"./part-WZX6BA3D.js";import"./part-WDTY4VVA.js";import"./part-UNY5I3VM.js";import"./part-Z4SJTM5M.js";import"./part-NMVXSSVN.js";export{o as Devices};

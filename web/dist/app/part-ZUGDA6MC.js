@@ -1,1 +1,0 @@
-import{a as o}from"./part-RPTB532L.js";import"./part-M7EPB6VV.js";import"./part-4ELLUO3B.js";import"./part-HJTXT2D5.js";import"./part-TALETXKH.js";import"./part-NELUFTLG.js";import"./part-GOTOGPZA.js";import"./part-QX7E4AIX.js";import"./part-NAR3EJHK.js";import"./part-INIDPLL5.js";import"./part-Z4SJTM5M.js";import"./part-NMVXSSVN.js";export{o as notebookOf};
