@@ -1,4 +1,4 @@
-//! Who may send signals. Signals pass no apply, so the edge asks with the rows of its nearest copy.
+//! Who may send signals. No voter applies a signal, so the edge checks its nearest copy of the rows.
 
 use folkmoot_crdt::hlc::Hlc;
 use folkmoot_wire::proto::{GroupValue, MemberAuthority, MemberSelf, MemberStatus};

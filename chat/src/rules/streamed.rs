@@ -123,7 +123,7 @@ pub(crate) fn edit(group: &mut Group, request: &Request) -> Answer {
 }
 
 /// Refuses an ordinary edit of a message that is being written. Returns whether the edit ends an
-/// interrupted one for good.
+/// interrupted one permanently.
 pub(super) fn check_ordinary_edit(
     group: &Group,
     message: &EntryHeader,
@@ -158,7 +158,7 @@ fn task(group: &Group, seq: u64) -> StoredDue {
     }
 }
 
-/// The latest entry of a streamed message, unless the message has ended for good.
+/// The latest entry of a streamed message, unless the message has ended permanently.
 fn latest_if_open(
     group: &Group,
     message: &EntryHeader,

@@ -190,7 +190,7 @@ impl ClientBuilder {
         self
     }
 
-    /// Like [`ClientBuilder::token_with`], with a function that can also refuse for good.
+    /// Like [`ClientBuilder::token_with`], with a function that can also refuse permanently.
     #[must_use]
     pub fn token_source<F, R>(mut self, provide: F) -> Self
     where

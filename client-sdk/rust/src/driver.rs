@@ -443,7 +443,7 @@ impl Run {
         None
     }
 
-    /// The reason for the end of the client, if the provider has failed for good.
+    /// Why the client must stop, if the token provider has failed permanently.
     fn final_refusal(&self, reason: &ClientError) -> Option<ClientError> {
         match reason {
             ClientError::Token(why) if !self.driver.token.renews() => {

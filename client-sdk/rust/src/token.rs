@@ -9,7 +9,7 @@ use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use tokio::time::timeout;
 
-/// How long a function can take for a token. A server that hangs must not stop the client for good.
+/// How long a function can take for a token. A server that hangs must not block the client forever.
 const TOKEN_WAIT: Duration = Duration::from_mins(1);
 
 /// Why the function of [`ClientBuilder::token_source`](crate::ClientBuilder::token_source) has no token.

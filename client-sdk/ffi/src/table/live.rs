@@ -115,7 +115,7 @@ lines! { shared;
         /// Waits until `append` would add nothing. Use it to cancel the work that makes the text.
         wait_for_stop() = {
             let stopped = stream_writer.stopped();
-            // A cancelled call goes on, and must not keep the writer.
+            // The task outlives a cancelled call, so it must not hold the writer.
             drop(stream_writer);
             stopped.await
         };

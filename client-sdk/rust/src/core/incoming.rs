@@ -211,7 +211,7 @@ fn is_new_message(entry: &Entry) -> bool {
     let is_whole = match entry.streaming() {
         Streaming::None => matches!(entry.kind(), Kind::Message | Kind::Action),
         Streaming::Writing => false,
-        // An interrupted message can stay so for good. The sender of each of these is the writer.
+        // The writer may never resume an interrupted message. All these entries name the writer.
         Streaming::Finished | Streaming::Stopped | Streaming::Interrupted => true,
     };
     is_whole && !entry.erased && !is_imported

@@ -30,7 +30,7 @@ type Reply = oneshot::Sender<Result<Body>>;
 #[derive(Debug)]
 pub(super) struct Actions {
     pub(super) queue: Outbox,
-    /// Who waits for an answer, and until when. The first one has the earliest deadline.
+    /// The callers that wait for an answer, with their deadlines, the earliest first.
     callers: BTreeMap<LocalId, (Reply, Duration)>,
 }
 

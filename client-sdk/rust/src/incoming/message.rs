@@ -113,7 +113,7 @@ impl IncomingMessage {
 
     /// Whether an answer has held up the stream of all groups for 15 seconds with a connection. The
     /// client keeps sending that answer, and further ones return at once and send nothing. The stream
-    /// goes on with the other groups, and gives this message again when the answer has a result. The
+    /// serves the other groups, and yields this message again when the answer has a result. The
     /// same answer then returns its seq.
     #[must_use]
     pub fn is_postponed(&self) -> bool {

@@ -63,7 +63,7 @@ export interface AnswerReceipt {
 
 /**
  * A message of somebody else, as it was first sent; a streamed one comes when it is finished, stopped or interrupted,
- * with that text, and again if it is continued and ends anew. Its calls wait for a connection, and open no group. If one
+ * with that text, and again if its writer resumes and ends it. Its calls wait for a connection, and open no group. If one
  * of them waits for seconds while other groups have news, the message is `postponed`.
  */
 export interface IncomingMessage extends Message {
@@ -75,7 +75,7 @@ export interface IncomingMessage extends Message {
    */
   readonly postponed: boolean;
   /**
-   * The message is finished only when `work` is, while the loop goes on with other groups: see `concurrency`. Call it
+   * The loop finishes this message only after `work`, and serves other groups meanwhile: see `concurrency`. Call it
    * before the loop asks for the next message. If `work` rejects, the loop throws, and the message comes again.
    */
   waitUntil(work: Promise<unknown>): void;
@@ -96,7 +96,7 @@ export interface IncomingMessage extends Message {
   /**
    * Begins an answer whose text grows, and which names this message in `replyTo`, so that its sender can stop it. `key`
    * is as for `answer`: a later run gets the same message, as `repeated`. The loop waits for an `end` that was called.
-   * Otherwise the writer goes on beside the loop, but after a crash this message then does not come again.
+   * Otherwise the writer runs in the background, and the loop does not repeat this message after a crash.
    */
   stream(post?: StreamPost, options?: { readonly key?: string }): Promise<StreamWriter>;
   /** Reads earlier messages of its group, without events, recalled messages and replies in threads. */
