@@ -11,7 +11,6 @@ use folkmoot_ports::access::{By, complete_disablings, mark_disabled_roles, mark_
 use folkmoot_ports::kinds;
 use folkmoot_wire::proto::{Maker, SetRole, meta_command::Op};
 use folkmoot_wire::{Code, Fault, ShardId, UserId, version};
-use serde_json::Value;
 
 pub use folkmoot_node_core::roles::{Right, Role, has_owner, role_of};
 
@@ -182,10 +181,10 @@ impl Caller {
 /// The maker of a key or a hook, as lists show it: the id of the person, or the name of the script's
 /// key if no person has made that. `null`: the machine, or an earlier release.
 #[must_use]
-pub fn maker_json(maker: Option<&Maker>) -> Value {
-    maker.map_or(Value::Null, |maker| match UserId::from_slice(&maker.user) {
-        Ok(user) => user.to_string().into(),
-        Err(_) => format!("key:{}", maker.key).into(),
+pub fn maker_name(maker: Option<&Maker>) -> Option<String> {
+    maker.map(|maker| match UserId::from_slice(&maker.user) {
+        Ok(user) => user.to_string(),
+        Err(_) => format!("key:{}", maker.key),
     })
 }
 

@@ -10,6 +10,7 @@ mod callers;
 mod console;
 mod console_host;
 mod console_passkeys;
+mod contract;
 mod copies;
 mod doctor;
 mod erasure_status;

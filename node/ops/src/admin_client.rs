@@ -10,6 +10,8 @@ use folkmoot_transport::{Trust, tls};
 use reqwest::Url;
 use reqwest::header::CONTENT_LENGTH;
 use reqwest::redirect::Policy;
+use serde::Serialize;
+use serde::de::DeserializeOwned;
 use serde_json::Value;
 
 use crate::admin_key;
@@ -30,6 +32,27 @@ pub struct AdminClient {
     http: reqwest::Client,
     /// Commands that use this client print JSON instead of tables.
     pub json: bool,
+}
+
+/// An answer of a node.
+pub struct Reply<T> {
+    /// What commands read.
+    pub body: T,
+    /// What the node has sent, also the fields that this release does not know: `--json` prints it.
+    pub json: Value,
+}
+
+impl<T: DeserializeOwned> Reply<T> {
+    /// Reads the answer to a request for `path`.
+    ///
+    /// # Errors
+    /// When the answer has another form.
+    pub fn of(path: &str, json: Value) -> anyhow::Result<Self> {
+        let body = T::deserialize(&json).with_context(|| {
+            format!("this program cannot read the answer of {path}: use the node's release of it")
+        })?;
+        Ok(Self { body, json })
+    }
 }
 
 impl AdminClient {
@@ -100,6 +123,34 @@ impl AdminClient {
     #[must_use]
     pub fn origin(&self) -> Option<&str> {
         self.base.strip_suffix("/admin")
+    }
+
+    /// Sends a `GET` request. Empty parameters of the query are left out.
+    ///
+    /// # Errors
+    /// As [`AdminClient::get`] and [`Reply::of`].
+    pub async fn read<T: DeserializeOwned>(
+        &self,
+        path: &str,
+        query: &[(&str, &str)],
+    ) -> anyhow::Result<Reply<T>> {
+        Reply::of(path, self.get_with(path, query).await?)
+    }
+
+    /// Sends a `POST` request. `&()` is a request without fields.
+    ///
+    /// # Errors
+    /// As [`AdminClient::read`].
+    pub async fn submit<T: DeserializeOwned>(
+        &self,
+        path: &str,
+        request: &(impl Serialize + Sync),
+    ) -> anyhow::Result<Reply<T>> {
+        let body = match serde_json::to_value(request)? {
+            Value::Null => Value::Object(serde_json::Map::new()),
+            fields => fields,
+        };
+        Reply::of(path, self.post(path, &body).await?)
     }
 
     /// Sends a `GET` request and returns the JSON response.

@@ -3,6 +3,7 @@
 
 mod admin_client;
 pub mod admin_key;
+pub mod api;
 pub mod audit_export;
 pub mod ca;
 pub mod data_folder;
@@ -15,7 +16,7 @@ pub mod private_folder;
 pub mod region_removal;
 pub mod repair;
 
-pub use admin_client::AdminClient;
+pub use admin_client::{AdminClient, Reply};
 pub use data_folder::{Folder, Identity, Kind};
 pub use entry_line::EntryLine;
 pub use groups::{each_group, find_group, find_group_offline};

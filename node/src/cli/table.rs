@@ -2,15 +2,16 @@
 
 use comfy_table::presets::UTF8_HORIZONTAL_ONLY;
 use comfy_table::{Attribute, Cell, Color, ContentArrangement, Table};
+use serde::Serialize;
 use serde_json::Value;
 
 use super::output::{out, printable};
 
-/// A column: its title and the key of its value.
-pub(super) type Column = (&'static str, &'static str);
+/// A column: its title, and the [`text`] of a row.
+pub(super) type Column<T> = (&'static str, fn(&T) -> String);
 
 /// Prints objects as a table.
-pub(super) fn print(columns: &[Column], rows: &[Value]) -> anyhow::Result<()> {
+pub(super) fn print<T>(columns: &[Column<T>], rows: &[T]) -> anyhow::Result<()> {
     let mut table = Table::new();
     table
         .load_preset(UTF8_HORIZONTAL_ONLY)
@@ -21,30 +22,29 @@ pub(super) fn print(columns: &[Column], rows: &[Value]) -> anyhow::Result<()> {
                 .map(|(title, _)| Cell::new(title).add_attribute(Attribute::Bold)),
         );
     for row in rows {
-        table.add_row(columns.iter().map(|(_, key)| cell(key, &row[*key])));
+        table.add_row(columns.iter().map(|(title, text)| cell(title, &text(row))));
     }
     out!("{table}")
 }
 
 /// Prints one object as names and values.
-pub(super) fn print_one(columns: &[Column], row: &Value) -> anyhow::Result<()> {
+pub(super) fn print_one<T>(columns: &[Column<T>], row: &T) -> anyhow::Result<()> {
     let mut table = Table::new();
     table
         .load_preset(UTF8_HORIZONTAL_ONLY)
         .set_content_arrangement(ContentArrangement::Dynamic);
-    for (title, key) in columns {
+    for (title, text) in columns {
         table.add_row(vec![
             Cell::new(title).add_attribute(Attribute::Bold),
-            cell(key, &row[*key]),
+            cell(title, &text(row)),
         ]);
     }
     out!("{table}")
 }
 
-fn cell(key: &str, value: &Value) -> Cell {
-    let text = text(value);
-    let cell = Cell::new(&text);
-    match (key, text.as_str()) {
+fn cell(title: &str, text: &str) -> Cell {
+    let cell = Cell::new(printable(text));
+    match (title, text) {
         ("state", "alive" | "working") => cell.fg(Color::Green),
         ("state", "suspect" | "draining" | "unknown") => cell.fg(Color::Yellow),
         ("state", "dead" | "left" | "no majority" | "no leader") => cell.fg(Color::Red),
@@ -52,14 +52,18 @@ fn cell(key: &str, value: &Value) -> Cell {
     }
 }
 
-/// A value on one line, harmless for a terminal.
-pub(super) fn text(value: &Value) -> String {
+/// A value on one line, harmless for a terminal. `None` is empty, and commas divide a list.
+pub(super) fn text(value: &(impl Serialize + ?Sized)) -> String {
+    json_text(&serde_json::to_value(value).unwrap_or_default())
+}
+
+fn json_text(value: &Value) -> String {
     match value {
         Value::String(text) => printable(text),
-        Value::Array(items) => items.iter().map(self::text).collect::<Vec<_>>().join(", "),
+        Value::Array(items) => items.iter().map(json_text).collect::<Vec<_>>().join(", "),
         Value::Object(map) => map
             .iter()
-            .map(|(key, value)| format!("{key} {}", text(value)))
+            .map(|(key, value)| format!("{key} {}", json_text(value)))
             .collect::<Vec<_>>()
             .join(", "),
         Value::Null => String::new(),

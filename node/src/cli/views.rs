@@ -1,8 +1,9 @@
 //! Commands that print the response of a node.
 
-use anyhow::{Context, bail};
+use anyhow::bail;
 use clap::{Arg, ArgMatches};
 use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
+use serde::de::DeserializeOwned;
 use serde_json::json;
 
 use super::output::{json_lines, note, out};
@@ -27,18 +28,19 @@ const NODES: &[Column] = &[
     ("started", "started"),
 ];
 
-pub(super) async fn list(
+/// Prints the list that an answer has in the field `key`.
+pub(super) async fn list<A: DeserializeOwned, T>(
     api: &AdminClient,
     path: &str,
     key: &str,
-    columns: &[Column],
+    rows: fn(A) -> Vec<T>,
+    columns: &[Column<T>],
 ) -> anyhow::Result<()> {
-    let answer = api.get(path).await?;
-    if api.json {
-        return json_lines(&answer[key]);
+    let reply = api.read::<A>(path, &[]).await?;
+    match api.json {
+        true => json_lines(&reply.json[key]),
+        false => table::print(columns, &rows(reply.body)),
     }
-    let rows = answer[key].as_array().context("the response has no list")?;
-    table::print(columns, rows)
 }
 
 pub(super) async fn nodes(api: &AdminClient) -> anyhow::Result<()> {

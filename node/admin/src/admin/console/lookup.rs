@@ -4,11 +4,11 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Duration;
 
-use axum::Json;
 use bytes::Bytes;
 use folkmoot_cluster::Cluster;
 use folkmoot_node_core::boot::Running;
 use folkmoot_node_core::questions::{self, WAIT};
+use folkmoot_ops::api::common::{GroupName, NodeName, Unreached};
 use folkmoot_ports::ClusterPort;
 use folkmoot_ports::people::{Asker, find_person};
 use folkmoot_replication::placement::{Placement, Shard};
@@ -19,7 +19,6 @@ use futures_util::stream::{FuturesUnordered, StreamExt};
 use parking_lot::Mutex;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
-use serde_json::{Value, json};
 use tokio::time::timeout;
 
 use crate::admin::nodes;
@@ -168,27 +167,26 @@ impl<'a> Lookup<'a> {
         }
     }
 
-    /// A group in a list. Without its value, most fields are null.
-    pub(super) fn group_json(&self, group: GroupId, value: Option<&GroupValue>) -> Value {
-        let is_direct = group.is_direct();
-        json!({
-            "id": group.to_string(),
-            "frozen": value.is_some_and(|value| value.frozen),
-            "name": value.filter(|_| !is_direct).map(|value| &value.name),
-            "direct": is_direct,
-            "encrypted": group.is_encrypted(),
-            "members": value.map(|value| value.member_count),
-            "open": value.map(|value| value.open),
-            "dissolved": value.map(|value| value.dissolved),
-            "home": self.region_name(self.home_region(&group)),
-        })
+    pub(super) fn group_name(&self, group: GroupId, value: Option<&GroupValue>) -> GroupName {
+        let direct = group.is_direct();
+        GroupName {
+            id: group.to_string(),
+            name: value.filter(|_| !direct).map(|value| value.name.clone()),
+            direct,
+            encrypted: group.is_encrypted(),
+            members: value.map(|value| value.member_count),
+            open: value.map(|value| value.open),
+            dissolved: value.map(|value| value.dissolved),
+            frozen: value.is_some_and(|value| value.frozen),
+            home: self.region_name(self.home_region(&group)).to_owned(),
+        }
     }
 
-    /// A group that another node has named, with these further fields.
-    pub(super) async fn named_group(&self, id: &str, fields: Value) -> Option<Value> {
+    /// A group that another node has named.
+    pub(super) async fn named_group(&self, id: &str) -> Option<GroupName> {
         let group: GroupId = id.parse().ok()?;
         let value = self.group(group).await.ok();
-        Some(joined(self.group_json(group, value.as_ref()), fields))
+        Some(self.group_name(group, value.as_ref()))
     }
 
     /// The first answer of a voter of the shard.
@@ -214,31 +212,26 @@ impl<'a> Lookup<'a> {
         self.in_region(shard.region, first).await
     }
 
-    /// Completes an answer with the regions and nodes that have not answered.
-    pub(super) fn answer(&self, mut answer: Value) -> Json<Value> {
+    /// The regions and nodes that have not answered. Call it after the last read of an answer.
+    pub(super) fn unreached(&self) -> Unreached {
         let silent = self.silent_nodes.lock();
         let all = || self.placement.nodes();
         let (mut regions, mut nodes) = (BTreeSet::new(), Vec::new());
         for (id, record) in all().filter(|(id, _)| silent.contains(id)) {
-            let name = nodes::name(id, record);
-            nodes.push(json!({ "node": id.0, "name": name, "region": record.region }));
+            nodes.push(NodeName {
+                node: id.0,
+                name: nodes::name(id, record),
+                region: record.region.clone(),
+            });
             if all().all(|(id, other)| other.region != record.region || silent.contains(&id)) {
                 regions.insert(record.region.as_str());
             }
         }
         let homes = self.silent_homes.lock();
         regions.extend(homes.iter().map(|region| self.region_name(*region)));
-        answer["unreached"] = json!({ "regions": regions, "nodes": nodes });
-        Json(answer)
+        let regions = regions.into_iter().map(str::to_owned).collect();
+        Unreached { regions, nodes }
     }
-}
-
-/// An object with the fields of both.
-pub(super) fn joined(mut first: Value, second: Value) -> Value {
-    if let (Some(first), Value::Object(second)) = (first.as_object_mut(), second) {
-        first.extend(second);
-    }
-    first
 }
 
 /// Reads the parameter `page`.

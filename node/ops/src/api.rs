@@ -1,0 +1,26 @@
+//! The requests and answers of the admin API. The handlers, the commands, the OpenAPI document, the
+//! reference and the console's types all come from these.
+//!
+//! Commands also talk to nodes of the last release, so a field that it lacks is an `Option`. The
+//! name of a type is its name in the document, and so must be unique among all these modules.
+
+pub mod audit;
+pub mod backup;
+pub mod cases;
+pub mod common;
+pub mod connections;
+pub mod groups;
+pub mod keys;
+pub mod nodes;
+pub mod overviews;
+pub mod people;
+pub mod plans;
+pub mod providers;
+pub mod retention;
+pub mod rights;
+pub mod roles;
+pub mod session;
+pub mod shared_config;
+pub mod status;
+pub mod team;
+pub mod words;

@@ -1,0 +1,1 @@
+//! Requests and answers about hooks, bots and the other systems that nodes call.

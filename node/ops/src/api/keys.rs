@@ -1,0 +1,1 @@
+//! Requests and answers about keys and join tokens.

@@ -1,0 +1,1 @@
+//! Requests and answers about nodes, regions, shards and the CA.

@@ -1,0 +1,1 @@
+//! Requests and answers about people, their sweeps and their erasure.

@@ -1,0 +1,1 @@
+//! Requests and answers about signing in to the console.

@@ -1,0 +1,1 @@
+//! Requests and answers about the state of a node, and findings.

@@ -1,0 +1,1 @@
+//! Requests and answers about the team and the kinds of users.
