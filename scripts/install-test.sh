@@ -58,23 +58,25 @@ first_message() {
     "$root/scripts/with-node.sh" "$1" python3 "$projects/first_message.py" "$@"
 }
 
-# FOLDER
-has_manual() {
-    local page
-    for page in README.md operating/runbooks.md reference/commands.md; do
-        [ -s "$1/$page" ] || fail "$1 lacks $page."
+# FOLDER FILE…
+has_files() {
+    local file
+    for file in "${@:2}"; do
+        [ -s "$1/$file" ] || fail "$1 lacks $file."
     done
 }
+manual=(README.md operating/runbooks.md reference/commands.md)
 
 part_package() {
     # Unpacked, because installing would add a user and a service to this machine.
     dpkg-deb --extract "$downloads/folkmoot_$version"-*.deb .
-    has_manual usr/share/doc/folkmoot
+    has_files usr/share/doc/folkmoot "${manual[@]}"
+    has_files usr/share man/man1/folkmoot.1.gz bash-completion/completions/folkmoot
     first_message "$PWD/usr/bin/folkmoot"
 }
 
 part_archive() {
-    has_manual "$(dirname "$archived")"
+    has_files "$(dirname "$archived")" "${manual[@]}" man/man1/folkmoot.1.gz completions/folkmoot
     first_message "$archived"
 }
 

@@ -31,10 +31,16 @@ name=folkmoot-node-$version-linux-$(uname -m)
 mkdir -p "$build"/{packages,"$name"} artifacts
 
 strip --strip-unneeded -o "$build/dist/folkmoot" "$program"
+"$program" man "$build/dist/man/man1"
+gzip --best --no-name "$build"/dist/man/man1/*
+mkdir "$build/dist/completions"
+"$program" completions bash >"$build/dist/completions/folkmoot"
+"$program" completions zsh >"$build/dist/completions/_folkmoot"
+"$program" completions fish >"$build/dist/completions/folkmoot.fish"
 CARGO_TARGET_DIR=$build "$cargo_deb" deb --package folkmoot-node --locked --profile dist --no-build \
     --compress-system --output "$build/packages/" >/dev/null
 
-cp -R "$build/dist/folkmoot" "$build/dist/manual/." \
+cp -R "$build"/dist/{folkmoot,manual/.,man,completions} \
     deploy/{folkmoot.service,debian/folkmoot.toml,monitoring/{alerts.yml,dashboards}} "$build/$name"
 tar --create --gzip --owner=0 --group=0 --file "$build/packages/$name.tar.gz" -C "$build" "$name"
 

@@ -8,6 +8,7 @@ mod backup_round;
 mod ca;
 mod chat;
 mod check;
+mod completions;
 mod disk;
 mod doctor;
 mod dry_run;
@@ -217,6 +218,7 @@ fn sections() -> Vec<Section> {
             keys::command(),
             hooks::commands(listing("hook", "Other systems that receive the events of groups")),
         ]),
+        ("Help in the shell", vec![completions::command(), completions::man_command()]),
     ]
 }
 
@@ -311,6 +313,8 @@ async fn run(matches: &ArgMatches, signals: Option<StopSignals>) -> anyhow::Resu
     // These commands need no admin address.
     match matches.subcommand() {
         Some(("init", args)) => return start::init(args),
+        Some(("completions", args)) => return completions::print(command(), args),
+        Some(("man", args)) => return completions::write_man_pages(command(), args),
         Some(("login", args)) => return login::login(args).await,
         Some(("logout", args)) => return login::logout(args).await,
         _ => {}

@@ -43,30 +43,34 @@ impl Page {
         }
     }
 
-    /// Fails unless the file at `path`, from the root of the repository, is this page. With
-    /// `UPDATE_DOCS=1`, it writes the file instead.
+    /// See [`check_file`].
     pub(crate) fn check(self, path: &str) {
-        // Not the folder of the compilation: checkouts may share what is built.
-        let folder = env::current_dir().expect("the folder of the crate");
-        let mut above = folder.ancestors();
-        let root = above.find(|folder| folder.join("ARCHITECTURE.md").exists());
-        let file = root.expect("the test runs in the repository").join(path);
-        let page = self.blocks.join("\n\n") + "\n";
-        if env::var("UPDATE_DOCS").is_ok_and(|value| value == "1") {
-            return fs::write(file, page).expect("the page can be written");
-        }
-        let stored = fs::read_to_string(file).unwrap_or_default();
-        let pairs = stored.lines().zip(page.lines());
-        let equal = pairs.take_while(|(stored, new)| stored == new).count();
-        let line = |text: &str| text.lines().nth(equal).unwrap_or_default().to_owned();
-        assert!(
-            stored == page,
-            "{path}:{} is stale: run `{UPDATE}`\n the page has: {}\n the code has: {}",
-            equal + 1,
-            line(&stored),
-            line(&page),
-        );
+        check_file(path, &(self.blocks.join("\n\n") + "\n"));
     }
+}
+
+/// Fails unless the file at `path`, from the root of the repository, has this text. With
+/// `UPDATE_DOCS=1`, it writes the file instead.
+pub(crate) fn check_file(path: &str, page: &str) {
+    // Not the folder of the compilation: checkouts may share what is built.
+    let folder = env::current_dir().expect("the folder of the crate");
+    let mut above = folder.ancestors();
+    let root = above.find(|folder| folder.join("ARCHITECTURE.md").exists());
+    let file = root.expect("the test runs in the repository").join(path);
+    if env::var("UPDATE_DOCS").is_ok_and(|value| value == "1") {
+        return fs::write(file, page).expect("the page can be written");
+    }
+    let stored = fs::read_to_string(file).unwrap_or_default();
+    let pairs = stored.lines().zip(page.lines());
+    let equal = pairs.take_while(|(stored, new)| stored == new).count();
+    let line = |text: &str| text.lines().nth(equal).unwrap_or_default().to_owned();
+    assert!(
+        stored == page,
+        "{path}:{} is stale: run `{UPDATE}`\n the page has: {}\n the code has: {}",
+        equal + 1,
+        line(&stored),
+        line(&page),
+    );
 }
 
 /// Outside of backquotes, Markdown would take `<region>` for HTML and hide it.

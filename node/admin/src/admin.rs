@@ -38,6 +38,7 @@ mod remote_metrics;
 mod retention;
 mod roles;
 mod route;
+mod schema;
 mod search_index;
 mod session;
 mod shards;
@@ -49,11 +50,12 @@ mod views;
 
 use std::future::ready;
 use std::net::SocketAddr;
-use std::sync::Arc;
+use std::sync::{Arc, LazyLock};
 
 use axum::middleware::from_fn_with_state;
 use axum::routing::get;
 use axum::{Json, Router};
+use serde_json::Value;
 
 use crate::access::Right;
 use callers::Port;
@@ -95,10 +97,10 @@ pub fn beside(clients: Router, admin: &Arc<Admin>) -> Router {
 }
 
 fn operations(admin: &Arc<Admin>, port: Port, prefix: &str) -> Router<Arc<Admin>> {
-    let mut routes = table::routes();
-    let document = Arc::new(openapi::document(routes.iter().map(|route| &route.rule)));
-    let describe = move || ready(Json(serde_json::Value::clone(&document)));
+    static DOCUMENT: LazyLock<Value> = LazyLock::new(openapi::document);
+    let describe = || ready(Json(DOCUMENT.clone()));
     let summary = "Describes the admin API";
+    let mut routes = table::routes();
     routes.push(Route::read(
         "/openapi.json",
         Right::Public,

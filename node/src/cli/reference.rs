@@ -10,7 +10,7 @@ use crate::reference_page::Page;
 const SOURCES: &[&str] = &[
     "node/src/cli.rs",
     "node/src/cli/",
-    "node/core/src/roles.rs",
+    "node/ops/src/api/rights.rs",
     "node/admin/src/api_keys.rs",
     "services/api/src/lib.rs",
     "node/core/src/config/shared.rs",

@@ -53,7 +53,7 @@ impl Gate {
             return Ok(next.run(Request::from_parts(parts, body.into())).await);
         }
         let caller = callers::identify(&self.admin, self.port, &parts, address).await?;
-        let (body, file) = match self.rule.takes_file {
+        let (body, file) = match self.rule.contract.takes_file {
             true => (Bytes::new(), Some(body)),
             false => (read_body(body, self.rule.body_max).await?, None),
         };
@@ -71,7 +71,7 @@ impl Gate {
             }
             return Err(refusal);
         }
-        if entry.is_some() && !self.rule.body.is_empty() {
+        if entry.is_some() && self.rule.contract.body.is_some() {
             check_is_object(&body)?;
         }
         let notes = Notes::default();
@@ -127,9 +127,8 @@ impl Gate {
                 .as_str()
                 .is_some_and(|id| id.parse::<UserId>().is_ok());
             // Other fields do nothing, and could crowd out those that do.
-            let name = name.as_str();
-            let is_known = self.rule.body.contains(&name) || self.rule.query.contains(&name);
-            is_known && !is_empty && (is_id || !self.rule.hidden.contains(&name))
+            let is_known = self.rule.fields.contains(name);
+            is_known && !is_empty && (is_id || !self.rule.hidden.contains(&name.as_str()))
         });
         Entry {
             new: match values.is_empty() {

@@ -1,15 +1,17 @@
-//! The OpenAPI document of the admin API, made from the rules of its routes.
+//! The OpenAPI document of the admin API, made from the rules and the types of its routes.
 
 use axum::http::Method;
 use serde_json::{Map, Value, json};
 
 use super::route::Rule;
+use super::schema::Type;
+use super::table;
 use crate::access::Right;
 
-pub(super) fn document<'a>(rules: impl Iterator<Item = &'a Rule>) -> Value {
-    let mut paths = json!({});
-    for rule in rules {
-        paths[rule.path][rule.method.as_str().to_lowercase()] = operation(rule);
+pub(super) fn document() -> Value {
+    let (mut paths, mut schemas) = (json!({}), Map::new());
+    for rule in table::routes().into_iter().map(|route| route.rule) {
+        paths[rule.path][rule.method.as_str().to_lowercase()] = operation(&rule, &mut schemas);
     }
     json!({
         "openapi": "3.1.0",
@@ -24,26 +26,46 @@ pub(super) fn document<'a>(rules: impl Iterator<Item = &'a Rule>) -> Value {
             { "url": "/v1", "description": "On the admin port" },
         ],
         "paths": paths,
-        "components": { "securitySchemes": { "key": { "type": "http", "scheme": "bearer" } } },
+        "components": {
+            "schemas": schemas,
+            "securitySchemes": { "key": { "type": "http", "scheme": "bearer" } },
+        },
     })
 }
 
-fn operation(rule: &Rule) -> Value {
-    let variables = rule.path.split('/');
-    let variables = variables.filter_map(|part| part.strip_prefix('{')?.strip_suffix('}'));
-    let parameter = |name: &str, place: &str| {
-        let is_required = place == "path";
-        json!({ "name": name, "in": place, "required": is_required, "schema": { "type": "string" } })
+/// Adds the types that the operation refers to to `schemas`.
+fn operation(rule: &Rule, schemas: &mut Map<String, Value>) -> Value {
+    let mut refer = |named: Type| {
+        let reference = named.reference();
+        schemas.extend(named.schemas);
+        reference
     };
-    let parameters: Vec<Value> = variables
-        .map(|name| parameter(name, "path"))
-        .chain(rule.query.iter().map(|name| parameter(name, "query")))
-        .collect();
+    let contract = rule.contract;
+    let mut parameters = path_parameters(rule.path);
+    if let Some(query) = contract.query.map(Type::of) {
+        parameters.extend(query.fields().into_iter().map(|field| {
+            json!({ "name": field.name, "in": "query", "required": field.is_required, "schema": field.schema })
+        }));
+        refer(query);
+    }
+    let text = json!({ "type": "string" });
+    if rule.action.is_some() && rule.method == Method::GET {
+        parameters.retain(|parameter| parameter["name"] != "reason");
+        parameters
+            .push(json!({ "name": "reason", "in": "query", "required": false, "schema": text }));
+    }
+    let answer = match contract.answer.map(Type::of) {
+        Some(answer) => json!({
+            "description": "A JSON object",
+            "content": { "application/json": { "schema": refer(answer) } },
+        }),
+        None => json!({ "description": "A file" }),
+    };
     let mut operation = json!({
         "summary": rule.summary,
         "parameters": parameters,
         "responses": {
-            "200": { "description": "A JSON object" },
+            "200": answer,
             "default": { "description": "`error`, with `code`, `name`, `message`, `temporary` and `retry_after_ms`" },
         },
         "x-right": rule.right,
@@ -56,15 +78,51 @@ fn operation(rule: &Rule) -> Value {
             json!({ "description": "The key is missing, expired or revoked" });
         operation["responses"]["403"] = json!({ "description": "The role lacks the right" });
     }
-    if rule.takes_file {
+    if contract.takes_file {
         operation["requestBody"] = json!({ "content": { "application/zip": {} } });
     } else if rule.method == Method::POST {
-        let reason = rule.action.map(|_| "reason");
-        let fields = rule.body.iter().copied().chain(reason);
-        let fields: Map<String, Value> = fields.map(|name| (name.to_owned(), json!({}))).collect();
-        let schema = json!({ "type": "object", "properties": fields });
+        let mut schema = json!({ "type": "object", "properties": {} });
+        if rule.action.is_some() {
+            schema["properties"]["reason"] = text;
+        }
+        if let Some(body) = contract.body.map(Type::of) {
+            schema["allOf"] = json!([refer(body)]);
+        }
         operation["requestBody"] =
             json!({ "content": { "application/json": { "schema": schema } } });
     }
     operation
+}
+
+fn path_parameters(path: &str) -> Vec<Value> {
+    let parts = path.split('/');
+    let names = parts.filter_map(|part| part.strip_prefix('{')?.strip_suffix('}'));
+    let parameter = |name: &str| json!({ "name": name, "in": "path", "required": true, "schema": { "type": "string" } });
+    names.map(parameter).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use std::collections::BTreeMap;
+
+    use super::{Type, table};
+
+    #[test]
+    fn each_type_has_fields_and_a_name_of_its_own() {
+        let mut known = BTreeMap::new();
+        for rule in table::routes().into_iter().map(|route| route.rule) {
+            let parts = [
+                rule.contract.query,
+                rule.contract.body,
+                rule.contract.answer,
+            ];
+            for named in parts.into_iter().flatten().map(Type::of) {
+                assert!(!named.fields().is_empty(), "{} has no type", rule.path);
+                for (name, schema) in named.schemas {
+                    let first = known.entry(name.clone()).or_insert_with(|| schema.clone());
+                    assert_eq!(*first, schema, "two types are called {name}");
+                }
+            }
+        }
+    }
 }

@@ -7,6 +7,8 @@ use axum::handler::Handler;
 use axum::http::Method;
 use axum::routing::MethodRouter;
 
+use super::contract::{Contract, Typed};
+use super::schema::Type;
 use super::state::Admin;
 use crate::access::Right;
 use crate::routing::{get, post};
@@ -24,15 +26,14 @@ pub(super) struct Rule {
     /// The action in the audit log; `None`: the route changes nothing, and shows no messages.
     pub(super) action: Option<&'static str>,
     pub(super) summary: &'static str,
-    pub(super) query: &'static [&'static str],
-    pub(super) body: &'static [&'static str],
+    pub(super) contract: Contract,
+    /// The names in the query and in the body.
+    pub(super) fields: Vec<String>,
     /// Fields that the audit log leaves out, beside those whose name says that they are secret.
     pub(super) hidden: &'static [&'static str],
     /// On the admin port, the route needs no key.
     pub(super) is_open_on_machine: bool,
-    /// The body is a file of any size, which the handler reads itself.
-    pub(super) takes_file: bool,
-    /// Size of the largest other body, in bytes.
+    /// Size of the largest body that is no file, in bytes.
     pub(super) body_max: usize,
 }
 
@@ -48,36 +49,48 @@ impl Route {
         path: &'static str,
         right: Right,
         summary: &'static str,
+        contract: Contract,
         handler: MethodRouter<Arc<Admin>>,
     ) -> Self {
+        let mut fields = Vec::new();
+        for request in [contract.query, contract.body].into_iter().flatten() {
+            let request = Type::of(request);
+            fields.extend(request.fields().iter().map(|field| field.name.to_owned()));
+        }
         let rule = Rule {
             method,
             path,
             right,
             action: None,
             summary,
-            query: &[],
-            body: &[],
+            contract,
+            fields,
             hidden: &[],
             is_open_on_machine: false,
-            takes_file: false,
             body_max: BODY_MAX,
         };
         Self { rule, handler }
     }
 
     /// A `GET` request without an entry in the audit log.
-    pub(super) fn read<H: Handler<T, Arc<Admin>>, T: 'static>(
+    pub(super) fn read<H: Handler<T, Arc<Admin>> + Typed<T>, T: 'static>(
         path: &'static str,
         right: Right,
         summary: &'static str,
         handler: H,
     ) -> Self {
-        Self::new(Method::GET, path, right, summary, get(handler))
+        Self::new(
+            Method::GET,
+            path,
+            right,
+            summary,
+            H::contract(),
+            get(handler),
+        )
     }
 
     /// A `GET` request with entries in the audit log.
-    pub(super) fn audited_read<H: Handler<T, Arc<Admin>>, T: 'static>(
+    pub(super) fn audited_read<H: Handler<T, Arc<Admin>> + Typed<T>, T: 'static>(
         path: &'static str,
         right: Right,
         action: &'static str,
@@ -90,7 +103,7 @@ impl Route {
     }
 
     /// A `POST` request that changes something, with entries in the audit log.
-    pub(super) fn change<H: Handler<T, Arc<Admin>>, T: 'static>(
+    pub(super) fn change<H: Handler<T, Arc<Admin>> + Typed<T>, T: 'static>(
         path: &'static str,
         right: Right,
         action: &'static str,
@@ -103,25 +116,20 @@ impl Route {
     }
 
     /// A `POST` request that changes nothing in the cluster.
-    pub(super) fn ask<H: Handler<T, Arc<Admin>>, T: 'static>(
+    pub(super) fn ask<H: Handler<T, Arc<Admin>> + Typed<T>, T: 'static>(
         path: &'static str,
         right: Right,
         summary: &'static str,
         handler: H,
     ) -> Self {
-        Self::new(Method::POST, path, right, summary, post(handler))
-    }
-
-    /// Names the parameters of the query.
-    pub(super) fn query(mut self, names: &'static [&'static str]) -> Self {
-        self.rule.query = names;
-        self
-    }
-
-    /// Names the fields of the body.
-    pub(super) fn body(mut self, names: &'static [&'static str]) -> Self {
-        self.rule.body = names;
-        self
+        Self::new(
+            Method::POST,
+            path,
+            right,
+            summary,
+            H::contract(),
+            post(handler),
+        )
     }
 
     /// Keeps these fields out of the audit log, which names people only by their id.
@@ -133,12 +141,6 @@ impl Route {
     /// Lets the JSON of the body have this many bytes.
     pub(super) fn body_up_to(mut self, bytes: usize) -> Self {
         self.rule.body_max = bytes;
-        self
-    }
-
-    /// Lets the body be a ZIP archive instead of JSON.
-    pub(super) fn taking_file(mut self) -> Self {
-        self.rule.takes_file = true;
         self
     }
 

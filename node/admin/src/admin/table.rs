@@ -38,7 +38,7 @@ pub(super) fn sections() -> [(&'static str, Vec<Route>); 12] {
 #[rustfmt::skip]
 fn cluster() -> Vec<Route> {
     vec![
-        Route::read("/status", Right::SeeCluster, "Shows the state of this node. `healthy` and `ready` are true or false, and `problems`, `warnings` and `advice` are lists of sentences. Further fields include `node`, `name`, `region`, `version`, `uptime_ms`, the `sessions` of each carrier, the fingerprint in `certificate`, and the numbers of `nodes`, `regions` and `shards`. `all_nodes=true` also asks the other nodes for their findings", views::status).open_on_machine(),
+        Route::read("/status", Right::SeeCluster, "Shows the state of this node. `all_nodes=true` also asks the other nodes for their findings", views::status).open_on_machine(),
         Route::read("/doctor", Right::SeeCluster, "Shows the findings of the cluster, and checks the ports, clock, names, certificate, disk and settings of this node", doctor::examine),
         Route::read("/nodes", Right::SeeCluster, "Lists the nodes", nodes::list).open_on_machine(),
         Route::change("/nodes/{node}/drain", Right::OperateCluster, "node.drain", "Moves all shards away from a node. With `undo`, the node gets its share again. `keep_files` refuses a node whose removal would give up files", previews::drain),
@@ -115,8 +115,8 @@ fn of_groups() -> Vec<Route> {
         Route::audited_read("/groups/{group}/export", Right::ReadGroups, "group.export", "Writes a group as a pack", packs::export_group),
         Route::audited_read("/people/{user}/export", Right::ReadGroups, "person.export", "Writes the data of a person as a ZIP archive. Only on the machine of a node", packs::export_person),
         Route::read("/imports", Right::ManageAccess, "Shows the limits of imports, and how far the running one is", packs::status),
-        Route::ask("/imports/people", Right::ManageAccess, "Shows who the people of a pack would be", packs::try_people).taking_file(),
-        Route::change("/imports", Right::ManageAccess, "group.import", "Imports a pack", packs::import).taking_file(),
+        Route::ask("/imports/people", Right::ManageAccess, "Shows who the people of a pack would be", packs::try_people),
+        Route::change("/imports", Right::ManageAccess, "group.import", "Imports a pack", packs::import),
         Route::read("/groups/{group}/home", Right::SeeGroups, "Shows the home of a group, and whether a move is under way", homes::show),
         Route::change("/groups/{group}/home", Right::OperateCluster, "group.move", "Starts to move a group to another region", previews::rehome),
     ]
@@ -174,7 +174,7 @@ fn access() -> Vec<Route> {
         Route::change("/roles/passkey", Right::ManageAccess, "role.passkey", "Lets only passkeys open the console, or passwords and providers too", console_passkeys::require),
         Route::change("/people/{user}/passkey-link", Right::ManageAccess, "person.passkey_link", "Makes a link with which a person allows their first passkey for the console", console_passkeys::make_link),
         Route::change("/owner-link", Right::ManageAccess, "owner.link", "Makes a link with which somebody becomes an owner", owner_link::create),
-        Route::read("/providers", Right::ManageAccess, "Lists the OpenID Connect providers. The answer has `providers`, `former` and `passwords`", providers::list),
+        Route::read("/providers", Right::ManageAccess, "Lists the OpenID Connect providers", providers::list),
         Route::change("/providers", Right::ManageAccess, "provider.set", "Adds or changes a provider. Only `name` is always required. The fields are the flags of `folkmoot provider set`; `people` is `same` or `other`", providers::set),
         Route::change("/providers/{provider}/attach", Right::ManageAccess, "provider.attach", "Lets a person of a provider sign in to an existing account. `take` takes the `sub` from the account that has it", providers::attach).hiding(&["user", "sub"]),
         Route::change("/providers/{provider}/detach", Right::ManageAccess, "provider.detach", "Takes a provider from an account, and ends the sessions that began there", providers::detach).hiding(&["user"]),
