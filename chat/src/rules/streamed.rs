@@ -93,7 +93,7 @@ pub(crate) fn edit(group: &mut Group, request: &Request) -> Answer {
     let was_interrupted = latest.streaming() == Streaming::Interrupted;
     let is_late = append.based_on != latest.seq;
     match state {
-        Streaming::Writing | Streaming::Interrupted if is_late => {
+        Streaming::Writing | Streaming::Interrupted | Streaming::Stopped if is_late => {
             return refuse(Code::Conflict, "the message was written meanwhile");
         }
         Streaming::Interrupted if was_interrupted => return done(),

@@ -316,21 +316,19 @@ pub(crate) async fn live_text(
         .max_by_key(|piece| (piece.revision, piece.text.len()))
 }
 
-/// Waits until this node has the latest edit that the home has of a message. Returns its seq.
-async fn await_latest_edit(core: &Core, group: GroupId, seq: u64) -> Result<u64, Fault> {
+/// Waits until this node has the latest edit that the home has of a message.
+async fn await_latest_edit(core: &Core, group: GroupId, seq: u64) -> Result<(), Fault> {
     let port = &*core.cluster_port;
     let found = port.row_at_home(group, RowKey::Reactions(seq)).await?;
     let Some(row::Value::Reactions(responses)) = found.and_then(|found| found.value) else {
-        return Ok(seq);
+        return Ok(());
     };
-    let latest = seq.max(responses.replaced_by);
     let wanted = GetMessages {
         group: group.to_bytes(),
-        seqs: vec![latest],
+        seqs: vec![seq.max(responses.replaced_by)],
         ..GetMessages::default()
     };
-    port.messages(group, wanted, 0).await?;
-    Ok(latest)
+    port.messages(group, wanted, 0).await.map(drop)
 }
 
 /// Ends a message with its text so far. The home checks the right of the member `by`.
@@ -345,33 +343,31 @@ pub(crate) async fn stop(
         None => None,
     };
     let visible_from = authority.map_or(0, |authority| authority.visible_from);
-    let mut stored = StreamedMessage::read(&*core.cluster_port, group, seq, visible_from).await?;
-    if !stored.state.is_open() {
-        return Ok(());
-    }
-    let text = live_text(core, group, &stored)
-        .await
-        .unwrap_or_default()
-        .text;
-    if stored.content.text.starts_with(&text) {
-        // The stop repeats the stored text, and the home takes it even after a newer save.
-        let latest = await_latest_edit(core, group, seq).await?;
-        if latest > stored.latest {
-            stored = StreamedMessage::read(&*core.cluster_port, group, seq, visible_from).await?;
+    // A second attempt follows a save that came first. Saves are seconds apart.
+    for _ in 0..2 {
+        let stored = StreamedMessage::read(&*core.cluster_port, group, seq, visible_from).await?;
+        if !stored.state.is_open() {
+            return Ok(());
         }
-        if latest > stored.latest && stored.state.is_open() {
-            let detail = "this node does not have the latest text yet: try again";
-            return Err(Fault::new(Code::Unavailable, detail));
+        let shown = live_text(core, group, &stored).await.unwrap_or_default();
+        let edit = saves::Edit {
+            group,
+            stored: &stored,
+            state: Streaming::Stopped,
+            subject: "",
+            stopped_by: by,
+        };
+        match edit.end_with(core, &shown.text).await {
+            Ok(()) => {
+                core.streams.remove((sender_of(&stored), group, seq));
+                return Ok(());
+            }
+            Err(fault) if fault.code == Code::Conflict => {
+                await_latest_edit(core, group, seq).await?
+            }
+            Err(fault) => return Err(fault),
         }
     }
-    let edit = saves::Edit {
-        group,
-        stored: &stored,
-        state: Streaming::Stopped,
-        subject: "",
-        stopped_by: by,
-    };
-    edit.end_with(core, &text).await?;
-    core.streams.remove((sender_of(&stored), group, seq));
-    Ok(())
+    let detail = "this node does not have the latest text yet: try again";
+    Err(Fault::new(Code::Unavailable, detail))
 }

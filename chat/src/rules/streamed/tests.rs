@@ -61,10 +61,10 @@ fn write(home: &mut Home, state: Streaming, based_on: u64) -> Got {
     home.one(group(1), append)
 }
 
-fn stop(home: &mut Home, by: UserId) -> Got {
+fn stop(home: &mut Home, by: UserId, based_on: u64) -> Got {
     let append = Append {
         subject: by.to_bytes(),
-        ..edit_of(home, Stopped, ANSWER)
+        ..edit_of(home, Stopped, based_on)
     };
     home.one(group(1), append)
 }
@@ -129,7 +129,7 @@ fn a_late_edit_of_a_node_overwrites_nothing() {
     for state in [Writing, Interrupted, Finished] {
         assert_eq!(write(&mut home, state, 8), Got::No(Code::Conflict));
     }
-    assert_eq!(stop(&mut home, user(ASKER)), Got::Done);
+    assert_eq!(stop(&mut home, user(ASKER), ANSWER), Got::Done);
     assert_eq!(home.head(group(1)).seq, 8);
     check_laws(&*home.store);
 }
@@ -138,11 +138,15 @@ fn a_late_edit_of_a_node_overwrites_nothing() {
 fn the_writer_the_asker_and_admins_stop_it_for_good() {
     for by in [BOT, ASKER, OWNER] {
         let mut home = answering();
-        assert_eq!(stop(&mut home, user(OTHER)), Got::No(Code::Forbidden));
-        assert_eq!(stop(&mut home, user(9)), Got::No(Code::NotFound));
-        // A stop wins over a save that it has not seen.
+        assert_eq!(
+            stop(&mut home, user(OTHER), ANSWER),
+            Got::No(Code::Forbidden)
+        );
+        assert_eq!(stop(&mut home, user(9), ANSWER), Got::No(Code::NotFound));
+        // A stop does not replace the text of a save that it has not seen.
         write(&mut home, Writing, ANSWER);
-        assert_eq!(stop(&mut home, user(by)), Got::Seq(8));
+        assert_eq!(stop(&mut home, user(by), ANSWER), Got::No(Code::Conflict));
+        assert_eq!(stop(&mut home, user(by), 7), Got::Seq(8));
         let stopped = header(&home, 8);
         assert_eq!(stopped.streaming(), Stopped);
         assert_eq!(stopped.sender, user(BOT).to_bytes());
