@@ -23,7 +23,7 @@ flock 9
 # of fast, so search, calls, files and passwords are not among them. List each of our crates that
 # one of these depends on: see rustc.sh.
 packages=(
-    folkmoot-{crdt,wire,transport,storage,gossip,chat,consensus,replication,ports,cluster,steering,edge}
+    folkmoot-{crdt,wire,transport,storage,gossip,chat,consensus,replication,ports,actions,cluster,steering,edge}
     blake3 bytes mio openraft openraft-rt openraft-rt-tokio prost quinn quinn-proto quinn-udp rustls
     tokio tokio-rustls tokio-tungstenite tokio-util tungstenite
 )

@@ -6,7 +6,7 @@
 //! | duty | where |
 //! |---|---|
 //! | author | [`EntryHeader::author`] |
-//! | report | `cluster/ports/src/cases/items.rs` |
+//! | report | `cluster/actions/src/cases/items.rs` |
 //! | word list | `services/edge/src/requests/screening.rs` |
 //! | sweep, erasure | `chat/src/rules/made.rs` |
 //! | export | `node/packs/src/export/person.rs` |

@@ -3,22 +3,36 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use crate::presence::States;
+use bytes::Bytes;
 use folkmoot_wire::proto::{
-    GroupPush, NetworkMedians, SealedEntry, Settled, SignalReply, SignalRequest,
+    GroupPush, NetworkMedians, PersonValue, SealedEntry, Settled, SignalReply, SignalRequest,
 };
 use folkmoot_wire::{Fault, GroupId, NodeId, UserId};
+use prost::Message;
 
 use crate::MediaService;
 use crate::calls::CallService;
 use crate::moderation::ModerationService;
-use crate::people::faces::FaceChange;
+use crate::presence::States;
 
 /// Sessions of clients that are open now.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct Sessions {
     pub quic: u64,
     pub websocket: u64,
+}
+
+/// A new face, as one node tells it to the others.
+#[derive(Message)]
+pub struct FaceChange {
+    #[prost(bytes = "bytes", tag = "1")]
+    pub user: Bytes,
+    /// Only `hlc`, `erased_ms`, `name` and `picture`.
+    #[prost(message, optional, tag = "2")]
+    pub person: Option<PersonValue>,
+    /// The groups of the user.
+    #[prost(bytes = "bytes", repeated, tag = "3")]
+    pub groups: Vec<Bytes>,
 }
 
 /// The side of a node that serves clients, as the cluster sees it. No method waits.
@@ -49,7 +63,7 @@ pub trait EdgePort: Send + Sync + 'static {
     /// Takes signals or viewers from another node, or answers its question about them.
     ///
     /// # Errors
-    /// As [`Exchange::answer`](crate::signals::Exchange::answer).
+    /// As `Exchange::answer` in `folkmoot_actions::signals`.
     fn signals(&self, from: NodeId, request: SignalRequest) -> Result<SignalReply, Fault>;
 
     /// Shows the new name or picture of a user in the groups of this user.

@@ -1,47 +1,27 @@
 //! The traits between an edge and the cluster. The edge calls [`ClusterPort`] for everything that
-//! its sessions need, wherever the data is stored.
+//! its sessions need, wherever the data is stored. Code that calls the traits belongs in
+//! `folkmoot_actions`.
 
-pub mod access;
 pub mod archive;
-pub mod blocks;
 pub mod bots;
 pub mod call_log;
 pub mod calls;
-pub mod cases;
-pub mod commands;
-pub mod consent;
 mod edge_port;
-mod entrance;
-pub mod erasure;
 pub mod erasure_proof;
 pub mod events;
-pub mod evidence;
-pub mod holds;
-pub mod keys;
-pub mod kinds;
 pub mod ledger;
 pub mod media;
-pub mod meetings;
-pub mod memo;
-mod messages;
 pub mod moderation;
-pub mod people;
 pub mod presence;
 pub mod previews;
-pub mod profile;
 mod progress;
-pub mod provider_people;
 pub mod push;
 mod read_state;
 pub mod restored;
-pub mod rings;
-pub mod row_digests;
 pub mod search;
 pub mod signals;
 pub mod spans;
 pub mod streamed;
-pub mod team;
-pub mod watching;
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -63,14 +43,9 @@ use folkmoot_wire::row::{RowKey, RowKind};
 use folkmoot_wire::{Code, Fault, GroupId, NodeId, ShardId, UserId};
 use tokio::time::Instant;
 
-pub use edge_port::{EdgePort, Sessions};
-pub use entrance::{
-    Entrance, applicant_of, entrance, has_own_invitation, invite_holds, invites_of,
-    is_accepted_by_invitation,
-};
+pub use edge_port::{EdgePort, FaceChange, Sessions};
 pub use folkmoot_storage::{ReadersOf, Sorted};
 pub use media::MediaService;
-pub use messages::all_messages;
 pub use progress::Progress;
 pub use read_state::{Counts, DeletedCounts, HeadCounters, ReadState};
 
@@ -402,7 +377,7 @@ pub trait ClusterPort: Send + Sync + 'static {
         Err(Code::Unavailable.into())
     }
 
-    /// Reads all accounts, and returns the first ones that a name [fits](people::PersonName::fits).
+    /// Reads all accounts, and returns the first ones that a name fits, by `PersonName::fits`.
     /// Without a cluster, this always fails.
     ///
     /// # Errors

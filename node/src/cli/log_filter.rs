@@ -9,8 +9,9 @@ use tracing_subscriber::filter::ParseError;
 /// The crate that was split.
 const NODE: &str = "folkmoot_node";
 /// The crates that were a part of it.
-const SPLIT_OFF: [&str; 5] = [
+const SPLIT_OFF: [&str; 6] = [
     "folkmoot_ports",
+    "folkmoot_actions",
     "folkmoot_edge",
     "folkmoot_cluster",
     "folkmoot_ops",
@@ -19,8 +20,9 @@ const SPLIT_OFF: [&str; 5] = [
 /// The crates that have its other modules, under the same names. Their names begin with that of the
 /// crate, so a directive for the whole crate applies to them.
 const PARTS: [&str; 2] = ["folkmoot_node_core", "folkmoot_node_admin"];
-/// Modules that became crates.
-const MODULES: [(&str, &str); 2] = [
+/// Targets whose modules became a crate.
+const MODULES: [(&str, &str); 3] = [
+    ("folkmoot_ports", "folkmoot_actions"),
     ("folkmoot_node::edge", "folkmoot_edge"),
     ("folkmoot_node::cluster", "folkmoot_cluster"),
 ];
@@ -80,6 +82,7 @@ mod tests {
         tracing::subscriber::with_default(subscriber, || {
             assert!(tracing::enabled!(target: "folkmoot_node_core::boot", Level::DEBUG));
             assert!(tracing::enabled!(target: "folkmoot_ports", Level::DEBUG));
+            assert!(tracing::enabled!(target: "folkmoot_actions::cases", Level::DEBUG));
             assert!(tracing::enabled!(target: "folkmoot_edge::session", Level::DEBUG));
             assert!(tracing::enabled!(target: "folkmoot_cluster::leader", Level::DEBUG));
             assert!(tracing::enabled!(target: "folkmoot_ops", Level::DEBUG));
@@ -118,6 +121,10 @@ mod tests {
 
     #[test]
     fn modules_that_became_crates_are_translated() {
+        assert_eq!(
+            expand("folkmoot_ports=debug"),
+            "folkmoot_actions=debug,folkmoot_ports=debug"
+        );
         assert_eq!(
             expand("folkmoot_node::edge=trace,info"),
             "folkmoot_edge=trace,folkmoot_node::edge=trace,info"

@@ -8,13 +8,14 @@ use crate::repo::{File, Repo};
 const PLACES: &[&str] = &[
     "cluster/src/",
     "cluster/ports/src/",
+    "cluster/actions/src/",
     "services/",
     "node/admin/src/",
     "node/core/src/",
 ];
 
 /// The rule itself.
-const ALLOWED: &[&str] = &["cluster/ports/src/access"];
+const ALLOWED: &[&str] = &["cluster/actions/src/access"];
 
 const MARKS: &[&str] = &["disabled", "disabled_ms", "signed_out_ms"];
 
@@ -39,7 +40,7 @@ pub(super) fn check(repo: &Repo) -> Vec<Finding> {
 }
 
 fn in_file(file: &File) -> Vec<Finding> {
-    let what = "decides by the marks of a person: ask `folkmoot_ports::access::judge`";
+    let what = "decides by the marks of a person: ask `folkmoot_actions::access::judge`";
     without_tests(&file.code)
         .lines()
         .enumerate()
@@ -77,7 +78,7 @@ mod tests {
         ";
         let repo = repo(&[
             ("services/a/src/lib.rs", code),
-            ("cluster/ports/src/access.rs", code),
+            ("cluster/actions/src/access.rs", code),
         ]);
         let path = "services/a/src/lib.rs";
         assert_eq!(lines(&check(&repo)), [(path, 1), (path, 2)]);

@@ -11,9 +11,10 @@ const CORES: &[&str] = &[
     "wire/src/",
     "chat/src/",
     "cluster/replication/src/",
-    "cluster/ports/src/meetings",
     "cluster/ports/src/presence",
-    "cluster/ports/src/signals",
+    "cluster/actions/src/meetings",
+    "cluster/actions/src/presence",
+    "cluster/actions/src/signals",
     "storage/src/keys/slots.rs",
     "gossip/src/membership",
     "gossip/src/seal",
@@ -64,6 +65,7 @@ const ENGINES: &[&str] = &[
 /// Also run by the simulator: time and chance come in through ports.
 const SIMULATED: &[&str] = &[
     "cluster/ports/src/",
+    "cluster/actions/src/",
     "services/edge/src/",
     "cluster/src/",
     "node/core/src/",

@@ -17,6 +17,7 @@ const PLACES: &[&str] = &[
     "client-sdk/keys/src/",
     "client-sdk/rust/src/",
     "cluster/ports/src/",
+    "cluster/actions/src/",
     "services/edge/src/",
     "cluster/src/",
 ];

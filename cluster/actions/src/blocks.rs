@@ -1,0 +1,171 @@
+//! Hides the mentions and replies of a blocked user from the one who blocks. The stored counts have them, and
+//! they also count if a home does not answer in time.
+
+use std::collections::BTreeSet;
+use std::time::Duration;
+
+use bytes::Bytes;
+use folkmoot_ports::{ClusterPort, HeadCounters, ReadState};
+use folkmoot_wire::limits::{MENTIONS_KEPT, PAGE_ROWS};
+use folkmoot_wire::proto::{GetMessages, GroupInbox, ThreadState, row};
+use folkmoot_wire::row::{RowKey, RowKind};
+use folkmoot_wire::{GroupId, UserId};
+use futures_util::future::join_all;
+use tokio::time::timeout;
+
+/// For each of two steps. Both must fit into the time that a `Welcome` has for its list.
+const WAIT: Duration = Duration::from_millis(700);
+/// Most groups of one answer whose mentions are read.
+const GROUPS_READ: usize = 50;
+/// Most threads of one group whose unread replies are read: those with the latest ones.
+const THREADS_READ: usize = 10;
+
+/// Takes the unread mentions and answers of those whom `user` has blocked out of these states.
+pub async fn hide_mentions<H: HeadCounters>(
+    cluster_port: &dyn ClusterPort,
+    user: UserId,
+    mut states: Vec<(GroupId, &mut ReadState<H>)>,
+) {
+    states.retain(|(group, state)| !group.is_direct() && has_alerts(state));
+    states.truncate(GROUPS_READ);
+    if states.is_empty() {
+        return;
+    }
+    let blocked = timeout(WAIT, blocked_users(cluster_port, user.self_group())).await;
+    let Some(blocked) = blocked.ok().filter(|users| !users.is_empty()) else {
+        return;
+    };
+    let mut reads = Vec::new();
+    for (group, state) in states {
+        reads.push(timeout(
+            WAIT,
+            hide_in(cluster_port, user, &blocked, group, state),
+        ));
+    }
+    join_all(reads).await;
+}
+
+async fn blocked_users(cluster_port: &dyn ClusterPort, own: GroupId) -> BTreeSet<UserId> {
+    let (mut users, mut after) = (BTreeSet::new(), Bytes::new());
+    while let Ok((rows, next)) = cluster_port
+        .rows(own, Some(RowKind::Contact), after, PAGE_ROWS)
+        .await
+    {
+        for found in rows {
+            if let Ok(RowKey::Contact(user)) = RowKey::from_slice(&found.key)
+                && matches!(found.value, Some(row::Value::Contact(contact)) if contact.blocked)
+            {
+                users.insert(user);
+            }
+        }
+        if next.is_empty() {
+            break;
+        }
+        after = next;
+    }
+    users
+}
+
+fn counted<H: HeadCounters>(state: &ReadState<H>) -> usize {
+    state.mentions.min(state.unread()) as usize
+}
+
+fn has_alerts<H: HeadCounters>(state: &ReadState<H>) -> bool {
+    let has_others = |inbox: &GroupInbox| {
+        !inbox.unread_edits.is_empty() || inbox.threads.iter().any(|one| one.unread > 0)
+    };
+    counted(state) > 0 || state.inbox.as_deref().is_some_and(has_others)
+}
+
+/// The seqs of the last `counted` mentions, and of the unread ones in threads and edits.
+fn unread_mentions(inbox: &GroupInbox, counted: usize) -> BTreeSet<u64> {
+    let latest = inbox.mentions.iter().rev().take(counted);
+    let threads = inbox.threads.iter();
+    let threads = threads.filter(|one| one.unread > 0 && one.named > one.read);
+    let all = latest.chain(&inbox.unread_edits).copied();
+    let all = all.chain(threads.map(|one| one.named));
+    all.take(MENTIONS_KEPT).collect()
+}
+
+async fn hide_in<H: HeadCounters>(
+    cluster_port: &dyn ClusterPort,
+    user: UserId,
+    blocked: &BTreeSet<UserId>,
+    group: GroupId,
+    state: &mut ReadState<H>,
+) {
+    let (unread, has_threads, mut asked) = (counted(state), state.inbox.is_some(), None);
+    if !has_threads {
+        let read = cluster_port.inboxes(user, &[group]).await.pop().flatten();
+        asked = read.and_then(|read| read.inbox);
+    }
+    let Some(inbox) = state.inbox.as_mut().or(asked.as_mut()) else {
+        return;
+    };
+    let wanted = GetMessages {
+        group: group.to_bytes(),
+        seqs: Vec::from_iter(unread_mentions(inbox, unread)),
+        ..GetMessages::default()
+    };
+    let Ok(found) = cluster_port.stored_messages(group, wanted).await else {
+        return;
+    };
+    let hidden: BTreeSet<u64> = (found.entries.iter())
+        .filter_map(|entry| entry.decode_header().ok())
+        .filter(|header| UserId::from_slice(&header.sender).is_ok_and(|by| blocked.contains(&by)))
+        .map(|header| header.seq)
+        .collect();
+    let latest = inbox.mentions.iter().rev().take(unread);
+    state.mentions = (unread - latest.filter(|seq| hidden.contains(*seq)).count()) as u64;
+    inbox.mentions.retain(|seq| !hidden.contains(seq));
+    inbox.unread_edits.retain(|seq| !hidden.contains(seq));
+    let threads = inbox.threads.iter_mut().filter(|one| one.unread > 0);
+    let mut threads: Vec<&mut ThreadState> = threads.collect();
+    threads.sort_unstable_by_key(|one| std::cmp::Reverse(one.last));
+    let mut reads = Vec::new();
+    for thread in threads {
+        if hidden.contains(&thread.named) {
+            thread.named = 0;
+        }
+        // The list asks for threads; `GetUnread` has no use for them.
+        if has_threads && reads.len() < THREADS_READ {
+            reads.push(hide_replies(cluster_port, user, blocked, group, thread));
+        }
+    }
+    join_all(reads).await;
+}
+
+/// Counts a thread as if the blocked users had not replied.
+async fn hide_replies(
+    cluster_port: &dyn ClusterPort,
+    user: UserId,
+    blocked: &BTreeSet<UserId>,
+    group: GroupId,
+    thread: &mut ThreadState,
+) {
+    let wanted = GetMessages {
+        group: group.to_bytes(),
+        thread: thread.root,
+        limit: thread.unread,
+        ..GetMessages::default()
+    };
+    let Ok(found) = cluster_port.stored_messages(group, wanted).await else {
+        return;
+    };
+    let (hidden, shown): (Vec<_>, Vec<_>) = (found.entries.iter())
+        .filter_map(|entry| entry.decode_header().ok())
+        .filter(|header| header.seq > thread.read && header.seq <= thread.last)
+        .partition(|header| {
+            UserId::from_slice(&header.sender).is_ok_and(|by| blocked.contains(&by))
+        });
+    // The count ends at 100, so a mention by somebody else can be further back.
+    let least = u32::from(thread.named > thread.read);
+    thread.unread = thread.unread.saturating_sub(hidden.len() as u32).max(least);
+    thread.last = shown.last().map_or(thread.last, |header| header.seq);
+    if thread.named == 0 && !hidden.is_empty() {
+        let me = user.to_bytes();
+        let mut newest_first = shown.iter().rev();
+        let named = newest_first.find(|one| one.answers == me || one.mentions.contains(&me));
+        thread.named = named.map_or(0, |header| header.seq);
+    }
+}

@@ -1,0 +1,385 @@
+//! Files reports in the record of this node's region, so that a region that is cut off takes them.
+
+pub mod awaited_files;
+mod items;
+
+use bytes::Bytes;
+use folkmoot_chat::{check_room, needs_evidence};
+use folkmoot_ports::{ClusterPort, MediaService};
+use folkmoot_wire::limits::reports::{
+    EDIT_PAGES, EDITS_BYTES, EVIDENCE_FILES, EVIDENCE_WAIT, REPORT_TEXT_MAX,
+};
+use folkmoot_wire::proto::{
+    CaseId, CaseReport, CaseValue, Evidence, FileReport, GroupValue, Kind, ReportReason,
+    ReportedProfile, RuleReport, SealedEntry, StoredDue, command, outcome, row,
+};
+use folkmoot_wire::row::RowKey;
+use folkmoot_wire::{Code, Fault, GroupId, ObjectId, RegionId, limits, text};
+use prost::Message;
+use tokio::sync::Mutex;
+use tokio::time::{Instant, timeout, timeout_at};
+
+use crate::evidence::{self, is_message, one_message, original_files, own_region, seq_of};
+use crate::profile::content_of;
+
+pub use folkmoot_chat::OPEN_PLACES;
+
+/// A report. The caller has checked that the reporter may see the group.
+#[derive(Debug, Clone)]
+pub struct NewReport {
+    /// For a person: their self group.
+    pub group: GroupId,
+    /// The message, or an edit of it. 0: the group or the person.
+    pub seq: u64,
+    pub report: CaseReport,
+    /// The first entry that the reporter may see.
+    pub visible_from: u64,
+    /// Also copies the neighbours of the message, or the last messages of the group.
+    pub with_context: bool,
+    /// The text as the reporter saw it.
+    pub quote: String,
+    /// Of an encrypted message: what the reporter's device has opened, with the signature.
+    pub proof: Bytes,
+    /// The entry `seq` as a rule has seen it. The group may have lost it since.
+    pub judged: Option<SealedEntry>,
+}
+
+/// The records with the reports of all regions.
+#[must_use]
+pub fn records(port: &dyn ClusterPort) -> Vec<GroupId> {
+    let placement = port.placement();
+    let regions = placement.state().regions.iter();
+    let records = regions.map(|region| GroupId::reports(RegionId(region.id as u16)));
+    records
+        .filter(|record| port.home_of(record).is_some())
+        .collect()
+}
+
+async fn row_of_record(
+    port: &dyn ClusterPort,
+    record: GroupId,
+    key: RowKey,
+) -> Result<Option<row::Value>, Fault> {
+    match port.row_at_home(record, key).await {
+        // The record begins with its first report.
+        Err(fault) if fault.code == Code::NotFound => Ok(None),
+        row => Ok(row?.and_then(|row| row.value)),
+    }
+}
+
+/// The case about the message `seq` of a group in one record.
+///
+/// # Errors
+/// When the record does not answer.
+pub async fn read(
+    port: &dyn ClusterPort,
+    record: GroupId,
+    group: GroupId,
+    seq: u64,
+) -> Result<Option<CaseValue>, Fault> {
+    Ok(
+        match row_of_record(port, record, RowKey::Case(group, seq)).await? {
+            Some(row::Value::Case(case)) => Some(case),
+            _ => None,
+        },
+    )
+}
+
+/// The number of open cases in one record.
+///
+/// # Errors
+/// When the record does not answer.
+pub async fn count_open(port: &dyn ClusterPort, record: GroupId) -> Result<u32, Fault> {
+    Ok(
+        match row_of_record(port, record, RowKey::CaseCount).await? {
+            Some(row::Value::CaseCount(count)) => count.open,
+            _ => 0,
+        },
+    )
+}
+
+/// Files the report of a word list or of the check, which this task has kept.
+///
+/// # Errors
+/// As [`file()`].
+pub async fn report_by_rule(
+    port: &dyn ClusterPort,
+    media: Option<&dyn MediaService>,
+    task: &StoredDue,
+    report: &RuleReport,
+) -> Result<(), Fault> {
+    let about = if task.seq > 0 {
+        &task.group
+    } else {
+        &report.about
+    };
+    let group = GroupId::from_slice(about).map_err(|_| Code::Invalid)?;
+    let new = NewReport {
+        group,
+        seq: task.seq,
+        report: CaseReport {
+            reason: ReportReason::Rule as i32,
+            text: text::cut(&report.text, REPORT_TEXT_MAX).to_owned(),
+            ..CaseReport::default()
+        },
+        visible_from: 1,
+        // Nobody has chosen to show more of a direct chat.
+        with_context: group.is_group(),
+        quote: String::new(),
+        proof: Bytes::new(),
+        judged: task.entry.clone(),
+    };
+    file(port, media, new, &Mutex::new(())).await.map(drop)
+}
+
+/// Files a report, with the evidence if its case lacks it. Reports that share `copying` copy one
+/// after the other, so that a crowd copies a message only once. Returns the seq of the case: for an
+/// edit, that of its message.
+///
+/// # Errors
+/// `target_not_found` for a message that the reporter cannot see, `invalid` for their own, `busy` if
+/// the queue is full; or when the group or the record does not answer.
+pub async fn file(
+    port: &dyn ClusterPort,
+    media: Option<&dyn MediaService>,
+    new: NewReport,
+    copying: &Mutex<()>,
+) -> Result<u64, Fault> {
+    let record = GroupId::reports(own_region(port)?);
+    let mut filing = Filing {
+        port,
+        record,
+        op: FileReport::default(),
+        evidence: Evidence::default(),
+        new,
+    };
+    filing.read_subject().await?;
+    let mut turn = None;
+    if filing.lacks_evidence().await? {
+        // After this time, a second copy is better than a report that waits behind slow ones.
+        let waited = timeout_at(Instant::now() + EVIDENCE_WAIT, copying.lock()).await;
+        if filing.lacks_evidence().await? {
+            turn = waited.ok();
+            filing.complete_evidence().await;
+        }
+    }
+    let outcome = port
+        .propose(record, command::Op::FileReport(filing.op))
+        .await?;
+    drop(turn);
+    // The record awaits the files from here on, so their store can take its time.
+    if let (Some(media), Some(outcome::Result::Committed(_))) = (media, &outcome.result) {
+        let NewReport { group, seq, .. } = filing.new;
+        let files = original_files(&filing.evidence);
+        let copies = awaited_files::copy(port, media, record, (group, seq), files);
+        let _ = timeout(EVIDENCE_WAIT, copies).await;
+    }
+    Ok(filing.new.seq)
+}
+
+struct Filing<'a> {
+    port: &'a dyn ClusterPort,
+    record: GroupId,
+    new: NewReport,
+    op: FileReport,
+    evidence: Evidence,
+}
+
+impl Filing<'_> {
+    async fn row(&self, key: RowKey) -> Result<Option<row::Value>, Fault> {
+        let row = self.port.row(self.new.group, key).await?;
+        Ok(row.and_then(|row| row.value))
+    }
+
+    async fn read_subject(&mut self) -> Result<(), Fault> {
+        let group = self.new.group;
+        let value = match self.row(RowKey::Group).await? {
+            Some(row::Value::Group(value)) => value,
+            _ if self.new.judged.is_some() => GroupValue::default(),
+            _ => return Err(Code::NotFound.into()),
+        };
+        if group.is_group() {
+            self.op.name.clone_from(&value.name);
+        }
+        match (self.new.seq, group.self_user()) {
+            (0, Some(user)) => {
+                self.op.author = user.to_bytes();
+                self.read_person().await?;
+            }
+            (0, None) => self.read_group(value).await?,
+            _ => self.read_message().await?,
+        }
+        if !self.op.author.is_empty() && self.op.author == self.new.report.reporter {
+            let detail = "you cannot report yourself, or what is your own";
+            return Err(Fault::new(Code::Invalid, detail));
+        }
+        self.evidence.group = group.to_bytes();
+        self.op.report = Some(self.new.report.clone());
+        self.op.id = Some(CaseId {
+            group: group.to_bytes(),
+            seq: self.new.seq,
+        });
+        Ok(())
+    }
+
+    async fn read_person(&mut self) -> Result<(), Fault> {
+        if let Some(row::Value::Person(person)) = self.row(RowKey::Person).await? {
+            self.op.author_name.clone_from(&person.name);
+            self.evidence.profile = Some(ReportedProfile {
+                name: person.name,
+                text: person.status,
+                picture: person.picture,
+            });
+        }
+        Ok(())
+    }
+
+    /// Names the author by their nick in the group, if they have one.
+    async fn read_nick(&mut self, author: &[u8]) -> Result<(), Fault> {
+        if let Ok(author) = folkmoot_wire::UserId::from_slice(author)
+            && let Some(row::Value::Member(member)) = self.row(RowKey::Member(author)).await?
+        {
+            self.op.author_name = member.self_.unwrap_or_default().nick;
+        }
+        Ok(())
+    }
+
+    async fn read_group(&mut self, value: GroupValue) -> Result<(), Fault> {
+        self.read_nick(&value.owner).await?;
+        let mut texts = String::new();
+        if self.new.with_context
+            && let Some(row::Value::Profile(document)) = self.row(RowKey::Profile).await?
+            && let Some(profile) = content_of(&document)
+        {
+            texts = format!("{}\n\n{}", profile.topic, profile.announcement);
+        }
+        self.op.author = value.owner;
+        self.evidence.profile = Some(ReportedProfile {
+            name: value.name,
+            text: text::cut(texts.trim(), limits::reports::QUOTE_MAX).to_owned(),
+            picture: value.picture,
+        });
+        Ok(())
+    }
+
+    async fn read_message(&mut self) -> Result<(), Fault> {
+        let (port, group, visible_from) = (self.port, self.new.group, self.new.visible_from);
+        let read = |seq| port.messages(group, one_message(group, seq), visible_from);
+        let mut found = read(self.new.seq).await?;
+        let judged = self.new.judged.clone();
+        let named = judged.as_ref().or(found.entries.first());
+        if let Some(edited) = named.and_then(SealedEntry::edited_message) {
+            self.new.seq = edited;
+            found = read(edited).await?;
+        }
+        let mut versions = Vec::from_iter(found.entries.pop().filter(is_message));
+        if versions.iter().any(|message| !message.is_erased()) {
+            let edit = found.changes.pop();
+            versions.extend(edit.filter(|change| change.kind() == Kind::Edit));
+        }
+        if let Some(judged) = judged {
+            self.op.judged = seq_of(&judged);
+            versions.retain(|version| seq_of(version) != seq_of(&judged));
+            versions.push(judged);
+            versions.sort_by_key(seq_of);
+        }
+        let (Some(first), Some(shown)) = (versions.first(), versions.last()) else {
+            return Err(Code::TargetNotFound.into());
+        };
+        let header = first.decode_header().map_err(|_| Code::TargetNotFound)?;
+        if shown.is_erased() || shown.decode_header().is_ok_and(|header| header.cipher != 0) {
+            self.evidence.quote.clone_from(&self.new.quote);
+            if group.is_encrypted() {
+                self.evidence.proof.clone_from(&self.new.proof);
+            }
+        }
+        self.op.author = Bytes::copy_from_slice(header.author());
+        self.op.author_name = header.nick;
+        self.op.edit = shown.edited_message().map_or(0, |_| seq_of(shown));
+        self.evidence.versions = versions;
+        self.read_nick(&header.webhook_by).await
+    }
+
+    /// Also refuses a report for a full queue, before it copies anything.
+    async fn lacks_evidence(&self) -> Result<bool, Fault> {
+        let case = read(self.port, self.record, self.new.group, self.new.seq).await?;
+        let case = case.unwrap_or_default();
+        let lacks = needs_evidence(&case, &self.op, self.port.wall_ms());
+        if lacks && !case.open {
+            check_room(count_open(self.port, self.record).await?, &self.new.report)?;
+        }
+        Ok(lacks)
+    }
+
+    /// Adds what can be had in time.
+    async fn complete_evidence(&mut self) {
+        let deadline = Instant::now() + EVIDENCE_WAIT;
+        let needed = self.evidence.versions.clone();
+        if let Ok(Ok(edits)) = timeout_at(deadline - EVIDENCE_WAIT / 2, self.earlier_edits()).await
+        {
+            self.evidence.versions.extend(edits);
+            self.evidence.versions.sort_by_key(seq_of);
+            self.evidence
+                .versions
+                .dedup_by_key(|version| seq_of(version));
+        }
+        while original_files(&self.evidence).len() > EVIDENCE_FILES {
+            let versions = &mut self.evidence.versions;
+            let optional = versions
+                .iter()
+                .position(|version| !needed.contains(version));
+            // Of a message, a judged edit and a later one, the message goes.
+            versions.remove(optional.unwrap_or(0));
+        }
+        let items = items::shown_by(self.port, self.new.group, &self.evidence);
+        if let Ok(Ok(items)) = timeout_at(deadline, items).await {
+            self.evidence.items = items;
+        }
+        let context = timeout_at(deadline, self.context()).await;
+        self.evidence.context = context.ok().and_then(Result::ok).unwrap_or_default();
+        let files = original_files(&self.evidence);
+        self.op.files = files.iter().map(ObjectId::to_bytes).collect();
+        let texts = self
+            .evidence
+            .versions
+            .iter()
+            .filter(|version| !version.is_erased());
+        self.op.texts = texts.map(seq_of).collect();
+        self.op.evidence = self.evidence.encode_to_vec().into();
+    }
+
+    async fn context(&self) -> Result<Vec<SealedEntry>, Fault> {
+        let new = &self.new;
+        let message = self.evidence.versions.first();
+        let header = message.and_then(|message| message.decode_header().ok());
+        let answered = header.map_or([0; 2], |header| [header.thread, header.reply_to]);
+        // Nobody could read the neighbours of an encrypted message.
+        match new.with_context && !new.group.is_encrypted() {
+            true => {
+                evidence::context(self.port, new.group, new.seq, answered, new.visible_from).await
+            }
+            false => Ok(Vec::new()),
+        }
+    }
+
+    /// The edits before the latest one: an author may have edited an insult in, and out again.
+    async fn earlier_edits(&self) -> Result<Vec<SealedEntry>, Fault> {
+        let (group, seq, latest) = (self.new.group, self.new.seq, self.op.edit);
+        let (mut kept, mut after, mut room) = (Vec::new(), seq, EDITS_BYTES);
+        for _ in 0..EDIT_PAGES {
+            if after + 1 >= latest {
+                break;
+            }
+            let (edits, end) =
+                evidence::page_of_edits(self.port, group, seq, after, latest).await?;
+            after = end;
+            for edit in edits {
+                if let Some(rest) = room.checked_sub(edit.encoded_len()) {
+                    room = rest;
+                    kept.push(edit);
+                }
+            }
+        }
+        Ok(kept)
+    }
+}

@@ -1,0 +1,86 @@
+//! Finds what a reported message shows without containing it: a note, a sticker, emoji.
+
+use folkmoot_crdt::note::Note;
+use folkmoot_ports::ClusterPort;
+use folkmoot_wire::limits::reports::EVIDENCE_FILES;
+use folkmoot_wire::made::Made;
+use folkmoot_wire::proto::{Content, Evidence, ReportedItem, Sticker, row};
+use folkmoot_wire::row::RowKey;
+use folkmoot_wire::{Fault, GroupId, stickers};
+use prost::Message;
+use serde_json::Value;
+
+use crate::evidence::original_files;
+
+/// `Content.kind` of the message that announces a note.
+const NOTE_KIND: &str = "folkmoot.note";
+
+/// The items of the versions in `evidence`, with as many pictures as it still has room for.
+pub(super) async fn shown_by(
+    port: &dyn ClusterPort,
+    group: GroupId,
+    evidence: &Evidence,
+) -> Result<Vec<ReportedItem>, Fault> {
+    if evidence.versions.is_empty() || group.is_encrypted() {
+        return Ok(Vec::new());
+    }
+    let versions = evidence.versions.iter();
+    let contents: Vec<Content> = versions
+        .filter_map(|version| Content::decode(version.body.clone()).ok())
+        .collect();
+    let mut pictures = stickers::of_row(port.row(group, RowKey::Stickers).await?).stickers;
+    pictures.retain(|sticker| contents.iter().any(|content| shows(content, sticker)));
+    pictures.truncate(EVIDENCE_FILES.saturating_sub(original_files(evidence).len()));
+    let mut items = Vec::new();
+    for made in Made::ALL {
+        match made {
+            // The case has these as entries, and as the profile of a reported group.
+            Made::Message | Made::WebhookPost | Made::GroupProfile => {}
+            // Nobody else sees it before it is a message.
+            Made::Scheduled => {}
+            Made::Note => {
+                if let Some(id) = contents.iter().find_map(note_id) {
+                    items.extend(note(port, group, id).await?);
+                }
+            }
+            Made::Sticker | Made::Emoji => {
+                let of_kind = pictures.extract_if(.., |one| Made::of_sticker(one) == *made);
+                items.extend(of_kind.map(|sticker| ReportedItem {
+                    sticker: Some(sticker),
+                    ..ReportedItem::default()
+                }));
+            }
+        }
+    }
+    Ok(items)
+}
+
+fn shows(content: &Content, sticker: &Sticker) -> bool {
+    (sticker.emoji && content.text.contains(&format!(":{}:", sticker.name)))
+        || (content.attachments.iter()).any(|file| file.object == sticker.object)
+}
+
+fn note_id(content: &Content) -> Option<u64> {
+    if content.kind != NOTE_KIND {
+        return None;
+    }
+    let data: Value = serde_json::from_str(&content.data).ok()?;
+    u64::from_str_radix(data["note"].as_str()?, 16).ok()
+}
+
+/// The present text, which all members see.
+async fn note(
+    port: &dyn ClusterPort,
+    group: GroupId,
+    id: u64,
+) -> Result<Option<ReportedItem>, Fault> {
+    let row = port.row(group, RowKey::Note(id)).await?;
+    Ok(match row.and_then(|row| row.value) {
+        Some(row::Value::Note(value)) if !value.deleted => Some(ReportedItem {
+            sticker: None,
+            note: id,
+            text: Note::load(&value.changes).map_or(value.preview, |note| note.text()),
+        }),
+        _ => None,
+    })
+}

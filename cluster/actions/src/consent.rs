@@ -1,0 +1,71 @@
+//! What a user allows another one: to write to them, to add them to groups, and to ring them.
+
+use folkmoot_ports::ClusterPort;
+use folkmoot_wire::proto::{ContactHalf, ContactValue, row};
+use folkmoot_wire::row::RowKey;
+use folkmoot_wire::{Code, Fault, GroupId, UserId};
+
+/// What a user allows another one.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Consent {
+    /// The other one is blocked, or no friend of a user who accepts only friends.
+    Refused,
+    /// The other one may write to the user, and add it to groups within the daily limits.
+    Stranger,
+    /// The other one may do both without limits.
+    Friend,
+}
+
+/// Whether both users want to be friends.
+#[must_use]
+pub fn is_friend(value: &ContactValue) -> bool {
+    let wants = |half: Option<&ContactHalf>| half.is_some_and(|half| half.wants);
+    wants(value.mine.as_ref()) && wants(value.theirs.as_ref())
+}
+
+/// What the self group `own` says about another user.
+///
+/// # Errors
+/// When no copy of it can be reached.
+pub async fn contact_in(
+    cluster_port: &dyn ClusterPort,
+    own: GroupId,
+    user: UserId,
+) -> Result<Option<ContactValue>, Fault> {
+    match cluster_port.row(own, RowKey::Contact(user)).await {
+        // The self group is created a moment after its user.
+        Err(fault) if fault.code == Code::NotFound => Ok(None),
+        row => Ok(match row?.and_then(|row| row.value) {
+            Some(row::Value::Contact(contact)) => Some(contact),
+            _ => None,
+        }),
+    }
+}
+
+/// What `user` allows `from`.
+///
+/// # Errors
+/// When no copy of the user's settings can be reached.
+pub async fn consent_of(
+    cluster_port: &dyn ClusterPort,
+    user: UserId,
+    from: UserId,
+) -> Result<Consent, Fault> {
+    let own = user.self_group();
+    let (contact, person) = tokio::join!(
+        contact_in(cluster_port, own, from),
+        cluster_port.row(own, RowKey::Person),
+    );
+    let contact = contact?.unwrap_or_default();
+    let person = match person {
+        Err(fault) if fault.code != Code::NotFound => return Err(fault),
+        person => person.ok().flatten().and_then(|row| row.value),
+    };
+    let friends_only = matches!(person, Some(row::Value::Person(one)) if one.friends_only);
+    Ok(match is_friend(&contact) {
+        _ if contact.blocked => Consent::Refused,
+        true => Consent::Friend,
+        false if friends_only => Consent::Refused,
+        false => Consent::Stranger,
+    })
+}

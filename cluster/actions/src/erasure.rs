@@ -1,0 +1,144 @@
+//! Begins the sweep or the erasure of a person, for the console, both APIs and the app. The leader of
+//! the person's self group does the rest.
+
+use std::time::Duration;
+
+use folkmoot_ports::ClusterPort;
+use folkmoot_replication::meta::{check_mark, role_record, supports};
+use folkmoot_wire::proto::command::Op;
+use folkmoot_wire::proto::{BeginSweep, EraseUser, MarkPerson, SweepValue, SweepWait, row};
+use folkmoot_wire::row::RowKey;
+use folkmoot_wire::{Code, Fault, UserId, version};
+use tokio::time::timeout;
+
+use crate::access::{self, By, Change, person_of};
+
+/// How long a cached id waits for the home of its user.
+const CACHE_CHECK: Duration = Duration::from_millis(500);
+
+/// Begins to recall what a person has sent since this time, in milliseconds since 1970. It does not
+/// disable them.
+///
+/// # Errors
+/// `not_found` for an unknown user; when their home has not confirmed it.
+pub async fn begin_sweep(port: &dyn ClusterPort, user: UserId, since_ms: u64) -> Result<(), Fault> {
+    let begin = Op::BeginSweep(BeginSweep { since_ms });
+    port.propose(user.self_group(), begin).await.map(drop)
+}
+
+/// Disables a person for ever, and begins their erasure. A repetition changes nothing.
+///
+/// # Errors
+/// `invalid` for the last owner; `forbidden` if an application names a person with a role; otherwise as
+/// [`begin_sweep`].
+pub async fn erase(
+    port: &dyn ClusterPort,
+    user: UserId,
+    by: By,
+    all_groups: bool,
+) -> Result<(), Fault> {
+    if role_record(port.placement().state(), &user.to_bytes()).is_some() {
+        disable_role(port, user, by).await?;
+    }
+    let erase = Op::EraseUser(EraseUser { all_groups });
+    match port.propose(user.self_group(), erase).await {
+        Err(fault) if fault.code.temporary() => {
+            let detail = format!(
+                "the home region of this person has not confirmed the erasure ({fault}): try again"
+            );
+            Err(Fault { detail, ..fault })
+        }
+        outcome => outcome.map(drop),
+    }
+}
+
+/// Only the meta shard can keep two last owners from going at the same time.
+async fn disable_role(port: &dyn ClusterPort, user: UserId, by: By) -> Result<(), Fault> {
+    let by = match by {
+        By::Application => {
+            let detail = "this person has a role: only an owner may erase them";
+            return Err(Fault::new(Code::Forbidden, detail));
+        }
+        By::Machine => By::Admin(None),
+        By::Admin(_) => by,
+    };
+    // These checks come first, because a person who is only disabled cannot try again.
+    check_not_last_owner(port, user)?;
+    if !supports(port.placement().state(), version::APPLY_MODERATION) {
+        let detail = "not all nodes support erasure yet: try again after the upgrade";
+        return Err(Fault::new(Code::UnknownRequest, detail));
+    }
+    port.confirmed_head(user.self_group()).await?;
+    access::change(port, user, Change::Disable, by).await
+}
+
+/// Checks that the cluster does not need this person.
+///
+/// # Errors
+/// `invalid` for its last owner.
+pub fn check_not_last_owner(port: &dyn ClusterPort, user: UserId) -> Result<(), Fault> {
+    let mark = MarkPerson {
+        user: user.to_bytes(),
+        disabled: Some(true),
+        keeps_owner: true,
+        ..MarkPerson::default()
+    };
+    check_mark(port.placement().state(), &mark)
+}
+
+/// The latest sweep of a person.
+///
+/// # Errors
+/// When their home does not answer.
+pub async fn progress(port: &dyn ClusterPort, user: UserId) -> Result<Option<SweepValue>, Fault> {
+    let row = port.row_at_home(user.self_group(), RowKey::Sweep).await?;
+    Ok(match row.and_then(|row| row.value) {
+        Some(row::Value::Sweep(sweep)) => Some(sweep),
+        _ => None,
+    })
+}
+
+/// The erasure that [`erase`] has just confirmed. It never fails, because the caller needs the id in
+/// its answer: the name by which it has found the person may be gone.
+pub async fn just_begun(port: &dyn ClusterPort, user: UserId) -> SweepValue {
+    match progress(port, user).await {
+        Ok(Some(sweep)) if sweep.erases => sweep,
+        _ => SweepValue {
+            erases: true,
+            begun_ms: port.wall_ms(),
+            ..SweepValue::default()
+        },
+    }
+}
+
+/// The state of a sweep, as both APIs name it.
+#[must_use]
+pub fn state_name(sweep: &SweepValue) -> &'static str {
+    match &sweep.progress {
+        _ if sweep.ended_ms > 0 => "done",
+        Some(progress) if progress.waits_for() != SweepWait::Nothing => "waiting",
+        _ => "running",
+    }
+}
+
+/// Whether the erasure of a person has begun.
+///
+/// # Errors
+/// When neither their home nor a copy answers.
+pub async fn is_erased(port: &dyn ClusterPort, user: UserId) -> Result<bool, Fault> {
+    Ok(person_of(port.row(user.self_group(), RowKey::Person).await?).erased_ms > 0)
+}
+
+/// Whether a cache must drop the id of this user. Without an answer it keeps the id, because caches
+/// serve outages, and an id gives no access.
+pub async fn is_outdated(port: &dyn ClusterPort, cached: UserId) -> bool {
+    check_cached(port, cached).await == Some(true)
+}
+
+/// Whether a cached user is erased. `None`: no answer has come in time.
+pub async fn check_cached(port: &dyn ClusterPort, cached: UserId) -> Option<bool> {
+    timeout(CACHE_CHECK, is_erased(port, cached))
+        .await
+        .ok()?
+        .ok()
+}

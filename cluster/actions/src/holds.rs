@@ -1,0 +1,253 @@
+//! Reads what a hold covers: its groups, and the copies of recalled messages.
+
+use std::collections::btree_map::Entry;
+use std::collections::{BTreeMap, BTreeSet};
+
+use bytes::Bytes;
+use folkmoot_ports::{ClusterPort, LogRange};
+use folkmoot_replication::placement::Placement;
+use folkmoot_wire::limits::retention::DROPPED_COPIES;
+use folkmoot_wire::proto::{
+    EntryHeader, Evidence, Head, Kind, Retention, RetentionHold, SealedEntry, row,
+};
+use folkmoot_wire::row::{RowKey, RowKind};
+use folkmoot_wire::{Code, Fault, GroupId, UserId, limits};
+
+use crate::evidence::evidence_of;
+
+/// The groups of a person, by their own list.
+#[derive(Debug, Default)]
+pub struct GroupsOfPerson {
+    pub current: BTreeSet<GroupId>,
+    /// The person may have joined some of them again.
+    pub left: BTreeSet<GroupId>,
+}
+
+/// Reads the list of a person's groups.
+///
+/// # Errors
+/// When the home of the person does not answer.
+pub async fn groups_of_person(
+    cluster_port: &dyn ClusterPort,
+    user: UserId,
+) -> Result<GroupsOfPerson, Fault> {
+    let (own, mut groups) = (user.self_group(), GroupsOfPerson::default());
+    // Without the home, an old copy would answer.
+    if cluster_port.confirmed_head(own).await?.is_none() {
+        return Ok(groups);
+    }
+    for kind in [RowKind::Listed, RowKind::Departure] {
+        let mut after = Some(Bytes::new());
+        while let Some(from) = after {
+            let (rows, next) = cluster_port
+                .rows(own, Some(kind), from, limits::PAGE_ROWS)
+                .await?;
+            for row in rows {
+                if let Ok(RowKey::Listed(group) | RowKey::Departure(group)) =
+                    RowKey::from_slice(&row.key)
+                {
+                    match row.value {
+                        Some(row::Value::Listed(value)) if value.listed => {
+                            groups.current.insert(group)
+                        }
+                        _ => groups.left.insert(group),
+                    };
+                }
+            }
+            after = Some(next).filter(|next| !next.is_empty());
+        }
+    }
+    Ok(groups)
+}
+
+/// The groups that the people of a hold have left, for [`RetentionHold::left_groups`].
+///
+/// # Errors
+/// As [`groups_of_person`].
+pub async fn left_groups(
+    cluster_port: &dyn ClusterPort,
+    hold: &RetentionHold,
+) -> Result<Vec<Bytes>, Fault> {
+    let mut left = BTreeSet::new();
+    for user in Vec::from_iter(hold.people()) {
+        left.extend(groups_of_person(cluster_port, user).await?.left);
+    }
+    Ok(left.into_iter().map(|group| group.to_bytes()).collect())
+}
+
+/// The groups that a hold names, and those of its people. None for a hold of all groups.
+///
+/// # Errors
+/// As [`groups_of_person`].
+pub async fn groups_of_hold(
+    cluster_port: &dyn ClusterPort,
+    hold: &RetentionHold,
+) -> Result<BTreeSet<GroupId>, Fault> {
+    let mut groups = BTreeSet::new();
+    for id in hold.groups.iter().chain(&hold.left_groups) {
+        groups.extend(GroupId::from_slice(id));
+    }
+    for user in Vec::from_iter(hold.people()) {
+        let GroupsOfPerson { current, left } = groups_of_person(cluster_port, user).await?;
+        groups.extend(current.into_iter().chain(left).chain([user.self_group()]));
+    }
+    Ok(groups)
+}
+
+/// The records of held copies of all regions.
+#[must_use]
+pub fn records(placement: &Placement) -> BTreeSet<GroupId> {
+    let regions = placement.shards().map(|shard| shard.region);
+    regions.map(GroupId::held_copies).collect()
+}
+
+/// One version of a recalled message: the message itself, or an edit.
+#[derive(Debug, Clone)]
+pub struct HeldCopy {
+    /// Its entry in the record.
+    pub record_seq: u64,
+    /// The group of the original.
+    pub group: GroupId,
+    /// The header of the original.
+    pub header: EntryHeader,
+    pub original: SealedEntry,
+    /// Names the copies of the files.
+    pub evidence: Evidence,
+}
+
+impl HeldCopy {
+    fn of(record_seq: u64, entry: &SealedEntry) -> Option<Self> {
+        let mut evidence = evidence_of(entry)?;
+        let original = evidence.versions.pop()?;
+        Some(Self {
+            record_seq,
+            group: GroupId::from_slice(&evidence.group).ok()?,
+            header: original.decode_header().ok()?,
+            original,
+            evidence,
+        })
+    }
+}
+
+/// Reads a page of the entries `after + 1..=last` of a record. Returns its copies, and the seq at
+/// which it ends. A message can have several copies.
+///
+/// # Errors
+/// When no node that has the entries answers, or a copy is damaged.
+pub async fn copies(
+    cluster_port: &dyn ClusterPort,
+    record: GroupId,
+    after: u64,
+    last: u64,
+) -> Result<(Vec<HeldCopy>, u64), Fault> {
+    let range = LogRange {
+        after,
+        before: last + 1,
+        limit: DROPPED_COPIES,
+        max_bytes: limits::PAGE_BYTES,
+        backward: false,
+        reader: None,
+    };
+    let page = cluster_port.stored_log(record, range).await?;
+    let floor = page.slice.head.as_ref().map_or(0, Head::floor_seq);
+    let (mut found, mut end) = (Vec::new(), after.max(floor));
+    let unreadable = |seq| {
+        Fault::new(
+            Code::Unavailable,
+            format!("cannot read entry {seq} of {record}"),
+        )
+    };
+    for entry in page.entries() {
+        end += 1;
+        if !entry.decode_header().is_ok_and(|header| header.seq == end) {
+            return Err(unreadable(end));
+        }
+        if entry.kind() == Kind::Notice && !entry.is_erased() {
+            found.push(HeldCopy::of(end, entry).ok_or_else(|| unreadable(end))?);
+        }
+    }
+    match end > after {
+        true => Ok((found, end)),
+        false => Err(unreadable(after + 1)),
+    }
+}
+
+/// Decides which copies the holds cover.
+#[derive(Debug, Default)]
+pub struct Coverage {
+    pub retention: Retention,
+    /// The groups in the lists of the held people, as last read.
+    listed: BTreeSet<GroupId>,
+}
+
+impl Coverage {
+    /// For the holds in these settings.
+    #[must_use]
+    pub fn new(retention: Retention) -> Self {
+        Self {
+            retention,
+            listed: BTreeSet::new(),
+        }
+    }
+
+    /// Those of the copies that no hold covers.
+    ///
+    /// # Errors
+    /// When the home of a group or of a held person does not answer.
+    pub async fn uncovered(
+        &mut self,
+        port: &dyn ClusterPort,
+        copies: Vec<HeldCopy>,
+    ) -> Result<Vec<HeldCopy>, Fault> {
+        let (mut uncovered, mut groups) = (Vec::new(), BTreeMap::new());
+        for copy in copies {
+            let holds = &self.retention.holds;
+            if holds
+                .iter()
+                .any(|hold| hold.names(&copy.group) || hold.users.contains(&copy.header.sender))
+            {
+                continue;
+            }
+            let is_held = match groups.entry(copy.group) {
+                Entry::Occupied(known) => *known.get(),
+                Entry::Vacant(new) => *new.insert(self.has_held_person(port, copy.group).await?),
+            };
+            if !is_held {
+                uncovered.push(copy);
+            }
+        }
+        Ok(uncovered)
+    }
+
+    async fn has_held_person(
+        &mut self,
+        port: &dyn ClusterPort,
+        group: GroupId,
+    ) -> Result<bool, Fault> {
+        let people: BTreeSet<_> = self.retention.held_people().collect();
+        if people.is_empty() {
+            return Ok(false);
+        }
+        if self.listed.contains(&group) {
+            return Ok(true);
+        }
+        // The list of a person and the rows of a group can each be late, so both must say no.
+        for hold in &self.retention.holds {
+            self.listed.extend(groups_of_hold(port, hold).await?);
+        }
+        if self.listed.contains(&group) {
+            return Ok(true);
+        }
+        port.confirmed_head(group).await?;
+        for user in people {
+            if port
+                .row_at_home(group, RowKey::Member(user))
+                .await?
+                .is_some()
+            {
+                return Ok(true);
+            }
+        }
+        Ok(false)
+    }
+}

@@ -1,0 +1,194 @@
+//! Reads the keys of encrypted conversations and of users. The caller checks who may see them.
+//!
+//! A client acts on what is missing: it gives a message up, or makes new keys. So only the home says
+//! that something is missing.
+
+use std::collections::BTreeMap;
+
+use bytes::Bytes;
+use folkmoot_ports::ClusterPort;
+use folkmoot_wire::limits::BUSY_RETRY_MS;
+use folkmoot_wire::limits::keys::COPIES_PAGE;
+use folkmoot_wire::proto::row::Value;
+use folkmoot_wire::proto::{DevicesValue, GroupKeys, GroupKeysValue, KeyCopies, OwnKeys};
+use folkmoot_wire::row::{RowKey, RowKind};
+use folkmoot_wire::{Code, Fault, GroupId, UserId};
+use futures_util::future::{try_join, try_join_all};
+
+/// How often two rows that change together are read until they match.
+const ATTEMPTS: usize = 3;
+
+async fn at_home(
+    port: &dyn ClusterPort,
+    group: GroupId,
+    key: RowKey,
+) -> Result<Option<Value>, Fault> {
+    Ok((port.row_at_home(group, key).await?).and_then(|row| row.value))
+}
+
+fn changing() -> Fault {
+    Fault::new(Code::Busy, "the keys are changing: try again").retry_after(BUSY_RETRY_MS)
+}
+
+/// The first member of a group brings this row, so only a voter that is behind lacks it. An empty
+/// value would tell a member that nobody has let them in.
+async fn keys_value(port: &dyn ClusterPort, group: GroupId) -> Result<GroupKeysValue, Fault> {
+    match at_home(port, group, RowKey::GroupKeys).await? {
+        Some(Value::GroupKeys(value)) => Ok(value),
+        _ => {
+            let behind = Fault::new(Code::Unavailable, "the voter that answered is behind");
+            Err(behind.retry_after(BUSY_RETRY_MS))
+        }
+    }
+}
+
+/// Who has the keys of a group, and on request the tree of the same key.
+///
+/// # Errors
+/// When the home does not answer; `busy` while rekeys follow each other too fast.
+pub async fn group_keys(
+    port: &dyn ClusterPort,
+    group: GroupId,
+    with_tree: bool,
+) -> Result<GroupKeys, Fault> {
+    for _ in 0..ATTEMPTS {
+        let tree = async {
+            match with_tree {
+                true => at_home(port, group, RowKey::KeyTree).await,
+                false => Ok(None),
+            }
+        };
+        let (value, tree) = try_join(keys_value(port, group), tree).await?;
+        let tree = match tree {
+            Some(Value::KeyTree(tree)) if tree.number == value.number => Some(tree),
+            None if !with_tree || value.number == 0 => None,
+            _ => continue,
+        };
+        return Ok(GroupKeys {
+            group: group.to_bytes(),
+            value: Some(value),
+            tree,
+        });
+    }
+    Err(changing())
+}
+
+/// A page of the copies that a user has of the keys `from` to `to`. It needs no home if the local
+/// copy of the group has all these keys.
+///
+/// # Errors
+/// When no node that can tell answers.
+pub async fn key_copies(
+    port: &dyn ClusterPort,
+    group: GroupId,
+    user: UserId,
+    from: u64,
+    mut to: u64,
+) -> Result<KeyCopies, Fault> {
+    let from = from.max(1);
+    let last = to.min(from.saturating_add(u64::from(COPIES_PAGE) - 1));
+    let after = RowKey::KeyCopies(from - 1).to_bytes();
+    let limit = last.saturating_sub(from) as u32 + 1;
+    let (rows, _) = (port.rows(group, Some(RowKind::KeyCopies), after, limit)).await?;
+    let mut found = BTreeMap::new();
+    for row in rows {
+        if let Ok(RowKey::KeyCopies(number)) = RowKey::from_slice(&row.key)
+            && number <= last
+        {
+            found.insert(number, row.value);
+        }
+    }
+    let mut missing: Vec<u64> = (from..=last).collect();
+    missing.retain(|number| !found.contains_key(number));
+    if !missing.is_empty() {
+        let mut newest = keys_value(port, group).await?.number;
+        if newest < from {
+            // Without a leader, a voter answers that may lack the latest rekey.
+            port.confirmed_head(group).await?;
+            newest = keys_value(port, group).await?.number;
+        }
+        to = to.min(newest);
+        missing.retain(|number| *number <= to);
+        let mut reads = Vec::with_capacity(missing.len());
+        for number in &missing {
+            reads.push(at_home(port, group, RowKey::KeyCopies(*number)));
+        }
+        let values = try_join_all(reads).await?;
+        found.extend(missing.into_iter().zip(values));
+    }
+    let own = found.into_iter().filter_map(|(number, value)| match value {
+        Some(Value::KeyCopies(copies)) => copies.copy_for(number, &user),
+        _ => None,
+    });
+    Ok(KeyCopies {
+        group: group.to_bytes(),
+        copies: own.collect(),
+        next: if last < to { last + 1 } else { 0 },
+    })
+}
+
+/// The devices of a user, with their sessions. `None`: the user has no keys.
+///
+/// # Errors
+/// When the home of the user does not answer.
+pub async fn devices(port: &dyn ClusterPort, user: UserId) -> Result<Option<DevicesValue>, Fault> {
+    Ok(
+        match at_home(port, user.self_group(), RowKey::Devices).await? {
+            Some(Value::Devices(value)) => Some(value),
+            _ => None,
+        },
+    )
+}
+
+/// The devices of a user, and the own keys that were written with them.
+///
+/// # Errors
+/// As [`group_keys`].
+pub async fn own_keys(port: &dyn ClusterPort, user: UserId) -> Result<OwnKeys, Fault> {
+    for _ in 0..ATTEMPTS {
+        let own = at_home(port, user.self_group(), RowKey::OwnKeys);
+        match try_join(devices(port, user), own).await? {
+            (None, None) => return Ok(OwnKeys::default()),
+            (Some(devices), Some(Value::OwnKeys(own))) if own.change == devices.change => {
+                return Ok(OwnKeys {
+                    devices: Some(devices),
+                    own_keys: own.own_keys,
+                });
+            }
+            _ => {}
+        }
+    }
+    Err(changing())
+}
+
+/// Whether the home of a user has this group in the user's list.
+///
+/// # Errors
+/// When that home does not answer.
+pub async fn is_listed(
+    port: &dyn ClusterPort,
+    user: UserId,
+    group: GroupId,
+) -> Result<bool, Fault> {
+    match at_home(port, user.self_group(), RowKey::Listed(group)).await {
+        Ok(value) => Ok(matches!(value, Some(Value::Listed(value)) if value.listed)),
+        // The self group is created a moment after its user.
+        Err(fault) if fault.code == Code::NotFound => Ok(false),
+        Err(fault) => Err(fault),
+    }
+}
+
+/// Whether the copy from which this node reads a user's list of groups has this change of the
+/// user's devices, and so all groups that were listed before it.
+///
+/// # Errors
+/// When no node answers.
+pub async fn has_devices_here(
+    port: &dyn ClusterPort,
+    user: UserId,
+    change: u64,
+) -> Result<bool, Fault> {
+    let page = port.rows(user.self_group(), Some(RowKind::Devices), Bytes::new(), 1);
+    let value = page.await?.0.pop().and_then(|row| row.value);
+    Ok(matches!(value, Some(Value::Devices(value)) if value.change >= change))
+}

@@ -1,0 +1,35 @@
+//! What several services and the cluster do alike, above the traits of [`folkmoot_ports`]. Most
+//! modules read and propose through [`ClusterPort`](folkmoot_ports::ClusterPort). [`meetings`],
+//! [`presence`] and [`signals`] do no I/O: they have the state behind the requests that the traits
+//! carry.
+
+pub mod access;
+pub mod blocks;
+pub mod cases;
+pub mod commands;
+pub mod consent;
+mod entrance;
+pub mod erasure;
+pub mod evidence;
+pub mod holds;
+pub mod keys;
+pub mod kinds;
+pub mod meetings;
+pub mod memo;
+mod messages;
+pub mod people;
+pub mod presence;
+pub mod profile;
+pub mod provider_people;
+pub mod rings;
+pub mod row_digests;
+pub mod signals;
+pub mod streamed;
+pub mod team;
+pub mod watching;
+
+pub use entrance::{
+    Entrance, applicant_of, entrance, has_own_invitation, invite_holds, invites_of,
+    is_accepted_by_invitation,
+};
+pub use messages::all_messages;

@@ -1,0 +1,242 @@
+//! The team: who is a colleague, and the groups that colleagues join by themselves.
+
+use bytes::Bytes;
+use folkmoot_chat::departure;
+use folkmoot_ports::{ClusterPort, LogRange};
+pub use folkmoot_replication::meta::{NEARBY, PACKETS};
+use folkmoot_wire::entry::SALT_LEN;
+use folkmoot_wire::proto::{
+    Append, CollectRows, ForApplication, JoinBody, Kind, MemberStatus, MetaState, PersonValue, Row,
+    Team, TeamInfo, command, row,
+};
+use folkmoot_wire::row::RowKey;
+use folkmoot_wire::{ClientMsgId, Code, Fault, GroupId, MessageId, UserId, bans, limits, text};
+use prost::Message;
+
+use crate::access::person_of;
+use crate::kinds::{self, UserRight};
+
+/// The team, if it is on.
+#[must_use]
+pub fn of(state: &MetaState) -> Option<&Team> {
+    state.team.as_ref().filter(|team| !team.name.is_empty())
+}
+
+/// What clients learn of the team.
+#[must_use]
+pub fn info(state: &MetaState) -> Option<TeamInfo> {
+    of(state).map(|team| TeamInfo {
+        name: team.name.clone(),
+        off: team.off.clone(),
+    })
+}
+
+/// Refuses [`PACKETS`] or [`NEARBY`] if the team has turned them off.
+///
+/// # Errors
+/// `forbidden`.
+pub fn require_on(state: &MetaState, feature: &str) -> Result<(), Fault> {
+    match of(state).is_some_and(|team| team.off.iter().any(|off| off == feature)) {
+        true => Err(Fault::new(
+            Code::Forbidden,
+            format!("your team has turned this off: {feature}"),
+        )),
+        false => Ok(()),
+    }
+}
+
+/// Whether a user belongs to the team. Guests do not.
+#[must_use]
+pub fn is_colleague(state: &MetaState, person: &PersonValue) -> bool {
+    of(state).is_some() && kinds::may(state, person, UserRight::Directory)
+}
+
+/// Adds a colleague to those groups of the team in which they have never been, or which they have left
+/// only by a ban that has ended. `provider_groups`: the groups in which a provider has just named them.
+/// `nick`: for a user without a name.
+///
+/// # Errors
+/// The first failure. The other groups are still tried, and the next call repeats the rest.
+pub async fn join_groups(
+    cluster_port: &dyn ClusterPort,
+    user: UserId,
+    nick: &str,
+    provider_groups: &[String],
+) -> Result<(), Fault> {
+    let placement = cluster_port.placement();
+    let state = placement.state();
+    let Some(team) = of(state).filter(|team| !team.groups.is_empty()) else {
+        return Ok(());
+    };
+    if !is_colleague(state, &kinds::person(cluster_port, user).await?) {
+        return Ok(());
+    }
+    let mut joined = Ok(());
+    for held in &team.groups {
+        let is_meant =
+            held.provider_group.is_empty() || provider_groups.contains(&held.provider_group);
+        if let Ok(group) = GroupId::from_slice(&held.group)
+            && is_meant
+        {
+            joined = joined.and(join(cluster_port, team, group, user, nick).await);
+        }
+    }
+    joined
+}
+
+async fn join(
+    cluster_port: &dyn ClusterPort,
+    team: &Team,
+    group: GroupId,
+    user: UserId,
+    nick: &str,
+) -> Result<(), Fault> {
+    let own = user.self_group();
+    for key in [RowKey::Listed(group), RowKey::Departure(group)] {
+        match cluster_port.row(own, key).await {
+            Ok(Some(Row {
+                value: Some(row::Value::Listed(held)),
+                ..
+            })) if held.listed => return Ok(()),
+            Ok(Some(_)) => {
+                let member = cluster_port.row(group, RowKey::Member(user)).await;
+                match member.is_ok_and(|member| is_back_from_ban(cluster_port, member.as_ref())) {
+                    true => break,
+                    false => return Ok(()),
+                }
+            }
+            Err(fault) if fault.code != Code::NotFound => return Err(fault),
+            _ => {}
+        }
+    }
+    // A copy may lack a new kind, and the list of the user a departure.
+    let (person, member, value) = tokio::join!(
+        biased;
+        cluster_port.row_at_home(own, RowKey::Person),
+        cluster_port.row_at_home(group, RowKey::Member(user)),
+        cluster_port.row_at_home(group, RowKey::Group),
+    );
+    let person = match person {
+        Err(fault) if fault.code == Code::NotFound => PersonValue::default(),
+        row => person_of(row?),
+    };
+    let has_room = match value?.and_then(|row| row.value) {
+        Some(row::Value::Group(value)) => !value.dissolved && value.member_count < value.member_cap,
+        _ => false,
+    };
+    let member = member?;
+    let is_back = is_back_from_ban(cluster_port, member.as_ref());
+    if (member.is_some() && !is_back)
+        || !has_room
+        || !is_colleague(cluster_port.placement().state(), &person)
+    {
+        return Ok(());
+    }
+    // This row remains of a former member. It comes second: it is written when the other is deleted.
+    let trace = cluster_port.row_at_home(group, RowKey::Followed(user));
+    if trace.await?.is_some() && !is_back {
+        return Ok(());
+    }
+    let nick = match person.name.as_str() {
+        "" => nick.to_owned(),
+        name => name.to_owned(),
+    };
+    let join = Append {
+        kind: Kind::Join as i32,
+        subject: user.to_bytes(),
+        body: JoinBody { nick, role: 0 }.encode_to_vec().into(),
+        ..Append::default()
+    };
+    let op = as_application(cluster_port, text::cut(&team.name, limits::NICK_MAX), join)?;
+    cluster_port.propose(group, op).await.map(drop)
+}
+
+/// Whether this row of a member says that only a ban has kept the user out, and that it has ended.
+fn is_back_from_ban(cluster_port: &dyn ClusterPort, member: Option<&Row>) -> bool {
+    let Some(row::Value::Member(member)) = member.and_then(|row| row.value.as_ref()) else {
+        return false;
+    };
+    let authority = member.authority.unwrap_or_default();
+    authority.banned_as_member
+        && bans::status_at(&authority, cluster_port.wall_ms()) == MemberStatus::Left
+}
+
+/// Makes a group remember the members who left before apply version 16, whom only its log names.
+/// Returns false if there may be more: the log has lost its beginning, or is too long.
+///
+/// # Errors
+/// When the home of the group does not answer.
+pub async fn note_former_members(
+    cluster_port: &dyn ClusterPort,
+    group: GroupId,
+) -> Result<bool, Fault> {
+    let head = cluster_port.confirmed_head(group).await?;
+    let head = head.ok_or(Code::NotFound)?;
+    let (mut after, mut is_whole) = (head.floor_seq(), head.floor_seq() == 0);
+    while after < head.seq {
+        if after - head.floor_seq() >= limits::team::SEARCHED_ENTRIES {
+            return Ok(false);
+        }
+        let range = LogRange {
+            after,
+            before: 0,
+            limit: limits::PAGE_ROWS,
+            max_bytes: limits::PAGE_BYTES,
+            backward: false,
+            reader: None,
+        };
+        let page = cluster_port.stored_log(group, range).await?;
+        let headers: Vec<_> = page
+            .entries()
+            .filter_map(|entry| entry.decode_header().ok())
+            .collect();
+        let last = headers.last().filter(|last| last.seq > after);
+        let last = last.ok_or(Code::Unavailable)?;
+        is_whole &= last.seq - after == headers.len() as u64;
+        // Only entries from apply version 16 on have this mark.
+        let earlier = headers.iter().filter(|header| !header.hlc_in_event_id);
+        let users: Vec<Bytes> = earlier
+            .filter_map(|header| Some(departure(header)?.0.to_bytes()))
+            .collect();
+        for users in users.chunks(limits::COLLECT_ROWS) {
+            let op = command::Op::Collect(CollectRows {
+                former_members: users.to_vec(),
+                ..CollectRows::default()
+            });
+            cluster_port.propose(group, op).await?;
+        }
+        if last.hlc_in_event_id {
+            break;
+        }
+        after = last.seq;
+    }
+    Ok(is_whole)
+}
+
+/// The command that appends an entry with the rights of an application, which are those of an owner.
+/// Members see `name` as its sender.
+///
+/// # Errors
+/// When the clock of this node gives no stamp.
+pub fn as_application(
+    cluster_port: &dyn ClusterPort,
+    name: &str,
+    append: Append,
+) -> Result<command::Op, Fault> {
+    let (hlc, node) = (cluster_port.stamp()?, cluster_port.node());
+    let (mut salt, mut unique) = ([0; SALT_LEN], [0; 8]);
+    cluster_port.random(&mut salt);
+    cluster_port.random(&mut unique);
+    let append = Append {
+        id: MessageId { hlc, node }.to_bytes(),
+        client_msg_id: ClientMsgId::new(hlc, u64::from_be_bytes(unique)).to_bytes(),
+        salt: Bytes::copy_from_slice(&salt),
+        sender_name: name.to_owned(),
+        ..append
+    };
+    Ok(command::Op::ForApplication(ForApplication {
+        append: Some(append),
+        key_name: name.to_owned(),
+        ..ForApplication::default()
+    }))
+}
