@@ -5,8 +5,9 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use folkmoot_chat::{check_token_age, directory_place};
+use folkmoot_ports::people::ACCOUNT_REALM;
 use folkmoot_ports::{ClusterPort, erasure};
-use folkmoot_replication::meta::new_user_id;
+use folkmoot_replication::meta::{id_in_lost_directory, new_user_id};
 use folkmoot_wire::proto::{
     Command, LookUpUser, ResolveUser, command, node_reply, node_request, outcome,
 };
@@ -36,7 +37,7 @@ impl NodePort {
             // A proposal would be refused too, but would write the subject into the journal.
             Ok(Err(fault)) if fault.code == Code::TokenExpired => return Err(fault),
             _ => {
-                self.propose_user(realm, subject, self.new_id()?, token_ms)
+                self.propose_user(realm, subject, self.new_id(realm, subject)?, token_ms)
                     .await?
             }
         };
@@ -114,8 +115,9 @@ impl NodePort {
         Ok(UserId::from_slice(&found.user).ok())
     }
 
-    /// An id for a user who is at home in the region of this node.
-    fn new_id(&self) -> Result<UserId, Fault> {
+    /// An id for a user who is at home in the region of this node, unless a restore may have lost
+    /// their entry in the directory.
+    fn new_id(&self, realm: &str, subject: &str) -> Result<UserId, Fault> {
         let placement = self.view.placement();
         let home = placement
             .region_id(&self.region)
@@ -124,7 +126,12 @@ impl NodePort {
         self.random.fill(&mut random);
         let [high, low, unique @ ..] = random;
         let slot = Slot(u16::from_be_bytes([high, low]));
-        Ok(new_user_id(placement.state(), home, slot, unique))
+        // A name proves nobody's identity, and a lost id could never get an account.
+        let lost = placement
+            .directory_shard(realm, subject)
+            .filter(|_| realm != ACCOUNT_REALM)
+            .and_then(|shard| id_in_lost_directory(placement.state(), shard.id, slot, unique));
+        Ok(lost.unwrap_or_else(|| new_user_id(placement.state(), home, slot, unique)))
     }
 
     /// The user of `(realm, subject)`, which is `candidate` unless the directory had one.

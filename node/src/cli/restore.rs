@@ -351,7 +351,7 @@ fn note_lost_users(plan: &Plan) {
         );
         if plan.meta.directory.iter().any(|range| range.shard == shard) {
             note!(
-                "Shard {shard} had entries of the user directory. Those people return as new users, even if they were disabled: block them in your application or provider first"
+                "Shard {shard} had entries of the user directory. Those people return as new users, and are refused in the same way, like newcomers who could be one of them. Before `region admit`, block those who were disabled in your application or provider"
             );
         }
     }

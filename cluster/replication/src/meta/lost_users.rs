@@ -1,8 +1,8 @@
 //! The users whose home was given up. Only that home knew who was disabled, so all of them are
-//! refused until an owner decides.
+//! refused until an owner decides. So are the people whom a lost part of the directory may have named.
 
 use folkmoot_wire::proto::{LostUsers, MetaState, ShardRecord};
-use folkmoot_wire::{Fault, RegionId, Slot, UserId, version};
+use folkmoot_wire::{Fault, RegionId, ShardId, Slot, UserId, version};
 
 use super::checks::invalid;
 use super::providers;
@@ -67,9 +67,61 @@ pub fn new_user_id(
     UserId::new(region, slot, unique)
 }
 
+/// The id of a new user whose entry belongs to the shard `directory`, if a restore has lost that shard
+/// and its users are not admitted yet. The person may have had a disabled user, which nothing names any
+/// longer. So the id is one of the lost ones: in their slots, and without the mark.
+#[must_use]
+pub fn id_in_lost_directory(
+    state: &MetaState,
+    directory: ShardId,
+    slot: Slot,
+    unique: [u8; 11],
+) -> Option<UserId> {
+    let shard = state.shards.iter().find(|shard| shard.id == directory.0)?;
+    let region = RegionId(shard.region as u16);
+    // A split leaves a shard its first slot, and its part of the directory.
+    let loss = latest(state, region, Slot(shard.slot_from as u16))?;
+    let slot = loss.slot_from + u32::from(slot.0) % (loss.slot_to - loss.slot_from + 1);
+    (!loss.admitted).then(|| UserId::new(region, Slot(slot as u16), unique))
+}
+
 /// The latest loss of this user's home, if the user is older than it.
 #[must_use]
 pub fn loss_of(state: &MetaState, user: UserId) -> Option<&LostUsers> {
     let loss = latest(state, user.region(), user.slot());
     loss.filter(|loss| !user.unique().starts_with(&loss.mark.to_be_bytes()))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_person_whom_a_lost_directory_may_have_named_is_lost_until_the_admission() {
+        let shards = [(1, 0, 99), (2, 100, 199)].map(|(id, slot_from, slot_to)| ShardRecord {
+            id,
+            region: 1,
+            slot_from,
+            slot_to,
+            ..ShardRecord::default()
+        });
+        let mut state = MetaState {
+            shards: shards.to_vec(),
+            ..MetaState::default()
+        };
+        let new = |state: &MetaState, directory: u32, slot: u16| {
+            id_in_lost_directory(state, ShardId(directory), Slot(slot), [7; 11])
+        };
+        assert_eq!(new(&state, 2, 0), None);
+
+        lose_in_restore(&mut state, 5_000, &shards[1]);
+        assert_eq!(new(&state, 1, 150), None);
+        for slot in [0, 99, 100, u16::MAX] {
+            let user = new(&state, 2, slot).unwrap();
+            assert!(loss_of(&state, user).is_some_and(|loss| !loss.admitted));
+        }
+
+        admit(&mut state, 1).unwrap();
+        assert_eq!(new(&state, 2, 0), None);
+    }
 }
