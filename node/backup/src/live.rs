@@ -37,7 +37,7 @@ struct Live {
     "a cluster that was restored from this backup went live at {}, so this older one no longer saves into it. Stop its nodes, and let them join the restored cluster with empty data folders; first export what users have written here since. If this cluster is the real one, stop the other, begin a backup at an empty place with `folkmoot backup URL`, and restart these nodes",
     second(*.0)
 )]
-pub struct Replaced(u64);
+pub struct Replaced(pub u64);
 
 /// Why a restored cluster has not got a backup that it can read.
 #[derive(Debug, thiserror::Error)]

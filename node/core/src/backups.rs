@@ -2,6 +2,7 @@
 //! the kit if it is the first node with the key of the CA. Logs, states, files, the archive and the
 //! cleanup each have a task, so that a large state or file does not delay the logs.
 
+pub(crate) mod absence;
 mod archive;
 mod cleanup;
 mod kept_logs;
@@ -39,6 +40,7 @@ pub use crate::backup_settings as settings;
 use crate::config::Config;
 use crate::node::Node;
 use crate::questions;
+use absence::Served;
 use settings::Settings;
 
 /// The topic that asks a node for its [`Progress`], with an optional [`Request`].
@@ -147,6 +149,7 @@ pub struct Backups {
     writers: Mutex<BTreeMap<ShardId, (u64, Arc<ShardWriter>)>>,
     outcomes: Mutex<BTreeMap<Task, Outcome>>,
     lost_files: AtomicU64,
+    served: Mutex<Served>,
 }
 
 impl Backups {
@@ -159,6 +162,7 @@ impl Backups {
     ) -> Arc<Self> {
         let backups = Arc::new(Self {
             node,
+            served: Mutex::new(Served::read(&folder)),
             folder,
             archive,
             configuration: config.portable(),
@@ -174,6 +178,10 @@ impl Backups {
         let weak = Arc::downgrade(&backups);
         questions::serve(cluster, last_round::SAVE_LOGS, move |(): ()| {
             last_round::answer(Weak::clone(&weak))
+        });
+        let weak = Arc::downgrade(&backups);
+        questions::serve(cluster, absence::SERVED, move |(): ()| {
+            absence::answer(Weak::clone(&weak))
         });
         let me = cluster.me();
         questions::serve(cluster, TRY_OUT, move |settings: Settings| {
@@ -229,11 +237,17 @@ impl Backups {
 
     /// Writes backups whenever the cluster has a place for them. Runs until it is dropped.
     pub async fn run(self: Arc<Self>) {
+        tokio::join!(self.follow_settings(), self.track_absence());
+    }
+
+    async fn follow_settings(&self) {
         let mut changes = self.node.cluster.view.watch();
         loop {
             let active = self.active_settings();
             let work = async {
                 let Some((settings, series)) = &active else {
+                    *self.served.lock() = Served::default();
+                    self.node.set_awaits_backup(false);
                     self.node.edge.set_lease(u64::MAX);
                     self.release_logs();
                     return self.remove_deletion_notes().await;
@@ -511,7 +525,11 @@ impl Backups {
             Ok(()) if since_ms.is_some() => tracing::info!("the backup works again"),
             Ok(()) => {}
             Err(error) => {
-                let why = format!("{error:#}");
+                let claim = error.downcast_ref::<Replaced>();
+                let why = match claim.and_then(|claim| self.served.lock().warning(claim.0)) {
+                    Some(warning) => format!("{warning}; {error:#}"),
+                    None => format!("{error:#}"),
+                };
                 if since_ms.is_none() || is_replaced != was_replaced {
                     tracing::error!(why, "the backup fails: trying again");
                 }

@@ -2,6 +2,7 @@
 //! this node.
 
 use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
 
 use folkmoot_cluster::deps::{Parts, StartError};
 use folkmoot_cluster::join::Joining;
@@ -52,6 +53,9 @@ pub struct Removed;
 /// Why a node of a replaced cluster serves nobody.
 pub const REPLACED: &str = "a restored cluster has replaced this one, so no backup would have what is written here: `folkmoot doctor` says what to do";
 
+/// Why a node serves nobody until it has read the backup.
+pub const AWAITS_BACKUP: &str = "this node cannot read the backup, which shows whether a restored cluster has replaced this one while it was down. Repair the backup (`folkmoot backup ls`). If nobody has restored the cluster, `folkmoot backup off` lets it serve without one";
+
 /// A running node.
 pub struct Node {
     /// Works with the other nodes.
@@ -71,6 +75,7 @@ pub struct Node {
     listeners: Vec<Arc<dyn Listener>>,
     removed: CancellationToken,
     replaced: CancellationToken,
+    awaits_backup: AtomicBool,
     stop: CancellationToken,
     tasks: TaskTracker,
 }
@@ -134,6 +139,7 @@ impl Node {
             listeners: parts.listeners,
             removed: CancellationToken::new(),
             replaced: CancellationToken::new(),
+            awaits_backup: AtomicBool::new(false),
             stop: CancellationToken::new(),
             tasks: TaskTracker::new(),
         });
@@ -159,6 +165,7 @@ impl Node {
         match self.removed.is_cancelled() {
             true => vec![Removed.to_string()],
             false if self.is_replaced() => vec![REPLACED.to_owned()],
+            false if self.awaits_backup() => vec![AWAITS_BACKUP.to_owned()],
             false => self.cluster.unready(),
         }
     }
@@ -167,6 +174,19 @@ impl Node {
     #[must_use]
     pub fn is_replaced(&self) -> bool {
         self.replaced.is_cancelled()
+    }
+
+    /// Whether this node may have been replaced, and cannot read the backup that would tell.
+    #[must_use]
+    pub fn awaits_backup(&self) -> bool {
+        self.awaits_backup.load(Ordering::Relaxed)
+    }
+
+    pub(crate) fn set_awaits_backup(&self, awaits: bool) {
+        let awaited = self.awaits_backup.swap(awaits, Ordering::Relaxed);
+        if awaits && !awaited {
+            tracing::warn!(why = AWAITS_BACKUP, "this node serves no users");
+        }
     }
 
     /// Until the next start, serves no clients and sends no pushes. Also stops the search for unused

@@ -301,6 +301,31 @@ fn no_time_is_lost_when_a_new_node_takes_the_lead() {
 }
 
 #[test]
+fn a_cluster_that_returns_without_its_backup_waits_for_the_operator() {
+    let mut cluster = Cluster::start(&["eu"], &["--shards=1"]);
+    let node = &mut cluster.nodes[0];
+    let backup = Backup::begin(node);
+    let served = node.data.join("served.json");
+    until("the time of the lease", || served.exists().then_some(()));
+    node.kill();
+    fs::rename(&backup.url, backup.data("unmounted")).expect("a folder");
+    fs::write(&served, r#"{"last_ms": 1}"#).expect("a file");
+
+    node.again();
+    until("the refusal", || {
+        let status = node.ask(&["status"]).stdout;
+        (String::from_utf8_lossy(&status).contains("cannot read the backup")).then_some(())
+    });
+    assert!(!node.at.ready());
+    until("the override", || {
+        node.ask(&["backup", "off"]).status.success().then_some(())
+    });
+    until("the node", || node.at.ready().then_some(()));
+    let runtime = runtime();
+    let _ann = runtime.block_on(connect(node, "ann", Carrier::Quic));
+}
+
+#[test]
 fn a_group_that_was_dissolved_by_mistake_returns_from_a_copy_beside_the_cluster() {
     let mut cluster = Cluster::start(&["eu"], &["--shards=1"]);
     let (node, runtime) = (&cluster.nodes[0], runtime());
@@ -375,6 +400,11 @@ fn a_group_that_was_dissolved_by_mistake_returns_from_a_copy_beside_the_cluster(
     assert!(!old.at.ready());
     let status = old.ask(&["status"]).stdout;
     assert!(String::from_utf8_lossy(&status).contains("has replaced this one"));
+    let rescued = backup.data("rescued.zip").display().to_string();
+    until("the export from the replaced node", || {
+        let exported = old.ask(&["group", "export", new_id, &rescued]);
+        exported.status.success().then_some(())
+    });
     moved.json(&["backup", "now"]);
     let _elsewhere = Backup::begin(old);
     cluster.nodes[0].kill();

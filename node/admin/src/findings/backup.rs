@@ -27,19 +27,20 @@ pub(super) fn of(survey: &Survey) -> Option<Finding> {
         return (!survey.is_development).then_some(missing);
     }
     let parts = || (survey.reports.iter()).map(|(id, report)| (*id, &report.backup));
-    if parts().any(|(_, part)| part.is_replaced) {
-        let text = "A restored cluster has replaced this one";
-        let meaning = "It has taken over the backup, so these nodes serve no users. Stop these nodes, and let them join it with empty data folders. If this cluster is the real one, stop the other, begin a backup at an empty place, and restart these nodes.";
-        let line = "a restored cluster has replaced this one, and the backup no longer saves it: stop these nodes, or see `folkmoot doctor` if they are the real ones";
-        let replaced = finding("cluster_replaced", text, meaning).in_readyz(line);
-        return Some(replaced.critical().next("folkmoot backup ls"));
-    }
-    let age_ms = parts().map(|(_, part)| part.age_ms).max()?;
     let failures = parts().filter_map(|(id, part)| {
         let why = part.failure.as_ref()?;
         Some(format!("node {}: {why}", survey.name(id)))
     });
     let failures = Vec::from_iter(failures);
+    if parts().any(|(_, part)| part.is_replaced) {
+        let text = "A restored cluster has replaced this one";
+        let meaning = "It has taken over the backup, so these nodes serve no users. It lacks what was written here since the time of the restore: save those groups with `folkmoot group export`. Then stop these nodes, and let them join it with empty data folders. If this cluster is the real one, stop the other, begin a backup at an empty place, and restart these nodes.";
+        let line = "a restored cluster has replaced this one, and the backup no longer saves it: see `folkmoot doctor` before you delete any data";
+        let replaced = finding("cluster_replaced", text, meaning).in_readyz(line);
+        let replaced = replaced.because(&failures.join("; "));
+        return Some(replaced.critical().next("folkmoot backup ls"));
+    }
+    let age_ms = parts().map(|(_, part)| part.age_ms).max()?;
     let trouble = if !failures.is_empty() {
         let meaning = "A restore would lose what is new. The nodes keep trying. Check the folder or the bucket, and its access key.";
         let failing = finding("backup_failing", "The backup fails", meaning);

@@ -147,6 +147,22 @@ fn a_backup_that_is_missing_fails_or_hangs_is_a_finding() {
 }
 
 #[test]
+fn a_replaced_cluster_says_which_node_took_messages_and_how_to_save_them() {
+    let replaced = only_finding(NodeReport {
+        backup: BackupPart {
+            failure: Some("took messages".to_owned()),
+            is_replaced: true,
+            ..BackupPart::default()
+        },
+        ..NodeReport::default()
+    });
+    let replaced = replaced.unwrap();
+    assert_eq!(replaced.kind, "cluster_replaced");
+    assert!(replaced.meaning.contains("group export"));
+    assert_eq!(replaced.detail.unwrap(), "node eu-2: took messages");
+}
+
+#[test]
 fn a_provider_fails_until_a_sign_in_works_at_any_node() {
     let report = |calls| NodeReport {
         provider_calls: [("company".to_owned(), calls)].into(),

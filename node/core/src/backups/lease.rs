@@ -17,6 +17,7 @@ use super::settings::{Settings, live_since_ms};
 /// Time between two looks, of one request each. With [`LOOK_WAIT`], it is shorter than the lease.
 const LOOK_EVERY: Duration = Duration::from_secs(5);
 /// After this time without an answer, the node serves anyway: a broken bucket must not stop the chat.
+/// The exception is a cluster that returns after an [absence](super::absence).
 const LOOK_WAIT: Duration = Duration::from_secs(3);
 /// Time for a node to learn that its cluster has moved the backup or gone live itself.
 const CATCH_UP: Duration = Duration::from_secs(2);
@@ -28,16 +29,24 @@ impl Backups {
     pub(super) async fn keep_lease(&self, settings: &Settings) {
         let (node, opened) = (&self.node, &OnceCell::new());
         let own_ms = || live_since_ms(node.cluster.view.placement().state());
+        let now_ms = || node.cluster.cluster_port.wall_ms();
         let look = || async move {
+            let began_ms = now_ms();
             let repository = opened.get_or_try_init(|| settings.open()).await.ok()?;
             // The rounds report failures.
             let found_ms = claimed_ms(repository).await.ok()?;
-            (found_ms > own_ms()).then_some(found_ms)
+            if found_ms > own_ms() {
+                return Some(found_ms);
+            }
+            self.served.lock().confirm(began_ms);
+            None
         };
-        let now_ms = || node.cluster.cluster_port.wall_ms();
         let mut has_served = false;
         let found_ms = loop {
             let set_lease = |end_ms: u64| {
+                let is_refused = end_ms > 0 && !self.served.lock().renew(end_ms - LEASE_MS);
+                node.set_awaits_backup(is_refused);
+                let end_ms = if is_refused { 0 } else { end_ms };
                 has_served |= end_ms > 0;
                 node.edge.set_lease(end_ms);
             };
@@ -48,6 +57,7 @@ impl Backups {
                 break found_ms;
             }
         };
+        self.served.lock().replace();
         node.give_way_to_restored();
         tracing::error!(
             "a restored cluster has replaced this one, so this node sends its users away"

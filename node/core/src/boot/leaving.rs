@@ -18,7 +18,7 @@ const POLL: Duration = Duration::from_millis(100);
 /// This file exists while a temporary node deletes its data.
 const CLEARING: &str = "clearing";
 /// What it deletes. The folder may also have files of the operator, and a certificate worth keeping.
-const DATA: [&str; 14] = [
+const DATA: [&str; 15] = [
     "db",
     "search",
     "media",
@@ -28,6 +28,7 @@ const DATA: [&str; 14] = [
     super::shared_config::BUCKET_FILE,
     "media.keys",
     "meta.first",
+    crate::backups::absence::FILE,
     super::authority::PROGRESS_FILE,
     "node.crt",
     "node.key",
