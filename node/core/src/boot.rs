@@ -481,6 +481,8 @@ async fn open(
     repeated.run(&node, &erasures).await?;
     let endings = Arc::new(StoredEndings::new(Arc::clone(&node.cluster.store)));
     let copied = CopiedEndings::start(&node, &endings);
+    let renewals = Arc::clone(&copied).renew_copies();
+    finding.push(AbortOnDropHandle::new(tokio::spawn(renewals)));
     let sign_in = SignIn::new(node.cluster.cluster_port.clone(), copied, accounts);
     let sign_in = Arc::new(sign_in);
     let oidc = Arc::new(sign_in::oidc(config, &at)?);

@@ -1,9 +1,11 @@
 //! Copies the ends of access that wait for an outage to other nodes, which complete them too.
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
 use async_trait::async_trait;
+use bytes::Bytes;
 use folkmoot_cluster::Cluster;
 use folkmoot_replication::placement::Placement;
 use folkmoot_sign_in::{Ending, Endings, Kept};
@@ -24,6 +26,8 @@ const ASKED_MAX: usize = 4;
 const PAGE: usize = 100;
 /// How long the removal of a node waits for its copies.
 const HAND_OVER_WAIT: Duration = Duration::from_secs(8);
+/// Pause between two searches for endings that have no copy on a living node.
+const RENEW_PAUSE: Duration = Duration::from_secs(30);
 
 /// Keeps each ending on two nodes.
 pub(crate) struct CopiedEndings {
@@ -50,7 +54,7 @@ impl CopiedEndings {
                 let node = node.ok_or(Code::Unavailable)?;
                 let all: Vec<Ending> = all.into_iter().map(|(_, ending)| ending).collect();
                 for page in all.chunks(PAGE) {
-                    if copy(&node.cluster, page, 2).await == 0 {
+                    if copy(&node.cluster, page, 2).await.is_empty() {
                         return Err(Fault::from(Code::Unavailable));
                     }
                 }
@@ -60,6 +64,36 @@ impl CopiedEndings {
         let (node, stored) = (Arc::clone(node), Arc::clone(stored));
         Arc::new(Self { node, stored })
     }
+
+    /// Copies an ending again if its other node is lost, or none could take it. Runs until it is
+    /// dropped.
+    pub(crate) async fn renew_copies(self: Arc<Self>) {
+        let cluster: &Cluster = &self.node.cluster;
+        let mut holders = BTreeMap::new();
+        loop {
+            tokio::time::sleep_until(cluster.view.next_beat(RENEW_PAUSE)).await;
+            let lone = without_copy(self.stored.all(), &mut holders, &living_keepers(cluster));
+            for page in lone.chunks(PAGE) {
+                let (keys, endings): (Vec<Bytes>, Vec<Ending>) = page.iter().cloned().unzip();
+                if let Some(node) = copy(cluster, &endings, 1).await.pop() {
+                    holders.extend(keys.into_iter().map(|key| (key, node)));
+                }
+            }
+        }
+    }
+}
+
+/// Those of the waiting endings that no living node has taken. `holders`: who has taken which key.
+/// A holder does not get an ending again, because it would sign the person out each time.
+fn without_copy(
+    mut waiting: Vec<(Bytes, Ending)>,
+    holders: &mut BTreeMap<Bytes, NodeId>,
+    living: &[NodeId],
+) -> Vec<(Bytes, Ending)> {
+    holders
+        .retain(|key, node| living.contains(node) && waiting.iter().any(|(held, _)| held == key));
+    waiting.retain(|(key, _)| !holders.contains_key(key));
+    waiting
 }
 
 #[async_trait]
@@ -74,7 +108,7 @@ impl Endings for CopiedEndings {
         let placement = cluster.view.placement();
         let stays_here = stored.is_ok() && placement.node(cluster.me()).is_some_and(stays);
         let copies = copy(cluster, &[ending], 2 - usize::from(stays_here)).await;
-        let nodes = copies + usize::from(stored.is_ok());
+        let nodes = copies.len() + usize::from(stored.is_ok());
         if nodes == 0 {
             tracing::error!(what, "this access stays: sign the person out everywhere");
             return Kept::Nowhere;
@@ -105,15 +139,19 @@ fn keepers(placement: &Placement, me: NodeId) -> Vec<NodeId> {
     keepers
 }
 
-/// Returns how many other nodes have stored the endings: at most `wanted`.
-async fn copy(cluster: &Cluster, endings: &[Ending], wanted: usize) -> usize {
+fn living_keepers(cluster: &Cluster) -> Vec<NodeId> {
     let mut keepers = keepers(&cluster.view.placement(), cluster.me());
     keepers.retain(|node| cluster.view.alive(*node));
-    let mut copies = 0;
-    for node in keepers.into_iter().take(ASKED_MAX) {
+    keepers
+}
+
+/// Returns the other nodes that have stored the endings: at most `wanted`.
+async fn copy(cluster: &Cluster, endings: &[Ending], wanted: usize) -> Vec<NodeId> {
+    let mut copies = Vec::new();
+    for node in living_keepers(cluster).into_iter().take(ASKED_MAX) {
         let answer = questions::ask::<()>(cluster, node, KEEP, &endings, WAIT).await;
-        copies += usize::from(answer.is_ok());
-        if copies == wanted {
+        copies.extend(answer.is_ok().then_some(node));
+        if copies.len() == wanted {
             break;
         }
     }
@@ -159,5 +197,24 @@ mod tests {
         state.nodes.extend((3..=6).map(|id| node(id, "us")));
         let placement = Placement::new(Arc::new(state));
         assert_eq!(keepers(&placement, NodeId(1)), [NodeId(6), NodeId(2)]);
+    }
+
+    #[test]
+    fn an_ending_is_copied_again_only_while_no_living_node_has_it() {
+        let key = Bytes::from_static(b"key");
+        let waiting = vec![(key.clone(), Ending::Everywhere { user: "ann".into() })];
+        let (both, mut holders) = ([NodeId(2), NodeId(3)], BTreeMap::new());
+        assert_eq!(without_copy(waiting.clone(), &mut holders, &both), waiting);
+        holders.insert(key.clone(), NodeId(2));
+        assert!(without_copy(waiting.clone(), &mut holders, &both).is_empty());
+        assert_eq!(
+            without_copy(waiting.clone(), &mut holders, &both[1..]),
+            waiting
+        );
+
+        // The same sign-out may come again after it was completed.
+        holders.insert(key, NodeId(3));
+        assert!(without_copy(Vec::new(), &mut holders, &both).is_empty());
+        assert_eq!(without_copy(waiting.clone(), &mut holders, &both), waiting);
     }
 }
