@@ -26,6 +26,7 @@ mod splits;
 mod team;
 #[cfg(test)]
 mod tests;
+mod times;
 mod voter_changes;
 
 use folkmoot_wire::proto::{
@@ -41,9 +42,10 @@ pub use bots::is_long_bot;
 pub use checks::{check_build, supports, voters_know_version_15};
 pub use console_passkeys::console_passkeys;
 pub use lost_users::{lose_in_restore, loss_of, new_user_id};
-pub use makers::{OWNER, outlasts_maker, role_of_maker};
+pub use makers::{OWNER, has_unknown_maker, outlasts_maker, role_of_maker};
 pub use roles::{check_mark, is_disabling, role_record};
 pub use team::{ALL_KINDS, APPLICANT, BUILT_IN_KINDS, GUEST, MEMBER, NEARBY, PACKETS, UserRight};
+pub use times::upgraded_ms;
 
 /// The setting with the time of the last `restore --go-live`, in milliseconds since 1970. It only
 /// rises: a cluster that finds a later time in its backup takes itself for replaced.
@@ -114,7 +116,7 @@ pub fn apply(state: &mut MetaState, index: u64, command: MetaCommand) -> MetaOut
         Some(meta_command::Op::SetTeam(team)) => team::set_team(state, team),
         Some(meta_command::Op::SetKinds(kinds)) => team::set_kinds(state, kinds),
         Some(meta_command::Op::RaiseApplyVersion(version)) => {
-            providers::raise_apply_version(state, version);
+            providers::raise_apply_version(state, now, version);
             Ok(0)
         }
     };

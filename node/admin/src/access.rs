@@ -64,7 +64,7 @@ pub struct Caller {
     pub session: Option<u64>,
     /// The person who has made the key of this script.
     pub key_maker: Option<UserId>,
-    /// That person is no longer an owner, and may still know the key.
+    /// A former owner has made the key or may have, and may still know it.
     pub outlasts_maker: bool,
     /// False while the home of the person does not answer: their session may have ended there.
     pub is_checked: bool,
@@ -88,7 +88,7 @@ impl Caller {
             return unchecked();
         }
         let detail = format!(
-            "the maker of this key is no longer an owner, so it can only see and operate the cluster. An owner can replace it: `folkmoot key create --name NAME --role {}`",
+            "a former owner may have made this key, so it can only see and operate the cluster. An owner can replace it: `folkmoot key create --name NAME --role {}`",
             self.role.name()
         );
         Fault::new(Code::Forbidden, detail)

@@ -4,7 +4,7 @@ use folkmoot_wire::proto::{ApiKey, MetaState};
 use folkmoot_wire::{Code, Fault, limits, version};
 
 use super::checks::supports;
-use super::makers::OWNER;
+use super::makers::{OWNER, outlasts_maker};
 use super::roles::role_record;
 
 /// Most keys of a cluster. All nodes keep them in memory.
@@ -45,11 +45,14 @@ pub(super) fn add(state: &mut MetaState, key: Option<ApiKey>) -> Result<u32, Fau
     }
     // The node that took the request may not have known yet that the maker has lost the role.
     let is_by_person = key.by.as_ref().is_some_and(|by| !by.user.is_empty());
-    if supports(state, version::APPLY_RECOVERY)
-        && !key.role.is_empty()
-        && is_by_person
-        && maker.is_none_or(|maker| maker.role != OWNER)
-    {
+    let is_making_key = |held: &ApiKey| key.by.as_ref().is_some_and(|by| by.key == held.name);
+    let has_left = match is_by_person {
+        true => maker.is_none_or(|maker| maker.role != OWNER),
+        false => {
+            (state.api_keys.iter()).any(|held| is_making_key(held) && outlasts_maker(state, held))
+        }
+    };
+    if supports(state, version::APPLY_RECOVERY) && !key.role.is_empty() && has_left {
         let detail = "only an owner, or a key that an owner has made, can make a key with a role";
         return Err(Fault::new(Code::Forbidden, detail));
     }

@@ -5,6 +5,7 @@ use folkmoot_wire::proto::{AddApiKey, AddToken, ApiKey, Maker, MetaState};
 use folkmoot_wire::version;
 
 use super::checks::supports;
+use super::times;
 
 /// The name of the role that may do everything.
 pub const OWNER: &str = "owner";
@@ -27,10 +28,24 @@ pub(super) fn as_all_voters_read(state: &MetaState, mut op: Op) -> Op {
     op
 }
 
-/// Whether a person who is no longer an owner has made this key of a script, and may know it. Only
-/// apply versions before 17 have left such keys.
+/// Whether any owner may have made this key of a script, because it names no person. Only from apply
+/// version 17 on does a missing maker prove that the machine of a node has made the key.
+#[must_use]
+pub fn has_unknown_maker(state: &MetaState, key: &ApiKey) -> bool {
+    let is_unknown = match &key.by {
+        Some(by) => by.user.is_empty() && supports(state, version::APPLY_RECOVERY),
+        None => times::upgraded_ms(state).is_some_and(|upgraded| key.created_ms <= upgraded),
+    };
+    key.user.is_empty() && !key.role.is_empty() && is_unknown
+}
+
+/// Whether a person who is no longer an owner has made this key of a script, or may have. Only apply
+/// versions before 17 have left such keys with a known maker.
 #[must_use]
 pub fn outlasts_maker(state: &MetaState, key: &ApiKey) -> bool {
+    if has_unknown_maker(state, key) {
+        return times::get(state, times::OWNER_LEFT).is_some_and(|left| key.created_ms <= left);
+    }
     let maker = key.by.as_ref().filter(|by| !by.user.is_empty());
     let is_owner =
         |by: &Maker| (state.roles.iter()).any(|held| held.user == by.user && held.role == OWNER);
@@ -62,10 +77,20 @@ pub(super) fn is_still_owner(state: &MetaState, maker: Option<&Maker>, now_ms: u
     maker.is_none_or(|maker| role_of_maker(state, maker, now_ms) == OWNER)
 }
 
+/// Notes that an owner has left: the present keys of unknown makers now outlast them.
+pub(super) fn limit_unknown_keys(state: &mut MetaState, now: u64) {
+    let unknown = (state.api_keys.iter()).filter(|key| has_unknown_maker(state, key));
+    // The clock of the node that made a key may be ahead.
+    if let Some(newest) = unknown.map(|key| key.created_ms).max() {
+        times::raise(state, times::OWNER_LEFT, now.max(newest));
+    }
+}
+
 /// Ends what a person who is no longer an owner could become one again with.
-pub(super) fn end_owner(state: &mut MetaState, user: &[u8]) {
+pub(super) fn end_owner(state: &mut MetaState, now: u64, user: &[u8]) {
     // The person may have made the link, also on the machine of a node.
     state.owner_link = None;
+    limit_unknown_keys(state, now);
     if supports(state, version::APPLY_RECOVERY) {
         let is_theirs = |key: &ApiKey| key.by.as_ref().is_some_and(|by| by.user[..] == *user);
         state

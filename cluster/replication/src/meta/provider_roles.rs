@@ -74,7 +74,7 @@ pub(super) fn settle(state: &mut MetaState, now: u64) {
         if role != record.role {
             // The same follows when an owner changes a role.
             if record.role == RANKS[0] {
-                end_owner(state, &record.user);
+                end_owner(state, now, &record.user);
             }
             state.api_keys.retain(|key| key.user != record.user);
             (record.role, record.since_ms) = (role.to_owned(), now);

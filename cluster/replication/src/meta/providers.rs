@@ -5,7 +5,7 @@ use folkmoot_wire::{Code, Fault, providers, version};
 use prost::Message;
 
 use super::checks::{invalid, supports};
-use super::provider_roles;
+use super::{provider_roles, times};
 
 /// Most providers of a cluster.
 const PROVIDERS_MAX: usize = 10;
@@ -63,11 +63,12 @@ pub(super) fn set(state: &mut MetaState, now: u64, provider: Provider) -> Result
 
 /// Raises the apply version to `next`, and prepares the providers for it. Before 17, rechecks were off unless an owner
 /// turned them on, and a chosen "off" was stored in the same way.
-pub(super) fn raise_apply_version(state: &mut MetaState, next: u32) {
+pub(super) fn raise_apply_version(state: &mut MetaState, now: u64, next: u32) {
     if next >= version::APPLY_RECOVERY && !supports(state, version::APPLY_RECOVERY) {
         for provider in &mut state.providers {
             provider.recheck_by_default = provider.recheck_seconds == 0;
         }
+        times::raise(state, times::UPGRADED, now);
     }
     state.apply_version = state.apply_version.max(next);
 }

@@ -6,7 +6,7 @@ use folkmoot_wire::proto::{Maker, MarkPerson, MarkSessions, MetaState, RoleRecor
 use folkmoot_wire::{Code, Fault, limits, providers, version};
 
 use super::checks::supports;
-use super::makers::{OWNER, end_owner};
+use super::makers::{OWNER, end_owner, limit_unknown_keys};
 
 /// Most people with a role. All nodes keep them in memory.
 const ROLES_MAX: usize = 500;
@@ -33,7 +33,7 @@ pub(super) fn set(state: &mut MetaState, now: u64, set: SetRole) -> Result<u32, 
         return Err(Fault::new(Code::TooLarge, detail));
     }
     if old == OWNER {
-        end_owner(state, &set.user);
+        end_owner(state, now, &set.user);
     }
     let before = role_record(state, &set.user).cloned().unwrap_or_default();
     state.roles.retain(|record| record.user != set.user);
@@ -101,6 +101,9 @@ pub(super) fn mark(state: &mut MetaState, now: u64, mark: &MarkPerson) -> Result
         state
             .owner_link
             .take_if(|link| is_maker(&link.by) || (is_owner && link.by.is_none()));
+        if is_owner {
+            limit_unknown_keys(state, now);
+        }
         state
             .api_keys
             .retain(|key| key.role.is_empty() || !is_maker(&key.by));

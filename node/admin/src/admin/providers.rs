@@ -20,11 +20,11 @@ use folkmoot_wire::{Code, Fault, UserId, providers, version};
 use serde::Deserialize;
 use serde_json::{Value, json};
 
-use super::roles::{check_no_keys, find_only_person};
+use super::roles::find_only_person;
 use super::state::{Admin, Refusal};
 use super::ticket::Ticket;
 use crate::access::{self, Role, role_of};
-use change::{Change, keys_ended_by};
+use change::{Change, check_keys};
 
 const EVERYBODY: &str = "everybody";
 
@@ -148,7 +148,7 @@ async fn propose(admin: &Admin, op: Op, accept_loss: bool) -> Result<(), Fault> 
     let cluster = &admin.running.node.cluster;
     if !accept_loss {
         let placement = cluster.view.placement();
-        check_no_keys(&keys_ended_by(&op, placement.state(), cluster.wall_ms()))?;
+        check_keys(&op, placement.state(), cluster.wall_ms())?;
     }
     cluster.check_meta_voters(version::APPLY_PROVIDERS).await?;
     access::change(&admin.running, op).await

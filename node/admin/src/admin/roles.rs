@@ -22,7 +22,7 @@ use tokio::time::timeout;
 
 use super::state::{Admin, Refusal};
 use crate::access::{self, Caller, Role, role_of};
-use crate::findings::keys_with_role;
+use crate::findings::{check_owner_may_leave, keys_with_role};
 
 /// How long a list waits for the names of people.
 const NAME_WAIT: Duration = Duration::from_secs(1);
@@ -123,18 +123,6 @@ fn ending_keys(running: &Running, user: UserId, new: Option<Role>) -> Vec<String
     keys.map(|(_, key)| key.name.clone()).collect()
 }
 
-/// Refuses a change that would revoke the keys with these names.
-pub(super) fn check_no_keys(names: &[String]) -> Result<(), Fault> {
-    if names.is_empty() {
-        return Ok(());
-    }
-    let detail = format!(
-        "this takes the role owner from the maker of these keys, which end with it: {}. Give their scripts new keys. Then revoke these, or repeat this with --accept-loss (`accept_loss`)",
-        names.join(", ")
-    );
-    Err(Fault::new(Code::Invalid, detail))
-}
-
 #[derive(Deserialize)]
 pub(super) struct NewRole {
     user: String,
@@ -163,8 +151,13 @@ pub(super) async fn set(
     notes.old(json!({ "role": old.map_or("none", Role::name) }));
     let mut revoked = ending_keys(running, user, role);
     if !new.accept_loss {
-        if old == Some(Role::Owner) {
-            check_no_keys(&revoked)?;
+        if old == Some(Role::Owner) && role != old {
+            let cluster = &running.node.cluster;
+            check_owner_may_leave(
+                cluster.view.placement().state(),
+                &revoked,
+                cluster.wall_ms(),
+            )?;
         }
         // Those that have outlasted an earlier change stay.
         revoked.clear();

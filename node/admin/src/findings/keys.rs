@@ -1,30 +1,74 @@
-//! Before apply version 17, keys outlasted the role of their maker, who may still know them.
+//! The keys with a role that a former owner may still know.
 
-use folkmoot_replication::meta::outlasts_maker;
-use folkmoot_wire::UserId;
+use folkmoot_replication::meta::{has_unknown_maker, outlasts_maker};
 use folkmoot_wire::proto::{ApiKey, MetaState};
+use folkmoot_wire::{Code, Fault, UserId};
 
 use super::finding::{Area, Finding};
 use crate::survey::Survey;
 
 pub(super) fn of(survey: &Survey) -> Option<Finding> {
     let state = survey.placement.state();
-    let keys = with_role(state, survey.now_ms);
-    let keys = keys.filter(|(_, key)| outlasts_maker(state, key));
-    let names: Vec<&str> = keys.map(|(_, key)| key.name.as_str()).collect();
-    let text = "A former owner has made keys with a role that still work";
+    let keys = valid(state, survey.now_ms).filter(|key| outlasts_maker(state, key));
+    let names: Vec<&str> = keys.map(|key| key.name.as_str()).collect();
+    let text = "A former owner may have made keys with a role that still work";
     let meaning = "That person may know them, so they can only see and operate the cluster. Give the scripts new keys, and revoke these.";
     let finding = Finding::new(Area::Connections, "key_outlasts_maker", text, meaning);
     (!names.is_empty()).then(|| finding.because(&names.join(", ")).next("folkmoot key ls"))
 }
 
+/// The valid keys with a role.
+fn valid(state: &MetaState, now_ms: u64) -> impl Iterator<Item = &ApiKey> {
+    let works = move |key: &&ApiKey| key.expires_ms == 0 || key.expires_ms > now_ms;
+    (state.api_keys.iter().filter(works)).filter(|key| !key.role.is_empty())
+}
+
 /// The valid keys with a role that people have made, each with its maker.
 pub(crate) fn with_role(state: &MetaState, now_ms: u64) -> impl Iterator<Item = (UserId, &ApiKey)> {
-    state.api_keys.iter().filter_map(move |key| {
+    valid(state, now_ms).filter_map(|key| {
         let maker = UserId::from_slice(&key.by.as_ref()?.user).ok()?;
-        let works = !key.role.is_empty() && (key.expires_ms == 0 || key.expires_ms > now_ms);
-        works.then_some((maker, key))
+        Some((maker, key))
     })
+}
+
+/// Refuses to take the role of an owner who has made keys with a role, or may have. `ending`: the
+/// names of the former.
+pub(crate) fn check_owner_may_leave(
+    state: &MetaState,
+    ending: &[String],
+    now_ms: u64,
+) -> Result<(), Fault> {
+    let (mut limited, mut staying) = (Vec::new(), Vec::new());
+    for key in valid(state, now_ms) {
+        let names_person = key.by.as_ref().is_some_and(|by| !by.user.is_empty());
+        if names_person || !key.user.is_empty() || outlasts_maker(state, key) {
+            continue;
+        }
+        match has_unknown_maker(state, key) {
+            true => limited.push(key.name.clone()),
+            false => staying.push(key.name.clone()),
+        }
+    }
+    let fates = [
+        ("These end", ending),
+        (
+            "These can then only see and operate the cluster",
+            &limited[..],
+        ),
+        ("These keep their role", &staying[..]),
+    ];
+    let fates = fates.iter().filter(|(_, names)| !names.is_empty());
+    let fates: Vec<String> = fates
+        .map(|(fate, names)| format!("{fate}: {}", names.join(", ")))
+        .collect();
+    if fates.is_empty() {
+        return Ok(());
+    }
+    let detail = format!(
+        "this takes the role owner from a person who may have made keys with a role. {}. Replace and revoke those that the person may know. For the rest, repeat this with --accept-loss (`accept_loss`)",
+        fates.join(". ")
+    );
+    Err(Fault::new(Code::Invalid, detail))
 }
 
 #[cfg(test)]
@@ -73,5 +117,29 @@ mod tests {
         };
         assert_eq!(found("owner"), None);
         assert_eq!(found("operator").as_deref(), Some("deploy"));
+    }
+
+    #[test]
+    fn an_owner_does_not_leave_unasked_while_keys_name_no_person() {
+        let key = |name: &str, role: &str, by| ApiKey {
+            name: name.into(),
+            role: role.into(),
+            by,
+            ..ApiKey::default()
+        };
+        let mut state = MetaState {
+            apply_version: folkmoot_wire::version::APPLY_RECOVERY,
+            api_keys: vec![key("shop", "", None)],
+            ..MetaState::default()
+        };
+        assert!(check_owner_may_leave(&state, &[], 5).is_ok());
+        state.api_keys.push(key("machine", "owner", None));
+        assert!(check_owner_may_leave(&state, &[], 5).is_err());
+        let child = key("child", "owner", Some(Maker::default()));
+        state.api_keys.push(child);
+        let refused = check_owner_may_leave(&state, &["own".to_owned()], 5).unwrap_err();
+        for fate in ["end: own.", "the cluster: child.", "their role: machine."] {
+            assert!(refused.detail.contains(fate), "{refused}");
+        }
     }
 }

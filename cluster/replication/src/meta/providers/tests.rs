@@ -164,6 +164,7 @@ fn only_the_upgrade_turns_rechecks_on_by_default() {
     state.providers[1].recheck_seconds = 60;
     assert_eq!(raise(&mut state, version::APPLY_PROVIDER_PEOPLE), [0, 60]);
     assert_eq!(raise(&mut state, version::APPLY_RECOVERY), [3600, 60]);
+    assert_eq!(crate::meta::upgraded_ms(&state), Some(1));
     set(&mut state, 2, provider("unchosen")).unwrap();
     assert_eq!(raise(&mut state, version::APPLY_RECOVERY), [0, 60]);
 }

@@ -3,7 +3,7 @@ use folkmoot_wire::proto::{
     AddToken, ApiKey, ClaimedRole, JoinToken, MetaCommand, NodeRecord, OwnerLink, RegisterNode,
 };
 
-use super::super::{api_keys, apply, provider_roles, role_of_maker};
+use super::super::{api_keys, apply, outlasts_maker, provider_roles, role_of_maker};
 use super::*;
 
 fn change(
@@ -335,5 +335,57 @@ fn the_links_of_a_key_end_if_it_outlasts_its_maker() {
     assert_eq!(role_with(version::APPLY_CREDENTIALS, made_by("bob")), OWNER);
     for by in [made_by("ann"), made_by(""), None] {
         assert_eq!(role_with(version::APPLY_RECOVERY, by), OWNER);
+    }
+}
+
+#[test]
+fn keys_of_unknown_makers_are_limited_once_an_owner_leaves() {
+    let key = |name: &str, created_ms, by_key: Option<&str>| ApiKey {
+        hash: vec![1].into(),
+        name: name.into(),
+        role: OWNER.into(),
+        created_ms,
+        by: by_key.map(|key| Maker {
+            key: key.into(),
+            ..Maker::default()
+        }),
+        ..ApiKey::default()
+    };
+    let limited = |state: &MetaState| -> Vec<String> {
+        let keys = state.api_keys.iter();
+        let keys = keys.filter(|key| outlasts_maker(state, key));
+        keys.map(|key| key.name.clone()).collect()
+    };
+    for way in ["command", "provider", "disabling"] {
+        let mut state = with_owners(&["ann", "bob"]);
+        state.api_keys = vec![key("old", 1, None)];
+        let op = Some(Op::RaiseApplyVersion(version::APPLY_RECOVERY));
+        assert_eq!(apply(&mut state, 1, MetaCommand { now_ms: 2, op }).code, 0);
+        for new in [key("machine", 3, None), key("child", 9, Some("old"))] {
+            api_keys::add_limited(&mut state, 3, new).unwrap();
+        }
+        change(&mut state, "ann", "eve", "operator").unwrap();
+        change(&mut state, "ann", "eve", "").unwrap();
+        assert!(limited(&state).is_empty());
+
+        match way {
+            "command" => assert_eq!(change(&mut state, "ann", "bob", ""), Ok(0)),
+            "provider" => {
+                state.roles[1].claimed = Some(ClaimedRole::default());
+                provider_roles::settle(&mut state, 5);
+            }
+            _ => {
+                let disable = MarkPerson {
+                    user: "bob".into(),
+                    disabled: Some(true),
+                    ..MarkPerson::default()
+                };
+                mark(&mut state, 5, &disable).unwrap();
+            }
+        }
+        let late = api_keys::add_limited(&mut state, 10, key("late", 10, Some("old")));
+        assert_eq!(late.unwrap_err().code, Code::Forbidden);
+        api_keys::add_limited(&mut state, 10, key("new", 10, Some("machine"))).unwrap();
+        assert_eq!(limited(&state), ["old", "child"], "{way}");
     }
 }

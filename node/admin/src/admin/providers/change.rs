@@ -10,7 +10,7 @@ use folkmoot_wire::{Code, Fault, limits, providers, text};
 use serde::Deserialize;
 
 use crate::access::Role;
-use crate::findings::keys_with_role;
+use crate::findings::{check_owner_may_leave, keys_with_role};
 
 /// The shortest and the longest time between two checks of a person, in seconds.
 const RECHECK_SECONDS: std::ops::RangeInclusive<u32> = 5..=30 * 24 * 3600;
@@ -67,14 +67,20 @@ pub(in crate::admin) struct Change {
     pub(super) accept_loss: bool,
 }
 
-/// The names of the keys with a role that a change of the providers would revoke.
-pub(super) fn keys_ended_by(op: &Op, state: &MetaState, now_ms: u64) -> Vec<String> {
+/// Refuses a change of the providers that takes the role of an owner who may have made keys.
+pub(super) fn check_keys(op: &Op, state: &MetaState, now_ms: u64) -> Result<(), Fault> {
     let (mut after, op) = (state.clone(), Some(op.clone()));
     // A refused command changes nothing.
     let _ = meta::apply(&mut after, state.version, MetaCommand { now_ms, op });
+    let stays =
+        |user: &[u8]| meta::role_record(&after, user).is_some_and(|held| held.role == meta::OWNER);
+    if (state.roles.iter()).all(|held| held.role != meta::OWNER || stays(&held.user)) {
+        return Ok(());
+    }
     let keys = keys_with_role(state, now_ms).map(|(_, key)| key);
     let ended = keys.filter(|key| !after.api_keys.contains(key));
-    ended.map(|key| key.name.clone()).collect()
+    let ended: Vec<String> = ended.map(|key| key.name.clone()).collect();
+    check_owner_may_leave(state, &ended, now_ms)
 }
 
 fn invalid<T>(detail: impl Into<String>) -> Result<T, Fault> {
@@ -352,11 +358,16 @@ mod tests {
         let claimed = meta::apply(&mut state, 1, MetaCommand { now_ms: 1, op });
         assert_eq!(claimed.code, 0);
 
-        let ended_by = |op: Op| keys_ended_by(&op, &state, 2);
+        let check = |op: Op| check_keys(&op, &state, 2);
         let set = |change: Value| Op::SetProvider(changed(&state, change).unwrap());
-        assert!(ended_by(set(json!({ "label": "New" }))).is_empty());
-        assert_eq!(ended_by(set(json!({ "roles": {} }))), ["deploy"]);
-        assert_eq!(ended_by(Op::RemoveProvider("company".into())), ["deploy"]);
+        assert!(check(set(json!({ "label": "New" }))).is_ok());
+        for op in [
+            set(json!({ "roles": {} })),
+            Op::RemoveProvider("company".into()),
+        ] {
+            let refused = check(op).unwrap_err();
+            assert!(refused.detail.contains("These end: deploy."), "{refused}");
+        }
     }
 
     #[test]
