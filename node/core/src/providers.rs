@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use folkmoot_ports::access::{mark_sessions_ended, mark_signed_out, sign_out_at_home};
 use folkmoot_ports::{ClusterPort, provider_people, restored};
-use folkmoot_replication::meta::{role_record, supports};
+use folkmoot_replication::meta::{role_record, supports, upgraded_ms};
 use folkmoot_replication::placement::Shard;
 use folkmoot_sign_in::oidc::{Logout, Oidc, OidcError};
 use folkmoot_sign_in::{Ending, Refusal, SignIn, round_ms};
@@ -442,7 +442,11 @@ impl Providers {
         let Some(provider) = provider.filter(|held| providers::recheck_seconds(held) > 0) else {
             return Ok(());
         };
-        let found = self.sign_in.recheck(&self.oidc, provider, user).await?;
+        let since_ms = upgraded_ms(placement.state()).unwrap_or(0);
+        let found = self
+            .sign_in
+            .recheck(&self.oidc, provider, user, since_ms)
+            .await?;
         self.record_ended("provider.recheck", user, name, found.ended)
             .await;
         match found.groups {

@@ -15,6 +15,9 @@ use crate::state::SignIn;
 
 /// Pauses between the attempts to store a new refresh token, in seconds. Its loss signs the person out.
 const RETURN_PAUSES: [u64; 5] = [1, 2, 5, 10, 20];
+/// How long a session without a token lasts at a provider that no owner has prepared for rechecks.
+/// It may never give a token, and then everybody signs in this often.
+const UNCHECKED_MS: u64 = 7 * 24 * 3600 * 1000;
 
 /// What asking again about a person has brought.
 #[derive(Debug, Default)]
@@ -44,18 +47,23 @@ fn is_due(session: &AccountSession, provider: &Provider, now_ms: u64) -> bool {
 
 /// The sessions that end when none of a person has a token, and whether the role from their groups
 /// ends too: nothing could tell any longer that they have lost a group. `is_refused`: the provider
-/// has just refused the person or their last token.
+/// has just refused the person or their last token. `upgraded_ms`: as for [`SignIn::recheck`].
 fn ending_without_token(
     sessions: &[AccountSession],
     provider: &Provider,
     is_refused: bool,
+    upgraded_ms: u64,
     now_ms: u64,
 ) -> (Vec<u64>, bool) {
-    // No owner has prepared this provider for rechecks, so it may never give a token.
-    if provider.recheck_by_default && !is_refused {
+    let is_over = |since_ms: u64| since_ms + UNCHECKED_MS <= now_ms;
+    // The upgrade itself signs nobody out, and leaves the owners time to choose.
+    if provider.recheck_by_default && !is_refused && !is_over(upgraded_ms) {
         return (Vec::new(), false);
     }
-    let ends = |held: &&AccountSession| is_refused || is_due(held, provider, now_ms);
+    let ends = |held: &&AccountSession| match provider.recheck_by_default {
+        true => is_refused || is_over(checked_ms(held)),
+        false => is_refused || is_due(held, provider, now_ms),
+    };
     let ended: Vec<u64> = sessions.iter().filter(ends).map(|held| held.id).collect();
     let ends_role = ended.len() == sessions.len();
     (ended, ends_role)
@@ -99,7 +107,8 @@ impl SignIn {
         Ok(sessions.len())
     }
 
-    /// Asks a provider again about those sessions of a user that are due.
+    /// Asks a provider again about those sessions of a user that are due. `upgraded_ms`: when an
+    /// upgrade turned rechecks on by default, in milliseconds since 1970.
     ///
     /// # Errors
     /// When the home of the user is unreachable. Errors of the provider are in [`Oidc::log`].
@@ -108,6 +117,7 @@ impl SignIn {
         oidc: &Oidc,
         provider: &Provider,
         user: UserId,
+        upgraded_ms: u64,
     ) -> Result<Recheck, Fault> {
         let now_ms = self.cluster_port.wall_ms();
         let sessions = self.sessions_at(user, provider).await?;
@@ -134,7 +144,7 @@ impl SignIn {
         // Sessions without a token, such as those of laptops, last while one with a token does.
         if !has_token {
             let (all, ends_role) =
-                ending_without_token(&sessions, provider, !ended.is_empty(), now_ms);
+                ending_without_token(&sessions, provider, !ended.is_empty(), upgraded_ms, now_ms);
             (ended, groups) = (all, ends_role.then(Vec::new));
         }
         let count = ended.len();
@@ -188,10 +198,10 @@ impl SignIn {
 
 #[cfg(test)]
 mod tests {
-    use super::{AccountSession, Provider, ending_without_token};
+    use super::{AccountSession, Provider, UNCHECKED_MS, ending_without_token};
 
     #[test]
-    fn a_recheck_that_nobody_chose_ends_access_only_after_a_refusal() {
+    fn at_first_a_recheck_that_nobody_chose_ends_access_only_after_a_refusal() {
         let now_ms = 7_200_000;
         let sessions = [(1, 0), (2, now_ms)].map(|(id, created_ms)| AccountSession {
             id,
@@ -211,7 +221,32 @@ mod tests {
                 recheck_by_default,
                 ..Provider::default()
             };
-            let found = ending_without_token(&sessions[..held], &provider, is_refused, now_ms);
+            let found = ending_without_token(&sessions[..held], &provider, is_refused, 0, now_ms);
+            assert_eq!(found, (ended, ends_role));
+        }
+    }
+
+    #[test]
+    fn without_a_token_access_ends_a_week_after_the_sign_in_or_the_upgrade() {
+        let (upgraded_ms, later_ms) = (2 * UNCHECKED_MS, 2 * UNCHECKED_MS + 9);
+        let sessions = [(1, 0), (2, later_ms)].map(|(id, created_ms)| AccountSession {
+            id,
+            created_ms,
+            ..AccountSession::default()
+        });
+        let provider = Provider {
+            recheck_by_default: true,
+            ..Provider::default()
+        };
+        for (now_ms, held, ended, ends_role) in [
+            (upgraded_ms, 1, vec![], false),
+            (upgraded_ms + UNCHECKED_MS - 1, 2, vec![], false),
+            (upgraded_ms + UNCHECKED_MS, 2, vec![1], false),
+            (upgraded_ms + UNCHECKED_MS, 0, vec![], true),
+            (later_ms + UNCHECKED_MS, 2, vec![1, 2], true),
+        ] {
+            let found =
+                ending_without_token(&sessions[..held], &provider, false, upgraded_ms, now_ms);
             assert_eq!(found, (ended, ends_role));
         }
     }
