@@ -42,7 +42,7 @@ pub use bots::is_long_bot;
 pub use checks::{check_build, supports, voters_know_version_15};
 pub use console_passkeys::console_passkeys;
 pub use lost_users::{lose_in_restore, loss_of, new_user_id};
-pub use makers::{OWNER, has_unknown_maker, outlasts_maker, role_of_maker};
+pub use makers::{OWNER, has_unknown_maker, outlasts_maker, role_of_maker, upholds_keys};
 pub use roles::{check_mark, is_disabling, role_record};
 pub use team::{ALL_KINDS, APPLICANT, BUILT_IN_KINDS, GUEST, MEMBER, NEARBY, PACKETS, UserRight};
 pub use times::upgraded_ms;

@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use folkmoot_ports::access::{mark_sessions_ended, mark_signed_out, sign_out_at_home};
 use folkmoot_ports::{ClusterPort, provider_people, restored};
-use folkmoot_replication::meta::{role_record, supports, upgraded_ms};
+use folkmoot_replication::meta::{role_record, supports, upgraded_ms, upholds_keys};
 use folkmoot_replication::placement::Shard;
 use folkmoot_sign_in::oidc::{Logout, Oidc, OidcError};
 use folkmoot_sign_in::{Ending, Refusal, SignIn, round_ms};
@@ -449,7 +449,11 @@ impl Providers {
             .await?;
         self.record_ended("provider.recheck", user, name, found.ended)
             .await;
-        match found.groups {
+        // An upgrade must not stop scripts only because a session of their maker has run out.
+        let keeps_role = provider.recheck_by_default
+            && found.is_unasked
+            && upholds_keys(placement.state(), user.as_bytes());
+        match found.groups.filter(|_| !keeps_role) {
             Some(groups) => self.store_groups(user, name, groups).await,
             None => Ok(()),
         }

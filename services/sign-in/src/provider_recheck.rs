@@ -26,6 +26,8 @@ pub struct Recheck {
     pub ended: usize,
     /// The groups with a role that the person has now; `None`: nothing new is known.
     pub groups: Option<Vec<String>>,
+    /// The provider has said nothing, because there was no token to ask it with.
+    pub is_unasked: bool,
 }
 
 /// How often a node must call [`SignIn::recheck`] for everybody, in milliseconds. A session is due
@@ -141,6 +143,7 @@ impl SignIn {
                 None => has_token = true,
             }
         }
+        let is_unasked = !has_token && ended.is_empty();
         // Sessions without a token, such as those of laptops, last while one with a token does.
         if !has_token {
             let (all, ends_role) =
@@ -154,6 +157,7 @@ impl SignIn {
         Ok(Recheck {
             ended: count,
             groups,
+            is_unasked,
         })
     }
 

@@ -77,6 +77,18 @@ pub(super) fn is_still_owner(state: &MetaState, maker: Option<&Maker>, now_ms: u
     maker.is_none_or(|maker| role_of_maker(state, maker, now_ms) == OWNER)
 }
 
+/// Whether this person is an owner, and the key of a script would end or be limited with that role.
+#[must_use]
+pub fn upholds_keys(state: &MetaState, user: &[u8]) -> bool {
+    let is_theirs = |key: &ApiKey| key.by.as_ref().is_some_and(|by| by.user[..] == *user);
+    let mut keys =
+        (state.api_keys.iter()).filter(|key| key.user.is_empty() && !key.role.is_empty());
+    (state.roles.iter()).any(|held| held.user[..] == *user && held.role == OWNER)
+        && keys.any(|key| {
+            is_theirs(key) || (has_unknown_maker(state, key) && !outlasts_maker(state, key))
+        })
+}
+
 /// Notes that an owner has left: the present keys of unknown makers now outlast them.
 pub(super) fn limit_unknown_keys(state: &mut MetaState, now: u64) {
     let unknown = (state.api_keys.iter()).filter(|key| has_unknown_maker(state, key));
