@@ -1,7 +1,6 @@
 //! The checks of `folkmoot doctor`: the findings of the cluster, and probes of this node and its
 //! machine. Each says what follows from it, and what repairs it.
 
-mod check;
 mod machine;
 mod names;
 mod ports;
@@ -9,10 +8,10 @@ mod settings;
 
 use folkmoot_node_core::boot::Running;
 use folkmoot_node_core::config::Config;
+use folkmoot_ops::api::status::DoctorCheck as Check;
 use folkmoot_wire::limits;
 
 use crate::findings::{self, Area, Finding, Severity};
-pub(crate) use check::Check;
 pub(crate) use ports::answer_probes;
 
 /// Runs all checks. Those that wait for the network run at the same time.

@@ -20,7 +20,8 @@ use folkmoot_wire::proto::NodeRecord;
 
 use crate::report::answers::Wanted;
 use crate::survey::Survey;
-pub(crate) use finding::{Area, Finding, Severity};
+pub(crate) use finding::{Area, Finding};
+pub(crate) use folkmoot_ops::api::status::Severity;
 pub(crate) use keys::with_role as keys_with_role;
 
 /// All findings, the worst first.

@@ -17,10 +17,3 @@ pub fn named(name: &str) -> Option<SurvivalGoal> {
     let found = NAMES.iter().find(|(_, known)| *known == name);
     found.map(|(goal, _)| *goal)
 }
-
-/// A goal's name.
-#[must_use]
-pub fn name_of(goal: SurvivalGoal) -> &'static str {
-    let found = NAMES.iter().find(|(known, _)| *known == goal);
-    found.map_or("topology", |(_, name)| name)
-}

@@ -12,6 +12,7 @@ use prost::Message;
 use rustls::pki_types::pem::PemObject;
 use rustls::pki_types::{CertificateDer, UnixTime};
 use serde::{Deserialize, Serialize};
+use utoipa::ToSchema;
 use zeroize::Zeroizing;
 
 const IDENTITY: &str = "identity.json";
@@ -26,8 +27,9 @@ const FOUNDED: &str = "founded";
 const OF_A_NODE: [&str; 4] = ["ca.key", "node.key", FOUNDED, "db/FORMAT"];
 
 /// The kind of cluster to which a node belongs.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[serde(rename_all = "lowercase")]
+#[schema(as = ClusterKind)]
 pub enum Kind {
     /// A cluster of one node on loopback. It accepts no other nodes.
     Development,

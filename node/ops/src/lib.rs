@@ -5,7 +5,6 @@ mod admin_client;
 pub mod admin_key;
 pub mod api;
 pub mod audit_export;
-pub mod ca;
 pub mod data_folder;
 pub mod entry_line;
 mod groups;
@@ -13,7 +12,6 @@ pub mod inspect;
 mod offline_log;
 pub mod open_files;
 pub mod private_folder;
-pub mod region_removal;
 pub mod repair;
 
 pub use admin_client::{AdminClient, Reply};

@@ -4,9 +4,10 @@ use std::time::Duration;
 
 use clap::{ArgMatches, Command};
 use folkmoot_ops::AdminClient;
-use folkmoot_ops::ca::{CaState, RotateCa};
+use folkmoot_ops::api::nodes::{CaState, RotateCa};
 
 use super::output::{json_lines, note, out};
+use super::table::text;
 
 /// How often to ask how far the change is.
 const POLL: Duration = Duration::from_millis(500);
@@ -31,9 +32,10 @@ pub(super) async fn run(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<
     let mut state = read(api).await?;
     if args.subcommand_name() == Some("rotate") {
         if state.step.is_none() {
-            let after = state.change;
-            let request = serde_json::to_value(RotateCa { after })?;
-            state = serde_json::from_value(api.post("/v1/ca/rotate", &request).await?)?;
+            let request = RotateCa {
+                after: state.change,
+            };
+            state = api.submit::<CaState>("/v1/ca/rotate", &request).await?.body;
         }
         let mut last = String::new();
         while let Some(waiting) = waiting_text(&state) {
@@ -53,13 +55,11 @@ pub(super) async fn run(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<
 }
 
 async fn read(api: &AdminClient) -> anyhow::Result<CaState> {
-    Ok(serde_json::from_value(api.get("/v1/ca").await?)?)
+    Ok(api.read::<CaState>("/v1/ca", &[]).await?.body)
 }
 
 fn waiting_text(state: &CaState) -> Option<String> {
-    let step = state.step.as_ref()?;
-    let nodes: Vec<String> = state.waits_for.iter().map(u32::to_string).collect();
-    let nodes = nodes.join(", ");
+    let (step, nodes) = (text(&state.step?), text(&state.waits_for));
     Some(format!(
         "the step `{step}` of the change waits for node {nodes}"
     ))

@@ -4,26 +4,31 @@ use clap::Command;
 use folkmoot_backup::calendar::second;
 use folkmoot_node_admin::admin::size;
 use folkmoot_ops::AdminClient;
-use serde_json::{Value, json};
+use folkmoot_ops::api::overviews::{ClusterStorage, NodeStorage, SizedGroup};
 
 use super::output::{json_lines, out};
-use super::table::{self, Column};
+use super::table::{self, Column, text};
 
-const NODES: &[Column] = &[
-    ("node", "node"),
-    ("name", "name"),
-    ("disk", "disk"),
-    ("store", "store"),
-    ("files and others", "others"),
-    ("free", "free"),
-    ("reserve", "reserve"),
-    ("reserve reached", "full"),
+const NODES: &[Column<NodeStorage>] = &[
+    ("node", |row| text(&row.node)),
+    ("name", |row| text(&row.name)),
+    ("disk", |row| size(row.disk_bytes)),
+    ("store", |row| size(row.store_bytes)),
+    ("files and others", |row| {
+        size(
+            row.disk_bytes
+                .saturating_sub(row.free_bytes + row.store_bytes),
+        )
+    }),
+    ("free", |row| size(row.free_bytes)),
+    ("reserve", |row| size(row.reserve_bytes)),
+    ("reserve reached", reserve_reached),
 ];
-const GROUPS: &[Column] = &[
-    ("largest groups", "id"),
-    ("name", "name"),
-    ("entries", "entries"),
-    ("size", "size"),
+const GROUPS: &[Column<SizedGroup>] = &[
+    ("largest groups", |row| text(&row.group.id)),
+    ("name", |row| text(&row.group.name)),
+    ("entries", |row| text(&row.entries)),
+    ("size", |row| size(row.bytes)),
 ];
 
 pub(super) fn command() -> Command {
@@ -31,51 +36,21 @@ pub(super) fn command() -> Command {
 }
 
 pub(super) async fn run(api: &AdminClient) -> anyhow::Result<()> {
-    let storage = api.get("/v1/storage").await?;
+    let reply = api.read::<ClusterStorage>("/v1/storage", &[]).await?;
     if api.json {
-        return json_lines(&storage);
+        return json_lines(&reply.json);
     }
-    let rows = |key: &str, row: fn(&Value) -> Value| -> Vec<Value> {
-        storage[key]
-            .as_array()
-            .into_iter()
-            .flatten()
-            .map(row)
-            .collect()
-    };
-    table::print(NODES, &rows("nodes", node_row))?;
-    let groups = rows("largest_groups", group_row);
+    table::print(NODES, &reply.body.nodes)?;
+    let groups = &reply.body.largest_groups;
     match groups.is_empty() {
         true => out!("There are no groups"),
-        false => table::print(GROUPS, &groups),
+        false => table::print(GROUPS, groups),
     }
 }
 
-fn node_row(node: &Value) -> Value {
-    let bytes = |key: &str| node[key].as_u64().unwrap_or(0);
-    let (disk, free, store) = (
-        bytes("disk_bytes"),
-        bytes("free_bytes"),
-        bytes("store_bytes"),
-    );
-    let full = match free < bytes("reserve_bytes") {
-        true => Some("now: new messages wait".to_owned()),
-        false => node["full_ms"].as_u64().map(second),
-    };
-    json!({
-        "node": node["node"],
-        "name": node["name"],
-        "disk": size(disk),
-        "store": size(store),
-        "others": size(disk.saturating_sub(free + store)),
-        "free": size(free),
-        "reserve": size(bytes("reserve_bytes")),
-        "full": full,
-    })
-}
-
-fn group_row(group: &Value) -> Value {
-    let mut row = group.clone();
-    row["size"] = size(group["bytes"].as_u64().unwrap_or(0)).into();
-    row
+fn reserve_reached(node: &NodeStorage) -> String {
+    match node.free_bytes < node.reserve_bytes {
+        true => "now: new messages wait".to_owned(),
+        false => node.full_ms.map(second).unwrap_or_default(),
+    }
 }

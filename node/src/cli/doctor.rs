@@ -2,10 +2,11 @@
 
 use clap::{Arg, ArgAction, ArgMatches, Command};
 use folkmoot_ops::AdminClient;
-use serde_json::Value;
+use folkmoot_ops::api::status::{DoctorReport, DoctorVerdict};
 
-use super::output::{json_lines, out, printable};
+use super::output::{json_lines, out};
 use super::status::Unhealthy;
+use super::table::text;
 
 pub(super) fn command() -> Command {
     Command::new("doctor")
@@ -23,27 +24,22 @@ pub(super) fn command() -> Command {
 }
 
 pub(super) async fn run(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<()> {
-    let answer = api.get("/v1/doctor").await?;
+    let reply = api.read::<DoctorReport>("/v1/doctor", &[]).await?;
     if api.json {
-        return json_lines(&answer);
+        return json_lines(&reply.json);
     }
-    let checks = answer["checks"].as_array().map_or(&[][..], Vec::as_slice);
+    let checks = &reply.body.checks;
     for check in checks {
-        let text = |key: &str| check[key].as_str().map(printable).unwrap_or_default();
-        out!(
-            "{:8} {:12} {}",
-            text("state"),
-            text("name"),
-            text("finding")
-        )?;
-        for (label, key) in [("so", "consequence"), ("next", "next")] {
-            if check[key].is_string() {
-                out!("{:21} {label}: {}", "", text(key))?;
+        let (state, name) = (text(&check.state), text(&check.name));
+        out!("{state:8} {name:12} {}", text(&check.finding))?;
+        for (label, sentence) in [("so", &check.consequence), ("next", &check.next)] {
+            if let Some(sentence) = sentence {
+                out!("{:21} {label}: {}", "", text(sentence))?;
             }
         }
     }
-    let has = |state: &str| checks.iter().any(|check: &Value| check["state"] == state);
-    match has("bad") || (args.get_flag("strict") && has("critical")) {
+    let has = |state: DoctorVerdict| checks.iter().any(|check| check.state == state);
+    match has(DoctorVerdict::Bad) || (args.get_flag("strict") && has(DoctorVerdict::Critical)) {
         true => Err(Unhealthy.into()),
         false => Ok(()),
     }

@@ -2,13 +2,15 @@
 
 use std::time::Duration;
 
-use anyhow::{Context, bail};
+use anyhow::bail;
 use clap::{Arg, ArgAction, ArgMatches, Command};
-use serde_json::{Value, json};
+use serde_json::Value;
 
 use super::output::{json_lines, note, out};
 use super::{dry_run, views};
-use folkmoot_ops::AdminClient;
+use folkmoot_ops::api::nodes::{DrainRequest, ListedNode, NodeDrain, NodeList, RemovedNode};
+use folkmoot_ops::api::plans::PlannedChange;
+use folkmoot_ops::{AdminClient, Reply};
 
 /// How often to ask how many shards are left.
 const POLL: Duration = Duration::from_millis(500);
@@ -64,7 +66,10 @@ pub(super) async fn run(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<
         Some(("ls", _)) => views::nodes(api).await,
         Some((command @ ("drain" | "decommission"), args)) if dry_run::is_wanted(args) => {
             let keep_files = command == "decommission" && !args.get_flag(ACCEPT_LOSS);
-            let drain = json!({ "action": "drain", "node": node(args), "keep_files": keep_files });
+            let drain = PlannedChange::Drain {
+                node: node(args).to_owned(),
+                keep_files,
+            };
             dry_run::show(api, &drain).await?;
             if command == "decommission" && !api.json {
                 out!("This command then removes it for ever.")?;
@@ -73,27 +78,34 @@ pub(super) async fn run(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<
         }
         Some(("drain", args)) => {
             let undo = args.get_flag("undo");
-            let mut answer = drain(api, node(args), &json!({ "undo": undo })).await?;
+            let request = DrainRequest {
+                undo,
+                keep_files: false,
+            };
+            let mut reply = drain(api, node(args), &request).await?;
             if !undo {
-                wait(api, &answer["node"]).await?;
-                answer["replicas"] = 0.into();
+                wait(api, reply.body.node).await?;
+                reply.json["replicas"] = 0.into();
             }
             let what = if undo {
                 "receives shards again"
             } else {
                 "is drained"
             };
-            tell(api, &answer, what)
+            tell(api, &reply.json, reply.body.node, what)
         }
         Some(("decommission", args)) => {
             let accepts_loss = args.get_flag(ACCEPT_LOSS);
-            let drained = drain(api, node(args), &json!({ "keep_files": !accepts_loss })).await?;
-            let warnings = [&drained["removal_warning"], &drained["ca_warning"]];
-            for warning in warnings.into_iter().filter_map(Value::as_str) {
+            let request = DrainRequest {
+                undo: false,
+                keep_files: !accepts_loss,
+            };
+            let drained = drain(api, node(args), &request).await?.body;
+            for warning in drained.removal_warning.iter().chain(&drained.ca_warning) {
                 note!("{warning}");
             }
-            let answer = remove(api, &drained["node"], accepts_loss).await?;
-            tell(api, &answer, "is removed from the cluster")
+            let json = remove(api, drained.node, accepts_loss).await?;
+            tell(api, &json, drained.node, "is removed from the cluster")
         }
         _ => bail!("unknown command"),
     }
@@ -103,47 +115,49 @@ fn node(args: &ArgMatches) -> &str {
     args.get_one::<String>("node").map_or("", String::as_str)
 }
 
-async fn drain(api: &AdminClient, node: &str, request: &Value) -> anyhow::Result<Value> {
-    api.post(&format!("/v1/nodes/{node}/drain"), request).await
+async fn drain(
+    api: &AdminClient,
+    node: &str,
+    request: &DrainRequest,
+) -> anyhow::Result<Reply<NodeDrain>> {
+    api.submit(&format!("/v1/nodes/{node}/drain"), request)
+        .await
 }
 
-/// Removes the draining node with this number, once it has no replica.
+/// Removes the draining node with this number, once it has no replica. Returns what `--json` prints.
 pub(super) async fn remove(
     api: &AdminClient,
-    number: &Value,
+    node: u32,
     accepts_loss: bool,
 ) -> anyhow::Result<Value> {
-    wait(api, number).await?;
-    let path = format!("/v1/nodes/{number}/remove?accept_loss={accepts_loss}");
-    let answer = api.post(&path, &json!({})).await;
+    wait(api, node).await?;
+    let path = format!("/v1/nodes/{node}/remove?accept_loss={accepts_loss}");
+    let reply = api.submit::<RemovedNode>(&path, &()).await;
     // The same command in another terminal may have been faster.
-    if answer.is_err() && matches!(listed(api, number).await, Ok(None)) {
-        return Ok(json!({ "node": number, "left": true }));
+    if reply.is_err() && matches!(listed(api, node).await, Ok(None)) {
+        return Ok(serde_json::to_value(RemovedNode { node, left: true })?);
     }
-    answer
+    Ok(reply?.json)
 }
 
 /// The node with this number, unless it has left.
-async fn listed(api: &AdminClient, number: &Value) -> anyhow::Result<Option<Value>> {
-    let answer = api.get("/v1/nodes").await?;
-    let nodes = answer["nodes"]
-        .as_array()
-        .context("the response has no list")?;
-    Ok(nodes.iter().find(|node| node["node"] == *number).cloned())
+async fn listed(api: &AdminClient, number: u32) -> anyhow::Result<Option<ListedNode>> {
+    let nodes = api.read::<NodeList>("/v1/nodes", &[]).await?.body.nodes;
+    Ok(nodes.into_iter().find(|node| node.named.node == number))
 }
 
 /// Waits until the node has no replica, and prints how many are left.
-async fn wait(api: &AdminClient, number: &Value) -> anyhow::Result<()> {
+async fn wait(api: &AdminClient, number: u32) -> anyhow::Result<()> {
     let (mut last, mut same_polls, mut stopped_polls) = (None, 0, 0);
     loop {
         let found = listed(api, number).await?;
         let found = found.as_ref();
         // A node that is no longer listed has no replicas either.
-        let left = found.map_or(0, |node| node["replicas"].as_u64().unwrap_or(0));
+        let left = found.map_or(0, |node| node.replicas);
         if left == 0 {
             return Ok(());
         }
-        let stopped = found.and_then(|node| node["replicas_without_majority"].as_u64());
+        let stopped = found.and_then(|node| node.replicas_without_majority);
         let stopped = stopped.unwrap_or(0);
         stopped_polls = if stopped > 0 { stopped_polls + 1 } else { 0 };
         if stopped_polls > STOPPED_POLLS {
@@ -167,9 +181,9 @@ async fn wait(api: &AdminClient, number: &Value) -> anyhow::Result<()> {
     }
 }
 
-fn tell(api: &AdminClient, answer: &Value, what: &str) -> anyhow::Result<()> {
+fn tell(api: &AdminClient, json: &Value, node: u32, what: &str) -> anyhow::Result<()> {
     if api.json {
-        return json_lines(answer);
+        return json_lines(json);
     }
-    out!("node {} {what}", answer["node"])
+    out!("node {node} {what}")
 }

@@ -9,10 +9,10 @@ use folkmoot_node_core::config::expand_home;
 use folkmoot_replication::placement::Placement;
 use folkmoot_storage::{Journal, Read, RocksOptions, RocksStore, Store, StoreError};
 use folkmoot_wire::{NodeId, ShardId};
-use serde_json::{Value, json};
+use serde_json::json;
 
 use super::output::{end_progress, json_lines, note, out, progress, shell_word};
-use super::table::{self, Column};
+use super::table::{self, Column, text};
 use folkmoot_cluster::replica::meta_shard::MetaShard;
 use folkmoot_ops::inspect::{Found, Inspected};
 use folkmoot_ops::repair::{
@@ -20,15 +20,15 @@ use folkmoot_ops::repair::{
 };
 use folkmoot_ops::{Folder, Identity};
 
-const FOUND: &[Column] = &[
-    ("shard", "shard"),
-    ("region", "region"),
-    ("votes", "votes"),
-    ("groups", "groups"),
-    ("entries", "entries"),
-    ("rows", "rows"),
-    ("Raft log entries", "raft_entries"),
-    ("damaged", "wrong"),
+const FOUND: &[Column<Found>] = &[
+    ("shard", |row| text(&row.shard)),
+    ("region", |row| text(&row.region)),
+    ("votes", |row| text(&row.votes)),
+    ("groups", |row| text(&row.groups)),
+    ("entries", |row| text(&row.entries)),
+    ("rows", |row| text(&row.rows)),
+    ("Raft log entries", |row| text(&row.raft_entries)),
+    ("damaged", |row| text(&row.wrong)),
 ];
 
 fn data() -> Arg {
@@ -202,8 +202,7 @@ fn verify(json: bool, args: &ArgMatches) -> anyhow::Result<()> {
         let repair = (!wrong.is_empty()).then(|| stopped.repair_with());
         json_lines(&json!({ "opens": true, "shards": found, "repair": repair }))?;
     } else {
-        let rows: Vec<Value> = found.iter().map(|found| json!(found)).collect();
-        table::print(FOUND, &rows)?;
+        table::print(FOUND, &found)?;
         for found in &wrong {
             for problem in &found.problems {
                 out!("shard {}: {problem}", found.shard)?;

@@ -2,23 +2,26 @@
 
 use anyhow::bail;
 use clap::{Arg, ArgAction, ArgMatches, Command};
-use serde_json::json;
 
 use super::output::{json_lines, note, out};
-use super::table::Column;
+use super::table::{Column, text};
 use super::{dry_run, leave, views};
 use folkmoot_ops::AdminClient;
-use folkmoot_ops::region_removal::{RemovalAnswer, RemovalRequest};
+use folkmoot_ops::api::nodes::{
+    GoalAnswer, GoalRequest, ListedRegion, RegionAdmission, RegionList, RegionRemoval,
+    RegionRemovalRequest,
+};
+use folkmoot_ops::api::plans::PlannedChange;
 
-const REGIONS: &[Column] = &[
-    ("region", "region"),
-    ("state", "state"),
-    ("nodes", "nodes"),
-    ("alive", "nodes_alive"),
-    ("shards", "shards"),
-    ("survival goal", "survival_goal"),
-    ("survives", "survives"),
-    ("shards created", "made"),
+const REGIONS: &[Column<ListedRegion>] = &[
+    ("region", |row| text(&row.region)),
+    ("state", |row| text(&row.state)),
+    ("nodes", |row| text(&row.nodes)),
+    ("alive", |row| text(&row.nodes_alive)),
+    ("shards", |row| text(&row.shards)),
+    ("survival goal", |row| text(&row.survival_goal)),
+    ("survives", |row| text(&row.survives)),
+    ("shards created", |row| text(&row.made)),
 ];
 
 pub(super) fn commands(region: Command) -> Command {
@@ -84,14 +87,14 @@ fn remove_command() -> Command {
 
 async fn remove(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<()> {
     let region = views::text(args, "region");
-    let request = RemovalRequest {
+    let request = RegionRemovalRequest {
         to: args.get_one::<String>("to").cloned(),
         yes: args.get_flag("yes"),
         accept_loss: args.get_flag(leave::ACCEPT_LOSS),
     };
     let path = format!("/v1/regions/{region}/remove");
-    let answer = api.post(&path, &serde_json::to_value(&request)?).await?;
-    let removal: RemovalAnswer = serde_json::from_value(answer.clone())?;
+    let reply = api.submit::<RegionRemoval>(&path, &request).await?;
+    let removal = reply.body;
     for loss in &removal.lost {
         note!("giving up {loss}");
     }
@@ -99,10 +102,10 @@ async fn remove(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<()> {
         note!("{warning}");
     }
     for node in removal.nodes {
-        leave::remove(api, &node.into(), request.accept_loss).await?;
+        leave::remove(api, node, request.accept_loss).await?;
     }
     if api.json {
-        return json_lines(&answer);
+        return json_lines(&reply.json);
     }
     let heir = removal.to;
     out!("region {region} is removed, and region {heir} has its shards")
@@ -110,16 +113,19 @@ async fn remove(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<()> {
 
 async fn admit(api: &AdminClient, region: &str) -> anyhow::Result<()> {
     let path = format!("/v1/regions/{region}/admit");
-    let answer = api.post(&path, &json!({})).await?;
+    let reply = api.submit::<RegionAdmission>(&path, &()).await?;
     if api.json {
-        return json_lines(&answer);
+        return json_lines(&reply.json);
     }
     out!("the lost users of region {region} can sign in again")
 }
 
 pub(super) async fn run(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<()> {
     match args.subcommand() {
-        Some(("ls", _)) => views::list(api, "/v1/regions", "regions", REGIONS).await,
+        Some(("ls", _)) => {
+            let rows = |list: RegionList| list.regions;
+            views::list(api, "/v1/regions", "regions", rows, REGIONS).await
+        }
         Some(("goal", args)) => set_goal(api, args).await,
         Some(("remove", args)) => remove(api, args).await,
         Some(("admit", args)) => admit(api, views::text(args, "region")).await,
@@ -134,23 +140,28 @@ async fn set_goal(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<()> {
         None => 0,
     };
     if dry_run::is_wanted(args) {
-        let command =
-            json!({ "action": "goal", "region": region, "survival_goal": goal, "voters": voters });
+        let command = PlannedChange::Goal {
+            region: region.to_owned(),
+            survival_goal: goal.to_owned(),
+            voters,
+        };
         return dry_run::show(api, &command).await;
     }
     // Programs read `will_survive` in the answer.
     let keep_survival = !args.get_flag("yes") && !api.json;
-    let body = json!({ "survival_goal": goal, "voters": voters, "keep_survival": keep_survival });
-    let answer = api
-        .post(&format!("/v1/regions/{region}/goal"), &body)
-        .await?;
+    let request = GoalRequest {
+        survival_goal: goal.to_owned(),
+        voters,
+        keep_survival,
+    };
+    let path = format!("/v1/regions/{region}/goal");
+    let reply = api.submit::<GoalAnswer>(&path, &request).await?;
     if api.json {
-        return json_lines(&answer);
+        return json_lines(&reply.json);
     }
+    let survived = reply.body.0.map(|region| text(&region.will_survive));
     out!(
         "region {region} has the survival goal {goal}; once their voters have moved, its shards survive: {}",
-        answer["will_survive"]
-            .as_str()
-            .unwrap_or("not known here yet")
+        survived.as_deref().unwrap_or("not known here yet")
     )
 }

@@ -2,18 +2,18 @@
 
 use clap::{Arg, ArgAction, ArgMatches, Command};
 use folkmoot_ops::AdminClient;
-use serde_json::json;
+use folkmoot_ops::api::nodes::{IndexList, NodeIndex};
 
 use super::output::json_lines;
-use super::table::{self, Column};
+use super::table::{self, Column, text};
 
-const INDEXES: &[Column] = &[
-    ("node", "node"),
-    ("region", "region"),
-    ("state", "state"),
-    ("shards", "shards"),
-    ("messages", "messages"),
-    ("bytes", "bytes"),
+const INDEXES: &[Column<NodeIndex>] = &[
+    ("node", |row| text(&row.node)),
+    ("region", |row| text(&row.region)),
+    ("state", |row| text(&row.state)),
+    ("shards", |row| text(&row.shards)),
+    ("messages", |row| text(&row.messages)),
+    ("bytes", |row| text(&row.bytes)),
 ];
 
 pub(super) fn command() -> Command {
@@ -28,13 +28,12 @@ pub(super) fn command() -> Command {
 }
 
 pub(super) async fn run(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<()> {
-    let answer = match args.get_flag("rebuild") {
-        true => api.post("/v1/indexes/rebuild", &json!({})).await?,
-        false => api.get("/v1/indexes").await?,
+    let reply = match args.get_flag("rebuild") {
+        true => api.submit::<IndexList>("/v1/indexes/rebuild", &()).await?,
+        false => api.read::<IndexList>("/v1/indexes", &[]).await?,
     };
     if api.json {
-        return json_lines(&answer);
+        return json_lines(&reply.json);
     }
-    let indexes = answer["indexes"].as_array();
-    table::print(INDEXES, indexes.map_or(&[][..], Vec::as_slice))
+    table::print(INDEXES, &reply.body.indexes)
 }

@@ -4,41 +4,44 @@ use std::time::Duration;
 
 use anyhow::{Context, bail};
 use clap::{Arg, ArgAction, ArgMatches, Command};
-use serde_json::{Value, json};
 
 use super::dry_run;
 use super::output::{json_lines, out};
-use super::table::Column;
+use super::table::{Column, text};
 use super::views::list;
 use folkmoot_ops::AdminClient;
+use folkmoot_ops::api::nodes::{
+    ListedShard, ShardHolder, ShardHolders, ShardList, ShardSplit, SplitRequest,
+};
+use folkmoot_ops::api::plans::PlannedChange;
 
-const SHARDS: &[Column] = &[
-    ("shard", "shard"),
-    ("region", "region"),
-    ("state", "state"),
-    ("slots", "slots"),
-    ("split", "split"),
-    ("voters", "voters"),
-    ("next voters", "next"),
-    ("joint", "joint"),
-    ("learners", "learners"),
-    ("leader", "leader"),
-    ("term", "term"),
-    ("applied", "applied"),
-    ("slowest voter behind by", "behind"),
-    ("watermark", "watermark"),
-    ("upstream", "upstream"),
-    ("followers", "followers"),
+const SHARDS: &[Column<ListedShard>] = &[
+    ("shard", |row| text(&row.shard)),
+    ("region", |row| text(&row.region)),
+    ("state", |row| text(&row.state)),
+    ("slots", |row| text(&row.slots)),
+    ("split", |row| text(&row.split)),
+    ("voters", |row| text(&row.voters)),
+    ("next voters", |row| text(&row.next)),
+    ("joint", |row| text(&row.joint)),
+    ("learners", |row| text(&row.learners)),
+    ("leader", |row| text(&row.leader)),
+    ("term", |row| text(&row.term)),
+    ("applied", |row| text(&row.applied)),
+    ("slowest voter behind by", |row| text(&row.behind)),
+    ("watermark", |row| text(&row.watermark)),
+    ("upstream", |row| text(&row.upstream)),
+    ("followers", |row| text(&row.followers)),
 ];
 
-const HOLDERS: &[Column] = &[
-    ("node", "node"),
-    ("name", "name"),
-    ("region", "region"),
-    ("role", "part"),
-    ("follows node", "upstream"),
-    ("version", "version"),
-    ("behind by", "behind"),
+const HOLDERS: &[Column<ShardHolder>] = &[
+    ("node", |row| text(&row.named.node)),
+    ("name", |row| text(&row.named.name)),
+    ("region", |row| text(&row.named.region)),
+    ("role", |row| text(&row.part)),
+    ("follows node", |row| text(&row.upstream)),
+    ("version", |row| text(&row.version)),
+    ("behind by", |row| text(&row.behind)),
 ];
 
 /// How often to ask whether the new shard has a leader.
@@ -89,10 +92,14 @@ pub(super) fn commands(shard: Command) -> Command {
 
 pub(super) async fn run(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<()> {
     match args.subcommand() {
-        Some(("ls", _)) => list(api, "/v1/shards", "shards", SHARDS).await,
+        Some(("ls", _)) => {
+            let rows = |all: ShardList| all.shards;
+            list(api, "/v1/shards", "shards", rows, SHARDS).await
+        }
         Some(("show", args)) => {
             let shard = args.get_one::<u32>("shard").context("a shard")?;
-            list(api, &format!("/v1/shards/{shard}"), "nodes", HOLDERS).await
+            let rows = |holders: ShardHolders| holders.nodes;
+            list(api, &format!("/v1/shards/{shard}"), "nodes", rows, HOLDERS).await
         }
         Some(("split", args)) => split(api, args).await,
         _ => bail!("unknown command"),
@@ -100,40 +107,33 @@ pub(super) async fn run(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<
 }
 
 async fn split(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<()> {
-    let shard = args.get_one::<u32>("shard").context("a shard")?;
-    let at = args.get_one::<u16>("at");
+    let shard = *args.get_one::<u32>("shard").context("a shard")?;
+    let at = args.get_one::<u16>("at").copied();
     if dry_run::is_wanted(args) {
-        let command = json!({ "action": "split", "shard": shard, "at": at });
-        return dry_run::show(api, &command).await;
+        return dry_run::show(api, &PlannedChange::Split { shard, at }).await;
     }
-    let body = json!({ "at": at });
-    let answer = api
-        .post(&format!("/v1/shards/{shard}/split"), &body)
-        .await?;
+    let (path, request) = (format!("/v1/shards/{shard}/split"), SplitRequest { at });
+    let reply = api.submit::<ShardSplit>(&path, &request).await?;
+    let split = &reply.body;
     if !args.get_flag("no-wait") {
-        wait(api, &answer["new_shard"]).await?;
+        wait(api, split.new_shard).await?;
     }
     if api.json {
-        return json_lines(&answer);
+        return json_lines(&reply.json);
     }
-    let text = |name: &str| answer[name].as_str().unwrap_or_default().to_owned();
     out!(
         "shard {shard} keeps slots {}; the new shard {} has slots {}",
-        text("keeps"),
-        answer["new_shard"],
-        text("slots")
+        split.keeps,
+        split.new_shard,
+        split.slots
     )
 }
 
 /// Waits until the new shard exists.
-async fn wait(api: &AdminClient, child: &Value) -> anyhow::Result<()> {
+async fn wait(api: &AdminClient, child: u32) -> anyhow::Result<()> {
     for _ in 0..POLLS_MAX {
-        let answer = api.get("/v1/shards").await?;
-        let shards = answer["shards"]
-            .as_array()
-            .context("the response has no list")?;
-        let born = |shard: &&Value| shard["shard"] == *child && shard["unborn"] == false;
-        if shards.iter().any(|shard| born(&shard)) {
+        let shards = api.read::<ShardList>("/v1/shards", &[]).await?.body.shards;
+        if shards.iter().any(|one| one.shard == child && !one.unborn) {
             return Ok(());
         }
         tokio::time::sleep(POLL).await;

@@ -2,33 +2,39 @@
 
 use clap::{Arg, ArgAction, ArgMatches, Command};
 use folkmoot_ops::AdminClient;
-use serde_json::Value;
+use folkmoot_ops::api::status::NodeStatus;
 
 use super::output::{json_lines, out};
-use super::table::{self, Column};
+use super::table::{Column, text};
 
-const STATUS: &[Column] = &[
-    ("cluster", "cluster"),
-    ("kind", "kind"),
-    ("node", "node"),
-    ("name", "name"),
-    ("region", "region"),
-    ("version", "version"),
-    ("listens on", "listen"),
-    ("local HTTP", "local_http"),
-    ("certificate", "certificate"),
-    ("nodes", "nodes"),
-    ("regions", "regions"),
-    ("shards", "shards"),
-    ("shards that this node votes on", "shards_voted"),
-    ("shards that this node leads", "shards_led"),
-    ("sessions", "sessions"),
-    ("clock off by (ms)", "clock_off_ms"),
-    ("leader changes", "leader_changes"),
-    ("messages waiting for their home", "tentative"),
-    ("reached through a third region", "reached_through"),
-    ("voters of the meta shard", "meta_voters"),
-    ("not survived", "not_survived"),
+const STATUS: &[Column<NodeStatus>] = &[
+    ("cluster", |row| text(&row.cluster)),
+    ("kind", |row| text(&row.kind)),
+    ("node", |row| text(&row.node)),
+    ("name", |row| text(&row.name)),
+    ("region", |row| text(&row.region)),
+    ("version", |row| text(&row.version)),
+    ("listens on", |row| text(&row.listen)),
+    ("local HTTP", |row| text(&row.local_http)),
+    ("certificate", |row| text(&row.certificate)),
+    ("nodes", |row| text(&row.nodes)),
+    ("regions", |row| text(&row.regions)),
+    ("shards", |row| text(&row.shards)),
+    ("shards that this node votes on", |row| {
+        text(&row.shards_voted)
+    }),
+    ("shards that this node leads", |row| text(&row.shards_led)),
+    ("sessions", |row| text(&row.sessions)),
+    ("clock off by (ms)", |row| text(&row.clock_off_ms)),
+    ("leader changes", |row| text(&row.leader_changes)),
+    ("messages waiting for their home", |row| {
+        text(&row.tentative)
+    }),
+    ("reached through a third region", |row| {
+        sentences(&row.reached_through)
+    }),
+    ("voters of the meta shard", |row| text(&row.meta_voters)),
+    ("not survived", |row| sentences(&row.not_survived)),
 ];
 
 /// The command has printed what is wrong, and must end with exit code 1.
@@ -52,18 +58,16 @@ pub(super) fn command() -> Command {
 }
 
 pub(super) async fn run(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<()> {
-    let path = match args.get_flag("ready") {
-        true => "/v1/status",
-        false => "/v1/status?all_nodes=true",
-    };
-    let answer = api.get(path).await?;
+    let all_nodes = if args.get_flag("ready") { "" } else { "true" };
+    let query = [("all_nodes", all_nodes)];
+    let reply = api.read::<NodeStatus>("/v1/status", &query).await?;
     match api.json {
-        true => json_lines(&answer)?,
-        false => out!("{}", describe(&answer))?,
+        true => json_lines(&reply.json)?,
+        false => out!("{}", describe(&reply.body))?,
     }
     let has_failed = match args.get_flag("ready") {
-        true => answer["ready"] == false,
-        false => answer["healthy"] == false && !api.json,
+        true => !reply.body.ready,
+        false => !reply.body.healthy && !api.json,
     };
     match has_failed {
         true => Err(Unhealthy.into()),
@@ -71,22 +75,21 @@ pub(super) async fn run(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<
     }
 }
 
-fn describe(answer: &Value) -> String {
-    let mut lines = match answer["healthy"].as_bool() {
-        Some(true) => vec!["healthy".to_owned()],
-        Some(false) => items(&answer["problems"]),
-        None => vec!["the node runs an older version, which does not report its health".to_owned()],
+fn describe(status: &NodeStatus) -> String {
+    let mut lines = match status.healthy {
+        true => vec!["healthy".to_owned()],
+        false => status.problems.iter().map(text).collect(),
     };
-    let warnings = items(&answer["warnings"]).into_iter();
+    let warnings = status.warnings.iter().map(text);
     lines.extend(warnings.map(|warning| format!("warning: {warning}")));
-    let advice = items(&answer["advice"]).into_iter();
+    let advice = status.advice.iter().map(text);
     lines.extend(advice.map(|advice| format!("advice: {advice}")));
     lines.push(String::new());
     let width = STATUS.iter().map(|(title, _)| title.len()).max();
     let width = width.unwrap_or(0);
-    for (title, key) in STATUS {
+    for (title, value) in STATUS {
         let mut title = *title;
-        for item in items(&answer[*key]) {
+        for item in value(status).lines() {
             lines.push(format!("{title:width$}  {item}"));
             title = "";
         }
@@ -94,33 +97,42 @@ fn describe(answer: &Value) -> String {
     lines.join("\n")
 }
 
-/// The lines of a value: one for each sentence of a list, and none for an empty value.
-fn items(value: &Value) -> Vec<String> {
-    let items = match value.as_array() {
-        Some(list) if list.iter().all(Value::is_string) => list.iter().map(table::text).collect(),
-        _ => vec![table::text(value)],
-    };
-    items.into_iter().filter(|item| !item.is_empty()).collect()
+/// One line for each sentence.
+fn sentences(list: &[String]) -> String {
+    Vec::from_iter(list.iter().map(text)).join("\n")
 }
 
 #[cfg(test)]
 mod tests {
+    use folkmoot_ops::api::status::NodeStatus;
     use serde_json::json;
 
     use super::describe;
 
     #[test]
     fn the_verdict_comes_first_and_each_fact_has_one_line() {
-        let healthy = json!({ "healthy": true, "warnings": ["late"], "meta_voters": [1, 2] });
-        let text = describe(&healthy);
+        let answer = json!({
+            "healthy": true, "ready": true, "problems": [], "warnings": ["late"], "advice": [],
+            "cluster": "c0", "kind": "cluster", "node": 1, "name": "a", "region": "eu",
+            "version": "1", "uptime_ms": 9, "listen": "[::]:443", "certificate": "f0",
+            "nodes": 2, "regions": 1, "shards": 4, "shards_voted": 4, "shards_led": 2,
+            "sessions": { "quic": 3, "websocket": 5 }, "leader_changes": 0, "tentative": 0,
+            "reached_through": [], "waits_to_vote": [], "meta_version": 7, "meta_voters": [1, 2],
+            "not_survived": [],
+        });
+        let mut status: NodeStatus = serde_json::from_value(answer).expect("a status");
+        let text = describe(&status);
         let lines: Vec<&str> = text.lines().collect();
         assert_eq!(lines[..3], ["healthy", "warning: late", ""]);
-        assert!(lines.len() == 4 && lines[3].ends_with("  1, 2"), "{text}");
+        // The four empty values have no line.
+        assert!(lines.len() == 20 && lines[19].ends_with("  1, 2"), "{text}");
+        assert!(text.contains("  quic 3, websocket 5\n"), "{text}");
 
-        let broken =
-            json!({ "healthy": false, "problems": ["a", "b"], "not_survived": ["x", "y"] });
-        let text = describe(&broken);
-        assert!(text.starts_with("a\nb\n\nnot survived"), "{text}");
+        status.healthy = false;
+        status.problems = vec!["a".to_owned(), "b".to_owned()];
+        status.not_survived = vec!["x".to_owned(), "y".to_owned()];
+        let text = describe(&status);
+        assert!(text.starts_with("a\nb\nwarning: late\n\ncluster"), "{text}");
         assert_eq!(text.lines().last().map(str::trim), Some("y"));
     }
 }

@@ -4,28 +4,29 @@ use anyhow::bail;
 use clap::{Arg, ArgMatches};
 use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
 use serde::de::DeserializeOwned;
-use serde_json::json;
 
 use super::output::{json_lines, note, out};
 use super::table::{self, Column};
 use folkmoot_ops::AdminClient;
+use folkmoot_ops::api::nodes::{ListedNode, NodeList};
+use folkmoot_ops::api::status::{JoinTokenRequest, NewJoinToken};
 
-const NODES: &[Column] = &[
-    ("node", "node"),
-    ("name", "name"),
-    ("region", "region"),
-    ("site", "site"),
-    ("address", "address"),
-    ("state", "state"),
-    ("draining", "draining"),
-    ("votes", "votes"),
-    ("temporary", "temporary"),
-    ("replicas", "replicas"),
-    ("sessions", "sessions"),
-    ("processor (%)", "cpu_percent"),
-    ("free disk (%)", "disk_free_percent"),
-    ("version", "version"),
-    ("started", "started"),
+const NODES: &[Column<ListedNode>] = &[
+    ("node", |row| table::text(&row.named.node)),
+    ("name", |row| table::text(&row.named.name)),
+    ("region", |row| table::text(&row.named.region)),
+    ("site", |row| table::text(&row.site)),
+    ("address", |row| table::text(&row.address)),
+    ("state", |row| table::text(&row.state)),
+    ("draining", |row| table::text(&row.draining)),
+    ("votes", |row| table::text(&row.votes)),
+    ("temporary", |row| table::text(&row.temporary)),
+    ("replicas", |row| table::text(&row.replicas)),
+    ("sessions", |row| table::text(&row.sessions)),
+    ("processor (%)", |row| table::text(&row.cpu_percent)),
+    ("free disk (%)", |row| table::text(&row.disk_free_percent)),
+    ("version", |row| table::text(&row.version)),
+    ("started", |row| table::text(&row.started)),
 ];
 
 /// Prints the list that an answer has in the field `key`.
@@ -44,23 +45,25 @@ pub(super) async fn list<A: DeserializeOwned, T>(
 }
 
 pub(super) async fn nodes(api: &AdminClient) -> anyhow::Result<()> {
-    list(api, "/v1/nodes", "nodes", NODES).await
+    list(api, "/v1/nodes", "nodes", |all: NodeList| all.nodes, NODES).await
 }
 
 pub(super) async fn token(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<()> {
     let Some(("create", args)) = args.subcommand() else {
         bail!("unknown command");
     };
-    let seconds = args.get_one::<u64>("seconds");
-    let body = json!({ "region": text(args, "region"), "seconds": seconds });
-    let answer = api.post("/v1/tokens", &body).await?;
-    if let Some(warning) = answer["warning"].as_str() {
+    let request = JoinTokenRequest {
+        region: text(args, "region").to_owned(),
+        seconds: args.get_one::<u64>("seconds").copied(),
+    };
+    let reply = api.submit::<NewJoinToken>("/v1/tokens", &request).await?;
+    if let Some(warning) = &reply.body.warning {
         note!("{warning}");
     }
     if api.json {
-        return json_lines(&answer);
+        return json_lines(&reply.json);
     }
-    out!("{}", answer["command"].as_str().unwrap_or_default())?;
+    out!("{}", reply.body.command)?;
     note!(
         "On the new machine, add --data, --listen, --advertise, --gossip and --advertise-gossip, or --config with a file that sets them"
     );

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use axum::Json;
 use axum::extract::State;
-use folkmoot_ops::ca::{CaState, RotateCa};
+use folkmoot_ops::api::nodes::{CaChangeStep, CaState, RotateCa};
 use folkmoot_replication::meta::ca_change::{awaited, unfinished};
 use folkmoot_wire::proto::CaStep;
 use folkmoot_wire::proto::meta_command::Op;
@@ -55,17 +55,17 @@ fn state_of(admin: &Admin) -> Result<CaState, Fault> {
     let change = placement.state().ca_change.as_ref();
     let step = match change.map(|change| change.step()) {
         None | Some(CaStep::Done) => None,
-        Some(CaStep::Make) => Some("make"),
-        Some(CaStep::Trust) => Some("trust"),
-        Some(CaStep::Show) => Some("show"),
-        Some(CaStep::Forget) => Some("forget"),
+        Some(CaStep::Make) => Some(CaChangeStep::Make),
+        Some(CaStep::Trust) => Some(CaChangeStep::Trust),
+        Some(CaStep::Show) => Some(CaChangeStep::Show),
+        Some(CaStep::Forget) => Some(CaChangeStep::Forget),
     };
     let fingerprint = (admin.running.ca_fingerprint())
         .map_err(|error| Fault::new(Code::Internal, error.to_string()))?;
     Ok(CaState {
         fingerprint: fingerprint.to_string(),
         change: change.map_or(0, |change| change.number),
-        step: step.map(str::to_owned),
+        step,
         waits_for: awaited(placement.state()),
     })
 }

@@ -4,14 +4,14 @@ use std::sync::Arc;
 
 use axum::Json;
 use axum::extract::State;
-use serde_json::{Value, json};
+use folkmoot_ops::api::status::DoctorReport;
 
 use super::state::Admin;
 
-pub(super) async fn examine(State(admin): State<Arc<Admin>>) -> Json<Value> {
+pub(super) async fn examine(State(admin): State<Arc<Admin>>) -> Json<DoctorReport> {
     // One at a time: the checks write to the disk, and probe all nodes.
     let _turn = admin.doctor_turn.lock().await;
     let has_login = admin.login.is_some();
     let checks = crate::doctor::examine(&admin.running, &admin.config, has_login).await;
-    Json(json!({ "checks": checks }))
+    Json(DoctorReport { checks })
 }

@@ -5,10 +5,11 @@ use std::sync::Arc;
 use axum::Json;
 use axum::extract::{Path, State};
 use folkmoot_node_core::node::Node;
+use folkmoot_ops::api::common::NodeName;
+use folkmoot_ops::api::nodes::{HolderPart, ShardHolder, ShardHolders};
 use folkmoot_wire::proto::ShardStatus;
 use folkmoot_wire::{Code, Fault, NodeId, ShardId};
 use futures_util::future::join_all;
-use serde_json::{Value, json};
 
 use super::nodes::name;
 use super::state::{Admin, Refusal};
@@ -16,7 +17,7 @@ use super::state::{Admin, Refusal};
 pub(super) async fn show(
     State(admin): State<Arc<Admin>>,
     Path(shard): Path<String>,
-) -> Result<Json<Value>, Refusal> {
+) -> Result<Json<ShardHolders>, Refusal> {
     let node = &admin.running.node;
     let placement = node.cluster.view.placement();
     let number = shard.parse().ok().map(ShardId);
@@ -36,21 +37,26 @@ pub(super) async fn show(
     let shown = placement
         .nodes()
         .zip(&statuses)
-        .map(|((id, record), status)| {
-            json!({
-                "node": id.0,
-                "name": name(id, record),
-                "region": record.region,
-                "part": status.as_ref().map_or("does not answer", |one| part(id, one)),
-                "upstream": status.as_ref().map(|one| one.upstream),
-                "version": status.as_ref().map(|one| one.followed),
-                "behind": status.as_ref().zip(newest).map(|(one, newest)| newest - one.followed),
-            })
+        .map(|((id, record), status)| ShardHolder {
+            named: NodeName {
+                node: id.0,
+                name: name(id, record),
+                region: record.region.clone(),
+            },
+            part: status
+                .as_ref()
+                .map_or(HolderPart::Silent, |one| part(id, one)),
+            upstream: status.as_ref().map(|one| one.upstream),
+            version: status.as_ref().map(|one| one.followed),
+            behind: status
+                .as_ref()
+                .zip(newest)
+                .map(|(one, newest)| newest - one.followed),
         });
-    Ok(Json(json!({
-        "shard": shard.id.0,
-        "nodes": shown.collect::<Vec<_>>(),
-    })))
+    Ok(Json(ShardHolders {
+        shard: shard.id.0,
+        nodes: shown.collect(),
+    }))
 }
 
 /// The status of a shard on one node.
@@ -63,11 +69,11 @@ async fn status_on(node: &Node, id: NodeId, shard: ShardId) -> Option<ShardStatu
     shards.find(|one| one.shard == shard.0)
 }
 
-fn part(node: NodeId, status: &ShardStatus) -> &'static str {
+fn part(node: NodeId, status: &ShardStatus) -> HolderPart {
     match status.voter {
-        true if status.leader == node.0 => "leads",
-        true if status.leader == 0 => "votes, without a leader",
-        true => "votes",
-        false => "follows",
+        true if status.leader == node.0 => HolderPart::Leads,
+        true if status.leader == 0 => HolderPart::VotesWithoutLeader,
+        true => HolderPart::Votes,
+        false => HolderPart::Follows,
     }
 }

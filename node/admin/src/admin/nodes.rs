@@ -8,11 +8,13 @@ use axum::extract::{Path, State};
 use folkmoot_gossip::MemberState;
 use folkmoot_node_core::edge_directory::Published;
 use folkmoot_node_core::ending_copies;
+use folkmoot_ops::api::common::NodeName;
+use folkmoot_ops::api::nodes::{
+    DrainRequest, GossipState, ListedNode, NodeDrain, NodeList, RemoveQuery, RemovedNode,
+};
 use folkmoot_wire::duration::rounded;
 use folkmoot_wire::proto::{DrainNode, RemoveNode, meta_command::Op};
 use folkmoot_wire::{Code, Fault, NodeId};
-use serde::Deserialize;
-use serde_json::{Value, json};
 
 use super::node_files;
 use super::state::{Admin, Refusal};
@@ -21,13 +23,13 @@ pub(super) use crate::words::node_name as name;
 /// A node learns of its own removal within this time.
 const REMOVAL_ARRIVES: Duration = Duration::from_secs(2);
 
-fn state_name(state: MemberState) -> &'static str {
+fn gossip_state(state: MemberState) -> GossipState {
     match state {
-        MemberState::Alive => "alive",
-        MemberState::Suspect => "suspect",
-        MemberState::Dead => "dead",
-        MemberState::Left => "left",
-        MemberState::Draining => "draining",
+        MemberState::Alive => GossipState::Alive,
+        MemberState::Suspect => GossipState::Suspect,
+        MemberState::Dead => GossipState::Dead,
+        MemberState::Left => GossipState::Left,
+        MemberState::Draining => GossipState::Draining,
     }
 }
 
@@ -51,7 +53,7 @@ pub(super) fn find_node(admin: &Admin, text: &str) -> Result<NodeId, Fault> {
     Err(Fault::new(Code::Invalid, why))
 }
 
-pub(super) async fn list(State(admin): State<Arc<Admin>>) -> Json<Value> {
+pub(super) async fn list(State(admin): State<Arc<Admin>>) -> Json<NodeList> {
     let node = &admin.running.node;
     let members = node.cluster.view.members();
     let placement = node.cluster.view.placement();
@@ -64,38 +66,40 @@ pub(super) async fn list(State(admin): State<Arc<Admin>>) -> Json<Value> {
         own.filter(|shard| outage.stopped_shards().contains(&shard.id))
             .count()
     };
-    let nodes: Vec<Value> = placement
+    let nodes = placement
         .nodes()
         .map(|(id, record)| {
             let member = members.iter().find(|member| member.node == id);
             let published = Published::of(node, id);
             let load = published.load;
-            json!({
-                "node": id.0,
-                "name": name(id, record),
-                "region": record.region,
-                "site": record.site,
-                "address": record.quic_addr,
-                "gossip": record.gossip_addr,
-                "admin": record.admin_addr,
-                "state": member.map_or("unknown", |member| state_name(member.state)),
-                "draining": record.draining,
-                "votes": !record.no_votes,
-                "temporary": record.temporary,
-                "has_ca": holders.contains(&id),
-                "replicas": replicas(&admin, id),
-                "replicas_without_majority": stopped(id),
-                "incarnation": member.map_or(0, |member| member.incarnation),
-                "started": member.map(|member| ago(now_ms.saturating_sub(member.incarnation))),
-                "joined_ms": record.joined_ms,
-                "sessions": load.map(|load| load.sessions),
-                "cpu_percent": load.map(|load| load.cpu_percent),
-                "disk_free_percent": load.and_then(|load| load.disk_free_percent),
-                "version": published.version,
-            })
+            ListedNode {
+                named: NodeName {
+                    node: id.0,
+                    name: name(id, record),
+                    region: record.region.clone(),
+                },
+                site: record.site.clone(),
+                address: record.quic_addr.clone(),
+                gossip: record.gossip_addr.clone(),
+                admin: record.admin_addr.clone(),
+                state: member.map_or(GossipState::Unknown, |member| gossip_state(member.state)),
+                draining: record.draining,
+                votes: !record.no_votes,
+                temporary: record.temporary,
+                has_ca: holders.contains(&id),
+                replicas: replicas(&admin, id),
+                replicas_without_majority: Some(stopped(id)),
+                incarnation: member.map_or(0, |member| member.incarnation),
+                started: member.map(|member| ago(now_ms.saturating_sub(member.incarnation))),
+                joined_ms: record.joined_ms,
+                sessions: load.map(|load| load.sessions),
+                cpu_percent: load.map(|load| load.cpu_percent),
+                disk_free_percent: load.and_then(|load| load.disk_free_percent),
+                version: published.version,
+            }
         })
         .collect();
-    Json(json!({ "nodes": nodes }))
+    Json(NodeList { nodes })
 }
 
 fn ago(ms: u64) -> String {
@@ -111,22 +115,13 @@ fn replicas(admin: &Admin, node: NodeId) -> usize {
         .count()
 }
 
-#[derive(Deserialize)]
-pub(super) struct DrainRequest {
-    #[serde(default)]
-    undo: bool,
-    /// Refuses a node whose removal would give up files.
-    #[serde(default)]
-    keep_files: bool,
-}
-
 /// Starts to move all shards away from a node, or cancels that. The cluster continues without
 /// further requests.
 pub(super) async fn drain(
     State(admin): State<Arc<Admin>>,
     Path(name): Path<String>,
     Json(request): Json<DrainRequest>,
-) -> Result<Json<Value>, Refusal> {
+) -> Result<Json<NodeDrain>, Refusal> {
     let node = find_node(&admin, &name)?;
     let draining = !request.undo;
     let known = admin.running.node.cluster.view.placement();
@@ -140,13 +135,13 @@ pub(super) async fn drain(
     let removal_warning = node_files::removal_warning(&admin.running, node).await;
     let node = node.0;
     run(&admin, Op::DrainNode(DrainNode { node, draining })).await?;
-    Ok(Json(json!({
-        "node": node,
-        "draining": draining,
-        "replicas": replicas(&admin, NodeId(node)),
-        "removal_warning": removal_warning,
-        "ca_warning": ca_warning(&admin, NodeId(node)),
-    })))
+    Ok(Json(NodeDrain {
+        node,
+        draining,
+        replicas: replicas(&admin, NodeId(node)),
+        removal_warning,
+        ca_warning: ca_warning(&admin, NodeId(node)).map(str::to_owned),
+    }))
 }
 
 /// A node deletes the key when it learns of its removal, which a silent one does not.
@@ -158,19 +153,12 @@ pub(super) fn ca_warning(admin: &Admin, node: NodeId) -> Option<&'static str> {
     )
 }
 
-#[derive(Deserialize)]
-pub(super) struct RemoveQuery {
-    /// Gives up the files and sign-outs that only this node has: a drain moves only shards.
-    #[serde(default)]
-    accept_loss: bool,
-}
-
 /// Removes a node for ever.
 pub(super) async fn remove(
     State(admin): State<Arc<Admin>>,
     Path(name): Path<String>,
     query: RemoveQuery,
-) -> Result<Json<Value>, Refusal> {
+) -> Result<Json<RemovedNode>, Refusal> {
     let node = find_node(&admin, &name)?;
     check_survival(&admin, node)?;
     let handed_over = ending_copies::hand_over(&admin.running.node.cluster, node).await;
@@ -183,7 +171,10 @@ pub(super) async fn remove(
         true => remove_this_node(&admin, op).await?,
         false => run(&admin, op).await?,
     }
-    Ok(Json(json!({ "node": node.0, "left": true })))
+    Ok(Json(RemovedNode {
+        node: node.0,
+        left: true,
+    }))
 }
 
 /// The other nodes close their connections to a removed one, perhaps before they have answered it.

@@ -7,7 +7,7 @@ use axum::Json;
 use axum::extract::{Path, State};
 use folkmoot_cluster::Cluster;
 use folkmoot_node_core::boot::Running;
-use folkmoot_ops::region_removal::{Admission, RemovalAnswer, RemovalRequest};
+use folkmoot_ops::api::nodes::{RegionAdmission, RegionRemoval, RegionRemovalRequest};
 use folkmoot_replication::meta;
 use folkmoot_replication::placement::Placement;
 use folkmoot_replication::placement::outage::Outage;
@@ -29,8 +29,8 @@ fn invalid(why: String) -> Fault {
 pub(super) async fn remove(
     State(admin): State<Arc<Admin>>,
     Path(name): Path<String>,
-    Json(request): Json<RemovalRequest>,
-) -> Result<Json<RemovalAnswer>, Refusal> {
+    Json(request): Json<RegionRemovalRequest>,
+) -> Result<Json<RegionRemoval>, Refusal> {
     let running: &Running = &admin.running;
     let cluster: &Cluster = &running.node.cluster;
     let placement = cluster.view.placement();
@@ -76,7 +76,7 @@ pub(super) async fn remove(
     }
     cluster.change_meta(op).await?;
     let nodes = nodes.iter().map(|node| node.0).collect();
-    Ok(Json(RemovalAnswer {
+    Ok(Json(RegionRemoval {
         to,
         nodes,
         lost,
@@ -88,7 +88,7 @@ pub(super) async fn remove(
 pub(super) async fn admit(
     State(admin): State<Arc<Admin>>,
     Path(name): Path<String>,
-) -> Result<Json<Admission>, Refusal> {
+) -> Result<Json<RegionAdmission>, Refusal> {
     let cluster = &admin.running.node.cluster;
     let placement = cluster.view.placement();
     let unknown = || Fault::new(Code::UnknownRegion, format!("there is no region {name}"));
@@ -97,7 +97,7 @@ pub(super) async fn admit(
     // Older voters would not know the command.
     tried_out(&placement, op.clone())?;
     cluster.change_meta(op).await?;
-    Ok(Json(Admission { admitted: name }))
+    Ok(Json(RegionAdmission { admitted: name }))
 }
 
 fn heir_node(cluster: &Cluster, placement: &Placement, heir: &str) -> Result<NodeId, Fault> {

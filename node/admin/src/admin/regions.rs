@@ -7,13 +7,14 @@ use axum::Json;
 use axum::extract::{Path, State};
 use folkmoot_cluster::Cluster;
 use folkmoot_node_core::survival;
+use folkmoot_ops::api::nodes::{
+    GoalAnswer, GoalRequest, ListedRegion, RegionList, RegionState, RegionWithGoal,
+};
 use folkmoot_replication::placement::outage::Outage;
 use folkmoot_replication::placement::plan::{Survives, fatal_site, survives, survives_with_goal};
 use folkmoot_replication::placement::{Placement, Shard};
 use folkmoot_wire::proto::{RegionRecord, SetGoal, meta_command::Op};
 use folkmoot_wire::{Code, Fault, ShardId};
-use serde::Deserialize;
-use serde_json::{Value, json};
 
 use super::nodes::run;
 use super::state::{Admin, Refusal};
@@ -101,43 +102,41 @@ fn stopped_shards(outage: &Outage, placement: &Placement, region: &RegionRecord)
     shards_of(placement, region).filter(is_stopped).count()
 }
 
-fn view(cluster: &Cluster, placement: &Placement, outage: &Outage, region: &RegionRecord) -> Value {
+fn view(
+    cluster: &Cluster,
+    placement: &Placement,
+    outage: &Outage,
+    region: &RegionRecord,
+) -> ListedRegion {
     let here = || placement.nodes().filter(|(_, n)| n.region == region.name);
-    json!({
-        "region": region.name,
-        "id": region.id,
-        "state": match stopped_shards(outage, placement, region) {
-            _ if region.heir != 0 => "being removed",
-            0 => "working",
-            _ => "no majority",
+    ListedRegion {
+        region: region.name.clone(),
+        id: region.id,
+        state: match stopped_shards(outage, placement, region) {
+            _ if region.heir != 0 => RegionState::BeingRemoved,
+            0 => RegionState::Working,
+            _ => RegionState::NoMajority,
         },
-        "nodes": here().count(),
-        "nodes_alive": here().filter(|(id, _)| cluster.reaches(*id)).count(),
-        "shards": region.shards,
-        "survival_goal": survival::name_of(region.goal()),
-        "voters": region.voters,
-        "survives": of_region(cluster, placement, region).unwrap_or(Survives::Nothing).name(),
-        "made": region.made,
-    })
+        nodes: here().count(),
+        nodes_alive: here().filter(|(id, _)| cluster.reaches(*id)).count(),
+        shards: region.shards,
+        survival_goal: region.goal().into(),
+        voters: region.voters,
+        survives: of_region(cluster, placement, region)
+            .unwrap_or(Survives::Nothing)
+            .into(),
+        made: region.made,
+    }
 }
 
-pub(super) async fn list(State(admin): State<Arc<Admin>>) -> Json<Value> {
+pub(super) async fn list(State(admin): State<Arc<Admin>>) -> Json<RegionList> {
     let cluster = &admin.running.node.cluster;
     let (placement, outage) = (cluster.view.placement(), cluster.outage());
     let regions = placement.regions();
     let regions = regions.map(|region| view(cluster, &placement, &outage, region));
-    Json(json!({ "regions": regions.collect::<Vec<_>>() }))
-}
-
-#[derive(Deserialize)]
-pub(super) struct GoalRequest {
-    pub(super) survival_goal: String,
-    /// 0: depending on the number of nodes.
-    #[serde(default)]
-    pub(super) voters: u32,
-    /// Refuses a goal with which the shards would survive less than with the present one.
-    #[serde(default)]
-    keep_survival: bool,
+    Json(RegionList {
+        regions: regions.collect(),
+    })
 }
 
 /// Sets the survival goal of a region. The cluster then moves the voters of one shard after the
@@ -146,7 +145,7 @@ pub(super) async fn set_goal(
     State(admin): State<Arc<Admin>>,
     Path(name): Path<String>,
     Json(request): Json<GoalRequest>,
-) -> Result<Json<Value>, Refusal> {
+) -> Result<Json<GoalAnswer>, Refusal> {
     let goal = survival::named(&request.survival_goal).ok_or_else(|| {
         let detail = format!("survival_goal: must be {}", survival::EXPECTED);
         Fault::new(Code::Invalid, detail)
@@ -172,11 +171,10 @@ pub(super) async fn set_goal(
         voters: request.voters,
     };
     run(&admin, Op::SetGoal(set)).await?;
-    Ok(Json(wanted.map_or(Value::Null, |region| {
-        let mut shown = view(cluster, &placement, &cluster.outage(), &region);
-        shown["will_survive"] = survives_with_goal(&placement, &region).name().into();
-        shown
-    })))
+    Ok(Json(GoalAnswer(wanted.map(|region| RegionWithGoal {
+        region: view(cluster, &placement, &cluster.outage(), &region),
+        will_survive: survives_with_goal(&placement, &region).into(),
+    }))))
 }
 
 fn check_survival(

@@ -7,7 +7,7 @@ use axum::http::HeaderMap;
 use axum::routing::get;
 use axum::{Json, Router};
 use folkmoot_wire::{Code, Fault};
-use serde_json::{Value, json};
+use serde::Serialize;
 
 use super::state::{Admin, Refusal};
 use super::{callers, nodes};
@@ -43,12 +43,24 @@ async fn metrics(State(admin): State<Arc<Admin>>, headers: HeaderMap) -> Result<
     Ok(crate::metrics::render(&admin.running).await)
 }
 
-/// All nodes, in the format of Prometheus's `http_sd_configs`. It includes those that do not answer,
-/// so that they raise an alert.
+/// A node in the format of Prometheus's `http_sd_configs`.
+#[derive(Serialize)]
+struct Target {
+    targets: [String; 1],
+    labels: Labels,
+}
+
+#[derive(Serialize)]
+struct Labels {
+    node: String,
+    region: String,
+}
+
+/// All nodes. It includes those that do not answer, so that they raise an alert.
 async fn targets(
     State(admin): State<Arc<Admin>>,
     headers: HeaderMap,
-) -> Result<Json<Vec<Value>>, Refusal> {
+) -> Result<Json<Vec<Target>>, Refusal> {
     check(&admin, &headers).await?;
     let placement = admin.running.node.cluster.view.placement();
     let targets = placement.nodes().map(|(id, record)| {
@@ -56,8 +68,13 @@ async fn targets(
             "" => record.quic_addr.as_str(),
             name => name,
         };
-        let labels = json!({ "region": record.region, "node": nodes::name(id, record) });
-        json!({ "targets": [address], "labels": labels })
+        Target {
+            targets: [address.to_owned()],
+            labels: Labels {
+                node: nodes::name(id, record),
+                region: record.region.clone(),
+            },
+        }
     });
     Ok(Json(targets.collect()))
 }

@@ -6,32 +6,42 @@ use axum::Json;
 use axum::extract::State;
 use folkmoot_node_core::questions::ask_all;
 use folkmoot_node_core::search::{INDEX, IndexRequest};
-use folkmoot_search::IndexStatus;
-use serde_json::{Value, json};
+use folkmoot_ops::api::nodes::{IndexList, NodeIndex, NodeIndexState};
+use folkmoot_search::{IndexState, IndexStatus};
 
 use super::state::Admin;
 
-pub(super) async fn list(State(admin): State<Arc<Admin>>) -> Json<Value> {
+pub(super) async fn list(State(admin): State<Arc<Admin>>) -> Json<IndexList> {
     of_all_nodes(&admin, &IndexRequest { rebuild: false }).await
 }
 
-pub(super) async fn rebuild(State(admin): State<Arc<Admin>>) -> Json<Value> {
+pub(super) async fn rebuild(State(admin): State<Arc<Admin>>) -> Json<IndexList> {
     of_all_nodes(&admin, &IndexRequest { rebuild: true }).await
 }
 
-async fn of_all_nodes(admin: &Admin, request: &IndexRequest) -> Json<Value> {
+async fn of_all_nodes(admin: &Admin, request: &IndexRequest) -> Json<IndexList> {
     let cluster = &admin.running.node.cluster;
     let answers = ask_all::<IndexStatus>(cluster, INDEX, request).await;
     let placement = cluster.view.placement();
     let mut indexes = Vec::new();
     for (node, answer) in answers {
-        let mut index = match answer {
-            Ok(status) => json!(status),
-            Err(_) => json!({ "state": "unreachable" }),
-        };
-        index["node"] = node.0.into();
-        index["region"] = placement.region_of_node(node).into();
-        indexes.push(index);
+        let status = answer.ok();
+        indexes.push(NodeIndex {
+            node: node.0,
+            region: placement.region_of_node(node).map(str::to_owned),
+            state: match status.map(|status| status.state) {
+                Some(IndexState::Off) => NodeIndexState::Off,
+                Some(IndexState::Building) => NodeIndexState::Building,
+                Some(IndexState::Ready) => NodeIndexState::Ready,
+                Some(IndexState::Rebuilding) => NodeIndexState::Rebuilding,
+                Some(IndexState::Paused) => NodeIndexState::Paused,
+                Some(IndexState::Failed) => NodeIndexState::Failed,
+                None => NodeIndexState::Unreachable,
+            },
+            shards: status.map(|status| status.shards),
+            messages: status.map(|status| status.messages),
+            bytes: status.map(|status| status.bytes),
+        });
     }
-    Json(json!({ "indexes": indexes }))
+    Json(IndexList { indexes })
 }

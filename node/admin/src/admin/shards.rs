@@ -4,59 +4,69 @@ use std::sync::Arc;
 
 use axum::Json;
 use axum::extract::{Path, State};
+use folkmoot_ops::api::nodes::{
+    ListedShard, ListedShardState, ShardList, ShardSplit, SplitRequest,
+};
 use folkmoot_replication::placement::Shard;
 use folkmoot_wire::{Code, Fault, NodeId, ShardId, Slot, version};
-use serde::Deserialize;
-use serde_json::{Value, json};
 
 use super::state::{Admin, Refusal};
 
-pub(super) async fn list(State(admin): State<Arc<Admin>>) -> Json<Value> {
+pub(super) async fn list(State(admin): State<Arc<Admin>>) -> Json<ShardList> {
     let node = &admin.running.node;
     let placement = node.cluster.view.placement();
     let (status, outage) = (node.cluster.status(), node.cluster.outage());
-    let shards: Vec<Value> = placement
+    let shards = placement
         .shards()
         .map(|shard| {
             let here = status.shards.iter().find(|s| s.shard == shard.id.0);
             let replica = node.cluster.replica(shard.id);
-            let behind = replica.as_ref().and_then(|replica| replica.behind().into_values().max());
+            let behind = replica
+                .as_ref()
+                .and_then(|replica| replica.behind().into_values().max());
             let membership = replica.map(|replica| replica.raft.membership());
             let upstream = node
-                .cluster.follower(shard.id)
+                .cluster
+                .follower(shard.id)
                 .and_then(|follower| follower.status().upstream);
             let apply_version = match shard.id == ShardId::META {
                 true => placement.state().apply_version,
                 false => here.map_or(0, |s| s.apply_version),
             };
-            json!({
-                "shard": shard.id.0,
-                "region": placement.region_name(shard.region).unwrap_or_default(),
-                "state": match here {
-                    Some(here) if here.voter && here.leader != 0 => "working",
-                    _ if outage.stopped_shards().contains(&shard.id) => "no majority",
-                    Some(here) if here.voter => "no leader",
-                    _ => "working",
+            ListedShard {
+                shard: shard.id.0,
+                region: placement
+                    .region_name(shard.region)
+                    .unwrap_or_default()
+                    .to_owned(),
+                state: match here {
+                    Some(here) if here.voter && here.leader != 0 => ListedShardState::Working,
+                    _ if outage.stopped_shards().contains(&shard.id) => {
+                        ListedShardState::NoMajority
+                    }
+                    Some(here) if here.voter => ListedShardState::NoLeader,
+                    _ => ListedShardState::Working,
                 },
-                "slots": slots(shard.slots),
-                "split": split(shard),
-                "unborn": shard.unborn,
-                "voters": shard.voters.iter().map(|n| n.0).collect::<Vec<_>>(),
-                "next": shard.next.iter().map(|n| n.0).collect::<Vec<_>>(),
-                "joint": membership.as_ref().is_some_and(|now| now.joint),
-                "learners": membership.map_or_else(Vec::new, |now| now.learners.iter().map(|n| n.0).collect()),
-                "leader": here.map_or(0, |s| s.leader),
-                "term": here.map_or(0, |s| s.term),
-                "applied": here.map_or(0, |s| s.last_applied),
-                "apply_version": apply_version,
-                "behind": behind.unwrap_or(0),
-                "watermark": here.map_or(0, |s| s.followed),
-                "followers": here.map_or(0, |s| s.followers),
-                "upstream": upstream.map_or(0, |NodeId(n)| n),
-            })
+                slots: slots(shard.slots),
+                split: split(shard),
+                unborn: shard.unborn,
+                voters: shard.voters.iter().map(|n| n.0).collect(),
+                next: shard.next.iter().map(|n| n.0).collect(),
+                joint: membership.as_ref().is_some_and(|now| now.joint),
+                learners: membership
+                    .map_or_else(Vec::new, |now| now.learners.iter().map(|n| n.0).collect()),
+                leader: here.map_or(0, |s| s.leader),
+                term: here.map_or(0, |s| s.term),
+                applied: here.map_or(0, |s| s.last_applied),
+                apply_version: Some(apply_version),
+                behind: behind.unwrap_or(0),
+                watermark: here.map_or(0, |s| s.followed),
+                followers: here.map_or(0, |s| s.followers),
+                upstream: upstream.map_or(0, |NodeId(n)| n),
+            }
         })
         .collect();
-    Json(json!({ "shards": shards }))
+    Json(ShardList { shards })
 }
 
 fn slots((first, last): (Slot, Slot)) -> String {
@@ -75,18 +85,12 @@ fn split(shard: &Shard) -> String {
     }
 }
 
-#[derive(Deserialize)]
-pub(super) struct Split {
-    /// The first slot of the new shard. Default: the middle.
-    pub(super) at: Option<u16>,
-}
-
 /// Starts to split a shard. Returns when the cluster has accepted the split.
 pub(super) async fn split_shard(
     State(admin): State<Arc<Admin>>,
     Path(shard): Path<String>,
-    Json(request): Json<Split>,
-) -> Result<Json<Value>, Refusal> {
+    Json(request): Json<SplitRequest>,
+) -> Result<Json<ShardSplit>, Refusal> {
     let number = shard.parse().map_err(|_| {
         let detail = format!("shard: must be a number, not {shard:?}");
         Fault::new(Code::Invalid, detail)
@@ -97,10 +101,10 @@ pub(super) async fn split_shard(
     let cluster = &admin.running.node.cluster;
     cluster.check_versions(version::APPLY_OLDEST).await?;
     let split = cluster.split_requests.start(ShardId(number), at).await?;
-    Ok(Json(json!({
-        "shard": split.shard.0,
-        "keeps": slots(split.keeps),
-        "new_shard": split.child.0,
-        "slots": slots(split.slots),
-    })))
+    Ok(Json(ShardSplit {
+        shard: split.shard.0,
+        keeps: slots(split.keeps),
+        new_shard: split.child.0,
+        slots: slots(split.slots),
+    }))
 }

@@ -9,10 +9,12 @@ use axum::response::IntoResponse;
 use axum::{Extension, Json};
 use folkmoot_node_core::audit::Notes;
 use folkmoot_node_core::boot::CLUSTER_KEY;
+use folkmoot_ops::api::status::{
+    ClientTokenRequest, JoinTokenRequest, NewClientToken, NewJoinToken, NodeStatus, SessionCounts,
+    StatusQuery,
+};
 use folkmoot_ports::ClusterPort;
 use folkmoot_wire::{Code, Fault, NodeId, ShardId};
-use serde::Deserialize;
-use serde_json::{Value, json};
 
 use super::regions;
 use super::state::{Admin, Refusal};
@@ -45,17 +47,10 @@ pub(super) async fn metrics(State(admin): State<Arc<Admin>>) -> String {
     crate::metrics::render(&admin.running).await
 }
 
-#[derive(Deserialize)]
-pub(super) struct StatusQuery {
-    /// Asks the other nodes for their findings, which may take two seconds.
-    #[serde(default)]
-    all_nodes: bool,
-}
-
 pub(super) async fn status(
     State(admin): State<Arc<Admin>>,
     Query(query): Query<StatusQuery>,
-) -> Json<Value> {
+) -> Json<NodeStatus> {
     let running = &admin.running;
     let mut findings = match query.all_nodes {
         true => findings::known_anywhere(running).await,
@@ -75,39 +70,46 @@ pub(super) async fn status(
     let (advice, warnings): (Vec<_>, Vec<_>) =
         (findings.iter()).partition(|finding| finding.severity == Severity::Advice);
     let lines = |all: Vec<&Finding>| Vec::from_iter(all.into_iter().map(Finding::line));
-    Json(json!({
-        "healthy": health.is_healthy(),
-        "ready": health.is_ready(),
-        "problems": health.problems(),
-        "warnings": lines(warnings),
-        "advice": lines(advice),
-        "cluster": running.identity.cluster,
-        "kind": running.identity.kind,
-        "node": status.node,
-        "name": running.identity.name,
-        "region": running.identity.region,
-        "version": status.version,
-        "uptime_ms": status.uptime_ms,
-        "listen": running.at.listen.to_string(),
-        "local_http": running.at.local_http.map(|addr| addr.to_string()),
-        "certificate": running.certificate.fingerprint().to_string(),
-        "nodes": placement.nodes().count(),
-        "regions": placement.regions().count(),
-        "shards": placement.shards().count(),
-        "shards_voted": voted,
-        "shards_led": led,
-        "sessions": { "quic": status.sessions_quic, "websocket": status.sessions_ws },
-        "clock_off_ms": running.node.cluster.clock_off_ms(),
-        "leader_changes": running.node.cluster.replicas().iter().map(|voter| voter.leadership.changes()).sum::<u64>(),
-        "tentative": running.node.cluster.figures().tentative,
-        "reached_through": reached_through(&running.node.cluster.peers.tunnels().reached()),
-        "waits_to_vote": running.node.cluster.waits_to_vote(),
-        "meta_version": placement.state().version,
-        "meta_voters": placement
+    let replicas = running.node.cluster.replicas();
+    Json(NodeStatus {
+        healthy: health.is_healthy(),
+        ready: health.is_ready(),
+        problems: health.problems(),
+        warnings: lines(warnings),
+        advice: lines(advice),
+        cluster: running.identity.cluster.clone(),
+        kind: running.identity.kind,
+        node: status.node,
+        name: running.identity.name.clone(),
+        region: running.identity.region.clone(),
+        version: status.version,
+        uptime_ms: status.uptime_ms,
+        listen: running.at.listen.to_string(),
+        local_http: running.at.local_http.map(|addr| addr.to_string()),
+        certificate: running.certificate.fingerprint().to_string(),
+        nodes: placement.nodes().count(),
+        regions: placement.regions().count(),
+        shards: placement.shards().count(),
+        shards_voted: voted,
+        shards_led: led,
+        sessions: SessionCounts {
+            quic: status.sessions_quic,
+            websocket: status.sessions_ws,
+        },
+        clock_off_ms: running.node.cluster.clock_off_ms(),
+        leader_changes: replicas
+            .iter()
+            .map(|voter| voter.leadership.changes())
+            .sum(),
+        tentative: running.node.cluster.figures().tentative,
+        reached_through: reached_through(&running.node.cluster.peers.tunnels().reached()),
+        waits_to_vote: running.node.cluster.waits_to_vote(),
+        meta_version: placement.state().version,
+        meta_voters: placement
             .shard(ShardId::META)
-            .map(|meta| meta.voters.iter().map(|node| node.0).collect::<Vec<_>>()),
-        "not_survived": regions::not_survived(&running.node.cluster),
-    }))
+            .map(|meta| meta.voters.iter().map(|node| node.0).collect()),
+        not_survived: regions::not_survived(&running.node.cluster),
+    })
 }
 
 /// Describes the nodes that this node reaches only through a third region.
@@ -116,19 +118,11 @@ fn reached_through(reached: &[(NodeId, NodeId)]) -> Vec<String> {
     reached.iter().map(words).collect()
 }
 
-#[derive(Deserialize)]
-pub(super) struct JoinTokenRequest {
-    #[serde(default)]
-    region: String,
-    /// How long the token is valid. The limit is also the default.
-    seconds: Option<u64>,
-}
-
 pub(super) async fn join_token(
     State(admin): State<Arc<Admin>>,
     Extension(caller): Extension<Caller>,
     Json(request): Json<JoinTokenRequest>,
-) -> Result<Json<Value>, Refusal> {
+) -> Result<Json<NewJoinToken>, Refusal> {
     let running = &admin.running;
     if running.identity.kind == Kind::Development {
         return Err(Code::JoinRefused.into());
@@ -155,21 +149,13 @@ pub(super) async fn join_token(
     let holders = cluster.view.placement().ca_holders();
     let can_sign = running.data_folder().join("ca.key").exists()
         || holders.iter().any(|node| cluster.reaches(*node));
-    Ok(Json(json!({
-        "warning": (!can_sign).then_some("No live node has the key of the cluster's CA, so no node can join now. Start one that has it, or put ca.key from a backup into the data folder of a node, and restart that node"),
-        "token": token.to_string(),
-        "expires_in_seconds": life.as_secs(),
-        "command": format!("folkmoot start --region {region} --join {addr} --token {token}"),
-    })))
-}
-
-#[derive(Deserialize)]
-pub(super) struct ClientTokenRequest {
-    subject: Option<String>,
-    /// The groups of a visitor, instead of `subject`.
-    watch: Option<Vec<String>>,
-    #[serde(default)]
-    seconds: u64,
+    let warning = "No live node has the key of the cluster's CA, so no node can join now. Start one that has it, or put ca.key from a backup into the data folder of a node, and restart that node";
+    Ok(Json(NewJoinToken {
+        warning: (!can_sign).then(|| warning.to_owned()),
+        token: token.to_string(),
+        expires_in_seconds: life.as_secs(),
+        command: format!("folkmoot start --region {region} --join {addr} --token {token}"),
+    }))
 }
 
 /// Creates a client token, signed with the cluster's secret.
@@ -177,7 +163,7 @@ pub(super) async fn client_token(
     State(admin): State<Arc<Admin>>,
     Extension(notes): Extension<Notes>,
     Json(request): Json<ClientTokenRequest>,
-) -> Result<Json<Value>, Refusal> {
+) -> Result<Json<NewClientToken>, Refusal> {
     let running = &admin.running;
     let Some(secret) = &running.jwt_secret else {
         return Err(Fault::new(
@@ -206,7 +192,7 @@ pub(super) async fn client_token(
             let token = issue_for_visitor(&key, CLUSTER_KEY, &grant, groups)?;
             tracing::info!(seconds, "an operator created a token for visitors");
             notes.target("visitors");
-            return Ok(Json(json!({ "token": token })));
+            return Ok(Json(NewClientToken { token }));
         }
         _ => return Err(Fault::new(Code::Invalid, "use either `subject` or `watch`").into()),
     };
@@ -223,5 +209,5 @@ pub(super) async fn client_token(
     };
     tracing::info!(person, seconds, "an operator created a client token");
     notes.target(person);
-    Ok(Json(json!({ "token": token })))
+    Ok(Json(NewClientToken { token }))
 }

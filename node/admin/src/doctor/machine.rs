@@ -10,7 +10,7 @@ use folkmoot_node_core::file_budget::FileBudget;
 use rustix::fs::statvfs;
 use rustix::process::{Resource, getrlimit};
 
-use super::check::Check;
+use super::Check;
 
 /// The disk is nearly full below this share of free space.
 const FREE_PERCENT_MIN: u64 = 10;

@@ -10,7 +10,7 @@ use folkmoot_ops::Kind;
 use tokio::net::lookup_host;
 use tokio::time::timeout;
 
-use super::check::Check;
+use super::Check;
 
 const WAIT: Duration = Duration::from_secs(5);
 const DAY: Duration = Duration::from_secs(24 * 3_600);

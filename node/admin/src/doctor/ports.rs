@@ -15,7 +15,7 @@ use serde::{Deserialize, Serialize};
 use tokio::net::{TcpStream, UdpSocket};
 use tokio::time::timeout;
 
-use super::check::Check;
+use super::Check;
 
 const NAME: &str = "ports";
 /// The topic with which a node asks another one to call back.

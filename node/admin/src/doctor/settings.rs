@@ -6,7 +6,7 @@ use folkmoot_node_core::boot::Running;
 use folkmoot_node_core::config::Config;
 use folkmoot_ops::Kind;
 
-use super::check::Check;
+use super::Check;
 
 const NAME: &str = "settings";
 

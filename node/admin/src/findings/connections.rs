@@ -1,5 +1,7 @@
 //! Findings about the other systems that the cluster calls.
 
+use folkmoot_ops::api::status::ConsolePage;
+
 use super::finding::{Area, Finding};
 use crate::survey::Survey;
 
@@ -24,7 +26,7 @@ pub(super) fn of(survey: &Survey) -> Vec<Finding> {
     let mut add = |kind, subject: &str, text: &str, meaning: &str, why: Option<&str>| {
         findings.extend(why.map(|why| {
             let finding = Finding::new(Area::Connections, kind, text, meaning).because(why);
-            let finding = finding.on_page("connections", "", "the connections");
+            let finding = finding.on_page(ConsolePage::Connections, "", "the connections");
             finding.about(subject)
         }));
     };

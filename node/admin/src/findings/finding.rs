@@ -1,32 +1,9 @@
 //! One thing that needs an operator: what it is, what it means, and where to act.
 
+use folkmoot_ops::api::status::{ConsolePage, Problem, ProblemAction, Severity};
 use folkmoot_wire::NodeId;
-use serde::Serialize;
 
 use crate::survey::Survey;
-
-/// The worst first.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize)]
-#[serde(into = "&'static str")]
-pub(crate) enum Severity {
-    Critical,
-    Warning,
-    /// Nothing fails, but something is still to set up.
-    Advice,
-    /// No finding.
-    Good,
-}
-
-impl From<Severity> for &'static str {
-    fn from(severity: Severity) -> Self {
-        match severity {
-            Severity::Critical => "critical",
-            Severity::Warning => "warning",
-            Severity::Advice => "advice",
-            Severity::Good => "good",
-        }
-    }
-}
 
 /// What a finding is about.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -44,12 +21,11 @@ pub(crate) enum Area {
     Setup,
 }
 
-#[derive(Debug, Clone, Serialize)]
+#[derive(Debug, Clone)]
 pub(crate) struct Finding {
     /// Alerts and translations rely on it.
     pub kind: &'static str,
     pub severity: Severity,
-    #[serde(skip)]
     pub area: Area,
     /// The name of the node, the region or the other system.
     pub subject: String,
@@ -63,27 +39,32 @@ pub(crate) struct Finding {
     pub detail: Option<String>,
     /// The command that comes next.
     pub command: Option<&'static str>,
-    pub action: Action,
+    pub action: ProblemAction,
     /// Its line in `/readyz`, if it has one.
-    #[serde(skip)]
     pub readyz: Option<String>,
 }
 
-/// The page of the console on which an operator continues.
-#[derive(Debug, Clone, Serialize)]
-pub(crate) struct Action {
-    label: String,
-    page: &'static str,
-    id: String,
+impl From<&Finding> for Problem {
+    fn from(finding: &Finding) -> Self {
+        Self {
+            kind: finding.kind.to_owned(),
+            severity: finding.severity,
+            subject: finding.subject.clone(),
+            node: finding.node,
+            text: finding.text.clone(),
+            meaning: finding.meaning.clone(),
+            detail: finding.detail.clone(),
+            command: finding.command.map(str::to_owned),
+            action: finding.action.clone(),
+        }
+    }
 }
 
-impl Action {
-    fn open(page: &'static str, id: &str, name: &str) -> Self {
-        Self {
-            label: format!("Look at {name}"),
-            page,
-            id: id.to_owned(),
-        }
+fn look_at(page: ConsolePage, id: &str, name: &str) -> ProblemAction {
+    ProblemAction {
+        label: format!("Look at {name}"),
+        page,
+        id: id.to_owned(),
     }
 }
 
@@ -100,7 +81,7 @@ impl Finding {
             meaning: meaning.to_owned(),
             detail: None,
             command: None,
-            action: Action::open("now", "", "the findings"),
+            action: look_at(ConsolePage::Now, "", "the findings"),
             readyz: None,
         }
     }
@@ -110,7 +91,8 @@ impl Finding {
         let name = survey.name(id);
         self.node = Some(id.0);
         self.text = format!("Node {name} {}", self.text);
-        self.about(&name).on_page("node", &id.to_string(), &name)
+        self.about(&name)
+            .on_page(ConsolePage::Node, &id.to_string(), &name)
     }
 
     pub(super) fn about(mut self, subject: &str) -> Self {
@@ -118,8 +100,8 @@ impl Finding {
         self
     }
 
-    pub(super) fn on_page(mut self, page: &'static str, id: &str, name: &str) -> Self {
-        self.action = Action::open(page, id, name);
+    pub(super) fn on_page(mut self, page: ConsolePage, id: &str, name: &str) -> Self {
+        self.action = look_at(page, id, name);
         self
     }
 

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use folkmoot_ops::api::status::ConsolePage;
 use folkmoot_replication::meta::ca_change;
 use folkmoot_replication::placement::outage::shard_list;
 use folkmoot_wire::proto::NodeRecord;
@@ -30,7 +31,9 @@ pub(super) fn of_silent_region(region: &str) -> Finding {
     let text = format!("Region {region} does not answer");
     let meaning = "Its nodes are down, or the network between it and this node is. Messages for groups at home there wait until it is back. Check its machines and the network.";
     let finding = Finding::new(Area::Outage, "region_unreachable", &text, meaning);
-    let finding = finding.about(region).on_page("region", region, region);
+    let finding = finding
+        .about(region)
+        .on_page(ConsolePage::Region, region, region);
     finding.critical().next("folkmoot node ls")
 }
 
@@ -97,7 +100,7 @@ fn of_disk(survey: &Survey, id: NodeId) -> Option<Finding> {
         let meaning = "Its shards will then refuse new messages. Enlarge the disk, or add a node.";
         let finding = Finding::new(Area::Disk, "disk_full_soon", &text, meaning);
         let finding = finding.at_node(survey, id);
-        finding.on_page("storage", "", "the storage")
+        finding.on_page(ConsolePage::Storage, "", "the storage")
     };
     finding.detail = disk.map(|disk| format!("{} are free", size(disk.free)));
     Some(finding.next("folkmoot disk"))
@@ -108,7 +111,7 @@ pub(super) fn of_shards(survey: &Survey) -> Vec<Finding> {
     let is_meta_stopped = stopped.remove(&ShardId::META);
     let finding = |kind, text: &str, meaning: &str| {
         let finding = Finding::new(Area::Outage, kind, text, meaning);
-        finding.on_page("map", "", "the map").critical()
+        finding.on_page(ConsolePage::Map, "", "the map").critical()
     };
     let mut findings = Vec::new();
     if !stopped.is_empty() {
@@ -150,5 +153,5 @@ pub(super) fn of_ca_key(survey: &Survey) -> Option<Finding> {
     let text = "No node that answers has the key of the CA";
     let meaning = "No node can join. Start a node that has it, or put ca.key from the backup into the data folder of a node and restart that. If all nodes answer, `folkmoot ca rotate` makes a new one.";
     let finding = Finding::new(Area::Nodes, "no_ca_key", text, meaning);
-    is_lost.then(|| finding.on_page("map", "", "the map"))
+    is_lost.then(|| finding.on_page(ConsolePage::Map, "", "the map"))
 }

@@ -1,1 +1,264 @@
-//! Requests and answers about the state of a node, and findings.
+//! Requests and answers about the state of a node, findings, and tokens.
+
+use serde::{Deserialize, Serialize};
+use utoipa::ToSchema;
+
+use crate::Kind;
+
+/// How bad a finding is. `advice`: something is still to set up. `good`: there is no finding.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, ToSchema)]
+#[serde(rename_all = "lowercase")]
+pub enum Severity {
+    // Findings are sorted in this order.
+    Critical,
+    Warning,
+    Advice,
+    Good,
+}
+
+impl From<Severity> for &'static str {
+    fn from(severity: Severity) -> Self {
+        match severity {
+            Severity::Critical => "critical",
+            Severity::Warning => "warning",
+            Severity::Advice => "advice",
+            Severity::Good => "good",
+        }
+    }
+}
+
+/// Something that needs an operator.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct Problem {
+    /// A stable name, for alerts and translations.
+    pub kind: String,
+    pub severity: Severity,
+    /// The name of the node, the region or the other system.
+    pub subject: String,
+    #[schema(required)]
+    pub node: Option<u32>,
+    pub text: String,
+    /// The consequence, and what to do.
+    pub meaning: String,
+    /// The error, as the node or the other system has given it.
+    #[schema(required)]
+    pub detail: Option<String>,
+    /// The command that comes next.
+    #[schema(required)]
+    pub command: Option<String>,
+    pub action: ProblemAction,
+}
+
+/// Where an operator continues in the console.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct ProblemAction {
+    pub label: String,
+    pub page: ConsolePage,
+    /// Of the node or the region; else empty.
+    pub id: String,
+}
+
+/// A page of the console.
+#[derive(Debug, Clone, Copy, Serialize, Deserialize, ToSchema)]
+#[serde(rename_all = "lowercase")]
+pub enum ConsolePage {
+    Now,
+    Map,
+    Region,
+    Node,
+    Storage,
+    Connections,
+}
+
+/// Says whose findings the status has.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct StatusQuery {
+    /// Also asks the other nodes, which may take two seconds.
+    #[serde(default)]
+    pub all_nodes: bool,
+}
+
+/// The state of a node, and what it knows of the cluster.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct NodeStatus {
+    pub healthy: bool,
+    /// The node can serve clients.
+    pub ready: bool,
+    /// Why it is not healthy.
+    pub problems: Vec<String>,
+    pub warnings: Vec<String>,
+    pub advice: Vec<String>,
+    /// The id of the cluster.
+    pub cluster: String,
+    pub kind: Kind,
+    pub node: u32,
+    pub name: String,
+    pub region: String,
+    pub version: String,
+    pub uptime_ms: u64,
+    /// The address for clients.
+    pub listen: String,
+    #[schema(required)]
+    pub local_http: Option<String>,
+    /// The fingerprint of the certificate that clients get.
+    pub certificate: String,
+    pub nodes: usize,
+    pub regions: usize,
+    pub shards: usize,
+    pub shards_voted: usize,
+    pub shards_led: usize,
+    pub sessions: SessionCounts,
+    /// How far the clock is ahead of the other nodes; null if too few answer.
+    #[schema(required)]
+    pub clock_off_ms: Option<i64>,
+    pub leader_changes: u64,
+    /// The messages that wait for their home.
+    pub tentative: usize,
+    /// The nodes that it reaches only through a third region, in words.
+    pub reached_through: Vec<String>,
+    /// Why it does not vote yet.
+    pub waits_to_vote: Vec<String>,
+    pub meta_version: u64,
+    #[schema(required)]
+    pub meta_voters: Option<Vec<u32>>,
+    /// The losses that the cluster would not survive, in words.
+    pub not_survived: Vec<String>,
+}
+
+/// The open sessions of each carrier.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct SessionCounts {
+    pub quic: u64,
+    pub websocket: u64,
+}
+
+/// The findings of the cluster, and the checks of a node.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct DoctorReport {
+    pub checks: Vec<DoctorCheck>,
+}
+
+/// `critical`: the cluster is at risk, but this node is in order. `bad`: this node is not, or there
+/// is an outage.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[serde(rename_all = "lowercase")]
+pub enum DoctorVerdict {
+    Good,
+    Unknown,
+    Advice,
+    Warning,
+    Critical,
+    Bad,
+}
+
+/// The result of one check.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct DoctorCheck {
+    pub name: String,
+    pub state: DoctorVerdict,
+    pub finding: String,
+    /// What users or operators will notice.
+    #[schema(required)]
+    pub consequence: Option<String>,
+    /// The command or the setting that comes next.
+    #[schema(required)]
+    pub next: Option<String>,
+}
+
+impl DoctorCheck {
+    fn new(name: &str, state: DoctorVerdict, finding: impl Into<String>) -> Self {
+        Self {
+            name: name.to_owned(),
+            state,
+            finding: finding.into(),
+            consequence: None,
+            next: None,
+        }
+    }
+
+    pub fn good(name: &str, finding: impl Into<String>) -> Self {
+        Self::new(name, DoctorVerdict::Good, finding)
+    }
+
+    /// The node cannot find out.
+    pub fn unknown(name: &str, finding: impl Into<String>) -> Self {
+        Self::new(name, DoctorVerdict::Unknown, finding)
+    }
+
+    /// Something is still to set up.
+    pub fn advice(name: &str, finding: impl Into<String>) -> Self {
+        Self::new(name, DoctorVerdict::Advice, finding)
+    }
+
+    /// The node works, with a risk.
+    pub fn warning(name: &str, finding: impl Into<String>) -> Self {
+        Self::new(name, DoctorVerdict::Warning, finding)
+    }
+
+    pub fn critical(name: &str, finding: impl Into<String>) -> Self {
+        Self::new(name, DoctorVerdict::Critical, finding)
+    }
+
+    pub fn bad(name: &str, finding: impl Into<String>) -> Self {
+        Self::new(name, DoctorVerdict::Bad, finding)
+    }
+
+    #[must_use]
+    pub fn is_bad(&self) -> bool {
+        self.state == DoctorVerdict::Bad
+    }
+
+    /// Adds the consequence.
+    #[must_use]
+    pub fn so(mut self, consequence: &str) -> Self {
+        self.consequence = Some(consequence.to_owned());
+        self
+    }
+
+    /// Adds what to do.
+    #[must_use]
+    pub fn next(mut self, next: impl Into<String>) -> Self {
+        self.next = Some(next.into());
+        self
+    }
+}
+
+/// Asks for a join token.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct JoinTokenRequest {
+    /// The region that the new node must have; by default any.
+    #[serde(default)]
+    pub region: String,
+    /// How long the token is valid: at most, and by default, an hour.
+    pub seconds: Option<u64>,
+}
+
+/// Lets a node join.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct NewJoinToken {
+    pub token: String,
+    pub expires_in_seconds: u64,
+    /// Starts the new node.
+    pub command: String,
+    /// Why no node can join now.
+    #[schema(required)]
+    pub warning: Option<String>,
+}
+
+/// Asks for a client token, with either `subject` or `watch`.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct ClientTokenRequest {
+    /// The `sub` of a user.
+    pub subject: Option<String>,
+    /// The groups of a visitor.
+    pub watch: Option<Vec<String>>,
+    /// How long the token is valid; by default a day.
+    #[serde(default)]
+    pub seconds: u64,
+}
+
+/// A client token, signed with the cluster's secret.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct NewClientToken {
+    pub token: String,
+}
