@@ -7,12 +7,12 @@ use folkmoot_chat::{away, has_held_member, home_record};
 use folkmoot_cluster::Cluster;
 use folkmoot_cluster::read::local_reads::storage;
 use folkmoot_node_core::questions;
+use folkmoot_ops::api::retention::{AgeLimits, ExpiredData};
 use folkmoot_replication::placement::Shard;
 use folkmoot_storage::{Keyspace, StoreError, keys, log};
 use folkmoot_wire::proto::RetentionLimits;
 use folkmoot_wire::{Code, Fault, ShardId, expiry};
 use futures_util::stream::{self, StreamExt};
-use serde::{Deserialize, Serialize};
 
 pub(crate) const TOPIC: &str = "expired";
 /// A voter reads all groups of its shard.
@@ -22,67 +22,19 @@ const AT_ONCE: usize = 8;
 /// Heads that are read at once.
 const HEADS: usize = 1_000;
 
-/// The limits of the operator, in seconds. 0: no such limit.
-#[derive(Debug, Clone, Copy, Default, Serialize, Deserialize)]
-#[serde(deny_unknown_fields)]
-pub(crate) struct Limits {
-    #[serde(rename = "keep_seconds")]
-    pub(crate) keep: u64,
-    #[serde(rename = "at_least_seconds")]
-    pub(crate) at_least: u64,
-    #[serde(rename = "dissolved_seconds")]
-    pub(crate) dissolved: u64,
-}
-
-impl From<RetentionLimits> for Limits {
-    fn from(limits: RetentionLimits) -> Self {
-        Self {
-            keep: limits.keep_ms / 1_000,
-            at_least: limits.at_least_ms / 1_000,
-            dissolved: limits.dissolved_ms / 1_000,
-        }
-    }
-}
-
-impl From<Limits> for RetentionLimits {
-    fn from(limits: Limits) -> Self {
-        Self {
-            keep_ms: limits.keep.saturating_mul(1_000),
-            at_least_ms: limits.at_least.saturating_mul(1_000),
-            dissolved_ms: limits.dissolved.saturating_mul(1_000),
-        }
-    }
-}
-
-/// The expired data that the nodes still store.
-#[derive(Debug, Default, Serialize, Deserialize)]
-#[serde(default)]
-pub(crate) struct Report {
-    /// Groups without a hold that lose entries, and these entries.
-    groups: u64,
-    entries: u64,
-    messages: u64,
-    /// Dissolved groups that go as a whole.
-    dissolved_groups: u64,
-    /// Groups in which only a hold keeps something.
-    held_groups: u64,
-    /// The shards that did not answer. The numbers leave them out.
-    missing_shards: Vec<u32>,
-}
-
 /// Asks a voter of each shard.
-pub(crate) async fn of_cluster(cluster: &Cluster, limits: Limits) -> Report {
+pub(crate) async fn of_cluster(cluster: &Cluster, limits: AgeLimits) -> ExpiredData {
     let ask = |shard: ShardId| async move {
         let voter = cluster.view.voter(shard)?;
         let question = (shard.0, limits);
-        let answer = questions::ask::<Report>(cluster, voter, TOPIC, &question, WAIT).await;
+        let answer = questions::ask::<ExpiredData>(cluster, voter, TOPIC, &question, WAIT).await;
         answer.ok()
     };
     let placement = cluster.view.placement();
     let shards: Vec<ShardId> = placement.shards().map(|shard| shard.id).collect();
     let asks: Vec<_> = shards.iter().copied().map(ask).collect();
     let answers: Vec<_> = stream::iter(asks).buffered(AT_ONCE).collect().await;
-    let mut all = Report::default();
+    let mut all = ExpiredData::default();
     for (shard, answer) in shards.into_iter().zip(answers) {
         let Some(report) = answer else {
             all.missing_shards.push(shard.0);
@@ -98,19 +50,26 @@ pub(crate) async fn of_cluster(cluster: &Cluster, limits: Limits) -> Report {
 }
 
 /// Answers for a shard of which this node is a voter. Waits for the disk.
-pub(crate) fn of_shard(cluster: &Cluster, (shard, limits): (u32, Limits)) -> Result<Report, Fault> {
+pub(crate) fn of_shard(
+    cluster: &Cluster,
+    (shard, limits): (u32, AgeLimits),
+) -> Result<ExpiredData, Fault> {
     let placement = cluster.view.placement();
     let shard = placement.shard(ShardId(shard));
     let shard = shard.filter(|shard| cluster.replica(shard.id).is_some());
     count(cluster, shard.ok_or(Code::Unavailable)?, limits.into()).map_err(storage)
 }
 
-fn count(cluster: &Cluster, shard: &Shard, limits: RetentionLimits) -> Result<Report, StoreError> {
+fn count(
+    cluster: &Cluster,
+    shard: &Shard,
+    limits: RetentionLimits,
+) -> Result<ExpiredData, StoreError> {
     let retention = cluster.view.placement().state().retention.clone();
     let (retention, now_ms) = (retention.unwrap_or_default(), cluster.wall_ms());
     let keyspace = Keyspace::new(&*cluster.store, shard.region);
     let (mut from, to) = keys::slots::range(shard.region, shard.slots.0, shard.slots.1);
-    let mut report = Report::default();
+    let mut report = ExpiredData::default();
     loop {
         let heads = log::heads_in(&keyspace, &from, &to, HEADS)?;
         let Some((last, _)) = heads.last() else {

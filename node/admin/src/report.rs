@@ -75,13 +75,9 @@ pub fn start(running: &Arc<Running>) -> AbortOnDropHandle<()> {
     serve(running, answers::GROUP, |running, group: String| {
         group_report(running, &group)
     });
-    serve(
-        running,
-        expired_report::TOPIC,
-        |running, question: (u32, expired_report::Limits)| {
-            expired_report::of_shard(&running.node.cluster, question)
-        },
-    );
+    serve(running, expired_report::TOPIC, |running, question| {
+        expired_report::of_shard(&running.node.cluster, question)
+    });
     serve(running, answers::PERSON, |running, user: String| {
         person_report(running, &user)
     });

@@ -1,7 +1,6 @@
 //! Checks, with only the public key, that a backup is complete and unchanged.
 
 use futures_util::stream::{self, StreamExt, TryStreamExt};
-use serde::{Deserialize, Serialize};
 
 use crate::catalog::Catalog;
 use crate::contents::Point;
@@ -15,14 +14,12 @@ const LISTED_MAX: usize = 100;
 const COPYING_MS: u64 = 3_600_000;
 
 /// The result of a check.
-#[derive(Debug, Default, Serialize, Deserialize)]
+#[derive(Debug, Default)]
 pub struct Report {
     pub objects: usize,
     pub bytes: u64,
     /// The first problems.
-    #[serde(skip)]
     problems: Vec<String>,
-    #[serde(skip)]
     problem_count: usize,
 }
 

@@ -7,9 +7,10 @@ use folkmoot_wire::proto::{
 use folkmoot_wire::{ClientMsgId, MessageId, UserId};
 use prost::Message;
 use serde::{Deserialize, Serialize};
+use utoipa::ToSchema;
 
 /// One entry of a log.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 pub struct EntryLine {
     /// Number of the entry in the log.
     pub seq: u64,

@@ -7,9 +7,9 @@ use folkmoot_wire::proto::{Row, row};
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{GroupId, limits};
 use icu_normalizer::ComposingNormalizerBorrowed;
-use serde_json::Value;
 
-use crate::admin_client::AdminClient;
+use crate::admin_client::{AdminClient, Reply};
+use crate::api::groups::{GroupPage, GroupSummary};
 
 /// Most groups with the same name that an error lists.
 const LISTED: usize = 5;
@@ -17,21 +17,23 @@ const LISTED: usize = 5;
 /// Passes every group of which the node has a copy to `each`, as the admin API describes it.
 ///
 /// # Errors
-/// As [`AdminClient::get`], or if `each` fails.
+/// As [`AdminClient::read`], or if `each` fails.
 pub async fn each_group(
     api: &AdminClient,
-    mut each: impl FnMut(Value) -> anyhow::Result<()>,
+    mut each: impl FnMut(Reply<GroupSummary>) -> anyhow::Result<()>,
 ) -> anyhow::Result<()> {
     let mut after = String::new();
     loop {
-        let mut page = api.get(&format!("/v1/groups?after={after}")).await?;
-        if let Value::Array(groups) = page["groups"].take() {
-            groups.into_iter().try_for_each(&mut each)?;
+        let query = [("after", after.as_str())];
+        let mut page = api.read::<GroupPage>("/v1/groups", &query).await?;
+        for (position, body) in page.body.groups.into_iter().enumerate() {
+            let json = page.json["groups"][position].take();
+            each(Reply { body, json })?;
         }
-        match page["next"].as_str() {
-            None | Some("") => return Ok(()),
-            Some(next) if next == after => bail!("the list of groups does not end"),
-            Some(next) => after = next.to_owned(),
+        match page.body.next {
+            next if next.is_empty() => return Ok(()),
+            next if next == after => bail!("the list of groups does not end"),
+            next => after = next,
         }
     }
 }
@@ -45,11 +47,9 @@ pub async fn find_group(api: &AdminClient, text: &str) -> anyhow::Result<GroupId
         return Ok(id);
     }
     let mut named = Named::new(text);
-    let seen = each_group(api, |group| {
-        let name = group["name"].as_str().unwrap_or_default();
-        if named.is(name) {
-            let id = group["group"].as_str().unwrap_or_default().parse()?;
-            named.add(id, group["dissolved"] == true);
+    let seen = each_group(api, |Reply { body, .. }| {
+        if named.is(&body.name) {
+            named.add(body.group.parse()?, body.dissolved);
         }
         Ok(())
     });

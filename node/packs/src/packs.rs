@@ -13,7 +13,6 @@ use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, Fault, GroupId, UserId};
 use futures_util::stream::{self, StreamExt};
 use parking_lot::Mutex;
-use serde::{Deserialize, Serialize};
 use tokio::io::AsyncWriteExt;
 use tokio::sync::{Semaphore, mpsc};
 use tokio::task::spawn_blocking;
@@ -52,7 +51,7 @@ impl Drop for Downloading {
 }
 
 /// What the command needs to know before and during an import.
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug)]
 pub struct ImportStatus {
     /// Size of the largest file that the node takes, in bytes.
     pub largest_file: u64,

@@ -60,6 +60,12 @@ impl Skipped {
         }
     }
 
+    /// Each reason with its count and its examples.
+    pub fn into_cases(self) -> impl Iterator<Item = (String, u64, Vec<String>)> {
+        let all = self.0.into_iter();
+        all.map(|(reason, cases)| (reason, cases.count, cases.examples))
+    }
+
     /// One line for each reason.
     #[must_use]
     pub fn lines(&self) -> Vec<String> {

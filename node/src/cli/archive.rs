@@ -2,10 +2,8 @@
 
 use anyhow::bail;
 use clap::{Arg, ArgAction, ArgMatches, Command};
-use folkmoot_node_core::archive::losses::Checked;
-use folkmoot_node_core::archive::purge::{PurgeRequest, Purged};
 use folkmoot_ops::AdminClient;
-use serde_json::{Map, Value};
+use folkmoot_ops::api::backup::{ArchiveCheck, ArchivePurge, PurgedObjects};
 
 use super::output::{json_lines, out};
 
@@ -43,16 +41,15 @@ pub(super) async fn run(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<
     }
 }
 
-pub(super) async fn check(api: &AdminClient, accepts_loss: bool) -> anyhow::Result<Checked> {
+pub(super) async fn check(api: &AdminClient, accepts_loss: bool) -> anyhow::Result<ArchiveCheck> {
     let path = match accepts_loss {
         true => "/v1/archive/accept-loss",
         false => "/v1/archive/check",
     };
-    let answer = api.post(path, &Value::Object(Map::new())).await?;
-    Ok(serde_json::from_value(answer)?)
+    Ok(api.submit(path, &()).await?.body)
 }
 
-fn print_checked(api: &AdminClient, checked: &Checked) -> anyhow::Result<()> {
+fn print_checked(api: &AdminClient, checked: &ArchiveCheck) -> anyhow::Result<()> {
     match checked.given_up_objects {
         _ if api.json => json_lines(checked),
         0 => out!("The archive is complete: {} objects", checked.objects),
@@ -65,8 +62,8 @@ fn print_checked(api: &AdminClient, checked: &Checked) -> anyhow::Result<()> {
 }
 
 async fn purge(api: &AdminClient, accept_loss: bool) -> anyhow::Result<()> {
-    let request = serde_json::to_value(PurgeRequest { accept_loss })?;
-    let purged: Purged = serde_json::from_value(api.post("/v1/archive/purge", &request).await?)?;
+    let request = ArchivePurge { accept_loss };
+    let purged: PurgedObjects = api.submit("/v1/archive/purge", &request).await?.body;
     if api.json {
         return json_lines(&purged);
     }

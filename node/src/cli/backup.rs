@@ -10,7 +10,10 @@ use folkmoot_backup::repository::open_storage;
 use folkmoot_node_admin::admin::size;
 use folkmoot_node_core::config::expand_home;
 use folkmoot_ops::AdminClient;
-use serde_json::{Value, json};
+use folkmoot_ops::api::backup::{
+    BackupPeriods, BackupPlace, BackupStatus, IfBackupKnown, NewBackup, StoppedBackup,
+};
+use serde_json::json;
 
 use super::backup_check::{self, key_arg, location, recovery_key};
 use super::backup_round::save_now;
@@ -18,7 +21,12 @@ use super::output::{json_lines, note, out};
 use super::table::{self, Column};
 use super::views::text;
 
-const PERIODS: &[Column] = &[("every second from", "from"), ("to", "until")];
+const PERIODS: &[Column<Period>] = &[
+    ("every second from", |(from, until)| {
+        second(from.next_multiple_of(1_000).min(*until))
+    }),
+    ("to", |(_, until)| second(*until)),
+];
 const KEEP_SAFE: &str = "in a safe place outside the cluster. Nobody can restore the backup without the recovery key, and Folkmoot does not show it again";
 
 pub(super) fn command() -> Command {
@@ -70,7 +78,8 @@ pub(super) async fn run(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<
         Some(("ls", args)) => list(api, text(args, "url")).await,
         Some(("now", args)) => {
             if args.get_flag("accept_loss") {
-                api.post("/v1/backup/accept-loss", &json!({})).await?;
+                api.submit::<BackupStatus>("/v1/backup/accept-loss", &())
+                    .await?;
             }
             let saved_ms = save_now(api, args.get_flag("state")).await?;
             match api.json {
@@ -80,12 +89,12 @@ pub(super) async fn run(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<
         }
         Some(("check", args)) => backup_check::run(api, args).await,
         Some(("off", _)) => {
-            let answer = api.post("/v1/backup/off", &json!({})).await?;
+            let reply = api.submit::<StoppedBackup>("/v1/backup/off", &()).await?;
             match api.json {
-                true => json_lines(&answer),
+                true => json_lines(&reply.json),
                 false => out!(
                     "The cluster writes no more backups, and deletes none in {}",
-                    table::text(&answer["url"])
+                    table::text(&reply.body.url)
                 ),
             }
         }
@@ -114,21 +123,21 @@ async fn begin(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<()> {
         "AWS_SESSION_TOKEN is set, so the access key is temporary, and the backup would stop when it expires: use a permanent key, and unset AWS_SESSION_TOKEN. Or add credentials=role to the URL"
     );
     let url = &location.url;
-    let is_known = api.get("/v1/backup").await?["url"] == location.url;
+    let status: BackupStatus = api.read("/v1/backup", &[]).await?.body;
+    let is_known = status.url.as_ref() == Some(url);
     let given = recovery_key(args)?;
     let new = (given.is_none() && !is_known).then(RecoveryKey::generate);
-    let mut body = serde_json::to_value(&location)?;
-    body["public_key"] = json!(
-        given
-            .as_ref()
-            .or(new.as_ref())
-            .map(|key| key.public().text())
-    );
     let file = args.get_one::<String>("new_key");
-    if new.is_some() {
+    let if_known = file.map_or(IfBackupKnown::KeepKey, |_| IfBackupKnown::Refuse);
+    let key = given.as_ref().or(new.as_ref());
+    let request = NewBackup {
+        url: url.clone(),
+        key_id: location.key_id,
+        secret: location.secret,
+        public_key: key.map(|key| key.public().text()),
         // Only a node can tell whether this is another URL for the cluster's backup.
-        body["if_known"] = json!(file.map_or("keep_key", |_| "refuse"));
-    }
+        if_known: new.is_some().then_some(if_known),
+    };
     // First, so that no backup begins whose key nobody has.
     if let Some(file) = file {
         let key = new.as_ref().context(
@@ -136,21 +145,21 @@ async fn begin(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<()> {
         )?;
         key.write(&expand_home(file), url)?;
     }
-    let begun = api.post("/v1/backup", &body).await;
+    let begun = api.submit::<BackupPlace>("/v1/backup", &request).await;
     // The file stays: without an answer, the backup may have begun.
     if let (Err(_), Some(file)) = (&begun, file) {
         note!(
             "{file} has a new recovery key, which opens no earlier backup. Delete it, unless `folkmoot backup ls` shows that this backup has begun"
         );
     }
-    let begun = begun?;
-    let is_known = is_known || begun["known"] == true;
-    if begun["keeps_versions"] == true {
+    let begun = begun?.body;
+    let is_known = is_known || begun.known;
+    if begun.keeps_versions {
         note!(
             "This bucket keeps versions, so deleting only hides an object. Without a lifecycle rule that removes old versions and their markers, recalled texts and files stay for ever"
         );
     }
-    if begun["in_data_folder"] == true {
+    if begun.in_data_folder {
         note!(
             "Warning: {url} is inside the node's data folder, so the backup is lost together with the data. Choose a folder on another disk, or a bucket"
         );
@@ -186,55 +195,65 @@ async fn begin(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<()> {
 }
 
 async fn list(api: &AdminClient, url: &str) -> anyhow::Result<()> {
-    let listed = if url.is_empty() {
-        let mut listed = api.get("/v1/backup").await?;
-        let mut contents = api.get("/v1/backup/periods").await?;
+    let (url, status, contents, json) = if url.is_empty() {
+        let mut status = api.read::<BackupStatus>("/v1/backup", &[]).await?;
+        let mut contents = api.read::<BackupPeriods>("/v1/backup/periods", &[]).await?;
         for key in ["periods", "bytes", "problems"] {
-            listed[key] = contents[key].take();
+            status.json[key] = contents.json[key].take();
         }
-        listed
+        let url = status.body.url.clone().unwrap_or_default();
+        (url, Some(status.body), contents.body, status.json)
     } else {
         let location = location(url)?;
         let storage = open_storage(&location).await?;
         let mut catalog = Catalog::read(&storage).await?;
         let problems = catalog.drop_incomplete(&storage).await?;
-        json!({ "url": location.url, "periods": catalog.periods(), "bytes": catalog.bytes, "problems": problems })
+        let contents = BackupPeriods {
+            periods: catalog.periods(),
+            bytes: catalog.bytes,
+            problems,
+        };
+        let mut json = json!(contents);
+        json["url"] = json!(location.url);
+        (location.url, None, contents, json)
     };
     match api.json {
-        true => json_lines(&listed)?,
-        false => print_list(&listed)?,
+        true => json_lines(&json)?,
+        false => print_list(&url, &contents, status.as_ref())?,
     }
     ensure!(
-        listed["periods"][0].is_array() || listed["problems"][0].is_null(),
+        !contents.periods.is_empty() || contents.problems.is_empty(),
         "no time of this backup can be restored. If the cluster still runs, `folkmoot backup now --state` saves a new state"
     );
     Ok(())
 }
 
-fn print_list(listed: &Value) -> anyhow::Result<()> {
-    let (url, bytes) = (table::text(&listed["url"]), listed["bytes"].as_u64());
-    out!(
-        "{url} has {} without uploaded files",
-        size(bytes.unwrap_or(0))
-    )?;
-    let periods: Vec<Period> = serde_json::from_value(listed["periods"].clone())?;
-    let row = |(from, until): &Period| json!({ "from": second(from.next_multiple_of(1_000).min(*until)), "until": second(*until) });
-    match periods.is_empty() {
+fn print_list(
+    url: &str,
+    contents: &BackupPeriods,
+    status: Option<&BackupStatus>,
+) -> anyhow::Result<()> {
+    let (url, bytes) = (table::text(url), size(contents.bytes));
+    out!("{url} has {bytes} without uploaded files")?;
+    match contents.periods.is_empty() {
         true => out!("It has no time of all shards yet")?,
-        false => table::print(PERIODS, &periods.iter().map(row).collect::<Vec<_>>())?,
+        false => table::print(PERIODS, &contents.periods)?,
     }
-    for problem in listed["problems"].as_array().into_iter().flatten() {
+    for problem in &contents.problems {
         out!("Not usable: {}", table::text(problem))?;
     }
-    if let Some(checked_ms) = listed["checked_ms"].as_u64() {
+    let Some(status) = status else {
+        return Ok(());
+    };
+    if let Some(checked_ms) = status.checked_ms {
         out!("The last successful check was at {}", second(checked_ms))?;
     }
-    if listed["on"] == false {
+    if !status.on {
         out!("Backups are off")?;
-    } else if listed["paused"] == true {
+    } else if status.paused {
         out!("Backups wait for `folkmoot restore --go-live`")?;
     }
-    for error in listed["errors"].as_array().into_iter().flatten() {
+    for error in &status.errors {
         out!("The backup fails on {}", table::text(error))?;
     }
     Ok(())

@@ -22,11 +22,13 @@ use folkmoot_cluster::environment::{Clock, SystemClock};
 use folkmoot_node_admin::admin::size;
 use folkmoot_node_core::archive::bucket::setting_of;
 use folkmoot_node_core::config::expand_home;
-use folkmoot_ops::AdminClient;
+use folkmoot_ops::api::backup::{BackupCheck, BackupStatus, NotedBackupCheck, RecoveryKeyCheck};
 use folkmoot_ops::inspect::Inspected;
+use folkmoot_ops::{AdminClient, Reply};
 use folkmoot_replication::placement::{FOUNDER, Placement};
 use folkmoot_storage::RocksStore;
-use serde_json::{Value, json};
+use serde::{Deserialize, Serialize};
+use serde_json::json;
 
 use super::backup_round::save_now;
 use super::output::{end_progress, json_lines, note, out, progress};
@@ -42,6 +44,26 @@ struct Deep<'a> {
     cluster: Option<&'a AdminClient>,
     accepts_loss: bool,
     prunes: bool,
+}
+
+/// The result of a check that has passed.
+#[derive(Serialize, Deserialize)]
+struct Passed {
+    #[serde(flatten)]
+    read: BackupCheck,
+    /// Only with `--deep`.
+    #[serde(flatten)]
+    restored: Option<Restored>,
+}
+
+/// What a restore of the backup contains.
+#[derive(Serialize, Deserialize)]
+struct Restored {
+    restored_ms: u64,
+    groups: u64,
+    entries: u64,
+    archived_entries: u64,
+    compared_shards: usize,
 }
 
 pub(super) fn command() -> Command {
@@ -115,61 +137,76 @@ pub(super) async fn run(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<
         prunes: args.get_flag("prune"),
     });
     let result = match recovery_key(args)? {
-        None => api.post("/v1/backup/check", &json!({})).await?,
+        None => api.submit::<Passed>("/v1/backup/check", &()).await?,
         Some(key) if text(args, "url").is_empty() => {
-            let backup = api.get("/v1/backup").await?;
-            let Some(url) = backup["url"].as_str() else {
+            let backup: BackupStatus = api.read("/v1/backup", &[]).await?.body;
+            let Some(url) = backup.url else {
                 bail!("this cluster has no backup: begin one with `folkmoot backup URL`");
             };
-            let result = check_here(url, key, deep).await?;
-            api.post("/v1/backup/checked", &json!({ "deep": deep.is_some() }))
+            let result = check_here(&url, key, deep).await?;
+            let request = RecoveryKeyCheck {
+                deep: deep.is_some(),
+            };
+            api.submit::<NotedBackupCheck>("/v1/backup/checked", &request)
                 .await?;
             result
         }
         Some(key) => check_here(text(args, "url"), key, deep).await?,
     };
     if text(args, "url").is_empty() {
-        let silent = super::table::text(&api.get("/v1/backup").await?["silent_nodes"]);
+        let backup: BackupStatus = api.read("/v1/backup", &[]).await?.body;
+        let silent = super::table::text(&backup.silent_nodes);
         if !silent.is_empty() {
             note!("The backup may lack files of these nodes, which do not answer: {silent}");
         }
     }
     if api.json {
-        return json_lines(&result);
+        return json_lines(&result.json);
     }
-    let bytes = size(result["bytes"].as_u64().unwrap_or(0));
-    let objects = &result["objects"];
+    let Passed { read, restored } = result.body;
+    let (objects, bytes) = (read.objects, size(read.bytes));
     out!("The backup is complete: {objects} objects with {bytes}")?;
-    if !args.get_flag("deep") {
-        out!(
+    let Some(restored) = restored else {
+        return out!(
             "Only --deep shows whether it also has every file that a message names, and the whole archive"
-        )?;
-    }
-    if let Some(at_ms) = result["restored_ms"].as_u64() {
-        out!(
-            "A restore to {} gives {} logs (of groups, direct chats, users and internal records) with {} entries, and all their chains and digests hold",
-            second(at_ms),
-            result["groups"],
-            result["entries"]
-        )?;
-    }
-    if let Some(entries @ 1..) = result["archived_entries"].as_u64() {
+        );
+    };
+    out!(
+        "A restore to {} gives {} logs (of groups, direct chats, users and internal records) with {} entries, and all their chains and digests hold",
+        second(restored.restored_ms),
+        restored.groups,
+        restored.entries
+    )?;
+    if let entries @ 1.. = restored.archived_entries {
         out!("It also has all {entries} archived entries")?;
     }
-    if let Some(shards @ 1..) = result["compared_shards"].as_u64() {
+    if let shards @ 1.. = restored.compared_shards {
         out!("{shards} shards match what the running cluster had")?;
     }
     Ok(())
 }
 
-async fn check_here(url: &str, key: RecoveryKey, deep: Option<Deep<'_>>) -> anyhow::Result<Value> {
+/// The result in the form in which a node answers.
+fn passed(report: Report, restored: Option<Restored>) -> anyhow::Result<Reply<Passed>> {
+    let Report { objects, bytes, .. } = report.passed()?;
+    let read = BackupCheck { objects, bytes };
+    let body = Passed { read, restored };
+    let json = json!(body);
+    Ok(Reply { body, json })
+}
+
+async fn check_here(
+    url: &str,
+    key: RecoveryKey,
+    deep: Option<Deep<'_>>,
+) -> anyhow::Result<Reply<Passed>> {
     let reader = folkmoot_backup::kit::open_backup(&location(url)?, key).await?;
     let report = check(&reader.repository, SystemClock.wall_ms())
         .await?
         .passed()?;
     Kit::read(&reader).await?;
     let Some(deep) = deep else {
-        return Ok(json!(report));
+        return passed(report, None);
     };
     let name = format!(
         "folkmoot-check-{}-{}",
@@ -189,7 +226,7 @@ async fn restore_and_verify(
     folder: &Path,
     mut report: Report,
     deep: Deep<'_>,
-) -> anyhow::Result<Value> {
+) -> anyhow::Result<Reply<Passed>> {
     let wanted = Wanted {
         compares_states: true,
         ..Wanted::default()
@@ -254,13 +291,14 @@ async fn restore_and_verify(
     {
         report.note(format!("{error:#}"));
     }
-    let mut result = json!(report.passed()?);
-    result["archived_entries"] = archived_entries.into();
-    result["restored_ms"] = plan.at_ms.into();
-    result["groups"] = shards.iter().map(|found| found.groups).sum::<u64>().into();
-    result["entries"] = shards.iter().map(|found| found.entries).sum::<u64>().into();
-    result["compared_shards"] = restored.compared_states.into();
-    Ok(result)
+    let restored = Restored {
+        restored_ms: plan.at_ms,
+        groups: shards.iter().map(|found| found.groups).sum(),
+        entries: shards.iter().map(|found| found.entries).sum(),
+        archived_entries,
+        compared_shards: restored.compared_states,
+    };
+    passed(report, Some(restored))
 }
 
 /// Describes the files that the backup lacks. A running cluster may still be saving a file, or have

@@ -5,7 +5,7 @@ use std::time::Duration;
 use anyhow::{Context, bail};
 use folkmoot_backup::catalog::CLOCKS_DIFFER_MS;
 use folkmoot_ops::AdminClient;
-use serde_json::{Value, json};
+use folkmoot_ops::api::backup::{BackupRound, BackupStatus};
 use tokio::time::sleep;
 
 use super::output::note;
@@ -25,12 +25,11 @@ pub(super) async fn save_now(api: &AdminClient, with_state: bool) -> anyhow::Res
         // A new state serves only for times that are a little later.
         sleep(Duration::from_millis(CLOCKS_DIFFER_MS)).await;
         let progress = save_once(api, false).await?;
-        let saved_ms = progress["saved_ms"].as_u64();
-        let saved_ms = saved_ms.context("the response has no time")?;
-        if saved_ms < progress["from_ms"].as_u64().unwrap_or(0) {
+        let saved_ms = progress.saved_ms.context("the response has no time")?;
+        if saved_ms < progress.from_ms {
             continue;
         }
-        let silent = table::text(&progress["silent_nodes"]);
+        let silent = table::text(&progress.silent_nodes);
         if !silent.is_empty() {
             note!(
                 "The backup may lack the newest files of these nodes, which do not answer: {silent}"
@@ -44,19 +43,19 @@ pub(super) async fn save_now(api: &AdminClient, with_state: bool) -> anyhow::Res
 }
 
 /// Asks all nodes for a round, until each shard has had one. Returns their progress.
-async fn save_once(api: &AdminClient, with_state: bool) -> anyhow::Result<Value> {
+async fn save_once(api: &AdminClient, with_state: bool) -> anyhow::Result<BackupStatus> {
     let (mut attempts, mut failures) = (0, 0);
     loop {
-        let body = json!({ "state": with_state });
-        let mut progress = api.post("/v1/backup/now", &body).await?;
-        let began_ms = progress["now_ms"].as_u64().unwrap_or_default();
-        while progress["busy"] == true {
+        let round = BackupRound { state: with_state };
+        let mut progress: BackupStatus = api.submit("/v1/backup/now", &round).await?.body;
+        let began_ms = progress.now_ms;
+        while progress.busy {
             sleep(POLL).await;
-            progress = api.get("/v1/backup").await?;
+            progress = api.read("/v1/backup", &[]).await?.body;
         }
-        let errors = table::text(&progress["errors"]);
+        let errors = table::text(&progress.errors);
         let is_fresh = |saved_ms: u64| saved_ms + CLOCKS_DIFFER_MS / 2 >= began_ms;
-        if errors.is_empty() && progress["saved_ms"].as_u64().is_some_and(is_fresh) {
+        if errors.is_empty() && progress.saved_ms.is_some_and(is_fresh) {
             return Ok(progress);
         }
         attempts += 1;
@@ -65,7 +64,7 @@ async fn save_once(api: &AdminClient, with_state: bool) -> anyhow::Result<Value>
             bail!("the backup fails, and the nodes keep trying: {errors}");
         }
         if attempts == ATTEMPTS.0 {
-            let shards = table::text(&progress["unsaved_shards"]);
+            let shards = table::text(&progress.unsaved_shards);
             bail!("no leader has saved these shards: {shards}. See `folkmoot status`");
         }
         sleep(5 * POLL).await;

@@ -11,10 +11,11 @@ use folkmoot_client::proto::{Kind, RenameBody};
 use folkmoot_client::{Client, Entry, Event, Group, Receipt, SendOptions, Start};
 use futures_util::stream::{FuturesUnordered, StreamExt};
 use prost::Message;
-use serde_json::{Value, json};
+use serde_json::json;
 
 use super::output::{json_line, note, out, printable};
 use super::{groups, views};
+use folkmoot_ops::api::status::{ClientTokenRequest, NewClientToken, NodeStatus};
 use folkmoot_ops::{AdminClient, find_group};
 use input::Input;
 
@@ -207,7 +208,7 @@ impl Chat {
 }
 
 async fn connect(api: &AdminClient, user: &str) -> anyhow::Result<Client> {
-    let status = api.get("/v1/status").await?;
+    let status: NodeStatus = api.read("/v1/status", &[]).await?.body;
     // The first token is fetched here, so that a refusal is reported at once.
     let first = Mutex::new(Some(token(api, user).await?));
     let (again, user) = (api.clone(), user.to_owned());
@@ -224,8 +225,8 @@ async fn connect(api: &AdminClient, user: &str) -> anyhow::Result<Client> {
         }
     };
     let client = Client::builder()
-        .edge(reachable(text(&status, "listen")?))
-        .trust_fingerprint(&text(&status, "certificate")?)
+        .edge(reachable(status.listen))
+        .trust_fingerprint(&status.certificate)
         .token_with(provide)
         .name("folkmoot-chat")
         .connect()
@@ -235,13 +236,13 @@ async fn connect(api: &AdminClient, user: &str) -> anyhow::Result<Client> {
 
 /// A new token from the node.
 async fn token(api: &AdminClient, user: &str) -> anyhow::Result<String> {
-    let request = json!({ "subject": user });
-    text(&api.post("/v1/client-token", &request).await?, "token")
-}
-
-fn text(answer: &Value, what: &'static str) -> anyhow::Result<String> {
-    let text = answer[what].as_str().map(str::to_owned);
-    text.with_context(|| format!("the response of the node has no {what}"))
+    let request = ClientTokenRequest {
+        subject: Some(user.to_owned()),
+        watch: None,
+        seconds: 0,
+    };
+    let reply = api.submit::<NewClientToken>("/v1/client-token", &request);
+    Ok(reply.await?.body.token)
 }
 
 /// The address for a client on this machine, if the node listens on all addresses.

@@ -6,51 +6,56 @@ use anyhow::bail;
 use clap::{Arg, ArgAction, ArgMatches, Command};
 use folkmoot_ports::people::PersonName;
 use folkmoot_wire::{GroupId, limits};
-use serde_json::{Value, json};
 
 use super::dry_run;
 use super::output::{json_lines, note, out};
 use super::table::{self, Column};
 use super::views::text;
-use folkmoot_ops::{AdminClient, each_group, find_group};
+use folkmoot_ops::api::groups::{
+    BegunMove, CreatedGroup, GroupCopy, GroupCreation, GroupHome, GroupOrCopy, GroupSummary,
+    MovePhase, Rehome,
+};
+use folkmoot_ops::api::plans::PlannedChange;
+use folkmoot_ops::api::team::GroupFreeze;
+use folkmoot_ops::{AdminClient, Reply, each_group, find_group};
 
-const GROUPS: &[Column] = &[
-    ("group", "group"),
-    ("name", "name"),
-    ("home", "home"),
-    ("members", "members"),
-    ("seq", "seq"),
-    ("messages", "count"),
+const GROUPS: &[Column<GroupSummary>] = &[
+    ("group", |row| table::text(&row.group)),
+    ("name", |row| table::text(&row.name)),
+    ("home", |row| table::text(&row.home)),
+    ("members", |row| table::text(&row.members)),
+    ("seq", |row| table::text(&row.head.seq)),
+    ("messages", |row| table::text(&row.head.count)),
 ];
 
-const GROUP: &[Column] = &[
-    ("group", "group"),
-    ("name", "name"),
-    ("home", "home"),
-    ("shard", "shard"),
-    ("members", "members"),
-    ("member limit", "member_cap"),
-    ("open", "open"),
-    ("dissolved", "dissolved"),
-    ("seq", "seq"),
-    ("messages", "count"),
-    ("chain", "chain"),
-    ("rows", "rows"),
-    ("digest of rows", "rows_digest"),
+const GROUP: &[Column<GroupSummary>] = &[
+    ("group", |row| table::text(&row.group)),
+    ("name", |row| table::text(&row.name)),
+    ("home", |row| table::text(&row.home)),
+    ("shard", |row| table::text(&row.shard)),
+    ("members", |row| table::text(&row.members)),
+    ("member limit", |row| table::text(&row.member_cap)),
+    ("open", |row| table::text(&row.open)),
+    ("dissolved", |row| table::text(&row.dissolved)),
+    ("seq", |row| table::text(&row.head.seq)),
+    ("messages", |row| table::text(&row.head.count)),
+    ("chain", |row| table::text(&row.head.chain)),
+    ("rows", |row| table::text(&row.head.rows)),
+    ("digest of rows", |row| table::text(&row.head.rows_digest)),
 ];
 
-const COPY: &[Column] = &[
-    ("group", "group"),
-    ("copy of node", "node"),
-    ("members", "members_listed"),
-    ("seq", "seq"),
-    ("messages", "count"),
-    ("chain", "chain"),
-    ("rows", "rows"),
-    ("digest of rows", "rows_digest"),
-    ("of members", "digest_of_members"),
-    ("of cursors", "digest_of_cursors"),
-    ("of the profile", "digest_of_profile"),
+const COPY: &[Column<GroupCopy>] = &[
+    ("group", |row| table::text(&row.group)),
+    ("copy of node", |row| table::text(&row.node)),
+    ("members", |row| table::text(&row.members_listed)),
+    ("seq", |row| table::text(&row.head.seq)),
+    ("messages", |row| table::text(&row.head.count)),
+    ("chain", |row| table::text(&row.head.chain)),
+    ("rows", |row| table::text(&row.head.rows)),
+    ("digest of rows", |row| table::text(&row.head.rows_digest)),
+    ("of members", |row| table::text(&row.digest_of_members)),
+    ("of cursors", |row| table::text(&row.digest_of_cursors)),
+    ("of the profile", |row| table::text(&row.digest_of_profile)),
 ];
 
 /// How often to ask for the state of a move.
@@ -138,9 +143,10 @@ pub(super) async fn run(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<
         Some(("freeze", args)) => {
             let group = find_group(api, text(args, "group")).await?;
             let (path, frozen) = (format!("/v1/groups/{group}/freeze"), !args.get_flag("undo"));
-            let answer = api.post(&path, &json!({ "frozen": frozen })).await?;
+            let request = GroupFreeze { frozen };
+            let reply = api.submit::<GroupFreeze>(&path, &request).await?;
             match (api.json, frozen) {
-                (true, _) => json_lines(&answer),
+                (true, _) => json_lines(&reply.json),
                 (false, true) => out!("The group is frozen. End this with --undo."),
                 (false, false) => out!("The group is not frozen."),
             }
@@ -148,11 +154,13 @@ pub(super) async fn run(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<
         Some(("show", args)) => {
             let group = find_group(api, text(args, "group")).await?;
             let at = text(args, "at");
-            let answer = api.get(&format!("/v1/groups/{group}?node={at}")).await?;
-            if api.json {
-                return json_lines(&answer);
+            let path = format!("/v1/groups/{group}?node={at}");
+            let reply = api.read::<GroupOrCopy>(&path, &[]).await?;
+            match &reply.body {
+                _ if api.json => json_lines(&reply.json),
+                GroupOrCopy::Group(group) => table::print_one(GROUP, group),
+                GroupOrCopy::Copy(copy) => table::print_one(COPY, copy),
             }
-            table::print_one(if at.is_empty() { GROUP } else { COPY }, &answer)
         }
         Some(("create", args)) => {
             let owner = text(args, "owner");
@@ -161,26 +169,26 @@ pub(super) async fn run(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<
                 "" if is_plain && owner.chars().count() <= limits::NICK_MAX => owner,
                 nick => nick,
             };
-            let body = json!({
-                "name": text(args, "name"),
-                "region": text(args, "region"),
-                "owner": owner,
-                "nick": nick,
-                "open": !args.get_flag("closed"),
-            });
-            let answer = api.post("/v1/groups", &body).await?;
+            let new = GroupCreation {
+                name: text(args, "name").to_owned(),
+                region: text(args, "region").to_owned(),
+                owner: owner.to_owned(),
+                nick: nick.to_owned(),
+                open: !args.get_flag("closed"),
+                member_cap: 0,
+            };
+            let reply = api.submit::<CreatedGroup>("/v1/groups", &new).await?;
             if api.json {
-                return json_lines(&answer);
+                return json_lines(&reply.json);
             }
-            out!("{}", answer["group"].as_str().unwrap_or_default())
+            out!("{}", reply.body.group)
         }
         Some(("rehome", args)) => {
             let group = find_group(api, text(args, "group")).await?;
             let region = text(args, "region");
             if dry_run::is_wanted(args) {
-                let group = group.to_string();
-                let command = json!({ "action": "move", "group": group, "region": region });
-                return dry_run::show(api, &command).await;
+                let (group, region) = (group.to_string(), region.to_owned());
+                return dry_run::show(api, &PlannedChange::Move { group, region }).await;
             }
             rehome(api, group, region).await
         }
@@ -189,14 +197,15 @@ pub(super) async fn run(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<
 }
 
 async fn list(api: &AdminClient) -> anyhow::Result<()> {
-    let mut groups = Vec::new();
+    let (mut groups, mut json) = (Vec::new(), Vec::new());
     each_group(api, |group| {
-        groups.push(group);
+        groups.push(group.body);
+        json.push(group.json);
         Ok(())
     })
     .await?;
     match api.json {
-        true => json_lines(&groups),
+        true => json_lines(&json),
         false => table::print(GROUPS, &groups),
     }
 }
@@ -204,18 +213,19 @@ async fn list(api: &AdminClient) -> anyhow::Result<()> {
 async fn rehome(api: &AdminClient, group: GroupId, region: &str) -> anyhow::Result<()> {
     let path = format!("/v1/groups/{group}/home");
     // Repeating a finished move is not an error.
-    let now = api.get(&path).await?;
-    if now["home"] == region && now["state"] == "here" {
+    let now = api.read::<GroupHome>(&path, &[]).await?;
+    if now.body.home == region && now.body.state == MovePhase::Here {
         if api.json {
-            return json_lines(&now);
+            return json_lines(&now.json);
         }
         return out!("group {group} already has its home in {region}");
     }
-    let begun = api.post(&path, &json!({ "region": region })).await?;
-    let (mut last, mut failures) = (String::new(), 0);
+    let region = region.to_owned();
+    let reply = api.submit::<BegunMove>(&path, &Rehome { region }).await?;
+    let (begun, mut last, mut failures) = (&reply.body, None, 0);
     loop {
-        let now = match api.get(&path).await {
-            Ok(now) => now,
+        let now = match api.read::<GroupHome>(&path, &[]).await {
+            Ok(now) => now.body,
             // During the move, there may be no node for a moment that knows the home.
             Err(error) if failures < FAILURES_MAX => {
                 failures += 1;
@@ -228,35 +238,31 @@ async fn rehome(api: &AdminClient, group: GroupId, region: &str) -> anyhow::Resu
             }
         };
         failures = 0;
-        let state = now["state"].as_str().unwrap_or_default();
-        if now["shard"] == begun["to_shard"] {
-            return moved(api, &begun);
+        if now.shard == begun.to_shard {
+            return moved(api, &reply);
         }
-        let ended = state == "here" && now["shard"] == begun["from_shard"];
-        if ended && now["epoch"].as_u64() >= begun["epoch"].as_u64() {
+        let ended = now.state == MovePhase::Here && now.shard == begun.from_shard;
+        if ended && now.epoch >= begun.epoch {
             bail!(
                 "the move failed, and the group stays in {}: see the log of the node that leads shard {}",
-                begun["from"].as_str().unwrap_or_default(),
-                begun["from_shard"],
+                begun.from,
+                begun.from_shard,
             );
         }
-        if last != state {
-            note!("group {group}: {state}");
-            last = state.to_owned();
+        if last != Some(now.state) {
+            note!("group {group}: {}", table::text(&now.state));
+            last = Some(now.state);
         }
         tokio::time::sleep(POLL).await;
     }
 }
 
-fn moved(api: &AdminClient, begun: &Value) -> anyhow::Result<()> {
+fn moved(api: &AdminClient, begun: &Reply<BegunMove>) -> anyhow::Result<()> {
     if api.json {
-        return json_lines(begun);
+        return json_lines(&begun.json);
     }
-    let word = |what: &str| begun[what].as_str().unwrap_or_default().to_owned();
-    out!(
-        "group {} has moved to {} (from {})",
-        word("group"),
-        word("to"),
-        word("from")
-    )
+    let BegunMove {
+        group, to, from, ..
+    } = &begun.body;
+    out!("group {group} has moved to {to} (from {from})")
 }

@@ -8,10 +8,12 @@ use std::time::Duration;
 
 use anyhow::{Context, bail};
 use clap::{Arg, ArgAction, ArgMatches, Command, value_parser};
-use folkmoot_ops::AdminClient;
+use folkmoot_ops::api::groups::ImportProgress;
+use folkmoot_ops::api::people::PasswordLink;
+use folkmoot_ops::{AdminClient, Reply};
 use folkmoot_packs::convert::{self, Draft, Guests, Limits, Origin};
-use folkmoot_packs::{ImportStatus, Report};
-use serde_json::{Value, json};
+use folkmoot_packs::{PersonReport, Report};
+use serde_json::json;
 use tokio::task::block_in_place;
 use tokio::time::sleep;
 
@@ -35,13 +37,13 @@ const ORIGINS: [(&str, Origin, &str); 3] = [
         "Import rooms that Element has exported as JSON",
     ),
 ];
-const PEOPLE: &[Column] = &[
-    ("in the archive", "source"),
-    ("name", "name"),
-    ("e-mail", "email"),
-    ("signs in as", "signs_in_as"),
-    ("new", "is_new"),
-    ("guest", "is_guest"),
+const PEOPLE: &[Column<PersonReport>] = &[
+    ("in the archive", |row| table::text(&row.source)),
+    ("name", |row| table::text(&row.name)),
+    ("e-mail", |row| table::text(&row.email)),
+    ("signs in as", |row| table::text(&row.signs_in_as)),
+    ("new", |row| table::text(&row.is_new)),
+    ("guest", |row| table::text(&row.is_guest)),
 ];
 const GUESTS: [(&str, Guests); 3] = [
     ("keep", Guests::Keep),
@@ -124,8 +126,8 @@ pub(super) async fn group(api: &AdminClient, args: &ArgMatches) -> anyhow::Resul
     import(api, Origin::Folkmoot, args).await
 }
 
-async fn status(api: &AdminClient) -> anyhow::Result<ImportStatus> {
-    Ok(serde_json::from_value(api.get("/v1/imports").await?)?)
+async fn status(api: &AdminClient) -> anyhow::Result<ImportProgress> {
+    Ok(api.read("/v1/imports", &[]).await?.body)
 }
 
 async fn import(api: &AdminClient, origin: Origin, args: &ArgMatches) -> anyhow::Result<()> {
@@ -217,7 +219,7 @@ fn check_decisions(draft: &Draft, report: &Report, args: &ArgMatches) -> anyhow:
     }
 }
 
-fn read(origin: Origin, args: &ArgMatches, node: &ImportStatus) -> anyhow::Result<Draft> {
+fn read(origin: Origin, args: &ArgMatches, node: &ImportProgress) -> anyhow::Result<Draft> {
     let limits = Limits {
         largest_file: node.largest_file,
         kept_since_ms: node.kept_since_ms,
@@ -260,7 +262,7 @@ async fn send(api: &AdminClient, path: &str, pack: File) -> anyhow::Result<Repor
             sleep(POLL).await;
         }
     }
-    Ok(serde_json::from_value(api.upload(path, pack).await?)?)
+    Ok(Reply::of(path, api.upload(path, pack).await?)?.body)
 }
 
 async fn show_progress(api: &AdminClient, groups: usize) -> std::convert::Infallible {
@@ -278,8 +280,7 @@ async fn show_progress(api: &AdminClient, groups: usize) -> std::convert::Infall
 
 fn print(report: &Report, is_real: bool, has_links: bool) -> anyhow::Result<()> {
     if !is_real {
-        let people: Vec<Value> = report.people.iter().map(|person| json!(person)).collect();
-        table::print(PEOPLE, &people)?;
+        table::print(PEOPLE, &report.people)?;
     }
     for group in &report.groups {
         let (source, name) = (printable(&group.source), printable(&group.name));
@@ -324,12 +325,10 @@ async fn write_links(api: &AdminClient, report: &Report, path: &Path) -> anyhow:
     writeln!(file, "name,email,account,link")?;
     for person in report.without_password() {
         let user = person.user.as_deref().unwrap_or_default();
-        let made = api
-            .post(&format!("/v1/people/{user}/password-link"), &json!({}))
-            .await?;
+        let path = format!("/v1/people/{user}/password-link");
+        let made: PasswordLink = api.submit(&path, &()).await?.body;
         let account = person.signs_in_as.trim_start_matches("account:");
-        let link = made["link"].as_str().unwrap_or_default();
-        let cells = [person.name.as_str(), &person.email, account, link].map(|cell| {
+        let cells = [person.name.as_str(), &person.email, account, &made.link].map(|cell| {
             // A spreadsheet would run a name that begins like a formula.
             let cell = printable(cell.trim_start_matches(['=', '+', '-', '@', '\t']));
             format!("\"{}\"", cell.replace('"', "\"\""))

@@ -8,6 +8,7 @@ use folkmoot_wire::limits;
 
 use super::output::{json_line, note, out, printable};
 use super::{groups, views};
+use folkmoot_ops::api::groups::GroupLog;
 use folkmoot_ops::{
     AdminClient, EntryLine, find_group, find_group_offline, open_offline, read_offline,
 };
@@ -83,20 +84,17 @@ pub(super) async fn run(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<
             "/v1/groups/{group}/log?after={after}&limit={}&node={at}",
             limits::PAGE_ENTRIES
         );
-        let answer = api
-            .get_with(&path, &[("reason", views::text(args, "reason"))])
-            .await?;
-        let archived = answer["archived"].as_u64().unwrap_or(0);
+        let query = [("reason", views::text(args, "reason"))];
+        let page: GroupLog = api.read(&path, &query).await?.body;
+        let archived = page.archived.unwrap_or(0);
         if !at.is_empty() && after < archived {
             note!("the entries up to {archived} are in the archive: leave out --at to read them");
         }
-        let lines: Vec<EntryLine> = serde_json::from_value(answer["entries"].clone())?;
-        for line in &lines {
+        for line in &page.entries {
             print(api.json, line)?;
             after = line.seq;
         }
-        let head = answer["head"].as_u64().unwrap_or(0);
-        if after >= head || lines.is_empty() {
+        if after >= page.head || page.entries.is_empty() {
             if !follow {
                 return Ok(());
             }

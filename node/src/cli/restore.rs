@@ -18,6 +18,7 @@ use folkmoot_node_core::boot::restored_folder::{
 };
 use folkmoot_node_core::boot::{restored_archive, shared_config};
 use folkmoot_node_core::config::{Config, KEYS, Layers, expand_home};
+use folkmoot_ops::api::backup::{GoLiveRequest, LiveCluster};
 use folkmoot_ops::{AdminClient, Folder};
 use serde_json::{Value, json};
 use tokio::time::{Instant, sleep};
@@ -103,23 +104,24 @@ pub(super) async fn go_live(api: &AdminClient, args: &ArgMatches) -> anyhow::Res
         true => note!("Giving the original cluster 10 seconds to send its users away"),
         false => note!("Checking that the original cluster has stopped. This can take 85 seconds"),
     }
-    let request = json!({ "accept_loss": accepts_loss });
-    let answer = api.post("/v1/restore/go-live", &request).await?;
+    let request = GoLiveRequest {
+        accept_loss: accepts_loss,
+    };
+    let reply = api
+        .submit::<LiveCluster>("/v1/restore/go-live", &request)
+        .await?;
     if api.json {
-        return json_lines(&answer);
+        return json_lines(&reply.json);
     }
     out!("The cluster is live: it sends pushes, calls hooks and bots, and pays again")?;
-    if let Some(until) = answer["original_until"].as_str().filter(|_| accepts_loss) {
+    if let Some(until) = reply.body.original_until.filter(|_| accepts_loss) {
         out!(
             "If the original still runs, it now saves its last messages. In a minute, you can export their groups from `folkmoot restore URL --key FILE --data DIR --beside --at {until}`"
         )?;
     }
-    match answer["backup"].is_null() {
-        true => out!("It has no backup: begin one with `folkmoot backup URL`"),
-        false => out!(
-            "Its backup goes to {} again",
-            table::text(&answer["backup"])
-        ),
+    match reply.body.backup {
+        None => out!("It has no backup: begin one with `folkmoot backup URL`"),
+        Some(url) => out!("Its backup goes to {} again", table::text(&url)),
     }
 }
 

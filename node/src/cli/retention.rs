@@ -2,42 +2,49 @@
 
 use anyhow::bail;
 use clap::{Arg, ArgAction, ArgMatches, Command};
+use folkmoot_ops::api::retention::{
+    AddedHold, AgeLimits, AgeProposal, ArchiveAge, EndedHold, Hold, HoldList, NewHold,
+    RetentionReport, RetentionSettings,
+};
 use folkmoot_ops::{AdminClient, find_group};
-use serde_json::{Value, json};
+use serde_json::json;
 
 use super::export;
 use super::output::{json_lines, note, out};
 use super::table::{self, Column};
 use super::views::{self, list, text};
 
-/// The flags, with their fields in the admin API and their help.
-const LIMITS: [(&str, &str, &str); 3] = [
+/// Reads one of the limits.
+type Limit = fn(AgeLimits) -> u64;
+
+/// The flags, with their limits and their help.
+const LIMITS: [(&str, Limit, &str); 3] = [
     (
         "keep",
-        "keep_seconds",
+        |limits| limits.keep_seconds,
         "Delete messages of this age in all groups, such as 1y; `off`: keep them",
     ),
     (
         "at-least",
-        "at_least_seconds",
+        |limits| limits.at_least_seconds,
         "Delete no message before this age, whatever its group or sender wants. A message with a timer is hidden on time, and deleted this much later. Recalls still erase at once; `off`: no such limit",
     ),
     (
         "dissolved",
-        "dissolved_seconds",
+        |limits| limits.dissolved_seconds,
         "Remove a dissolved group after this time, such as 30d, with its messages, members, name and files; `off`: keep it",
     ),
 ];
-const SHOWN: &[Column] = &[
-    ("limit", "limit"),
-    ("enforced", "enforced"),
-    ("proposed", "proposed"),
+const SHOWN: &[Column<[String; 3]>] = &[
+    ("limit", |row| row[0].clone()),
+    ("enforced", |row| row[1].clone()),
+    ("proposed", |row| row[2].clone()),
 ];
-const HOLDS: &[Column] = &[
-    ("hold", "hold"),
-    ("all groups", "all_groups"),
-    ("groups", "groups"),
-    ("people", "users"),
+const HOLDS: &[Column<Hold>] = &[
+    ("hold", |row| table::text(&row.hold)),
+    ("all groups", |row| table::text(&row.all_groups)),
+    ("groups", |row| table::text(&row.groups)),
+    ("people", |row| table::text(&row.users)),
 ];
 
 pub(super) fn command() -> Command {
@@ -125,45 +132,49 @@ fn time_text(seconds: u64) -> String {
 }
 
 pub(super) async fn run(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<()> {
-    if let Some(seconds) = args.get_one::<u64>("archive") {
-        let body = json!({ "archive_seconds": seconds });
-        let answer = api.post("/v1/retention/archive", &body).await?;
-        if *seconds > 0 {
+    let seconds = |name: &str| args.get_one::<u64>(name).copied();
+    if let Some(archive_seconds) = seconds("archive") {
+        let age = ArchiveAge { archive_seconds };
+        let reply = api
+            .submit::<RetentionSettings>("/v1/retention/archive", &age)
+            .await?;
+        if archive_seconds > 0 {
             note!(
                 "Archived messages leave the search, the inbox and the list of photos for good, and take no reaction or new pin. Members still scroll back to them"
             );
         }
         return match api.json {
-            true => json_lines(&answer),
-            false => print_archive(&answer),
+            true => json_lines(&reply.json),
+            false => print_archive(&reply.body),
         };
     }
-    let given = LIMITS.iter().filter_map(|(name, field, _)| {
-        Some(((*field).to_owned(), json!(args.get_one::<u64>(name)?)))
-    });
-    let given: serde_json::Map<String, Value> = given.collect();
-    let mut answer = match given.is_empty() {
-        true => api.get("/v1/retention").await?,
-        false => api.post("/v1/retention", &Value::Object(given)).await?,
+    let given = AgeProposal {
+        keep_seconds: seconds("keep"),
+        at_least_seconds: seconds("at-least"),
+        dissolved_seconds: seconds("dissolved"),
+    };
+    let mut reply = match given == AgeProposal::default() {
+        true => api.read::<RetentionReport>("/v1/retention", &[]).await?,
+        false => api.submit("/v1/retention", &given).await?,
     };
     if args.get_flag("enforce") {
         // Without a proposal, this repeats an attempt that not all shards have confirmed.
-        let limits = match &answer["proposed"] {
-            Value::Null => &answer["enforced"],
-            proposed => proposed,
-        };
-        let mut enforced = api.post("/v1/retention/enforce", limits).await?;
-        enforced["expired"] = answer["expired"].take();
-        answer = enforced;
+        let settings = &reply.body.settings;
+        let limits = settings.proposed.unwrap_or(settings.enforced);
+        let mut enforced = api
+            .submit::<RetentionSettings>("/v1/retention/enforce", &limits)
+            .await?;
+        enforced.json["expired"] = reply.json["expired"].take();
+        (reply.body.settings, reply.json) = (enforced.body, enforced.json);
     }
     match api.json {
-        true => json_lines(&answer),
-        false => print(&answer),
+        true => json_lines(&reply.json),
+        false => print(&reply.body),
     }
 }
 
-fn print_archive(answer: &Value) -> anyhow::Result<()> {
-    match answer["archive_seconds"].as_u64() {
+fn print_archive(settings: &RetentionSettings) -> anyhow::Result<()> {
+    match settings.archive_seconds {
         None => out!("Archive: off"),
         Some(0) => out!("Archive: off. The messages that have moved still need `s3_bucket`"),
         Some(seconds) => out!(
@@ -173,14 +184,15 @@ fn print_archive(answer: &Value) -> anyhow::Result<()> {
     }
 }
 
-fn print(answer: &Value) -> anyhow::Result<()> {
-    let rows = LIMITS.map(|(name, field, _)| {
-        let time = |state: &str| answer[state][field].as_u64().map(time_text);
-        json!({ "limit": format!("--{name}"), "enforced": time("enforced"), "proposed": time("proposed") })
+fn print(RetentionReport { settings, expired }: &RetentionReport) -> anyhow::Result<()> {
+    let rows = LIMITS.map(|(name, limit, _)| {
+        let time = |limits| time_text(limit(limits));
+        let proposed = settings.proposed.map(time).unwrap_or_default();
+        [format!("--{name}"), time(settings.enforced), proposed]
     });
     table::print(SHOWN, &rows)?;
-    print_archive(answer)?;
-    let (expired, is_proposed) = (&answer["expired"], !answer["proposed"].is_null());
+    print_archive(settings)?;
+    let is_proposed = settings.proposed.is_some();
     out!(
         "{}: {} messages ({} entries) in {} groups; {} dissolved groups go as a whole. Holds keep what has expired in {} more groups",
         if is_proposed {
@@ -188,19 +200,16 @@ fn print(answer: &Value) -> anyhow::Result<()> {
         } else {
             "Expired, and about to be deleted"
         },
-        expired["messages"],
-        expired["entries"],
-        expired["groups"],
-        expired["dissolved_groups"],
-        expired["held_groups"]
+        expired.messages,
+        expired.entries,
+        expired.groups,
+        expired.dissolved_groups,
+        expired.held_groups
     )?;
-    if expired["missing_shards"]
-        .as_array()
-        .is_some_and(|all| !all.is_empty())
-    {
+    if !expired.missing_shards.is_empty() {
         note!(
             "These numbers leave out shards that did not answer: {}",
-            expired["missing_shards"]
+            json!(expired.missing_shards)
         );
     }
     if is_proposed {
@@ -221,24 +230,26 @@ fn hold_path(args: &ArgMatches) -> anyhow::Result<String> {
 }
 
 pub(super) async fn run_hold(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<()> {
-    let (answer, line) = match args.subcommand() {
-        Some(("ls", _)) => return list(api, "/v1/holds", "holds", HOLDS).await,
+    let (json, hold, line) = match args.subcommand() {
+        Some(("ls", _)) => {
+            return list(api, "/v1/holds", "holds", |all: HoldList| all.holds, HOLDS).await;
+        }
         Some(("add", args)) => {
             let mut groups = Vec::new();
             for group in args.get_many::<String>("group").unwrap_or_default() {
                 groups.push(find_group(api, group).await?.to_string());
             }
-            let users: Vec<&String> = args.get_many("user").unwrap_or_default().collect();
-            let mut body = json!({ "name": text(args, "name"), "groups": groups });
-            // Older nodes refuse this field.
-            if !users.is_empty() {
-                body["users"] = json!(users);
-            }
-            let answer = api.post("/v1/holds", &body).await?;
-            if answer["keeps_recalled"] != true {
+            let users = args.get_many::<String>("user").unwrap_or_default();
+            let new = NewHold {
+                name: text(args, "name").to_owned(),
+                groups,
+                users: users.cloned().collect(),
+            };
+            let reply = api.submit::<AddedHold>("/v1/holds", &new).await?;
+            if !reply.body.keeps_recalled {
                 note!("The hold keeps no recalled messages until all nodes are upgraded");
             }
-            (answer, "is active on all shards")
+            (reply.json, reply.body.hold, "is active on all shards")
         }
         Some(("export", args)) => {
             let path = format!("{}/export", hold_path(args)?);
@@ -246,15 +257,13 @@ pub(super) async fn run_hold(api: &AdminClient, args: &ArgMatches) -> anyhow::Re
         }
         Some(("end", args)) => {
             let path = format!("{}/end", hold_path(args)?);
-            (api.post(&path, &json!({})).await?, "has ended")
+            let reply = api.submit::<EndedHold>(&path, &()).await?;
+            (reply.json, reply.body.hold, "has ended")
         }
         _ => bail!("unknown command"),
     };
     match api.json {
-        true => json_lines(&answer),
-        false => out!(
-            "hold {} {line}",
-            answer["hold"].as_str().unwrap_or_default()
-        ),
+        true => json_lines(&json),
+        false => out!("hold {hold} {line}"),
     }
 }

@@ -4,9 +4,9 @@ use std::sync::Arc;
 
 use axum::Json;
 use axum::extract::State;
-use folkmoot_node_core::archive::losses::{self, Checked};
-use folkmoot_node_core::archive::purge::{self, PurgeRequest, Purged};
+use folkmoot_node_core::archive::{losses, purge};
 use folkmoot_node_core::node::REPLACED;
+use folkmoot_ops::api::backup::{ArchiveCheck, ArchivePurge, PurgedObjects};
 use folkmoot_wire::{Code, Fault};
 
 use super::state::{Admin, Refusal};
@@ -19,7 +19,7 @@ fn check_not_replaced(admin: &Admin) -> Result<(), Fault> {
     }
 }
 
-pub(super) async fn check(State(admin): State<Arc<Admin>>) -> Result<Json<Checked>, Refusal> {
+pub(super) async fn check(State(admin): State<Arc<Admin>>) -> Result<Json<ArchiveCheck>, Refusal> {
     let (cluster, bucket) = (
         &admin.running.node.cluster,
         admin.running.archive.as_deref(),
@@ -27,7 +27,9 @@ pub(super) async fn check(State(admin): State<Arc<Admin>>) -> Result<Json<Checke
     Ok(Json(losses::check(cluster, bucket, false).await?))
 }
 
-pub(super) async fn accept_loss(State(admin): State<Arc<Admin>>) -> Result<Json<Checked>, Refusal> {
+pub(super) async fn accept_loss(
+    State(admin): State<Arc<Admin>>,
+) -> Result<Json<ArchiveCheck>, Refusal> {
     check_not_replaced(&admin)?;
     let (cluster, bucket) = (
         &admin.running.node.cluster,
@@ -38,8 +40,8 @@ pub(super) async fn accept_loss(State(admin): State<Arc<Admin>>) -> Result<Json<
 
 pub(super) async fn delete_former(
     State(admin): State<Arc<Admin>>,
-    Json(request): Json<PurgeRequest>,
-) -> Result<Json<Purged>, Refusal> {
+    Json(request): Json<ArchivePurge>,
+) -> Result<Json<PurgedObjects>, Refusal> {
     check_not_replaced(&admin)?;
     let (cluster, bucket) = (
         &admin.running.node.cluster,

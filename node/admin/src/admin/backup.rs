@@ -5,7 +5,6 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use axum::Json;
-use axum::body::Bytes;
 use axum::extract::State;
 use folkmoot_backup::calendar::second;
 use folkmoot_backup::catalog::Catalog;
@@ -18,12 +17,15 @@ use folkmoot_node_core::backups::settings::{self, CHECKED, LIVE_SINCE, Settings}
 use folkmoot_node_core::backups::{PROGRESS, Progress, Request, TRY_OUT, original};
 use folkmoot_node_core::boot::restored_folder::is_copy;
 use folkmoot_node_core::questions;
+use folkmoot_ops::api::backup::{
+    BackupCheck, BackupPeriods, BackupPlace, BackupRound, BackupStatus, GoLiveRequest,
+    IfBackupKnown, LiveCluster, NewBackup, NotedBackupCheck, RecoveryKeyCheck, StoppedBackup,
+};
 use folkmoot_ports::restored::{PAUSED, SHARES_FILES, is_paused, setting};
 use folkmoot_wire::{Code, Fault};
 use futures_util::future::join_all;
-use serde::Deserialize;
-use serde_json::{Value, json};
 
+use super::contract::OptionalJson;
 use super::state::{Admin, Refusal};
 
 /// How long a node may take to write and read an object.
@@ -33,37 +35,6 @@ const LOCATION_MAX: usize = 2_048;
 
 /// A second claim of the same cluster would make the first one look replaced.
 static GOING_LIVE: tokio::sync::Mutex<()> = tokio::sync::Mutex::const_new(());
-
-#[derive(Deserialize)]
-pub(super) struct SetRequest {
-    #[serde(flatten)]
-    location: Location,
-    /// `None`: the one that the cluster has.
-    public_key: Option<String>,
-    /// Given if `public_key` was made only for the case that the place is a new one.
-    if_known: Option<IfKnown>,
-}
-
-/// What to do if the place has the cluster's backup, under whichever URL.
-#[derive(Deserialize, Clone, Copy)]
-#[serde(rename_all = "snake_case")]
-enum IfKnown {
-    KeepKey,
-    Refuse,
-}
-
-#[derive(Deserialize)]
-pub(super) struct NowRequest {
-    #[serde(default)]
-    state: bool,
-}
-
-#[derive(Deserialize, Default)]
-#[serde(default)]
-struct GoLiveRequest {
-    /// Replaces the original cluster, even if it still runs.
-    accept_loss: bool,
-}
 
 fn conflict(detail: impl Into<String>) -> Fault {
     Fault::new(Code::Conflict, detail)
@@ -91,14 +62,14 @@ fn check_not_paused(cluster: &Cluster) -> Result<(), Fault> {
 /// The public key that a request leads to. `known`: that of the cluster's backup, if the place has it.
 fn chosen_key(
     sent: Option<String>,
-    if_known: Option<IfKnown>,
+    if_known: Option<IfBackupKnown>,
     known: Option<&str>,
 ) -> Result<Option<String>, Fault> {
     match if_known.zip(known) {
-        Some((IfKnown::Refuse, _)) => Err(conflict(
+        Some((IfBackupKnown::Refuse, _)) => Err(conflict(
             "this backup has its recovery key already, which stays valid: leave out --new-key to change the access key or to continue the backup",
         )),
-        Some((IfKnown::KeepKey, known)) => Ok(Some(known.to_owned())),
+        Some((IfBackupKnown::KeepKey, known)) => Ok(Some(known.to_owned())),
         None => Ok(sent),
     }
 }
@@ -106,9 +77,15 @@ fn chosen_key(
 /// Begins a backup, or changes its place or its access key, once all living nodes can use it.
 pub(super) async fn set(
     State(admin): State<Arc<Admin>>,
-    Json(request): Json<SetRequest>,
-) -> Result<Json<Value>, Refusal> {
-    let (cluster, mut location) = (&admin.running.node.cluster, request.location);
+    Json(request): Json<NewBackup>,
+) -> Result<Json<BackupPlace>, Refusal> {
+    let cluster = &admin.running.node.cluster;
+    let mut location = Location {
+        url: request.url,
+        key_id: request.key_id,
+        secret: request.secret,
+        ..Location::default()
+    };
     check_not_paused(cluster)?;
     if location.url.len() + location.key_id.len() + location.secret.len() > LOCATION_MAX {
         let detail = format!("the URL and the access key can have {LOCATION_MAX} bytes together");
@@ -157,9 +134,12 @@ pub(super) async fn set(
     }
     settings.store(cluster).await?;
     let in_data_folder = is_inside(&settings.location.url, admin.running.data_folder());
-    Ok(Json(
-        json!({ "url": settings.location.url, "keeps_versions": keeps_versions, "known": known.is_some(), "in_data_folder": in_data_folder }),
-    ))
+    Ok(Json(BackupPlace {
+        url: settings.location.url,
+        keeps_versions,
+        known: known.is_some(),
+        in_data_folder,
+    }))
 }
 
 /// Whether the place of a backup is in this folder. A bucket is not.
@@ -218,30 +198,37 @@ async fn try_out_everywhere(cluster: &Cluster, settings: &Settings) -> Result<()
 }
 
 /// The place and the key stay, so that the same URL continues the backup.
-pub(super) async fn turn_off(State(admin): State<Arc<Admin>>) -> Result<Json<Value>, Refusal> {
+pub(super) async fn turn_off(
+    State(admin): State<Arc<Admin>>,
+) -> Result<Json<StoppedBackup>, Refusal> {
     let cluster = &admin.running.node.cluster;
     let settings = Settings {
         series: None,
         ..current(cluster)?
     };
     settings.store(cluster).await?;
-    Ok(Json(json!({ "url": settings.location.url, "on": false })))
+    Ok(Json(StoppedBackup {
+        url: settings.location.url,
+        on: false,
+    }))
 }
 
-pub(super) async fn show(State(admin): State<Arc<Admin>>) -> Json<Value> {
+pub(super) async fn show(State(admin): State<Arc<Admin>>) -> Json<BackupStatus> {
     Json(progress(&admin.running.node.cluster, None).await)
 }
 
 /// Starts a round on all nodes, and does not wait for it.
 pub(super) async fn now(
     State(admin): State<Arc<Admin>>,
-    Json(NowRequest { state }): Json<NowRequest>,
-) -> Result<Json<Value>, Refusal> {
+    Json(BackupRound { state }): Json<BackupRound>,
+) -> Result<Json<BackupStatus>, Refusal> {
     start_round(&admin.running.node.cluster, state, false).await
 }
 
 /// Starts a round in which the nodes give up the uploaded files that they miss.
-pub(super) async fn accept_loss(State(admin): State<Arc<Admin>>) -> Result<Json<Value>, Refusal> {
+pub(super) async fn accept_loss(
+    State(admin): State<Arc<Admin>>,
+) -> Result<Json<BackupStatus>, Refusal> {
     start_round(&admin.running.node.cluster, false, true).await
 }
 
@@ -249,7 +236,7 @@ async fn start_round(
     cluster: &Cluster,
     state: bool,
     accepts_loss: bool,
-) -> Result<Json<Value>, Refusal> {
+) -> Result<Json<BackupStatus>, Refusal> {
     check_not_paused(cluster)?;
     if current(cluster)?.series.is_none() {
         return Err(conflict("backups are off: turn them on with `folkmoot backup URL`").into());
@@ -262,7 +249,7 @@ async fn start_round(
     Ok(Json(progress(cluster, Some(request)).await))
 }
 
-async fn progress(cluster: &Cluster, request: Option<Request>) -> Value {
+async fn progress(cluster: &Cluster, request: Option<Request>) -> BackupStatus {
     let now_ms = cluster.wall_ms();
     let answers = questions::ask_all::<Progress>(cluster, PROGRESS, &request).await;
     let (mut is_busy, mut saved, mut from_ms) = (false, BTreeMap::new(), 0);
@@ -281,50 +268,62 @@ async fn progress(cluster: &Cluster, request: Option<Request>) -> Value {
     let shards = placement.all_shards().map(|shard| shard.id.0);
     let unsaved: Vec<u32> = shards.filter(|id| !saved.contains_key(id)).collect();
     let settings = Settings::of(placement.state());
-    json!({
-        "url": settings.as_ref().map(|settings| &settings.location.url),
-        "on": settings.as_ref().is_some_and(|settings| settings.series.is_some()),
-        "paused": is_paused(placement.state()),
-        "now_ms": now_ms,
-        "saved_ms": saved.values().min().filter(|_| unsaved.is_empty()),
-        "from_ms": from_ms,
-        "checked_ms": setting(placement.state(), CHECKED).parse::<u64>().ok(),
-        "busy": is_busy,
-        "unsaved_shards": unsaved,
-        "silent_nodes": silent_nodes,
-        "errors": errors,
-    })
+    BackupStatus {
+        on: settings
+            .as_ref()
+            .is_some_and(|settings| settings.series.is_some()),
+        url: settings.map(|settings| settings.location.url),
+        paused: is_paused(placement.state()),
+        now_ms,
+        saved_ms: saved.into_values().min().filter(|_| unsaved.is_empty()),
+        from_ms,
+        checked_ms: setting(placement.state(), CHECKED).parse().ok(),
+        busy: is_busy,
+        unsaved_shards: unsaved,
+        silent_nodes,
+        errors,
+    }
 }
 
-pub(super) async fn periods(State(admin): State<Arc<Admin>>) -> Result<Json<Value>, Refusal> {
+pub(super) async fn periods(
+    State(admin): State<Arc<Admin>>,
+) -> Result<Json<BackupPeriods>, Refusal> {
     let settings = current(&admin.running.node.cluster)?;
     let repository = settings.open().await.map_err(refused)?;
     let storage = &repository.storage;
     let mut catalog = Catalog::read(storage).await.map_err(refused)?;
     let problems = catalog.drop_incomplete(storage).await.map_err(refused)?;
-    Ok(Json(
-        json!({ "periods": catalog.periods(), "bytes": catalog.bytes, "problems": problems }),
-    ))
+    Ok(Json(BackupPeriods {
+        periods: catalog.periods(),
+        bytes: catalog.bytes,
+        problems,
+    }))
 }
 
 /// Damage is a refusal, so that the audit log shows it.
-pub(super) async fn check(State(admin): State<Arc<Admin>>) -> Result<Json<Report>, Refusal> {
+pub(super) async fn check(State(admin): State<Arc<Admin>>) -> Result<Json<BackupCheck>, Refusal> {
     let cluster = &admin.running.node.cluster;
     let repository = current(cluster)?.open().await.map_err(refused)?;
     let report = check::check(&repository, cluster.wall_ms()).await;
     let report = report.and_then(Report::passed).map_err(refused)?;
     note_check(cluster).await?;
-    Ok(Json(report))
+    Ok(Json(BackupCheck {
+        objects: report.objects,
+        bytes: report.bytes,
+    }))
 }
 
-pub(super) async fn checked(State(admin): State<Arc<Admin>>) -> Result<Json<Value>, Refusal> {
+pub(super) async fn checked(
+    State(admin): State<Arc<Admin>>,
+    _: OptionalJson<RecoveryKeyCheck>,
+) -> Result<Json<NotedBackupCheck>, Refusal> {
     note_check(&admin.running.node.cluster).await?;
-    Ok(Json(json!({ "checked": true })))
+    Ok(Json(NotedBackupCheck { checked: true }))
 }
 
 /// No check passes while a node reports that it cannot save its part.
 async fn note_check(cluster: &Cluster) -> Result<(), Fault> {
-    if let Some(error) = progress(cluster, None).await["errors"][0].as_str() {
+    if let Some(error) = progress(cluster, None).await.errors.first() {
         return Err(conflict(format!(
             "what is saved has no damage, but the backup fails on {error}"
         )));
@@ -368,14 +367,8 @@ async fn take_over_backup(cluster: &Cluster, accepts_loss: bool) -> Result<Optio
 
 pub(super) async fn go_live(
     State(admin): State<Arc<Admin>>,
-    body: Bytes,
-) -> Result<Json<Value>, Refusal> {
-    // Scripts for earlier releases send no body.
-    let request: GoLiveRequest = match body.is_empty() {
-        true => GoLiveRequest::default(),
-        false => serde_json::from_slice(&body)
-            .map_err(|error| Fault::new(Code::Invalid, error.to_string()))?,
-    };
+    OptionalJson(request): OptionalJson<GoLiveRequest>,
+) -> Result<Json<LiveCluster>, Refusal> {
     let cluster = &admin.running.node.cluster;
     let _alone =
         (GOING_LIVE.try_lock()).map_err(|_| conflict("this cluster is going live already"))?;
@@ -399,10 +392,11 @@ pub(super) async fn go_live(
     // Without a claim, the first round that succeeds writes this into the backup.
     settings::set(cluster, LIVE_SINCE, since_ms.to_string()).await?;
     settings::set(cluster, PAUSED, String::new()).await?;
-    let url = settings.map(|settings| settings.location.url);
-    Ok(Json(
-        json!({ "live": true, "backup": url, "original_until": original_until }),
-    ))
+    Ok(Json(LiveCluster {
+        live: true,
+        backup: settings.map(|settings| settings.location.url),
+        original_until,
+    }))
 }
 
 #[cfg(test)]
@@ -412,7 +406,7 @@ mod tests {
     #[test]
     fn a_key_for_a_new_place_never_replaces_that_of_a_known_one() {
         let chosen = |if_known: Option<&str>, known: Option<&str>| {
-            let if_known = serde_json::from_value(json!(if_known)).unwrap();
+            let if_known = serde_json::from_value(serde_json::json!(if_known)).unwrap();
             chosen_key(Some("new".into()), if_known, known).map_err(|fault| fault.code)
         };
         assert_eq!(

@@ -3,11 +3,11 @@
 use bytes::Bytes;
 use folkmoot_wire::proto::{FetchHead, FetchRows, Head, RowPage, node_reply, node_request};
 use folkmoot_wire::{Code, Fault, GroupId, NodeId, limits};
-use serde_json::{Value, json};
 use tokio::time::timeout;
 
 use super::state::Admin;
 use folkmoot_cluster::peers::rpc_client::Class;
+use folkmoot_ops::api::groups::{GroupCopy, GroupHead};
 use folkmoot_ports::ClusterPort;
 use folkmoot_ports::row_digests::RowDigests;
 
@@ -15,7 +15,7 @@ use folkmoot_ports::row_digests::RowDigests;
 ///
 /// # Errors
 /// `not_here` if the node has no copy, or the error of a node that is unreachable.
-pub(super) async fn show(admin: &Admin, group: GroupId, at: NodeId) -> Result<Value, Fault> {
+pub(super) async fn show(admin: &Admin, group: GroupId, at: NodeId) -> Result<GroupCopy, Fault> {
     find_home(admin, group).await;
     let head = head(admin, group, at).await?.ok_or(Code::NotHere)?;
     let mut digests = RowDigests::new(&admin.running.identity.cluster, group);
@@ -30,20 +30,26 @@ pub(super) async fn show(admin: &Admin, group: GroupId, at: NodeId) -> Result<Va
         }
         after = page.next;
     }
-    Ok(json!({
-        "group": group.to_string(),
-        "node": at.0,
-        "members_listed": digests.present(),
-        "seq": head.seq,
-        "count": head.count,
-        "chain": hex::encode(&head.chain),
-        "rows": head.rows_count,
-        "rows_digest": hex::encode(&head.rows_digest),
-        "digest_of_members": hex::encode(digests.members()),
-        "digest_of_cursors": hex::encode(digests.cursors()),
-        "digest_of_profile": hex::encode(digests.profile()),
-        "version": head.version,
-    }))
+    Ok(GroupCopy {
+        group: group.to_string(),
+        node: at.0,
+        members_listed: digests.present(),
+        digest_of_members: hex::encode(digests.members()),
+        digest_of_cursors: hex::encode(digests.cursors()),
+        digest_of_profile: hex::encode(digests.profile()),
+        head: describe_head(&head),
+    })
+}
+
+pub(super) fn describe_head(head: &Head) -> GroupHead {
+    GroupHead {
+        seq: head.seq,
+        count: head.count,
+        chain: hex::encode(&head.chain),
+        rows: head.rows_count,
+        rows_digest: hex::encode(&head.rows_digest),
+        version: head.version,
+    }
 }
 
 /// Asks for the group's home, which determines where a node keeps its copy: since its start,

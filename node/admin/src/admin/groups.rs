@@ -14,8 +14,6 @@ use folkmoot_wire::proto::{
 };
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{ClientMsgId, Code, Fault, GroupId, MessageId, NodeId, Slot, UserId, limits};
-use serde::Deserialize;
-use serde_json::{Value, json};
 
 use super::copies;
 use super::nodes::find_node;
@@ -23,6 +21,10 @@ use super::roles::{find_person, name_of};
 use super::state::{Admin, Refusal};
 use crate::access::Caller;
 use folkmoot_cluster::peers::rpc_client::Class;
+use folkmoot_ops::api::groups::{
+    CreatedGroup, GroupCopyQuery, GroupCreation, GroupHead, GroupLog, GroupLogQuery, GroupOrCopy,
+    GroupPage, GroupPageQuery, GroupSummary,
+};
 use folkmoot_ops::entry_line::EntryLine;
 use folkmoot_ports::commands::{self, NewGroup};
 use folkmoot_ports::people::{Asker, PersonName, find_people, only_one};
@@ -31,18 +33,10 @@ use folkmoot_ports::{ClusterPort, LogRange};
 /// The realm of the users that represent operators.
 const OPERATORS: &str = "folkmoot-operators";
 
-#[derive(Deserialize)]
-pub(super) struct ListQuery {
-    #[serde(default)]
-    after: String,
-    #[serde(default)]
-    limit: u32,
-}
-
 pub(super) async fn list(
     State(admin): State<Arc<Admin>>,
-    Query(query): Query<ListQuery>,
-) -> Result<Json<Value>, Refusal> {
+    Query(query): Query<GroupPageQuery>,
+) -> Result<Json<GroupPage>, Refusal> {
     let node = &admin.running.node;
     let limit = if query.limit == 0 {
         limits::PAGE_ROWS
@@ -76,27 +70,20 @@ pub(super) async fn list(
             break;
         }
     }
-    Ok(Json(
-        json!({ "groups": groups, "next": hex::encode(after) }),
-    ))
-}
-
-#[derive(Deserialize)]
-pub(super) struct ShowQuery {
-    /// Number or name of the node whose copy to show. Empty: the nearest copy.
-    #[serde(default)]
-    node: String,
+    let next = hex::encode(after);
+    Ok(Json(GroupPage { groups, next }))
 }
 
 pub(super) async fn show(
     State(admin): State<Arc<Admin>>,
     Path(group): Path<String>,
-    Query(query): Query<ShowQuery>,
-) -> Result<Json<Value>, Refusal> {
+    Query(query): Query<GroupCopyQuery>,
+) -> Result<Json<GroupOrCopy>, Refusal> {
     let group = parse(&group)?;
     if !query.node.is_empty() {
         let at = find_node(&admin, &query.node)?;
-        return Ok(Json(copies::show(&admin, group, at).await?));
+        let copy = copies::show(&admin, group, at).await?;
+        return Ok(Json(GroupOrCopy::Copy(copy)));
     }
     let head = admin
         .running
@@ -106,10 +93,11 @@ pub(super) async fn show(
         .head(group)
         .await?
         .ok_or(Code::NotFound)?;
-    Ok(Json(summary(&admin, group, head).await?))
+    let group = summary(&admin, group, head).await?;
+    Ok(Json(GroupOrCopy::Group(group)))
 }
 
-async fn summary(admin: &Admin, group: GroupId, head: Head) -> Result<Value, Fault> {
+async fn summary(admin: &Admin, group: GroupId, head: Head) -> Result<GroupSummary, Fault> {
     let node = &admin.running.node;
     let value = match node
         .cluster
@@ -123,52 +111,33 @@ async fn summary(admin: &Admin, group: GroupId, head: Head) -> Result<Value, Fau
     };
     let placement = node.cluster.view.placement();
     let shard = node.cluster.view.home_of(&group);
-    Ok(json!({
-        "group": group.to_string(),
-        "name": value.name,
-        "home": shard.as_ref().and_then(|shard| placement.region_name(shard.region)).unwrap_or_default(),
-        "born": placement.region_name(group.region()).unwrap_or_default(),
-        "shard": shard.map_or(0, |shard| shard.id.0),
-        "members": value.member_count,
-        "member_cap": value.member_cap,
-        "open": value.open,
-        "dissolved": value.dissolved,
-        "seq": head.seq,
-        "count": head.count + value.imported_messages,
-        "hlc": Hlc::from_u64(head.hlc).to_string(),
-        "chain": hex::encode(&head.chain),
-        "rows": head.rows_count,
-        "rows_digest": hex::encode(&head.rows_digest),
-        "version": head.version,
-    }))
-}
-
-#[derive(Deserialize)]
-pub(super) struct CreateRequest {
-    name: String,
-    #[serde(default)]
-    region: String,
-    /// A name of the owner. Empty: the operator.
-    #[serde(default)]
-    owner: String,
-    /// The nick of the owner.
-    #[serde(default)]
-    nick: String,
-    #[serde(default = "yes")]
-    open: bool,
-    #[serde(default)]
-    member_cap: u32,
-}
-
-fn yes() -> bool {
-    true
+    let home = shard
+        .as_ref()
+        .and_then(|shard| placement.region_name(shard.region));
+    let born = placement.region_name(group.region());
+    Ok(GroupSummary {
+        group: group.to_string(),
+        name: value.name,
+        home: home.unwrap_or_default().to_owned(),
+        born: born.unwrap_or_default().to_owned(),
+        shard: shard.map_or(0, |shard| shard.id.0),
+        members: value.member_count,
+        member_cap: value.member_cap,
+        open: value.open,
+        dissolved: value.dissolved,
+        hlc: Hlc::from_u64(head.hlc).to_string(),
+        head: GroupHead {
+            count: head.count + value.imported_messages,
+            ..copies::describe_head(&head)
+        },
+    })
 }
 
 pub(super) async fn create(
     State(admin): State<Arc<Admin>>,
     Extension(notes): Extension<Notes>,
-    Json(request): Json<CreateRequest>,
-) -> Result<Json<Value>, Refusal> {
+    Json(request): Json<GroupCreation>,
+) -> Result<Json<CreatedGroup>, Refusal> {
     commands::require_name(&request.name)?;
     let running = &admin.running;
     let cluster_port = &running.node.cluster.cluster_port;
@@ -222,9 +191,10 @@ pub(super) async fn create(
     cluster_port
         .propose(group, command::Op::Append(append))
         .await?;
-    Ok(Json(
-        json!({ "group": group.to_string(), "owner": owner.to_string() }),
-    ))
+    Ok(Json(CreatedGroup {
+        group: group.to_string(),
+        owner: owner.to_string(),
+    }))
 }
 
 /// Finds the owner of a new group. It may be a user of the application who has not connected yet.
@@ -252,27 +222,13 @@ async fn find_owner(running: &Running, text: &str) -> Result<UserId, Fault> {
     }
 }
 
-#[derive(Deserialize)]
-pub(super) struct LogQuery {
-    #[serde(default)]
-    after: u64,
-    #[serde(default)]
-    limit: u32,
-    /// Number or name of the node whose copy to read. Empty: the nearest copy.
-    #[serde(default)]
-    node: String,
-    /// Why a person or a script reads the messages.
-    #[serde(default)]
-    reason: String,
-}
-
 /// The log as the clients of this node read it, or from the copy of a given node.
 pub(super) async fn log(
     State(admin): State<Arc<Admin>>,
     Extension(caller): Extension<Caller>,
     Path(group): Path<String>,
-    Query(query): Query<LogQuery>,
-) -> Result<Json<Value>, Refusal> {
+    Query(query): Query<GroupLogQuery>,
+) -> Result<Json<GroupLog>, Refusal> {
     let group = parse(&group)?;
     check_may_read(&caller, group, &query.reason)?;
     let slice = read_log(&admin, group, &query).await?;
@@ -282,12 +238,12 @@ pub(super) async fn log(
         tracing::info!(%group, from = first.seq, to = last.seq, "an operator read the log of a group");
     }
     let head = slice.head.unwrap_or_default();
-    Ok(Json(json!({
-        "group": group.to_string(),
-        "head": head.seq,
-        "archived": head.has_archive().then(|| head.seq_before_stored()),
-        "entries": entries,
-    })))
+    Ok(Json(GroupLog {
+        group: group.to_string(),
+        head: head.seq,
+        archived: head.has_archive().then(|| head.seq_before_stored()),
+        entries,
+    }))
 }
 
 /// Checks that a caller with the right to read groups may read this one.
@@ -308,7 +264,7 @@ pub(super) fn check_may_read(caller: &Caller, group: GroupId, reason: &str) -> R
     Ok(())
 }
 
-async fn read_log(admin: &Admin, group: GroupId, query: &LogQuery) -> Result<LogSlice, Fault> {
+async fn read_log(admin: &Admin, group: GroupId, query: &GroupLogQuery) -> Result<LogSlice, Fault> {
     let node = &admin.running.node;
     let at = find_node(admin, &query.node)?;
     if query.node.is_empty() {

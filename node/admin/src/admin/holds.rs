@@ -2,61 +2,50 @@
 
 use std::sync::Arc;
 
-use axum::extract::{Path, State};
-use axum::response::Response;
+use axum::extract::{Path, Query, State};
 use axum::{Extension, Json};
 use folkmoot_api::zip_response;
 use folkmoot_cluster::Cluster;
 use folkmoot_node_core::audit::{Notes, Way};
+use folkmoot_ops::api::groups::ExportReason;
+use folkmoot_ops::api::retention::{AddedHold, EndedHold, Hold, HoldList, NewHold};
 use folkmoot_ports::ClusterPort;
 use folkmoot_wire::limits::retention::{HOLD_GROUPS, HOLD_USERS};
 use folkmoot_wire::proto::RetentionHold;
 use folkmoot_wire::proto::change_retention::Change;
 use folkmoot_wire::proto::command::Op;
 use folkmoot_wire::{Code, Fault, GroupId, version};
-use serde::Deserialize;
-use serde_json::{Value, json};
 
+use super::contract::Download;
 use super::retention::{commit, current, fence};
 use super::roles::find_only_person;
 use super::state::{Admin, Refusal};
 use crate::access::Caller;
 
-/// Without groups and users: a hold of all groups.
-#[derive(Deserialize)]
-#[serde(deny_unknown_fields)]
-pub(super) struct NewHold {
-    name: String,
-    #[serde(default)]
-    groups: Vec<String>,
-    /// Ids or names.
-    #[serde(default)]
-    users: Vec<String>,
-}
-
-pub(super) async fn list(State(admin): State<Arc<Admin>>) -> Json<Value> {
+pub(super) async fn list(State(admin): State<Arc<Admin>>) -> Json<HoldList> {
     let describe = |hold: &RetentionHold| {
         let groups = hold
             .groups
             .iter()
             .filter_map(|id| GroupId::from_slice(id).ok());
-        json!({
-            "hold": hold.name,
-            "groups": groups.map(|group| group.to_string()).collect::<Vec<_>>(),
-            "users": hold.people().map(|user| user.to_string()).collect::<Vec<_>>(),
-            "all_groups": hold.is_for_all(),
-            "since_ms": hold.since_ms,
-        })
+        Hold {
+            hold: hold.name.clone(),
+            groups: groups.map(|group| group.to_string()).collect(),
+            users: hold.people().map(|user| user.to_string()).collect(),
+            all_groups: hold.is_for_all(),
+            since_ms: hold.since_ms,
+        }
     };
     let holds = current(&admin.running.node.cluster).holds;
-    Json(json!({ "holds": holds.iter().map(describe).collect::<Vec<_>>() }))
+    let holds = holds.iter().map(describe).collect();
+    Json(HoldList { holds })
 }
 
 pub(super) async fn add(
     State(admin): State<Arc<Admin>>,
     Extension(notes): Extension<Notes>,
     Json(new): Json<NewHold>,
-) -> Result<Json<Value>, Refusal> {
+) -> Result<Json<AddedHold>, Refusal> {
     let cluster = &admin.running.node.cluster;
     let keeps_recalled = match cluster.check_meta_voters(version::APPLY_MODERATION).await {
         Err(fault) if !new.users.is_empty() => return Err(fault.into()),
@@ -102,9 +91,10 @@ pub(super) async fn add(
         }
         (fenced, searched) => fenced.and(searched.map_err(incomplete))?,
     }
-    Ok(Json(
-        json!({ "hold": new.name, "keeps_recalled": keeps_recalled }),
-    ))
+    Ok(Json(AddedHold {
+        hold: new.name,
+        keeps_recalled,
+    }))
 }
 
 async fn resolve(admin: &Admin, new: &NewHold) -> Result<RetentionHold, Fault> {
@@ -153,21 +143,26 @@ fn named(cluster: &Cluster, name: &str) -> Result<RetentionHold, Fault> {
 pub(super) async fn end(
     State(admin): State<Arc<Admin>>,
     Path(name): Path<String>,
-) -> Result<Json<Value>, Refusal> {
+) -> Result<Json<EndedHold>, Refusal> {
     let cluster = &admin.running.node.cluster;
     commit(cluster, Change::EndHold(named(cluster, &name)?.name)).await?;
-    Ok(Json(json!({ "hold": name, "ended": true })))
+    Ok(Json(EndedHold {
+        hold: name,
+        ended: true,
+    }))
 }
 
 pub(super) async fn export(
     State(admin): State<Arc<Admin>>,
     Extension(caller): Extension<Caller>,
     Path(name): Path<String>,
-) -> Result<Response, Refusal> {
+    _: Query<ExportReason>,
+) -> Result<Download, Refusal> {
     let hold = named(&admin.running.node.cluster, &name)?;
     if caller.way != Way::Machine {
         let detail = "the export contains recalled messages and direct chats, which no role may read: run the command on the machine of a node";
         return Err(Fault::new(Code::Forbidden, detail).into());
     }
-    Ok(zip_response(&name, admin.running.packs.export_hold(hold)?))
+    let pack = admin.running.packs.export_hold(hold)?;
+    Ok(Download(zip_response(&name, pack)))
 }

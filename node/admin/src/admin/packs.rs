@@ -1,20 +1,24 @@
 //! Exports groups and people, and imports packs.
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use axum::Json;
 use axum::body::Body;
 use axum::extract::{Extension, Path, Query, State};
 use axum::http::{HeaderMap, header};
-use axum::response::Response;
 use folkmoot_api::zip_response;
 use folkmoot_node_core::audit::{Notes, Way};
-use folkmoot_packs::{ImportStatus, PersonOptions, Report};
+use folkmoot_ops::api::groups::{
+    ExportReason, ImportCases, ImportProgress, ImportReport, ImportedGroup, ImportedPerson,
+    PersonExportQuery,
+};
+use folkmoot_packs::{PersonOptions, Report, Skipped};
 use folkmoot_ports::media::FileBytes;
 use folkmoot_wire::{Code, Fault, GroupId};
 use futures_util::{StreamExt, TryStreamExt};
-use serde::Deserialize;
 
+use super::contract::Download;
 use super::groups::check_may_read;
 use super::roles::find_person;
 use super::state::{Admin, Refusal};
@@ -22,12 +26,6 @@ use crate::access::Caller;
 
 /// Most groups that the entry of an import names in the audit log.
 const NAMED_GROUPS: usize = 15;
-
-#[derive(Deserialize)]
-pub(super) struct Reason {
-    #[serde(default)]
-    reason: String,
-}
 
 fn invalid(error: impl ToString) -> Fault {
     Fault::new(Code::Invalid, error.to_string())
@@ -37,12 +35,12 @@ pub(super) async fn export_group(
     State(admin): State<Arc<Admin>>,
     Extension(caller): Extension<Caller>,
     Path(group): Path<String>,
-    Query(query): Query<Reason>,
-) -> Result<Response, Refusal> {
+    Query(query): Query<ExportReason>,
+) -> Result<Download, Refusal> {
     let group: GroupId = group.parse().map_err(invalid)?;
     check_may_read(&caller, group, &query.reason)?;
     let pack = admin.running.packs.export_group(group).await?;
-    Ok(zip_response(&group.to_string(), pack))
+    Ok(Download(zip_response(&group.to_string(), pack)))
 }
 
 pub(super) async fn export_person(
@@ -50,29 +48,41 @@ pub(super) async fn export_person(
     Extension(caller): Extension<Caller>,
     Extension(notes): Extension<Notes>,
     Path(name): Path<String>,
-    Query(options): Query<PersonOptions>,
-) -> Result<Response, Refusal> {
+    Query(query): Query<PersonExportQuery>,
+) -> Result<Download, Refusal> {
     let user = find_person(&admin.running, &name).await?;
     notes.target(user.to_string());
     if caller.way != Way::Machine {
         let detail = "the export contains direct chats, which no role may read: run the command on the machine of a node";
         return Err(Fault::new(Code::Forbidden, detail).into());
     }
+    let options = PersonOptions {
+        conversations: query.conversations,
+        all_groups: query.all_groups,
+    };
     let zip = admin.running.packs.export_person(user, options)?;
-    Ok(zip_response(&user.to_string(), zip))
+    Ok(Download(zip_response(&user.to_string(), zip)))
 }
 
-pub(super) async fn status(State(admin): State<Arc<Admin>>) -> Json<ImportStatus> {
-    Json(admin.running.packs.import_status())
+pub(super) async fn status(State(admin): State<Arc<Admin>>) -> Json<ImportProgress> {
+    let status = admin.running.packs.import_status();
+    Json(ImportProgress {
+        largest_file: status.largest_file,
+        kept_since_ms: status.kept_since_ms,
+        is_running: status.is_running,
+        groups: status.groups,
+        messages: status.messages,
+    })
 }
 
 pub(super) async fn try_people(
     State(admin): State<Arc<Admin>>,
     headers: HeaderMap,
     body: Body,
-) -> Result<Json<Report>, Refusal> {
+) -> Result<Json<ImportReport>, Refusal> {
     let pack = pack(&admin, &headers, body)?;
-    Ok(Json(admin.running.packs.import(pack, true).await?))
+    let report = admin.running.packs.import(pack, true).await?;
+    Ok(Json(describe(report)))
 }
 
 pub(super) async fn import(
@@ -80,7 +90,7 @@ pub(super) async fn import(
     Extension(notes): Extension<Notes>,
     headers: HeaderMap,
     body: Body,
-) -> Result<Json<Report>, Refusal> {
+) -> Result<Json<ImportReport>, Refusal> {
     let pack = pack(&admin, &headers, body)?;
     let report = admin.running.packs.import(pack, false).await?;
     let groups = report.groups.iter().take(NAMED_GROUPS);
@@ -89,7 +99,42 @@ pub(super) async fn import(
         0 => ids.join(" "),
         more => format!("{} and {more} more", ids.join(" ")),
     });
-    Ok(Json(report))
+    Ok(Json(describe(report)))
+}
+
+fn describe(report: Report) -> ImportReport {
+    let people = report.people.into_iter().map(|person| ImportedPerson {
+        source: person.source,
+        name: person.name,
+        email: person.email,
+        user: person.user,
+        signs_in_as: person.signs_in_as,
+        is_new: person.is_new,
+        is_guest: person.is_guest,
+        needs_password: person.needs_password,
+    });
+    let groups = report.groups.into_iter().map(|group| ImportedGroup {
+        source: group.source,
+        id: group.id,
+        name: group.name,
+        added: group.added,
+        existing: group.existing,
+    });
+    ImportReport {
+        people: people.collect(),
+        groups: groups.collect(),
+        skipped: by_reason(report.skipped),
+        notes: report.notes,
+        lost_rights: report.lost_rights,
+        held_back: report.held_back,
+        left_out: report.left_out,
+        doubtful: by_reason(report.doubtful),
+    }
+}
+
+fn by_reason(skipped: Skipped) -> BTreeMap<String, ImportCases> {
+    let entry = |(reason, count, examples)| (reason, ImportCases { count, examples });
+    skipped.into_cases().map(entry).collect()
 }
 
 /// The body, if the data folder has room for it beside the reserve.

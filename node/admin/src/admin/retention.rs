@@ -9,6 +9,9 @@ use axum::extract::State;
 use bytes::Bytes;
 use folkmoot_cluster::Cluster;
 use folkmoot_node_core::archive::same_bucket;
+use folkmoot_ops::api::retention::{
+    AgeLimits, AgeProposal, ArchiveAge, RetentionReport, RetentionSettings,
+};
 use folkmoot_ports::{ClusterPort, restored};
 use folkmoot_replication::placement::Shard;
 use folkmoot_wire::proto::change_retention::Change;
@@ -17,24 +20,10 @@ use folkmoot_wire::proto::{
 };
 use folkmoot_wire::{Code, Fault, expiry, limits, version};
 use futures_util::future::join_all;
-use serde::Deserialize;
-use serde_json::{Value, json};
 use tokio::time::{Instant, sleep, timeout};
 
 use super::state::{Admin, Refusal};
-use crate::expired_report::{self, Limits};
-
-/// Missing fields stay as they are proposed, or else as they are enforced.
-#[derive(Deserialize)]
-#[serde(deny_unknown_fields)]
-pub(super) struct Proposal {
-    #[serde(rename = "keep_seconds")]
-    keep: Option<u64>,
-    #[serde(rename = "at_least_seconds")]
-    at_least: Option<u64>,
-    #[serde(rename = "dissolved_seconds")]
-    dissolved: Option<u64>,
-}
+use crate::expired_report;
 
 pub(super) fn current(cluster: &Cluster) -> Retention {
     let retention = cluster.view.placement().state().retention.clone();
@@ -42,38 +31,40 @@ pub(super) fn current(cluster: &Cluster) -> Retention {
 }
 
 /// The limits that would hold after the proposal is enforced.
-fn next_limits(retention: &Retention) -> Limits {
+fn next_limits(retention: &Retention) -> AgeLimits {
     let limits = retention.proposed.or(retention.enforced);
     limits.unwrap_or_default().into()
 }
 
-fn describe(retention: &Retention) -> Value {
-    json!({
-        "enforced": Limits::from(retention.enforced.unwrap_or_default()),
-        "proposed": retention.proposed.map(Limits::from),
-        "holds": retention.holds.len(),
-        "archive_seconds": retention.archive.map(|archive| archive.after_ms / 1_000),
-    })
+fn describe(retention: &Retention) -> RetentionSettings {
+    RetentionSettings {
+        enforced: retention.enforced.unwrap_or_default().into(),
+        proposed: retention.proposed.map(AgeLimits::from),
+        holds: retention.holds.len(),
+        archive_seconds: retention.archive.map(|archive| archive.after_ms / 1_000),
+    }
 }
 
-pub(super) async fn show(State(admin): State<Arc<Admin>>) -> Json<Value> {
+pub(super) async fn show(State(admin): State<Arc<Admin>>) -> Json<RetentionReport> {
     let cluster = &admin.running.node.cluster;
     let retention = current(cluster);
-    let mut answer = describe(&retention);
-    answer["expired"] = json!(expired_report::of_cluster(cluster, next_limits(&retention)).await);
-    Json(answer)
+    let expired = expired_report::of_cluster(cluster, next_limits(&retention)).await;
+    let settings = describe(&retention);
+    Json(RetentionReport { settings, expired })
 }
 
 pub(super) async fn propose(
     State(admin): State<Arc<Admin>>,
-    Json(proposal): Json<Proposal>,
-) -> Result<Json<Value>, Refusal> {
+    Json(proposal): Json<AgeProposal>,
+) -> Result<Json<RetentionReport>, Refusal> {
     let cluster = &admin.running.node.cluster;
     let before = next_limits(&current(cluster));
-    let limits = Limits {
-        keep: proposal.keep.unwrap_or(before.keep),
-        at_least: proposal.at_least.unwrap_or(before.at_least),
-        dissolved: proposal.dissolved.unwrap_or(before.dissolved),
+    let limits = AgeLimits {
+        keep_seconds: proposal.keep_seconds.unwrap_or(before.keep_seconds),
+        at_least_seconds: proposal.at_least_seconds.unwrap_or(before.at_least_seconds),
+        dissolved_seconds: proposal
+            .dissolved_seconds
+            .unwrap_or(before.dissolved_seconds),
     };
     commit(cluster, Change::Propose(limits.into())).await?;
     Ok(show(State(Arc::clone(&admin))).await)
@@ -83,8 +74,8 @@ pub(super) async fn propose(
 /// names them.
 pub(super) async fn enforce(
     State(admin): State<Arc<Admin>>,
-    Json(limits): Json<Limits>,
-) -> Result<Json<Value>, Refusal> {
+    Json(limits): Json<AgeLimits>,
+) -> Result<Json<RetentionSettings>, Refusal> {
     let cluster = &admin.running.node.cluster;
     fence(
         cluster,
@@ -95,16 +86,10 @@ pub(super) async fn enforce(
     Ok(Json(describe(&current(cluster))))
 }
 
-#[derive(Deserialize)]
-#[serde(deny_unknown_fields)]
-pub(super) struct ArchiveAge {
-    archive_seconds: u64,
-}
-
 pub(super) async fn archive(
     State(admin): State<Arc<Admin>>,
     Json(age): Json<ArchiveAge>,
-) -> Result<Json<Value>, Refusal> {
+) -> Result<Json<RetentionSettings>, Refusal> {
     let cluster = &admin.running.node.cluster;
     let after_ms = age.archive_seconds.saturating_mul(1_000);
     expiry::check_length("the age for the archive", after_ms)?;

@@ -8,6 +8,7 @@ use bytes::Bytes;
 use folkmoot_backup::archive::{Missing, NamedPart};
 use folkmoot_cluster::Cluster;
 use folkmoot_cluster::read::part_object;
+use folkmoot_ops::api::backup::ArchiveCheck;
 use folkmoot_ports::ClusterPort;
 use folkmoot_ports::archive::{ArchiveBucket, PartName};
 use folkmoot_ports::restored::check_live;
@@ -17,7 +18,6 @@ use folkmoot_wire::proto::{LogSlice, ReplacePart};
 use folkmoot_wire::row::{RowKey, RowKind};
 use folkmoot_wire::{Code, Fault, GroupId, entry};
 use futures_util::future::join_all;
-use serde::{Deserialize, Serialize};
 use tokio::time::timeout;
 
 use super::bucket::{Bucket, setting_of};
@@ -33,14 +33,6 @@ const WAIT: Duration = Duration::from_secs(30);
 /// What an operator can do about objects that the bucket lacks.
 pub(crate) const WAYS_BACK: &str = "Check `s3_bucket`, or bring them back with `folkmoot restore URL --key FILE --config FILE --archive`. To give them up for ever, run `folkmoot archive check --accept-loss`";
 
-/// The result of a check that has left no loss open.
-#[derive(Debug, Default, Serialize, Deserialize)]
-pub struct Checked {
-    pub objects: u64,
-    pub given_up_objects: u64,
-    pub given_up_entries: u64,
-}
-
 /// Reads every object that a row names. With `accepts_loss`, gives up the missing and damaged ones,
 /// but the first check that misses the marker only warns.
 ///
@@ -51,10 +43,10 @@ pub async fn check(
     cluster: &Cluster,
     bucket: Option<&Bucket>,
     accepts_loss: bool,
-) -> Result<Checked, Fault> {
+) -> Result<ArchiveCheck, Fault> {
     let placement = cluster.view.placement();
     let Some(setting) = setting_of(placement.state()) else {
-        return Ok(Checked::default());
+        return Ok(ArchiveCheck::default());
     };
     let bucket = bucket.ok_or_else(no_bucket)?;
     let lacks_marker = !bucket.has_marker(setting.marker).await?;
@@ -101,7 +93,7 @@ pub async fn check(
         let detail = format!("the bucket lacks {what}. {WAYS_BACK}{again}");
         return Err(Fault::new(Code::Conflict, detail));
     }
-    Ok(Checked {
+    Ok(ArchiveCheck {
         objects,
         given_up_objects: missing.objects,
         given_up_entries: missing.entries,

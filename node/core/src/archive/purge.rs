@@ -6,11 +6,11 @@ use folkmoot_backup::archive::{Copies, PartCopy};
 use folkmoot_backup::calendar::second;
 use folkmoot_cluster::Cluster;
 use folkmoot_object_store::ObjectError;
+use folkmoot_ops::api::backup::{ArchivePurge, PurgedObjects};
 use folkmoot_ports::archive::PartName;
 use folkmoot_ports::restored::check_live;
 use folkmoot_wire::proto::MetaState;
 use folkmoot_wire::{Code, Fault};
-use serde::{Deserialize, Serialize};
 
 use super::bucket::Bucket;
 use super::collector::{Collected, Collector, Times};
@@ -19,26 +19,6 @@ use crate::backup_settings::{Settings, live_since_ms};
 
 /// Most groups that a refusal names.
 const NAMED_GROUPS: usize = 10;
-
-#[derive(Debug, Default, Serialize, Deserialize)]
-pub struct PurgeRequest {
-    #[serde(default)]
-    pub accept_loss: bool,
-}
-
-/// Numbers of objects. All but the deleted ones stay.
-#[derive(Debug, Default, Serialize, Deserialize)]
-pub struct Purged {
-    pub deleted: u64,
-    /// Written within the last day, so their rows may still come.
-    pub young: u64,
-    /// Another cluster may need them.
-    pub claimed: u64,
-    /// Their groups have lost these messages.
-    pub lost: u64,
-    /// The homes of their groups do not answer.
-    pub unanswered: u64,
-}
 
 fn failed(error: ObjectError) -> Fault {
     Fault::new(Code::Unavailable, format!("`s3_bucket`: {error}"))
@@ -52,8 +32,8 @@ fn failed(error: ObjectError) -> Fault {
 pub async fn purge(
     cluster: &Cluster,
     bucket: Option<&Bucket>,
-    request: PurgeRequest,
-) -> Result<Purged, Fault> {
+    request: ArchivePurge,
+) -> Result<PurgedObjects, Fault> {
     let (placement, now_ms) = (cluster.view.placement(), cluster.wall_ms());
     check_live(placement.state())?;
     let collector = Collector {
@@ -81,7 +61,7 @@ pub async fn purge(
         let deleted = collector.delete_unless_needed(part, now_ms, &mut collected);
         deleted.await.map_err(failed)?;
     }
-    Ok(Purged {
+    Ok(PurgedObjects {
         deleted: collected.deleted,
         young,
         claimed: collected.claimed,

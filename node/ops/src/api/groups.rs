@@ -1,1 +1,281 @@
 //! Requests and answers about groups, their logs, and imports.
+
+use std::collections::BTreeMap;
+
+use serde::{Deserialize, Serialize};
+use utoipa::ToSchema;
+
+use crate::entry_line::EntryLine;
+
+/// Chooses a page of the groups of a node.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct GroupPageQuery {
+    /// A group, or `next` of the previous page.
+    #[serde(default)]
+    pub after: String,
+    /// 0: the usual size of a page.
+    #[serde(default)]
+    pub limit: u32,
+}
+
+/// Groups of which a node has a copy.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct GroupPage {
+    pub groups: Vec<GroupSummary>,
+    /// Empty on the last page.
+    pub next: String,
+}
+
+/// Chooses a copy of a group.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct GroupCopyQuery {
+    /// The number or name of a node. Empty: the nearest copy.
+    #[serde(default)]
+    pub node: String,
+}
+
+/// A group, or with `node` the copy of that node.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+#[serde(untagged)]
+pub enum GroupOrCopy {
+    Group(GroupSummary),
+    Copy(GroupCopy),
+}
+
+/// A group with the end of its log.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct GroupSummary {
+    pub group: String,
+    pub name: String,
+    /// Its home region.
+    pub home: String,
+    /// The region in which it was created.
+    pub born: String,
+    pub shard: u32,
+    pub members: u32,
+    pub member_cap: u32,
+    pub open: bool,
+    pub dissolved: bool,
+    /// The timestamp of the last entry.
+    pub hlc: String,
+    #[serde(flatten)]
+    pub head: GroupHead,
+}
+
+/// The copy of a group on one node, with digests that equal copies share.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct GroupCopy {
+    pub group: String,
+    pub node: u32,
+    pub members_listed: u64,
+    pub digest_of_members: String,
+    pub digest_of_cursors: String,
+    pub digest_of_profile: String,
+    #[serde(flatten)]
+    pub head: GroupHead,
+}
+
+/// How far a copy of a group is. Hashes are in hex.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct GroupHead {
+    pub seq: u64,
+    /// The number of messages.
+    pub count: u64,
+    pub chain: String,
+    pub rows: u64,
+    pub rows_digest: String,
+    pub version: u64,
+}
+
+/// A group to create.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct GroupCreation {
+    pub name: String,
+    /// Its home. Empty: the node's region.
+    #[serde(default)]
+    pub region: String,
+    /// A name of the owner. Empty: the operator.
+    #[serde(default)]
+    pub owner: String,
+    /// The nick of the owner.
+    #[serde(default)]
+    pub nick: String,
+    /// By default true.
+    #[serde(default = "yes")]
+    pub open: bool,
+    /// 0: the default.
+    #[serde(default, skip_serializing_if = "is_zero")]
+    pub member_cap: u32,
+}
+
+fn yes() -> bool {
+    true
+}
+
+fn is_zero(number: &u32) -> bool {
+    *number == 0
+}
+
+/// The ids of a new group and of its owner.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct CreatedGroup {
+    pub group: String,
+    pub owner: String,
+}
+
+/// Chooses entries of a log.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct GroupLogQuery {
+    /// A seq.
+    #[serde(default)]
+    pub after: u64,
+    /// By default 1.
+    #[serde(default)]
+    pub limit: u32,
+    /// The number or name of the node whose copy to read. Empty: the nearest copy.
+    #[serde(default)]
+    pub node: String,
+    /// For the audit log. Needed except on the node's machine.
+    #[serde(default)]
+    pub reason: String,
+}
+
+/// Entries of the log of a group.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct GroupLog {
+    pub group: String,
+    /// The seq of the newest entry.
+    pub head: u64,
+    /// The entries up to this seq are in the archive.
+    #[schema(required)]
+    pub archived: Option<u64>,
+    pub entries: Vec<EntryLine>,
+}
+
+/// The region to which a group moves.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct Rehome {
+    pub region: String,
+}
+
+/// A move of a group between two regions that has begun.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct BegunMove {
+    pub group: String,
+    pub from: String,
+    pub from_shard: u32,
+    pub to: String,
+    pub to_shard: u32,
+    pub epoch: u64,
+}
+
+/// The home of a group.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct GroupHome {
+    pub group: String,
+    /// The name of the region.
+    pub home: String,
+    pub shard: u32,
+    pub epoch: u64,
+    pub state: MovePhase,
+}
+
+/// How far the move of a group is. `here`: none is under way.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[serde(rename_all = "snake_case")]
+pub enum MovePhase {
+    Here,
+    Copied,
+    Fenced,
+    Gone,
+    Arriving,
+    Cancelled,
+}
+
+/// Why somebody exports messages.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct ExportReason {
+    /// For the audit log. Needed except on the node's machine.
+    #[serde(default)]
+    pub reason: String,
+}
+
+/// What to add to the export of a person.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct PersonExportQuery {
+    /// What others wrote and the person can read.
+    #[serde(default)]
+    pub conversations: bool,
+    /// Reads every group, to find those that the person left before nodes noted it.
+    #[serde(default)]
+    pub all_groups: bool,
+    /// For the audit log.
+    #[serde(default)]
+    pub reason: String,
+}
+
+/// The limits of imports, and how far the running one is.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct ImportProgress {
+    /// In bytes.
+    pub largest_file: u64,
+    /// Retention deletes what is older; 0: nothing.
+    pub kept_since_ms: u64,
+    pub is_running: bool,
+    pub groups: u64,
+    pub messages: u64,
+}
+
+/// The result of an import, or of its trial.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct ImportReport {
+    pub people: Vec<ImportedPerson>,
+    pub groups: Vec<ImportedGroup>,
+    /// What was left out, by the reason.
+    pub skipped: BTreeMap<String, ImportCases>,
+    /// Decisions about rights, for the operator to check.
+    pub notes: Vec<String>,
+    /// Of a trial: the rights that the archive does not give.
+    pub lost_rights: Vec<String>,
+    /// Groups that got no messages, because their owners may no longer read them.
+    pub held_back: Vec<String>,
+    /// The positions in the pack, from 0 on, of all groups that get no messages.
+    pub left_out: Vec<usize>,
+    /// What is imported and may be damaged, by the reason.
+    pub doubtful: BTreeMap<String, ImportCases>,
+}
+
+/// How often an import has met a problem.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct ImportCases {
+    pub count: u64,
+    pub examples: Vec<String>,
+}
+
+/// A person of a pack, and their user in the cluster.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct ImportedPerson {
+    /// The id in the pack.
+    pub source: String,
+    pub name: String,
+    pub email: String,
+    /// Null: only a real import creates this user.
+    #[schema(required)]
+    pub user: Option<String>,
+    /// `account:NAME`, `sub:SUB`, `provider:ISSUER:SUB` or `nobody`. Empty: as before.
+    pub signs_in_as: String,
+    pub is_new: bool,
+    pub is_guest: bool,
+    pub needs_password: bool,
+}
+
+/// A group of a pack, with the numbers of its new and its existing messages.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct ImportedGroup {
+    /// The id in the pack.
+    pub source: String,
+    pub id: String,
+    pub name: String,
+    pub added: u64,
+    pub existing: u64,
+}

@@ -24,8 +24,7 @@ use crate::services::{Lost, Services};
 use crate::zip_output::ZipOutput;
 
 /// What an operator can add to the export of a person.
-#[derive(Debug, Clone, Copy, Default, serde::Deserialize)]
-#[serde(default)]
+#[derive(Debug, Clone, Copy, Default)]
 pub struct PersonOptions {
     /// What others wrote and the person can read.
     pub conversations: bool,
