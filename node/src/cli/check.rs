@@ -3,21 +3,28 @@
 use anyhow::bail;
 use clap::{Arg, ArgAction, ArgMatches, Command, value_parser};
 use folkmoot_ops::AdminClient;
-use serde_json::{Value, json};
+use folkmoot_ops::api::connections::{CheckConnection, Connections, TestResult};
+use folkmoot_ops::api::words::{ChangedCheck, CheckChange, CheckSettings, RuleRemoved};
+use serde_json::Value;
 
 use super::output::{json_lines, out};
-use super::table::{self, Column};
+use super::table::{self, Column, text};
+use super::words::choice;
 
-const SETTINGS: &[Column] = &[
-    ("url", "url"),
-    ("deadline in ms", "deadline_ms"),
-    ("on failure", "on_failure"),
+const SETTINGS: &[Column<CheckSettings>] = &[
+    ("url", |row| text(&row.url)),
+    ("deadline in ms", |row| text(&row.deadline_ms)),
+    ("on failure", |row| text(&row.on_failure)),
 ];
-const CALLS: &[Column] = &[
-    ("failing", "failing"),
-    ("last error", "last_error"),
-    ("unanswered messages", "unanswered"),
+const WITH_REQUESTS: &[Column<CheckConnection>] = &[
+    ("url", |row| text(&row.settings.url)),
+    ("deadline in ms", |row| text(&row.settings.deadline_ms)),
+    ("on failure", |row| text(&row.settings.on_failure)),
+    ("failing", |row| text(&row.requests.failing)),
+    ("last error", |row| text(&row.requests.last_error)),
+    ("unanswered messages", |row| text(&row.unanswered)),
 ];
+const OFF: &str = "The check is off.";
 
 pub(super) fn command() -> Command {
     let flag = |name: &'static str, help: &'static str| Arg::new(name).long(name).help(help);
@@ -40,45 +47,47 @@ pub(super) fn command() -> Command {
 
 pub(super) async fn run(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<()> {
     match args.subcommand() {
-        Some(("show", _)) => print(
-            api,
-            &[SETTINGS, CALLS].concat(),
-            &api.get("/v1/connections").await?["check"],
-        ),
-        Some(("set", args)) => {
-            let body = json!({
-                "url": args.get_one::<String>("url"),
-                "deadline_ms": args.get_one::<u64>("deadline-ms"),
-                "on_failure": args.get_one::<String>("on-failure"),
-                "new_secret": args.get_flag("new-secret"),
-            });
-            print(api, SETTINGS, &api.post("/v1/check", &body).await?)
+        Some(("show", _)) => {
+            let reply = api.read::<Connections>("/v1/connections", &[]).await?;
+            match &reply.body.check {
+                _ if api.json => json_lines(&reply.json["check"]),
+                Some(check) => table::print_one(WITH_REQUESTS, check),
+                None => out!("{OFF}"),
+            }
         }
+        Some(("set", args)) => set(api, args).await,
         Some(("test", _)) => {
-            let answer = api.post("/v1/check/test", &json!({})).await?;
-            match answer["error"].as_str() {
+            let reply = api.submit::<TestResult>("/v1/check/test", &()).await?;
+            match &reply.body.error {
                 Some(error) => bail!("the check fails: {error}"),
-                None if api.json => json_lines(&answer),
+                None if api.json => json_lines(&reply.json),
                 None => out!("The check answers."),
             }
         }
         Some(("off", _)) => {
-            api.post("/v1/check/off", &json!({})).await?;
-            print(api, SETTINGS, &Value::Null)
+            api.submit::<RuleRemoved>("/v1/check/off", &()).await?;
+            match api.json {
+                true => json_lines(&Value::Null),
+                false => out!("{OFF}"),
+            }
         }
         _ => bail!("unknown command"),
     }
 }
 
-fn print(api: &AdminClient, columns: &[Column], check: &Value) -> anyhow::Result<()> {
+async fn set(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<()> {
+    let change = CheckChange {
+        url: args.get_one::<String>("url").cloned(),
+        deadline_ms: args.get_one::<u64>("deadline-ms").copied(),
+        on_failure: choice(args, "on-failure")?,
+        new_secret: args.get_flag("new-secret"),
+    };
+    let reply = api.submit::<ChangedCheck>("/v1/check", &change).await?;
     if api.json {
-        return json_lines(check);
+        return json_lines(&reply.json);
     }
-    if check.is_null() {
-        return out!("The check is off.");
-    }
-    table::print_one(columns, check)?;
-    match check["secret"].as_str() {
+    table::print_one(SETTINGS, &reply.body.settings)?;
+    match reply.body.secret {
         Some(secret) => out!("This secret signs the calls, and is shown only once: {secret}"),
         None => Ok(()),
     }

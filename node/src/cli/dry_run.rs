@@ -3,7 +3,7 @@
 use anyhow::bail;
 use clap::{Arg, ArgAction, ArgMatches};
 use folkmoot_ops::AdminClient;
-use serde_json::Value;
+use folkmoot_ops::api::plans::{PlannedChange, Preview};
 
 use super::output::{json_lines, out, printable};
 
@@ -21,23 +21,20 @@ pub(super) fn is_wanted(args: &ArgMatches) -> bool {
 }
 
 /// Prints the preview of a command. Fails if the cluster would refuse the command.
-pub(super) async fn show(api: &AdminClient, command: &Value) -> anyhow::Result<()> {
-    let plan = api.post("/v1/preview", command).await?;
-    let sentences = |field: &str| -> Vec<String> {
-        let all = plan[field].as_array().into_iter().flatten();
-        all.filter_map(Value::as_str).map(printable).collect()
-    };
+pub(super) async fn show(api: &AdminClient, command: &PlannedChange) -> anyhow::Result<()> {
+    let reply = api.submit::<Preview>("/v1/preview", command).await?;
+    let plan = reply.body;
     if api.json {
-        json_lines(&plan)?;
+        json_lines(&reply.json)?;
     } else {
-        for sentence in sentences("summary") {
-            out!("{sentence}")?;
+        for sentence in &plan.summary {
+            out!("{}", printable(sentence))?;
         }
-        for sentence in sentences("warnings") {
-            out!("warning: {sentence}")?;
+        for sentence in &plan.warnings {
+            out!("warning: {}", printable(sentence))?;
         }
     }
-    let refusals = sentences("refusals");
+    let refusals: Vec<_> = plan.refusals.iter().map(|why| printable(why)).collect();
     if !refusals.is_empty() {
         bail!(
             "the cluster would refuse this:\n  {}",

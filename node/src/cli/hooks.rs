@@ -3,31 +3,33 @@
 use anyhow::{Context, bail};
 use clap::builder::BoolishValueParser;
 use clap::{Arg, ArgAction, ArgMatches, Command, value_parser};
-use serde_json::json;
 
 use super::output::{json_lines, note, out};
 use super::table::{self, Column};
 use super::views::text;
 use folkmoot_ops::AdminClient;
+use folkmoot_ops::api::connections::{
+    AddedHook, EventToSkip, HookList, HookStatus, NewHook, RemovedHook, SkippedEvent, StuckDelivery,
+};
 
-const HOOKS: &[Column] = &[
-    ("hook", "hook"),
-    ("URL", "url"),
-    ("kinds", "kinds"),
-    ("groups", "groups"),
-    ("direct chats", "direct_chats"),
-    ("made by", "made_by"),
-    ("state", "state"),
-    ("waiting events", "waiting"),
-    ("behind by (s)", "behind_seconds"),
-    ("last error", "error"),
+const HOOKS: &[Column<HookStatus>] = &[
+    ("hook", |row| table::text(&row.hook)),
+    ("URL", |row| table::text(&row.url)),
+    ("kinds", |row| table::text(&row.kinds)),
+    ("groups", |row| table::text(&row.groups)),
+    ("direct chats", |row| table::text(&row.direct_chats)),
+    ("made by", |row| table::text(&row.made_by)),
+    ("state", |row| table::text(&row.state)),
+    ("waiting events", |row| table::text(&row.waiting)),
+    ("behind by (s)", |row| table::text(&row.behind_seconds)),
+    ("last error", |row| table::text(&row.error)),
 ];
-const STUCK: &[Column] = &[
-    ("group", "group"),
-    ("seq", "seq"),
-    ("attempts", "attempts"),
-    ("waiting events", "waiting"),
-    ("last error", "error"),
+const STUCK: &[Column<StuckDelivery>] = &[
+    ("group", |row| table::text(&row.group)),
+    ("seq", |row| table::text(&row.seq)),
+    ("attempts", |row| table::text(&row.attempts)),
+    ("waiting events", |row| table::text(&row.waiting)),
+    ("last error", |row| table::text(&row.error)),
 ];
 
 pub(super) fn commands(hook: Command) -> Command {
@@ -94,11 +96,10 @@ pub(super) async fn run(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<
         Some(("add", args)) => add(api, args).await,
         Some(("rm", args)) => {
             let hook = text(args, "hook");
-            let answer = api
-                .post(&format!("/v1/hooks/{hook}/remove"), &json!({}))
-                .await?;
+            let path = format!("/v1/hooks/{hook}/remove");
+            let reply = api.submit::<RemovedHook>(&path, &()).await?;
             match api.json {
-                true => json_lines(&answer),
+                true => json_lines(&reply.json),
                 false => out!("removed hook {hook}"),
             }
         }
@@ -107,25 +108,17 @@ pub(super) async fn run(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<
 }
 
 async fn list(api: &AdminClient) -> anyhow::Result<()> {
-    let answer = api.get("/v1/hooks").await?;
-    if answer["silent_nodes"].as_u64() > Some(0) {
+    let reply = api.read::<HookList>("/v1/hooks", &[]).await?;
+    if reply.body.silent_nodes > 0 {
         note!("Not all nodes have answered, so more events may wait: see `folkmoot node ls`");
     }
     if api.json {
-        return json_lines(&answer["hooks"]);
+        return json_lines(&reply.json["hooks"]);
     }
-    let hooks = answer["hooks"]
-        .as_array()
-        .context("the response has no list")?;
-    table::print(HOOKS, hooks)?;
-    for hook in hooks {
-        let Some(stuck) = hook["stuck"]
-            .as_array()
-            .filter(|_| hook["stuck_groups"] != 0)
-        else {
-            continue;
-        };
-        let (id, all) = (&hook["hook"], &hook["stuck_groups"]);
+    let hooks = reply.body.hooks;
+    table::print(HOOKS, &hooks)?;
+    for hook in hooks.iter().filter(|hook| hook.stuck_groups > 0) {
+        let (id, stuck, all) = (hook.hook, &hook.stuck, hook.stuck_groups);
         out!("Stuck events of hook {id} ({} of {all}):", stuck.len())?;
         table::print(STUCK, stuck)?;
         note!("The nodes keep trying. `folkmoot hook skip {id} GROUP SEQ` gives one up");
@@ -135,31 +128,35 @@ async fn list(api: &AdminClient) -> anyhow::Result<()> {
 
 async fn skip(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<()> {
     let (hook, group) = (text(args, "hook"), text(args, "group"));
-    let body = json!({ "group": group, "seq": args.get_one::<u64>("seq") });
-    let answer = api.post(&format!("/v1/hooks/{hook}/skip"), &body).await?;
+    let event = EventToSkip {
+        group: group.to_owned(),
+        seq: *args.get_one::<u64>("seq").context("a seq")?,
+    };
+    let path = format!("/v1/hooks/{hook}/skip");
+    let reply = api.submit::<SkippedEvent>(&path, &event).await?;
     match api.json {
-        true => json_lines(&answer),
-        false => out!("hook {hook} skips event {} of {group}", answer["seq"]),
+        true => json_lines(&reply.json),
+        false => out!("hook {hook} skips event {} of {group}", reply.body.seq),
     }
 }
 
 async fn add(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<()> {
-    let all = |name| -> Vec<&String> { args.get_many(name).unwrap_or_default().collect() };
-    let body = json!({
-        "url": text(args, "url"),
-        "kinds": all("kind"),
-        "groups": all("group"),
-        "direct_chats": args.get_one::<bool>("direct_chats"),
-    });
-    let answer = api.post("/v1/hooks", &body).await?;
+    let all = |name| args.get_many::<String>(name).unwrap_or_default().cloned();
+    let request = NewHook {
+        url: text(args, "url").to_owned(),
+        kinds: all("kind").collect(),
+        groups: all("group").collect(),
+        direct_chats: args.get_one::<bool>("direct_chats").copied(),
+    };
+    let reply = api.submit::<AddedHook>("/v1/hooks", &request).await?;
     if api.json {
-        return json_lines(&answer);
+        return json_lines(&reply.json);
     }
-    let hook = &answer["hook"];
-    if answer["direct_chats"] == true && !args.contains_id("direct_chats") {
+    let hook = reply.body.hook;
+    if reply.body.direct_chats && request.direct_chats.is_none() {
         note!("Hook {hook} also gets direct chats. A hook with `--direct-chats no` does not");
     }
-    let Some(secret) = answer["secret"].as_str() else {
+    let Some(secret) = reply.body.secret else {
         return out!("added hook {hook}");
     };
     out!("{secret}")?;

@@ -5,7 +5,6 @@ use std::collections::BTreeSet;
 
 use encoding_rs::{Encoding, UTF_8, UTF_16BE, UTF_16LE};
 use folkmoot_wire::{Code, Fault, limits};
-use serde::Serialize;
 
 /// The titles by which the column with the words is recognised.
 const TITLES: &[&str] = &[
@@ -25,7 +24,7 @@ const SEPARATORS: [char; 6] = ['、', '，', '|', ',', ';', '\t'];
 const TITLE_ROWS: usize = 10;
 
 /// The content of a file.
-#[derive(Debug, Serialize)]
+#[derive(Debug)]
 pub struct WordFile {
     pub words: Vec<String>,
     /// Comments, the row with the titles, and those above it.

@@ -7,41 +7,28 @@ use axum::extract::{Path, State};
 use axum::{Extension, Json};
 use folkmoot_node_core::audit::{Notes, Way, without_path, without_secrets};
 use folkmoot_node_core::node::Node;
+use folkmoot_ops::api::connections::{
+    AddedHook, EventToSkip, HookList, HookStatus, NewHook, RemovedHook, SkippedEvent, StuckDelivery,
+};
 use folkmoot_wire::proto::{
     ChangeHook, ConsumerStatus, EventPlace, Hook, SkipEvent, StuckEvent, meta_command::Op,
 };
 use folkmoot_wire::{Code, Fault, GroupId, limits, version};
 use futures_util::future::join_all;
-use serde::Deserialize;
-use serde_json::{Value, json};
 
 use super::nodes::run;
 use super::state::{Admin, Refusal};
-use crate::access::{Caller, Right, maker_json};
+use crate::access::{Caller, Right, maker_name};
 use folkmoot_ports::ClusterPort;
-
-#[derive(Deserialize)]
-pub(super) struct AddRequest {
-    url: String,
-    /// Empty: all.
-    #[serde(default)]
-    kinds: Vec<String>,
-    /// Empty: all.
-    #[serde(default)]
-    groups: Vec<String>,
-    /// Whether a hook without `groups` gets direct chats. Missing: only if it is added on a node's
-    /// machine, whose disk has them too.
-    direct_chats: Option<bool>,
-}
 
 /// Adds a hook. Only this answer contains the secret that signs its calls.
 pub(super) async fn add(
     State(admin): State<Arc<Admin>>,
     Extension(caller): Extension<Caller>,
     Extension(notes): Extension<Notes>,
-    Json(request): Json<AddRequest>,
-) -> Result<Json<Value>, Refusal> {
-    let AddRequest {
+    Json(request): Json<NewHook>,
+) -> Result<Json<AddedHook>, Refusal> {
+    let NewHook {
         url,
         kinds,
         groups,
@@ -79,9 +66,11 @@ pub(super) async fn add(
         .change_cluster(Op::AddHook(hook))
         .await?;
     notes.target(added.node.to_string());
-    Ok(Json(
-        json!({ "hook": added.node, "secret": secret, "direct_chats": direct_chats }),
-    ))
+    Ok(Json(AddedHook {
+        hook: added.node,
+        secret,
+        direct_chats,
+    }))
 }
 
 fn named_groups(hook: &Hook) -> impl Iterator<Item = GroupId> {
@@ -108,11 +97,14 @@ pub(super) fn shown_url(caller: &Caller, url: &str) -> String {
 pub(super) async fn remove(
     State(admin): State<Arc<Admin>>,
     Path(hook): Path<String>,
-) -> Result<Json<Value>, Refusal> {
+) -> Result<Json<RemovedHook>, Refusal> {
     let id = hook.parse().map_err(|_| no_hook(&hook))?;
     let off = String::new();
     run(&admin, Op::ChangeHook(ChangeHook { id, off })).await?;
-    Ok(Json(json!({ "hook": id, "removed": true })))
+    Ok(Json(RemovedHook {
+        hook: id,
+        removed: true,
+    }))
 }
 
 fn no_hook(hook: &str) -> Fault {
@@ -120,19 +112,13 @@ fn no_hook(hook: &str) -> Fault {
     Fault::new(Code::NotFound, detail)
 }
 
-#[derive(Deserialize)]
-pub(super) struct SkipRequest {
-    group: String,
-    seq: u64,
-}
-
 /// Gives up a stuck event. The request names its seq, so a repetition skips no other one.
 pub(super) async fn skip(
     State(admin): State<Arc<Admin>>,
     Extension(caller): Extension<Caller>,
     Path(id): Path<String>,
-    Json(SkipRequest { group, seq }): Json<SkipRequest>,
-) -> Result<Json<Value>, Refusal> {
+    Json(EventToSkip { group, seq }): Json<EventToSkip>,
+) -> Result<Json<SkippedEvent>, Refusal> {
     let node = &admin.running.node;
     let placement = node.cluster.view.placement();
     let hooks = placement.state().hooks.as_ref();
@@ -161,25 +147,31 @@ pub(super) async fn skip(
         }),
     )
     .await?;
-    Ok(Json(
-        json!({ "hook": hook.id, "group": group.to_string(), "seq": seq, "skipped": true }),
-    ))
+    Ok(Json(SkippedEvent {
+        hook: hook.id,
+        group: group.to_string(),
+        seq,
+        skipped: true,
+    }))
 }
 
 pub(super) async fn list(
     State(admin): State<Arc<Admin>>,
     Extension(caller): Extension<Caller>,
-) -> Json<Value> {
+) -> Json<HookList> {
     let node = &admin.running.node;
     let placement = node.cluster.view.placement();
     let progress = Progress::of_cluster(node).await;
     let now = node.cluster.wall_ms();
     let hooks = placement.state().hooks.iter();
     let hooks = hooks.flat_map(|hooks| &hooks.hooks);
-    let hooks: Vec<Value> = hooks
+    let hooks = hooks
         .map(|hook| view(&caller, hook, progress.of_hook(hook.id).collect(), now))
         .collect();
-    Json(json!({ "hooks": hooks, "silent_nodes": progress.silent_nodes }))
+    Json(HookList {
+        hooks,
+        silent_nodes: progress.silent_nodes,
+    })
 }
 
 /// What the nodes report about their deliveries.
@@ -228,43 +220,52 @@ impl Progress {
     }
 }
 
-pub(super) fn view(caller: &Caller, hook: &Hook, shards: Vec<&ConsumerStatus>, now: u64) -> Value {
+pub(super) fn view(
+    caller: &Caller,
+    hook: &Hook,
+    shards: Vec<&ConsumerStatus>,
+    now: u64,
+) -> HookStatus {
     let behind = shards.iter().map(|one| one.behind_ms).filter(|ms| *ms > 0);
     let error = shards.iter().find(|one| !one.error.is_empty());
     let mut stuck: Vec<_> = shards.iter().flat_map(|one| &one.stuck).collect();
     stuck.sort_by_key(|one| Reverse(one.attempts));
     stuck.truncate(limits::HOOK_STUCK_LISTED);
-    json!({
-        "hook": hook.id,
-        "url": shown_url(caller, &hook.url),
-        "kinds": hook.kinds,
-        "made_by": maker_json(hook.by.as_ref()),
-        "groups": named_groups(hook).map(|group| group.to_string()).collect::<Vec<_>>(),
-        "direct_chats": gets_direct_chats(hook),
-        "state": match hook.off.is_empty() {
+    let error = error.map(|one| &one.error);
+    HookStatus {
+        hook: hook.id,
+        url: shown_url(caller, &hook.url),
+        kinds: hook.kinds.clone(),
+        made_by: maker_name(hook.by.as_ref()),
+        groups: named_groups(hook).map(|group| group.to_string()).collect(),
+        direct_chats: gets_direct_chats(hook),
+        state: match hook.off.is_empty() {
             true => "on".to_owned(),
             false => format!("off: {}", hook.off),
         },
-        "waiting": shards.iter().map(|one| one.waiting).sum::<u64>(),
-        "behind_seconds": behind.min().map_or(0, |ms| now.saturating_sub(ms) / 1_000),
-        "error": error.map(|one| &one.error).or(stuck.first().map(|one| &one.error)),
-        "stuck_groups": shards.iter().map(|one| one.stuck_groups).sum::<u64>(),
-        "stuck": stuck.into_iter().filter_map(|one| stuck_json(caller, one)).collect::<Vec<_>>(),
-    })
+        waiting: shards.iter().map(|one| one.waiting).sum(),
+        behind_seconds: behind.min().map_or(0, |ms| now.saturating_sub(ms) / 1_000),
+        error: error.or(stuck.first().map(|one| &one.error)).cloned(),
+        stuck_groups: shards.iter().map(|one| one.stuck_groups).sum(),
+        stuck: stuck
+            .into_iter()
+            .filter_map(|one| stuck_view(caller, one))
+            .collect(),
+    }
 }
 
-fn stuck_json(caller: &Caller, stuck: &StuckEvent) -> Option<Value> {
+fn stuck_view(caller: &Caller, stuck: &StuckEvent) -> Option<StuckDelivery> {
     let event = stuck.event.as_ref()?;
     let group = GroupId::from_slice(&event.group).ok()?;
     // The id of a direct chat tells who writes to whom.
     if group.is_direct() && !caller.may(Right::ManageAccess) {
         return None;
     }
-    Some(json!({
-        "group": group.to_string(),
-        "seq": event.seq,
-        "attempts": stuck.attempts,
-        "waiting": stuck.waiting,
-        "error": stuck.error,
-    }))
+    Some(StuckDelivery {
+        group: group.to_string(),
+        seq: event.seq,
+        attempts: stuck.attempts,
+        waiting: stuck.waiting,
+        error: stuck.error.clone(),
+    })
 }

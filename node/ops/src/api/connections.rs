@@ -1,1 +1,228 @@
 //! Requests and answers about hooks, bots and the other systems that nodes call.
+
+use serde::{Deserialize, Serialize};
+use utoipa::ToSchema;
+
+use super::common::Unreached;
+use super::words::CheckSettings;
+
+/// How the last requests to or from another system have ended.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct RecentRequests {
+    #[schema(required)]
+    pub last_success_ms: Option<u64>,
+    #[schema(required)]
+    pub last_error_ms: Option<u64>,
+    #[schema(required)]
+    pub last_error: Option<String>,
+    /// The last one has failed.
+    pub failing: bool,
+}
+
+/// A hook to add.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct NewHook {
+    pub url: String,
+    /// Kinds of events. Empty: all.
+    #[serde(default)]
+    pub kinds: Vec<String>,
+    /// Ids. Empty: all.
+    #[serde(default)]
+    pub groups: Vec<String>,
+    /// Whether a hook without `groups` gets direct chats. Default: only if it is added on a node's
+    /// machine, whose disk has them too.
+    pub direct_chats: Option<bool>,
+}
+
+/// A hook that was just added.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct AddedHook {
+    pub hook: u32,
+    /// Signs its requests, and is shown only once. Null for NATS and Kafka.
+    #[schema(required)]
+    pub secret: Option<String>,
+    pub direct_chats: bool,
+}
+
+/// Confirms the removal of a hook.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct RemovedHook {
+    pub hook: u32,
+    pub removed: bool,
+}
+
+/// Names a stuck event.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct EventToSkip {
+    pub group: String,
+    pub seq: u64,
+}
+
+/// Confirms that a hook gives up an event.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct SkippedEvent {
+    pub hook: u32,
+    pub group: String,
+    pub seq: u64,
+    pub skipped: bool,
+}
+
+/// All hooks.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct HookList {
+    pub hooks: Vec<HookStatus>,
+    /// The number of nodes that have not answered. More events may wait there.
+    pub silent_nodes: usize,
+}
+
+/// A hook, and how far its deliveries are.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct HookStatus {
+    pub hook: u32,
+    /// Without secrets. Only those who may add hooks see the path.
+    pub url: String,
+    /// Empty: all.
+    pub kinds: Vec<String>,
+    /// The id of a person, or `key:NAME`.
+    #[schema(required)]
+    pub made_by: Option<String>,
+    /// Empty: all.
+    pub groups: Vec<String>,
+    pub direct_chats: bool,
+    /// `on`, or `off: ` and the reason.
+    pub state: String,
+    /// The number of undelivered events.
+    pub waiting: u64,
+    pub behind_seconds: u64,
+    #[schema(required)]
+    pub error: Option<String>,
+    pub stuck_groups: u64,
+    /// Those that have failed most often. Only owners see those of direct chats.
+    pub stuck: Vec<StuckDelivery>,
+}
+
+/// An event that holds back the later ones of its group.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct StuckDelivery {
+    pub group: String,
+    pub seq: u64,
+    pub attempts: u32,
+    /// Entries of the group, with this one.
+    pub waiting: u64,
+    pub error: String,
+}
+
+/// The other systems that the cluster calls, or that call it.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct Connections {
+    /// Null: it is off.
+    #[schema(required)]
+    pub check: Option<CheckConnection>,
+    pub providers: Vec<ProviderConnection>,
+    pub hooks: Vec<HookConnection>,
+    pub push: Vec<PushConnection>,
+    /// The number of people for whom the nodes repeat a notification.
+    pub push_waiting: u64,
+    pub bots: Vec<BotConnection>,
+    /// Only keys with scopes.
+    pub keys: Vec<KeyConnection>,
+    pub unreached: Unreached,
+}
+
+/// The check, with its last requests.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct CheckConnection {
+    #[serde(flatten)]
+    pub settings: CheckSettings,
+    /// The number of messages for which it had no valid answer.
+    pub unanswered: u64,
+    #[serde(flatten)]
+    pub requests: RecentRequests,
+}
+
+/// A sign-in provider, with its last requests.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct ProviderConnection {
+    pub name: String,
+    pub issuer: String,
+    #[schema(required)]
+    pub last_groups: Option<LastSignInGroups>,
+    #[serde(flatten)]
+    pub requests: RecentRequests,
+}
+
+/// The groups that a provider has sent with the last sign-in.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct LastSignInGroups {
+    pub at_ms: u64,
+    /// Null: it sent no list.
+    #[schema(required)]
+    pub groups: Option<Vec<String>>,
+    pub allowed: bool,
+    /// Sign-ins in a row, up to this one, that no group allowed.
+    pub turned_away: u32,
+}
+
+/// A hook, with its last requests.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct HookConnection {
+    #[serde(flatten)]
+    pub status: HookStatus,
+    #[serde(flatten)]
+    pub requests: RecentRequests,
+}
+
+/// A push service, with its last requests.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct PushConnection {
+    // A text, so that commands can read the answer of a node with further services.
+    #[schema(value_type = PushService)]
+    pub service: String,
+    /// On all nodes that have answered.
+    pub set_up: bool,
+    #[serde(flatten)]
+    pub requests: RecentRequests,
+}
+
+/// A service that delivers notifications to devices.
+#[derive(Debug, Clone, Copy, Serialize, Deserialize, ToSchema)]
+#[serde(rename_all = "lowercase")]
+pub enum PushService {
+    Web,
+    Apns,
+    Fcm,
+    Other,
+    Huawei,
+    Honor,
+    Xiaomi,
+    Oppo,
+    Vivo,
+}
+
+/// A bot, with its last requests.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct BotConnection {
+    pub name: String,
+    pub url: String,
+    pub commands: Vec<String>,
+    #[serde(flatten)]
+    pub requests: RecentRequests,
+}
+
+/// A key of the HTTP API, with its last requests.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct KeyConnection {
+    pub name: String,
+    pub scopes: Vec<String>,
+    pub created_ms: u64,
+    #[serde(flatten)]
+    pub requests: RecentRequests,
+}
+
+/// How a test request to another system has ended.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct TestResult {
+    pub ok: bool,
+    #[schema(required)]
+    pub error: Option<String>,
+}

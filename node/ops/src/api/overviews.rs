@@ -1,1 +1,206 @@
 //! Requests and answers about the overviews of the console.
+
+use serde::{Deserialize, Serialize};
+use serde_json::Number;
+use utoipa::ToSchema;
+
+use super::common::{GroupName, NodeName, Unreached};
+use super::nodes::{Goal, Survives};
+use super::status::{Problem, Severity};
+
+/// What needs an operator, and the figures of the last day.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct ClusterNow {
+    /// The node that answers.
+    pub node: NodeName,
+    pub problems: Vec<Problem>,
+    /// What is still to set up.
+    pub lacks: Vec<Problem>,
+    pub figures: DayFigures,
+    pub unreached: Unreached,
+}
+
+/// The load of the cluster in the last day.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct DayFigures {
+    pub step_ms: u64,
+    /// A time within the last step.
+    pub end_ms: u64,
+    pub online: Figure,
+    pub messages_per_minute: Figure,
+    pub delivery_ms: Figure,
+}
+
+/// A measured value. Null: not known.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct Figure {
+    #[schema(required, value_type = Option<f64>)]
+    pub now: Option<Number>,
+    /// One for each step, the oldest first.
+    pub day: Vec<Option<f64>>,
+}
+
+/// Confirms the note that the key of the CA has a copy.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct CaKeyCopied {
+    pub ca_key_copied: bool,
+}
+
+/// The regions with their nodes and shards.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct ClusterMap {
+    pub regions: Vec<MapRegion>,
+    pub round_trips: Vec<RegionRoundTrip>,
+    pub unreached: Unreached,
+}
+
+/// A region on the map.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct MapRegion {
+    pub region: String,
+    #[schema(required)]
+    pub location: Option<MapLocation>,
+    pub health: Severity,
+    pub survival_goal: Goal,
+    pub voters: u32,
+    pub survives: Survives,
+    pub nodes: Vec<MapNode>,
+    pub shards: Vec<MapShard>,
+}
+
+/// A place, in degrees.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct MapLocation {
+    pub latitude: f64,
+    pub longitude: f64,
+}
+
+/// A node on the map. Its figures are null if it does not answer.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct MapNode {
+    pub node: u32,
+    pub name: String,
+    pub region: String,
+    pub address: String,
+    pub health: Severity,
+    pub state: MapNodeState,
+    pub draining: bool,
+    pub is_this_node: bool,
+    pub is_founder: bool,
+    pub troubles: Vec<Problem>,
+    #[schema(required)]
+    pub version: Option<String>,
+    #[schema(required)]
+    pub uptime_ms: Option<u64>,
+    #[schema(required)]
+    pub sessions: Option<u64>,
+    #[schema(required)]
+    pub cpu_percent: Option<u8>,
+    #[schema(required)]
+    pub disk_free_bytes: Option<u64>,
+    #[schema(required)]
+    pub disk_bytes: Option<u64>,
+    /// The shards that it leads.
+    pub leads: Vec<u32>,
+    pub shards: Vec<u32>,
+}
+
+/// A drain shows also on a node that does not answer.
+#[derive(Debug, Clone, Copy, Serialize, Deserialize, ToSchema)]
+#[serde(rename_all = "snake_case")]
+pub enum MapNodeState {
+    Up,
+    Unreachable,
+    Draining,
+    Drained,
+}
+
+/// A shard on the map.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct MapShard {
+    pub shard: u32,
+    /// `FIRST-LAST`.
+    pub slots: String,
+    pub state: MapShardState,
+    pub voters: Vec<u32>,
+    #[schema(required)]
+    pub leader: Option<u32>,
+    #[schema(required)]
+    pub bytes: Option<u64>,
+    #[schema(required)]
+    pub messages_per_minute: Option<f64>,
+}
+
+/// What a shard is doing.
+#[derive(Debug, Clone, Copy, Serialize, Deserialize, ToSchema)]
+#[serde(rename_all = "snake_case")]
+pub enum MapShardState {
+    Working,
+    NoMajority,
+    Moving,
+    Splitting,
+}
+
+/// The shortest round trip between two regions.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct RegionRoundTrip {
+    pub from: String,
+    pub to: String,
+    pub ms: f64,
+}
+
+/// The busiest groups of a shard.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct BusiestGroups {
+    pub shard: u32,
+    pub groups: Vec<BusyGroup>,
+    pub unreached: Unreached,
+}
+
+/// A group with its traffic.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct BusyGroup {
+    #[serde(flatten)]
+    pub group: GroupName,
+    pub messages_per_minute: f64,
+}
+
+/// The disks of all nodes, and the largest groups.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct ClusterStorage {
+    pub nodes: Vec<NodeStorage>,
+    pub step_ms: u64,
+    /// A time within the last step.
+    pub end_ms: u64,
+    pub largest_groups: Vec<SizedGroup>,
+    pub unreached: Unreached,
+}
+
+/// The disk with a node's data folder.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct NodeStorage {
+    pub node: u32,
+    pub name: String,
+    #[schema(required)]
+    pub region: Option<String>,
+    pub disk_bytes: u64,
+    pub free_bytes: u64,
+    pub reserve_bytes: u64,
+    pub store_bytes: u64,
+    #[schema(required)]
+    pub growth_bytes_per_day: Option<i64>,
+    /// When only the reserve will be left. Null: not within ten years.
+    #[schema(required)]
+    pub full_ms: Option<u64>,
+    /// The free bytes at each step of the last day, the oldest first.
+    pub free_day: Vec<Option<u64>>,
+}
+
+/// A group with its size.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct SizedGroup {
+    #[serde(flatten)]
+    pub group: GroupName,
+    pub bytes: u64,
+    pub entries: u64,
+}

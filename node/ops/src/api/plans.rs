@@ -1,1 +1,110 @@
 //! Requests and answers about dry runs.
+
+use serde::{Deserialize, Serialize};
+use serde_json::Value;
+use utoipa::ToSchema;
+
+use super::common::Unreached;
+use super::nodes::{Goal, Survives};
+
+/// A change that has a dry run.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+#[serde(tag = "action", rename_all = "lowercase")]
+pub enum PlannedChange {
+    Drain {
+        node: String,
+        /// Also checks that a removal after the drain would give up no files.
+        #[serde(default)]
+        keep_files: bool,
+    },
+    Remove {
+        node: String,
+    },
+    Goal {
+        region: String,
+        #[schema(value_type = Goal)]
+        survival_goal: String,
+        #[serde(default)]
+        voters: u32,
+    },
+    Move {
+        group: String,
+        region: String,
+    },
+    Split {
+        shard: u32,
+        at: Option<u16>,
+    },
+}
+
+/// What a change would do.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct Preview {
+    pub allowed: bool,
+    /// Null: the cluster would refuse the change.
+    #[schema(required)]
+    pub confirm: Option<PlanConfirmation>,
+    /// Why the cluster would refuse it.
+    pub refusals: Vec<String>,
+    pub summary: Vec<String>,
+    pub warnings: Vec<String>,
+    pub moves: Vec<PlannedMove>,
+    pub disks: Vec<DiskGain>,
+    pub survival: Vec<SurvivalChange>,
+    pub unreached: Unreached,
+}
+
+/// The `POST` request that makes a change if its plan is still the same.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct PlanConfirmation {
+    pub path: String,
+    pub body: Value,
+}
+
+/// A shard, or a group of it, leaves some nodes and is copied to others.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct PlannedMove {
+    pub shard: u32,
+    #[schema(required)]
+    pub bytes: Option<u64>,
+    pub from: Vec<String>,
+    pub to: Vec<String>,
+}
+
+/// What a node has to store in addition.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct DiskGain {
+    pub node: u32,
+    pub name: String,
+    pub gains_bytes: u64,
+    #[schema(required)]
+    pub free_bytes: Option<u64>,
+    /// Null: a size is unknown.
+    #[schema(required)]
+    pub has_room: Option<bool>,
+}
+
+/// The loss that a region survives, before and after a change.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct SurvivalChange {
+    pub region: String,
+    pub before: Survives,
+    pub after: Survives,
+}
+
+/// Ties a change to its dry run.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct Previewed {
+    /// From `confirm` of the dry run. The request fails if the plan has changed since.
+    pub previewed: Option<String>,
+}
+
+/// Ties the removal of a node to its dry run, and says what it may cost.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct PreviewedRemoval {
+    /// From `confirm` of the dry run. The request fails if the plan has changed since.
+    pub previewed: Option<String>,
+    /// Gives up the files and sign-outs that only this node has.
+    #[serde(default)]
+    pub accept_loss: bool,
+}

@@ -1,1 +1,194 @@
 //! Requests and answers about word lists and the check.
+
+use serde::{Deserialize, Serialize};
+use utoipa::ToSchema;
+
+use super::common::Unreached;
+
+/// The word lists, the check, and the time for which people count as new.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct ModerationRules {
+    pub lists: Vec<CountedWordList>,
+    /// Null: it is off.
+    #[schema(required)]
+    pub check: Option<CheckSettings>,
+    pub new_user_hours: u32,
+    /// The size of all rules.
+    pub bytes: usize,
+    pub bytes_max: usize,
+    pub unreached: Unreached,
+}
+
+/// Words, and what happens to a text with one of them.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[serde(default)]
+pub struct WordList {
+    #[schema(required)]
+    pub name: String,
+    #[schema(required)]
+    pub action: WordAction,
+    /// Whole words and phrases. With a star at one end, the word may go on there.
+    #[schema(required)]
+    pub words: Vec<String>,
+    /// These also match within words.
+    #[schema(required)]
+    pub parts: Vec<String>,
+    /// Words and phrases that always pass.
+    #[schema(required)]
+    pub exceptions: Vec<String>,
+    /// Ids. Empty: everywhere.
+    #[schema(required)]
+    pub groups: Vec<String>,
+    /// What a refused sender reads. Empty: a text that names the word.
+    #[schema(required)]
+    pub message: String,
+}
+
+/// A word list, with the number of texts in which it has found something.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct CountedWordList {
+    #[serde(flatten)]
+    pub list: WordList,
+    pub matches: u64,
+}
+
+/// What happens to a text with a match.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[serde(rename_all = "lowercase")]
+pub enum WordAction {
+    Count,
+    Report,
+    #[default]
+    Refuse,
+}
+
+/// Adds or changes a word list. Missing fields stay as they are.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub struct WordListChange {
+    pub name: String,
+    pub action: Option<WordAction>,
+    pub words: Option<Vec<String>>,
+    pub parts: Option<Vec<String>>,
+    pub exceptions: Option<Vec<String>>,
+    pub groups: Option<Vec<String>>,
+    pub message: Option<String>,
+    /// Keeps the words, parts and exceptions that the list has.
+    #[serde(default)]
+    pub add: bool,
+    /// The list as the caller has read it; `{}`: there was none.
+    pub before: Option<WordList>,
+}
+
+/// A text or CSV file with words.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub struct WordFile {
+    /// In base64.
+    pub file: String,
+    /// A title, a number from 1 on, or `all`.
+    #[serde(default)]
+    pub column: String,
+    /// Of a file that is not Unicode, such as `windows-1252`.
+    #[serde(default)]
+    pub encoding: String,
+}
+
+/// The content of a file with words.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct WordsOfFile {
+    pub words: Vec<String>,
+    /// Titles and comments.
+    pub skipped: Vec<String>,
+}
+
+/// A text to try against the word lists.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub struct SampleText {
+    pub text: String,
+    /// Only the lists that hold in the group with this id. Default: all lists.
+    pub group: Option<String>,
+}
+
+/// What the word lists do with a text.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct WordTest {
+    pub action: WordVerdict,
+    pub matches: Vec<WordMatch>,
+}
+
+/// The strictest action of the lists that match, or `allow`.
+#[derive(Debug, Clone, Copy, Serialize, Deserialize, ToSchema)]
+#[serde(rename_all = "lowercase")]
+pub enum WordVerdict {
+    Allow,
+    Count,
+    Report,
+    Refuse,
+}
+
+/// What a word list has found.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct WordMatch {
+    pub list: String,
+    pub action: WordAction,
+    /// As the list has it.
+    pub word: String,
+}
+
+/// Sets for how long new people have smaller limits.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub struct NewPeopleChange {
+    /// 0: not at all.
+    pub hours: u32,
+}
+
+/// For how long new people have smaller limits.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct NewPeopleRule {
+    pub new_user_hours: u32,
+}
+
+/// The server that judges each message before its delivery.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct CheckSettings {
+    pub url: String,
+    pub deadline_ms: u64,
+    pub on_failure: OnCheckFailure,
+}
+
+/// What happens to a message for which the check has no valid answer in time.
+#[derive(Debug, Clone, Copy, Serialize, Deserialize, ToSchema)]
+#[serde(rename_all = "lowercase")]
+pub enum OnCheckFailure {
+    Deliver,
+    Refuse,
+}
+
+/// Turns the check on, or changes it. Missing fields stay as they are.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub struct CheckChange {
+    pub url: Option<String>,
+    pub deadline_ms: Option<u64>,
+    pub on_failure: Option<OnCheckFailure>,
+    /// Replaces the secret, as a new `url` does.
+    #[serde(default)]
+    pub new_secret: bool,
+}
+
+/// The check after a change.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct ChangedCheck {
+    #[serde(flatten)]
+    pub settings: CheckSettings,
+    /// Signs its requests. Null unless it is new.
+    #[schema(required)]
+    pub secret: Option<String>,
+}
+
+/// Confirms that a word list or the check is gone.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct RuleRemoved {}

@@ -6,12 +6,15 @@ use std::sync::Arc;
 use axum::Json;
 use axum::extract::{Extension, Path, State};
 use folkmoot_moderation::settings::{Check, Settings};
+use folkmoot_ops::api::connections::{
+    BotConnection, CheckConnection, Connections, HookConnection, KeyConnection, LastSignInGroups,
+    ProviderConnection, PushConnection, RecentRequests, TestResult,
+};
 use folkmoot_ports::bots::bot_named;
 use folkmoot_wire::proto::{BotRecord, Hook, Provider};
 use folkmoot_wire::{Code, Fault};
-use serde_json::{Value, json};
 
-use super::lookup::{Lookup, joined};
+use super::lookup::Lookup;
 use super::words;
 use crate::access::Caller;
 use crate::admin::hooks;
@@ -22,25 +25,26 @@ use crate::survey::Survey;
 pub(in crate::admin) async fn show(
     State(admin): State<Arc<Admin>>,
     Extension(caller): Extension<Caller>,
-) -> Json<Value> {
+) -> Json<Connections> {
     let lookup = Lookup::new(&admin);
     let survey = lookup.survey(Wanted::default()).await;
     let (state, now_ms) = (survey.placement.state(), lookup.cluster.wall_ms());
     let hooks = state.hooks.iter().flat_map(|hooks| &hooks.hooks);
-    let hooks = hooks.map(|hook| hook_json(&caller, &survey, hook, now_ms));
+    let hooks = hooks.map(|hook| of_hook(&caller, &survey, hook, now_ms));
     let bots = state
         .bots
         .iter()
-        .filter_map(|bot| bot_json(&caller, &survey, bot));
+        .filter_map(|bot| of_bot(&caller, &survey, bot));
     // Keys with a role belong to the admin API, whose calls are in the audit log.
     let keys = state.api_keys.iter().filter(|key| !key.scopes.is_empty());
-    let keys = keys.map(|key| {
-        let fields =
-            json!({ "name": key.name, "scopes": key.scopes, "created_ms": key.created_ms });
-        with_calls(fields, &survey.calls(|report| &report.key_calls, &key.name))
+    let keys = keys.map(|key| KeyConnection {
+        name: key.name.clone(),
+        scopes: key.scopes.clone(),
+        created_ms: key.created_ms,
+        requests: recent_requests(&survey.calls(|report| &report.key_calls, &key.name)),
     });
     let providers = state.providers.iter();
-    let providers = providers.map(|provider| provider_json(&survey, provider));
+    let providers = providers.map(|provider| of_provider(&survey, provider));
     let reports = survey.reports.values();
     let makers = folkmoot_push::MAKERS.into_iter().filter(|maker| {
         let mut reports = survey.reports.values();
@@ -48,77 +52,87 @@ pub(in crate::admin) async fn show(
     });
     let push = folkmoot_push::SERVICES.into_iter().chain(makers);
     let check = Settings::of(state).ok().and_then(|settings| settings.check);
-    lookup.answer(json!({
-        "check": check.map(|check| check_json(&caller, &survey, &check)),
-        "providers": providers.collect::<Vec<_>>(),
-        "hooks": hooks.collect::<Vec<_>>(),
-        "push": push.map(|service| push_json(&survey, service)).collect::<Vec<_>>(),
-        "push_waiting": reports.map(|report| report.push_retrying).sum::<u64>(),
-        "bots": bots.collect::<Vec<_>>(),
-        "keys": keys.collect::<Vec<_>>(),
-    }))
+    Json(Connections {
+        check: check.map(|check| of_check(&caller, &survey, &check)),
+        providers: providers.collect(),
+        hooks: hooks.collect(),
+        push: push.map(|service| of_push(&survey, service)).collect(),
+        push_waiting: reports.map(|report| report.push_retrying).sum(),
+        bots: bots.collect(),
+        keys: keys.collect(),
+        unreached: lookup.unreached(),
+    })
 }
 
-/// Adds how the last calls have ended.
-pub(super) fn with_calls(fields: Value, calls: &Calls) -> Value {
-    let mut all = joined(fields, json!(calls));
-    all["failing"] = calls.failure().is_some().into();
-    all
+pub(in crate::admin) fn recent_requests(calls: &Calls) -> RecentRequests {
+    RecentRequests {
+        last_success_ms: calls.last_success_ms,
+        last_error_ms: calls.last_error_ms,
+        last_error: calls.last_error.clone(),
+        failing: calls.failure().is_some(),
+    }
 }
 
-fn provider_json(survey: &Survey, provider: &Provider) -> Value {
-    let fields = json!({
-        "name": provider.name,
-        "issuer": provider.issuer,
-        "last_groups": survey.last_groups(&provider.name),
-    });
+fn of_provider(survey: &Survey, provider: &Provider) -> ProviderConnection {
     let calls = survey.calls(|report| &report.provider_calls, &provider.name);
-    with_calls(fields, &calls)
+    let last = survey.last_groups(&provider.name);
+    ProviderConnection {
+        name: provider.name.clone(),
+        issuer: provider.issuer.clone(),
+        last_groups: last.map(|last| LastSignInGroups {
+            at_ms: last.at_ms,
+            groups: last.groups.clone(),
+            allowed: last.allowed,
+            turned_away: last.turned_away,
+        }),
+        requests: recent_requests(&calls),
+    }
 }
 
-fn hook_json(caller: &Caller, survey: &Survey, hook: &Hook, now_ms: u64) -> Value {
+fn of_hook(caller: &Caller, survey: &Survey, hook: &Hook, now_ms: u64) -> HookConnection {
     let statuses = survey.statuses.values();
     let consumers = statuses.flat_map(|status| &status.consumers);
     let consumers = consumers.filter(|status| status.consumer == hook.id);
     let calls = survey.calls(|report| &report.hook_calls, &hook.id.to_string());
-    with_calls(
-        hooks::view(caller, hook, consumers.collect(), now_ms),
-        &calls,
-    )
+    HookConnection {
+        status: hooks::view(caller, hook, consumers.collect(), now_ms),
+        requests: recent_requests(&calls),
+    }
 }
 
-fn check_json(caller: &Caller, survey: &Survey, check: &Check) -> Value {
-    let unanswered = survey
-        .reports
-        .values()
-        .map(|report| report.check_unanswered);
-    let mut fields = words::check_view(caller, check);
-    fields["unanswered"] = unanswered.sum::<u64>().into();
-    with_calls(fields, &survey.calls(|report| &report.check_calls, ""))
+fn of_check(caller: &Caller, survey: &Survey, check: &Check) -> CheckConnection {
+    let reports = survey.reports.values();
+    CheckConnection {
+        settings: words::check_view(caller, check),
+        unanswered: reports.map(|report| report.check_unanswered).sum(),
+        requests: recent_requests(&survey.calls(|report| &report.check_calls, "")),
+    }
 }
 
-fn push_json(survey: &Survey, service: &str) -> Value {
+fn of_push(survey: &Survey, service: &str) -> PushConnection {
     let mut reports = survey.reports.values();
-    let set_up = reports.all(|report| report.push_services.iter().any(|name| name == service));
-    let calls = survey.calls(|report| &report.push_calls, service);
-    with_calls(json!({ "service": service, "set_up": set_up }), &calls)
+    PushConnection {
+        service: service.to_owned(),
+        set_up: reports.all(|report| report.push_services.iter().any(|name| name == service)),
+        requests: recent_requests(&survey.calls(|report| &report.push_calls, service)),
+    }
 }
 
-fn bot_json(caller: &Caller, survey: &Survey, record: &BotRecord) -> Option<Value> {
+fn of_bot(caller: &Caller, survey: &Survey, record: &BotRecord) -> Option<BotConnection> {
     let bot = record.bot.as_ref()?;
-    let fields = json!({
-        "name": bot.name,
-        "url": hooks::shown_url(caller, &record.url),
-        "commands": bot.commands.iter().map(|command| &command.name).collect::<Vec<_>>(),
-    });
-    let calls = survey.calls(|report| &report.bot_calls, &bot.name);
-    Some(with_calls(fields, &calls))
+    let commands = bot.commands.iter();
+    Some(BotConnection {
+        name: bot.name.clone(),
+        url: hooks::shown_url(caller, &record.url),
+        commands: commands.map(|command| command.name.clone()).collect(),
+        requests: recent_requests(&survey.calls(|report| &report.bot_calls, &bot.name)),
+    })
 }
 
 pub(in crate::admin) async fn test_hook(
     State(admin): State<Arc<Admin>>,
     Path(id): Path<String>,
-) -> Result<Json<Value>, Refusal> {
+) -> Result<Json<TestResult>, Refusal> {
     let placement = admin.running.node.cluster.view.placement();
     let hooks = placement.state().hooks.as_ref();
     let hook = hooks.and_then(|all| all.hooks.iter().find(|hook| hook.id.to_string() == id));
@@ -127,32 +141,33 @@ pub(in crate::admin) async fn test_hook(
         Fault::new(Code::NotFound, detail)
     })?;
     let error = admin.running.hooks.test(hook).await.err();
-    Ok(tested(error.map(|fault| fault.to_string()).as_deref()))
+    Ok(tested(error.map(|fault| fault.to_string())))
 }
 
 pub(in crate::admin) async fn test_bot(
     State(admin): State<Arc<Admin>>,
     Path(name): Path<String>,
-) -> Result<Json<Value>, Refusal> {
+) -> Result<Json<TestResult>, Refusal> {
     let cluster = &admin.running.node.cluster;
     let placement = cluster.view.placement();
     let bot = bot_named(placement.state(), &name);
     let bot = bot.ok_or_else(|| Fault::new(Code::NotFound, format!("there is no bot {name}")))?;
     let called = admin.running.commands.test(bot, cluster.wall_ms());
-    Ok(tested(called.await.err().as_deref()))
+    Ok(tested(called.await.err()))
 }
 
 pub(in crate::admin) async fn test_check(
     State(admin): State<Arc<Admin>>,
-) -> Result<Json<Value>, Refusal> {
+) -> Result<Json<TestResult>, Refusal> {
     let detail = "there is no check: set one with `folkmoot check set --url URL`";
     let check = words::settings_of(&admin)?
         .check
         .ok_or_else(|| Fault::new(Code::NotFound, detail))?;
     let called = admin.running.node.moderation.test(&check).await;
-    Ok(tested(called.err().as_deref()))
+    Ok(tested(called.err()))
 }
 
-fn tested(error: Option<&str>) -> Json<Value> {
-    Json(json!({ "ok": error.is_none(), "error": error }))
+fn tested(error: Option<String>) -> Json<TestResult> {
+    let ok = error.is_none();
+    Json(TestResult { ok, error })
 }

@@ -7,14 +7,17 @@ use axum::Json;
 use axum::extract::{Path, State};
 use folkmoot_node_core::edge_directory::Published;
 use folkmoot_node_core::node::Node;
-use folkmoot_node_core::survival;
+use folkmoot_ops::api::overviews::{
+    BusiestGroups, BusyGroup, ClusterMap, MapLocation, MapNode, MapNodeState, MapRegion, MapShard,
+    MapShardState, RegionRoundTrip,
+};
+use folkmoot_ops::api::status::Problem;
 use folkmoot_replication::placement::outage::Outage;
 use folkmoot_replication::placement::plan::{Survives, survives};
 use folkmoot_replication::placement::{FOUNDER, Shard};
 use folkmoot_wire::proto::{NodeRecord, RegionRecord};
 use folkmoot_wire::{Code, Fault, NodeId, ShardId};
 use futures_util::future::join_all;
-use serde_json::{Value, json};
 
 use super::lookup::Lookup;
 use crate::admin::state::{Admin, Refusal};
@@ -23,7 +26,7 @@ use crate::report::answers::{self, Wanted};
 use crate::survey::Survey;
 use crate::words::rounded;
 
-pub(in crate::admin) async fn show(State(admin): State<Arc<Admin>>) -> Json<Value> {
+pub(in crate::admin) async fn show(State(admin): State<Arc<Admin>>) -> Json<ClusterMap> {
     let lookup = Lookup::new(&admin);
     let wanted = Wanted {
         shard_bytes: true,
@@ -32,27 +35,31 @@ pub(in crate::admin) async fn show(State(admin): State<Arc<Admin>>) -> Json<Valu
     let survey = lookup.survey(wanted).await;
     let outage = survey.outage();
     let regions = survey.placement.regions();
-    let regions = regions.map(|region| region_json(&admin.running.node, &survey, &outage, region));
-    lookup.answer(json!({
-        "regions": regions.collect::<Vec<_>>(),
-        "round_trips": round_trips(&survey),
-    }))
+    let regions = regions.map(|region| region_view(&admin.running.node, &survey, &outage, region));
+    Json(ClusterMap {
+        regions: regions.collect(),
+        round_trips: round_trips(&survey),
+        unreached: lookup.unreached(),
+    })
 }
 
-fn region_json(here: &Node, survey: &Survey, outage: &Outage, region: &RegionRecord) -> Value {
+fn region_view(here: &Node, survey: &Survey, outage: &Outage, region: &RegionRecord) -> MapRegion {
     let placement = &survey.placement;
     let (mut nodes, mut health, mut location) = (Vec::new(), Severity::Good, None);
     for (id, record) in placement.nodes() {
         if record.region == region.name {
-            let (shown, node_health) = node_json(here, survey, id, record);
-            nodes.push(shown);
-            health = health.min(node_health);
+            let node = node_view(here, survey, id, record);
+            health = health.min(node.health);
+            nodes.push(node);
             location = location.or(Published::of(here, id).location);
         }
     }
     let location = location.map(|location| {
         let (latitude, longitude) = location.degrees();
-        json!({ "latitude": latitude, "longitude": longitude })
+        MapLocation {
+            latitude,
+            longitude,
+        }
     });
     let is_here = |shard: &&Shard| u32::from(shard.region.0) == region.id;
     let shards = || placement.shards().filter(is_here);
@@ -60,19 +67,21 @@ fn region_json(here: &Node, survey: &Survey, outage: &Outage, region: &RegionRec
         health = Severity::Critical;
     }
     let survived = shards().map(|shard| survives(placement, shard, |id| survey.has_answered(id)));
-    json!({
-        "region": region.name,
-        "location": location,
-        "health": health,
-        "survival_goal": survival::name_of(region.goal()),
-        "voters": region.voters,
-        "survives": survived.min().unwrap_or(Survives::Nothing).name(),
-        "nodes": nodes,
-        "shards": shards().map(|shard| shard_json(survey, outage, shard)).collect::<Vec<_>>(),
-    })
+    MapRegion {
+        region: region.name.clone(),
+        location,
+        health,
+        survival_goal: region.goal().into(),
+        voters: region.voters,
+        survives: survived.min().unwrap_or(Survives::Nothing).into(),
+        nodes,
+        shards: shards()
+            .map(|shard| shard_view(survey, outage, shard))
+            .collect(),
+    }
 }
 
-fn node_json(here: &Node, survey: &Survey, id: NodeId, record: &NodeRecord) -> (Value, Severity) {
+fn node_view(here: &Node, survey: &Survey, id: NodeId, record: &NodeRecord) -> MapNode {
     let troubles = findings::of_node(survey, id, record);
     let health = troubles.iter().map(|trouble| trouble.severity).min();
     let health = health.unwrap_or(Severity::Good);
@@ -82,58 +91,57 @@ fn node_json(here: &Node, survey: &Survey, id: NodeId, record: &NodeRecord) -> (
     let shards = shards.filter(|shard| shard.replicas.contains(&id));
     let shards: Vec<u32> = shards.map(|shard| shard.id.0).collect();
     let leads = |shard: &&u32| survey.leader(ShardId(**shard)) == Some(id);
-    let shown = json!({
-        "node": id.0,
-        "name": survey.name(id),
-        "region": record.region,
-        "address": record.quic_addr,
-        "health": health,
+    MapNode {
+        node: id.0,
+        name: survey.name(id),
+        region: record.region.clone(),
+        address: record.quic_addr.clone(),
+        health,
         // A lost node is drained and removed too, so the drain comes first.
-        "state": match (record.draining, status) {
-            (true, _) if survey.is_empty(id) => "drained",
-            (true, _) => "draining",
-            (false, Some(_)) => "up",
-            (false, None) => "unreachable",
+        state: match (record.draining, status) {
+            (true, _) if survey.is_empty(id) => MapNodeState::Drained,
+            (true, _) => MapNodeState::Draining,
+            (false, Some(_)) => MapNodeState::Up,
+            (false, None) => MapNodeState::Unreachable,
         },
-        "draining": record.draining,
-        "is_this_node": id == here.cluster.me(),
-        "is_founder": id == FOUNDER,
-        "troubles": troubles,
-        "version": status.map(|status| &status.version),
-        "uptime_ms": status.map(|status| status.uptime_ms),
-        "sessions": status.map(|status| status.sessions_quic + status.sessions_ws),
-        "cpu_percent": load.map(|load| load.cpu_percent),
-        "disk_free_bytes": disk.map(|disk| disk.free),
-        "disk_bytes": disk.map(|disk| disk.size),
-        "leads": shards.iter().filter(leads).collect::<Vec<_>>(),
-        "shards": shards,
-    });
-    (shown, health)
+        draining: record.draining,
+        is_this_node: id == here.cluster.me(),
+        is_founder: id == FOUNDER,
+        troubles: troubles.iter().map(Problem::from).collect(),
+        version: status.map(|status| status.version.clone()),
+        uptime_ms: status.map(|status| status.uptime_ms),
+        sessions: status.map(|status| status.sessions_quic + status.sessions_ws),
+        cpu_percent: load.map(|load| load.cpu_percent),
+        disk_free_bytes: disk.map(|disk| disk.free),
+        disk_bytes: disk.map(|disk| disk.size),
+        leads: shards.iter().filter(leads).copied().collect(),
+        shards,
+    }
 }
 
-fn shard_json(survey: &Survey, outage: &Outage, shard: &Shard) -> Value {
+fn shard_view(survey: &Survey, outage: &Outage, shard: &Shard) -> MapShard {
     let state = if outage.stopped_shards().contains(&shard.id) {
-        "no_majority"
+        MapShardState::NoMajority
     } else if shard.splitting {
-        "splitting"
+        MapShardState::Splitting
     } else if shard.next.is_empty() {
-        "working"
+        MapShardState::Working
     } else {
-        "moving"
+        MapShardState::Moving
     };
-    json!({
-        "shard": shard.id.0,
-        "slots": format!("{}-{}", shard.own.0, shard.own.1),
-        "state": state,
-        "voters": shard.voters.iter().map(|node| node.0).collect::<Vec<_>>(),
-        "leader": survey.leader(shard.id).map(|node| node.0),
-        "bytes": survey.shard_bytes(shard.id),
-        "messages_per_minute": survey.entries_per_minute(shard.id).map(rounded),
-    })
+    MapShard {
+        shard: shard.id.0,
+        slots: format!("{}-{}", shard.own.0, shard.own.1),
+        state,
+        voters: shard.voters.iter().map(|node| node.0).collect(),
+        leader: survey.leader(shard.id).map(|node| node.0),
+        bytes: survey.shard_bytes(shard.id),
+        messages_per_minute: survey.entries_per_minute(shard.id).map(rounded),
+    }
 }
 
 /// The shortest round trip between each two regions.
-fn round_trips(survey: &Survey) -> Vec<Value> {
+fn round_trips(survey: &Survey) -> Vec<RegionRoundTrip> {
     let mut shortest: BTreeMap<(&str, &str), f64> = BTreeMap::new();
     for (node, report) in &survey.reports {
         let from = survey.placement.region_of_node(*node).unwrap_or_default();
@@ -145,14 +153,18 @@ fn round_trips(survey: &Survey) -> Vec<Value> {
     }
     let pairs = shortest.into_iter();
     pairs
-        .map(|((from, to), ms)| json!({ "from": from, "to": to, "ms": rounded(ms) }))
+        .map(|((from, to), ms)| RegionRoundTrip {
+            from: from.to_owned(),
+            to: to.to_owned(),
+            ms: rounded(ms),
+        })
         .collect()
 }
 
 pub(in crate::admin) async fn busiest_groups(
     State(admin): State<Arc<Admin>>,
     Path(shard): Path<String>,
-) -> Result<Json<Value>, Refusal> {
+) -> Result<Json<BusiestGroups>, Refusal> {
     let lookup = Lookup::new(&admin);
     let number = shard.parse().ok().map(ShardId);
     let number = number.filter(|number| *number != ShardId::META);
@@ -167,8 +179,19 @@ pub(in crate::admin) async fn busiest_groups(
     };
     let mut reads = Vec::new();
     for (group, rate) in &busiest {
-        reads.push(lookup.named_group(group, json!({ "messages_per_minute": rounded(*rate) })));
+        reads.push(busy_group(&lookup, group, *rate));
     }
-    let groups: Vec<Value> = join_all(reads).await.into_iter().flatten().collect();
-    Ok(lookup.answer(json!({ "shard": shard.id.0, "groups": groups })))
+    let groups = join_all(reads).await.into_iter().flatten().collect();
+    Ok(Json(BusiestGroups {
+        shard: shard.id.0,
+        groups,
+        unreached: lookup.unreached(),
+    }))
+}
+
+async fn busy_group(lookup: &Lookup<'_>, id: &str, rate: f64) -> Option<BusyGroup> {
+    Some(BusyGroup {
+        group: lookup.named_group(id).await?,
+        messages_per_minute: rounded(rate),
+    })
 }

@@ -5,8 +5,11 @@ use std::sync::Arc;
 
 use axum::Json;
 use axum::extract::State;
+use folkmoot_ops::api::common::NodeName;
+use folkmoot_ops::api::overviews::{CaKeyCopied, ClusterNow, DayFigures, Figure};
+use folkmoot_ops::api::status::Problem;
 use folkmoot_wire::proto::{SetSetting, Setting, meta_command::Op};
-use serde_json::{Value, json};
+use serde_json::Number;
 
 use super::lookup::Lookup;
 use crate::admin::nodes::run;
@@ -20,7 +23,7 @@ use crate::words::rounded;
 /// The setting with which an operator has said that the key of the CA has a copy.
 const CA_KEY_COPIED: &str = "ca_key_copied";
 
-pub(in crate::admin) async fn show(State(admin): State<Arc<Admin>>) -> Json<Value> {
+pub(in crate::admin) async fn show(State(admin): State<Arc<Admin>>) -> Json<ClusterNow> {
     let lookup = Lookup::new(&admin);
     let wanted = Wanted {
         day: true,
@@ -31,27 +34,34 @@ pub(in crate::admin) async fn show(State(admin): State<Arc<Admin>>) -> Json<Valu
     let findings = findings::of_cluster(&survey).into_iter();
     let (lacks, problems): (Vec<_>, Vec<_>) =
         findings.partition(|finding| finding.severity == Severity::Advice);
-    lookup.answer(json!({
-        "node": { "node": me.0, "name": survey.name(me), "region": admin.running.identity.region },
-        "problems": problems,
-        "lacks": lacks,
-        "figures": figures(&survey, lookup.cluster.wall_ms()),
-    }))
+    Json(ClusterNow {
+        node: NodeName {
+            node: me.0,
+            name: survey.name(me),
+            region: admin.running.identity.region.clone(),
+        },
+        problems: problems.iter().map(Problem::from).collect(),
+        lacks: lacks.iter().map(Problem::from).collect(),
+        figures: figures(&survey, lookup.cluster.wall_ms()),
+        unreached: lookup.unreached(),
+    })
 }
 
 /// Only the pages of older nodes read the setting.
 pub(in crate::admin) async fn ca_key_copied(
     State(admin): State<Arc<Admin>>,
-) -> Result<Json<Value>, Refusal> {
+) -> Result<Json<CaKeyCopied>, Refusal> {
     let setting = Some(Setting {
         key: CA_KEY_COPIED.to_owned(),
         value: "yes".to_owned(),
     });
     run(&admin, Op::SetSetting(SetSetting { setting })).await?;
-    Ok(Json(json!({ "ca_key_copied": true })))
+    Ok(Json(CaKeyCopied {
+        ca_key_copied: true,
+    }))
 }
 
-fn figures(survey: &Survey, now_ms: u64) -> Value {
+fn figures(survey: &Survey, now_ms: u64) -> DayFigures {
     let mut steps: BTreeMap<u64, Vec<&Step>> = BTreeMap::new();
     for step in survey.reports.values().flat_map(|report| &report.day) {
         steps.entry(step.number).or_default().push(step);
@@ -77,11 +87,20 @@ fn figures(survey: &Survey, now_ms: u64) -> Value {
     let rates = shards.filter_map(|shard| survey.entries_per_minute(shard.id));
     // The current step may have just begun.
     let delivery_now = delivery.iter().rev().take(2).find_map(|ms| *ms);
-    json!({
-        "step_ms": STEP_MS,
-        "end_ms": now_ms,
-        "online": { "now": online_now, "day": online },
-        "messages_per_minute": { "now": rounded(rates.sum()), "day": entries },
-        "delivery_ms": { "now": delivery_now, "day": delivery },
-    })
+    DayFigures {
+        step_ms: STEP_MS,
+        end_ms: now_ms,
+        online: Figure {
+            now: Some(online_now.into()),
+            day: online,
+        },
+        messages_per_minute: Figure {
+            now: Number::from_f64(rounded(rates.sum())),
+            day: entries,
+        },
+        delivery_ms: Figure {
+            now: delivery_now.and_then(Number::from_f64),
+            day: delivery,
+        },
+    }
 }

@@ -6,51 +6,24 @@ mod tests;
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use folkmoot_ops::api::plans::{DiskGain, PlannedMove, SurvivalChange};
 use folkmoot_replication::placement::plan::{Survives, survives};
 use folkmoot_replication::placement::{Placement, Shard};
 use folkmoot_wire::{NodeId, ShardId};
-use serde::Serialize;
 
 use crate::survey::Survey;
 use crate::words::{counted, listed, size};
 
 /// What a command would do.
-#[derive(Debug, Default, Serialize)]
+#[derive(Debug, Default)]
 pub(super) struct Plan {
     /// Why the cluster would refuse the command.
     pub refusals: Vec<String>,
     pub summary: Vec<String>,
     pub warnings: Vec<String>,
-    pub moves: Vec<Move>,
-    pub disks: Vec<Gain>,
-    pub survival: Vec<Survival>,
-}
-
-/// A shard, or a group of it, leaves some nodes and is copied to others.
-#[derive(Debug, Serialize)]
-pub(super) struct Move {
-    shard: u32,
-    bytes: Option<u64>,
-    from: Vec<String>,
-    to: Vec<String>,
-}
-
-/// What a node has to store in addition.
-#[derive(Debug, Serialize)]
-pub(super) struct Gain {
-    node: u32,
-    name: String,
-    gains_bytes: u64,
-    free_bytes: Option<u64>,
-    /// `None`: a size is unknown.
-    has_room: Option<bool>,
-}
-
-#[derive(Debug, Serialize)]
-pub(super) struct Survival {
-    region: String,
-    before: &'static str,
-    after: &'static str,
+    pub moves: Vec<PlannedMove>,
+    pub disks: Vec<DiskGain>,
+    pub survival: Vec<SurvivalChange>,
 }
 
 impl Plan {
@@ -88,7 +61,7 @@ impl Plan {
     pub(super) fn of_group(survey: &Survey, from: &Shard, to: &Shard, bytes: Option<u64>) -> Self {
         let mut plan = Self::default();
         let names = |shard: &Shard| shard.voters.iter().map(|node| survey.name(*node)).collect();
-        plan.moves.push(Move {
+        plan.moves.push(PlannedMove {
             shard: from.id.0,
             bytes,
             from: names(from),
@@ -128,7 +101,7 @@ impl Plan {
             *gain = gain.zip(bytes).map(|(gain, bytes)| gain + bytes);
         }
         let name = |node: &NodeId| survey.name(*node);
-        self.moves.push(Move {
+        self.moves.push(PlannedMove {
             shard: after.id.0,
             bytes,
             from: old.difference(&new).map(name).collect(),
@@ -153,7 +126,7 @@ impl Plan {
                 )),
                 _ => {}
             }
-            self.disks.push(Gain {
+            self.disks.push(DiskGain {
                 node: node.0,
                 name,
                 gains_bytes,
@@ -202,7 +175,7 @@ impl Plan {
             let (Some(before), Some(after)) = (survived(&survey.placement), survived(after)) else {
                 continue;
             };
-            let moves = |change: &Move| {
+            let moves = |change: &PlannedMove| {
                 let shard = survey.placement.shard(ShardId(change.shard));
                 change.shard != 0 && shard.as_ref().is_some_and(is_here)
             };
@@ -214,10 +187,10 @@ impl Plan {
                 true => self.warnings.push(sentence),
                 false => self.summary.push(sentence),
             }
-            self.survival.push(Survival {
+            self.survival.push(SurvivalChange {
                 region: region.name.clone(),
-                before: before.name(),
-                after: after.name(),
+                before: before.into(),
+                after: after.into(),
             });
         }
     }

@@ -1,22 +1,34 @@
 //! Shows what a drain, a removal, a survival goal, a move or a split would do. With the parameter
 //! `previewed`, their routes do it only if it is still the same.
 
+use std::borrow::Cow;
 use std::sync::Arc;
 
 use axum::Json;
 use axum::extract::{Path, Query, State};
 use folkmoot_cluster::leader::split::split_command;
 use folkmoot_node_core::survival;
+use folkmoot_ops::api::groups::{BegunMove, Rehome};
+use folkmoot_ops::api::nodes::{
+    DrainRequest, GoalAnswer, GoalRequest, NodeDrain, RemoveQuery, RemovedNode, ShardSplit,
+    SplitRequest,
+};
+use folkmoot_ops::api::plans::{
+    PlanConfirmation, PlannedChange, Preview, Previewed, PreviewedRemoval,
+};
 use folkmoot_replication::placement::Placement;
 use folkmoot_replication::placement::plan::{Survives, survives_with_goal};
 use folkmoot_wire::proto::{DrainNode, RemoveNode, SetGoal, SurvivalGoal, meta_command::Op};
 use folkmoot_wire::{Code, Fault, NodeId, ShardId, Slot};
 use reqwest::Url;
-use serde::{Deserialize, Serialize};
+use serde::Deserialize;
 use serde_json::{Value, json};
+use utoipa::openapi::{RefOr, Schema};
+use utoipa::{PartialSchema, ToSchema};
 
-use super::lookup::{Lookup, joined};
+use super::lookup::Lookup;
 use super::plans::Plan;
+use crate::admin::contract::Schemas;
 use crate::admin::state::{Admin, Refusal};
 use crate::admin::{groups, homes, node_files, nodes, regions, shards};
 use crate::report::answers::{self, GroupReport, Wanted};
@@ -24,108 +36,108 @@ use crate::report::blocking;
 use crate::survey::Survey;
 use crate::words::counted;
 
-/// A command that has a preview.
-#[derive(Debug, Serialize, Deserialize)]
-#[serde(tag = "action", rename_all = "lowercase")]
-enum Command {
-    Drain {
-        node: String,
-        /// Also checks that a removal after the drain would give up no files.
-        #[serde(default, skip_serializing)]
-        keep_files: bool,
-    },
-    Remove {
-        node: String,
-    },
-    Goal {
-        region: String,
-        survival_goal: String,
-        #[serde(default)]
-        voters: u32,
-    },
-    Move {
-        group: String,
-        region: String,
-    },
-    Split {
-        shard: u32,
-        #[serde(default)]
-        at: Option<u16>,
-    },
+/// A [`PlannedChange`] that the handler reads itself, so that its refusal of a mistake is `invalid`.
+#[derive(Deserialize)]
+pub(in crate::admin) struct UnreadChange(Value);
+
+impl PartialSchema for UnreadChange {
+    fn schema() -> RefOr<Schema> {
+        PlannedChange::schema()
+    }
 }
 
-impl Command {
-    /// The parts of the path below `/v1`, and the body of the request that runs the command.
-    fn request(&self) -> ([String; 3], Value) {
-        let path = |kind: &str, name: &str, verb: &str| [kind, name, verb].map(str::to_owned);
-        match self {
-            Self::Drain { node, .. } => (path("nodes", node, "drain"), json!({})),
-            Self::Remove { node } => (path("nodes", node, "remove"), json!({})),
-            Self::Goal {
-                region,
-                survival_goal,
-                voters,
-            } => (
-                path("regions", region, "goal"),
-                json!({ "survival_goal": survival_goal, "voters": voters }),
-            ),
-            Self::Move { group, region } => {
-                (path("groups", group, "home"), json!({ "region": region }))
-            }
-            Self::Split { shard, at } => (
-                path("shards", &shard.to_string(), "split"),
-                json!({ "at": at }),
-            ),
+impl ToSchema for UnreadChange {
+    fn name() -> Cow<'static, str> {
+        PlannedChange::name()
+    }
+
+    fn schemas(schemas: &mut Schemas) {
+        PlannedChange::schemas(schemas);
+    }
+}
+
+/// The parts of the path below `/v1`, and the body of the request that runs the command.
+fn request(command: &PlannedChange) -> ([String; 3], Value) {
+    let path = |kind: &str, name: &str, verb: &str| [kind, name, verb].map(str::to_owned);
+    match command {
+        PlannedChange::Drain { node, .. } => (path("nodes", node, "drain"), json!({})),
+        PlannedChange::Remove { node } => (path("nodes", node, "remove"), json!({})),
+        PlannedChange::Goal {
+            region,
+            survival_goal,
+            voters,
+        } => (
+            path("regions", region, "goal"),
+            json!({ "survival_goal": survival_goal, "voters": voters }),
+        ),
+        PlannedChange::Move { group, region } => {
+            (path("groups", group, "home"), json!({ "region": region }))
         }
+        PlannedChange::Split { shard, at } => (
+            path("shards", &shard.to_string(), "split"),
+            json!({ "at": at }),
+        ),
     }
+}
 
-    fn digest(&self, plan: &Plan) -> String {
-        plan.digest(&json!([self, self.loss(plan)]).to_string())
+fn digest(command: &PlannedChange, plan: &Plan) -> String {
+    let mut fields = json!(command);
+    // This one only adds a refusal, and the request that confirms a drain lacks it.
+    if let Some(fields) = fields.as_object_mut() {
+        fields.remove("keep_files");
     }
+    plan.digest(&json!([fields, loss(command, plan)]).to_string())
+}
 
-    /// The loss that the command causes. An operator accepts it by confirming the preview.
-    fn loss<'a>(&self, plan: &'a Plan) -> Option<&'a String> {
-        let is_removal = matches!(self, Self::Remove { .. });
-        let mut warnings = plan.warnings.iter();
-        warnings.find(|warning| is_removal && warning.starts_with(node_files::GIVES_UP))
-    }
+/// The loss that the command causes. An operator accepts it by confirming the preview.
+fn loss<'a>(command: &PlannedChange, plan: &'a Plan) -> Option<&'a String> {
+    let is_removal = matches!(command, PlannedChange::Remove { .. });
+    let mut warnings = plan.warnings.iter();
+    warnings.find(|warning| is_removal && warning.starts_with(node_files::GIVES_UP))
+}
 
-    /// The request that runs the command if the plan is still this one.
-    fn confirmation(&self, plan: &Plan) -> Option<Value> {
-        let (parts, body) = self.request();
-        // Only the path counts. A URL escapes the names in it.
-        let mut url = Url::parse("http://node/v1").ok()?;
-        url.path_segments_mut().ok()?.extend(parts);
-        let accepts = self.loss(plan).map_or("", |_| "&accept_loss=true");
-        let path = format!("{}?previewed={}{accepts}", url.path(), self.digest(plan));
-        let is_allowed = plan.refusals.is_empty();
-        is_allowed.then(|| json!({ "path": path, "body": body }))
-    }
+/// The request that runs the command if the plan is still this one.
+fn confirmation(command: &PlannedChange, plan: &Plan) -> Option<PlanConfirmation> {
+    let (parts, body) = request(command);
+    // Only the path counts. A URL escapes the names in it.
+    let mut url = Url::parse("http://node/v1").ok()?;
+    url.path_segments_mut().ok()?.extend(parts);
+    let accepts = loss(command, plan).map_or("", |_| "&accept_loss=true");
+    let digest = digest(command, plan);
+    let path = format!("{}?previewed={digest}{accepts}", url.path());
+    let is_allowed = plan.refusals.is_empty();
+    is_allowed.then_some(PlanConfirmation { path, body })
 }
 
 pub(in crate::admin) async fn show(
     State(admin): State<Arc<Admin>>,
-    Json(request): Json<Value>,
-) -> Result<Json<Value>, Refusal> {
-    let command: Command = serde_json::from_value(request)
+    Json(UnreadChange(fields)): Json<UnreadChange>,
+) -> Result<Json<Preview>, Refusal> {
+    let command: PlannedChange = serde_json::from_value(fields)
         .map_err(|error| Fault::new(Code::Invalid, error.to_string()))?;
     let lookup = Lookup::new(&admin);
     let plan = plan(&admin, &lookup, &command).await?;
-    let verdict = json!({
-        "allowed": plan.refusals.is_empty(),
-        "confirm": command.confirmation(&plan),
-    });
-    Ok(lookup.answer(joined(verdict, json!(plan))))
+    Ok(Json(Preview {
+        allowed: plan.refusals.is_empty(),
+        confirm: confirmation(&command, &plan),
+        refusals: plan.refusals,
+        summary: plan.summary,
+        warnings: plan.warnings,
+        moves: plan.moves,
+        disks: plan.disks,
+        survival: plan.survival,
+        unreached: lookup.unreached(),
+    }))
 }
 
-async fn plan(admin: &Admin, lookup: &Lookup<'_>, command: &Command) -> Result<Plan, Fault> {
+async fn plan(admin: &Admin, lookup: &Lookup<'_>, command: &PlannedChange) -> Result<Plan, Fault> {
     let wanted = Wanted {
         shard_bytes: true,
         ..Wanted::default()
     };
     let survey = lookup.survey(wanted).await;
     let mut plan = match command {
-        Command::Drain { node, keep_files } => {
+        PlannedChange::Drain { node, keep_files } => {
             let node = nodes::find_node(admin, node)?;
             let mut plan = plan_drain(admin, &survey, node).await?;
             if *keep_files && let Err(fault) = node_files::check_none(&admin.running, node).await {
@@ -133,10 +145,10 @@ async fn plan(admin: &Admin, lookup: &Lookup<'_>, command: &Command) -> Result<P
             }
             plan
         }
-        Command::Remove { node } => {
+        PlannedChange::Remove { node } => {
             plan_removal(admin, &survey, nodes::find_node(admin, node)?).await?
         }
-        Command::Goal {
+        PlannedChange::Goal {
             region,
             survival_goal,
             voters,
@@ -152,8 +164,12 @@ async fn plan(admin: &Admin, lookup: &Lookup<'_>, command: &Command) -> Result<P
             };
             plan_goal(admin, &survey, set).await?
         }
-        Command::Move { group, region } => return plan_move(lookup, &survey, group, region).await,
-        Command::Split { shard, at } => plan_split(admin, &survey, ShardId(*shard), *at).await?,
+        PlannedChange::Move { group, region } => {
+            return plan_move(lookup, &survey, group, region).await;
+        }
+        PlannedChange::Split { shard, at } => {
+            plan_split(admin, &survey, ShardId(*shard), *at).await?
+        }
     };
     if survey.outage().stopped_shards().contains(&ShardId::META) {
         let why = "too few voters of the meta shard answer, so the cluster cannot change now";
@@ -282,92 +298,84 @@ async fn plan_move(
     Ok(Plan::of_group(survey, &from, &to, bytes))
 }
 
-#[derive(Deserialize)]
-pub(in crate::admin) struct Previewed {
-    /// The digest of the plan that the operator has seen.
-    previewed: Option<String>,
-}
-
-impl Previewed {
-    async fn check(self, admin: &Admin, command: Command) -> Result<(), Fault> {
-        let Some(seen) = self.previewed else {
-            return Ok(());
-        };
-        let plan = plan(admin, &Lookup::new(admin), &command).await?;
-        if command.digest(&plan) == seen {
-            return Ok(());
-        }
-        let detail = "the cluster has changed since the preview, so nothing was done: look at the new preview";
-        Err(Fault::new(Code::Conflict, detail))
+/// Refuses the command if its plan differs from the one whose digest the operator has `seen`.
+async fn check(admin: &Admin, seen: Option<String>, command: PlannedChange) -> Result<(), Fault> {
+    let Some(seen) = seen else {
+        return Ok(());
+    };
+    let plan = plan(admin, &Lookup::new(admin), &command).await?;
+    if digest(&command, &plan) == seen {
+        return Ok(());
     }
+    let detail =
+        "the cluster has changed since the preview, so nothing was done: look at the new preview";
+    Err(Fault::new(Code::Conflict, detail))
 }
 
 pub(in crate::admin) async fn drain(
     admin: State<Arc<Admin>>,
     name: Path<String>,
-    Query(previewed): Query<Previewed>,
-    request: Json<nodes::DrainRequest>,
-) -> Result<Json<Value>, Refusal> {
-    let command = Command::Drain {
+    Query(Previewed { previewed }): Query<Previewed>,
+    request: Json<DrainRequest>,
+) -> Result<Json<NodeDrain>, Refusal> {
+    let command = PlannedChange::Drain {
         node: name.0.clone(),
         keep_files: false,
     };
-    previewed.check(&admin, command).await?;
+    check(&admin, previewed, command).await?;
     nodes::drain(admin, name, request).await
 }
 
 pub(in crate::admin) async fn remove(
     admin: State<Arc<Admin>>,
     name: Path<String>,
-    Query(previewed): Query<Previewed>,
-    Query(query): Query<nodes::RemoveQuery>,
-) -> Result<Json<Value>, Refusal> {
+    Query(query): Query<PreviewedRemoval>,
+) -> Result<Json<RemovedNode>, Refusal> {
     let node = name.0.clone();
-    previewed.check(&admin, Command::Remove { node }).await?;
-    nodes::remove(admin, name, query).await
+    check(&admin, query.previewed, PlannedChange::Remove { node }).await?;
+    let accept_loss = query.accept_loss;
+    nodes::remove(admin, name, RemoveQuery { accept_loss }).await
 }
 
 pub(in crate::admin) async fn set_goal(
     admin: State<Arc<Admin>>,
     name: Path<String>,
-    Query(previewed): Query<Previewed>,
-    request: Json<regions::GoalRequest>,
-) -> Result<Json<Value>, Refusal> {
-    let command = Command::Goal {
+    Query(Previewed { previewed }): Query<Previewed>,
+    request: Json<GoalRequest>,
+) -> Result<Json<GoalAnswer>, Refusal> {
+    let command = PlannedChange::Goal {
         region: name.0.clone(),
         survival_goal: request.survival_goal.clone(),
         voters: request.voters,
     };
-    previewed.check(&admin, command).await?;
+    check(&admin, previewed, command).await?;
     regions::set_goal(admin, name, request).await
 }
 
 pub(in crate::admin) async fn rehome(
     admin: State<Arc<Admin>>,
     group: Path<String>,
-    Query(previewed): Query<Previewed>,
-    request: Json<homes::Rehome>,
-) -> Result<Json<Value>, Refusal> {
-    let command = Command::Move {
+    Query(Previewed { previewed }): Query<Previewed>,
+    request: Json<Rehome>,
+) -> Result<Json<BegunMove>, Refusal> {
+    let command = PlannedChange::Move {
         group: group.0.clone(),
         region: request.region.clone(),
     };
-    previewed.check(&admin, command).await?;
+    check(&admin, previewed, command).await?;
     homes::rehome(admin, group, request).await
 }
 
 pub(in crate::admin) async fn split(
     admin: State<Arc<Admin>>,
     number: Path<String>,
-    Query(previewed): Query<Previewed>,
-    request: Json<shards::Split>,
-) -> Result<Json<Value>, Refusal> {
+    Query(Previewed { previewed }): Query<Previewed>,
+    request: Json<SplitRequest>,
+) -> Result<Json<ShardSplit>, Refusal> {
     // The route itself refuses what is no number.
     if let Ok(shard) = number.0.parse() {
         let at = request.at;
-        previewed
-            .check(&admin, Command::Split { shard, at })
-            .await?;
+        check(&admin, previewed, PlannedChange::Split { shard, at }).await?;
     }
     shards::split_shard(admin, number, request).await
 }

@@ -6,9 +6,9 @@ use std::sync::Arc;
 
 use axum::Json;
 use axum::extract::State;
+use folkmoot_ops::api::overviews::{ClusterStorage, NodeStorage, SizedGroup};
 use folkmoot_wire::NodeId;
 use futures_util::future::join_all;
-use serde_json::{Value, json};
 
 use super::lookup::Lookup;
 use crate::admin::state::Admin;
@@ -20,7 +20,7 @@ use crate::survey::Survey;
 /// A disk that lasts longer than ten years has no day on which it is full.
 const HORIZON_MS: u64 = 3_650 * 86_400_000;
 
-pub(in crate::admin) async fn show(State(admin): State<Arc<Admin>>) -> Json<Value> {
+pub(in crate::admin) async fn show(State(admin): State<Arc<Admin>>) -> Json<ClusterStorage> {
     let lookup = Lookup::new(&admin);
     let wanted = Wanted {
         day: true,
@@ -32,7 +32,7 @@ pub(in crate::admin) async fn show(State(admin): State<Arc<Admin>>) -> Json<Valu
     let mut nodes = Vec::new();
     let mut largest: Vec<&LargeGroup> = Vec::new();
     for (node, report) in &survey.reports {
-        nodes.extend(disk_json(&survey, *node, report, now_ms));
+        nodes.extend(node_storage(&survey, *node, report, now_ms));
         largest.extend(&report.largest_groups);
     }
     largest.sort_by_key(|group| Reverse(group.bytes));
@@ -41,20 +41,33 @@ pub(in crate::admin) async fn show(State(admin): State<Arc<Admin>>) -> Json<Valu
     let mut reads = Vec::new();
     for group in largest {
         if reads.len() < TOP_GROUPS && seen.insert(&group.group) {
-            let fields = json!({ "bytes": group.bytes, "entries": group.entries });
-            reads.push(lookup.named_group(&group.group, fields));
+            reads.push(sized_group(&lookup, group));
         }
     }
-    let groups: Vec<Value> = join_all(reads).await.into_iter().flatten().collect();
-    lookup.answer(json!({
-        "nodes": nodes,
-        "step_ms": STEP_MS,
-        "end_ms": now_ms,
-        "largest_groups": groups,
-    }))
+    let largest_groups = join_all(reads).await.into_iter().flatten().collect();
+    Json(ClusterStorage {
+        nodes,
+        step_ms: STEP_MS,
+        end_ms: now_ms,
+        largest_groups,
+        unreached: lookup.unreached(),
+    })
 }
 
-fn disk_json(survey: &Survey, node: NodeId, report: &NodeReport, now_ms: u64) -> Option<Value> {
+async fn sized_group(lookup: &Lookup<'_>, large: &LargeGroup) -> Option<SizedGroup> {
+    Some(SizedGroup {
+        group: lookup.named_group(&large.group).await?,
+        bytes: large.bytes,
+        entries: large.entries,
+    })
+}
+
+fn node_storage(
+    survey: &Survey,
+    node: NodeId,
+    report: &NodeReport,
+    now_ms: u64,
+) -> Option<NodeStorage> {
     let disk = report.disk?;
     let last = now_ms / STEP_MS;
     let free_in = |number| {
@@ -63,16 +76,16 @@ fn disk_json(survey: &Survey, node: NodeId, report: &NodeReport, now_ms: u64) ->
     };
     let free_day = ((last + 1).saturating_sub(STEPS)..=last).map(free_in);
     let full_in_ms = disk.full_in_ms().filter(|ms| *ms < HORIZON_MS);
-    Some(json!({
-        "node": node.0,
-        "name": survey.name(node),
-        "region": survey.placement.region_of_node(node),
-        "disk_bytes": disk.size,
-        "free_bytes": disk.free,
-        "reserve_bytes": disk.reserve,
-        "store_bytes": disk.store,
-        "growth_bytes_per_day": disk.growth_per_day,
-        "full_ms": full_in_ms.map(|ms| now_ms + ms),
-        "free_day": free_day.collect::<Vec<_>>(),
-    }))
+    Some(NodeStorage {
+        node: node.0,
+        name: survey.name(node),
+        region: survey.placement.region_of_node(node).map(str::to_owned),
+        disk_bytes: disk.size,
+        free_bytes: disk.free,
+        reserve_bytes: disk.reserve,
+        store_bytes: disk.store,
+        growth_bytes_per_day: disk.growth_per_day,
+        full_ms: full_in_ms.map(|ms| now_ms + ms),
+        free_day: free_day.collect(),
+    })
 }

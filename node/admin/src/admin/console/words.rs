@@ -8,16 +8,20 @@ use axum::extract::{Extension, Path, State};
 use base64::prelude::{BASE64_STANDARD, Engine};
 use folkmoot_moderation::settings::{Action, Check, OnFailure, Settings, WordList};
 use folkmoot_moderation::{Words, spreadsheet};
+use folkmoot_ops::api::words::{
+    self as api, ChangedCheck, CheckChange, CheckSettings, CountedWordList, ModerationRules,
+    NewPeopleChange, NewPeopleRule, OnCheckFailure, RuleRemoved, SampleText, WordAction, WordFile,
+    WordListChange, WordMatch, WordTest, WordVerdict, WordsOfFile,
+};
 use folkmoot_outgoing::SigningKey;
 use folkmoot_ports::ClusterPort;
 use folkmoot_wire::limits::words as limits;
 use folkmoot_wire::proto::{ReplaceSetting, meta_command::Op};
 use folkmoot_wire::{Code, Fault, GroupId, version};
-use serde::Deserialize;
-use serde_json::{Value, json};
+use serde_json::json;
 use tokio::time::timeout;
 
-use super::lookup::{Lookup, joined};
+use super::lookup::Lookup;
 use crate::access::{self, Caller, Right};
 use crate::admin::hooks;
 use crate::admin::state::{Admin, Refusal};
@@ -29,7 +33,7 @@ pub(in crate::admin) const BODY_MAX: usize = limits::FILE_BYTES * 3 / 2;
 /// one to arrive here.
 const RETRIES: (u32, Duration) = (10, Duration::from_secs(1));
 
-type Answer = Result<Json<Value>, Refusal>;
+type Answer<T> = Result<Json<T>, Refusal>;
 
 pub(super) fn settings_of(admin: &Admin) -> Result<Settings, Fault> {
     Settings::of(admin.running.node.cluster.view.placement().state())
@@ -68,18 +72,41 @@ async fn change<T>(
     }
 }
 
-pub(super) fn check_view(caller: &Caller, check: &Check) -> Value {
-    json!({
-        "url": hooks::shown_url(caller, &check.url),
-        "deadline_ms": check.deadline_ms,
-        "on_failure": check.on_failure,
-    })
+pub(super) fn check_view(caller: &Caller, check: &Check) -> CheckSettings {
+    CheckSettings {
+        url: hooks::shown_url(caller, &check.url),
+        deadline_ms: check.deadline_ms,
+        on_failure: match check.on_failure {
+            OnFailure::Deliver => OnCheckFailure::Deliver,
+            OnFailure::Refuse => OnCheckFailure::Refuse,
+        },
+    }
+}
+
+fn list_view(list: WordList) -> api::WordList {
+    api::WordList {
+        name: list.name,
+        action: action_view(list.action),
+        words: list.words,
+        parts: list.parts,
+        exceptions: list.exceptions,
+        groups: list.groups,
+        message: list.message,
+    }
+}
+
+fn action_view(action: Action) -> WordAction {
+    match action {
+        Action::Count => WordAction::Count,
+        Action::Report => WordAction::Report,
+        Action::Refuse => WordAction::Refuse,
+    }
 }
 
 pub(in crate::admin) async fn show(
     State(admin): State<Arc<Admin>>,
     Extension(caller): Extension<Caller>,
-) -> Answer {
+) -> Answer<ModerationRules> {
     let (lookup, settings) = (Lookup::new(&admin), settings_of(&admin)?);
     let survey = lookup.survey(Wanted::default()).await;
     let lists = settings.lists.iter().map(|list| {
@@ -87,40 +114,27 @@ pub(in crate::admin) async fn show(
             .reports
             .values()
             .filter_map(|report| report.word_matches.get(&list.name));
-        joined(json!(list), json!({ "matches": matches.sum::<u64>() }))
+        CountedWordList {
+            list: list_view(list.clone()),
+            matches: matches.sum(),
+        }
     });
-    Ok(lookup.answer(json!({
-        "lists": lists.collect::<Vec<_>>(),
-        "check": settings.check.as_ref().map(|check| check_view(&caller, check)),
-        "new_user_hours": settings.new_user_hours,
-        "bytes": json!(settings).to_string().len(),
-        "bytes_max": limits::SETTING_BYTES,
-    })))
-}
-
-/// Missing fields stay as they are.
-#[derive(Clone, Deserialize)]
-#[serde(deny_unknown_fields)]
-pub(in crate::admin) struct ListChange {
-    name: String,
-    action: Option<Action>,
-    words: Option<Vec<String>>,
-    parts: Option<Vec<String>>,
-    exceptions: Option<Vec<String>>,
-    groups: Option<Vec<String>>,
-    message: Option<String>,
-    /// Keeps the words, parts and exceptions that the list has.
-    #[serde(default)]
-    add: bool,
-    /// The list as the caller has read it; empty: there was none.
-    before: Option<WordList>,
+    let check = settings.check.as_ref();
+    Ok(Json(ModerationRules {
+        lists: lists.collect(),
+        check: check.map(|check| check_view(&caller, check)),
+        new_user_hours: settings.new_user_hours,
+        bytes: json!(settings).to_string().len(),
+        bytes_max: limits::SETTING_BYTES,
+        unreached: lookup.unreached(),
+    }))
 }
 
 pub(in crate::admin) async fn set_list(
     State(admin): State<Arc<Admin>>,
     Extension(caller): Extension<Caller>,
-    Json(wanted): Json<ListChange>,
-) -> Answer {
+    Json(wanted): Json<WordListChange>,
+) -> Answer<api::WordList> {
     let edit = |settings: &mut Settings| {
         let wanted = wanted.clone();
         let stored = take_list(settings, &wanted.name);
@@ -132,7 +146,12 @@ pub(in crate::admin) async fn set_list(
         };
         let mut list = WordList {
             name: wanted.name,
-            action: wanted.action.unwrap_or(held.action),
+            action: match wanted.action {
+                Some(WordAction::Count) => Action::Count,
+                Some(WordAction::Report) => Action::Report,
+                Some(WordAction::Refuse) => Action::Refuse,
+                None => held.action,
+            },
             words: entries(held.words, wanted.words),
             parts: entries(held.parts, wanted.parts),
             exceptions: entries(held.exceptions, wanted.exceptions),
@@ -141,16 +160,16 @@ pub(in crate::admin) async fn set_list(
         };
         list.tidy();
         check_may_change(&caller, &list)?;
+        let (stored, shown) = (stored.map(list_view), list_view(list.clone()));
         // A repetition finds its own result.
-        let has_changed = |before: WordList| match &stored {
-            Some(stored) => *stored != before && *stored != list,
+        let has_changed = |before: api::WordList| match &stored {
+            Some(stored) => *stored != before && *stored != shown,
             None => !before.name.is_empty(),
         };
         if wanted.before.is_some_and(has_changed) {
             let detail = "somebody has changed this list meanwhile: read it again";
             return Err(Fault::new(Code::Conflict, detail));
         }
-        let shown = json!(list);
         let place = settings
             .lists
             .partition_point(|other| other.name < list.name);
@@ -188,7 +207,7 @@ pub(in crate::admin) async fn remove_list(
     State(admin): State<Arc<Admin>>,
     Extension(caller): Extension<Caller>,
     Path(name): Path<String>,
-) -> Answer {
+) -> Answer<RuleRemoved> {
     let missing = || {
         Fault::new(
             Code::NotFound,
@@ -199,38 +218,24 @@ pub(in crate::admin) async fn remove_list(
         check_may_change(&caller, &take_list(settings, &name).ok_or_else(missing)?)
     })
     .await?;
-    Ok(Json(json!({})))
+    Ok(Json(RuleRemoved {}))
 }
 
-#[derive(Deserialize)]
-#[serde(deny_unknown_fields)]
-pub(in crate::admin) struct SavedFile {
-    file: String,
-    #[serde(default)]
-    column: String,
-    #[serde(default)]
-    encoding: String,
-}
-
-pub(in crate::admin) async fn read_file(Json(saved): Json<SavedFile>) -> Answer {
+pub(in crate::admin) async fn read_file(Json(saved): Json<WordFile>) -> Answer<WordsOfFile> {
     let file = BASE64_STANDARD.decode(&saved.file);
     let file = file.map_err(|_| Fault::new(Code::Invalid, "file: must be base64"))?;
     let read = spreadsheet::read(&file, &saved.column, &saved.encoding)?;
-    Ok(Json(json!(read)))
-}
-
-#[derive(Deserialize)]
-#[serde(deny_unknown_fields)]
-pub(in crate::admin) struct Sample {
-    text: String,
-    group: Option<String>,
+    Ok(Json(WordsOfFile {
+        words: read.words,
+        skipped: read.skipped,
+    }))
 }
 
 /// Without a group, all lists count.
 pub(in crate::admin) async fn test_text(
     State(admin): State<Arc<Admin>>,
-    Json(sample): Json<Sample>,
-) -> Answer {
+    Json(sample): Json<SampleText>,
+) -> Answer<WordTest> {
     let group = sample.group.map(|id| id.parse::<GroupId>()).transpose();
     let group = group.map_err(|_| Fault::new(Code::Invalid, "group: must be the id of a group"))?;
     let mut lists = settings_of(&admin)?.lists;
@@ -241,49 +246,39 @@ pub(in crate::admin) async fn test_text(
     }
     let words = Words::new(lists)?;
     let found = words.find(group, &sample.text);
-    let strictest = found.iter().map(|one| one.list.action).max();
-    let matches = found
-        .iter()
-        .map(|one| json!({ "list": one.list.name, "action": one.list.action, "word": one.word }));
-    Ok(Json(json!({
-        "action": strictest.map_or(json!("allow"), |action| json!(action)),
-        "matches": matches.collect::<Vec<_>>(),
-    })))
-}
-
-#[derive(Deserialize)]
-#[serde(deny_unknown_fields)]
-pub(in crate::admin) struct NewPeople {
-    hours: u32,
+    let action = match found.iter().map(|one| one.list.action).max() {
+        None => WordVerdict::Allow,
+        Some(Action::Count) => WordVerdict::Count,
+        Some(Action::Report) => WordVerdict::Report,
+        Some(Action::Refuse) => WordVerdict::Refuse,
+    };
+    let matches = found.iter().map(|one| WordMatch {
+        list: one.list.name.clone(),
+        action: action_view(one.list.action),
+        word: one.word.to_owned(),
+    });
+    let matches = matches.collect();
+    Ok(Json(WordTest { action, matches }))
 }
 
 pub(in crate::admin) async fn set_new_people(
     State(admin): State<Arc<Admin>>,
-    Json(wanted): Json<NewPeople>,
-) -> Answer {
+    Json(wanted): Json<NewPeopleChange>,
+) -> Answer<NewPeopleRule> {
     let edit = |settings: &mut Settings| {
         settings.new_user_hours = wanted.hours;
-        Ok(json!({ "new_user_hours": wanted.hours }))
+        Ok(NewPeopleRule {
+            new_user_hours: wanted.hours,
+        })
     };
     Ok(Json(change(&admin, edit).await?))
-}
-
-/// Missing fields stay as they are.
-#[derive(Deserialize)]
-#[serde(deny_unknown_fields)]
-pub(in crate::admin) struct CheckChange {
-    url: Option<String>,
-    deadline_ms: Option<u64>,
-    on_failure: Option<OnFailure>,
-    #[serde(default)]
-    new_secret: bool,
 }
 
 pub(in crate::admin) async fn set_check(
     State(admin): State<Arc<Admin>>,
     Extension(caller): Extension<Caller>,
     Json(wanted): Json<CheckChange>,
-) -> Answer {
+) -> Answer<ChangedCheck> {
     let (node, mut random) = (&admin.running.node, [0; 32]);
     node.cluster.cluster_port.random(&mut random);
     let secret = SigningKey::secret(&random);
@@ -300,17 +295,22 @@ pub(in crate::admin) async fn set_check(
             (check.url, check.secret) = (url, secret.clone());
         }
         check.deadline_ms = wanted.deadline_ms.unwrap_or(check.deadline_ms);
-        check.on_failure = wanted.on_failure.unwrap_or(check.on_failure);
-        let new_secret = (check.secret == secret).then_some(&secret);
-        Ok(joined(
-            check_view(&caller, check),
-            json!({ "secret": new_secret }),
-        ))
+        check.on_failure = match wanted.on_failure {
+            Some(OnCheckFailure::Deliver) => OnFailure::Deliver,
+            Some(OnCheckFailure::Refuse) => OnFailure::Refuse,
+            None => check.on_failure,
+        };
+        Ok(ChangedCheck {
+            settings: check_view(&caller, check),
+            secret: (check.secret == secret).then(|| secret.clone()),
+        })
     };
     Ok(Json(change(&admin, edit).await?))
 }
 
-pub(in crate::admin) async fn turn_check_off(State(admin): State<Arc<Admin>>) -> Answer {
+pub(in crate::admin) async fn turn_check_off(
+    State(admin): State<Arc<Admin>>,
+) -> Answer<RuleRemoved> {
     change(&admin, |settings| Ok(settings.check.take())).await?;
-    Ok(Json(json!({})))
+    Ok(Json(RuleRemoved {}))
 }
