@@ -4,11 +4,14 @@ use std::time::Duration;
 
 use anyhow::{Context, bail};
 use clap::{Arg, ArgAction, ArgGroup, ArgMatches, Command};
-use folkmoot_ops::AdminClient;
-use serde_json::{Value, json};
+use folkmoot_ops::api::people::{
+    NewErasure, NewSweep, Person, PersonSweep, Sweep, SweepObstacle, SweepState,
+};
+use folkmoot_ops::{AdminClient, Reply};
 use tokio::time::sleep;
 
 use super::output::{json_lines, out};
+use super::users::WithReason;
 use super::views::{self, text};
 use super::{erasure_status, table};
 
@@ -71,10 +74,15 @@ pub(super) fn erase_command() -> Command {
 
 pub(super) async fn sweep(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<()> {
     let path = format!("{}/sweep", views::person_path(args));
-    let body = json!({ "seconds": args.get_one::<u64>("last"), "reason": text(args, "reason") });
+    let body = WithReason {
+        request: NewSweep {
+            seconds: args.get_one::<u64>("last").copied(),
+        },
+        reason: text(args, "reason"),
+    };
     let answer = match args.get_flag("status") {
-        true => api.get(&path).await?,
-        false => api.post(&path, &body).await?,
+        true => api.read::<PersonSweep>(&path, &[]).await?,
+        false => api.submit::<PersonSweep>(&path, &body).await?,
     };
     report(api, args, answer).await
 }
@@ -85,40 +93,53 @@ pub(super) async fn erase(api: &AdminClient, args: &ArgMatches) -> anyhow::Resul
         return erasure_status::run(api, path.trim_start_matches("/v1/people/")).await;
     }
     if !args.get_flag("yes") {
-        let person = api.get(&path).await?;
-        let (name, id) = (table::text(&person["name"]), table::text(&person["id"]));
+        let person = api.read::<Person>(&path, &[]).await?.body;
+        let (name, id) = (table::text(&person.name), table::text(&person.id));
         bail!(
             "this would erase {name} ({id}) with all their messages, and nobody can undo it: repeat it with --yes"
         );
     }
-    let body = json!({ "all_groups": args.get_flag("all-groups"), "reason": text(args, "reason") });
-    let answer = api.post(&format!("{path}/erase"), &body).await?;
+    let body = WithReason {
+        request: NewErasure {
+            all_groups: args.get_flag("all-groups"),
+        },
+        reason: text(args, "reason"),
+    };
+    let answer = api
+        .submit::<PersonSweep>(&format!("{path}/erase"), &body)
+        .await?;
     if !api.json {
-        let id = table::text(&answer["id"]);
+        let id = table::text(&answer.body.id);
         out!("the erasure has begun. For its certificate: folkmoot user erase {id} --status")?;
     }
     report(api, args, answer).await
 }
 
 /// Prints the progress, and with `--wait` each change of it.
-async fn report(api: &AdminClient, args: &ArgMatches, mut answer: Value) -> anyhow::Result<()> {
-    let path = format!("/v1/people/{}/sweep", table::text(&answer["id"]));
+async fn report(
+    api: &AdminClient,
+    args: &ArgMatches,
+    mut answer: Reply<PersonSweep>,
+) -> anyhow::Result<()> {
+    let path = format!("/v1/people/{}/sweep", table::text(&answer.body.id));
     let (mut shown, mut failures) = (String::new(), 0);
     loop {
-        let line = describe(&answer["sweep"]);
+        let sweep = answer.body.sweep.as_ref();
+        let is_done = sweep.is_some_and(|sweep| sweep.state == SweepState::Done);
+        let line = sweep.map_or_else(|| "this person has had no sweep".to_owned(), describe);
         if !api.json && line != shown {
             out!("{line}")?;
             shown = line;
         }
-        if !args.get_flag("wait") || answer["sweep"]["state"] == "done" {
+        if !args.get_flag("wait") || is_done {
             return if api.json {
-                json_lines(&answer)
+                json_lines(&answer.json)
             } else {
                 Ok(())
             };
         }
         sleep(ASK_EVERY).await;
-        match api.get(&path).await {
+        match api.read::<PersonSweep>(&path, &[]).await {
             Err(_) if failures < FAILURES => failures += 1,
             newer => {
                 (answer, failures) = (newer.context("it goes on, but its progress is unknown")?, 0)
@@ -127,18 +148,14 @@ async fn report(api: &AdminClient, args: &ArgMatches, mut answer: Value) -> anyh
     }
 }
 
-fn describe(sweep: &Value) -> String {
-    let state = match (sweep["state"].as_str(), sweep["waits_for"].as_str()) {
-        (None, _) => return "this person has had no sweep".to_owned(),
-        (Some("running"), _) if sweep["groups"] == 0 => return "running".to_owned(),
-        (_, Some("hold")) => return "waiting for the end of a hold".to_owned(),
-        (_, Some("red_packets")) => "waiting for the end of red packets".to_owned(),
-        (_, Some(_)) => format!("waiting ({})", table::text(&sweep["detail"])),
-        (Some(state), None) => state.to_owned(),
+fn describe(sweep: &Sweep) -> String {
+    let state = match (sweep.state, sweep.waits_for) {
+        (SweepState::Running, _) if sweep.groups == 0 => return "running".to_owned(),
+        (_, Some(SweepObstacle::Hold)) => return "waiting for the end of a hold".to_owned(),
+        (_, Some(SweepObstacle::RedPackets)) => "waiting for the end of red packets".to_owned(),
+        (_, Some(SweepObstacle::Region)) => format!("waiting ({})", table::text(&sweep.detail)),
+        (state, None) => table::text(&state),
     };
-    let (done, all) = (&sweep["groups_done"], &sweep["groups"]);
-    format!(
-        "{state}: {done} of {all} groups, {} messages recalled",
-        sweep["recalled"]
-    )
+    let (done, all, recalled) = (sweep.groups_done, sweep.groups, sweep.recalled);
+    format!("{state}: {done} of {all} groups, {recalled} messages recalled")
 }

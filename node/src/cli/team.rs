@@ -2,26 +2,36 @@
 
 use anyhow::bail;
 use clap::{Arg, ArgAction, ArgMatches, Command};
-use folkmoot_ops::{AdminClient, find_group};
+use folkmoot_ops::api::common::GroupName;
+use folkmoot_ops::api::team::{
+    GroupOfTeam, KindChange, KindList, KindOfUsers, NewTeamGroup, TeamChange, TeamDetails,
+    TeamPreview,
+};
+use folkmoot_ops::{AdminClient, Reply, find_group};
 use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
-use serde_json::{Value, json};
 
 use super::output::{json_lines, note, out};
 use super::table::{self, Column};
 use super::views::text;
 
-const GROUPS: &[Column] = &[("group", "id"), ("name", "name"), ("members", "members")];
-const TEAM_GROUPS: &[Column] = &[
-    ("group", "id"),
-    ("name", "name"),
-    ("members", "members"),
-    ("only for the provider's group", "provider_group"),
+const GROUPS: &[Column<GroupName>] = &[
+    ("group", |row| table::text(&row.id)),
+    ("name", |row| table::text(&row.name)),
+    ("members", |row| table::text(&row.members)),
 ];
-const KINDS: &[Column] = &[
-    ("kind", "kind"),
-    ("default", "default"),
-    ("reaches", "reach"),
-    ("may", "may"),
+const TEAM_GROUPS: &[Column<GroupOfTeam>] = &[
+    ("group", |row| table::text(&row.group.id)),
+    ("name", |row| table::text(&row.group.name)),
+    ("members", |row| table::text(&row.group.members)),
+    ("only for the provider's group", |row| {
+        table::text(&row.provider_group)
+    }),
+];
+const KINDS: &[Column<KindOfUsers>] = &[
+    ("kind", |row| table::text(&row.kind)),
+    ("default", |row| table::text(&row.default)),
+    ("reaches", |row| table::text(&row.reach)),
+    ("may", |row| table::text(&row.may)),
 ];
 
 fn list_flag(name: &'static str, help: &'static str) -> Arg {
@@ -29,13 +39,10 @@ fn list_flag(name: &'static str, help: &'static str) -> Arg {
 }
 
 /// The items of a flag with commas. `None`: it is not given.
-fn list<'a>(args: &'a ArgMatches, name: &str) -> Option<Vec<&'a str>> {
+fn list(args: &ArgMatches, name: &str) -> Option<Vec<String>> {
     let items = args.get_one::<String>(name)?.split(',').map(str::trim);
-    Some(items.filter(|item| !["", "none"].contains(item)).collect())
-}
-
-fn rows(list: &Value) -> &[Value] {
-    list.as_array().map_or(&[], Vec::as_slice)
+    let items = items.filter(|item| !["", "none"].contains(item));
+    Some(items.map(str::to_owned).collect())
 }
 
 pub(super) fn command() -> Command {
@@ -89,47 +96,56 @@ pub(super) fn command() -> Command {
 }
 
 pub(super) async fn run(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<()> {
-    let team = match args.subcommand() {
-        Some(("show", _)) => api.get("/v1/team").await?,
+    let reply: Reply<TeamDetails> = match args.subcommand() {
+        Some(("show", _)) => api.read("/v1/team", &[]).await?,
         Some(("set", args)) => {
             let name = args.get_one::<String>("name");
             if !args.get_flag("yes")
                 && name.is_some()
-                && api.get("/v1/team").await?["name"].is_null()
+                && api
+                    .read::<TeamDetails>("/v1/team", &[])
+                    .await?
+                    .body
+                    .name
+                    .is_none()
             {
                 warn_of_open_groups(api).await?;
             }
-            let body = json!({ "name": name, "off": list(args, "off") });
-            api.post("/v1/team", &body).await?
+            let body = TeamChange {
+                name: name.cloned(),
+                off: list(args, "off"),
+            };
+            api.submit("/v1/team", &body).await?
         }
-        Some(("off", _)) => api.post("/v1/team/off", &json!({})).await?,
+        Some(("off", _)) => api.submit("/v1/team/off", &()).await?,
         Some(("add-group", args)) => {
             let group = find_group(api, text(args, "group")).await?.to_string();
-            let body = json!({
-                "group": group,
-                "provider_group": text(args, "provider_group"),
-                "confirmed": args.get_flag("yes"),
-            });
-            api.post("/v1/team/groups", &body).await?
+            let body = NewTeamGroup {
+                group,
+                provider_group: text(args, "provider_group").to_owned(),
+                confirmed: args.get_flag("yes"),
+            };
+            api.submit("/v1/team/groups", &body).await?
         }
         Some(("remove-group", args)) => {
             let group = find_group(api, text(args, "group")).await?;
             let path = format!("/v1/team/groups/{group}/remove");
-            api.post(&path, &json!({})).await?
+            api.submit(&path, &()).await?
         }
         _ => bail!("unknown command"),
     };
     if api.json {
-        return json_lines(&team);
+        return json_lines(&reply.json);
     }
-    if team["name"].is_null() {
+    let team = reply.body;
+    if team.name.is_none() {
         return out!("there is no team");
     }
-    out!("team: {}", table::text(&team["name"]))?;
-    if !rows(&team["off"]).is_empty() {
-        out!("turned off: {}", table::text(&team["off"]))?;
+    out!("team: {}", table::text(&team.name))?;
+    if !team.off.is_empty() {
+        out!("turned off: {}", table::text(&team.off))?;
     }
-    match rows(&team["groups"]) {
+    match team.groups.as_slice() {
         [] => out!("colleagues join no group by themselves"),
         groups => table::print(TEAM_GROUPS, groups),
     }
@@ -137,16 +153,16 @@ pub(super) async fn run(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<
 
 /// Fails if a team would show groups that so far only those could find who knew their id.
 async fn warn_of_open_groups(api: &AdminClient) -> anyhow::Result<()> {
-    let preview = api.get("/v1/team/preview").await?;
-    let open = rows(&preview["open_groups"]);
-    if open.is_empty() && preview["more"] == false {
+    let reply = api.read::<TeamPreview>("/v1/team/preview", &[]).await?;
+    let TeamPreview { open_groups, more } = reply.body;
+    if open_groups.is_empty() && !more {
         return Ok(());
     }
     match api.json {
-        true => json_lines(&preview)?,
-        false => table::print(GROUPS, open)?,
+        true => json_lines(&reply.json)?,
+        false => table::print(GROUPS, &open_groups)?,
     }
-    if preview["more"] == true {
+    if more {
         note!("The cluster may have further open groups.");
     }
     bail!(
@@ -176,20 +192,23 @@ pub(super) async fn run_kind(api: &AdminClient, args: &ArgMatches) -> anyhow::Re
         let name = utf8_percent_encode(text(args, "kind"), NON_ALPHANUMERIC);
         format!("/v1/kinds/{name}")
     };
-    let answer = match args.subcommand() {
-        Some(("ls", _)) => api.get("/v1/kinds").await?,
+    let reply: Reply<KindList> = match args.subcommand() {
+        Some(("ls", _)) => api.read("/v1/kinds", &[]).await?,
         Some(("set", args)) => {
-            let body = json!({ "reach": list(args, "reach"), "may": list(args, "may") });
-            api.post(&path(args), &body).await?
+            let body = KindChange {
+                reach: list(args, "reach"),
+                may: list(args, "may"),
+            };
+            api.submit(&path(args), &body).await?
         }
         Some((action @ ("default" | "remove"), args)) => {
             let path = format!("{}/{action}", path(args));
-            api.post(&path, &json!({})).await?
+            api.submit(&path, &()).await?
         }
         _ => bail!("unknown command"),
     };
     match api.json {
-        true => json_lines(&answer["kinds"]),
-        false => table::print(KINDS, rows(&answer["kinds"])),
+        true => json_lines(&reply.json["kinds"]),
+        false => table::print(KINDS, &reply.body.kinds),
     }
 }

@@ -2,40 +2,56 @@
 
 use std::time::Duration;
 
-use anyhow::{Context, bail};
+use anyhow::bail;
 use clap::{Arg, ArgMatches, Command};
 use folkmoot_backup::calendar::second;
 use folkmoot_ops::AdminClient;
+use folkmoot_ops::api::people::{
+    ChangedPerson, DisabledChange, DisabledPerson, EmailChange, GroupRole, LeftBehind, Membership,
+    MembershipList, Person, PersonDetails, PersonIdentity, PersonKind, PersonKindChange,
+    PersonList, SignedInDevice,
+};
 use folkmoot_wire::duration::rounded;
-use serde_json::{Value, json};
+use serde::Serialize;
 
 use super::output::{json_lines, out};
 use super::table::{self, Column};
 use super::views::{self, text};
 use super::{erase, export, retention};
 
-const PEOPLE: &[Column] = &[
-    ("id", "id"),
-    ("name", "name"),
-    ("sign-in name", "sign_in_name"),
-    ("e-mail", "email"),
-    ("role", "role"),
-    ("kind", "kind"),
-    ("access ends", "ends"),
-    ("disabled", "disabled"),
-    ("region", "region"),
+const PEOPLE: &[Column<Person>] = &[
+    ("id", |row| table::text(&row.id)),
+    ("name", |row| table::text(&row.name)),
+    ("sign-in name", |row| table::text(&row.sign_in_name)),
+    ("e-mail", |row| table::text(&row.email)),
+    ("role", |row| table::text(&row.role)),
+    ("kind", |row| table::text(&row.kind)),
+    ("access ends", |row| table::text(&row.until_ms.map(second))),
+    ("disabled", |row| table::text(&row.disabled)),
+    ("region", |row| table::text(&row.region)),
 ];
 
-const IDENTITIES: &[Column] = &[
-    ("provider", "provider"),
-    ("name there", "name"),
-    ("user name", "user_name"),
-    ("e-mail", "email"),
-    ("sub", "sub"),
-    ("removed", "removed"),
+const IDENTITIES: &[Column<PersonIdentity>] = &[
+    ("provider", |row| table::text(&row.provider)),
+    ("name there", |row| table::text(&row.name)),
+    ("user name", |row| table::text(&row.user_name)),
+    ("e-mail", |row| table::text(&row.email)),
+    ("sub", |row| table::text(&row.sub)),
+    ("removed", |row| table::text(&row.removed)),
 ];
 
-const DEVICES: &[Column] = &[("device", "device"), ("provider", "provider")];
+const DEVICES: &[Column<SignedInDevice>] = &[
+    ("device", |row| table::text(&row.device)),
+    ("provider", |row| table::text(&row.provider)),
+];
+
+/// A request with the reason that the audit log keeps.
+#[derive(Serialize)]
+pub(super) struct WithReason<'a, T> {
+    #[serde(flatten)]
+    pub request: T,
+    pub reason: &'a str,
+}
 
 pub(super) fn command() -> Command {
     let change = |name: &'static str, about: &'static str| {
@@ -100,32 +116,25 @@ pub(super) async fn run(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<
     }
 }
 
-fn items(list: &Value) -> &[Value] {
-    list.as_array().map_or(&[], Vec::as_slice)
-}
-
 /// Prints those who were found, and fails if others may be missing.
 async fn list(api: &AdminClient, search: &str) -> anyhow::Result<()> {
     let (mut people, mut unreached, mut page) = (Vec::new(), Vec::new(), String::new());
     loop {
         let query = [("search", search), ("page", page.as_str())];
-        let answer = api.get_with("/v1/people", &query).await?;
-        let found = answer["people"].as_array();
-        people.extend_from_slice(found.context("the response has no list")?);
-        unreached.extend(
-            items(&answer["unreached"]["regions"])
-                .iter()
-                .map(table::text),
-        );
-        match answer["next"].as_str() {
-            Some(next) => next.clone_into(&mut page),
+        let reply = api.read::<PersonList>("/v1/people", &query).await?;
+        let sent = reply.json["people"].as_array().into_iter().flatten();
+        people.extend(reply.body.people.into_iter().zip(sent.cloned()));
+        unreached.extend(reply.body.unreached.regions.iter().map(table::text));
+        match reply.body.next {
+            Some(next) => page = next,
             None => break,
         }
     }
-    people.sort_by_cached_key(|person| table::text(&person["name"]).to_lowercase());
+    people.sort_by_cached_key(|(person, _)| table::text(&person.name).to_lowercase());
+    let (people, sent): (Vec<_>, Vec<_>) = people.into_iter().unzip();
     match api.json {
-        true => json_lines(&Value::Array(people))?,
-        false => table::print(PEOPLE, &Vec::from_iter(people.iter().map(with_end)))?,
+        true => json_lines(&sent)?,
+        false => table::print(PEOPLE, &people)?,
     }
     unreached.sort();
     unreached.dedup();
@@ -139,34 +148,34 @@ async fn list(api: &AdminClient, search: &str) -> anyhow::Result<()> {
 }
 
 async fn show(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<()> {
-    let person = api.get(&views::person_path(args)).await?;
+    let path = views::person_path(args);
+    let reply = api.read::<PersonDetails>(&path, &[]).await?;
     if api.json {
-        return json_lines(&person);
+        return json_lines(&reply.json);
     }
-    table::print_one(PEOPLE, &with_end(&person))?;
-    for (columns, key) in [(IDENTITIES, "identities"), (DEVICES, "devices")] {
-        if !items(&person[key]).is_empty() {
-            table::print(columns, items(&person[key]))?;
-        }
+    let PersonDetails {
+        person, devices, ..
+    } = reply.body;
+    table::print_one(PEOPLE, &person)?;
+    if !person.identities.is_empty() {
+        table::print(IDENTITIES, &person.identities)?;
+    }
+    if !devices.is_empty() {
+        table::print(DEVICES, &devices)?;
     }
     Ok(())
 }
 
-/// The person with the end of their access as a date, for a table.
-fn with_end(person: &Value) -> Value {
-    let mut shown = person.clone();
-    shown["ends"] = json!(person["until_ms"].as_u64().map(second));
-    shown
-}
-
 async fn set_email(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<()> {
     let (path, address) = (views::person_path(args), text(args, "address").trim());
-    let body = json!({ "email": address });
-    let answer = api.post(&format!("{path}/email"), &body).await?;
+    let (path, email) = (format!("{path}/email"), address.to_owned());
+    let reply = api
+        .submit::<ChangedPerson>(&path, &EmailChange { email })
+        .await?;
     if api.json {
-        return json_lines(&answer);
+        return json_lines(&reply.json);
     }
-    let (person, id) = (text(args, "person"), table::text(&answer["id"]));
+    let (person, id) = (text(args, "person"), table::text(&reply.body.id));
     match address {
         "" => out!("{person} ({id}) has no address now, except those from providers"),
         address => out!("{person} ({id}) has the address {address} now"),
@@ -175,11 +184,14 @@ async fn set_email(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<()> {
 
 async fn set_kind(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<()> {
     let seconds = args.get_one::<u64>("for").filter(|seconds| **seconds > 0);
-    let body = json!({ "kind": text(args, "kind"), "seconds": seconds });
+    let body = PersonKindChange {
+        kind: text(args, "kind").to_owned(),
+        seconds: seconds.copied(),
+    };
     let path = format!("{}/kind", views::person_path(args));
-    let answer = api.post(&path, &body).await?;
+    let reply = api.submit::<PersonKind>(&path, &body).await?;
     if api.json {
-        return json_lines(&answer);
+        return json_lines(&reply.json);
     }
     let kind = match text(args, "kind") {
         "" => "the default kind".to_owned(),
@@ -192,19 +204,21 @@ async fn set_kind(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<()> {
         ),
         None => "keeps their access".to_owned(),
     };
-    let (person, id) = (text(args, "person"), table::text(&answer["id"]));
+    let (person, id) = (text(args, "person"), table::text(&reply.body.id));
     out!("{person} ({id}) has {kind}, and {end}")
 }
 
 async fn set_disabled(api: &AdminClient, args: &ArgMatches, disabled: bool) -> anyhow::Result<()> {
-    let body = json!({ "disabled": disabled, "reason": text(args, "reason") });
-    let answer = api
-        .post(&format!("{}/disable", views::person_path(args)), &body)
-        .await?;
+    let body = WithReason {
+        request: DisabledChange { disabled },
+        reason: text(args, "reason"),
+    };
+    let path = format!("{}/disable", views::person_path(args));
+    let reply = api.submit::<DisabledPerson>(&path, &body).await?;
     if api.json {
-        return json_lines(&answer);
+        return json_lines(&reply.json);
     }
-    let (person, id) = (text(args, "person"), table::text(&answer["id"]));
+    let (person, id) = (text(args, "person"), table::text(&reply.body.id));
     if !disabled {
         return out!("{person} ({id}) can sign in again");
     }
@@ -212,31 +226,49 @@ async fn set_disabled(api: &AdminClient, args: &ArgMatches, disabled: bool) -> a
     if let Err(error) = print_owned_groups(api, &id).await {
         out!("cannot list the groups that they own: {error}")?;
     }
-    let titles = [
-        ("revoked_keys", "revoked keys"),
-        ("keys", "their keys that go on working"),
-        ("hooks", "their hooks that go on working"),
+    reply
+        .body
+        .leaves_behind
+        .as_ref()
+        .map_or(Ok(()), print_left_behind)
+}
+
+fn print_left_behind(left: &LeftBehind) -> anyhow::Result<()> {
+    let lists = [
+        ("revoked keys", table::text(&left.revoked_keys)),
+        ("their keys that go on working", table::text(&left.keys)),
+        ("their hooks that go on working", table::text(&left.hooks)),
     ];
-    for (key, title) in titles {
-        let left = &answer["leaves_behind"][key];
-        if !items(left).is_empty() {
-            out!("{title}: {}", table::text(left))?;
+    for (title, list) in lists {
+        if !list.is_empty() {
+            out!("{title}: {list}")?;
         }
     }
-    let unknown = &answer["leaves_behind"]["without_maker"];
+    let unknown = &left.without_maker;
+    let tokens = (unknown.join_tokens > 0).then_some(unknown.join_tokens);
     let kinds = [
-        ("keys", "keys", "`folkmoot key revoke` ends one"),
-        ("hooks", "hooks", "`folkmoot hook rm` ends one"),
-        ("join_tokens", "join tokens", "they expire by themselves"),
+        (
+            "keys",
+            table::text(&unknown.keys),
+            "`folkmoot key revoke` ends one",
+        ),
+        (
+            "hooks",
+            table::text(&unknown.hooks),
+            "`folkmoot hook rm` ends one",
+        ),
+        (
+            "join tokens",
+            table::text(&tokens),
+            "they expire by themselves",
+        ),
     ];
-    for (key, kind, end) in kinds {
-        if !items(&unknown[key]).is_empty() || unknown[key].as_u64().is_some_and(|count| count > 0)
-        {
-            let left = table::text(&unknown[key]);
-            out!("{kind} that name no maker, and go on working: {left} ({end})")?;
+    for (kind, list, end) in kinds {
+        if !list.is_empty() {
+            out!("{kind} that name no maker, and go on working: {list} ({end})")?;
         }
     }
-    if unknown["owner_link"] == true {
+    if unknown.owner_link {
         out!("an owner's link names no maker: `folkmoot owner` replaces it")?;
     }
     Ok(())
@@ -245,22 +277,24 @@ async fn set_disabled(api: &AdminClient, args: &ArgMatches, disabled: bool) -> a
 async fn print_owned_groups(api: &AdminClient, id: &str) -> anyhow::Result<()> {
     let (path, mut page) = (format!("/v1/people/{id}/groups"), String::new());
     loop {
-        let answer = api.get_with(&path, &[("page", page.as_str())]).await?;
-        for line in items(&answer["groups"]).iter().filter_map(ownership) {
+        let query = [("page", page.as_str())];
+        let found = api.read::<MembershipList>(&path, &query).await?.body;
+        for line in found.groups.iter().filter_map(ownership) {
             out!("{line}")?;
         }
-        match answer["next"].as_str() {
-            Some(next) => next.clone_into(&mut page),
+        match found.next {
+            Some(next) => page = next,
             None => return Ok(()),
         }
     }
 }
 
 /// The line about a group of a disabled person, if it may need a new owner.
-fn ownership(group: &Value) -> Option<String> {
-    let (name, id) = (table::text(&group["name"]), table::text(&group["id"]));
-    match group["role"].as_str() {
-        Some("owner") if group["dissolved"] != true => Some(format!(
+fn ownership(membership: &Membership) -> Option<String> {
+    let group = &membership.group;
+    let (name, id) = (table::text(&group.name), table::text(&group.id));
+    match membership.role {
+        Some(GroupRole::Owner) if group.dissolved != Some(true) => Some(format!(
             "they own {name} ({id}): give it a new owner in the console"
         )),
         Some(_) => None,
@@ -272,12 +306,16 @@ fn ownership(group: &Value) -> Option<String> {
 mod tests {
     use serde_json::json;
 
-    use super::{ownership, with_end};
+    use super::{PEOPLE, Person, ownership};
 
     #[test]
     fn a_disabling_names_the_groups_that_may_need_an_owner() {
         let line = |role: Option<&str>, dissolved: bool| {
-            ownership(&json!({ "id": "g1", "name": "Tea", "role": role, "dissolved": dissolved }))
+            let group = json!({
+                "id": "g1", "name": "Tea", "role": role, "dissolved": dissolved,
+                "direct": false, "encrypted": false, "frozen": false, "home": "eu",
+            });
+            ownership(&serde_json::from_value(group).unwrap())
         };
         assert!(line(Some("owner"), false).unwrap().contains("own Tea (g1)"));
         assert!(line(None, false).unwrap().contains("may own g1"));
@@ -287,8 +325,16 @@ mod tests {
 
     #[test]
     fn a_list_shows_when_the_access_of_a_guest_ends() {
-        let guest = with_end(&json!({ "until_ms": 86_400_000 }));
-        assert_eq!(guest["ends"], "1970-01-02T00:00:00Z");
-        assert!(with_end(&json!({ "until_ms": null }))["ends"].is_null());
+        let end = |until_ms: Option<u64>| {
+            let guest = json!({
+                "id": "u1", "name": "Ann", "until_ms": until_ms, "has_account": false,
+                "identities": [], "disabled": false, "erased": false, "region": "eu",
+            });
+            let guest: Person = serde_json::from_value(guest).unwrap();
+            let column = PEOPLE.iter().find(|(title, _)| *title == "access ends");
+            (column.unwrap().1)(&guest)
+        };
+        assert_eq!(end(Some(86_400_000)), "1970-01-02T00:00:00Z");
+        assert_eq!(end(None), "");
     }
 }

@@ -5,7 +5,8 @@ use std::sync::Arc;
 use axum::Json;
 use axum::extract::{Path, State};
 use folkmoot_node_core::boot::Running;
-use folkmoot_node_core::erasures::Status;
+use folkmoot_node_core::erasures::{Purged, Status};
+use folkmoot_ops::api::people::{Erasure, ErasureCertificate, ErasureState, NodePurge};
 use folkmoot_ops::audit_export::Line;
 use folkmoot_ports::LogRange;
 use folkmoot_ports::erasure::progress;
@@ -19,7 +20,7 @@ use super::state::{Admin, Refusal};
 pub(super) async fn show(
     State(admin): State<Arc<Admin>>,
     Path(person): Path<String>,
-) -> Result<Json<Value>, Refusal> {
+) -> Result<Json<Erasure>, Refusal> {
     let running = &admin.running;
     let user = match person.parse() {
         Ok(user) => user,
@@ -31,30 +32,34 @@ pub(super) async fn show(
         return Err(Fault::new(Code::TargetNotFound, detail).into());
     };
     let reached = sweep.progress.clone().unwrap_or_default();
-    let (mut status, mut certified) = (Status::default(), Value::Null);
+    let (mut status, mut certified) = (Status::default(), None);
     let state = if sweep.ended_ms == 0 {
         match reached.waits_for() {
-            SweepWait::Nothing => "sweeping",
-            SweepWait::Hold => "held",
-            SweepWait::Packets | SweepWait::Region => "waiting",
+            SweepWait::Nothing => ErasureState::Sweeping,
+            SweepWait::Hold => ErasureState::Held,
+            SweepWait::Packets | SweepWait::Region => ErasureState::Waiting,
         }
     } else if sweep.certificate == 0 {
         status = running.erasures.status(user, &sweep).await;
-        "purging"
+        ErasureState::Purging
     } else {
-        certified = certificate(running, user, sweep.certificate).await?;
-        "certified"
+        certified = Some(certificate(running, user, sweep.certificate).await?);
+        ErasureState::Certified
     };
-    Ok(Json(json!({
-        "id": user.to_string(),
-        "state": state,
-        "detail": reason(&reached),
-        "groups": reached.groups,
-        "groups_done": reached.groups_done,
-        "nodes": status.nodes,
-        "backup_error": status.backup_error,
-        "certificate": certified,
-    })))
+    let nodes = status.nodes.into_iter().map(|(node, purged)| {
+        let Purged { purged_ms, detail } = purged;
+        (node.to_string(), NodePurge { purged_ms, detail })
+    });
+    Ok(Json(Erasure {
+        id: user.to_string(),
+        state,
+        detail: reason(&reached).to_owned(),
+        groups: reached.groups,
+        groups_done: reached.groups_done,
+        nodes: nodes.collect(),
+        backup_error: status.backup_error,
+        certificate: certified,
+    }))
 }
 
 /// Why an erasure waits.
@@ -68,7 +73,11 @@ fn reason(reached: &SweepProgress) -> &str {
 }
 
 /// The values of a certificate, with its place in the audit log.
-async fn certificate(running: &Running, user: UserId, seq: u64) -> Result<Value, Fault> {
+async fn certificate(
+    running: &Running,
+    user: UserId,
+    seq: u64,
+) -> Result<ErasureCertificate, Fault> {
     let record = GroupId::audit_log(user.region());
     let range = LogRange {
         after: seq - 1,
@@ -88,7 +97,16 @@ async fn certificate(running: &Running, user: UserId, seq: u64) -> Result<Value,
         }
         values.insert("seq".to_owned(), seq.into());
         values.insert("hash".to_owned(), line.hash.into());
-        (entry["target"] == user.to_string()).then_some(Value::Object(values))
+        // The log replaces a value that is too long.
+        if let Some(times) = values
+            .get_mut("purged_ms")
+            .filter(|times| !times.is_object())
+        {
+            *times = json!({});
+        }
+        let certificate =
+            serde_json::from_value::<ErasureCertificate>(Value::Object(values)).ok()?;
+        (entry["target"] == user.to_string()).then_some(certificate)
     });
     let detail = "this node's copy of the audit log lacks the certificate: try again";
     found.ok_or_else(|| Fault::new(Code::Unavailable, detail))

@@ -1,1 +1,308 @@
 //! Requests and answers about reported content.
+
+use std::collections::BTreeMap;
+
+use serde::{Deserialize, Serialize};
+use utoipa::ToSchema;
+
+use super::common::Unreached;
+use super::people::PersonName;
+
+/// Which cases to list.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct CaseQuery {
+    /// `next` of the previous answer.
+    #[serde(default)]
+    pub page: String,
+    /// Lists the cases of this person that have a decision, instead of the queue.
+    #[serde(default)]
+    pub author: String,
+}
+
+/// A page of cases. With `author`, it lacks `open` and `records`.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct CaseList {
+    pub cases: Vec<CaseSummary>,
+    /// The number of open cases.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(nullable = false)]
+    pub open: Option<u32>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(nullable = false)]
+    pub records: Option<Vec<CaseRecord>>,
+    #[schema(required)]
+    pub next: Option<String>,
+    pub unreached: Unreached,
+}
+
+/// The record in which a region keeps its cases.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct CaseRecord {
+    pub region: String,
+    pub id: String,
+    /// The number of open cases. Null: the region does not answer.
+    #[schema(required)]
+    pub open: Option<u32>,
+}
+
+/// A case in a list.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct CaseSummary {
+    #[serde(flatten)]
+    pub facts: CaseFacts,
+    pub author: CaseAuthor,
+}
+
+/// What a case is about, and how far it is.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct CaseFacts {
+    /// `GROUP/SEQ`
+    pub id: String,
+    pub kind: CaseKind,
+    /// Null for a person.
+    #[schema(required)]
+    pub group: Option<CaseGroup>,
+    /// 0 for a person or a group.
+    pub seq: u64,
+    pub open: bool,
+    pub opened_ms: u64,
+    pub reports: u64,
+    /// The number of reports by their reason, such as `spam`.
+    pub reasons: BTreeMap<String, u64>,
+    pub answered: bool,
+    /// The last one.
+    #[schema(required)]
+    pub decision: Option<Decision>,
+    pub regions: Vec<String>,
+    /// Rises with each copy, answer and decision.
+    pub version: u64,
+}
+
+/// What was reported.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[serde(rename_all = "snake_case")]
+pub enum CaseKind {
+    Message,
+    Person,
+    Group,
+}
+
+/// The group of a case.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct CaseGroup {
+    pub id: String,
+    pub name: String,
+    pub direct: bool,
+}
+
+/// The author of what was reported.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct CaseAuthor {
+    #[schema(required)]
+    pub id: Option<String>,
+    pub name: String,
+}
+
+/// An author as they are now. Null: unknown.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct CurrentAuthor {
+    #[serde(flatten)]
+    pub author: CaseAuthor,
+    #[schema(required)]
+    pub disabled: Option<bool>,
+    #[schema(required)]
+    pub erased: Option<bool>,
+}
+
+/// What a moderator decides.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[serde(rename_all = "snake_case")]
+pub enum Decision {
+    Dismiss,
+    Remove,
+    Mute,
+    Ban,
+    Disable,
+    RemoveAll,
+    Freeze,
+    Dissolve,
+    Lift,
+    /// Only in answers: a decision that this release does not know.
+    Unspecified,
+}
+
+/// A case with its history and its evidence.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct CaseDetails {
+    #[serde(flatten)]
+    pub facts: CaseFacts,
+    pub author: CurrentAuthor,
+    #[serde(flatten)]
+    pub history: CaseHistory,
+    #[serde(flatten)]
+    pub evidence: CaseEvidence,
+    /// What the caller can decide.
+    pub allowed: Vec<Decision>,
+    pub unreached: Unreached,
+}
+
+/// What reporters, moderators and the author have said.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct CaseHistory {
+    pub comments: Vec<CaseComment>,
+    #[schema(required)]
+    pub answer: Option<AuthorAnswer>,
+    /// The oldest first.
+    pub decisions: Vec<Verdict>,
+    /// Other cases of the author.
+    pub earlier: Vec<EarlierCase>,
+}
+
+/// A report.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct CaseComment {
+    #[schema(required)]
+    pub reporter: Option<PersonName>,
+    /// Such as `spam`.
+    pub reason: String,
+    pub text: String,
+    pub at_ms: u64,
+}
+
+/// The author's answer to a decision.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct AuthorAnswer {
+    pub text: String,
+    pub at_ms: u64,
+}
+
+/// A decision that was made.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct Verdict {
+    pub decision: Decision,
+    pub reason: String,
+    /// The id of a person, or the name of a key.
+    pub by: String,
+    #[schema(required)]
+    pub by_name: Option<String>,
+    pub at_ms: u64,
+    /// The end of a mute or a ban.
+    #[schema(required)]
+    pub until_ms: Option<u64>,
+}
+
+/// Another case of an author, with its last measure.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct EarlierCase {
+    pub id: String,
+    /// Of its group.
+    pub name: String,
+    #[serde(flatten)]
+    pub verdict: Verdict,
+}
+
+/// The copies of what was reported.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct CaseEvidence {
+    /// The message, then its edits.
+    pub versions: Vec<CaseMessage>,
+    pub context: Vec<CaseMessage>,
+    /// What reporters say that an encrypted message contains.
+    #[schema(required)]
+    pub quote: Option<String>,
+    /// In base64.
+    pub proofs: Vec<String>,
+    #[schema(required)]
+    pub profile: Option<CaseProfile>,
+    pub items: Vec<CaseItem>,
+}
+
+/// The copy of a message.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct CaseMessage {
+    pub seq: u64,
+    pub at_ms: u64,
+    #[schema(required)]
+    pub sender: Option<String>,
+    pub name: String,
+    pub text: String,
+    pub deleted: bool,
+    pub encrypted: bool,
+    pub files: Vec<CaseAttachment>,
+    /// Its other texts, such as those of a poll.
+    pub extras: Vec<String>,
+}
+
+/// A file of a case.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+pub struct CaseFile {
+    pub name: String,
+    pub r#type: String,
+    /// In bytes.
+    pub size: u64,
+    #[schema(required)]
+    pub path: Option<String>,
+    /// Otherwise `path` leads to the original, which goes with its message.
+    pub copied: bool,
+}
+
+/// A file of a message.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct CaseAttachment {
+    #[serde(flatten)]
+    pub file: CaseFile,
+    /// The path of the small picture. Its sender can make it show something else than the file.
+    #[schema(required)]
+    pub preview: Option<String>,
+}
+
+/// The copy of what a person or a group shows of itself.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct CaseProfile {
+    pub name: String,
+    pub text: String,
+    #[schema(required)]
+    pub picture: Option<CaseFile>,
+}
+
+/// A note, sticker or emoji that the message shows.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+pub struct CaseItem {
+    pub text: String,
+    #[schema(required)]
+    pub picture: Option<CaseFile>,
+}
+
+/// A decision to carry out.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub struct NewDecision {
+    // A text, so that a refusal names only the decisions that this case allows.
+    #[schema(value_type = Decision)]
+    pub decision: String,
+    /// For the author.
+    pub reason: Option<String>,
+    /// How long a mute or a ban lasts, or how far `remove_all` goes back.
+    pub seconds: Option<u64>,
+    /// With `remove_all`: also disables the author.
+    #[serde(default)]
+    pub disable: bool,
+    /// With `remove_all`: also dissolves the groups that the author owns.
+    #[serde(default)]
+    pub dissolve: bool,
+    /// With a decision that removes a message: also deletes the note, sticker and emoji that it shows.
+    #[serde(default)]
+    pub items: bool,
+    /// Of the case that the moderator has seen.
+    pub version: Option<u64>,
+}
+
+/// A case after a decision.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct DecidedCase {
+    pub id: String,
+    pub decision: Decision,
+    /// A newer answer or copy keeps it open.
+    pub open: bool,
+    pub unreached: Unreached,
+}

@@ -1,1 +1,428 @@
 //! Requests and answers about people, their sweeps and their erasure.
+
+use std::collections::BTreeMap;
+
+use serde::{Deserialize, Serialize};
+use utoipa::ToSchema;
+
+use super::common::{GroupName, Unreached};
+use super::connections::RecentRequests;
+use super::rights::Role;
+
+/// A search for people, groups or members.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct NameSearch {
+    /// A part of a name. The list of a person's groups ignores it.
+    #[serde(default)]
+    pub search: String,
+    /// `next` of the previous answer.
+    #[serde(default)]
+    pub page: String,
+}
+
+/// A page of people.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct PersonList {
+    pub people: Vec<Person>,
+    #[schema(required)]
+    pub next: Option<String>,
+    pub unreached: Unreached,
+}
+
+/// Names a person.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct PersonName {
+    pub id: String,
+    #[schema(required)]
+    pub name: Option<String>,
+}
+
+/// A person in a list.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct Person {
+    pub id: String,
+    pub name: String,
+    /// The user name, or without an account the `sub`.
+    #[schema(required)]
+    pub sign_in_name: Option<String>,
+    pub has_account: bool,
+    #[schema(required)]
+    pub email: Option<String>,
+    pub identities: Vec<PersonIdentity>,
+    #[schema(required)]
+    pub role: Option<Role>,
+    pub disabled: bool,
+    pub erased: bool,
+    /// Null in a cluster without kinds of users.
+    #[schema(required)]
+    pub kind: Option<String>,
+    /// When their access ends.
+    #[schema(required)]
+    pub until_ms: Option<u64>,
+    pub region: String,
+}
+
+/// Who a person is at a provider. Texts that it has not sent are empty.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct PersonIdentity {
+    pub provider: String,
+    /// The cluster no longer has this provider.
+    pub removed: bool,
+    pub sub: String,
+    pub name: String,
+    pub user_name: String,
+    pub email: String,
+}
+
+/// A person with their devices.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct PersonDetails {
+    #[serde(flatten)]
+    pub person: Person,
+    pub status: String,
+    pub presence: PersonPresence,
+    pub devices: Vec<SignedInDevice>,
+    pub push_devices: Vec<NotifiedDevice>,
+    /// Null without the right `manage_access`.
+    #[schema(required)]
+    pub leaves_behind: Option<LeftBehind>,
+    pub notifications: NotificationReport,
+    pub unreached: Unreached,
+}
+
+/// Whether a person uses the app now.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[serde(rename_all = "snake_case")]
+pub enum PersonPresence {
+    InUse,
+    Away,
+    Unknown,
+}
+
+/// A session of an account.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct SignedInDevice {
+    pub id: String,
+    pub device: String,
+    pub created_ms: u64,
+    pub used_ms: u64,
+    #[schema(required)]
+    pub provider: Option<String>,
+}
+
+/// A device that has asked for notifications.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct NotifiedDevice {
+    pub device: String,
+    pub service: String,
+    /// Of a browser's push service.
+    #[schema(required)]
+    pub host: Option<String>,
+    pub language: String,
+    pub hide_text: bool,
+    #[serde(flatten)]
+    pub requests: RecentRequests,
+}
+
+/// What a person has made for the cluster, and what becomes of it when they are disabled.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct LeftBehind {
+    pub revoked_keys: Vec<String>,
+    /// These go on working, as do the hooks.
+    pub keys: Vec<String>,
+    pub hooks: Vec<LeftHook>,
+    pub without_maker: WithoutMaker,
+}
+
+/// A hook that a person has made.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct LeftHook {
+    pub hook: u32,
+    pub url: String,
+}
+
+/// What still works and names no maker, so that anybody may have asked for it.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct WithoutMaker {
+    pub keys: Vec<String>,
+    pub hooks: Vec<u32>,
+    pub join_tokens: usize,
+    pub owner_link: bool,
+}
+
+/// What keeps notifications from a person.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct NotificationReport {
+    pub state: ArrivingNotifications,
+    pub text: String,
+    /// The strongest first.
+    pub reasons: Vec<NotificationReason>,
+}
+
+/// Which notifications arrive.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[serde(rename_all = "snake_case")]
+pub enum ArrivingNotifications {
+    All,
+    Some,
+    None,
+}
+
+/// Why notifications do not arrive.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct NotificationReason {
+    /// Such as `no_device` or `muted`.
+    pub kind: String,
+    pub blocks: BlockedNotifications,
+    /// The name of the group or of the push service, or a number.
+    pub subject: String,
+    #[schema(required)]
+    pub group: Option<String>,
+    pub text: String,
+    pub advice: String,
+}
+
+/// Which notifications a reason prevents.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, ToSchema)]
+#[serde(rename_all = "snake_case")]
+pub enum BlockedNotifications {
+    All,
+    Some,
+}
+
+/// How a test notification has ended on each device.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct PushTest {
+    pub devices: Vec<TestedDevice>,
+}
+
+/// How a test notification has ended.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct TestedDevice {
+    pub device: String,
+    pub ok: bool,
+    #[schema(required)]
+    pub error: Option<String>,
+}
+
+/// A page of the groups of a person.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct MembershipList {
+    pub groups: Vec<Membership>,
+    /// How many this page leaves out.
+    pub direct_chats: u32,
+    #[schema(required)]
+    pub next: Option<String>,
+    pub unreached: Unreached,
+}
+
+/// A group of a person. `role` and `notify` are null if it does not answer.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct Membership {
+    #[serde(flatten)]
+    pub group: GroupName,
+    #[schema(required)]
+    pub role: Option<GroupRole>,
+    #[schema(required)]
+    pub notify: Option<NotifiedMessages>,
+}
+
+/// The role of a member.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[serde(rename_all = "snake_case")]
+pub enum GroupRole {
+    Owner,
+    Admin,
+    Member,
+}
+
+/// Which messages of a group notify a member.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[serde(rename_all = "snake_case")]
+pub enum NotifiedMessages {
+    All,
+    Mentions,
+    Nothing,
+}
+
+/// A person whose sessions have ended.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct SignedOutPerson {
+    pub id: String,
+    pub signed_out: bool,
+}
+
+/// Disables a person, or enables them.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct DisabledChange {
+    pub disabled: bool,
+}
+
+/// A person who was disabled or enabled.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct DisabledPerson {
+    pub id: String,
+    pub disabled: bool,
+    /// Only after disabling, and with the right `manage_access`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(nullable = false)]
+    pub leaves_behind: Option<LeftBehind>,
+}
+
+/// The new kind of a person.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub struct PersonKindChange {
+    /// Empty: the default kind.
+    pub kind: String,
+    /// How long the person keeps their access from now on. Missing: without an end.
+    pub seconds: Option<u64>,
+}
+
+/// The kind of a person.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct PersonKind {
+    pub id: String,
+    pub kind: String,
+    /// When their access ends.
+    #[schema(required)]
+    pub until_ms: Option<u64>,
+}
+
+/// A link with which a person sets a password.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct PasswordLink {
+    pub link: String,
+    pub expires_ms: u64,
+}
+
+/// The new e-mail address of an account.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct EmailChange {
+    /// Empty: removes it.
+    pub email: String,
+}
+
+/// The person who was changed.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct ChangedPerson {
+    pub id: String,
+}
+
+/// Which messages to recall.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct NewSweep {
+    /// How far back; null: all. It must not be missing, so that no misspelling removes everything.
+    #[serde(deserialize_with = "Option::deserialize")]
+    #[schema(required)]
+    pub seconds: Option<u64>,
+}
+
+/// Where to erase a person.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct NewErasure {
+    /// Also reads every other group, for those that they left long ago.
+    #[serde(default)]
+    pub all_groups: bool,
+}
+
+/// A person with their last sweep or erasure.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct PersonSweep {
+    pub id: String,
+    #[schema(required)]
+    pub sweep: Option<Sweep>,
+}
+
+/// How far the recall of a person's messages is.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct Sweep {
+    pub erases: bool,
+    pub state: SweepState,
+    #[schema(required)]
+    pub waits_for: Option<SweepObstacle>,
+    pub detail: String,
+    /// The time of the oldest messages that it recalls.
+    pub since_ms: u64,
+    pub begun_ms: u64,
+    #[schema(required)]
+    pub ended_ms: Option<u64>,
+    pub groups: u64,
+    pub groups_done: u64,
+    pub recalled: u64,
+}
+
+/// The state of a sweep.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[serde(rename_all = "snake_case")]
+pub enum SweepState {
+    Running,
+    Waiting,
+    Done,
+}
+
+/// What a sweep waits for.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[serde(rename_all = "snake_case")]
+pub enum SweepObstacle {
+    Hold,
+    RedPackets,
+    Region,
+}
+
+/// How far the erasure of a person is.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct Erasure {
+    pub id: String,
+    pub state: ErasureState,
+    /// Why it waits.
+    pub detail: String,
+    pub groups: u64,
+    pub groups_done: u64,
+    /// While `purging`: by the id of the node.
+    pub nodes: BTreeMap<String, NodePurge>,
+    /// Why the backup lacks the note of the erasure.
+    #[schema(required)]
+    pub backup_error: Option<String>,
+    #[schema(required)]
+    pub certificate: Option<ErasureCertificate>,
+}
+
+/// The state of an erasure.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[serde(rename_all = "snake_case")]
+pub enum ErasureState {
+    Sweeping,
+    Held,
+    Waiting,
+    Purging,
+    Certified,
+}
+
+/// Whether an erased person is gone from the files of a node.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct NodePurge {
+    /// Null: not yet.
+    #[schema(required)]
+    pub purged_ms: Option<u64>,
+    /// Why not.
+    pub detail: String,
+}
+
+/// The entry of the audit log that confirms an erasure.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct ErasureCertificate {
+    pub region: String,
+    pub seq: u64,
+    pub hash: String,
+    pub time_ms: u64,
+    pub begun_ms: u64,
+    pub swept_ms: u64,
+    pub all_groups: bool,
+    /// By the id of the node. Empty if there were too many for the audit log.
+    pub purged_ms: BTreeMap<String, u64>,
+    /// A restore from the backup repeats the erasure.
+    pub noted_in_backup: bool,
+    /// What the erasure does not cover.
+    pub stays: Vec<String>,
+}

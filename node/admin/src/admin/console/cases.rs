@@ -12,53 +12,49 @@ use std::sync::Arc;
 
 use axum::Json;
 use axum::extract::{Extension, Path, Query, State};
-use axum::response::Response;
+use folkmoot_ops::api::cases::{CaseDetails, CaseList, CaseQuery, CaseSummary, CurrentAuthor};
 use folkmoot_ports::{MediaService, evidence};
 use folkmoot_wire::{Code, Fault, ObjectId};
-use serde::Deserialize;
-use serde_json::{Value, json};
 
-use super::lookup::{Lookup, joined};
+use super::lookup::Lookup;
 use crate::access::Caller;
+use crate::admin::contract::Download;
 use crate::admin::state::{Admin, Refusal};
 pub(in crate::admin) use decisions::{close_swept_cases, decide};
 use found::Case;
 
-#[derive(Deserialize)]
-pub(in crate::admin) struct QueueQuery {
-    #[serde(default)]
-    page: String,
-    /// Lists the cases of this person that have a decision, instead of the queue.
-    #[serde(default)]
-    author: String,
-}
-
 pub(in crate::admin) async fn list(
     State(admin): State<Arc<Admin>>,
     Extension(caller): Extension<Caller>,
-    Query(query): Query<QueueQuery>,
-) -> Result<Json<Value>, Refusal> {
+    Query(query): Query<CaseQuery>,
+) -> Result<Json<CaseList>, Refusal> {
     let lookup = Lookup::new(&admin);
-    let (mut found, fields) = match query.author.as_str() {
-        "" => queue::read(&lookup, &caller, &query.page).await?,
+    let (mut found, open, records, next) = match query.author.as_str() {
+        "" => {
+            let page = queue::read(&lookup, &caller, &query.page).await?;
+            (page.cases, Some(page.open), Some(page.records), page.next)
+        }
         author => {
             let found = found::of_author(&lookup, lookup.person(author).await?).await;
-            (found, json!({ "next": null }))
+            (found, None, None, None)
         }
     };
     found.retain(|case| case.is_for(&caller));
-    let summaries: Vec<Value> = found
-        .iter()
-        .map(|case| shown::summary(&lookup, case))
-        .collect();
-    Ok(lookup.answer(joined(json!({ "cases": summaries }), fields)))
+    let summaries = found.iter().map(|case| shown::summary(&lookup, case));
+    Ok(Json(CaseList {
+        cases: summaries.collect(),
+        open,
+        records,
+        next,
+        unreached: lookup.unreached(),
+    }))
 }
 
 pub(in crate::admin) async fn show(
     State(admin): State<Arc<Admin>>,
     Extension(caller): Extension<Caller>,
     Path((group, seq)): Path<(String, String)>,
-) -> Result<Json<Value>, Refusal> {
+) -> Result<Json<CaseDetails>, Refusal> {
     let lookup = Lookup::new(&admin);
     let case = Case::find(&lookup, &caller, &group, &seq).await?;
     let earlier = match case.author() {
@@ -75,22 +71,25 @@ pub(in crate::admin) async fn show(
         found::names(&lookup, people),
         case.current(&lookup)
     );
-    let mut answer = joined(
-        shown::summary(&lookup, &case),
-        shown::history(&case, &earlier, &names),
-    );
-    let author = current.author.as_ref();
-    answer["author"]["disabled"] = json!(author.map(|person| person.disabled));
-    answer["author"]["erased"] = json!(author.map(|person| person.erased_ms > 0));
-    let allowed = decisions::allowed(&admin, &caller, &case, &current).into_iter();
-    answer["allowed"] = allowed.map(shown::decision_name).collect();
-    let mut answer = joined(answer, shown::evidence(case.subject, &copies?));
-    if current.is_deleted {
-        for version in answer["versions"].as_array_mut().into_iter().flatten() {
-            version["deleted"] = json!(true);
-        }
+    let mut evidence = shown::evidence(case.subject, &copies?);
+    for version in &mut evidence.versions {
+        version.deleted |= current.is_deleted;
     }
-    Ok(lookup.answer(answer))
+    let CaseSummary { facts, author } = shown::summary(&lookup, &case);
+    let person = current.author.as_ref();
+    let allowed = decisions::allowed(&admin, &caller, &case, &current).into_iter();
+    Ok(Json(CaseDetails {
+        facts,
+        author: CurrentAuthor {
+            author,
+            disabled: person.map(|person| person.disabled),
+            erased: person.map(|person| person.erased_ms > 0),
+        },
+        history: shown::history(&case, &earlier, &names),
+        evidence,
+        allowed: allowed.map(shown::decision).collect(),
+        unreached: lookup.unreached(),
+    }))
 }
 
 /// Serves the copy of a file. Of one that could not be copied, serves the original while it exists.
@@ -98,7 +97,7 @@ pub(in crate::admin) async fn file(
     State(admin): State<Arc<Admin>>,
     Extension(caller): Extension<Caller>,
     Path((group, seq, file)): Path<(String, String, String)>,
-) -> Result<Response, Refusal> {
+) -> Result<Download, Refusal> {
     let missing = || Fault::new(Code::NotFound, "the case has no such file");
     let (media, _) = admin.running.node.media.as_ref().ok_or_else(missing)?;
     let file: ObjectId = file.parse().map_err(|_| missing())?;
@@ -118,5 +117,5 @@ pub(in crate::admin) async fn file(
         // This refuses the original of a message that has expired.
         media.describe(group, file).await?;
     }
-    Ok(media.response(group, file).await?)
+    Ok(Download(media.response(group, file).await?))
 }

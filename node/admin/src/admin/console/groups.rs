@@ -6,6 +6,11 @@ use axum::Json;
 use axum::extract::{Extension, Path, Query, State};
 use folkmoot_crdt::hlc::Hlc;
 use folkmoot_node_core::audit::Notes;
+use folkmoot_ops::api::people::{GroupRole, NameSearch, PersonName};
+use folkmoot_ops::api::team::{
+    DissolvedGroup, FoundGroups, GroupDetails, GroupFreeze, GroupMember, GroupMemberList,
+    GroupOwner, GroupSettings, GroupTraffic, GroupWebhook, NewGroupOwner,
+};
 use folkmoot_ports::access::{Credential, judge};
 use folkmoot_ports::{ClusterPort, MembersWanted, Sorted, commands, kinds, member_of, team};
 use folkmoot_wire::proto::{
@@ -16,11 +21,9 @@ use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, Fault, GroupId, UserId};
 use futures_util::future::join_all;
 use prost::Message;
-use serde::Deserialize;
-use serde_json::{Value, json};
 
-use super::lookup::{Lookup, joined, next_page};
-use super::search::{self, PAGE, SearchQuery};
+use super::lookup::{Lookup, next_page};
+use super::search::{self, PAGE};
 use crate::admin::groups::parse;
 use crate::admin::state::{Admin, Refusal};
 use crate::report::answers::{self, GroupReport};
@@ -31,15 +34,18 @@ const OPERATOR: &str = "Operator";
 
 pub(in crate::admin) async fn search(
     State(admin): State<Arc<Admin>>,
-    Query(query): Query<SearchQuery>,
-) -> Result<Json<Value>, Refusal> {
+    Query(query): Query<NameSearch>,
+) -> Result<Json<FoundGroups>, Refusal> {
     let lookup = Lookup::new(&admin);
     let (mut found, next) = search::find(&lookup, &query, false).await?;
     found.sort_by_cached_key(|(_, group)| Some(group.value.as_ref()?.name.to_lowercase()));
     let groups = found.iter();
-    let groups = groups.map(|(id, group)| lookup.group_json(*id, group.value.as_ref()));
-    let groups: Vec<Value> = groups.collect();
-    Ok(lookup.answer(json!({ "groups": groups, "next": next_page(&next) })))
+    let groups = groups.map(|(id, group)| lookup.group_name(*id, group.value.as_ref()));
+    Ok(Json(FoundGroups {
+        groups: groups.collect(),
+        next: next_page(&next),
+        unreached: lookup.unreached(),
+    }))
 }
 
 /// Reads the id of a group that has a page.
@@ -55,13 +61,13 @@ pub(super) fn ordinary(text: &str) -> Result<GroupId, Fault> {
 pub(in crate::admin) async fn details(
     State(admin): State<Arc<Admin>>,
     Path(group): Path<String>,
-) -> Result<Json<Value>, Refusal> {
+) -> Result<Json<GroupDetails>, Refusal> {
     let (group, lookup) = (ordinary(&group)?, Lookup::new(&admin));
     let value = lookup.group(group).await?;
     let home_state = lookup.cluster.rehome_requests.home_state(group);
     let (owner, traffic, bots, home) = tokio::join!(
-        owner_json(&lookup, group, &value),
-        traffic_json(&lookup, group),
+        owner_of(&lookup, group, &value),
+        traffic_of(&lookup, group),
         lookup.row(group, RowKey::Bots),
         lookup.in_group(group, home_state),
     );
@@ -69,43 +75,51 @@ pub(in crate::admin) async fn details(
         Ok(Some(row::Value::Bots(bots))) => bots,
         _ => BotsValue::default(),
     };
-    let webhooks = bots.webhooks.iter().map(|webhook| {
-        let id = webhook.hash.get(..8).map(hex::encode);
-        json!({ "id": id, "name": webhook.name, "created_ms": webhook.created_ms })
+    let webhooks = bots.webhooks.iter().map(|webhook| GroupWebhook {
+        id: webhook.hash.get(..8).map(hex::encode),
+        name: webhook.name.clone(),
+        created_ms: webhook.created_ms,
     });
     let phase = home.ok().map(|(_, state)| state.phase());
     let rules = value.rules.unwrap_or_default();
-    let fields = json!({
-        "owner": owner,
-        "born": lookup.region_name(group.region()),
-        "shard": lookup.cluster.view.home_of(&group).map(|home| home.id.0),
-        "moving": matches!(phase, Some(HomePhase::Leaving | HomePhase::Fenced | HomePhase::Arriving)),
-        "traffic": traffic,
-        "webhooks": webhooks.collect::<Vec<_>>(),
-        "bots": bots.bots,
-        "settings": {
-            "member_cap": value.member_cap,
-            "history_from_join": value.history_from_join,
-            "admins_post": rules.admins_post,
-            "members_add": rules.members_add,
-            "slow_mode_seconds": value.slow_ms / 1_000,
-            "edit_within_seconds": rules.edit_within_ms / 1_000,
-            "recall_within_seconds": rules.recall_within_ms / 1_000,
+    Ok(Json(GroupDetails {
+        group: lookup.group_name(group, Some(&value)),
+        owner,
+        born: lookup.region_name(group.region()).to_owned(),
+        shard: lookup.cluster.view.home_of(&group).map(|home| home.id.0),
+        moving: matches!(
+            phase,
+            Some(HomePhase::Leaving | HomePhase::Fenced | HomePhase::Arriving)
+        ),
+        traffic,
+        webhooks: webhooks.collect(),
+        bots: bots.bots,
+        settings: GroupSettings {
+            member_cap: value.member_cap,
+            history_from_join: value.history_from_join,
+            admins_post: rules.admins_post,
+            members_add: rules.members_add,
+            slow_mode_seconds: value.slow_ms / 1_000,
+            edit_within_seconds: rules.edit_within_ms / 1_000,
+            recall_within_seconds: rules.recall_within_ms / 1_000,
         },
-    });
-    Ok(lookup.answer(joined(lookup.group_json(group, Some(&value)), fields)))
+        unreached: lookup.unreached(),
+    }))
 }
 
-async fn owner_json(lookup: &Lookup<'_>, group: GroupId, value: &GroupValue) -> Option<Value> {
+async fn owner_of(lookup: &Lookup<'_>, group: GroupId, value: &GroupValue) -> Option<PersonName> {
     let owner = UserId::from_slice(&value.owner).ok()?;
     let name = match lookup.row(group, RowKey::Member(owner)).await {
         Ok(Some(row::Value::Member(member))) => member.self_.unwrap_or_default().nick,
         _ => String::new(),
     };
-    Some(json!({ "id": owner.to_string(), "name": name }))
+    Some(PersonName {
+        id: owner.to_string(),
+        name: Some(name),
+    })
 }
 
-async fn traffic_json(lookup: &Lookup<'_>, group: GroupId) -> Value {
+async fn traffic_of(lookup: &Lookup<'_>, group: GroupId) -> GroupTraffic {
     let head = lookup.cluster.cluster_port.home_head(group);
     let head = lookup.in_group(group, head).await.ok().flatten();
     let report: Option<GroupReport> = match lookup.cluster.view.home_of(&group) {
@@ -115,21 +129,23 @@ async fn traffic_json(lookup: &Lookup<'_>, group: GroupId) -> Value {
         }
         None => None,
     };
-    json!({
-        "messages": head.as_ref().map(|head| head.count),
-        "last_entry_ms": head.as_ref().map(|head| Hlc::from_u64(head.hlc).millis()),
-        "messages_per_minute": report.as_ref().map(|report| rounded(report.entries_per_minute)),
-        "bytes": report.as_ref().map(|report| report.bytes),
-    })
+    GroupTraffic {
+        messages: head.as_ref().map(|head| head.count),
+        last_entry_ms: head.as_ref().map(|head| Hlc::from_u64(head.hlc).millis()),
+        messages_per_minute: report
+            .as_ref()
+            .map(|report| rounded(report.entries_per_minute)),
+        bytes: report.as_ref().map(|report| report.bytes),
+    }
 }
 
 pub(in crate::admin) async fn members(
     State(admin): State<Arc<Admin>>,
     Path(group): Path<String>,
-    Query(query): Query<SearchQuery>,
-) -> Result<Json<Value>, Refusal> {
+    Query(query): Query<NameSearch>,
+) -> Result<Json<GroupMemberList>, Refusal> {
     let (group, lookup) = (ordinary(&group)?, Lookup::new(&admin));
-    let (nick, after) = query.read()?;
+    let (nick, after) = search::read(&query)?;
     lookup.group(group).await?;
     let wanted = MembersWanted {
         sorted: Sorted::Nick(nick.to_owned()),
@@ -140,18 +156,22 @@ pub(in crate::admin) async fn members(
     let found = lookup.in_group(group, found).await?;
     let mut reads = Vec::new();
     for row in found.rows {
-        reads.push(member_json(&lookup, row));
+        reads.push(shown_member(&lookup, row));
     }
-    let members: Vec<Value> = join_all(reads).await.into_iter().flatten().collect();
-    Ok(lookup.answer(json!({ "members": members, "next": next_page(&found.next) })))
+    let members = join_all(reads).await.into_iter().flatten().collect();
+    Ok(Json(GroupMemberList {
+        members,
+        next: next_page(&found.next),
+        unreached: lookup.unreached(),
+    }))
 }
 
-async fn member_json(lookup: &Lookup<'_>, row: Row) -> Option<Value> {
+async fn shown_member(lookup: &Lookup<'_>, row: Row) -> Option<GroupMember> {
     let Ok(RowKey::Member(user)) = RowKey::from_slice(&row.key) else {
         return None;
     };
     let member = member_of(Some(row)).ok()?;
-    let role = role_name(&member);
+    let role = group_role(&member);
     let name = member.self_.unwrap_or_default().nick;
     // `None`: the person's home does not answer.
     let person = lookup.row(user.self_group(), RowKey::Person).await.ok();
@@ -159,25 +179,25 @@ async fn member_json(lookup: &Lookup<'_>, row: Row) -> Option<Value> {
         Some(row::Value::Person(person)) => !has_access(&person, lookup.cluster.wall_ms()),
         _ => false,
     });
-    Some(json!({ "id": user.to_string(), "name": name, "role": role, "disabled": disabled }))
+    Some(GroupMember {
+        id: user.to_string(),
+        name,
+        role,
+        disabled,
+    })
 }
 
 fn has_access(person: &PersonValue, now_ms: u64) -> bool {
     judge(Credential::Standing, person, now_ms).is_ok()
 }
 
-pub(super) fn role_name(member: &MemberValue) -> &'static str {
+pub(super) fn group_role(member: &MemberValue) -> GroupRole {
     let authority = member.authority.as_ref();
     match authority.map_or(Role::None, |authority| authority.role()) {
-        Role::Owner => "owner",
-        Role::Admin => "admin",
-        Role::Member | Role::ReadOnly | Role::None => "member",
+        Role::Owner => GroupRole::Owner,
+        Role::Admin => GroupRole::Admin,
+        Role::Member | Role::ReadOnly | Role::None => GroupRole::Member,
     }
-}
-
-#[derive(Deserialize)]
-pub(in crate::admin) struct NewOwner {
-    user: String,
 }
 
 /// Makes a member or a colleague the owner. The former owner becomes an admin.
@@ -185,8 +205,8 @@ pub(in crate::admin) async fn set_owner(
     State(admin): State<Arc<Admin>>,
     Extension(notes): Extension<Notes>,
     Path(group): Path<String>,
-    Json(request): Json<NewOwner>,
-) -> Result<Json<Value>, Refusal> {
+    Json(request): Json<NewGroupOwner>,
+) -> Result<Json<GroupOwner>, Refusal> {
     let (group, lookup) = (ordinary(&group)?, Lookup::new(&admin));
     lookup.group(group).await?;
     let no_member = || {
@@ -232,21 +252,23 @@ pub(in crate::admin) async fn set_owner(
         ..Append::default()
     };
     act(&lookup, group, append).await?;
-    Ok(Json(
-        json!({ "group": group.to_string(), "owner": user.to_string() }),
-    ))
+    Ok(Json(GroupOwner {
+        group: group.to_string(),
+        owner: user.to_string(),
+    }))
 }
 
 pub(in crate::admin) async fn dissolve(
     State(admin): State<Arc<Admin>>,
     Path(group): Path<String>,
-) -> Result<Json<Value>, Refusal> {
+) -> Result<Json<DissolvedGroup>, Refusal> {
     let (group, lookup) = (ordinary(&group)?, Lookup::new(&admin));
     lookup.group(group).await?;
     take_down(&lookup, group).await?;
-    Ok(Json(
-        json!({ "group": group.to_string(), "dissolved": true }),
-    ))
+    Ok(Json(DissolvedGroup {
+        group: group.to_string(),
+        dissolved: true,
+    }))
 }
 
 /// Dissolves a group, and takes it away from its members. It can be repeated after a failure.
@@ -272,21 +294,16 @@ pub(super) async fn take_down(lookup: &Lookup<'_>, group: GroupId) -> Result<(),
     }
 }
 
-#[derive(Deserialize)]
-pub(in crate::admin) struct FreezeChange {
-    frozen: bool,
-}
-
 pub(in crate::admin) async fn freeze(
     State(admin): State<Arc<Admin>>,
     Path(group): Path<String>,
-    Json(FreezeChange { frozen }): Json<FreezeChange>,
-) -> Result<Json<Value>, Refusal> {
+    Json(GroupFreeze { frozen }): Json<GroupFreeze>,
+) -> Result<Json<GroupFreeze>, Refusal> {
     let (group, lookup) = (ordinary(&group)?, Lookup::new(&admin));
     let hlc = lookup.cluster.cluster_port.stamp()?.as_u64();
     let op = command::Op::Freeze(Freeze { frozen, hlc });
     lookup.change(group, op).await?;
-    Ok(Json(json!({ "frozen": frozen })))
+    Ok(Json(GroupFreeze { frozen }))
 }
 
 /// Appends an entry with the rights of an application, which are those of an owner.

@@ -3,9 +3,12 @@
 #[cfg(test)]
 mod tests;
 
+use folkmoot_ops::api::people::{
+    ArrivingNotifications as Arriving, BlockedNotifications as Blocks,
+    NotificationReason as Reason, NotificationReport,
+};
 use folkmoot_wire::GroupId;
 use folkmoot_wire::proto::{GroupValue, MemberSelf, NotifyAbout};
-use serde::Serialize;
 
 use crate::report::answers::Calls;
 use crate::words::counted;
@@ -40,46 +43,18 @@ pub(super) struct Conversation {
     pub is_muted_for_now: bool,
 }
 
-/// Which notifications a reason prevents.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize)]
-#[serde(rename_all = "lowercase")]
-enum Blocks {
-    All,
-    Some,
-}
-
-#[derive(Debug, Serialize)]
-struct Reason {
-    kind: &'static str,
-    blocks: Blocks,
-    /// The name of the group or of the push service, or a number.
-    subject: String,
-    group: Option<String>,
-    text: String,
-    advice: &'static str,
-}
-
-#[derive(Debug, Serialize)]
-pub(super) struct Explanation {
-    /// Which notifications arrive: `all`, `some` or `none`.
-    state: &'static str,
-    text: String,
-    /// The strongest first.
-    reasons: Vec<Reason>,
-}
-
-fn reason(kind: &'static str, blocks: Blocks, text: &str, advice: &'static str) -> Reason {
+fn reason(kind: &str, blocks: Blocks, text: &str, advice: &str) -> Reason {
     Reason {
-        kind,
+        kind: kind.to_owned(),
         blocks,
         subject: String::new(),
         group: None,
         text: text.to_owned(),
-        advice,
+        advice: advice.to_owned(),
     }
 }
 
-pub(super) fn explain(name: &str, facts: &Facts) -> Explanation {
+pub(super) fn explain(name: &str, facts: &Facts) -> NotificationReport {
     let mut reasons = of_person(facts);
     reasons.extend(of_devices(facts));
     let conversations = facts.conversations.iter().filter_map(of_conversation);
@@ -87,17 +62,20 @@ pub(super) fn explain(name: &str, facts: &Facts) -> Explanation {
     reasons.sort_by_key(|reason| reason.blocks);
     let name = if name.is_empty() { "This person" } else { name };
     let (state, text) = match reasons.first() {
-        None => ("all", format!("Nothing keeps notifications from {name}.")),
+        None => (
+            Arriving::All,
+            format!("Nothing keeps notifications from {name}."),
+        ),
         Some(first) if first.blocks == Blocks::All => {
             let text = format!("{name} gets no notifications. {}", first.text);
-            ("none", text)
+            (Arriving::None, text)
         }
         Some(first) => {
             let text = format!("{name} gets only some notifications. {}", first.text);
-            ("some", text)
+            (Arriving::Some, text)
         }
     };
-    Explanation {
+    NotificationReport {
         state,
         text,
         reasons,

@@ -7,6 +7,11 @@ use axum::Json;
 use axum::extract::{Extension, Path, Query, State};
 use bytes::Bytes;
 use folkmoot_node_core::questions;
+use folkmoot_ops::api::people::{
+    Membership, MembershipList, NameSearch, NotifiedDevice, NotifiedMessages, Person,
+    PersonDetails, PersonIdentity, PersonList, PersonPresence, PushTest, SignedInDevice,
+    TestedDevice,
+};
 use folkmoot_ports::ClusterPort;
 use folkmoot_ports::access::notified_devices;
 use folkmoot_ports::kinds;
@@ -20,14 +25,13 @@ use folkmoot_wire::row::{RowKey, RowKind};
 use folkmoot_wire::{Code, Fault, GroupId, UserId, limits, providers};
 use futures_util::future::join_all;
 use reqwest::Url;
-use serde_json::{Value, json};
 
-use super::connections::with_calls;
-use super::groups::role_name;
+use super::connections::recent_requests;
+use super::groups::group_role;
 use super::left_behind::leaves_behind;
-use super::lookup::{Lookup, bad_page, joined, next_page};
+use super::lookup::{Lookup, bad_page, next_page};
 use super::notifications::{self, Conversation, Device, Facts};
-use super::search::{self, PAGE, SearchQuery};
+use super::search::{self, PAGE};
 use crate::access::{self, Caller};
 use crate::admin::state::{Admin, Refusal};
 use crate::report::answers::{self, Calls, PersonReport};
@@ -37,8 +41,8 @@ const CONVERSATIONS_READ: u32 = 200;
 
 pub(in crate::admin) async fn search(
     State(admin): State<Arc<Admin>>,
-    Query(query): Query<SearchQuery>,
-) -> Result<Json<Value>, Refusal> {
+    Query(query): Query<NameSearch>,
+) -> Result<Json<PersonList>, Refusal> {
     let lookup = Lookup::new(&admin);
     let (found, next) = search::find(&lookup, &query, true).await?;
     let mut reads = Vec::new();
@@ -47,13 +51,17 @@ pub(in crate::admin) async fn search(
         reads.extend(group.self_user().map(|user| listed(&lookup, user, person)));
     }
     let mut people = join_all(reads).await;
-    people.sort_by_cached_key(|person| person["name"].as_str().map(str::to_lowercase));
-    Ok(lookup.answer(json!({ "people": people, "next": next_page(&next) })))
+    people.sort_by_cached_key(|person| person.name.to_lowercase());
+    Ok(Json(PersonList {
+        people,
+        next: next_page(&next),
+        unreached: lookup.unreached(),
+    }))
 }
 
-async fn listed(lookup: &Lookup<'_>, user: UserId, person: PersonValue) -> Value {
+async fn listed(lookup: &Lookup<'_>, user: UserId, person: PersonValue) -> Person {
     let credentials = credentials(lookup, user).await;
-    person_json(lookup, user, &person, credentials.as_ref())
+    shown_person(lookup, user, &person, credentials.as_ref())
 }
 
 async fn credentials(lookup: &Lookup<'_>, user: UserId) -> Option<CredentialsValue> {
@@ -63,30 +71,31 @@ async fn credentials(lookup: &Lookup<'_>, user: UserId) -> Option<CredentialsVal
     }
 }
 
-fn person_json(
+fn shown_person(
     lookup: &Lookup<'_>,
     user: UserId,
     person: &PersonValue,
     credentials: Option<&CredentialsValue>,
-) -> Value {
+) -> Person {
     // Without an account, the `sub` is the name under which the application knows the person.
     let sign_in_name = credentials.map_or(&person.sub, |credentials| &credentials.name);
     let state = lookup.placement.state();
-    let role = access::role_of(state, user);
-    json!({
-        "id": user.to_string(),
-        "name": person.name,
-        "sign_in_name": (!sign_in_name.is_empty()).then_some(sign_in_name),
-        "has_account": credentials.is_some(),
-        "email": credentials.and_then(email),
-        "identities": credentials.map(|account| identities_json(lookup, account)).unwrap_or_default(),
-        "role": role.map(access::Role::name),
-        "disabled": person.disabled,
-        "erased": person.erased_ms > 0,
-        "kind": kinds::are_in_use(state).then(|| kinds::kind_of(state, person)),
-        "until_ms": (person.until_ms > 0).then_some(person.until_ms),
-        "region": lookup.region_name(user.region()),
-    })
+    Person {
+        id: user.to_string(),
+        name: person.name.clone(),
+        sign_in_name: (!sign_in_name.is_empty()).then(|| sign_in_name.clone()),
+        has_account: credentials.is_some(),
+        email: credentials.and_then(email).cloned(),
+        identities: credentials
+            .map(|account| identities(lookup, account))
+            .unwrap_or_default(),
+        role: access::role_of(state, user),
+        disabled: person.disabled,
+        erased: person.erased_ms > 0,
+        kind: kinds::are_in_use(state).then(|| kinds::kind_of(state, person).to_owned()),
+        until_ms: (person.until_ms > 0).then_some(person.until_ms),
+        region: lookup.region_name(user.region()).to_owned(),
+    }
 }
 
 /// The address that the person has entered, or else one from a provider.
@@ -97,7 +106,7 @@ fn email(account: &CredentialsValue) -> Option<&String> {
 }
 
 /// The identities of the account at providers.
-fn identities_json(lookup: &Lookup<'_>, account: &CredentialsValue) -> Vec<Value> {
+fn identities(lookup: &Lookup<'_>, account: &CredentialsValue) -> Vec<PersonIdentity> {
     let describe = |held: ProviderIdentity| {
         let state = lookup.placement.state();
         let has_it = |provider: &&Provider| {
@@ -110,14 +119,16 @@ fn identities_json(lookup: &Lookup<'_>, account: &CredentialsValue) -> Vec<Value
         } else {
             &held.provider
         };
-        json!({
-            "provider": provider.map_or(otherwise, |provider| &provider.name),
-            "removed": present.is_none(),
-            "sub": held.sub,
-            "name": held.name,
-            "user_name": held.user_name,
-            "email": held.email,
-        })
+        PersonIdentity {
+            provider: provider
+                .map_or(otherwise, |provider| &provider.name)
+                .clone(),
+            removed: present.is_none(),
+            sub: held.sub,
+            name: held.name,
+            user_name: held.user_name,
+            email: held.email,
+        }
     };
     providers::identities(account)
         .into_iter()
@@ -143,7 +154,7 @@ pub(in crate::admin) async fn show(
     State(admin): State<Arc<Admin>>,
     Extension(caller): Extension<Caller>,
     Path(id): Path<String>,
-) -> Result<Json<Value>, Refusal> {
+) -> Result<Json<PersonDetails>, Refusal> {
     let lookup = Lookup::new(&admin);
     let (user, person) = find(&lookup, &id).await?;
     let own = user.self_group();
@@ -180,7 +191,7 @@ pub(in crate::admin) async fn show(
         let service = device.target.as_ref().map_or("other", |target| {
             push.map_or(service_of(target), |push| push.service_of(target))
         });
-        push_devices.push(with_calls(push_device_json(device, service), &calls));
+        push_devices.push(notified_device(device, service, &calls));
         facts.devices.push(Device {
             service,
             is_set_up: services.contains(&service),
@@ -189,42 +200,52 @@ pub(in crate::admin) async fn show(
     }
     let removed = calls.values().filter_map(Calls::failure);
     facts.removed_devices = removed.map(str::to_owned).collect();
-    let fields = json!({
-        "status": person.status,
-        "presence": is_in_use.map_or("unknown", |is_in_use| if is_in_use { "in_use" } else { "away" }),
-        "devices": sessions?.iter().map(session_json).collect::<Vec<_>>(),
-        "push_devices": push_devices,
-        "leaves_behind": leaves_behind(&caller, lookup.placement.state(), user, lookup.cluster.wall_ms()),
-        "notifications": notifications::explain(&person.name, &facts),
-    });
-    let person = person_json(&lookup, user, &person, credentials.as_ref());
-    Ok(lookup.answer(joined(person, fields)))
+    Ok(Json(PersonDetails {
+        person: shown_person(&lookup, user, &person, credentials.as_ref()),
+        presence: match is_in_use {
+            Some(true) => PersonPresence::InUse,
+            Some(false) => PersonPresence::Away,
+            None => PersonPresence::Unknown,
+        },
+        devices: sessions?.iter().map(signed_in_device).collect(),
+        push_devices,
+        leaves_behind: leaves_behind(
+            &caller,
+            lookup.placement.state(),
+            user,
+            lookup.cluster.wall_ms(),
+        ),
+        notifications: notifications::explain(&person.name, &facts),
+        status: person.status,
+        unreached: lookup.unreached(),
+    }))
 }
 
-fn session_json(session: &AccountSession) -> Value {
-    json!({
-        "id": format!("{:016x}", session.id),
-        "device": session.device,
-        "created_ms": session.created_ms,
-        "used_ms": session.used_ms,
-        "provider": (!session.provider.is_empty()).then_some(&session.provider),
-    })
+fn signed_in_device(session: &AccountSession) -> SignedInDevice {
+    SignedInDevice {
+        id: format!("{:016x}", session.id),
+        device: session.device.clone(),
+        created_ms: session.created_ms,
+        used_ms: session.used_ms,
+        provider: (!session.provider.is_empty()).then(|| session.provider.clone()),
+    }
 }
 
 /// Leaves out the token and the keys, with which others could notify the device.
-fn push_device_json(device: &PushDevice, service: &str) -> Value {
+fn notified_device(device: &PushDevice, service: &str, calls: &Calls) -> NotifiedDevice {
     let target = device.target.clone().unwrap_or_default();
     let url: Option<Url> = match &target.service {
         Some(Service::Web(web)) => web.endpoint.parse().ok(),
         _ => None,
     };
-    json!({
-        "device": device.device.to_string(),
-        "service": service,
-        "host": url.as_ref().and_then(Url::host_str),
-        "language": target.language,
-        "hide_text": target.hide_text,
-    })
+    NotifiedDevice {
+        device: device.device.to_string(),
+        service: service.to_owned(),
+        host: url.as_ref().and_then(Url::host_str).map(str::to_owned),
+        language: target.language,
+        hide_text: target.hide_text,
+        requests: recent_requests(calls),
+    }
 }
 
 /// Every node may have sent notifications: as a leader of the person's home, or as a test.
@@ -328,10 +349,10 @@ async fn conversation(lookup: &Lookup<'_>, user: UserId, id: GroupId) -> Option<
 pub(in crate::admin) async fn groups(
     State(admin): State<Arc<Admin>>,
     Path(id): Path<String>,
-    Query(query): Query<SearchQuery>,
-) -> Result<Json<Value>, Refusal> {
+    Query(query): Query<NameSearch>,
+) -> Result<Json<MembershipList>, Refusal> {
     let lookup = Lookup::new(&admin);
-    let (_, after) = query.read()?;
+    let (_, after) = search::read(&query)?;
     if !after.is_empty() && !matches!(RowKey::from_slice(&after), Ok(RowKey::Listed(_))) {
         return Err(bad_page().into());
     }
@@ -341,40 +362,53 @@ pub(in crate::admin) async fn groups(
     for id in ids {
         match id.is_direct() {
             true => direct_chats += 1,
-            false => reads.push(membership_json(&lookup, user, id)),
+            false => reads.push(shown_membership(&lookup, user, id)),
         }
     }
     let groups = join_all(reads).await;
-    Ok(lookup.answer(json!({
-        "groups": groups,
-        "direct_chats": direct_chats,
-        "next": next_page(&next),
-    })))
+    Ok(Json(MembershipList {
+        groups,
+        direct_chats,
+        next: next_page(&next),
+        unreached: lookup.unreached(),
+    }))
 }
 
-async fn membership_json(lookup: &Lookup<'_>, user: UserId, id: GroupId) -> Value {
+async fn shown_membership(lookup: &Lookup<'_>, user: UserId, id: GroupId) -> Membership {
     let found = membership(lookup, user, id).await;
     let notify = found.as_ref().map(|(group, member)| {
         let own = member.self_.clone().unwrap_or_default();
         match notifies_about(group, &own) {
-            NotifyAbout::Nothing => "nothing",
-            NotifyAbout::All if !own.muted => "all",
-            _ => "mentions",
+            NotifyAbout::Nothing => NotifiedMessages::Nothing,
+            NotifyAbout::All if !own.muted => NotifiedMessages::All,
+            _ => NotifiedMessages::Mentions,
         }
     });
-    let role = found.as_ref().map(|(_, member)| role_name(member));
-    let group = lookup.group_json(id, found.as_ref().map(|(group, _)| group));
-    joined(group, json!({ "role": role, "notify": notify }))
+    let role = found.as_ref().map(|(_, member)| group_role(member));
+    let group = lookup.group_name(id, found.as_ref().map(|(group, _)| group));
+    Membership {
+        group,
+        role,
+        notify,
+    }
 }
 
 pub(in crate::admin) async fn test_push(
     State(admin): State<Arc<Admin>>,
     Path(id): Path<String>,
-) -> Result<Json<Value>, Refusal> {
+) -> Result<Json<PushTest>, Refusal> {
     let (user, _) = find(&Lookup::new(&admin), &id).await?;
     let push = admin.running.node.push.as_ref().ok_or(Code::Unavailable)?;
-    let devices = push.test(user).await?.into_iter().map(|(device, error)| {
-        json!({ "device": device.to_string(), "ok": error.is_none(), "error": error })
-    });
-    Ok(Json(json!({ "devices": devices.collect::<Vec<_>>() })))
+    let devices = push
+        .test(user)
+        .await?
+        .into_iter()
+        .map(|(device, error)| TestedDevice {
+            device: device.to_string(),
+            ok: error.is_none(),
+            error,
+        });
+    Ok(Json(PushTest {
+        devices: devices.collect(),
+    }))
 }

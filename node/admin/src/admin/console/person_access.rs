@@ -5,13 +5,15 @@ use std::sync::Arc;
 
 use axum::Json;
 use axum::extract::{Extension, Path, State};
+use folkmoot_ops::api::people::{
+    ChangedPerson, DisabledChange, DisabledPerson, EmailChange, PasswordLink, PersonKind,
+    PersonKindChange, SignedOutPerson,
+};
 use folkmoot_ports::access::{Change, change, is_lost};
 use folkmoot_ports::kinds;
 use folkmoot_ports::people::check_only;
 use folkmoot_sign_in::Ending;
 use folkmoot_wire::{Code, Fault, UserId};
-use serde::Deserialize;
-use serde_json::{Value, json};
 
 use super::left_behind::leaves_behind;
 use super::lookup::Lookup;
@@ -41,7 +43,7 @@ pub(in crate::admin) async fn sign_out(
     State(admin): State<Arc<Admin>>,
     Extension(caller): Extension<Caller>,
     Path(id): Path<String>,
-) -> Result<Json<Value>, Refusal> {
+) -> Result<Json<SignedOutPerson>, Refusal> {
     let user = target(&admin, &caller, &id).await?;
     let cluster_port = &*admin.running.node.cluster.cluster_port;
     let ended = change(cluster_port, user, Change::SignOut, caller.by()).await;
@@ -56,60 +58,54 @@ pub(in crate::admin) async fn sign_out(
         return Err(fault.into());
     }
     ended?;
-    Ok(Json(json!({ "id": user.to_string(), "signed_out": true })))
-}
-
-#[derive(Deserialize)]
-pub(in crate::admin) struct Disable {
-    disabled: bool,
+    Ok(Json(SignedOutPerson {
+        id: user.to_string(),
+        signed_out: true,
+    }))
 }
 
 pub(in crate::admin) async fn disable(
     State(admin): State<Arc<Admin>>,
     Extension(caller): Extension<Caller>,
     Path(id): Path<String>,
-    Json(Disable { disabled }): Json<Disable>,
-) -> Result<Json<Value>, Refusal> {
+    Json(DisabledChange { disabled }): Json<DisabledChange>,
+) -> Result<Json<DisabledPerson>, Refusal> {
     let user = target(&admin, &caller, &id).await?;
     if disabled && caller.user == Some(user) {
         let detail = "you cannot disable yourself, because you could not undo it";
         return Err(Fault::new(Code::Invalid, detail).into());
     }
     let cluster = &admin.running.node.cluster;
-    let mut answer = json!({ "id": user.to_string(), "disabled": disabled });
     let left = leaves_behind(
         &caller,
         cluster.view.placement().state(),
         user,
         cluster.wall_ms(),
     );
-    if disabled && !left.is_null() {
-        answer["leaves_behind"] = left;
-    }
+    let answer = DisabledPerson {
+        id: user.to_string(),
+        disabled,
+        leaves_behind: left.filter(|_| disabled),
+    };
     let wanted = Change::to_disabled(disabled);
     change(&*cluster.cluster_port, user, wanted, caller.by()).await?;
     Ok(Json(answer))
-}
-
-#[derive(Deserialize)]
-#[serde(deny_unknown_fields)]
-pub(in crate::admin) struct NewKind {
-    /// Empty: the default kind.
-    kind: String,
-    /// How long the person keeps their access from now on. Missing: without an end.
-    seconds: Option<u64>,
 }
 
 pub(in crate::admin) async fn set_kind(
     State(admin): State<Arc<Admin>>,
     Extension(caller): Extension<Caller>,
     Path(id): Path<String>,
-    Json(NewKind { kind, seconds }): Json<NewKind>,
-) -> Result<Json<Value>, Refusal> {
+    Json(PersonKindChange { kind, seconds }): Json<PersonKindChange>,
+) -> Result<Json<PersonKind>, Refusal> {
     let (user, lookup) = (target(&admin, &caller, &id).await?, Lookup::new(&admin));
     let now_ms = lookup.cluster.wall_ms();
     let until_ms = seconds.map(|seconds| now_ms.saturating_add(seconds.saturating_mul(1_000)));
-    let answer = json!({ "id": user.to_string(), "kind": kind, "until_ms": until_ms });
+    let answer = PersonKind {
+        id: user.to_string(),
+        kind: kind.clone(),
+        until_ms,
+    };
     let cluster_port = &*lookup.cluster.cluster_port;
     let op = kinds::change(cluster_port, user, Some(kind), Some(until_ms.unwrap_or(0)))?;
     lookup.change(user.self_group(), op).await?;
@@ -120,27 +116,25 @@ pub(in crate::admin) async fn password_link(
     State(admin): State<Arc<Admin>>,
     Extension(caller): Extension<Caller>,
     Path(id): Path<String>,
-) -> Result<Json<Value>, Refusal> {
+) -> Result<Json<PasswordLink>, Refusal> {
     let user = target(&admin, &caller, &id).await?;
     let by = caller.maker(&admin.running);
     let link = admin.running.sign_in.password_link(user, by).await?;
-    Ok(Json(
-        json!({ "link": link.url, "expires_ms": link.expires_ms }),
-    ))
-}
-
-#[derive(Deserialize)]
-pub(in crate::admin) struct Email {
-    email: String,
+    Ok(Json(PasswordLink {
+        link: link.url,
+        expires_ms: link.expires_ms,
+    }))
 }
 
 pub(in crate::admin) async fn set_email(
     State(admin): State<Arc<Admin>>,
     Extension(caller): Extension<Caller>,
     Path(id): Path<String>,
-    Json(Email { email }): Json<Email>,
-) -> Result<Json<Value>, Refusal> {
+    Json(EmailChange { email }): Json<EmailChange>,
+) -> Result<Json<ChangedPerson>, Refusal> {
     let user = target(&admin, &caller, &id).await?;
     admin.running.sign_in.set_email(user, &email).await?;
-    Ok(Json(json!({ "id": user.to_string() })))
+    Ok(Json(ChangedPerson {
+        id: user.to_string(),
+    }))
 }

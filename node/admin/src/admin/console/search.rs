@@ -6,12 +6,12 @@
 use std::time::Duration;
 
 use bytes::Bytes;
+use folkmoot_ops::api::people::NameSearch;
 use folkmoot_replication::placement::Shard;
 use folkmoot_storage::keys;
 use folkmoot_wire::proto::{ScanGroups, ScannedGroup, ScannedGroups};
 use folkmoot_wire::{Fault, GroupId, limits, text};
 use futures_util::future::join_all;
-use serde::Deserialize;
 use tokio::time::Instant;
 
 use super::lookup::{Lookup, page_start};
@@ -23,29 +23,19 @@ const SHARDS: usize = 64;
 /// After this time, a page starts no further scan.
 const SCAN_TIME: Duration = Duration::from_secs(1);
 
-#[derive(Deserialize)]
-pub(in crate::admin) struct SearchQuery {
-    #[serde(default)]
-    pub search: String,
-    #[serde(default)]
-    pub page: String,
-}
-
-impl SearchQuery {
-    /// The checked text, and the start of the page.
-    pub(super) fn read(&self) -> Result<(&str, Bytes), Fault> {
-        text::check_length("search", &self.search, limits::NAME_MAX)?;
-        Ok((self.search.trim(), page_start(&self.page)?))
-    }
+/// The checked text, and the start of the page.
+pub(super) fn read(query: &NameSearch) -> Result<(&str, Bytes), Fault> {
+    text::check_length("search", &query.search, limits::NAME_MAX)?;
+    Ok((query.search.trim(), page_start(&query.page)?))
 }
 
 /// A page of users or groups, and the start of the next one, which is empty after the last.
 pub(super) async fn find(
     lookup: &Lookup<'_>,
-    query: &SearchQuery,
+    query: &NameSearch,
     users: bool,
 ) -> Result<(Vec<(GroupId, ScannedGroup)>, Bytes), Fault> {
-    let (search, start) = query.read()?;
+    let (search, start) = read(query)?;
     let mut ranges = ranges_from(lookup, &start);
     let later = ranges.get(SHARDS).map(|(_, from, _)| from.clone());
     ranges.truncate(SHARDS);

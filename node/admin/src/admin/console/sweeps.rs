@@ -4,11 +4,12 @@ use std::sync::Arc;
 
 use axum::Json;
 use axum::extract::{Extension, Path, State};
+use folkmoot_ops::api::people::{
+    NewErasure, NewSweep, PersonSweep, Sweep, SweepObstacle, SweepState,
+};
 use folkmoot_ports::erasure;
 use folkmoot_wire::proto::{SweepValue, SweepWait};
 use folkmoot_wire::{Code, Fault, UserId};
-use serde::Deserialize;
-use serde_json::{Value, json};
 
 use super::cases::close_swept_cases;
 use super::lookup::Lookup;
@@ -16,54 +17,54 @@ use super::person_access::target;
 use crate::access::Caller;
 use crate::admin::state::{Admin, Refusal};
 
-fn answer(user: UserId, sweep: Option<SweepValue>) -> Json<Value> {
+fn answer(user: UserId, sweep: Option<SweepValue>) -> Json<PersonSweep> {
     let sweep = sweep.map(|sweep| {
-        let state = erasure::state_name(&sweep);
+        let state = match erasure::state_name(&sweep) {
+            "done" => SweepState::Done,
+            "waiting" => SweepState::Waiting,
+            _ => SweepState::Running,
+        };
         let progress = sweep.progress.unwrap_or_default();
         let waits_for = match progress.waits_for() {
             SweepWait::Nothing => None,
-            SweepWait::Hold => Some("hold"),
-            SweepWait::Packets => Some("red_packets"),
-            SweepWait::Region => Some("region"),
+            SweepWait::Hold => Some(SweepObstacle::Hold),
+            SweepWait::Packets => Some(SweepObstacle::RedPackets),
+            SweepWait::Region => Some(SweepObstacle::Region),
         };
-        json!({
-            "erases": sweep.erases,
-            "state": state,
-            "waits_for": waits_for,
-            "detail": progress.detail,
-            "since_ms": if sweep.erases { 0 } else { sweep.since_ms },
-            "begun_ms": sweep.begun_ms,
-            "ended_ms": (sweep.ended_ms > 0).then_some(sweep.ended_ms),
-            "groups": progress.groups,
-            "groups_done": progress.groups_done,
-            "recalled": progress.recalled,
-        })
+        Sweep {
+            erases: sweep.erases,
+            state,
+            waits_for,
+            detail: progress.detail,
+            since_ms: if sweep.erases { 0 } else { sweep.since_ms },
+            begun_ms: sweep.begun_ms,
+            ended_ms: (sweep.ended_ms > 0).then_some(sweep.ended_ms),
+            groups: progress.groups,
+            groups_done: progress.groups_done,
+            recalled: progress.recalled,
+        }
     });
-    Json(json!({ "id": user.to_string(), "sweep": sweep }))
+    Json(PersonSweep {
+        id: user.to_string(),
+        sweep,
+    })
 }
 
 pub(in crate::admin) async fn show(
     State(admin): State<Arc<Admin>>,
     Path(id): Path<String>,
-) -> Result<Json<Value>, Refusal> {
+) -> Result<Json<PersonSweep>, Refusal> {
     let user = Lookup::new(&admin).person(&id).await?;
     let port = &*admin.running.node.cluster.cluster_port;
     Ok(answer(user, erasure::progress(port, user).await?))
-}
-
-#[derive(Deserialize)]
-pub(in crate::admin) struct Begin {
-    /// How far back; `null`: all. It must not be missing, so that no misspelling removes everything.
-    #[serde(deserialize_with = "Option::deserialize")]
-    seconds: Option<u64>,
 }
 
 pub(in crate::admin) async fn begin(
     State(admin): State<Arc<Admin>>,
     Extension(caller): Extension<Caller>,
     Path(id): Path<String>,
-    Json(Begin { seconds }): Json<Begin>,
-) -> Result<Json<Value>, Refusal> {
+    Json(NewSweep { seconds }): Json<NewSweep>,
+) -> Result<Json<PersonSweep>, Refusal> {
     let user = target(&admin, &caller, &id).await?;
     let cluster = &admin.running.node.cluster;
     let back_ms = seconds.unwrap_or(u64::MAX).saturating_mul(1_000);
@@ -76,18 +77,12 @@ pub(in crate::admin) async fn begin(
     Ok(answer(user, erasure::progress(port, user).await?))
 }
 
-#[derive(Deserialize)]
-pub(in crate::admin) struct Erase {
-    #[serde(default)]
-    all_groups: bool,
-}
-
 pub(in crate::admin) async fn erase(
     State(admin): State<Arc<Admin>>,
     Extension(caller): Extension<Caller>,
     Path(id): Path<String>,
-    Json(Erase { all_groups }): Json<Erase>,
-) -> Result<Json<Value>, Refusal> {
+    Json(NewErasure { all_groups }): Json<NewErasure>,
+) -> Result<Json<PersonSweep>, Refusal> {
     let user = target(&admin, &caller, &id).await?;
     if caller.user == Some(user) {
         let detail = "you cannot erase yourself here: use \"Delete my account\" in the app";

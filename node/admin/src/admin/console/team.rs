@@ -6,6 +6,10 @@ use axum::Json;
 use axum::extract::{Extension, Path, State};
 use bytes::Bytes;
 use folkmoot_node_core::audit::Notes;
+use folkmoot_ops::api::team::{
+    GroupOfTeam, KindChange, KindList, KindOfUsers, NewTeamGroup, TeamChange, TeamDetails,
+    TeamPreview,
+};
 use folkmoot_ports::{ClusterPort, GroupsWanted, kinds, team};
 use folkmoot_wire::proto::meta_command::Op;
 use folkmoot_wire::proto::{
@@ -13,8 +17,6 @@ use folkmoot_wire::proto::{
 };
 use folkmoot_wire::{Code, Fault, GroupId, limits, text, version};
 use prost::Message;
-use serde::Deserialize;
-use serde_json::{Value, json};
 
 use super::groups::{act, ordinary};
 use super::lookup::Lookup;
@@ -24,7 +26,7 @@ use crate::admin::state::{Admin, Refusal};
 /// Most open groups that a preview names, and most pages of groups that it reads for them.
 const PREVIEW: (usize, usize) = (200, 400);
 
-type Answer = Result<Json<Value>, Refusal>;
+type Answer<T> = Result<Json<T>, Refusal>;
 
 fn state_of(admin: &Admin) -> Arc<MetaState> {
     Arc::clone(admin.running.node.cluster.view.placement().state())
@@ -42,23 +44,30 @@ fn require_team(admin: &Admin) -> Result<Team, Fault> {
     held.ok_or_else(|| Fault::new(Code::Invalid, detail))
 }
 
-pub(in crate::admin) async fn show(State(admin): State<Arc<Admin>>) -> Answer {
+pub(in crate::admin) async fn show(State(admin): State<Arc<Admin>>) -> Answer<TeamDetails> {
     let (lookup, state) = (Lookup::new(&admin), state_of(&admin));
     let held = state.team.clone().unwrap_or_default();
     let mut groups = Vec::new();
     for one in &held.groups {
         if let Ok(group) = GroupId::from_slice(&one.group) {
-            let only = (!one.provider_group.is_empty()).then_some(&one.provider_group);
-            let fields = json!({ "provider_group": only });
-            groups.extend(lookup.named_group(&group.to_string(), fields).await);
+            let value = lookup.group(group).await.ok();
+            groups.push(GroupOfTeam {
+                group: lookup.group_name(group, value.as_ref()),
+                provider_group: (!one.provider_group.is_empty())
+                    .then(|| one.provider_group.clone()),
+            });
         }
     }
-    let name = team::of(&state).map(|team| &team.name);
-    Ok(lookup.answer(json!({ "name": name, "off": held.off, "groups": groups })))
+    Ok(Json(TeamDetails {
+        name: team::of(&state).map(|team| team.name.clone()),
+        off: held.off,
+        groups,
+        unreached: lookup.unreached(),
+    }))
 }
 
 /// Lists the open groups, which a team shows to all colleagues.
-pub(in crate::admin) async fn preview(State(admin): State<Arc<Admin>>) -> Answer {
+pub(in crate::admin) async fn preview(State(admin): State<Arc<Admin>>) -> Answer<TeamPreview> {
     let lookup = Lookup::new(&admin);
     let mut wanted = GroupsWanted {
         users: false,
@@ -72,7 +81,7 @@ pub(in crate::admin) async fn preview(State(admin): State<Arc<Admin>>) -> Answer
         for found in page.groups {
             let value = found.value.filter(|value| value.open && !value.dissolved);
             if let (Ok(group), Some(value)) = (GroupId::from_slice(&found.group), value) {
-                open.push(lookup.group_json(group, Some(&value)));
+                open.push(lookup.group_name(group, Some(&value)));
             }
         }
         wanted.from = page.next;
@@ -83,21 +92,16 @@ pub(in crate::admin) async fn preview(State(admin): State<Arc<Admin>>) -> Answer
     }
     let has_more = !wanted.from.is_empty() || open.len() > PREVIEW.0;
     open.truncate(PREVIEW.0);
-    Ok(Json(json!({ "open_groups": open, "more": has_more })))
-}
-
-/// Missing fields stay as they are.
-#[derive(Deserialize)]
-#[serde(deny_unknown_fields)]
-pub(in crate::admin) struct TeamChange {
-    name: Option<String>,
-    off: Option<Vec<String>>,
+    Ok(Json(TeamPreview {
+        open_groups: open,
+        more: has_more,
+    }))
 }
 
 pub(in crate::admin) async fn set(
     State(admin): State<Arc<Admin>>,
     Json(wanted): Json<TeamChange>,
-) -> Answer {
+) -> Answer<TeamDetails> {
     let mut held = state_of(&admin).team.clone().unwrap_or_default();
     held.name = wanted.name.as_deref().map_or(held.name, text::clean_name);
     held.off = wanted.off.unwrap_or(held.off);
@@ -109,7 +113,7 @@ pub(in crate::admin) async fn set(
 }
 
 /// The other settings stay for the next time, and guests stay guests.
-pub(in crate::admin) async fn turn_off(State(admin): State<Arc<Admin>>) -> Answer {
+pub(in crate::admin) async fn turn_off(State(admin): State<Arc<Admin>>) -> Answer<TeamDetails> {
     if let Some(mut held) = team::of(&state_of(&admin)).cloned() {
         held.name.clear();
         commit(&admin, Op::SetTeam(held)).await?;
@@ -117,22 +121,11 @@ pub(in crate::admin) async fn turn_off(State(admin): State<Arc<Admin>>) -> Answe
     show(State(admin)).await
 }
 
-#[derive(Deserialize)]
-#[serde(deny_unknown_fields)]
-pub(in crate::admin) struct NewTeamGroup {
-    group: String,
-    #[serde(default)]
-    provider_group: String,
-    /// Also if former members of a closed group may return.
-    #[serde(default)]
-    confirmed: bool,
-}
-
 pub(in crate::admin) async fn add_group(
     State(admin): State<Arc<Admin>>,
     Extension(notes): Extension<Notes>,
     Json(new): Json<NewTeamGroup>,
-) -> Answer {
+) -> Answer<TeamDetails> {
     let (group, lookup) = (ordinary(&new.group)?, Lookup::new(&admin));
     let value = lookup.group(group).await?;
     if value.dissolved {
@@ -178,7 +171,7 @@ pub(in crate::admin) async fn add_group(
 pub(in crate::admin) async fn remove_group(
     State(admin): State<Arc<Admin>>,
     Path(group): Path<String>,
-) -> Answer {
+) -> Answer<TeamDetails> {
     let group = ordinary(&group)?.to_bytes();
     let mut held = state_of(&admin).team.clone().unwrap_or_default();
     let Some(at) = held.groups.iter().position(|one| one.group == group) else {
@@ -190,33 +183,31 @@ pub(in crate::admin) async fn remove_group(
     show(State(admin)).await
 }
 
-pub(in crate::admin) async fn list_kinds(State(admin): State<Arc<Admin>>) -> Answer {
+pub(in crate::admin) async fn list_kinds(State(admin): State<Arc<Admin>>) -> Answer<KindList> {
     let state = state_of(&admin);
     let nobody = Default::default();
     let default = kinds::kind_of(&state, &nobody);
     let describe = |name: &str| {
         let UserKind { reach, may, .. } = kinds::describe(&state, name);
-        json!({ "kind": name, "default": name == default, "reach": reach, "may": may })
+        KindOfUsers {
+            kind: name.to_owned(),
+            default: name == default,
+            reach,
+            may,
+        }
     };
-    let all: Vec<Value> = kinds::names(&state).into_iter().map(describe).collect();
-    Ok(Json(
-        json!({ "kinds": all, "in_use": kinds::are_in_use(&state) }),
-    ))
-}
-
-/// Missing fields stay as they are. A new kind has nothing.
-#[derive(Deserialize)]
-#[serde(deny_unknown_fields)]
-pub(in crate::admin) struct KindChange {
-    reach: Option<Vec<String>>,
-    may: Option<Vec<String>>,
+    let all = kinds::names(&state).into_iter().map(describe).collect();
+    Ok(Json(KindList {
+        kinds: all,
+        in_use: kinds::are_in_use(&state),
+    }))
 }
 
 pub(in crate::admin) async fn set_kind(
     State(admin): State<Arc<Admin>>,
     Path(name): Path<String>,
     Json(wanted): Json<KindChange>,
-) -> Answer {
+) -> Answer<KindList> {
     let mut kind = kinds::describe(&state_of(&admin), &name);
     kind.reach = wanted.reach.unwrap_or(kind.reach);
     kind.may = wanted.may.unwrap_or(kind.may);
@@ -232,7 +223,7 @@ pub(in crate::admin) async fn set_kind(
 pub(in crate::admin) async fn set_default_kind(
     State(admin): State<Arc<Admin>>,
     Path(name): Path<String>,
-) -> Answer {
+) -> Answer<KindList> {
     change_kinds(admin, |all| all.default = name).await
 }
 
@@ -240,7 +231,7 @@ pub(in crate::admin) async fn set_default_kind(
 pub(in crate::admin) async fn remove_kind(
     State(admin): State<Arc<Admin>>,
     Path(name): Path<String>,
-) -> Answer {
+) -> Answer<KindList> {
     let state = state_of(&admin);
     let mut configured = state.kinds.iter().flat_map(|all| &all.kinds);
     if !configured.any(|held| held.name == name) {
@@ -272,7 +263,7 @@ fn use_of(all: &UserKinds, name: &str) -> Option<String> {
     ))
 }
 
-async fn change_kinds(admin: Arc<Admin>, change: impl FnOnce(&mut UserKinds)) -> Answer {
+async fn change_kinds(admin: Arc<Admin>, change: impl FnOnce(&mut UserKinds)) -> Answer<KindList> {
     let mut all = state_of(&admin).kinds.clone().unwrap_or_default();
     change(&mut all);
     commit(&admin, Op::SetKinds(all)).await?;

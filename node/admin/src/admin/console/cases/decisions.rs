@@ -6,6 +6,7 @@ use std::time::Duration;
 
 use axum::Json;
 use axum::extract::{Extension, Path, State};
+use folkmoot_ops::api::cases::{DecidedCase, NewDecision};
 use folkmoot_ports::access::{self, Change};
 use folkmoot_ports::evidence::one_message;
 use folkmoot_ports::media::files_of_message;
@@ -22,13 +23,10 @@ use folkmoot_wire::text::check_length;
 use folkmoot_wire::{Code, Fault, UserId, expiry};
 use futures_util::future::join_all;
 use prost::Message;
-use serde::Deserialize;
-use serde_json::{Value, json};
 use tokio::time::timeout;
 
 use super::found::{Case, Current, Subject};
-use super::shown::decision_name;
-use super::{profile, queue, removals};
+use super::{profile, queue, removals, shown};
 use crate::access::{Caller, Right};
 use crate::admin::console::groups::{act, take_down};
 use crate::admin::console::lookup::Lookup;
@@ -36,27 +34,6 @@ use crate::admin::state::{Admin, Refusal};
 
 /// How long the start of a sweep goes through the queue for other cases of its author.
 const OTHER_CASES_WAIT: Duration = Duration::from_secs(10);
-
-#[derive(Deserialize)]
-#[serde(deny_unknown_fields)]
-pub(in crate::admin) struct Wanted {
-    decision: String,
-    /// For the author.
-    reason: Option<String>,
-    /// How long a mute or a ban lasts, or how far `remove_all` goes back.
-    seconds: Option<u64>,
-    /// With `remove_all`: also disables the author.
-    #[serde(default)]
-    disable: bool,
-    /// With `remove_all`: also dissolves the groups that the author owns.
-    #[serde(default)]
-    dissolve: bool,
-    /// With a decision that removes a message: also deletes the note, sticker and emoji that it shows.
-    #[serde(default)]
-    items: bool,
-    /// Of the case that the moderator has seen.
-    version: Option<u64>,
-}
 
 /// The decisions of this case that `lift` would end.
 fn in_force(case: &Case) -> Vec<&CaseVerdict> {
@@ -116,52 +93,57 @@ pub(super) fn allowed(
         .collect()
 }
 
-impl Wanted {
-    /// The decision, and `seconds` in milliseconds.
-    fn check(&self, allowed: &[Decision]) -> Result<(Decision, Option<u64>), Fault> {
-        let invalid = |detail: &str| Err(Fault::new(Code::Invalid, detail));
-        let names: Vec<String> = allowed.iter().copied().map(decision_name).collect();
-        let Some(position) = names.iter().position(|name| *name == self.decision) else {
-            return invalid(&format!(
-                "decision: in this case you can choose {}",
-                names.join(", ")
-            ));
-        };
-        let decision = allowed[position];
-        check_length(
-            "reason",
-            self.reason.as_deref().unwrap_or_default(),
-            REPORT_TEXT_MAX,
-        )?;
-        let ms = self.seconds.map(|seconds| seconds.saturating_mul(1_000));
-        if let Some(ms) = ms {
-            if !matches!(
-                decision,
-                Decision::Mute | Decision::Ban | Decision::RemoveAll
-            ) {
-                return invalid("seconds: is for mute, ban and remove_all");
-            }
-            expiry::check_length("seconds: the time", ms.max(1))?;
+fn decision_name(decision: Decision) -> String {
+    decision
+        .as_str_name()
+        .trim_start_matches("CASE_DECISION_")
+        .to_lowercase()
+}
+
+/// The decision, and `seconds` in milliseconds.
+fn check(wanted: &NewDecision, allowed: &[Decision]) -> Result<(Decision, Option<u64>), Fault> {
+    let invalid = |detail: &str| Err(Fault::new(Code::Invalid, detail));
+    let names: Vec<String> = allowed.iter().copied().map(decision_name).collect();
+    let Some(position) = names.iter().position(|name| *name == wanted.decision) else {
+        return invalid(&format!(
+            "decision: in this case you can choose {}",
+            names.join(", ")
+        ));
+    };
+    let decision = allowed[position];
+    check_length(
+        "reason",
+        wanted.reason.as_deref().unwrap_or_default(),
+        REPORT_TEXT_MAX,
+    )?;
+    let ms = wanted.seconds.map(|seconds| seconds.saturating_mul(1_000));
+    if let Some(ms) = ms {
+        if !matches!(
+            decision,
+            Decision::Mute | Decision::Ban | Decision::RemoveAll
+        ) {
+            return invalid("seconds: is for mute, ban and remove_all");
         }
-        if self.disable && decision != Decision::RemoveAll {
-            return invalid("disable: is for remove_all");
-        }
-        if self.dissolve && decision != Decision::RemoveAll {
-            return invalid("dissolve: is for remove_all");
-        }
-        if self.items && matches!(decision, Decision::Dismiss | Decision::Lift) {
-            return invalid("items: is for decisions that remove the message");
-        }
-        Ok((decision, ms))
+        expiry::check_length("seconds: the time", ms.max(1))?;
     }
+    if wanted.disable && decision != Decision::RemoveAll {
+        return invalid("disable: is for remove_all");
+    }
+    if wanted.dissolve && decision != Decision::RemoveAll {
+        return invalid("dissolve: is for remove_all");
+    }
+    if wanted.items && matches!(decision, Decision::Dismiss | Decision::Lift) {
+        return invalid("items: is for decisions that remove the message");
+    }
+    Ok((decision, ms))
 }
 
 pub(in crate::admin) async fn decide(
     State(admin): State<Arc<Admin>>,
     Extension(caller): Extension<Caller>,
     Path((group, seq)): Path<(String, String)>,
-    Json(wanted): Json<Wanted>,
-) -> Result<Json<Value>, Refusal> {
+    Json(wanted): Json<NewDecision>,
+) -> Result<Json<DecidedCase>, Refusal> {
     let lookup = Lookup::new(&admin);
     let case = Case::find(&lookup, &caller, &group, &seq).await?;
     if wanted.version.is_some_and(|seen| seen < case.version()) {
@@ -169,7 +151,7 @@ pub(in crate::admin) async fn decide(
         return Err(Fault::new(Code::Conflict, detail).into());
     }
     let current = case.current(&lookup).await;
-    let (decision, ms) = wanted.check(&allowed(&admin, &caller, &case, &current))?;
+    let (decision, ms) = check(&wanted, &allowed(&admin, &caller, &case, &current))?;
     let now_ms = lookup.cluster.wall_ms();
     let measures = Measures {
         admin: &admin,
@@ -212,8 +194,12 @@ pub(in crate::admin) async fn decide(
         swept.close_cases(&admin, &caller, &verdict).await;
     }
     let open = note(&lookup, &case, &verdict, true).await?;
-    let id = case.subject.to_string();
-    Ok(lookup.answer(json!({ "id": id, "decision": wanted.decision, "open": open })))
+    Ok(Json(DecidedCase {
+        id: case.subject.to_string(),
+        decision: shown::decision(decision),
+        open,
+        unreached: lookup.unreached(),
+    }))
 }
 
 fn name_of(caller: &Caller) -> String {
@@ -263,9 +249,9 @@ impl Swept {
         let closing = Box::pin(async {
             let mut next = Some(String::new());
             while let Some(page) = next {
-                let (cases, fields) = queue::read(lookup, caller, &page).await?;
+                let page = queue::read(lookup, caller, &page).await?;
                 let mut closings = Vec::new();
-                for case in &cases {
+                for case in &page.cases {
                     if !self.closes(case) {
                         continue;
                     }
@@ -280,7 +266,7 @@ impl Swept {
                 for fault in join_all(closings).await.into_iter().filter_map(Result::err) {
                     tracing::warn!(%fault, "a case of a swept author stays open");
                 }
-                next = fields["next"].as_str().map(str::to_owned);
+                next = page.next;
             }
             Ok::<(), Fault>(())
         });

@@ -2,13 +2,14 @@
 
 use std::collections::BTreeMap;
 
+use folkmoot_ops::api::cases::CaseRecord;
 use folkmoot_ports::ClusterPort;
 use folkmoot_ports::cases::{self, OPEN_PLACES};
 use folkmoot_wire::proto::{CaseValue, row};
 use folkmoot_wire::row::{RowKey, RowKind};
 use folkmoot_wire::{Fault, GroupId};
 use futures_util::future::{join_all, try_join_all};
-use serde_json::{Value, json};
+use serde_json::json;
 
 use super::found::{self, Case, Subject};
 use crate::access::Caller;
@@ -26,12 +27,16 @@ struct Queued {
     value: CaseValue,
 }
 
-/// A page of the open cases, the oldest first, and the other fields of its answer.
-pub(super) async fn read(
-    lookup: &Lookup<'_>,
-    caller: &Caller,
-    page: &str,
-) -> Result<(Vec<Case>, Value), Fault> {
+/// A page of the open cases, the oldest first.
+pub(super) struct Page {
+    pub cases: Vec<Case>,
+    /// The number of open cases in all pages.
+    pub open: u32,
+    pub records: Vec<CaseRecord>,
+    pub next: Option<String>,
+}
+
+pub(super) async fn read(lookup: &Lookup<'_>, caller: &Caller, page: &str) -> Result<Page, Fault> {
     // For each region, the last place that earlier pages have shown.
     let mut places: BTreeMap<u16, u64> = match page {
         "" => BTreeMap::new(),
@@ -55,8 +60,11 @@ pub(super) async fn read(
             open.saturating_sub(hidden as u32)
         });
         total += open.unwrap_or(0);
-        let region = lookup.region_name(record.region());
-        counts.push(json!({ "region": region, "id": record.to_string(), "open": open }));
+        counts.push(CaseRecord {
+            region: lookup.region_name(record.region()).to_owned(),
+            id: record.to_string(),
+            open,
+        });
     }
     all.sort_by_key(|queued| queued.value.copied_ms);
     let has_more = all.len() > PAGE;
@@ -71,10 +79,12 @@ pub(super) async fn read(
     // A case that several regions have counts once, as far as this page shows it.
     let repeated: usize = joined.iter().map(|case| case.parts.len() - 1).sum();
     let open = total.saturating_sub(repeated as u32);
-    Ok((
-        joined,
-        json!({ "open": open, "records": counts, "next": next }),
-    ))
+    Ok(Page {
+        cases: joined,
+        open,
+        records: counts,
+        next,
+    })
 }
 
 /// The number of open cases in a record, and a little more than a page of them.

@@ -1,28 +1,42 @@
-//! Cases and their evidence as JSON.
+//! Cases and their evidence as the admin API shows them.
 
 use std::collections::BTreeMap;
 
 use base64::Engine;
 use base64::prelude::BASE64_STANDARD;
 use folkmoot_crdt::hlc::Hlc;
+use folkmoot_ops::api::cases::{
+    AuthorAnswer, CaseAttachment, CaseAuthor, CaseComment, CaseEvidence, CaseFacts, CaseFile,
+    CaseGroup, CaseHistory, CaseItem, CaseKind, CaseMessage, CaseProfile, CaseSummary, Decision,
+    EarlierCase, Verdict,
+};
+use folkmoot_ops::api::people::PersonName;
 use folkmoot_ports::evidence::copy_of;
 use folkmoot_wire::proto::{
     Attachment, CaseDecision, CaseVerdict, Content, Evidence, ReportReason, SealedEntry,
 };
 use folkmoot_wire::{GroupId, ObjectId, UserId, stickers};
 use prost::Message;
-use serde_json::{Value, json};
 
 use super::found::{Case, Subject};
-use crate::admin::console::lookup::{Lookup, joined};
+use crate::admin::console::lookup::Lookup;
 
 type Names = BTreeMap<UserId, String>;
 
-pub(super) fn decision_name(decision: CaseDecision) -> String {
-    decision
-        .as_str_name()
-        .trim_start_matches("CASE_DECISION_")
-        .to_lowercase()
+pub(super) fn decision(stored: CaseDecision) -> Decision {
+    match stored {
+        CaseDecision::Dismiss => Decision::Dismiss,
+        CaseDecision::Remove => Decision::Remove,
+        CaseDecision::Mute => Decision::Mute,
+        CaseDecision::Ban => Decision::Ban,
+        CaseDecision::Disable => Decision::Disable,
+        CaseDecision::RemoveAll => Decision::RemoveAll,
+        CaseDecision::Freeze => Decision::Freeze,
+        CaseDecision::Dissolve => Decision::Dissolve,
+        CaseDecision::Lift => Decision::Lift,
+        // Only the notices to reporters say `Acted`.
+        CaseDecision::Acted | CaseDecision::Unspecified => Decision::Unspecified,
+    }
 }
 
 fn reason_name(reason: i32) -> String {
@@ -34,7 +48,7 @@ fn reason_name(reason: i32) -> String {
 }
 
 /// A line of the queue. It has no texts, because the audit log does not note who lists the queue.
-pub(super) fn summary(lookup: &Lookup<'_>, case: &Case) -> Value {
+pub(super) fn summary(lookup: &Lookup<'_>, case: &Case) -> CaseSummary {
     let (Subject { group, seq }, newest) = (case.subject, case.newest());
     let mut reasons: BTreeMap<String, u64> = BTreeMap::new();
     for (reason, count) in case.values().flat_map(|value| (0..).zip(&value.by_reason)) {
@@ -44,44 +58,64 @@ pub(super) fn summary(lookup: &Lookup<'_>, case: &Case) -> Value {
     }
     let is_person = group.self_user().is_some();
     let kind = match (seq, is_person) {
-        (0, true) => "person",
-        (0, false) => "group",
-        _ => "message",
+        (0, true) => CaseKind::Person,
+        (0, false) => CaseKind::Group,
+        _ => CaseKind::Message,
     };
-    let direct = group.is_direct();
-    let place = json!({ "id": group.to_string(), "name": newest.name, "direct": direct });
+    let place = CaseGroup {
+        id: group.to_string(),
+        name: newest.name.clone(),
+        direct: group.is_direct(),
+    };
     let regions = case
         .parts
         .iter()
-        .map(|(record, _)| lookup.region_name(record.region()));
-    json!({
-        "id": case.subject.to_string(),
-        "kind": kind,
-        "group": (!is_person).then_some(place),
-        "seq": seq,
-        "author": { "id": case.author().map(|user| user.to_string()), "name": newest.author_name },
-        "open": case.values().any(|value| value.open),
-        "opened_ms": case.values().map(|value| value.copied_ms).min(),
-        "reports": reasons.values().sum::<u64>(),
-        "reasons": reasons,
-        "answered": case.values().any(|value| !value.answer.is_empty()),
-        "decision": case.verdicts().last().map(|verdict| decision_name(verdict.decision())),
-        "regions": regions.collect::<Vec<_>>(),
-        "version": case.version(),
-    })
+        .map(|(record, _)| lookup.region_name(record.region()).to_owned());
+    let facts = CaseFacts {
+        id: case.subject.to_string(),
+        kind,
+        group: (!is_person).then_some(place),
+        seq,
+        open: case.values().any(|value| value.open),
+        opened_ms: case
+            .values()
+            .map(|value| value.copied_ms)
+            .min()
+            .unwrap_or(0),
+        reports: reasons.values().sum(),
+        reasons,
+        answered: case.values().any(|value| !value.answer.is_empty()),
+        decision: case
+            .verdicts()
+            .last()
+            .map(|verdict| decision(verdict.decision())),
+        regions: regions.collect(),
+        version: case.version(),
+    };
+    let author = CaseAuthor {
+        id: case.author().map(|user| user.to_string()),
+        name: newest.author_name.clone(),
+    };
+    CaseSummary { facts, author }
 }
 
 /// What reporters, moderators and the author have said. `of_author` may contain the case itself.
-pub(super) fn history(case: &Case, of_author: &[Case], names: &Names) -> Value {
-    let comments = case.values().flat_map(|value| &value.reports).map(|report| {
-        let reporter = UserId::from_slice(&report.reporter).ok();
-        json!({
-            "reporter": reporter.map(|user| json!({ "id": user.to_string(), "name": names.get(&user) })),
-            "reason": reason_name(report.reason),
-            "text": report.text,
-            "at_ms": report.at_ms,
-        })
-    });
+pub(super) fn history(case: &Case, of_author: &[Case], names: &Names) -> CaseHistory {
+    let comments = case
+        .values()
+        .flat_map(|value| &value.reports)
+        .map(|report| {
+            let reporter = UserId::from_slice(&report.reporter).ok();
+            CaseComment {
+                reporter: reporter.map(|user| PersonName {
+                    id: user.to_string(),
+                    name: names.get(&user).cloned(),
+                }),
+                reason: reason_name(report.reason),
+                text: report.text.clone(),
+                at_ms: report.at_ms,
+            }
+        });
     let answered = case.values().find(|value| !value.answer.is_empty());
     let decisions = case.verdicts().into_iter().map(|one| verdict(one, names));
     let others = of_author
@@ -93,40 +127,48 @@ pub(super) fn history(case: &Case, of_author: &[Case], names: &Names) -> Value {
         let measure = verdicts
             .iter()
             .rfind(|one| one.decision() != CaseDecision::Dismiss);
-        let about = json!({ "id": other.subject.to_string(), "name": other.newest().name });
-        Some(joined(about, verdict(measure.or(verdicts.last())?, names)))
+        let verdict = verdict(measure.or(verdicts.last())?, names);
+        Some(EarlierCase {
+            id: other.subject.to_string(),
+            name: other.newest().name.clone(),
+            verdict,
+        })
     });
-    json!({
-        "comments": comments.collect::<Vec<_>>(),
-        "answer": answered.map(|value| json!({ "text": value.answer, "at_ms": value.answered_ms })),
-        "decisions": decisions.collect::<Vec<_>>(),
-        "earlier": earlier.collect::<Vec<_>>(),
-    })
+    CaseHistory {
+        comments: comments.collect(),
+        answer: answered.map(|value| AuthorAnswer {
+            text: value.answer.clone(),
+            at_ms: value.answered_ms,
+        }),
+        decisions: decisions.collect(),
+        earlier: earlier.collect(),
+    }
 }
 
-fn verdict(verdict: &CaseVerdict, names: &Names) -> Value {
-    json!({
-        "decision": decision_name(verdict.decision()),
-        "reason": verdict.text,
-        "by": verdict.by,
-        "by_name": verdict.by.parse::<UserId>().ok().and_then(|user| names.get(&user)),
-        "at_ms": Hlc::from_u64(verdict.id).millis(),
-        "until_ms": (verdict.until_ms > 0).then_some(verdict.until_ms),
-    })
+fn verdict(verdict: &CaseVerdict, names: &Names) -> Verdict {
+    let by = verdict.by.parse::<UserId>().ok();
+    Verdict {
+        decision: decision(verdict.decision()),
+        reason: verdict.text.clone(),
+        by: verdict.by.clone(),
+        by_name: by.and_then(|user| names.get(&user)).cloned(),
+        at_ms: Hlc::from_u64(verdict.id).millis(),
+        until_ms: (verdict.until_ms > 0).then_some(verdict.until_ms),
+    }
 }
 
 /// All copies of a case as one. `copies`: the oldest first.
-pub(super) fn evidence(subject: Subject, copies: &[(GroupId, Evidence)]) -> Value {
+pub(super) fn evidence(subject: Subject, copies: &[(GroupId, Evidence)]) -> CaseEvidence {
     let all = || copies.iter().map(|(_, evidence)| evidence);
     let file = |one: &Attachment| {
         let id = ObjectId::from_slice(&one.object).ok();
-        json!({
-            "name": one.name,
-            "type": one.r#type,
-            "size": one.size,
-            "path": id.map(|id| format!("/cases/{subject}/files/{id}")),
-            "copied": all().any(|evidence| copy_of(evidence, &one.object).is_some()),
-        })
+        CaseFile {
+            name: one.name.clone(),
+            r#type: one.r#type.clone(),
+            size: one.size,
+            path: id.map(|id| format!("/cases/{subject}/files/{id}")),
+            copied: all().any(|evidence| copy_of(evidence, &one.object).is_some()),
+        }
     };
     let profile = all().rev().find_map(|evidence| evidence.profile.as_ref());
     let profile = profile.map(|profile| {
@@ -137,12 +179,19 @@ pub(super) fn evidence(subject: Subject, copies: &[(GroupId, Evidence)]) -> Valu
             ..Attachment::default()
         };
         let picture = (!picture.object.is_empty()).then(|| file(&picture));
-        json!({ "name": profile.name, "text": profile.text, "picture": picture })
+        CaseProfile {
+            name: profile.name.clone(),
+            text: profile.text.clone(),
+            picture,
+        }
     });
     let mut items = Vec::new();
     for item in all().flat_map(|evidence| &evidence.items) {
         let picture = item.sticker.as_ref().map(stickers::attachment);
-        let item = json!({ "text": item.text, "picture": picture.as_ref().map(file) });
+        let item = CaseItem {
+            text: item.text.clone(),
+            picture: picture.as_ref().map(file),
+        };
         if !items.contains(&item) {
             items.push(item);
         }
@@ -158,21 +207,21 @@ pub(super) fn evidence(subject: Subject, copies: &[(GroupId, Evidence)]) -> Valu
             proofs.push(proof);
         }
     }
-    json!({
-        "versions": lines(all().flat_map(|evidence| &evidence.versions), &file),
-        "context": lines(all().flat_map(|evidence| &evidence.context), &file),
-        "quote": (!quotes.is_empty()).then(|| quotes.join("\n\n")),
-        "proofs": proofs,
-        "profile": profile,
-        "items": items,
-    })
+    CaseEvidence {
+        versions: lines(all().flat_map(|evidence| &evidence.versions), &file),
+        context: lines(all().flat_map(|evidence| &evidence.context), &file),
+        quote: (!quotes.is_empty()).then(|| quotes.join("\n\n")),
+        proofs,
+        profile,
+        items,
+    }
 }
 
 /// Each entry once and in order, from its first copy that is not erased.
 fn lines<'a>(
     entries: impl Iterator<Item = &'a SealedEntry>,
-    file: &dyn Fn(&Attachment) -> Value,
-) -> Vec<Value> {
+    file: &dyn Fn(&Attachment) -> CaseFile,
+) -> Vec<CaseMessage> {
     let mut by_seq = BTreeMap::new();
     for entry in entries {
         let header = entry.decode_header().unwrap_or_default();
@@ -183,25 +232,27 @@ fn lines<'a>(
             .unwrap_or_default();
         let mut files = Vec::new();
         for one in &content.attachments {
-            files.push(joined(
-                file(one),
-                json!({ "preview": preview_path(one, file) }),
-            ));
+            files.push(CaseAttachment {
+                file: file(one),
+                preview: preview_path(one, file),
+            });
         }
-        let line = json!({
-            "seq": header.seq,
-            "at_ms": header.time_ms(),
-            "sender": UserId::from_slice(&header.sender).ok().map(|user| user.to_string()),
-            "name": header.nick,
-            "text": content.text,
-            "deleted": entry.is_erased(),
-            "encrypted": header.cipher != 0,
-            "files": files,
-            "extras": extras(content),
-        });
+        let line = CaseMessage {
+            seq: header.seq,
+            at_ms: header.time_ms(),
+            sender: UserId::from_slice(&header.sender)
+                .ok()
+                .map(|user| user.to_string()),
+            name: header.nick,
+            text: content.text.clone(),
+            deleted: entry.is_erased(),
+            encrypted: header.cipher != 0,
+            files,
+            extras: extras(content),
+        };
         if by_seq
             .get(&header.seq)
-            .is_none_or(|known: &Value| known["deleted"] == true)
+            .is_none_or(|known: &CaseMessage| known.deleted)
         {
             by_seq.insert(header.seq, line);
         }
@@ -210,12 +261,12 @@ fn lines<'a>(
 }
 
 /// The sender chooses the preview, so it can show something else than its file.
-fn preview_path(one: &Attachment, file: &dyn Fn(&Attachment) -> Value) -> Value {
+fn preview_path(one: &Attachment, file: &dyn Fn(&Attachment) -> CaseFile) -> Option<String> {
     let preview = Attachment {
         object: one.thumbnail.clone(),
         ..Attachment::default()
     };
-    file(&preview)["path"].take()
+    file(&preview).path
 }
 
 /// The texts of a message beside its `text`.

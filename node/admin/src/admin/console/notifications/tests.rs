@@ -14,23 +14,26 @@ fn device(error: Option<&str>) -> Device {
     }
 }
 
-fn kinds(facts: &Facts) -> (&'static str, Vec<&'static str>) {
-    let explanation = explain("Ann", facts);
-    let reasons = explanation.reasons.iter();
-    let kinds = reasons.map(|reason| reason.kind).collect();
-    (explanation.state, kinds)
+/// Which notifications arrive, and the kinds of the reasons.
+fn kinds(facts: &Facts) -> (Arriving, String) {
+    let report = explain("Ann", facts);
+    let kinds = Vec::from_iter(report.reasons.into_iter().map(|reason| reason.kind));
+    (report.state, kinds.join(" "))
 }
 
 #[test]
 fn a_failing_device_blocks_everything_only_if_no_other_works() {
     let mut facts = Facts::default();
-    assert_eq!(kinds(&facts), ("none", vec!["no_device"]));
+    assert_eq!(kinds(&facts), (Arriving::None, "no_device".to_owned()));
     facts.devices.push(device(Some("BadTopic")));
     facts.is_in_use = true;
-    assert_eq!(kinds(&facts), ("none", vec!["device_failing", "in_use"]));
+    assert_eq!(
+        kinds(&facts),
+        (Arriving::None, "device_failing in_use".to_owned())
+    );
     assert!(explain("Ann", &facts).text.contains("BadTopic"));
     facts.devices.push(device(None));
-    assert_eq!(kinds(&facts).0, "some");
+    assert_eq!(kinds(&facts).0, Arriving::Some);
 }
 
 #[test]
@@ -62,6 +65,6 @@ fn the_choice_in_a_conversation_and_its_size_are_reasons() {
             conversations: vec![conversation],
             ..Facts::default()
         };
-        assert_eq!(kinds(&facts).1, Vec::from_iter(expected), "{notify:?}");
+        assert_eq!(kinds(&facts).1, expected.unwrap_or(""), "{notify:?}");
     }
 }
