@@ -28,9 +28,11 @@ use tokio::task::spawn_blocking;
 use tokio::time::{Instant, sleep, timeout};
 
 use backlog::Backlog;
-pub use entry::{Entry, Notes, Outcome, Way};
-pub use entry::{HIDDEN, without_path, without_secrets};
-pub use search::Filter;
+use entry::cleaned;
+pub use entry::{HIDDEN, Notes, hide_called_path, without_path, without_secrets};
+pub use folkmoot_ops::api::audit::{
+    AccessWay as Way, AuditEntry as Entry, AuditOutcome as Outcome,
+};
 
 /// How long an action waits for the record, before its entry goes to the disk.
 const COMMIT_WAIT: Duration = Duration::from_secs(2);
@@ -70,7 +72,7 @@ impl AuditLog {
 
     /// Leaves an entry in the data folder of a node that does not run. It hands it over when it starts.
     pub fn leave(data: &Path, entry: Entry) -> anyhow::Result<()> {
-        Backlog::open(data).push(&entry.cleaned())
+        Backlog::open(data).push(&cleaned(entry))
     }
 
     /// Number of entries that wait on this node's disk.
@@ -258,7 +260,7 @@ impl AuditLog {
     }
 
     async fn write(&self, entry: Entry) -> Result<(), Fault> {
-        let entry = entry.cleaned();
+        let entry = cleaned(entry);
         // An entry must not overtake those that wait.
         if self.waiting() == 0 {
             let committed = timeout(COMMIT_WAIT, self.commit(&entry)).await;

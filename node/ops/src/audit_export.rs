@@ -7,6 +7,7 @@ use folkmoot_wire::entry::{self, Chain};
 use folkmoot_wire::proto::{Content, SealedEntry};
 use prost::Message;
 use serde::{Deserialize, Serialize};
+use utoipa::ToSchema;
 
 /// The kind of content that hooks see.
 const KIND: &str = "folkmoot.audit";
@@ -30,8 +31,9 @@ pub fn json_of(sealed: &SealedEntry) -> Option<String> {
 }
 
 /// One entry in an export. The chain proves every field.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
+#[schema(as = AuditLine)]
 pub struct Line {
     /// The id of the cluster, in hex.
     pub cluster: String,

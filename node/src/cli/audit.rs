@@ -1,6 +1,6 @@
 //! `audit`, `audit export` and `audit verify`.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fs::File;
 use std::io::{BufRead, BufReader};
 
@@ -9,21 +9,33 @@ use clap::{Arg, ArgAction, ArgMatches, Command};
 use folkmoot_cluster::environment::{Clock, SystemClock};
 use folkmoot_node_core::audit::without_path;
 use folkmoot_ops::AdminClient;
+use folkmoot_ops::api::audit::{AuditEntry, AuditExport, AuditPage};
+use folkmoot_ops::api::nodes::RegionList;
 use folkmoot_ops::audit_export::{Line, Verifier};
-use serde_json::{Value, json};
+use serde_json::Value;
 use time::OffsetDateTime;
 
 use super::output::{json_line, json_lines, note, out};
 use super::table::{self, Column};
 use super::views;
 
-const ACTIONS: &[Column] = &[
-    ("time (UTC)", "time"),
-    ("who", "who"),
-    ("action", "action"),
-    ("target", "target"),
-    ("details", "details"),
-    ("result", "result"),
+/// An entry as people read it.
+struct Row {
+    time: String,
+    who: String,
+    action: String,
+    target: String,
+    details: String,
+    result: String,
+}
+
+const ACTIONS: &[Column<Row>] = &[
+    ("time (UTC)", |row| table::text(&row.time)),
+    ("who", |row| table::text(&row.who)),
+    ("action", |row| table::text(&row.action)),
+    ("target", |row| table::text(&row.target)),
+    ("details", |row| table::text(&row.details)),
+    ("result", |row| table::text(&row.result)),
 ];
 
 pub(super) fn command() -> Command {
@@ -96,6 +108,7 @@ async fn list(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<()> {
     };
     let (since, until) = (time("since"), time("until"));
     let (mut rows, mut from, mut listed) = (Vec::new(), String::new(), BTreeSet::new());
+    let mut sent = Vec::new();
     while rows.len() < limit {
         let wanted = (limit - rows.len()).to_string();
         let mut query = vec![("since_ms", &*since), ("until_ms", &*until)];
@@ -103,64 +116,64 @@ async fn list(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<()> {
         query.extend(
             ["person", "key", "action", "target"].map(|name| (name, views::text(args, name))),
         );
-        let page = api.get_with("/v1/audit", &query).await?;
-        for entry in page["entries"]
-            .as_array()
-            .context("the response has no list")?
-        {
-            if listed.insert(entry["id"].to_string()) {
-                rows.push(if api.json {
-                    entry.clone()
-                } else {
-                    row(entry, &page["names"])
-                });
+        let reply = api.read::<AuditPage>("/v1/audit", &query).await?;
+        let page = reply.body;
+        for (index, action) in page.entries.iter().enumerate() {
+            if listed.insert(action.entry.id.clone()) {
+                rows.push(row(&action.entry, &page.names));
+                sent.push(reply.json["entries"][index].clone());
             }
         }
-        let unreachable = table::text(&page["unreachable"]);
+        let unreachable = table::text(&page.unreachable);
         if !unreachable.is_empty() {
             note!(
                 "The actions in these regions are missing, because they do not answer: {unreachable}"
             );
         }
-        from = table::text(&page["next"]);
+        from = page.next;
         if from.is_empty() {
             break;
         }
     }
     match api.json {
-        true => json_lines(&rows),
+        true => json_lines(&sent),
         false => table::print(ACTIONS, &rows),
     }
 }
 
-/// An entry as people read it.
-fn row(entry: &Value, names: &Value) -> Value {
-    let text = |field: &str| table::text(&entry[field]);
-    let named = |id: &str| names[id].as_str().unwrap_or(id).to_owned();
-    let labelled = |label: &str, field: &str| match text(field) {
-        text if text.is_empty() => text,
-        text => format!("{label}{text}"),
+fn row(entry: &AuditEntry, names: &BTreeMap<String, String>) -> Row {
+    let named = |id: &str| names.get(id).map_or(id, String::as_str).to_owned();
+    let labelled = |label: &str, text: String| match text.is_empty() {
+        true => text,
+        false => format!("{label}{text}"),
     };
     let joined = |parts: &[String], between: &str| {
         let parts = parts.iter().filter(|part| !part.is_empty());
         parts.cloned().collect::<Vec<_>>().join(between)
     };
-    let way = match entry["key"].is_null() {
-        true => text("way"),
-        false => labelled("key ", "key"),
+    let way = match &entry.key {
+        None => table::text(&entry.way),
+        Some(key) => labelled("key ", table::text(key)),
     };
-    let target: Vec<String> = text("target").split(' ').map(named).collect();
-    let seconds = entry["time_ms"].as_i64().unwrap_or_default() / 1_000;
+    let person = named(&table::text(&entry.person));
+    let target: Vec<String> = table::text(&entry.target).split(' ').map(named).collect();
+    let details = [
+        table::text(&entry.new),
+        labelled("before: ", table::text(&entry.old)),
+        labelled("reason: ", table::text(&entry.reason)),
+    ];
+    let result = [table::text(&entry.result), table::text(&entry.error)];
+    let seconds = i64::try_from(entry.time_ms).unwrap_or_default() / 1_000;
     let time = OffsetDateTime::from_unix_timestamp(seconds).unwrap_or(OffsetDateTime::UNIX_EPOCH);
     let (hour, minute, second) = time.to_hms();
-    json!({
-        "time": format!("{} {hour:02}:{minute:02}:{second:02}", time.date()),
-        "who": joined(&[named(&text("person")), way, text("address")], ", "),
-        "action": entry["action"],
-        "target": target.join(" "),
-        "details": joined(&[text("new"), labelled("before: ", "old"), labelled("reason: ", "reason")], "; "),
-        "result": joined(&[text("result"), text("error")], ": "),
-    })
+    Row {
+        time: format!("{} {hour:02}:{minute:02}:{second:02}", time.date()),
+        who: joined(&[person, way, table::text(&entry.address)], ", "),
+        action: entry.action.clone(),
+        target: target.join(" "),
+        details: joined(&details, "; "),
+        result: joined(&result, ": "),
+    }
 }
 
 async fn export(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<()> {
@@ -173,7 +186,7 @@ async fn export(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<()> {
     for url in with_path {
         note!(
             "The export has the path of {}, which an earlier release has recorded. If it is a secret, change it at that system",
-            table::text(&json!(url))
+            table::text(&url)
         );
     }
     Ok(())
@@ -197,11 +210,8 @@ async fn each_line(
     let regions: Vec<String> = match args.get_one::<String>("region") {
         Some(region) => vec![region.clone()],
         None => {
-            let answer = api.get("/v1/regions").await?;
-            let regions = answer["regions"].as_array().into_iter().flatten();
-            regions
-                .filter_map(|region| Some(region["region"].as_str()?.to_owned()))
-                .collect()
+            let list = api.read::<RegionList>("/v1/regions", &[]).await?.body;
+            list.regions.into_iter().map(|row| row.region).collect()
         }
     };
     let mut waiting = 0;
@@ -210,15 +220,15 @@ async fn each_line(
         loop {
             let position = after.to_string();
             let query = [("region", region.as_str()), ("after", position.as_str())];
-            let page = api.get_with("/v1/audit/export", &query).await;
-            let mut page = page.with_context(|| {
+            let page = api.read::<AuditExport>("/v1/audit/export", &query).await;
+            let page = page.with_context(|| {
                 format!("cannot read the log of region {region}; --region reads another one alone")
             })?;
-            waiting = page["waiting"].as_u64().unwrap_or_default();
-            let lines: Vec<Line> = serde_json::from_value(page["lines"].take())?;
+            let (head, lines) = (page.body.head, page.body.lines);
+            waiting = page.body.waiting;
             lines.iter().try_for_each(&mut each)?;
             after = lines.last().map_or(after, |last| last.seq);
-            if after >= page["head"].as_u64().unwrap_or_default() {
+            if after >= head {
                 break;
             }
             ensure!(
@@ -270,7 +280,7 @@ async fn verify(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<()> {
         return json_lines(&verifier.records);
     }
     for proven in &verifier.records {
-        let region = table::text(&json!(proven.region));
+        let region = table::text(&proven.region);
         out!(
             "region {region}: {} entries are unchanged, up to the hash {}",
             proven.entries,
@@ -282,6 +292,8 @@ async fn verify(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<()> {
 
 #[cfg(test)]
 mod tests {
+    use serde_json::json;
+
     use super::*;
 
     #[test]

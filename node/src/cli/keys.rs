@@ -4,22 +4,22 @@ use anyhow::bail;
 use clap::{Arg, ArgAction, ArgMatches, Command};
 use folkmoot_node_admin::access::Role;
 use folkmoot_node_admin::api_keys;
-use serde_json::json;
+use folkmoot_ops::api::keys::{CreatedKey, KeyDetails, KeyList, KeyName, NewKey, RevokedKey};
+use folkmoot_ops::{AdminClient, Reply, find_group};
 
 use super::output::{json_lines, note, out};
-use super::table::Column;
+use super::table::{self, Column};
 use super::views;
-use folkmoot_ops::{AdminClient, find_group};
 
-const KEYS: &[Column] = &[
-    ("name", "name"),
-    ("scopes", "scopes"),
-    ("role", "role"),
-    ("person", "user"),
-    ("groups", "groups"),
-    ("made by", "made_by"),
-    ("created", "created"),
-    ("expires", "expires"),
+const KEYS: &[Column<KeyDetails>] = &[
+    ("name", |row| table::text(&row.name)),
+    ("scopes", |row| table::text(&row.scopes)),
+    ("role", |row| table::text(&row.role)),
+    ("person", |row| table::text(&row.user)),
+    ("groups", |row| table::text(&row.groups)),
+    ("made by", |row| table::text(&row.made_by)),
+    ("created", |row| table::text(&row.created)),
+    ("expires", |row| table::text(&row.expires)),
 ];
 
 pub(super) fn command() -> Command {
@@ -73,15 +73,15 @@ pub(super) fn command() -> Command {
 
 pub(super) async fn run(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<()> {
     match args.subcommand() {
-        Some(("ls", _)) => views::list(api, "/v1/keys", "keys", KEYS).await,
+        Some(("ls", _)) => {
+            views::list(api, "/v1/keys", "keys", |list: KeyList| list.keys, KEYS).await
+        }
         Some(("create", args)) => create(api, args).await,
         Some(("revoke", args)) => {
             let name = views::text(args, "name");
-            let answer = api
-                .post("/v1/keys/revoke", &json!({ "name": name }))
-                .await?;
+            let reply = revoke(api, name).await?;
             match api.json {
-                true => json_lines(&answer),
+                true => json_lines(&reply.json),
                 false => out!("revoked the key {name}"),
             }
         }
@@ -89,26 +89,36 @@ pub(super) async fn run(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<
     }
 }
 
+async fn revoke(api: &AdminClient, name: &str) -> anyhow::Result<Reply<RevokedKey>> {
+    let name = name.to_owned();
+    api.submit("/v1/keys/revoke", &KeyName { name }).await
+}
+
 async fn create(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<()> {
-    let scopes: Vec<&String> = args.get_many("scope").into_iter().flatten().collect();
+    let scopes = args.get_many::<String>("scope").into_iter().flatten();
+    let scopes = scopes.cloned().collect();
     let mut groups = Vec::new();
     for group in args.get_many::<String>("group").into_iter().flatten() {
         groups.push(find_group(api, group).await?.to_string());
     }
-    let (name, seconds) = (views::text(args, "name"), args.get_one::<u64>("expires"));
-    let role = args.get_one::<String>("role");
-    let body = json!({ "name": name, "scopes": scopes, "role": role, "groups": groups, "seconds": seconds });
-    let answer = api.post("/v1/keys", &body).await?;
-    // An older node ignores the limits.
-    if answer["groups"].is_null() && (seconds.is_some() || !groups.is_empty()) {
-        api.post("/v1/keys/revoke", &json!({ "name": name }))
-            .await?;
-        bail!("this node is too old for --group and --expires: upgrade it first");
-    }
+    let name = views::text(args, "name");
+    let request = serde_json::to_value(NewKey {
+        name: name.to_owned(),
+        scopes,
+        role: args.get_one::<String>("role").cloned(),
+        groups,
+        seconds: args.get_one::<u64>("expires").copied(),
+    })?;
+    let answer = api.post("/v1/keys", &request).await?;
+    // A node whose answer lacks the limits has ignored them, so its key must not stay.
+    let Ok(reply) = Reply::<CreatedKey>::of("/v1/keys", answer) else {
+        revoke(api, name).await?;
+        bail!("this node is too old for this command: upgrade it first");
+    };
     if api.json {
-        return json_lines(&answer);
+        return json_lines(&reply.json);
     }
-    out!("{}", answer["key"].as_str().unwrap_or_default())?;
+    out!("{}", reply.body.key)?;
     note!("Keep this secret: the cluster cannot show it again");
     Ok(())
 }

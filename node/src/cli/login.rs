@@ -9,10 +9,11 @@ use anyhow::Context;
 use clap::{Arg, ArgMatches, Command};
 use folkmoot_cluster::environment::SystemRandom;
 use folkmoot_node_admin::api_keys;
+use folkmoot_ops::api::keys::RevokedKey;
+use folkmoot_ops::api::session::{ConsoleLink, LoginCode, NewLogin, Session};
 use folkmoot_ops::{AdminClient, Folder};
 use folkmoot_transport::Trust;
 use serde::{Deserialize, Serialize};
-use serde_json::json;
 
 use super::output::{json_lines, note, out};
 use super::{table, views};
@@ -123,18 +124,21 @@ pub(super) async fn login(args: &ArgMatches) -> anyhow::Result<()> {
     let url = api.origin().unwrap_or_default().to_owned();
     let key = api_keys::generate(&SystemRandom);
     let hash = hex::encode(api_keys::hash_of_limited(&key));
-    let request = json!({ "hash": hash, "device": device() });
-    let asked = api.post("/v1/logins", &request).await?;
+    let request = NewLogin {
+        hash,
+        device: device(),
+    };
+    let asked = api.submit::<LoginCode>("/v1/logins", &request).await?.body;
     note!(
         "Open {}/console/#/login and type this code:\n\n    {}\n",
-        asked["console"].as_str().unwrap_or(&url),
-        asked["code"].as_str().unwrap_or_default()
+        asked.console.as_deref().unwrap_or(&url),
+        asked.code
     );
     let mut failures = 0;
     loop {
         tokio::time::sleep(ASK_EVERY).await;
-        match api.post("/v1/logins", &request).await {
-            Ok(answer) if answer["confirmed"] == true => break,
+        match api.submit::<LoginCode>("/v1/logins", &request).await {
+            Ok(reply) if reply.body.confirmed => break,
             Ok(_) => failures = 0,
             Err(error) if failures == FAILURES_MAX => return Err(error),
             Err(_) => failures += 1,
@@ -150,13 +154,13 @@ pub(super) async fn login(args: &ArgMatches) -> anyhow::Result<()> {
     created.with_context(|| format!("cannot create {}", folder.path().display()))?;
     folder.write(FILE, &serde_json::to_vec_pretty(&saved)?)?;
     let api = api.with_key(key);
-    let session = api.get("/v1/session").await?;
+    let session = api.read::<Session>("/v1/session", &[]).await?;
     if api.json {
-        return json_lines(&session);
+        return json_lines(&session.json);
     }
     out!(
         "The commands on this machine now go to {url}, with the role {}. `folkmoot logout` ends that",
-        table::text(&session["role"])
+        session.body.role.name()
     )
 }
 
@@ -175,7 +179,8 @@ pub(super) async fn logout(args: &ArgMatches) -> anyhow::Result<()> {
         return out!("this machine has no login");
     };
     let url = saved.url.clone();
-    let revoked = saved.client(args)?.post("/v1/logout", &json!({})).await;
+    let api = saved.client(args)?;
+    let revoked = api.submit::<RevokedKey>("/v1/logout", &()).await;
     std::fs::remove_file(folder.path().join(FILE)).context("cannot remove the saved key")?;
     if let Err(error) = revoked {
         note!(
@@ -186,9 +191,9 @@ pub(super) async fn logout(args: &ArgMatches) -> anyhow::Result<()> {
 }
 
 pub(super) async fn console(api: &AdminClient) -> anyhow::Result<()> {
-    let answer = api.post("/v1/console-link", &json!({})).await?;
+    let reply = api.submit::<ConsoleLink>("/v1/console-link", &()).await?;
     match api.json {
-        true => json_lines(&answer),
-        false => out!("{}", table::text(&answer["link"])),
+        true => json_lines(&reply.json),
+        false => out!("{}", table::text(&reply.body.link)),
     }
 }

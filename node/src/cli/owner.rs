@@ -8,7 +8,7 @@ use folkmoot_node_admin::access::check_upgraded;
 use folkmoot_node_core::boot::Running;
 use folkmoot_node_core::roles::has_owner;
 use folkmoot_ops::AdminClient;
-use serde_json::json;
+use folkmoot_ops::api::roles::OwnerLink;
 use tokio::time::sleep;
 
 use super::output::{json_lines, note, out, print_without_waiting};
@@ -23,11 +23,11 @@ pub(super) fn command() -> Command {
 }
 
 pub(super) async fn run(api: &AdminClient) -> anyhow::Result<()> {
-    let answer = api.post("/v1/owner-link", &json!({})).await?;
+    let reply = api.submit::<OwnerLink>("/v1/owner-link", &()).await?;
     if api.json {
-        return json_lines(&answer);
+        return json_lines(&reply.json);
     }
-    out!("{}", answer["link"].as_str().unwrap_or_default())?;
+    out!("{}", reply.body.link)?;
     note!("{ADVICE}");
     Ok(())
 }

@@ -1,21 +1,29 @@
 //! The commands under `provider`.
 
+use std::collections::BTreeMap;
+
 use anyhow::{Context, bail};
 use clap::{Arg, ArgAction, ArgMatches, Command};
 use folkmoot_ops::AdminClient;
-use serde_json::{Map, Value, json};
+use folkmoot_ops::api::providers::{
+    AttachedProvider, ClientAuth, DetachedProvider, PasswordRule, ProviderAttachment,
+    ProviderChange, ProviderDetachment, ProviderList, ProviderPeople, ProviderRemoval,
+    ProviderSettings, RemovedProvider,
+};
+use serde::Serialize;
+use serde::de::DeserializeOwned;
 
 use super::output::{json_lines, note, out};
-use super::table::Column;
+use super::table::{self, Column};
 use super::views::{list, person, seconds, text};
 
-const PROVIDERS: &[Column] = &[
-    ("name", "name"),
-    ("label", "label"),
-    ("issuer", "issuer"),
-    ("client id", "client_id"),
-    ("realm", "realm"),
-    ("redirect URI", "redirect_uri"),
+const PROVIDERS: &[Column<ProviderSettings>] = &[
+    ("name", |row| table::text(&row.name)),
+    ("label", |row| table::text(&row.label)),
+    ("issuer", |row| table::text(&row.issuer)),
+    ("client id", |row| table::text(&row.client_id)),
+    ("realm", |row| table::text(&row.realm)),
+    ("redirect URI", |row| table::text(&row.redirect_uri)),
 ];
 
 /// The settings that are one text: the field, its flag and the help.
@@ -151,125 +159,132 @@ fn further_settings() -> [Arg; 4] {
 
 pub(super) async fn run(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<()> {
     match args.subcommand() {
-        Some(("ls", _)) => list(api, "/v1/providers", "providers", PROVIDERS).await,
+        Some(("ls", _)) => {
+            let rows = |all: ProviderList| all.providers;
+            list(api, "/v1/providers", "providers", rows, PROVIDERS).await
+        }
         Some(("set", args)) => set(api, args).await,
         Some(("rm", args)) => {
-            let name = text(args, "name");
+            let (name, accept_loss) = (text(args, "name"), args.get_flag("accept_loss"));
             let path = format!("/v1/providers/{name}/remove");
-            let body = json!({ "accept_loss": args.get_flag("accept_loss") });
-            let answer = api.post(&path, &body).await?;
-            if api.json {
-                return json_lines(&answer);
-            }
-            out!("removed the provider {name}")
+            let done = format!("removed the provider {name}");
+            act::<RemovedProvider>(api, &path, &ProviderRemoval { accept_loss }, &done).await
         }
         Some(("attach", args)) => {
-            let (user, take) = (text(args, "person"), args.get_flag("take"));
-            let body = json!({ "user": user, "sub": text(args, "sub"), "take": take });
+            let request = ProviderAttachment {
+                user: text(args, "person").to_owned(),
+                sub: text(args, "sub").to_owned(),
+                take: args.get_flag("take"),
+            };
             let path = format!("/v1/providers/{}/attach", text(args, "name"));
-            act(api, &path, &body, "attached the provider").await
+            act::<AttachedProvider>(api, &path, &request, "attached the provider").await
         }
         Some(("detach", args)) => {
             let path = format!("/v1/providers/{}/detach", text(args, "name"));
-            let body = json!({ "user": text(args, "person") });
-            act(api, &path, &body, "detached the provider").await
+            let user = text(args, "person").to_owned();
+            let request = ProviderDetachment { user };
+            act::<DetachedProvider>(api, &path, &request, "detached the provider").await
         }
         Some(("passwords", args)) => {
-            let done = match text(args, "for") {
+            let people = text(args, "for").to_owned();
+            let done = match people.as_str() {
                 "owners" => "only owners sign in with a password",
                 _ => "everybody may sign in with a password",
             };
-            act(
-                api,
-                "/v1/passwords",
-                &json!({ "for": text(args, "for") }),
-                done,
-            )
-            .await
+            act::<PasswordRule>(api, "/v1/passwords", &PasswordRule { people }, done).await
         }
         _ => bail!("unknown command"),
     }
 }
 
-async fn act(api: &AdminClient, path: &str, body: &Value, done: &str) -> anyhow::Result<()> {
-    let answer = api.post(path, body).await?;
+async fn act<T: DeserializeOwned>(
+    api: &AdminClient,
+    path: &str,
+    request: &(impl Serialize + Sync),
+    done: &str,
+) -> anyhow::Result<()> {
+    let reply = api.submit::<T>(path, request).await?;
     if api.json {
-        return json_lines(&answer);
+        return json_lines(&reply.json);
     }
     out!("{done}")
 }
 
 async fn set(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<()> {
-    let answer = api.post("/v1/providers", &change(args)?).await?;
+    let change = change(args)?;
+    let reply = api
+        .submit::<ProviderSettings>("/v1/providers", &change)
+        .await?;
     if api.json {
-        return json_lines(&answer);
+        return json_lines(&reply.json);
     }
-    if args
-        .get_one::<u64>("recheck")
-        .is_some_and(|seconds| *seconds > 0)
-    {
+    if change.recheck_seconds.is_some_and(|seconds| seconds > 0) {
         note!("People who signed in without --recheck must sign in once more within that time");
     }
-    let field = |name: &str| answer[name].as_str().unwrap_or_default();
-    out!("Enter these addresses at the provider {}:", field("name"))?;
-    out!("  redirect after sign-in:   {}", field("redirect_uri"))?;
+    let provider = reply.body;
+    out!("Enter these addresses at the provider {}:", provider.name)?;
+    out!("  redirect after sign-in:   {}", provider.redirect_uri)?;
     out!(
         "  redirect after sign-out:  {}",
-        field("post_logout_redirect_uri")
+        provider.post_logout_redirect_uri
     )?;
     out!(
         "  back-channel logout:      {}",
-        field("backchannel_logout_uri")
+        provider.backchannel_logout_uri
     )
 }
 
 /// The settings that the command names.
-fn change(args: &ArgMatches) -> anyhow::Result<Value> {
-    let mut change =
-        json!({ "name": text(args, "name"), "accept_loss": args.get_flag("accept_loss") });
-    for (field, ..) in TEXTS {
-        if let Some(value) = args.get_one::<String>(field) {
-            change[field] = json!(value);
-        }
-    }
-    if let Some(way) = args.get_one::<String>("client_auth") {
-        change["client_auth"] = json!(way);
-    }
-    if let Some(seconds) = args.get_one::<u64>("recheck") {
-        change["recheck_seconds"] = json!((*seconds).min(u32::MAX.into()));
-    }
-    for people in ["same", "other"] {
-        if args.get_flag(&format!("{people}-people")) {
-            change["people"] = json!(people);
-        }
-    }
-    let several = |field: &str| -> Option<Vec<&String>> {
+fn change(args: &ArgMatches) -> anyhow::Result<ProviderChange> {
+    let one = |field: &str| args.get_one::<String>(field).cloned();
+    let several = |field: &str| -> Option<Vec<String>> {
         let values = args.get_many::<String>(field)?;
-        Some(values.filter(|value| !value.is_empty()).collect())
+        Some(values.filter(|value| !value.is_empty()).cloned().collect())
     };
-    for field in ["scopes", "allow"] {
-        if let Some(values) = several(field) {
-            change[field] = json!(values);
-        }
+    let recheck = args.get_one::<u64>("recheck");
+    let same = args.get_flag("same-people").then_some(ProviderPeople::Same);
+    let other = (args.get_flag("other-people")).then_some(ProviderPeople::Other);
+    Ok(ProviderChange {
+        name: text(args, "name").to_owned(),
+        label: one("label"),
+        issuer: one("issuer"),
+        client_id: one("client_id"),
+        roles: several("roles").as_deref().map(group_roles).transpose()?,
+        client_secret: one("secret_file").as_deref().map(read_secret).transpose()?,
+        client_auth: one("client_auth").map(|way| match way.as_str() {
+            "post" => ClientAuth::Post,
+            _ => ClientAuth::Auto,
+        }),
+        scopes: several("scopes"),
+        subject_claim: one("subject_claim"),
+        name_claim: one("name_claim"),
+        picture_claim: one("picture_claim"),
+        roles_claim: one("roles_claim"),
+        allow: several("allow"),
+        recheck_seconds: recheck.map(|seconds| u32::try_from(*seconds).unwrap_or(u32::MAX)),
+        sign_out_url: one("sign_out_url"),
+        people: same.or(other),
+        realm: one("realm"),
+        accept_loss: args.get_flag("accept_loss"),
+    })
+}
+
+fn group_roles(pairs: &[String]) -> anyhow::Result<BTreeMap<String, String>> {
+    let mut roles = BTreeMap::new();
+    for pair in pairs {
+        // The name of a group may contain this sign.
+        let parts = pair.rsplit_once('=');
+        let (group, role) = parts.with_context(|| format!("--role {pair}: write GROUP=ROLE"))?;
+        roles.insert(group.to_owned(), role.to_owned());
     }
-    if let Some(pairs) = several("roles") {
-        let mut roles = Map::new();
-        for pair in pairs {
-            // The name of a group may contain this sign.
-            let parts = pair.rsplit_once('=');
-            let (group, role) =
-                parts.with_context(|| format!("--role {pair}: write GROUP=ROLE"))?;
-            roles.insert(group.to_owned(), json!(role));
-        }
-        change["roles"] = roles.into();
-    }
-    if let Some(path) = args.get_one::<String>("secret_file") {
-        let secret = match path.as_str() {
-            "-" => std::io::read_to_string(std::io::stdin()),
-            path => std::fs::read_to_string(path),
-        };
-        let secret = secret.with_context(|| format!("--client-secret-file {path}"))?;
-        change["client_secret"] = json!(secret.trim());
-    }
-    Ok(change)
+    Ok(roles)
+}
+
+fn read_secret(path: &str) -> anyhow::Result<String> {
+    let secret = match path {
+        "-" => std::io::read_to_string(std::io::stdin()),
+        path => std::fs::read_to_string(path),
+    };
+    let secret = secret.with_context(|| format!("--client-secret-file {path}"))?;
+    Ok(secret.trim().to_owned())
 }

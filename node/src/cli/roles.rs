@@ -5,19 +5,21 @@ use clap::builder::PossibleValuesParser;
 use clap::{Arg, ArgAction, ArgMatches, Command};
 use folkmoot_node_admin::access::Role;
 use folkmoot_ops::AdminClient;
-use serde_json::{Value, json};
+use folkmoot_ops::api::roles::{
+    ChangedPasskeyRule, ChangedRole, NewRole, PasskeyLink, PasskeyRule, RoleHolder, RoleList,
+};
 
 use super::output::{json_lines, note, out};
 use super::table::{self, Column};
 use super::views::{self, person};
 
-const ROLES: &[Column] = &[
-    ("role", "role"),
-    ("name", "name"),
-    ("id", "user"),
-    ("disabled", "disabled"),
-    ("from provider", "provider"),
-    ("passkeys for the console", "passkeys"),
+const ROLES: &[Column<RoleHolder>] = &[
+    ("role", |row| table::text(&row.role)),
+    ("name", |row| table::text(&row.name)),
+    ("id", |row| table::text(&row.user)),
+    ("disabled", |row| table::text(&row.disabled)),
+    ("from provider", |row| table::text(&row.provider)),
+    ("passkeys for the console", |row| table::text(&row.passkeys)),
 ];
 
 pub(super) fn commands(listing: Command) -> Command {
@@ -53,17 +55,18 @@ pub(super) fn commands(listing: Command) -> Command {
 }
 
 async fn require_passkey(api: &AdminClient, required: bool) -> anyhow::Result<()> {
-    let answer = api
-        .post("/v1/roles/passkey", &json!({ "required": required }))
+    let request = PasskeyRule { required };
+    let reply = api
+        .submit::<ChangedPasskeyRule>("/v1/roles/passkey", &request)
         .await?;
     if api.json {
-        return json_lines(&answer);
+        return json_lines(&reply.json);
     }
     if !required {
         return out!("passwords and providers open the console too");
     }
     out!("only passkeys open the console")?;
-    let without = table::text(&answer["without_passkey"]);
+    let without = table::text(&reply.body.without_passkey);
     if !without.is_empty() {
         note!("These people have none yet, and need `folkmoot role passkey-link`: {without}");
     }
@@ -72,11 +75,11 @@ async fn require_passkey(api: &AdminClient, required: bool) -> anyhow::Result<()
 
 async fn passkey_link(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<()> {
     let path = format!("{}/passkey-link", views::person_path(args));
-    let answer = api.post(&path, &json!({})).await?;
+    let reply = api.submit::<PasskeyLink>(&path, &()).await?;
     if api.json {
-        return json_lines(&answer);
+        return json_lines(&reply.json);
     }
-    out!("{}", table::text(&answer["link"]))?;
+    out!("{}", table::text(&reply.body.link))?;
     note!(
         "Give this link only to that person. They add a passkey in the app's settings, and then open it. It works once, for a day"
     );
@@ -85,7 +88,10 @@ async fn passkey_link(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<()
 
 pub(super) async fn run(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<()> {
     let (args, role) = match args.subcommand() {
-        Some(("ls", _)) => return views::list(api, "/v1/roles", "roles", ROLES).await,
+        Some(("ls", _)) => {
+            let rows = |list: RoleList| list.roles;
+            return views::list(api, "/v1/roles", "roles", rows, ROLES).await;
+        }
         Some(("set", args)) => (args, views::text(args, "role")),
         Some(("remove", args)) => (args, "none"),
         Some(("passkey", args)) => {
@@ -95,47 +101,48 @@ pub(super) async fn run(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<
         _ => bail!("unknown command"),
     };
     let person = views::text(args, "person");
-    let accept_loss = args.get_flag("accept_loss");
-    let request = json!({ "user": person, "role": role, "accept_loss": accept_loss });
-    let answer = api.post("/v1/roles", &request).await?;
-    // Older nodes do not say.
-    match answer.get("namesakes").map(Value::as_array) {
-        Some(None) => note!(
+    let request = NewRole {
+        user: person.to_owned(),
+        role: role.to_owned(),
+        accept_loss: args.get_flag("accept_loss"),
+    };
+    let reply = api.submit::<ChangedRole>("/v1/roles", &request).await?;
+    let changed = &reply.body;
+    match &changed.namesakes {
+        None => note!(
             "Warning: others may have the name {person} too, and their roles have not changed: see `folkmoot user ls`"
         ),
-        Some(Some(others)) if !others.is_empty() => {
-            let others = table::text(&answer["namesakes"]);
+        Some(others) if !others.is_empty() => {
+            let others = table::text(others);
             note!(
                 "Warning: the name {person} also fits {others}, whose role has not changed. If you meant that account, undo this and give its id"
             );
         }
         _ => {}
     }
-    let returns = &answer["returns"];
     let mut until = "now";
-    if returns.is_object() {
+    if let Some(returns) = &changed.returns {
         until = "until their next sign-in or recheck";
-        let [role, group, provider] =
-            ["role", "group", "provider"].map(|field| table::text(&returns[field]));
+        let role = returns.role.name();
+        let (group, provider) = (table::text(&returns.group), table::text(&returns.provider));
         note!(
             "Warning: the group {group} at the provider {provider} gives {person} the role {role} back. To end that, take them out of the group there, change `--role` with `folkmoot provider set {provider}`, or run `folkmoot user disable`"
         );
     }
     if api.json {
-        return json_lines(&answer);
+        return json_lines(&reply.json);
     }
-    let revoked = answer["revoked_keys"].as_array();
-    if revoked.is_some_and(|keys| !keys.is_empty()) {
-        let keys = table::text(&answer["revoked_keys"]);
+    let keys = table::text(&changed.revoked_keys);
+    if !keys.is_empty() {
         note!("These keys are revoked: {keys}");
     }
-    let keys = table::text(&answer["remaining_keys"]);
+    let keys = table::text(&changed.remaining_keys);
     if !keys.is_empty() {
         note!(
             "{person} has made these keys with a role, which work until `folkmoot key revoke`: {keys}"
         );
     }
-    let user = table::text(&answer["user"]);
+    let user = table::text(&changed.user);
     match role {
         "none" => out!("{person} ({user}) has no role {until}"),
         role => out!("{person} ({user}) has the role {role} {until}"),

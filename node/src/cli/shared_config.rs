@@ -1,21 +1,28 @@
 //! `config set`, `config unset` and `config ls`.
 
+use std::collections::BTreeMap;
+
 use anyhow::{Context, bail};
 use clap::{Arg, ArgAction, ArgMatches, Command};
 use folkmoot_node_core::config::{expand_home, shared};
-use folkmoot_ops::AdminClient;
-use serde_json::{Map, Value, json};
+use folkmoot_ops::api::shared_config::{SharedConfig, SharedConfigChange, SharedConfigKey};
+use folkmoot_ops::{AdminClient, Reply};
+use serde_json::Value;
 
 use super::output::{json_lines, note};
 use super::table::{self, Column};
 
 const PATH: &str = "/v1/config";
-const COLUMNS: &[Column] = &[
-    ("key", "key"),
-    ("value", "value"),
-    ("nodes with their own value", "overridden_on"),
-    ("nodes to restart", "needs_restart"),
-    ("nodes that cannot use it", "unusable_on"),
+const COLUMNS: &[Column<SharedConfigKey>] = &[
+    ("key", |row| table::text(&row.key)),
+    ("value", |row| table::text(&row.value)),
+    ("nodes with their own value", |row| {
+        table::text(&row.overridden_on)
+    }),
+    ("nodes to restart", |row| table::text(&row.needs_restart)),
+    ("nodes that cannot use it", |row| {
+        table::text(&row.unusable_on)
+    }),
 ];
 
 fn yes() -> Arg {
@@ -81,8 +88,8 @@ fn key_and_value(pair: &[&str]) -> anyhow::Result<(String, Value)> {
 }
 
 pub(super) async fn run(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<()> {
-    let values: Map<String, Value> = match args.subcommand() {
-        Some(("ls", _)) => return print(api, &api.get(PATH).await?),
+    let values: BTreeMap<String, Value> = match args.subcommand() {
+        Some(("ls", _)) => return print(api, &api.read(PATH, &[]).await?),
         Some(("set", args)) => words(args)
             .chunks(2)
             .map(key_and_value)
@@ -93,31 +100,30 @@ pub(super) async fn run(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<
         }
         _ => bail!("unknown command"),
     };
-    let mut body = json!({ "values": values });
-    for (flag, field) in [("no-trial", "no_trial"), ("yes", "accept_loss")] {
-        if (args.subcommand()).is_some_and(|(_, args)| args.get_flag(flag)) {
-            body[field] = true.into();
-        }
-    }
-    let answer = api.post(PATH, &body).await?;
-    if values.contains_key("s3_bucket") {
+    let has = |flag: &str| (args.subcommand()).is_some_and(|(_, args)| args.get_flag(flag));
+    let change = SharedConfigChange {
+        accept_loss: has("yes"),
+        values,
+        no_trial: has("no-trial"),
+    };
+    let reply = api.submit::<SharedConfig>(PATH, &change).await?;
+    if change.values.contains_key("s3_bucket") {
         note!(
             "Uploaded files do not move by themselves. Copy them to the new place while each node is stopped, or nobody can read them: see \"Uploaded files\" in the manual"
         );
     }
-    if let Some(warning) = answer["warning"].as_str() {
+    if let Some(warning) = &reply.body.warning {
         note!("{warning}");
     }
-    print(api, &answer)
+    print(api, &reply)
 }
 
-fn print(api: &AdminClient, answer: &Value) -> anyhow::Result<()> {
+fn print(api: &AdminClient, reply: &Reply<SharedConfig>) -> anyhow::Result<()> {
     if api.json {
-        return json_lines(answer);
+        return json_lines(&reply.json);
     }
-    let keys = answer["keys"].as_array();
-    table::print(COLUMNS, keys.context("the response has no list")?)?;
-    let unanswered = table::text(&answer["unanswered"]);
+    table::print(COLUMNS, &reply.body.keys)?;
+    let unanswered = table::text(&reply.body.unanswered);
     if !unanswered.is_empty() {
         note!("These nodes did not answer, and may have other values: {unanswered}");
     }

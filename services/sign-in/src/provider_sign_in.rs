@@ -37,11 +37,11 @@ pub struct Departure {
 #[derive(Deserialize)]
 pub struct Arrival {
     /// [`Departure::pending`].
-    pending: String,
+    pub pending: String,
     /// The result of [`Arrival::answer_of`].
-    answer: String,
+    pub answer: String,
     /// The link into a group that the page has in its address.
-    link: Option<String>,
+    pub link: Option<String>,
 }
 
 impl Arrival {

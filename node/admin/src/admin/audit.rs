@@ -5,13 +5,12 @@ use std::sync::Arc;
 
 use axum::extract::{Query, State};
 use axum::{Extension, Json};
-use folkmoot_node_core::audit::Filter;
+use folkmoot_node_core::audit::hide_called_path;
+use folkmoot_ops::api::audit::{AuditExport, AuditExportQuery, AuditFilter, AuditPage};
 use folkmoot_ops::audit_export::Line;
 use folkmoot_ports::LogRange;
 use folkmoot_wire::proto::LogSlice;
 use folkmoot_wire::{Code, Fault, GroupId, UserId, limits};
-use serde::Deserialize;
-use serde_json::{Value, json};
 
 use super::roles::{find_person, names_of};
 use super::state::{Admin, Refusal};
@@ -20,8 +19,8 @@ use crate::access::{Caller, Right};
 pub(super) async fn list(
     State(admin): State<Arc<Admin>>,
     Extension(caller): Extension<Caller>,
-    Query(mut filter): Query<Filter>,
-) -> Result<Json<Value>, Refusal> {
+    Query(mut filter): Query<AuditFilter>,
+) -> Result<Json<AuditPage>, Refusal> {
     let running = &admin.running;
     // An id needs no search, which could fail while a region is cut off.
     if !filter.person.is_empty() && filter.person.parse::<UserId>().is_err() {
@@ -40,29 +39,20 @@ pub(super) async fn list(
     let mut page = running.audit.search(&filter).await?;
     let mut people = BTreeSet::new();
     for action in &mut page.entries {
-        action.entry.hide_called_path();
+        hide_called_path(&mut action.entry);
         let person = action.entry.person.as_deref().unwrap_or_default();
         for text in action.entry.target.split(' ').chain([person]) {
             people.extend(text.parse::<UserId>());
         }
     }
-    let names = names_of(running, people).await;
-    let mut answer = json!(page);
-    answer["names"] = json!(names);
-    Ok(Json(answer))
-}
-
-#[derive(Deserialize)]
-pub(super) struct ExportQuery {
-    region: String,
-    #[serde(default)]
-    after: u64,
+    page.names = names_of(running, people).await;
+    Ok(Json(page))
 }
 
 pub(super) async fn export(
     State(admin): State<Arc<Admin>>,
-    Query(query): Query<ExportQuery>,
-) -> Result<Json<Value>, Refusal> {
+    Query(query): Query<AuditExportQuery>,
+) -> Result<Json<AuditExport>, Refusal> {
     let running = &admin.running;
     let placement = running.node.cluster.view.placement();
     let region = placement.region_id(&query.region);
@@ -83,10 +73,10 @@ pub(super) async fn export(
     let line = |sealed| Line::of(&running.identity.cluster, record, sealed);
     let lines: Option<Vec<Line>> = slice.entries.iter().map(line).collect();
     let lines = lines.ok_or_else(|| Fault::new(Code::Internal, "an entry does not decode"))?;
-    Ok(Json(json!({
-        "record": record.to_string(),
-        "lines": lines,
-        "head": slice.head.map_or(0, |head| head.seq),
-        "waiting": running.audit.waiting(),
-    })))
+    Ok(Json(AuditExport {
+        record: record.to_string(),
+        lines,
+        head: slice.head.map_or(0, |head| head.seq),
+        waiting: running.audit.waiting(),
+    }))
 }

@@ -10,14 +10,15 @@ use axum::{Extension, Json};
 use bytes::Bytes;
 use folkmoot_node_core::audit::{Entry, Way};
 use folkmoot_node_core::boot::Running;
+use folkmoot_ops::api::roles::{ChangedPasskeyRule, PasskeyLink, PasskeyRule};
+use folkmoot_ops::api::session::{AllowedPasskey, FurtherPasskey};
 use folkmoot_ports::access::{Deed, judge_by_role, maker_may};
 use folkmoot_replication::meta::{console_passkeys, role_record, supports};
 use folkmoot_sign_in::Proof;
 use folkmoot_wire::proto::{AllowPasskey, Maker, Passkey, meta_command::Op};
 use folkmoot_wire::{Code, Fault, UserId, version};
 use prost::Message;
-use serde::Deserialize;
-use serde_json::{Map, Value, json};
+use serde_json::Value;
 
 use super::roles::find_only_person;
 use super::state::{Admin, Refusal};
@@ -160,7 +161,7 @@ pub(super) async fn make_link(
     State(admin): State<Arc<Admin>>,
     Extension(caller): Extension<Caller>,
     Path(name): Path<String>,
-) -> Result<Json<Value>, Refusal> {
+) -> Result<Json<PasskeyLink>, Refusal> {
     let running = &admin.running;
     let user = find_only_person(running, &name).await?;
     check_possible(running).await?;
@@ -179,21 +180,18 @@ pub(super) async fn make_link(
     };
     let sealed = running.sign_in.seal(PURPOSE, &link.encode_to_vec())?;
     let url = format!("{}/console/#passkey={sealed}", running.console_origin);
-    Ok(Json(
-        json!({ "id": user.to_string(), "link": url, "expires_ms": link.made_ms + LINK_MS }),
-    ))
-}
-
-#[derive(Deserialize)]
-pub(super) struct Requirement {
-    required: bool,
+    Ok(Json(PasskeyLink {
+        id: user.to_string(),
+        link: url,
+        expires_ms: link.made_ms + LINK_MS,
+    }))
 }
 
 pub(super) async fn require(
     State(admin): State<Arc<Admin>>,
     Extension(caller): Extension<Caller>,
-    Json(Requirement { required }): Json<Requirement>,
-) -> Result<Json<Value>, Refusal> {
+    Json(PasskeyRule { required }): Json<PasskeyRule>,
+) -> Result<Json<ChangedPasskeyRule>, Refusal> {
     let running = &admin.running;
     let placement = running.node.cluster.view.placement();
     let state = placement.state();
@@ -215,14 +213,10 @@ pub(super) async fn require(
         .iter()
         .filter_map(|record| UserId::from_slice(&record.user).ok());
     let without: Vec<String> = users.filter(lacks).map(|user| user.to_string()).collect();
-    Ok(Json(
-        json!({ "required": required, "without_passkey": without }),
-    ))
-}
-
-#[derive(Deserialize)]
-pub(super) struct Another {
-    passkey: Map<String, Value>,
+    Ok(Json(ChangedPasskeyRule {
+        required,
+        without_passkey: without,
+    }))
 }
 
 /// Lets the passkey of this sign-in vouch for another one of the same person.
@@ -230,8 +224,8 @@ pub(super) async fn allow_another(
     State(admin): State<Arc<Admin>>,
     Extension(caller): Extension<Caller>,
     headers: HeaderMap,
-    Json(another): Json<Another>,
-) -> Result<Json<Value>, Refusal> {
+    Json(another): Json<FurtherPasskey>,
+) -> Result<Json<AllowedPasskey>, Refusal> {
     let running = &admin.running;
     let is_recent = |ticket: &Ticket| ticket.issued_ms + RECENT_MS > running.node.cluster.wall_ms();
     let ticket = Ticket::of_request(running, &headers).filter(is_recent);
@@ -260,5 +254,7 @@ pub(super) async fn allow_another(
         link_ms: 0,
     };
     access::change(running, Op::AllowPasskey(allow)).await?;
-    Ok(Json(json!({ "label": passkey.label })))
+    Ok(Json(AllowedPasskey {
+        label: passkey.label,
+    }))
 }

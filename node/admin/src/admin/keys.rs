@@ -9,98 +9,82 @@ use bytes::Bytes;
 use folkmoot_api::Scope;
 use folkmoot_cluster::environment::SystemRandom;
 use folkmoot_node_core::audit::Notes;
+use folkmoot_ops::api::keys::{CreatedKey, KeyDetails, KeyList, KeyName, NewKey, RevokedKey};
 use folkmoot_wire::proto::{AddApiKey, ApiKey, MetaState, meta_command::Op};
 use folkmoot_wire::{Code, Fault, GroupId, UserId, version};
-use serde::Deserialize;
-use serde_json::{Value, json};
 
 use super::state::{Admin, Refusal};
 use super::{groups, laptops};
-use crate::access::{self, Caller, Role, maker_json, role_of};
+use crate::access::{self, Caller, Role, maker_name, role_of};
 use crate::api_keys::{self, METRICS};
 
 /// The longest life of a key that ends: 10 years, in seconds.
 const SECONDS_MAX: u64 = 3_650 * 24 * 3600;
 
-pub(super) async fn list(State(admin): State<Arc<Admin>>) -> Json<Value> {
+pub(super) async fn list(State(admin): State<Arc<Admin>>) -> Json<KeyList> {
     let cluster = &admin.running.node.cluster;
     let (placement, now_ms) = (cluster.view.placement(), cluster.wall_ms());
     let state = placement.state();
     let keys = state.api_keys.iter().map(|key| view(state, key, now_ms));
-    Json(json!({ "keys": keys.collect::<Vec<_>>() }))
+    Json(KeyList {
+        keys: keys.collect(),
+    })
 }
 
-fn view(state: &MetaState, key: &ApiKey, now_ms: u64) -> Value {
+fn view(state: &MetaState, key: &ApiKey, now_ms: u64) -> KeyDetails {
     let date = |ms| httpdate::fmt_http_date(UNIX_EPOCH + Duration::from_millis(ms));
     let user = UserId::from_slice(&key.user).ok();
     let groups = key.groups.iter().flat_map(|id| GroupId::from_slice(id));
     let expires_ms = (key.expires_ms > 0).then_some(key.expires_ms);
-    json!({
-        "name": key.name,
-        "scopes": key.scopes,
-        "role": Role::named(&key.role).or_else(|| role_of(state, user?)),
-        "user": user.map(|user| user.to_string()),
-        "groups": groups.map(|group| group.to_string()).collect::<Vec<_>>(),
-        "made_by": maker_json(key.by.as_ref()),
-        "created": date(key.created_ms),
-        "created_ms": key.created_ms,
-        "expires": expires_ms.map(date),
-        "expires_ms": expires_ms,
-        "expired": expires_ms.is_some_and(|end| end <= now_ms),
-    })
-}
-
-#[derive(Deserialize)]
-pub(super) struct NewKey {
-    name: String,
-    #[serde(default)]
-    scopes: Vec<String>,
-    role: Option<String>,
-    /// The only groups that the scopes cover. Empty: all.
-    #[serde(default)]
-    groups: Vec<String>,
-    /// How long the key lasts. `None`: until somebody revokes it.
-    seconds: Option<u64>,
-}
-
-impl NewKey {
-    fn problem(&self) -> Option<String> {
-        let known: Vec<&str> = api_keys::scopes().collect();
-        let unknown = self
-            .scopes
-            .iter()
-            .find(|scope| !known.contains(&scope.as_str()));
-        if let Some(unknown) = unknown {
-            return Some(format!(
-                "scopes: {unknown:?} is none of {}",
-                known.join(", ")
-            ));
-        }
-        let is_wider = |scope: &String| scope == Scope::Users.name() || scope == METRICS;
-        let problem = if self.name.trim().is_empty() || self.name.chars().any(char::is_control) {
-            "name: must be a line of text"
-        } else if self.scopes.is_empty() == self.role.is_none() {
-            "a key has either scopes or a role"
-        } else if self
-            .role
-            .as_ref()
-            .is_some_and(|role| Role::named(role).is_none())
-        {
-            "role: must be owner, operator, moderator or auditor"
-        } else if !self.groups.is_empty()
-            && (self.role.is_some() || self.scopes.iter().any(is_wider))
-        {
-            "groups: a role and the scopes `users` and `metrics` cannot be limited to groups"
-        } else if self
-            .seconds
-            .is_some_and(|seconds| !(1..=SECONDS_MAX).contains(&seconds))
-        {
-            "seconds: a key lasts from a second to 10 years, or without this field for ever"
-        } else {
-            return None;
-        };
-        Some(problem.to_owned())
+    KeyDetails {
+        name: key.name.clone(),
+        scopes: key.scopes.clone(),
+        role: Role::named(&key.role).or_else(|| role_of(state, user?)),
+        user: user.map(|user| user.to_string()),
+        groups: groups.map(|group| group.to_string()).collect(),
+        made_by: maker_name(key.by.as_ref()),
+        created: date(key.created_ms),
+        created_ms: key.created_ms,
+        expires: expires_ms.map(date),
+        expires_ms,
+        expired: expires_ms.is_some_and(|end| end <= now_ms),
     }
+}
+
+fn problem_of(new: &NewKey) -> Option<String> {
+    let known: Vec<&str> = api_keys::scopes().collect();
+    let unknown = new
+        .scopes
+        .iter()
+        .find(|scope| !known.contains(&scope.as_str()));
+    if let Some(unknown) = unknown {
+        return Some(format!(
+            "scopes: {unknown:?} is none of {}",
+            known.join(", ")
+        ));
+    }
+    let is_wider = |scope: &String| scope == Scope::Users.name() || scope == METRICS;
+    let problem = if new.name.trim().is_empty() || new.name.chars().any(char::is_control) {
+        "name: must be a line of text"
+    } else if new.scopes.is_empty() == new.role.is_none() {
+        "a key has either scopes or a role"
+    } else if new
+        .role
+        .as_ref()
+        .is_some_and(|role| Role::named(role).is_none())
+    {
+        "role: must be owner, operator, moderator or auditor"
+    } else if !new.groups.is_empty() && (new.role.is_some() || new.scopes.iter().any(is_wider)) {
+        "groups: a role and the scopes `users` and `metrics` cannot be limited to groups"
+    } else if new
+        .seconds
+        .is_some_and(|seconds| !(1..=SECONDS_MAX).contains(&seconds))
+    {
+        "seconds: a key lasts from a second to 10 years, or without this field for ever"
+    } else {
+        return None;
+    };
+    Some(problem.to_owned())
 }
 
 pub(super) async fn create(
@@ -108,9 +92,9 @@ pub(super) async fn create(
     Extension(caller): Extension<Caller>,
     Extension(notes): Extension<Notes>,
     Json(new): Json<NewKey>,
-) -> Result<Json<Value>, Refusal> {
+) -> Result<Json<CreatedKey>, Refusal> {
     notes.target(new.name.clone());
-    if let Some(problem) = new.problem() {
+    if let Some(problem) = problem_of(&new) {
         return Err(Fault::new(Code::Invalid, problem).into());
     }
     let mut group_ids: Vec<Bytes> = Vec::new();
@@ -135,7 +119,7 @@ pub(super) async fn create(
         by: caller.maker(running),
         ..ApiKey::default()
     };
-    let mut answer = view(&MetaState::default(), &key, now_ms);
+    let details = view(&MetaState::default(), &key, now_ms);
     let (name, scopes) = (key.name.clone(), key.scopes.join(","));
     // Older voters of the meta shard would lose the key.
     let op = if is_limited {
@@ -147,22 +131,22 @@ pub(super) async fn create(
     };
     access::change(running, op).await?;
     tracing::info!(key = name, scopes, "an operator created a key");
-    answer["key"] = secret.into();
-    Ok(Json(answer))
-}
-
-#[derive(Deserialize)]
-pub(super) struct KeyName {
-    name: String,
+    Ok(Json(CreatedKey {
+        details,
+        key: secret,
+    }))
 }
 
 pub(super) async fn revoke(
     State(admin): State<Arc<Admin>>,
     Extension(notes): Extension<Notes>,
     Json(key): Json<KeyName>,
-) -> Result<Json<Value>, Refusal> {
+) -> Result<Json<RevokedKey>, Refusal> {
     notes.target(key.name.clone());
     laptops::revoke(&admin.running, &key.name).await?;
     tracing::info!(key = key.name, "an operator revoked a key");
-    Ok(Json(json!({ "name": key.name, "revoked": true })))
+    Ok(Json(RevokedKey {
+        name: key.name,
+        revoked: true,
+    }))
 }

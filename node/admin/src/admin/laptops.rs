@@ -8,11 +8,11 @@ use axum::{Extension, Json};
 use bytes::Bytes;
 use folkmoot_node_core::audit::{Notes, Way};
 use folkmoot_node_core::boot::Running;
+use folkmoot_ops::api::keys::RevokedKey;
+use folkmoot_ops::api::session::{LaptopKey, LoginCode, LoginRequest, NewLogin};
 use folkmoot_replication::meta::supports;
 use folkmoot_wire::proto::{ApiKey, RevokeApiKey, meta_command::Op};
 use folkmoot_wire::{Code, Fault, UserId, version};
-use serde::Deserialize;
-use serde_json::{Value, json};
 
 use super::callers::Address;
 use super::console_host::ConsoleHost;
@@ -27,19 +27,11 @@ const KEY_MS: u64 = 30 * 24 * 3_600_000;
 const LAPTOPS_MAX: usize = 5;
 const DEVICE_MAX: usize = 64;
 
-#[derive(Deserialize)]
-pub(super) struct Asking {
-    /// The hash of the secret, in hex.
-    hash: String,
-    #[serde(default)]
-    device: String,
-}
-
 pub(super) async fn ask(
     State(admin): State<Arc<Admin>>,
     Extension(Address(address)): Extension<Address>,
-    Json(asking): Json<Asking>,
-) -> Result<Json<Value>, Refusal> {
+    Json(asking): Json<NewLogin>,
+) -> Result<Json<LoginCode>, Refusal> {
     if admin.console == ConsoleHost::Off {
         let detail = "the console is off, so nobody can confirm a code: use a key of `folkmoot key create --role`";
         return Err(Fault::new(Code::Invalid, detail).into());
@@ -62,9 +54,11 @@ pub(super) async fn ask(
         })?;
     }
     let code = shown(&code_of(&hash));
-    Ok(Json(
-        json!({ "code": code, "confirmed": is_confirmed, "console": console }),
-    ))
+    Ok(Json(LoginCode {
+        code,
+        confirmed: is_confirmed,
+        console: console.cloned(),
+    }))
 }
 
 /// The laptop with this code, and the key that it would get.
@@ -102,17 +96,17 @@ pub(super) async fn show(
     State(admin): State<Arc<Admin>>,
     Extension(caller): Extension<Caller>,
     Path(code): Path<String>,
-) -> Result<Json<Value>, Refusal> {
+) -> Result<Json<LoginRequest>, Refusal> {
     let (laptop, key) = find(&admin, &caller, &code).await?;
     let address = laptop.address.map(|address| address.to_string());
-    Ok(Json(json!({
-        "code": shown(&code_of(&laptop.hash)),
-        "device": laptop.device,
-        "address": address.as_deref().unwrap_or("127.0.0.1"),
-        "asked_ms": laptop.asked_ms,
-        "role": caller.role,
-        "expires_ms": key.expires_ms,
-    })))
+    Ok(Json(LoginRequest {
+        code: shown(&code_of(&laptop.hash)),
+        device: laptop.device,
+        address: address.unwrap_or_else(|| "127.0.0.1".to_owned()),
+        asked_ms: laptop.asked_ms,
+        role: caller.role,
+        expires_ms: key.expires_ms,
+    }))
 }
 
 pub(super) async fn confirm(
@@ -120,7 +114,7 @@ pub(super) async fn confirm(
     Extension(caller): Extension<Caller>,
     Extension(notes): Extension<Notes>,
     Path(code): Path<String>,
-) -> Result<Json<Value>, Refusal> {
+) -> Result<Json<LaptopKey>, Refusal> {
     let running = &admin.running;
     let (laptop, mut key) = find(&admin, &caller, &code).await?;
     notes.target(key.name.clone());
@@ -151,7 +145,11 @@ pub(super) async fn confirm(
         let claim = session.await?;
         (key.session, key.session_seen) = (claim.id, claim.seen);
     }
-    let answer = json!({ "name": key.name, "role": caller.role, "expires_ms": key.expires_ms });
+    let answer = LaptopKey {
+        name: key.name.clone(),
+        role: caller.role,
+        expires_ms: key.expires_ms,
+    };
     access::change(running, Op::AddLimitedKey(key)).await?;
     Ok(Json(answer))
 }
@@ -159,14 +157,16 @@ pub(super) async fn confirm(
 pub(super) async fn log_out(
     State(admin): State<Arc<Admin>>,
     Extension(caller): Extension<Caller>,
-) -> Result<Json<Value>, Refusal> {
+) -> Result<Json<RevokedKey>, Refusal> {
     let (Way::Laptop, Some(name)) = (caller.way, caller.key) else {
         let detail = "this request does not have the key of a laptop";
         return Err(Fault::new(Code::Invalid, detail).into());
     };
-    let answer = json!({ "name": name, "revoked": true });
     revoke(&admin.running, &name).await?;
-    Ok(Json(answer))
+    Ok(Json(RevokedKey {
+        name,
+        revoked: true,
+    }))
 }
 
 /// Revokes a key. That of a laptop also leaves the devices of its person.

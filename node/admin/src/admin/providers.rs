@@ -3,79 +3,89 @@
 
 mod change;
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use axum::body::Bytes;
 use axum::extract::{Path, State};
 use axum::{Extension, Json};
 use folkmoot_node_core::audit::{Entry, Notes, Way};
 use folkmoot_node_core::boot::Running;
+use folkmoot_ops::api::providers::{
+    AttachedProvider, ClientAuth, DetachedProvider, FormerProvider, PasswordRule, PasswordUsers,
+    ProviderAttachment, ProviderChange, ProviderDetachment, ProviderList, ProviderRemoval,
+    ProviderSettings, RemovedProvider,
+};
 use folkmoot_ports::{ClusterPort, provider_people};
 use folkmoot_replication::meta::role_record;
 use folkmoot_sign_in::oidc::Addresses;
 use folkmoot_sign_in::{Arrival, PublicUrl};
 use folkmoot_wire::proto::{Provider, SetSetting, Setting, meta_command::Op};
 use folkmoot_wire::{Code, Fault, UserId, providers, version};
-use serde::Deserialize;
-use serde_json::{Value, json};
+use serde_json::json;
 
+use super::contract::OptionalJson;
 use super::roles::{check_no_keys, find_only_person};
 use super::state::{Admin, Refusal};
 use super::ticket::Ticket;
 use crate::access::{self, Role, role_of};
-use change::{Change, keys_ended_by};
+use change::{apply, keys_ended_by};
 
 const EVERYBODY: &str = "everybody";
 
-pub(super) async fn list(State(admin): State<Arc<Admin>>) -> Json<Value> {
+pub(super) async fn list(State(admin): State<Arc<Admin>>) -> Json<ProviderList> {
     let placement = admin.running.node.cluster.view.placement();
     let state = placement.state();
     let all = state.providers.iter().map(|held| describe(&admin, held));
-    let former = state.former_providers.iter().rev().map(|old| {
-        json!({ "name": old.name, "issuer": old.issuer, "client_id": old.client_id, "realm": providers::realm(old) })
+    let former = state.former_providers.iter().rev();
+    let former = former.map(|old| FormerProvider {
+        name: old.name.clone(),
+        issuer: old.issuer.clone(),
+        client_id: old.client_id.clone(),
+        realm: providers::realm(old).to_owned(),
     });
-    Json(json!({
-        "providers": all.collect::<Vec<_>>(),
-        "former": former.collect::<Vec<_>>(),
-        "passwords": passwords(&admin),
-    }))
+    Json(ProviderList {
+        providers: all.collect(),
+        former: former.collect(),
+        passwords: passwords(&admin),
+    })
 }
 
-/// The value of the setting `passwords`: `everybody` or `owners`.
-fn passwords(admin: &Admin) -> &'static str {
+/// The value of the setting `passwords`.
+fn passwords(admin: &Admin) -> PasswordUsers {
     match providers::passwords_are_open(admin.running.node.cluster.view.placement().state()) {
-        true => EVERYBODY,
-        false => providers::OWNERS,
+        true => PasswordUsers::Everybody,
+        false => PasswordUsers::Owners,
     }
 }
 
-/// A provider without its secret, and with the addresses that it needs.
-fn describe(admin: &Admin, provider: &Provider) -> Value {
+fn describe(admin: &Admin, provider: &Provider) -> ProviderSettings {
     let url = admin.running.sign_in.url();
     let addresses = Addresses::new(url.map_or("", PublicUrl::origin), &provider.name);
-    let roles = provider.roles.iter().map(|held| (&held.group, &held.role));
-    json!({
-        "name": provider.name,
-        "label": provider.label,
-        "issuer": provider.issuer,
-        "client_id": provider.client_id,
-        "has_secret": !provider.client_secret.is_empty(),
-        "client_auth": if provider.secret_in_form { "post" } else { "auto" },
-        "realm": providers::realm(provider),
-        "subject_claim": providers::subject_claim(provider),
-        "recheck_seconds": provider.recheck_seconds,
-        "sign_out_url": provider.sign_out_url,
-        "scopes": provider.scopes,
-        "name_claim": provider.name_claim,
-        "picture_claim": provider.picture_claim,
-        "roles_claim": provider.roles_claim,
-        "roles": roles.collect::<BTreeMap<_, _>>(),
-        "allow": provider.allow,
-        "redirect_uri": addresses.redirect_uri,
-        "post_logout_redirect_uri": addresses.post_logout_redirect_uri,
-        "backchannel_logout_uri": addresses.backchannel_logout_uri,
-    })
+    let held = provider.clone();
+    let roles = held.roles.into_iter().map(|role| (role.group, role.role));
+    ProviderSettings {
+        name: held.name,
+        label: held.label,
+        issuer: held.issuer,
+        client_id: held.client_id,
+        has_secret: !held.client_secret.is_empty(),
+        client_auth: match held.secret_in_form {
+            true => ClientAuth::Post,
+            false => ClientAuth::Auto,
+        },
+        realm: providers::realm(provider).to_owned(),
+        subject_claim: providers::subject_claim(provider).to_owned(),
+        recheck_seconds: held.recheck_seconds,
+        sign_out_url: held.sign_out_url,
+        scopes: held.scopes,
+        name_claim: held.name_claim,
+        picture_claim: held.picture_claim,
+        roles_claim: held.roles_claim,
+        roles: roles.collect(),
+        allow: held.allow,
+        redirect_uri: addresses.redirect_uri,
+        post_logout_redirect_uri: addresses.post_logout_redirect_uri,
+        backchannel_logout_uri: addresses.backchannel_logout_uri,
+    }
 }
 
 fn held(admin: &Admin, name: &str) -> Option<Provider> {
@@ -93,8 +103,8 @@ async fn check_upgraded(admin: &Admin) -> Result<(), Fault> {
 pub(super) async fn set(
     State(admin): State<Arc<Admin>>,
     Extension(notes): Extension<Notes>,
-    Json(change): Json<Change>,
-) -> Result<Json<Value>, Refusal> {
+    Json(change): Json<ProviderChange>,
+) -> Result<Json<ProviderSettings>, Refusal> {
     if admin.running.sign_in.url().is_none() {
         let detail =
             "a provider needs an address to which people return: start the nodes with `url`";
@@ -103,13 +113,17 @@ pub(super) async fn set(
     let old = held(&admin, &change.name);
     notes.target(change.name.clone());
     if let Some(old) = &old {
-        notes.old(describe(&admin, old));
+        notes.old(json!(describe(&admin, old)));
     }
     let old_issuer = old.as_ref().map(|old| old.issuer.clone());
     let (cluster, mut unique) = (&admin.running.node.cluster, [0; 6]);
     cluster.cluster_port.random(&mut unique);
     let accept_loss = change.accept_loss;
-    let provider = change.apply_to(cluster.view.placement().state(), &hex::encode(unique))?;
+    let provider = apply(
+        change,
+        cluster.view.placement().state(),
+        &hex::encode(unique),
+    )?;
     if provider != providers::as_released(provider.clone()) {
         check_upgraded(&admin).await?;
     }
@@ -123,25 +137,20 @@ pub(super) async fn set(
     Ok(Json(described))
 }
 
-#[derive(Default, Deserialize)]
-struct Removal {
-    /// As [`Change::accept_loss`].
-    accept_loss: bool,
-}
-
 pub(super) async fn remove(
     State(admin): State<Arc<Admin>>,
     Extension(notes): Extension<Notes>,
     Path(name): Path<String>,
-    body: Bytes,
-) -> Result<Json<Value>, Refusal> {
-    // Released scripts send no body.
-    let Removal { accept_loss } = serde_json::from_slice(&body).unwrap_or_default();
+    OptionalJson(ProviderRemoval { accept_loss }): OptionalJson<ProviderRemoval>,
+) -> Result<Json<RemovedProvider>, Refusal> {
     if let Some(old) = held(&admin, &name) {
-        notes.old(describe(&admin, &old));
+        notes.old(json!(describe(&admin, &old)));
     }
     propose(&admin, Op::RemoveProvider(name.clone()), accept_loss).await?;
-    Ok(Json(json!({ "name": name, "removed": true })))
+    Ok(Json(RemovedProvider {
+        name,
+        removed: true,
+    }))
 }
 
 async fn propose(admin: &Admin, op: Op, accept_loss: bool) -> Result<(), Fault> {
@@ -152,15 +161,6 @@ async fn propose(admin: &Admin, op: Op, accept_loss: bool) -> Result<(), Fault> 
     }
     cluster.check_meta_voters(version::APPLY_PROVIDERS).await?;
     access::change(&admin.running, op).await
-}
-
-#[derive(Deserialize)]
-pub(super) struct Attachment {
-    user: String,
-    sub: String,
-    /// Takes the identity from the account that has it.
-    #[serde(default)]
-    take: bool,
 }
 
 /// The provider and the person that a request names.
@@ -175,8 +175,8 @@ pub(super) async fn attach(
     State(admin): State<Arc<Admin>>,
     Extension(notes): Extension<Notes>,
     Path(name): Path<String>,
-    Json(Attachment { user, sub, take }): Json<Attachment>,
-) -> Result<Json<Value>, Refusal> {
+    Json(ProviderAttachment { user, sub, take }): Json<ProviderAttachment>,
+) -> Result<Json<AttachedProvider>, Refusal> {
     let running = &admin.running;
     let (provider, user) = named(&admin, &name, &user).await?;
     notes.target(user.to_string());
@@ -207,27 +207,27 @@ pub(super) async fn attach(
         // The groups were those of somebody else.
         forget_groups(running, user, &provider).await?;
     }
-    Ok(Json(
-        json!({ "id": user.to_string(), "sub": sub, "taken_from": shown }),
-    ))
-}
-
-#[derive(Deserialize)]
-pub(super) struct Detachment {
-    user: String,
+    Ok(Json(AttachedProvider {
+        id: user.to_string(),
+        sub,
+        taken_from: shown,
+    }))
 }
 
 pub(super) async fn detach(
     State(admin): State<Arc<Admin>>,
     Extension(notes): Extension<Notes>,
     Path(name): Path<String>,
-    Json(Detachment { user }): Json<Detachment>,
-) -> Result<Json<Value>, Refusal> {
+    Json(ProviderDetachment { user }): Json<ProviderDetachment>,
+) -> Result<Json<DetachedProvider>, Refusal> {
     let (provider, user) = named(&admin, &name, &user).await?;
     notes.target(user.to_string());
     notes.old(json!({ "provider": name }));
     take_away(&admin.running, user, &provider).await?;
-    Ok(Json(json!({ "id": user.to_string(), "detached": true })))
+    Ok(Json(DetachedProvider {
+        id: user.to_string(),
+        detached: true,
+    }))
 }
 
 /// The role goes first, so that repeating the request after a failure completes it.
@@ -251,17 +251,11 @@ async fn forget_groups(running: &Running, user: UserId, provider: &Provider) -> 
     Ok(())
 }
 
-#[derive(Deserialize)]
-pub(super) struct Passwords {
-    #[serde(rename = "for")]
-    people: String,
-}
-
 pub(super) async fn set_passwords(
     State(admin): State<Arc<Admin>>,
     Extension(notes): Extension<Notes>,
-    Json(Passwords { people }): Json<Passwords>,
-) -> Result<Json<Value>, Refusal> {
+    Json(PasswordRule { people }): Json<PasswordRule>,
+) -> Result<Json<PasswordRule>, Refusal> {
     let (cluster, old) = (&admin.running.node.cluster, passwords(&admin));
     notes.old(json!({ "for": old }));
     let set = |key: &str, value: String| {
@@ -285,12 +279,12 @@ pub(super) async fn set_passwords(
                 set(providers::PASSWORDS_CLOSED, cluster.wall_ms().to_string()).await?;
             }
         }
-        EVERYBODY if old == EVERYBODY => {}
+        EVERYBODY if old == PasswordUsers::Everybody => {}
         EVERYBODY => set(providers::PASSWORDS_SINCE, cluster.wall_ms().to_string()).await?,
         _ => return invalid("for: must be `owners` or `everybody`"),
     }
     set(providers::PASSWORDS, people.clone()).await?;
-    Ok(Json(json!({ "for": people })))
+    Ok(Json(PasswordRule { people }))
 }
 
 /// Whether the person has their role from a group at a provider.

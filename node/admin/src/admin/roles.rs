@@ -8,6 +8,7 @@ use axum::extract::State;
 use axum::{Extension, Json};
 use folkmoot_node_core::audit::Notes;
 use folkmoot_node_core::boot::Running;
+use folkmoot_ops::api::roles::{ChangedRole, NewRole, ReturningRole, RoleHolder, RoleList};
 use folkmoot_ports::ClusterPort;
 use folkmoot_ports::people::{self, Asker};
 use folkmoot_replication::meta::{console_passkeys, role_record};
@@ -16,8 +17,7 @@ use folkmoot_wire::proto::{MetaState, RevokeApiKey, row};
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, Fault, UserId, providers};
 use futures_util::future::join_all;
-use serde::Deserialize;
-use serde_json::{Value, json};
+use serde_json::json;
 use tokio::time::timeout;
 
 use super::state::{Admin, Refusal};
@@ -74,7 +74,7 @@ async fn namesakes(running: &Running, text: &str, user: UserId) -> Option<Vec<St
     Some(found.iter().map(UserId::to_string).collect())
 }
 
-pub(super) async fn list(State(admin): State<Arc<Admin>>) -> Json<Value> {
+pub(super) async fn list(State(admin): State<Arc<Admin>>) -> Json<RoleList> {
     let placement = admin.running.node.cluster.view.placement();
     let mut records = Vec::new();
     for record in &placement.state().roles {
@@ -87,31 +87,35 @@ pub(super) async fn list(State(admin): State<Arc<Admin>>) -> Json<Value> {
     let names = names_of(&admin.running, users).await;
     let roles = records.iter().map(|(user, record)| {
         let user = user.to_string();
-        json!({
-            "name": names.get(&user),
-            "user": user,
-            "role": record.role,
-            "provider": providers::source_of_role(record),
-            "since_ms": record.since_ms,
-            "passkeys": console_passkeys(placement.state(), &record.user).len(),
-            "disabled": record.disabled,
-        })
+        RoleHolder {
+            name: names.get(&user).cloned(),
+            user,
+            role: record.role.clone(),
+            provider: providers::source_of_role(record).map(str::to_owned),
+            since_ms: record.since_ms,
+            passkeys: console_passkeys(placement.state(), &record.user).len(),
+            disabled: record.disabled,
+        }
     });
-    Json(
-        json!({ "roles": roles.collect::<Vec<_>>(), "needs_passkey": placement.state().role_passkey }),
-    )
+    Json(RoleList {
+        roles: roles.collect(),
+        needs_passkey: placement.state().role_passkey,
+    })
 }
 
 /// The best role above `new` that the person's groups give them again at their next sign-in or recheck.
-fn returning_role(state: &MetaState, user: UserId, new: Option<Role>) -> Option<Value> {
+fn returning_role(state: &MetaState, user: UserId, new: Option<Role>) -> Option<ReturningRole> {
     let claimed = role_record(state, &user.to_bytes())?.claimed.as_ref()?;
     let provider = providers::named(state, &claimed.provider)?;
     let (role, group) = (provider.roles.iter())
         .filter(|offered| claimed.groups.contains(&offered.group))
         .filter_map(|offered| Some((Role::named(&offered.role)?, &offered.group)))
         .min()?;
-    new.is_none_or(|new| role < new)
-        .then(|| json!({ "role": role, "provider": provider.name, "group": group }))
+    new.is_none_or(|new| role < new).then(|| ReturningRole {
+        role,
+        provider: provider.name.clone(),
+        group: group.clone(),
+    })
 }
 
 /// The names of the person's keys that must not outlast their change to the role `new`.
@@ -135,21 +139,12 @@ pub(super) fn check_no_keys(names: &[String]) -> Result<(), Fault> {
     Err(Fault::new(Code::Invalid, detail))
 }
 
-#[derive(Deserialize)]
-pub(super) struct NewRole {
-    user: String,
-    role: String,
-    /// Agrees that the keys with a role which the person has made are revoked.
-    #[serde(default)]
-    accept_loss: bool,
-}
-
 pub(super) async fn set(
     State(admin): State<Arc<Admin>>,
     Extension(caller): Extension<Caller>,
     Extension(notes): Extension<Notes>,
     Json(new): Json<NewRole>,
-) -> Result<Json<Value>, Refusal> {
+) -> Result<Json<ChangedRole>, Refusal> {
     let running = &admin.running;
     let role = Role::named(&new.role);
     if role.is_none() && new.role != "none" {
@@ -183,7 +178,13 @@ pub(super) async fn set(
         }
     }
     let namesakes = namesakes(running, &new.user, user).await;
-    Ok(Json(
-        json!({ "user": user.to_string(), "role": role, "old": old, "revoked_keys": revoked, "remaining_keys": remaining, "namesakes": namesakes, "returns": returns }),
-    ))
+    Ok(Json(ChangedRole {
+        user: user.to_string(),
+        role,
+        old,
+        revoked_keys: Some(revoked),
+        remaining_keys: remaining,
+        namesakes,
+        returns,
+    }))
 }

@@ -7,16 +7,17 @@ use std::time::Duration;
 
 use axum::extract::{Query, State};
 use axum::http::request::Parts;
-use axum::http::{HeaderMap, header};
-use axum::response::{IntoResponse, Response};
+use axum::http::{HeaderMap, HeaderName, header};
 use axum::{Extension, Json};
 use folkmoot_node_core::audit::{Entry, Way};
 use folkmoot_node_core::boot::Running;
 use folkmoot_ops::Kind;
-use folkmoot_sign_in::{Arrival, Proof as Proven, Refusal as SignInRefusal};
+use folkmoot_ops::api::session::{
+    ConsoleLink, Session, SignInMethods, SignInProof, SignOutQuery, SignedOut,
+};
+use folkmoot_sign_in::{Arrival, Proof, Refusal as SignInRefusal};
 use folkmoot_wire::{Code, Fault, UserId};
-use serde::Deserialize;
-use serde_json::{Value, json};
+use serde_json::json;
 use tokio::time::{Instant, sleep};
 
 use super::callers::{self, Address};
@@ -31,19 +32,8 @@ use crate::app::accounts;
 /// How long to wait for a new node, and how often to look.
 const NEW_NODE: (Duration, Duration) = (Duration::from_secs(20), Duration::from_millis(100));
 
-#[derive(Deserialize)]
-pub(super) struct Proof {
-    /// Empty: the person who is signed in to the app.
-    #[serde(default)]
-    name: String,
-    password: Option<String>,
-    passkey: Option<Value>,
-    /// With `passkey`: the link that vouches for it.
-    link: Option<String>,
-    provider: Option<Arrival>,
-    /// The secret in the link of a development cluster.
-    key: Option<String>,
-}
+/// The header that sets or removes the cookie.
+type Cookie = [(HeaderName, String); 1];
 
 fn check_console(admin: &Admin, parts: &Parts) -> Result<(), Fault> {
     match admin.console.is_at(parts) {
@@ -55,22 +45,22 @@ fn check_console(admin: &Admin, parts: &Parts) -> Result<(), Fault> {
 pub(super) async fn methods(
     State(admin): State<Arc<Admin>>,
     parts: Parts,
-) -> Result<Json<Value>, Refusal> {
+) -> Result<Json<SignInMethods>, Refusal> {
     check_console(&admin, &parts)?;
     let signed = accounts::signed(&admin.running, &parts.headers).await;
-    Ok(Json(json!({
-        "needs_passkey": console_passkeys::is_required(&admin.running),
-        "development": admin.running.identity.kind == Kind::Development,
-        "user": signed.ok().map(|signed| signed.user.to_string()),
-    })))
+    Ok(Json(SignInMethods {
+        needs_passkey: console_passkeys::is_required(&admin.running),
+        development: admin.running.identity.kind == Kind::Development,
+        user: signed.ok().map(|signed| signed.user.to_string()),
+    }))
 }
 
 pub(super) async fn sign_in(
     State(admin): State<Arc<Admin>>,
     Extension(Address(address)): Extension<Address>,
     parts: Parts,
-    Json(proof): Json<Proof>,
-) -> Result<Response, Refusal> {
+    Json(proof): Json<SignInProof>,
+) -> Result<(Cookie, Json<Session>), Refusal> {
     check_console(&admin, &parts)?;
     let running = &admin.running;
     let name = proof.name.clone();
@@ -90,7 +80,7 @@ pub(super) async fn sign_in(
     entry.new = json!({ "role": caller.role });
     running.audit.record(entry).await?;
     let session = Json(view(running, &caller).await);
-    Ok(([(header::SET_COOKIE, cookie)], session).into_response())
+    Ok(([(header::SET_COOKIE, cookie)], session))
 }
 
 /// Writes a failed sign-in into the audit log. `name`: the id or the sign-in name that was tried.
@@ -120,7 +110,7 @@ async fn prove(
     running: &Running,
     headers: &HeaderMap,
     address: Option<IpAddr>,
-    proof: Proof,
+    proof: SignInProof,
 ) -> Result<Ticket, Fault> {
     if let Some(credential) = &proof.passkey {
         return console_passkeys::ticket(running, credential, proof.link.as_deref(), address).await;
@@ -146,8 +136,13 @@ async fn prove(
             Err(refusal) => Err(refusal.into()),
         };
     }
-    if let Some(arrival) = &proof.provider {
-        return providers::ticket(running, arrival).await;
+    if let Some(arrival) = proof.provider {
+        let arrival = Arrival {
+            pending: arrival.pending,
+            answer: arrival.answer,
+            link: arrival.link,
+        };
+        return providers::ticket(running, &arrival).await;
     }
     if let Some(sealed) = &proof.key {
         let ticket = Ticket::unseal(running, sealed).filter(|ticket| ticket.user.is_none());
@@ -164,7 +159,7 @@ async fn check_password(
     address: Option<IpAddr>,
     name: &str,
     password: &str,
-) -> Result<(UserId, Proven), SignInRefusal> {
+) -> Result<(UserId, Proof), SignInRefusal> {
     let sign_in = &running.sign_in;
     if !name.is_empty() {
         return sign_in.prove_by_password(name, password, address).await;
@@ -174,21 +169,15 @@ async fn check_password(
     Ok((user, proof.await?))
 }
 
-#[derive(Deserialize)]
-pub(super) struct SignOut {
-    /// The id of a person who has signed in to the app. Only the console of another person closes.
-    unless: Option<String>,
-}
-
 pub(super) async fn sign_out(
     State(admin): State<Arc<Admin>>,
-    Query(SignOut { unless }): Query<SignOut>,
+    Query(SignOutQuery { unless }): Query<SignOutQuery>,
     headers: HeaderMap,
-) -> Response {
+) -> (Option<Cookie>, Result<Json<SignedOut>, Refusal>) {
     let ticket = Ticket::of_request(&admin.running, &headers);
     let user = ticket.as_ref().and_then(|ticket| ticket.user.as_ref());
     if unless.is_some_and(|stays| user.is_none_or(|user| *user == stays)) {
-        return Json(json!({})).into_response();
+        return (None, Ok(Json(SignedOut {})));
     }
     let ended = match ticket {
         Some(ticket) => {
@@ -202,42 +191,41 @@ pub(super) async fn sign_out(
     };
     let cookie = set_cookie(&admin.running, &headers, "");
     (
-        [(header::SET_COOKIE, cookie)],
-        ended.map(|()| Json(json!({}))),
+        Some([(header::SET_COOKIE, cookie)]),
+        ended.map(|()| Json(SignedOut {})),
     )
-        .into_response()
 }
 
 pub(super) async fn show(
     State(admin): State<Arc<Admin>>,
     Extension(caller): Extension<Caller>,
-) -> Json<Value> {
+) -> Json<Session> {
     Json(view(&admin.running, &caller).await)
 }
 
-async fn view(running: &Running, caller: &Caller) -> Value {
+async fn view(running: &Running, caller: &Caller) -> Session {
     let name = match caller.user {
         Some(user) => name_of(running, user).await,
         None => None,
     };
     let rights = Right::OF_ROLES.into_iter();
-    let rights: Vec<Right> = rights.filter(|right| caller.may(*right)).collect();
-    json!({
-        "user": caller.user.map(|user| user.to_string()),
-        "name": name,
-        "key": caller.key,
-        "way": caller.way,
-        "role": caller.role,
-        "rights": rights,
-        "checked": caller.is_checked,
-        "expires_ms": caller.expires_ms,
-        "node": running.identity.node,
-        "region": running.identity.region,
-    })
+    Session {
+        user: caller.user.map(|user| user.to_string()),
+        name,
+        key: caller.key.clone(),
+        way: caller.way,
+        role: caller.role,
+        rights: rights.filter(|right| caller.may(*right)).collect(),
+        checked: caller.is_checked,
+        expires_ms: caller.expires_ms,
+        node: running.identity.node,
+        region: running.identity.region.clone(),
+    }
 }
 
-pub(super) async fn link(State(admin): State<Arc<Admin>>) -> Result<Json<Value>, Refusal> {
-    Ok(Json(json!({ "link": development_link(&admin).await? })))
+pub(super) async fn link(State(admin): State<Arc<Admin>>) -> Result<Json<ConsoleLink>, Refusal> {
+    let link = development_link(&admin).await?;
+    Ok(Json(ConsoleLink { link }))
 }
 
 /// The link that opens the console of a development cluster as the owner.

@@ -12,11 +12,11 @@ use folkmoot_node_core::boot::shared_config::{
     Differences, check, differences, may_have_users, try_bucket,
 };
 use folkmoot_node_core::config::{Config, Layers, shared};
+use folkmoot_ops::api::shared_config::{SharedConfig, SharedConfigChange, SharedConfigKey};
 use folkmoot_replication::meta::shared_config::{values, values_after};
 use folkmoot_replication::meta::supports;
 use folkmoot_wire::proto::{ChangeConfig, MetaState, Setting, meta_command::Op};
 use folkmoot_wire::{Code, Fault, version};
-use serde::Deserialize;
 use serde_json::{Value, json};
 use tokio::time::timeout;
 
@@ -36,7 +36,7 @@ fn shown(name: &str, value: &str) -> String {
     }
 }
 
-pub(super) async fn list(State(admin): State<Arc<Admin>>) -> Json<Value> {
+pub(super) async fn list(State(admin): State<Arc<Admin>>) -> Json<SharedConfig> {
     let cluster = &admin.running.node.cluster;
     let state = Arc::clone(cluster.view.placement().state());
     let (mut answers, mut unanswered) = (BTreeMap::new(), Vec::new());
@@ -57,43 +57,36 @@ pub(super) async fn list(State(admin): State<Arc<Admin>>) -> Json<Value> {
                 .filter(|(_, answer)| keys(answer).contains(name));
             found.map(|(node, _)| *node).collect()
         };
-        let reasons = answers
-            .iter()
-            .filter_map(|(node, answer)| Some((node, answer.unusable.get(name)?)));
-        json!({
-            "key": name,
-            "value": values.get(name).map(|value| shown(name, value)),
-            "overridden_on": nodes(|answer| &answer.overridden),
-            "needs_restart": nodes(|answer| &answer.needs_restart),
-            "unusable_on": reasons.collect::<BTreeMap<_, _>>(),
-        })
+        let reasons = answers.iter().filter_map(|(node, answer)| {
+            Some((node.to_string(), answer.unusable.get(name)?.clone()))
+        });
+        SharedConfigKey {
+            key: name.clone(),
+            value: values.get(name).map(|value| shown(name, value)),
+            overridden_on: nodes(|answer| &answer.overridden),
+            needs_restart: nodes(|answer| &answer.needs_restart),
+            unusable_on: reasons.collect(),
+        }
     };
-    let keys: Vec<Value> = names.into_iter().map(row).collect();
-    Json(json!({ "keys": keys, "unanswered": unanswered }))
+    Json(SharedConfig {
+        keys: names.into_iter().map(row).collect(),
+        unanswered,
+        warning: None,
+    })
 }
 
-#[derive(Deserialize)]
-pub(super) struct Changes {
-    /// Changes `issuer` also if the cluster has users.
-    #[serde(default)]
-    accept_loss: bool,
-    values: BTreeMap<String, Value>,
-    /// Stores `s3_*` keys also if their bucket does not work.
-    #[serde(default)]
-    no_trial: bool,
-}
-
-impl Changes {
-    fn moves_bucket(&self) -> bool {
-        ["s3_bucket", "s3_endpoint"]
-            .iter()
-            .any(|key| self.values.contains_key(*key))
-    }
+fn moves_bucket(changes: &SharedConfigChange) -> bool {
+    ["s3_bucket", "s3_endpoint"]
+        .iter()
+        .any(|key| changes.values.contains_key(*key))
 }
 
 /// Refuses a bucket that can never work, and a move to one that fails. Returns a warning about any
 /// other failure: a script may create its first bucket later, or change a key and its secret in turn.
-async fn check_bucket(admin: &Admin, changes: &Changes) -> Result<Option<String>, Fault> {
+async fn check_bucket(
+    admin: &Admin,
+    changes: &SharedConfigChange,
+) -> Result<Option<String>, Fault> {
     if changes.no_trial || !changes.values.keys().any(|key| key.starts_with("s3_")) {
         return Ok(None);
     }
@@ -110,7 +103,7 @@ async fn check_bucket(admin: &Admin, changes: &Changes) -> Result<Option<String>
         return Ok(None);
     };
     let problem = format!("uploads would fail after a restart: {error:#}");
-    if changes.moves_bucket() && old.contains_key("s3_bucket") {
+    if moves_bucket(changes) && old.contains_key("s3_bucket") {
         let detail = format!(
             "nothing has changed, because {problem}. Correct the `s3_*` keys, or add --no-trial if the bucket will work later"
         );
@@ -122,8 +115,8 @@ async fn check_bucket(admin: &Admin, changes: &Changes) -> Result<Option<String>
 pub(super) async fn set(
     State(admin): State<Arc<Admin>>,
     Extension(notes): Extension<Notes>,
-    Json(changes): Json<Changes>,
-) -> Result<Json<Value>, Refusal> {
+    Json(changes): Json<SharedConfigChange>,
+) -> Result<Json<SharedConfig>, Refusal> {
     let view = &admin.running.node.cluster.view;
     let failure = check_bucket(&admin, &changes).await?;
     let mut retries = 0..RETRIES.0;
@@ -140,19 +133,14 @@ pub(super) async fn set(
             changed => break changed?,
         }
     }
-    let moves_archive = changes.moves_bucket() && setting_of(view.placement().state()).is_some();
+    let moves_archive = moves_bucket(&changes) && setting_of(view.placement().state()).is_some();
     let Json(mut answer) = list(State(admin)).await;
-    if moves_archive {
-        answer["warning"] = ARCHIVE_STAYS.into();
-    }
-    if let Some(failure) = failure {
-        answer["warning"] = failure.into();
-    }
+    answer.warning = failure.or_else(|| moves_archive.then(|| ARCHIVE_STAYS.to_owned()));
     Ok(Json(answer))
 }
 
 /// Refuses another `issuer` once there are users: a user is `iss` and `sub` together.
-async fn check_issuer(admin: &Admin, changes: &Changes) -> Result<(), Fault> {
+async fn check_issuer(admin: &Admin, changes: &SharedConfigChange) -> Result<(), Fault> {
     let cluster = &admin.running.node.cluster;
     let Some(value) = changes
         .values
@@ -181,7 +169,7 @@ async fn check_issuer(admin: &Admin, changes: &Changes) -> Result<(), Fault> {
     Err(Fault::new(Code::Conflict, detail))
 }
 
-fn command(state: &MetaState, changes: &Changes) -> Result<Op, Fault> {
+fn command(state: &MetaState, changes: &SharedConfigChange) -> Result<Op, Fault> {
     if !supports(state, version::APPLY_SHARED_CONFIG) {
         let detail = "not all nodes support a shared configuration: finish the upgrade first";
         return Err(Fault::new(Code::Unavailable, detail));

@@ -10,7 +10,7 @@ use anyhow::{Context, ensure};
 use folkmoot_ops::Folder;
 use parking_lot::Mutex;
 
-use super::entry::Entry;
+use super::Entry;
 
 /// Most entries that wait. Beyond it, the node refuses actions that need an entry.
 const WAITING_MAX: usize = 100_000;
@@ -106,7 +106,7 @@ impl Backlog {
 
 #[cfg(test)]
 mod tests {
-    use super::super::entry::Way;
+    use super::super::Way;
     use super::*;
 
     #[test]

@@ -1,14 +1,12 @@
-//! An entry of the audit log, and how it is stored in a record.
+//! What an entry of the audit log may keep, and what a handler adds to it.
 
-use std::net::IpAddr;
 use std::sync::Arc;
 
-use axum::http::StatusCode;
-use folkmoot_wire::UserId;
 use parking_lot::Mutex;
 use reqwest::Url;
-use serde::{Deserialize, Serialize};
 use serde_json::Value;
+
+use super::Entry;
 
 /// What stands in place of a value that the log must not keep.
 pub const HIDDEN: &str = "...";
@@ -19,185 +17,55 @@ const VALUES_MAX: usize = 8 * 1024;
 /// Most bytes of one field, if the values are too long together.
 const FIELD_MAX: usize = 2_500;
 
-/// How an action reached the node.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "lowercase")]
-pub enum Way {
-    /// A command on the node's machine.
-    Machine,
-    /// The console.
-    Console,
-    /// A command with the key of `folkmoot login`.
-    Laptop,
-    /// A script with a key that has a role.
-    Key,
-    /// An application server with its key.
-    Application,
-    /// A page of the chat app.
-    App,
+/// Hides the path in the URL of a hook or a bot. Entries of earlier releases still have it.
+pub fn hide_called_path(entry: &mut Entry) {
+    if matches!(entry.action.as_str(), "hook.add" | "bot.set" | "check.set")
+        && let Some(Value::String(url)) = entry.new.get_mut("url")
+    {
+        *url = without_path(url);
+    }
 }
 
-/// What became of an action.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "lowercase")]
-pub enum Outcome {
-    /// The node wrote the entry before the action. A later entry with the same id has the result,
-    /// unless the node crashed.
-    Unknown,
-    /// It happened.
-    Ok,
-    /// It did not happen.
-    Refused,
-    /// The node or the cluster had a fault, and the action may have happened.
-    Failed,
-}
-
-/// An entry of the audit log. The log fills in `id`, `time_ms`, `region` and `node`.
-#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
-pub struct Entry {
-    /// Identifies the action: the entries before and after it have the same id.
-    pub id: String,
-    /// When the action began, in milliseconds since 1970.
-    pub time_ms: u64,
-    /// The region of the node that acted.
-    pub region: String,
-    /// The node that acted.
-    pub node: u32,
-    /// The id of the person.
-    pub person: Option<String>,
-    /// The name of the key.
-    pub key: Option<String>,
-    /// How the action reached the node.
-    pub way: Way,
-    /// Where it came from; `None`: from the node's machine.
-    pub address: Option<IpAddr>,
-    /// Such as `node.drain`.
-    pub action: String,
-    /// What it concerns: a node, a group, a person.
-    pub target: String,
-    /// The values that it replaced.
-    pub old: Value,
-    /// The values that it asked for.
-    pub new: Value,
-    /// Why, in the words of the caller.
-    pub reason: String,
-    /// What became of it.
-    pub result: Outcome,
-    /// Why it was refused or failed.
-    pub error: String,
-}
-
-impl Entry {
-    /// An action of nobody in particular.
-    #[must_use]
-    pub fn new(way: Way, action: &str) -> Self {
-        Self {
-            id: String::new(),
-            time_ms: 0,
-            region: String::new(),
-            node: 0,
-            person: None,
-            key: None,
-            way,
-            address: None,
-            action: action.to_owned(),
-            target: String::new(),
-            old: Value::Null,
-            new: Value::Null,
-            reason: String::new(),
-            result: Outcome::Ok,
-            error: String::new(),
-        }
+fn hide_configured_secrets(entry: &mut Entry) {
+    if entry.action != "config.set" {
+        return;
     }
-
-    /// An action of a person in the chat app.
-    #[must_use]
-    pub fn by_person(user: UserId, action: &str) -> Self {
-        Self {
-            person: Some(user.to_string()),
-            ..Self::new(Way::App, action)
-        }
-    }
-
-    /// Names what the action concerns.
-    #[must_use]
-    pub fn target(self, target: impl Into<String>) -> Self {
-        let target = target.into();
-        Self { target, ..self }
-    }
-
-    /// Names the address of the caller.
-    #[must_use]
-    pub fn from(self, address: impl Into<Option<IpAddr>>) -> Self {
-        let address = address.into();
-        Self { address, ..self }
-    }
-
-    /// Adds the result of an HTTP request.
-    #[must_use]
-    pub fn answered(self, status: StatusCode, error: String) -> Self {
-        let result = match status {
-            status if status.is_client_error() => Outcome::Refused,
-            status if status.is_server_error() => Outcome::Failed,
-            _ => Outcome::Ok,
+    let sides = [&mut entry.old, &mut entry.new].into_iter();
+    for values in sides.filter_map(|side| side.get_mut("values")) {
+        let Some(values) = values.as_object_mut() else {
+            *values = HIDDEN.into();
+            continue;
         };
-        Self {
-            result,
-            error,
-            ..self
+        for (name, value) in values.iter_mut().filter(|(_, value)| !value.is_null()) {
+            if !crate::config::shared::is_public(name) {
+                *value = HIDDEN.into();
+            } else if let Some(url) = value.as_str().filter(|text| text.contains("://")) {
+                *value = without_path(url).into();
+            }
         }
     }
+}
 
-    /// Hides the path in the URL of a hook or a bot. Entries of earlier releases still have it.
-    pub fn hide_called_path(&mut self) {
-        if matches!(self.action.as_str(), "hook.add" | "bot.set" | "check.set")
-            && let Some(Value::String(url)) = self.new.get_mut("url")
+/// Removes the secrets, and limits the size.
+pub(super) fn cleaned(mut entry: Entry) -> Entry {
+    hide_called_path(&mut entry);
+    hide_configured_secrets(&mut entry);
+    for text in [&mut entry.target, &mut entry.reason, &mut entry.error] {
+        *text = text.chars().take(TEXT_MAX).collect();
+    }
+    for values in [&mut entry.old, &mut entry.new] {
+        hide_secrets(values);
+        // A long list must not push the other fields, such as a hook's URL, out of the log.
+        if values.to_string().len() > VALUES_MAX
+            && let Some(fields) = values.as_object_mut()
         {
-            *url = without_path(url);
-        }
-    }
-
-    fn hide_configured_secrets(&mut self) {
-        if self.action != "config.set" {
-            return;
-        }
-        let sides = [&mut self.old, &mut self.new].into_iter();
-        for values in sides.filter_map(|side| side.get_mut("values")) {
-            let Some(values) = values.as_object_mut() else {
-                *values = HIDDEN.into();
-                continue;
-            };
-            for (name, value) in values.iter_mut().filter(|(_, value)| !value.is_null()) {
-                if !crate::config::shared::is_public(name) {
-                    *value = HIDDEN.into();
-                } else if let Some(url) = value.as_str().filter(|text| text.contains("://")) {
-                    *value = without_path(url).into();
-                }
+            for field in fields.values_mut() {
+                limit_size(field, FIELD_MAX);
             }
         }
+        limit_size(values, VALUES_MAX);
     }
-
-    /// Removes the secrets, and limits the size.
-    pub(super) fn cleaned(mut self) -> Self {
-        self.hide_called_path();
-        self.hide_configured_secrets();
-        for text in [&mut self.target, &mut self.reason, &mut self.error] {
-            *text = text.chars().take(TEXT_MAX).collect();
-        }
-        for values in [&mut self.old, &mut self.new] {
-            hide_secrets(values);
-            // A long list must not push the other fields, such as a hook's URL, out of the log.
-            if values.to_string().len() > VALUES_MAX
-                && let Some(fields) = values.as_object_mut()
-            {
-                for field in fields.values_mut() {
-                    limit_size(field, FIELD_MAX);
-                }
-            }
-            limit_size(values, VALUES_MAX);
-        }
-        self
-    }
+    entry
 }
 
 fn limit_size(value: &mut Value, most: usize) {
@@ -290,6 +158,7 @@ impl Notes {
 mod tests {
     use serde_json::json;
 
+    use super::super::Way;
     use super::*;
 
     #[test]
@@ -317,7 +186,7 @@ mod tests {
                 new: json!({ "url": url }),
                 ..Entry::new(Way::Machine, action)
             };
-            assert_eq!(entry.cleaned().new["url"], kept);
+            assert_eq!(cleaned(entry).new["url"], kept);
         }
     }
 
@@ -337,7 +206,7 @@ mod tests {
             reason: "é".repeat(TEXT_MAX + 1),
             ..Entry::new(Way::Machine, "hook.add")
         };
-        let entry = entry.cleaned();
+        let entry = cleaned(entry);
         let expected = json!({
             "client_secret": "...",
             "keep_survival": true,

@@ -5,16 +5,15 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use folkmoot_crdt::hlc::Hlc;
+use folkmoot_ops::api::audit::{AuditAction, AuditFilter, AuditPage};
 use folkmoot_ops::audit_export;
 use folkmoot_ports::LogRange;
 use folkmoot_wire::proto::LogSlice;
 use folkmoot_wire::{Code, Fault, GroupId, RegionId, limits};
 use futures_util::future::join_all;
-use serde::{Deserialize, Serialize};
 use tokio::time::timeout;
 
-use super::AuditLog;
-use super::entry::{Entry, Outcome};
+use super::{AuditLog, Entry, Outcome};
 
 /// How long a page waits for a region.
 const REGION_WAIT: Duration = Duration::from_secs(3);
@@ -22,58 +21,20 @@ const REGION_WAIT: Duration = Duration::from_secs(3);
 const BACKLOG: u16 = 0;
 const LIMIT: usize = 50;
 
-/// Selects actions. Empty fields select all.
-#[derive(Debug, Clone, Default, Deserialize)]
-#[serde(default)]
-pub struct Filter {
-    pub person: String,
-    pub key: String,
-    /// The beginning of the action's name.
-    action: String,
-    target: String,
-    /// What stands in the log if the target is a name.
-    #[serde(skip)]
-    pseudonym: Option<String>,
-    since_ms: u64,
-    until_ms: u64,
-    limit: usize,
-    /// `next` of the previous page.
-    from: String,
-}
-
-impl Filter {
-    fn selects(&self, entry: &Entry) -> bool {
-        let is = |wanted: &str, value: Option<&str>| wanted.is_empty() || value == Some(wanted);
-        let is_part = |part: &str| part == self.target || Some(part) == self.pseudonym.as_deref();
-        let is_target = self.target.is_empty()
-            || entry.target.split(' ').any(is_part)
-            || entry.target == self.target
-            || entry.new.get(&self.target).is_some();
-        is(&self.person, entry.person.as_deref())
-            && is(&self.key, entry.key.as_deref())
-            && is_target
-            && entry.action.starts_with(&self.action)
-            && entry.time_ms >= self.since_ms
-            && (self.until_ms == 0 || entry.time_ms < self.until_ms)
-    }
-}
-
-/// An action, with its place in the record of its region.
-#[derive(Debug, Serialize)]
-pub struct Action {
-    /// `None`: the entry waits on this node's disk.
-    seq: Option<u64>,
-    #[serde(flatten)]
-    pub entry: Entry,
-}
-
-#[derive(Debug, Default, Serialize)]
-pub struct Page {
-    pub entries: Vec<Action>,
-    /// Where the next page begins. Empty: this is the last one.
-    next: String,
-    /// The regions whose actions are missing from here on.
-    unreachable: Vec<String>,
+/// `pseudonym`: what stands in the log if the filter's target is a name.
+fn selects(filter: &AuditFilter, pseudonym: &str, entry: &Entry) -> bool {
+    let is = |wanted: &str, value: Option<&str>| wanted.is_empty() || value == Some(wanted);
+    let is_part = |part: &str| part == filter.target || part == pseudonym;
+    let is_target = filter.target.is_empty()
+        || entry.target.split(' ').any(is_part)
+        || entry.target == filter.target
+        || entry.new.get(&filter.target).is_some();
+    is(&filter.person, entry.person.as_deref())
+        && is(&filter.key, entry.key.as_deref())
+        && is_target
+        && entry.action.starts_with(&filter.action)
+        && entry.time_ms >= filter.since_ms
+        && (filter.until_ms == 0 || entry.time_ms < filter.until_ms)
 }
 
 /// A part of one region's record, or of the backlog.
@@ -88,12 +49,8 @@ struct Source {
 }
 
 impl AuditLog {
-    /// Reads a page. It is short if few of the entries that it has looked at match.
-    pub async fn search(&self, filter: &Filter) -> Result<Page, Fault> {
-        let filter = &Filter {
-            pseudonym: Some(self.pseudonym(&filter.target)),
-            ..filter.clone()
-        };
+    /// Reads a page, without `names`. It is short if few of the entries that it has looked at match.
+    pub async fn search(&self, filter: &AuditFilter) -> Result<AuditPage, Fault> {
         let placement = self.cluster_port.placement();
         let regions = placement.state().regions.iter();
         let regions = regions.filter(|region| region.made);
@@ -121,9 +78,9 @@ impl AuditLog {
                 _ => unreachable.extend(names.get(&source).map(|name| (*name).to_owned())),
             }
         }
-        Ok(Page {
+        Ok(AuditPage {
             unreachable,
-            ..merge(sources, filter)
+            ..merge(sources, filter, &self.pseudonym(&filter.target))
         })
     }
 
@@ -207,7 +164,7 @@ fn finished(entries: Vec<(u64, Entry)>) -> BTreeSet<String> {
 
 /// Takes the newest entry of all sources, until the page is full or a source needs to be read again.
 /// An action appears once: with its result, if it has one.
-fn merge(mut sources: BTreeMap<u16, Source>, filter: &Filter) -> Page {
+fn merge(mut sources: BTreeMap<u16, Source>, filter: &AuditFilter, pseudonym: &str) -> AuditPage {
     let limit = match filter.limit {
         0 => LIMIT,
         limit => limit.min(limits::PAGE_ENTRIES as usize),
@@ -229,9 +186,9 @@ fn merge(mut sources: BTreeMap<u16, Source>, filter: &Filter) -> Page {
         let Some((number, (place, entry))) = taken else {
             break;
         };
-        if listed.insert(entry.id.clone()) && filter.selects(&entry) {
+        if listed.insert(entry.id.clone()) && selects(filter, pseudonym, &entry) {
             let seq = (number != BACKLOG).then_some(place);
-            entries.push(Action { seq, entry });
+            entries.push(AuditAction { seq, entry });
         }
     }
     let places = sources.iter().filter_map(|(number, source)| {
@@ -239,10 +196,10 @@ fn merge(mut sources: BTreeMap<u16, Source>, filter: &Filter) -> Page {
         let before = unlisted.map(|(place, _)| place + 1).or(source.earlier)?;
         Some(format!("{number}-{before}"))
     });
-    Page {
+    AuditPage {
         entries,
         next: places.collect::<Vec<_>>().join("_"),
-        unreachable: Vec::new(),
+        ..AuditPage::default()
     }
 }
 
@@ -259,7 +216,7 @@ fn parse_places(text: &str) -> Result<BTreeMap<u16, u64>, Fault> {
 
 #[cfg(test)]
 mod tests {
-    use super::super::entry::Way;
+    use super::super::Way;
     use super::*;
 
     /// Entries as their action's time and their result, the oldest first.
@@ -287,7 +244,7 @@ mod tests {
             (1, source(&eu, Some(11))),
             (2, source(&[(1, Ok), (3, Ok)], None)),
         ]);
-        let page = merge(sources, &Filter::default());
+        let page = merge(sources, &AuditFilter::default(), "");
         let listed = page.entries.iter();
         let listed: Vec<_> = listed.map(|a| (a.entry.time_ms, a.entry.result)).collect();
         // The first region may have an action between the last two.

@@ -1,1 +1,204 @@
-//! Requests and answers about the audit log.
+//! The audit log. Its records store the JSON of [`AuditEntry`].
+
+use std::collections::BTreeMap;
+use std::net::IpAddr;
+
+use folkmoot_wire::UserId;
+use reqwest::StatusCode;
+use serde::{Deserialize, Serialize};
+use serde_json::Value;
+use utoipa::ToSchema;
+
+use crate::audit_export::Line;
+
+/// How an action reached the node.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[serde(rename_all = "lowercase")]
+pub enum AccessWay {
+    /// A command on the node's machine.
+    Machine,
+    /// The console.
+    Console,
+    /// A command with the key of `folkmoot login`.
+    Laptop,
+    /// A script with a key that has a role.
+    Key,
+    /// An application server with its key.
+    Application,
+    /// A page of the chat app.
+    App,
+}
+
+/// What became of an action.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[serde(rename_all = "lowercase")]
+pub enum AuditOutcome {
+    /// The node wrote the entry before the action. A later entry with the same id has the result,
+    /// unless the node crashed.
+    Unknown,
+    /// It happened.
+    Ok,
+    /// It did not happen.
+    Refused,
+    /// The node or the cluster had a fault, and the action may have happened.
+    Failed,
+}
+
+/// An entry of the audit log. The log fills in `id`, `time_ms`, `region` and `node`.
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, ToSchema)]
+pub struct AuditEntry {
+    /// Identifies the action: the entries before and after it have the same id.
+    pub id: String,
+    /// When the action began, in milliseconds since 1970.
+    pub time_ms: u64,
+    /// The region of the node that acted.
+    pub region: String,
+    /// The node that acted.
+    pub node: u32,
+    /// The id of the person.
+    #[schema(required)]
+    pub person: Option<String>,
+    /// The name of the key.
+    #[schema(required)]
+    pub key: Option<String>,
+    pub way: AccessWay,
+    /// Where it came from. Null: from the node's machine.
+    #[schema(required, value_type = Option<String>)]
+    pub address: Option<IpAddr>,
+    /// Such as `node.drain`.
+    pub action: String,
+    /// What it concerns: a node, a group, a person.
+    pub target: String,
+    /// The values that it replaced.
+    pub old: Value,
+    /// The values that it asked for.
+    pub new: Value,
+    /// Why, in the words of the caller.
+    pub reason: String,
+    pub result: AuditOutcome,
+    /// Why it was refused or failed.
+    pub error: String,
+}
+
+impl AuditEntry {
+    /// An action of nobody in particular.
+    #[must_use]
+    pub fn new(way: AccessWay, action: &str) -> Self {
+        Self {
+            id: String::new(),
+            time_ms: 0,
+            region: String::new(),
+            node: 0,
+            person: None,
+            key: None,
+            way,
+            address: None,
+            action: action.to_owned(),
+            target: String::new(),
+            old: Value::Null,
+            new: Value::Null,
+            reason: String::new(),
+            result: AuditOutcome::Ok,
+            error: String::new(),
+        }
+    }
+
+    /// An action of a person in the chat app.
+    #[must_use]
+    pub fn by_person(user: UserId, action: &str) -> Self {
+        Self {
+            person: Some(user.to_string()),
+            ..Self::new(AccessWay::App, action)
+        }
+    }
+
+    /// Names what the action concerns.
+    #[must_use]
+    pub fn target(self, target: impl Into<String>) -> Self {
+        let target = target.into();
+        Self { target, ..self }
+    }
+
+    /// Names the address of the caller.
+    #[must_use]
+    pub fn from(self, address: impl Into<Option<IpAddr>>) -> Self {
+        let address = address.into();
+        Self { address, ..self }
+    }
+
+    /// Adds the result of an HTTP request.
+    #[must_use]
+    pub fn answered(self, status: StatusCode, error: String) -> Self {
+        let result = match status {
+            status if status.is_client_error() => AuditOutcome::Refused,
+            status if status.is_server_error() => AuditOutcome::Failed,
+            _ => AuditOutcome::Ok,
+        };
+        Self {
+            result,
+            error,
+            ..self
+        }
+    }
+}
+
+/// Selects actions. Empty fields select all.
+#[derive(Debug, Clone, Default, Serialize, Deserialize, ToSchema)]
+#[serde(default)]
+pub struct AuditFilter {
+    /// A sign-in name or an id.
+    pub person: String,
+    /// The name of a key.
+    pub key: String,
+    /// The beginning of the action's name.
+    pub action: String,
+    pub target: String,
+    pub since_ms: u64,
+    pub until_ms: u64,
+    /// 0 means 50.
+    pub limit: usize,
+    /// `next` of the previous page.
+    pub from: String,
+}
+
+/// An action, with its place in the record of its region.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct AuditAction {
+    /// Null: the entry waits on this node's disk.
+    #[schema(required)]
+    pub seq: Option<u64>,
+    #[serde(flatten)]
+    pub entry: AuditEntry,
+}
+
+/// Actions, the newest first.
+#[derive(Debug, Clone, Default, Serialize, Deserialize, ToSchema)]
+pub struct AuditPage {
+    pub entries: Vec<AuditAction>,
+    /// The names of the people in the entries, by their ids.
+    pub names: BTreeMap<String, String>,
+    /// Where the next page begins. Empty: this is the last one.
+    pub next: String,
+    /// The regions whose actions are missing from here on.
+    pub unreachable: Vec<String>,
+}
+
+/// The part of the log to export.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct AuditExportQuery {
+    pub region: String,
+    /// `seq` of the last line that the caller has.
+    #[serde(default)]
+    pub after: u64,
+}
+
+/// A part of a region's record, with its proof.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct AuditExport {
+    pub record: String,
+    pub lines: Vec<Line>,
+    /// `seq` of the record's last entry.
+    pub head: u64,
+    /// How many entries still wait on this node's disk.
+    pub waiting: usize,
+}

@@ -1,1 +1,75 @@
-//! Requests and answers about keys and join tokens.
+//! Keys: with scopes for the HTTP API, or with a role for the admin API.
+
+use serde::{Deserialize, Serialize};
+use utoipa::ToSchema;
+
+use super::rights::Role;
+
+/// The keys.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct KeyList {
+    pub keys: Vec<KeyDetails>,
+}
+
+/// A key without its secret.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct KeyDetails {
+    pub name: String,
+    pub scopes: Vec<String>,
+    #[schema(required)]
+    pub role: Option<Role>,
+    /// The id of the person whose laptop has the key.
+    #[schema(required)]
+    pub user: Option<String>,
+    /// The only groups that the scopes cover. Empty: all.
+    pub groups: Vec<String>,
+    /// The id of a person, or `key:` and the name of a key. Null: the machine, or unknown.
+    #[schema(required)]
+    pub made_by: Option<String>,
+    /// An HTTP date, as is `expires`.
+    pub created: String,
+    pub created_ms: u64,
+    #[schema(required)]
+    pub expires: Option<String>,
+    /// Null: never.
+    #[schema(required)]
+    pub expires_ms: Option<u64>,
+    pub expired: bool,
+}
+
+/// A key to create, with either scopes or a role.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct NewKey {
+    pub name: String,
+    #[serde(default)]
+    pub scopes: Vec<String>,
+    #[schema(value_type = Option<Role>)]
+    pub role: Option<String>,
+    /// The only groups that the scopes cover. Default: all.
+    #[serde(default)]
+    pub groups: Vec<String>,
+    /// How long the key lasts. Default: until somebody revokes it.
+    pub seconds: Option<u64>,
+}
+
+/// A new key.
+#[derive(Clone, Serialize, Deserialize, ToSchema)]
+pub struct CreatedKey {
+    #[serde(flatten)]
+    pub details: KeyDetails,
+    /// The secret, which the cluster cannot show again.
+    pub key: String,
+}
+
+/// Names a key.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct KeyName {
+    pub name: String,
+}
+
+/// A key that is revoked.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct RevokedKey {
+    pub name: String,
+    pub revoked: bool,
+}

@@ -1,1 +1,158 @@
-//! Requests and answers about sign-in providers.
+//! OpenID Connect providers, and who may use a password.
+
+use std::collections::BTreeMap;
+
+use serde::{Deserialize, Serialize};
+use utoipa::ToSchema;
+
+/// The providers.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct ProviderList {
+    pub providers: Vec<ProviderSettings>,
+    /// The newest first.
+    pub former: Vec<FormerProvider>,
+    pub passwords: PasswordUsers,
+}
+
+/// A provider without its secret, and the addresses to enter there.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct ProviderSettings {
+    pub name: String,
+    pub label: String,
+    pub issuer: String,
+    pub client_id: String,
+    pub has_secret: bool,
+    pub client_auth: ClientAuth,
+    /// Names the set of its people, and outlasts a new issuer.
+    pub realm: String,
+    pub subject_claim: String,
+    /// 0: never.
+    pub recheck_seconds: u32,
+    pub sign_out_url: String,
+    pub scopes: Vec<String>,
+    pub name_claim: String,
+    pub picture_claim: String,
+    pub roles_claim: String,
+    /// The role of each group.
+    pub roles: BTreeMap<String, String>,
+    /// The groups that may sign in. Empty: everybody.
+    pub allow: Vec<String>,
+    pub redirect_uri: String,
+    pub post_logout_redirect_uri: String,
+    pub backchannel_logout_uri: String,
+}
+
+/// A former provider, whose realm another one can take.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct FormerProvider {
+    pub name: String,
+    pub issuer: String,
+    pub client_id: String,
+    pub realm: String,
+}
+
+/// How the client's secret travels. `post` is `client_secret_post`, whatever the provider lists.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[serde(rename_all = "lowercase")]
+pub enum ClientAuth {
+    Auto,
+    Post,
+}
+
+/// Whether the ids from a changed provider name the people whom they named before.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[serde(rename_all = "lowercase")]
+pub enum ProviderPeople {
+    Same,
+    Other,
+}
+
+/// The flags of `folkmoot provider set`. Missing fields stay as they are.
+#[derive(Clone, Serialize, Deserialize, ToSchema)]
+pub struct ProviderChange {
+    pub name: String,
+    pub label: Option<String>,
+    pub issuer: Option<String>,
+    pub client_id: Option<String>,
+    pub client_secret: Option<String>,
+    pub client_auth: Option<ClientAuth>,
+    pub scopes: Option<Vec<String>>,
+    pub subject_claim: Option<String>,
+    pub name_claim: Option<String>,
+    pub picture_claim: Option<String>,
+    pub roles_claim: Option<String>,
+    pub roles: Option<BTreeMap<String, String>>,
+    pub allow: Option<Vec<String>>,
+    pub recheck_seconds: Option<u32>,
+    pub sign_out_url: Option<String>,
+    pub people: Option<ProviderPeople>,
+    /// In place of `people`: the realm of a present or former provider.
+    pub realm: Option<String>,
+    /// Agrees that the keys with a role of those who stop being owners are revoked.
+    #[serde(default)]
+    pub accept_loss: bool,
+}
+
+/// How to remove a provider.
+#[derive(Debug, Clone, Default, Serialize, Deserialize, ToSchema)]
+pub struct ProviderRemoval {
+    /// Agrees that the keys with a role of those who stop being owners are revoked.
+    #[serde(default)]
+    pub accept_loss: bool,
+}
+
+/// A provider that is removed.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct RemovedProvider {
+    pub name: String,
+    pub removed: bool,
+}
+
+/// An account, and the person of a provider who may sign in to it.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct ProviderAttachment {
+    pub user: String,
+    pub sub: String,
+    /// Takes the `sub` from the account that has it.
+    #[serde(default)]
+    pub take: bool,
+}
+
+/// An account that has got a provider.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct AttachedProvider {
+    pub id: String,
+    pub sub: String,
+    /// The id of the account that had the `sub`.
+    #[schema(required)]
+    pub taken_from: Option<String>,
+}
+
+/// The account that loses a provider.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct ProviderDetachment {
+    pub user: String,
+}
+
+/// An account that has lost a provider.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct DetachedProvider {
+    pub id: String,
+    pub detached: bool,
+}
+
+/// Who may use a password.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[serde(rename_all = "lowercase")]
+pub enum PasswordUsers {
+    Everybody,
+    Owners,
+}
+
+/// The rule for passwords.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct PasswordRule {
+    #[serde(rename = "for")]
+    #[schema(value_type = PasswordUsers)]
+    pub people: String,
+}

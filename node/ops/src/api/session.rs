@@ -1,1 +1,136 @@
-//! Requests and answers about signing in to the console.
+//! The sign-in to the console, and the login of laptops.
+
+use serde::{Deserialize, Serialize};
+use serde_json::{Map, Value};
+use utoipa::ToSchema;
+
+use super::audit::AccessWay;
+use super::rights::{Right, Role};
+
+/// How to sign in to the console.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct SignInMethods {
+    pub needs_passkey: bool,
+    /// A link of `folkmoot console` opens the console.
+    pub development: bool,
+    /// The id of the person who is signed in to the app.
+    #[schema(required)]
+    pub user: Option<String>,
+}
+
+/// One of `password`, `passkey`, `provider` and `key`.
+#[derive(Clone, Serialize, Deserialize, ToSchema)]
+pub struct SignInProof {
+    /// With `password`. Default: the person who is signed in to the app.
+    #[serde(default)]
+    pub name: String,
+    pub password: Option<String>,
+    /// A WebAuthn credential.
+    pub passkey: Option<Value>,
+    /// With `passkey`: the link that vouches for it.
+    pub link: Option<String>,
+    pub provider: Option<ProviderArrival>,
+    /// The secret in the link of a development cluster.
+    pub key: Option<String>,
+}
+
+/// What a page has when the person has returned from a provider.
+#[derive(Clone, Serialize, Deserialize, ToSchema)]
+pub struct ProviderArrival {
+    /// What the page has kept since the person left.
+    pub pending: String,
+    /// `provider_answer` in the page's address.
+    pub answer: String,
+    /// The link into a group that the page has in its address.
+    pub link: Option<String>,
+}
+
+/// The caller and its rights.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct Session {
+    #[schema(required)]
+    pub user: Option<String>,
+    #[schema(required)]
+    pub name: Option<String>,
+    /// The name of the key.
+    #[schema(required)]
+    pub key: Option<String>,
+    pub way: AccessWay,
+    pub role: Role,
+    pub rights: Vec<Right>,
+    /// False while the person's home does not answer, which leaves them fewer rights.
+    pub checked: bool,
+    /// 0: never.
+    pub expires_ms: u64,
+    /// The node that answers.
+    pub node: u32,
+    pub region: String,
+}
+
+/// Whose console closes.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct SignOutQuery {
+    /// The id of a person who has signed in to the app. Only the console of another person closes.
+    pub unless: Option<String>,
+}
+
+/// Has no fields.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct SignedOut {}
+
+/// A further passkey of the caller.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct FurtherPasskey {
+    /// A WebAuthn credential.
+    pub passkey: Map<String, Value>,
+}
+
+/// A passkey that is allowed for the console.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct AllowedPasskey {
+    pub label: String,
+}
+
+/// A link that opens the console of a development cluster.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct ConsoleLink {
+    pub link: String,
+}
+
+/// A laptop that asks for a key.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct NewLogin {
+    /// The hash of the secret that the laptop has made, in hex.
+    pub hash: String,
+    #[serde(default)]
+    pub device: String,
+}
+
+/// The code that a person confirms for a laptop.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct LoginCode {
+    pub code: String,
+    pub confirmed: bool,
+    /// The origin of the console, if the node knows it.
+    #[schema(required)]
+    pub console: Option<String>,
+}
+
+/// A laptop that waits, and the role and the end of the key that it would get.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct LoginRequest {
+    pub code: String,
+    pub device: String,
+    pub address: String,
+    pub asked_ms: u64,
+    pub role: Role,
+    pub expires_ms: u64,
+}
+
+/// The key that a laptop has got.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct LaptopKey {
+    pub name: String,
+    pub role: Role,
+    pub expires_ms: u64,
+}

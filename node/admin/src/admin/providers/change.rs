@@ -1,13 +1,11 @@
 //! Turns a request into the settings of a provider, and decides whose accounts its people get.
 
-use std::collections::BTreeMap;
-
+use folkmoot_ops::api::providers::{ClientAuth, ProviderChange, ProviderPeople};
 use folkmoot_replication::meta;
 use folkmoot_sign_in::oidc::check_sign_out_url;
 use folkmoot_wire::proto::meta_command::Op;
 use folkmoot_wire::proto::{MetaCommand, MetaState, Provider, ProviderRole};
 use folkmoot_wire::{Code, Fault, limits, providers, text};
-use serde::Deserialize;
 
 use crate::access::Role;
 use crate::findings::keys_with_role;
@@ -25,47 +23,6 @@ const UNSTABLE_CLAIMS: [&str; 8] = [
     "unique_name",
     "upn",
 ];
-
-/// Whether the ids from a changed provider name the people whom they named before.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize)]
-#[serde(rename_all = "lowercase")]
-enum People {
-    Same,
-    Other,
-}
-
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize)]
-#[serde(rename_all = "lowercase")]
-enum ClientAuth {
-    Auto,
-    Post,
-}
-
-/// Missing fields stay as they are.
-#[derive(Deserialize)]
-pub(in crate::admin) struct Change {
-    pub(super) name: String,
-    label: Option<String>,
-    issuer: Option<String>,
-    client_id: Option<String>,
-    client_secret: Option<String>,
-    client_auth: Option<ClientAuth>,
-    scopes: Option<Vec<String>>,
-    subject_claim: Option<String>,
-    name_claim: Option<String>,
-    picture_claim: Option<String>,
-    roles_claim: Option<String>,
-    roles: Option<BTreeMap<String, String>>,
-    allow: Option<Vec<String>>,
-    recheck_seconds: Option<u32>,
-    sign_out_url: Option<String>,
-    people: Option<People>,
-    /// In place of `people`: the realm of a present or former provider.
-    realm: Option<String>,
-    /// Agrees that the keys with a role of those who stop being owners are revoked.
-    #[serde(default)]
-    pub(super) accept_loss: bool,
-}
 
 /// The names of the keys with a role that a change of the providers would revoke.
 pub(super) fn keys_ended_by(op: &Op, state: &MetaState, now_ms: u64) -> Vec<String> {
@@ -86,78 +43,83 @@ fn known(state: &MetaState) -> impl Iterator<Item = &Provider> {
     (state.providers.iter()).chain(state.former_providers.iter().rev())
 }
 
-impl Change {
-    /// The provider whose people this one may have: itself, or else one with its issuer.
-    fn predecessor<'a>(&self, state: &'a MetaState) -> Option<&'a Provider> {
-        let has_issuer = |old: &&Provider| Some(&old.issuer) == self.issuer.as_ref();
-        let has_client = |old: &&Provider| Some(&old.client_id) == self.client_id.as_ref();
-        let had_name = |old: &&Provider| old.name == self.name && self.people.is_some();
-        providers::named(state, &self.name)
-            .or_else(|| known(state).filter(has_issuer).find(has_client))
-            .or_else(|| known(state).find(has_issuer))
-            .or_else(|| known(state).find(had_name))
-    }
+/// The provider whose people this one may have: itself, or else one with its issuer.
+fn predecessor<'a>(change: &ProviderChange, state: &'a MetaState) -> Option<&'a Provider> {
+    let has_issuer = |old: &&Provider| Some(&old.issuer) == change.issuer.as_ref();
+    let has_client = |old: &&Provider| Some(&old.client_id) == change.client_id.as_ref();
+    let had_name = |old: &&Provider| old.name == change.name && change.people.is_some();
+    providers::named(state, &change.name)
+        .or_else(|| known(state).filter(has_issuer).find(has_client))
+        .or_else(|| known(state).find(has_issuer))
+        .or_else(|| known(state).find(had_name))
+}
 
-    /// The new settings. `unique`: a word that no realm has yet.
-    pub(super) fn apply_to(self, state: &MetaState, unique: &str) -> Result<Provider, Fault> {
-        let before = self.predecessor(state);
-        let held = providers::named(state, &self.name).cloned();
-        let is_new = held.is_none();
-        let held = held.unwrap_or_else(|| Provider {
-            label: self.name.clone(),
-            scopes: ["openid", "profile"].map(str::to_owned).into(),
-            subject_claim: before.map_or_else(String::new, |old| old.subject_claim.clone()),
-            name_claim: "name".to_owned(),
-            picture_claim: "picture".to_owned(),
-            roles_claim: "groups".to_owned(),
-            recheck_seconds: providers::RECHECK_DEFAULT_SECONDS,
-            ..Provider::default()
-        });
-        let is_other_issuer = self.issuer.as_ref().is_some_and(|new| *new != held.issuer);
-        let keeps_secret = !held.client_secret.is_empty() && self.client_secret.is_none();
-        let roles = self.roles.map(|roles| {
-            let roles = roles.into_iter();
-            roles
-                .map(|(group, role)| ProviderRole { group, role })
-                .collect()
-        });
-        let in_form = self.client_auth.map(|way| way == ClientAuth::Post);
-        let mut provider = Provider {
-            name: self.name,
-            label: text::clean_name(&self.label.unwrap_or(held.label)),
-            issuer: self.issuer.unwrap_or(held.issuer),
-            client_id: self.client_id.unwrap_or(held.client_id),
-            client_secret: self.client_secret.unwrap_or(held.client_secret),
-            secret_in_form: in_form.unwrap_or(held.secret_in_form),
-            scopes: self.scopes.unwrap_or(held.scopes),
-            subject_claim: self.subject_claim.unwrap_or(held.subject_claim),
-            name_claim: self.name_claim.unwrap_or(held.name_claim),
-            picture_claim: self.picture_claim.unwrap_or(held.picture_claim),
-            roles_claim: self.roles_claim.unwrap_or(held.roles_claim),
-            roles: roles.unwrap_or(held.roles),
-            allow: self.allow.unwrap_or(held.allow),
-            recheck_seconds: self.recheck_seconds.unwrap_or(held.recheck_seconds),
-            recheck_by_default: held.recheck_by_default && self.recheck_seconds.is_none(),
-            sign_out_url: self.sign_out_url.unwrap_or(held.sign_out_url),
-            ..Provider::default()
-        };
-        tidy(&mut provider)?;
-        (provider.realm, provider.subs_realm) = match (self.realm, self.people) {
-            (Some(_), Some(_)) => return invalid("give either `people` or `realm`"),
-            (Some(realm), None) if known(state).any(|old| providers::realm(old) == realm) => {
-                (realm, String::new())
-            }
-            (Some(realm), None) => return invalid(format!("realm: no provider had {realm:?}")),
-            (None, people) => realms(&provider, (before, is_new), people, unique)?,
-        };
-        if provider.realm == provider.issuer {
-            provider.realm.clear();
+/// The new settings. `unique`: a word that no realm has yet.
+pub(super) fn apply(
+    change: ProviderChange,
+    state: &MetaState,
+    unique: &str,
+) -> Result<Provider, Fault> {
+    let before = predecessor(&change, state);
+    let held = providers::named(state, &change.name).cloned();
+    let is_new = held.is_none();
+    let held = held.unwrap_or_else(|| Provider {
+        label: change.name.clone(),
+        scopes: ["openid", "profile"].map(str::to_owned).into(),
+        subject_claim: before.map_or_else(String::new, |old| old.subject_claim.clone()),
+        name_claim: "name".to_owned(),
+        picture_claim: "picture".to_owned(),
+        roles_claim: "groups".to_owned(),
+        recheck_seconds: providers::RECHECK_DEFAULT_SECONDS,
+        ..Provider::default()
+    });
+    let is_other_issuer = change
+        .issuer
+        .as_ref()
+        .is_some_and(|new| *new != held.issuer);
+    let keeps_secret = !held.client_secret.is_empty() && change.client_secret.is_none();
+    let roles = change.roles.map(|roles| {
+        let roles = roles.into_iter();
+        roles
+            .map(|(group, role)| ProviderRole { group, role })
+            .collect()
+    });
+    let in_form = change.client_auth.map(|way| way == ClientAuth::Post);
+    let mut provider = Provider {
+        name: change.name,
+        label: text::clean_name(&change.label.unwrap_or(held.label)),
+        issuer: change.issuer.unwrap_or(held.issuer),
+        client_id: change.client_id.unwrap_or(held.client_id),
+        client_secret: change.client_secret.unwrap_or(held.client_secret),
+        secret_in_form: in_form.unwrap_or(held.secret_in_form),
+        scopes: change.scopes.unwrap_or(held.scopes),
+        subject_claim: change.subject_claim.unwrap_or(held.subject_claim),
+        name_claim: change.name_claim.unwrap_or(held.name_claim),
+        picture_claim: change.picture_claim.unwrap_or(held.picture_claim),
+        roles_claim: change.roles_claim.unwrap_or(held.roles_claim),
+        roles: roles.unwrap_or(held.roles),
+        allow: change.allow.unwrap_or(held.allow),
+        recheck_seconds: change.recheck_seconds.unwrap_or(held.recheck_seconds),
+        recheck_by_default: held.recheck_by_default && change.recheck_seconds.is_none(),
+        sign_out_url: change.sign_out_url.unwrap_or(held.sign_out_url),
+        ..Provider::default()
+    };
+    tidy(&mut provider)?;
+    (provider.realm, provider.subs_realm) = match (change.realm, change.people) {
+        (Some(_), Some(_)) => return invalid("give either `people` or `realm`"),
+        (Some(realm), None) if known(state).any(|old| providers::realm(old) == realm) => {
+            (realm, String::new())
         }
-        if is_other_issuer && keeps_secret {
-            return invalid("client_secret: another issuer must not get the old one");
-        }
-        Ok(provider)
+        (Some(realm), None) => return invalid(format!("realm: no provider had {realm:?}")),
+        (None, people) => realms(&provider, (before, is_new), people, unique)?,
+    };
+    if provider.realm == provider.issuer {
+        provider.realm.clear();
     }
+    if is_other_issuer && keeps_secret {
+        return invalid("client_secret: another issuer must not get the old one");
+    }
+    Ok(provider)
 }
 
 /// The `realm` and the `subs_realm` of a provider. An id holds only for one issuer, and at some
@@ -165,14 +127,16 @@ impl Change {
 fn realms(
     new: &Provider,
     (before, is_added): (Option<&Provider>, bool),
-    people: Option<People>,
+    people: Option<ProviderPeople>,
     unique: &str,
 ) -> Result<(String, String), Fault> {
     let fresh = format!("{}#{unique}", new.issuer);
     let Some(old) = before else {
         return match people {
-            Some(People::Same) => invalid("people: no earlier provider had this name or issuer"),
-            Some(People::Other) => Ok((fresh, String::new())),
+            Some(ProviderPeople::Same) => {
+                invalid("people: no earlier provider had this name or issuer")
+            }
+            Some(ProviderPeople::Other) => Ok((fresh, String::new())),
             None => Ok((String::new(), String::new())),
         };
     };
@@ -181,11 +145,11 @@ fn realms(
     let has_client = old.issuer == new.issuer && (is_added || old.client_id == new.client_id);
     let has_claim = old.subject_claim == new.subject_claim;
     match people {
-        Some(People::Other) => Ok((fresh, String::new())),
+        Some(ProviderPeople::Other) => Ok((fresh, String::new())),
         _ if has_client && has_claim => Ok((kept, old.subs_realm.clone())),
         // Tokens still have the `sub`, so each account gets its new id at its next sign-in.
         _ if has_client && old.subject_claim.is_empty() => Ok((fresh, kept)),
-        Some(People::Same) => Ok((kept, String::new())),
+        Some(ProviderPeople::Same) => Ok((kept, String::new())),
         None => {
             let claim = providers::subject_claim(new);
             invalid(format!(
@@ -251,8 +215,8 @@ mod tests {
 
     fn changed(state: &MetaState, mut change: Value) -> Result<Provider, Fault> {
         change["name"] = json!("company");
-        let change: Change = serde_json::from_value(change).unwrap();
-        change.apply_to(state, "new")
+        let change: ProviderChange = serde_json::from_value(change).unwrap();
+        apply(change, state, "new")
     }
 
     fn realms_after(state: &MetaState, change: Value) -> String {
