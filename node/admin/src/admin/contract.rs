@@ -5,6 +5,7 @@ use axum::Json;
 use axum::body::{Body, Bytes};
 use axum::extract::{Extension, FromRequest, Path, Query, Request, State};
 use axum::http::HeaderMap;
+use axum::http::request::Parts;
 use axum::response::{IntoResponse, Response};
 use folkmoot_wire::{Code, Fault};
 use serde::de::DeserializeOwned;
@@ -70,6 +71,7 @@ impl<T> Part for State<T> {}
 impl<T> Part for Extension<T> {}
 impl<T> Part for Path<T> {}
 impl Part for HeaderMap {}
+impl Part for Parts {}
 
 impl<T: ToSchema> Part for Query<T> {
     fn describe(contract: &mut Contract) {
