@@ -5,8 +5,8 @@ use std::collections::BTreeSet;
 use std::sync::{Arc, Weak};
 
 use bytes::Bytes;
-use folkmoot_ports::people::faces::{FaceChange, read_change};
-use folkmoot_ports::{ClusterPort, EdgePort};
+use folkmoot_actions::people::faces::read_change;
+use folkmoot_ports::{ClusterPort, EdgePort, FaceChange};
 use folkmoot_wire::limits::faces::{CHANGE_WAIT, CHANGES_AT_ONCE, WAITING_CHANGES};
 use folkmoot_wire::proto::{Question, node_request};
 use folkmoot_wire::{Code, Fault, UserId};

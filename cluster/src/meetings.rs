@@ -1,11 +1,11 @@
 //! People who make a group face to face. This node keeps the meetings of the shards that it
 //! leads, and asks the leaders of other shards about all others. The rules are in
-//! [`folkmoot_ports::meetings`].
+//! [`folkmoot_actions::meetings`].
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use folkmoot_ports::meetings::Meetings;
+use folkmoot_actions::meetings::Meetings;
 use folkmoot_wire::proto::{Visit, Visited, node_reply, node_request};
 use folkmoot_wire::{Code, Fault, NodeId, ShardId, limits};
 use parking_lot::Mutex;

@@ -1,16 +1,15 @@
 //! Which users are online. This node keeps the presence of the users whose shards it leads, and
 //! asks the leaders of other shards about all other users. The protocol is described in
-//! [`folkmoot_ports::presence`].
+//! [`folkmoot_actions::presence`].
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Weak};
 use std::time::Duration;
 
+use folkmoot_actions::presence::{BOUNDS, Home, Push};
 use folkmoot_consensus::Sequencer;
 use folkmoot_ports::EdgePort;
-use folkmoot_ports::presence::{
-    Answer, BOUNDS, Home, Nudge, Presence, PresenceUpdate, Push, Stamp, States,
-};
+use folkmoot_ports::presence::{Answer, Nudge, Presence, PresenceUpdate, Stamp, States};
 use folkmoot_ports::push::Connected;
 use folkmoot_wire::proto::{
     self, Done, PresenceAnswer, PresenceNews, PresenceStates, TypingUser, UserState, node_reply,

@@ -1,4 +1,4 @@
-//! Carries signals and the numbers of viewers between the nodes. [`folkmoot_ports::signals`]
+//! Carries signals and the numbers of viewers between the nodes. [`folkmoot_actions::signals`]
 //! describes their way.
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -6,8 +6,9 @@ use std::fmt;
 use std::sync::{Arc, Weak};
 
 use async_trait::async_trait;
+use folkmoot_actions::signals::{choose_hub, next_hops};
 use folkmoot_ports::EdgePort;
-use folkmoot_ports::signals::{SignalPort, choose_hub, next_hops};
+use folkmoot_ports::signals::SignalPort;
 use folkmoot_wire::limits::live::{SIGNAL_DEADLINE, VIEWERS_INTERVAL};
 use folkmoot_wire::proto::signal_request::What;
 use folkmoot_wire::proto::{

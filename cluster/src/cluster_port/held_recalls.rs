@@ -7,7 +7,8 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use folkmoot_ports::{ClusterPort, EdgePort, LogRange, MediaService, evidence};
+use folkmoot_actions::evidence;
+use folkmoot_ports::{ClusterPort, EdgePort, LogRange, MediaService};
 use folkmoot_wire::archive::NEEDS_HEADERS;
 use folkmoot_wire::holds::NOT_COPIED;
 use folkmoot_wire::proto::command::Op;

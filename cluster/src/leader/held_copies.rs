@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
-use folkmoot_ports::holds::{self, Coverage};
+use folkmoot_actions::holds::{self, Coverage};
 use folkmoot_ports::{ClusterPort, media, restored};
 use folkmoot_wire::proto::{DropCopies, command};
 use folkmoot_wire::{Fault, GroupId};

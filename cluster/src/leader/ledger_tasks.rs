@@ -2,9 +2,9 @@
 
 use std::sync::Arc;
 
+use folkmoot_actions::streamed::interrupt_if_abandoned;
 use folkmoot_chat::settlement;
 use folkmoot_ports::ledger::Ledger;
-use folkmoot_ports::streamed::interrupt_if_abandoned;
 use folkmoot_wire::proto::{Command, PacketState, Payment, PaymentStep, StoredDue, command};
 use folkmoot_wire::{Code, Fault, GroupId};
 

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use folkmoot_ports::access::{Credential, judge, person_of, with_mark};
+use folkmoot_actions::access::{Credential, judge, person_of, with_mark};
 use folkmoot_wire::proto::{Command, MetaState, Row, SendScheduled, command};
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, Fault, GroupId, UserId};

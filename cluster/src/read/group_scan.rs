@@ -1,7 +1,7 @@
 //! Lists the groups or the users of a shard from the store of this node.
 
-use folkmoot_ports::access::sessions_of;
-use folkmoot_ports::people::{PersonName, search_form};
+use folkmoot_actions::access::sessions_of;
+use folkmoot_actions::people::{PersonName, search_form};
 use folkmoot_replication::placement::Shard;
 use folkmoot_storage::{Direction, Place, Table, keys};
 use folkmoot_wire::id::Class;

@@ -7,9 +7,10 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use async_trait::async_trait;
-use folkmoot_ports::erasure::progress;
+use folkmoot_actions::erasure::progress;
+use folkmoot_actions::holds;
+use folkmoot_ports::ClusterPort;
 use folkmoot_ports::erasure_proof::ErasureProof;
-use folkmoot_ports::{ClusterPort, holds};
 use folkmoot_storage::StoreError;
 use folkmoot_wire::proto::SweepValue;
 use folkmoot_wire::{Code, Fault, UserId};

@@ -5,8 +5,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
 
-use folkmoot_ports::access::{mark_sessions_ended, mark_signed_out, sign_out_at_home};
-use folkmoot_ports::{ClusterPort, provider_people, restored};
+use folkmoot_actions::access::{mark_sessions_ended, mark_signed_out, sign_out_at_home};
+use folkmoot_actions::provider_people;
+use folkmoot_ports::{ClusterPort, restored};
 use folkmoot_replication::meta::{role_record, supports, upgraded_ms, upholds_keys};
 use folkmoot_replication::placement::Shard;
 use folkmoot_sign_in::oidc::{Logout, Oidc, OidcError};

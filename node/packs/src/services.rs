@@ -8,8 +8,8 @@ use std::time::Duration;
 
 use anyhow::Context;
 use bytes::Bytes;
+use folkmoot_actions::access::{self, By, Change};
 use folkmoot_outgoing::Caller;
-use folkmoot_ports::access::{self, By, Change};
 use folkmoot_ports::{ClusterPort, GroupsWanted, LogRange, MediaService};
 use folkmoot_sign_in::SignIn;
 use folkmoot_wire::archive::Part;

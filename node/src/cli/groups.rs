@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use anyhow::bail;
 use clap::{Arg, ArgAction, ArgMatches, Command};
-use folkmoot_ports::people::PersonName;
+use folkmoot_actions::people::PersonName;
 use folkmoot_wire::{GroupId, limits};
 
 use super::dry_run;

@@ -3,7 +3,7 @@
 use axum::Json;
 use axum::extract::{FromRequest, FromRequestParts, Request};
 use bytes::Bytes;
-use folkmoot_ports::people::{Asker, find_person};
+use folkmoot_actions::people::{Asker, find_person};
 use folkmoot_wire::app_data::check_size;
 use folkmoot_wire::proto::{PersonValue, row};
 use folkmoot_wire::row::{RowKey, RowKind};

@@ -5,7 +5,8 @@ use std::sync::Arc;
 
 use axum::Json;
 use axum::extract::{Extension, State};
-use folkmoot_ports::{LogRange, all_messages};
+use folkmoot_actions::all_messages;
+use folkmoot_ports::LogRange;
 use folkmoot_wire::entry::chosen_nick;
 use folkmoot_wire::paging::{Pager, is_in_timeline};
 use folkmoot_wire::proto::{

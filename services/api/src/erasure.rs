@@ -4,8 +4,8 @@ use std::sync::Arc;
 
 use axum::Json;
 use axum::extract::{Extension, State};
-use folkmoot_ports::access::By;
-use folkmoot_ports::erasure;
+use folkmoot_actions::access::By;
+use folkmoot_actions::erasure;
 use folkmoot_wire::proto::SweepValue;
 use folkmoot_wire::{Code, Fault, UserId};
 use serde::Serialize;

@@ -11,7 +11,7 @@ use axum::Router;
 use axum::body::{Body, Bytes};
 use axum::extract::{ConnectInfo, Path, State};
 use axum::routing::post;
-use folkmoot_ports::access::{Credential, judge, person_of, with_mark};
+use folkmoot_actions::access::{Credential, judge, person_of, with_mark};
 use folkmoot_ports::bots::{bots_of, parse_webhook_path};
 use folkmoot_ports::moderation::ModerationService;
 use folkmoot_ports::{ClusterPort, member_of};

@@ -39,7 +39,7 @@ use axum::Router;
 use axum::extract::{DefaultBodyLimit, Extension, Request, State};
 use axum::middleware::{Next, from_fn, from_fn_with_state};
 use axum::response::{IntoResponse, Response};
-use folkmoot_ports::access::{self, By, Change};
+use folkmoot_actions::access::{self, By, Change};
 use folkmoot_ports::moderation::{ModerationService, propose};
 use folkmoot_ports::search::SearchService;
 use folkmoot_ports::{ClusterPort, MediaService};

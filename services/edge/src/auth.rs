@@ -19,8 +19,8 @@ use std::time::Duration;
 
 use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
-use folkmoot_ports::access::SessionClaim;
-use folkmoot_ports::watching::Visitor;
+use folkmoot_actions::access::SessionClaim;
+use folkmoot_actions::watching::Visitor;
 use folkmoot_wire::limits::SUBJECT_MAX;
 use folkmoot_wire::{Code, Fault, limits, text};
 use serde_json::{Value, json};

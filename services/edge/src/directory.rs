@@ -5,8 +5,9 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
-use folkmoot_ports::access::{Credential, judge, with_mark};
-use folkmoot_ports::{ClusterPort, GroupsWanted, kinds, team};
+use folkmoot_actions::access::{Credential, judge, with_mark};
+use folkmoot_actions::{kinds, team};
+use folkmoot_ports::{ClusterPort, GroupsWanted};
 use folkmoot_wire::limits::team::DIRECTORY;
 use folkmoot_wire::proto::{DirectoryEntry, MetaState, ScannedGroup};
 use folkmoot_wire::words::search_form;

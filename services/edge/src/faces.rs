@@ -4,8 +4,8 @@ use std::collections::{BTreeSet, HashMap};
 use std::sync::Arc;
 
 use bytes::Bytes;
+use folkmoot_actions::access::person_of;
 use folkmoot_ports::ClusterPort;
-use folkmoot_ports::access::person_of;
 use folkmoot_wire::limits::faces::{CACHED, FRAME_BYTES, KEPT, KEPT_BRIEFLY, SHOWN, SHOWN_FOR};
 use folkmoot_wire::proto::{People, Person, PersonValue, server_frame};
 use folkmoot_wire::row::RowKey;

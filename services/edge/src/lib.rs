@@ -55,14 +55,13 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::time::Duration;
 
-use folkmoot_ports::access::{Credential, SessionClaim, judge};
+use folkmoot_actions::access::{Credential, SessionClaim, judge};
+use folkmoot_actions::watching::TokenHolder;
 use folkmoot_ports::calls::CallService;
 use folkmoot_ports::moderation::ModerationService;
-use folkmoot_ports::people::faces::FaceChange;
 use folkmoot_ports::presence::States;
 use folkmoot_ports::streamed::{StreamPort, Writer};
-use folkmoot_ports::watching::TokenHolder;
-use folkmoot_ports::{ClusterPort, EdgePort, MediaService, Sessions};
+use folkmoot_ports::{ClusterPort, EdgePort, FaceChange, MediaService, Sessions};
 use folkmoot_steering::Median;
 use folkmoot_transport::Connection;
 use folkmoot_wire::proto::send_signal::Signal;

@@ -1,12 +1,13 @@
 //! Which users are connected to this edge, and which users its clients watch.
 //!
-//! [`folkmoot_ports::presence`] describes how presence works.
+//! [`folkmoot_actions::presence`] describes how presence works.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use bytes::Bytes;
-use folkmoot_ports::presence::{Answer, BOUNDS, PresenceUpdate, States, Table, Told, TooMany};
+use folkmoot_actions::presence::{BOUNDS, Table, Told, TooMany};
+use folkmoot_ports::presence::{Answer, PresenceUpdate, States};
 use folkmoot_replication::placement::Placement;
 use folkmoot_wire::proto::{Presences, UserPresence, server_frame};
 use folkmoot_wire::{Code, Fault, GroupId, NodeId, ShardId, UserId, limits};

@@ -7,12 +7,13 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use folkmoot_ports::access::{
+use folkmoot_actions::access::{
     Credential, End, SessionClaim, awaits_admission, judge, sessions_of, with_mark,
 };
-use folkmoot_ports::consent::{Consent, consent_of, contact_in, is_friend};
-use folkmoot_ports::watching::watching;
-use folkmoot_ports::{kinds, member_of, team};
+use folkmoot_actions::consent::{Consent, consent_of, contact_in, is_friend};
+use folkmoot_actions::watching::watching;
+use folkmoot_actions::{kinds, team};
+use folkmoot_ports::member_of;
 use folkmoot_wire::proto::{Head, MemberValue, PersonValue, Rights, SessionsValue, row};
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, Fault, GroupId, UserId};

@@ -15,9 +15,9 @@ use std::sync::{Arc, Once, OnceLock};
 use std::time::Duration;
 
 use bytes::Bytes;
+use folkmoot_actions::access::SessionClaim;
+use folkmoot_actions::watching::Visitor;
 use folkmoot_crdt::hlc::Hlc;
-use folkmoot_ports::access::SessionClaim;
-use folkmoot_ports::watching::Visitor;
 use folkmoot_transport::{Carrier, Connection};
 use folkmoot_wire::proto::{Hello, Place};
 use folkmoot_wire::{Code, DeviceId, Fault, UserId, limits, version};

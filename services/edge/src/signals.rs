@@ -1,13 +1,13 @@
 //! Takes the signals of senders, and runs this node's [`Exchange`] of signals and viewers.
-//! [`folkmoot_ports::signals`] describes their way.
+//! [`folkmoot_actions::signals`] describes their way.
 
 use std::collections::BTreeSet;
 use std::pin::pin;
 use std::sync::atomic::Ordering;
 use std::time::Duration;
 
+use folkmoot_actions::signals::{Due, Exchange};
 use folkmoot_chat::may_signal;
-use folkmoot_ports::signals::{Due, Exchange};
 use folkmoot_wire::limits::live::{
     SIGNAL_COUNT_MAX, SIGNAL_INTERVAL, SIGNAL_NAME_MAX, SIGNAL_VALUE_MAX, VIEWERS_INTERVAL,
 };

@@ -9,10 +9,10 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, AtomicUsize, Ordering};
 use std::time::Duration;
 
+use folkmoot_actions::signals::Exchange;
 use folkmoot_ports::ClusterPort;
 use folkmoot_ports::ledger::{Accounts, Ledger};
 use folkmoot_ports::previews::PreviewService;
-use folkmoot_ports::signals::Exchange;
 use folkmoot_wire::proto::Hello;
 use folkmoot_wire::{Code, Fault, GroupId, UserId, limits};
 use futures_util::stream::{self, StreamExt};

@@ -9,8 +9,9 @@ mod saves;
 use std::sync::Arc;
 use std::time::Duration;
 
+use folkmoot_actions::streamed::StreamedMessage;
 use folkmoot_ports::moderation::Screened;
-use folkmoot_ports::streamed::{StreamedMessage, Writer};
+use folkmoot_ports::streamed::Writer;
 use folkmoot_wire::limits::live::{STREAM_SILENCE, STREAM_TEXT_MAX};
 use folkmoot_wire::proto::{Appended, GetMessages, Role, StreamPiece, Streaming, row};
 use folkmoot_wire::row::RowKey;

@@ -6,9 +6,9 @@ use axum::body::Body;
 use axum::extract::{Extension, Path, Query, State};
 use axum::http::{HeaderMap, HeaderValue, Method, StatusCode, Uri, header};
 use axum::response::{IntoResponse, Response};
+use folkmoot_actions::watching::{TokenHolder, Visitor, watching};
 use folkmoot_ports::media::{FileBytes, MediaService};
 use folkmoot_ports::member_of;
-use folkmoot_ports::watching::{TokenHolder, Visitor, watching};
 use folkmoot_wire::proto::Attachment;
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, Fault, GroupId, ObjectId, UserId, id_text, limits};
@@ -306,7 +306,7 @@ impl Media {
         // A user whom a member has invited has no secret.
         let secret = id_text::decode::<{ limits::SECRET_LEN }>(secret);
         let secret = secret.as_ref().map_or(&[][..], |secret| &secret[..]);
-        let found = folkmoot_ports::entrance(&*self.cluster_port, group, user, secret).await;
+        let found = folkmoot_actions::entrance(&*self.cluster_port, group, user, secret).await;
         found.is_ok_and(|found| found.group.picture == file.to_bytes())
     }
 

@@ -8,7 +8,7 @@
 use std::sync::PoisonError;
 use std::time::Duration;
 
-use folkmoot_ports::cases::awaited_files;
+use folkmoot_actions::cases::awaited_files;
 use folkmoot_wire::limits::reports::{CASE_KEEP_MS, SILENT_REGION_MS};
 use folkmoot_wire::proto::StoredObject;
 use folkmoot_wire::{Code, Fault, GroupId, ObjectId, limits};

@@ -7,9 +7,9 @@ use std::sync::{Arc, OnceLock};
 
 use arc_swap::ArcSwapOption;
 use async_trait::async_trait;
+use folkmoot_actions::evidence::own_region;
 use folkmoot_outgoing::{Networks, reqwest};
 use folkmoot_ports::call_log::LastCalls;
-use folkmoot_ports::evidence::own_region;
 use folkmoot_ports::moderation::{ModerationService, Screened};
 use folkmoot_ports::{ClusterPort, restored};
 use folkmoot_wire::proto::command::Op;

@@ -5,8 +5,8 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use bytes::Bytes;
+use folkmoot_actions::blocks::hide_mentions;
 use folkmoot_ports::ReadState;
-use folkmoot_ports::blocks::hide_mentions;
 use folkmoot_ports::calls::group_of;
 use folkmoot_wire::proto::{MemberSelf, NotifyAbout, OwnValue, ThreadState, row};
 use folkmoot_wire::row::{RowKey, RowKind};

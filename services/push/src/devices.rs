@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use base64::Engine;
 use base64::prelude::BASE64_URL_SAFE_NO_PAD;
-use folkmoot_ports::access::notified_devices;
+use folkmoot_actions::access::notified_devices;
 use folkmoot_ports::push::PUSH_TOKEN_REALM;
 use folkmoot_wire::proto::push_target::Service;
 use folkmoot_wire::proto::{ChangePush, PushDevice, PushTarget, Row, command, row};

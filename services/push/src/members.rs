@@ -5,7 +5,8 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
-use folkmoot_ports::{ReadersOf, ReadersWanted, all_messages, is_member};
+use folkmoot_actions::all_messages;
+use folkmoot_ports::{ReadersOf, ReadersWanted, is_member};
 use folkmoot_wire::proto::{
     AbsentNews, Content, EntryHeader, FollowedValue, GroupKind, GroupValue, Kind, MemberValue,
     NewMessage, Row, SealedEntry, row,

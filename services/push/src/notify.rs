@@ -3,8 +3,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
+use folkmoot_actions::kinds;
 use folkmoot_ports::push::Connected;
-use folkmoot_ports::{ReadState, kinds, member_of};
+use folkmoot_ports::{ReadState, member_of};
 use folkmoot_wire::proto::push_target::Service;
 use folkmoot_wire::proto::{ContactValue, NewMessage, PushDevice, row};
 use folkmoot_wire::row::RowKey;

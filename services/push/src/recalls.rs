@@ -4,7 +4,7 @@
 use std::collections::{BTreeMap, VecDeque};
 use std::time::Duration;
 
-use folkmoot_ports::kinds;
+use folkmoot_actions::kinds;
 use folkmoot_wire::{Fault, GroupId, UserId};
 use tokio::time::Instant;
 

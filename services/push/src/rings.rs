@@ -10,9 +10,10 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
+use folkmoot_actions::kinds;
+use folkmoot_actions::rings::{Ring, ring_of};
 use folkmoot_ports::calls::group_of;
-use folkmoot_ports::rings::{Ring, ring_of};
-use folkmoot_ports::{kinds, member_of};
+use folkmoot_ports::member_of;
 use folkmoot_wire::entry::holds;
 use folkmoot_wire::proto::{
     AbsentNews, EntryHeader, GroupKind, Kind, NewMessage, PushDevice, PushTarget, RingAnswer,

@@ -4,7 +4,8 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use bytes::Bytes;
-use folkmoot_ports::{ClusterPort, all_messages, member_of};
+use folkmoot_actions::all_messages;
+use folkmoot_ports::{ClusterPort, member_of};
 use folkmoot_storage::{Place, Store, StoreError, log};
 use folkmoot_wire::proto::{
     IndexHits, Messages, Search, SearchHit, SearchIndex, SearchedGroup, row,

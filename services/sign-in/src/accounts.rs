@@ -3,9 +3,9 @@
 use std::net::IpAddr;
 
 use bytes::Bytes;
+use folkmoot_actions::access::{Credential, is_lost, judge};
+use folkmoot_actions::erasure;
 use folkmoot_edge::auth::accounts::ACCOUNT_REALM;
-use folkmoot_ports::access::{Credential, is_lost, judge};
-use folkmoot_ports::erasure;
 use folkmoot_wire::proto::change_sign_in::Change;
 use folkmoot_wire::proto::{
     AccountSession, CredentialsValue, PersonValue, ProviderGrant, SetPerson, command,

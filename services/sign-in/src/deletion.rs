@@ -3,7 +3,7 @@
 
 use std::net::IpAddr;
 
-use folkmoot_ports::erasure::check_not_last_owner;
+use folkmoot_actions::erasure::check_not_last_owner;
 
 use crate::passkey_sign_in::RECENT_MS;
 use crate::refusal::Refusal;

@@ -3,9 +3,9 @@
 use std::net::IpAddr;
 
 use bytes::Bytes;
+use folkmoot_actions::commands::{self, NewGroup};
+use folkmoot_actions::{entrance, invite_holds, invites_of, kinds};
 use folkmoot_edge::auth::accounts::ACCOUNT_REALM;
-use folkmoot_ports::commands::{self, NewGroup};
-use folkmoot_ports::{entrance, invite_holds, invites_of, kinds};
 use folkmoot_wire::entry::SALT_LEN;
 use folkmoot_wire::proto::{Append, AskToJoin, Invite, JoinBody, Kind, SetInvite, command, row};
 use folkmoot_wire::row::RowKey;

@@ -3,9 +3,9 @@
 
 use std::net::IpAddr;
 
+use folkmoot_actions::access::{Credential, Deed, judge, maker_may, mark_signed_out, with_mark};
+use folkmoot_actions::kinds;
 use folkmoot_edge::auth::accounts::ACCOUNT_REALM;
-use folkmoot_ports::access::{Credential, Deed, judge, maker_may, mark_signed_out, with_mark};
-use folkmoot_ports::kinds;
 use folkmoot_wire::proto::change_sign_in::Change;
 use folkmoot_wire::proto::{Maker, OwnerLink, PasswordLink, SetPassword, meta_command};
 use folkmoot_wire::{Code, Fault, UserId, limits};

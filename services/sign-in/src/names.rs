@@ -1,6 +1,6 @@
 //! The name that a person types: others see it as it is, and its plain form is the sign-in name.
 
-pub use folkmoot_ports::people::sign_in_name;
+pub use folkmoot_actions::people::sign_in_name;
 use folkmoot_wire::{limits, text};
 
 use crate::refusal::Refusal;

@@ -1,6 +1,6 @@
 //! Who may sign in without a provider.
 
-use folkmoot_ports::access::{admits_password, is_live};
+use folkmoot_actions::access::{admits_password, is_live};
 use folkmoot_wire::proto::{AccountSession, CredentialsValue, MetaState};
 use folkmoot_wire::{Code, Fault, UserId, providers};
 

@@ -1,8 +1,8 @@
 //! The accounts of the people of providers. Only the id from the provider names a person, never an
 //! address: people can choose theirs at many providers.
 
-use folkmoot_ports::access::{Credential, judge, with_mark};
-use folkmoot_ports::provider_people::{self, holder};
+use folkmoot_actions::access::{Credential, judge, with_mark};
+use folkmoot_actions::provider_people::{self, holder};
 use folkmoot_wire::proto::change_sign_in::Change;
 use folkmoot_wire::proto::{CredentialsValue, DetachIdentity, Provider, ProviderIdentity};
 use folkmoot_wire::{Code, Fault, UserId, limits, providers, text, version};

@@ -1,9 +1,9 @@
 //! The first sign-in of a person at a provider. Their account has no more rights than the link that
 //! has led them here, and deleting an account is no way out of its kind, its end or its bans.
 
-use folkmoot_ports::access::{Credential, judge, return_after_loss};
-use folkmoot_ports::kinds;
-use folkmoot_ports::provider_people::holder;
+use folkmoot_actions::access::{Credential, judge, return_after_loss};
+use folkmoot_actions::kinds;
+use folkmoot_actions::provider_people::holder;
 use folkmoot_wire::proto::change_sign_in::Change;
 use folkmoot_wire::proto::{CredentialsValue, PersonValue, ProviderIdentity, SetKind, command};
 use folkmoot_wire::{Code, Fault, GroupId, UserId, providers};

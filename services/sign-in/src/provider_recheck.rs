@@ -3,7 +3,7 @@
 
 use std::time::Duration;
 
-use folkmoot_ports::access::sessions_of;
+use folkmoot_actions::access::sessions_of;
 use folkmoot_wire::proto::change_sign_in::Change;
 use folkmoot_wire::proto::{AccountSession, ClaimGrant, Provider, ProviderGrant, ReturnGrant};
 use folkmoot_wire::row::RowKey;

@@ -2,7 +2,7 @@
 
 use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
-use folkmoot_ports::provider_people;
+use folkmoot_actions::provider_people;
 use folkmoot_wire::proto::{CredentialsValue, Provider, ProviderGrant};
 use folkmoot_wire::{Code, Fault, UserId, providers};
 use serde::{Deserialize, Serialize};

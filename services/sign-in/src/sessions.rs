@@ -3,9 +3,9 @@
 use std::net::IpAddr;
 use std::sync::Arc;
 
+use folkmoot_actions::access::{SessionClaim, is_live, mark_sessions_ended, mark_signed_out};
 use folkmoot_edge::SigningKey;
 use folkmoot_edge::auth::accounts::{AccountGrant, issue_for_account};
-use folkmoot_ports::access::{SessionClaim, is_live, mark_sessions_ended, mark_signed_out};
 use folkmoot_wire::proto::change_sign_in::Change;
 use folkmoot_wire::proto::{
     AccountSession, BeginSession, EndSessions, RevokeApiKey, SetPassword, meta_command,

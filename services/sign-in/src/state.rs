@@ -4,8 +4,8 @@ use std::collections::HashMap;
 use std::sync::Arc;
 use std::time::Duration;
 
+use folkmoot_actions::access::{Credential, End, SessionClaim, judge, with_mark};
 use folkmoot_ports::ClusterPort;
-use folkmoot_ports::access::{Credential, End, SessionClaim, judge, with_mark};
 use folkmoot_wire::proto::change_sign_in::Change;
 use folkmoot_wire::proto::{
     ChangeSignIn, CredentialsValue, MetaState, PersonValue, SessionsValue, command, row,

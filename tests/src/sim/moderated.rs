@@ -9,10 +9,11 @@ use std::time::Duration;
 
 use anyhow::{Context, bail, ensure};
 use bytes::Bytes;
+use folkmoot_actions::access::By;
+use folkmoot_actions::erasure;
 use folkmoot_cluster::Cluster;
-use folkmoot_ports::access::By;
+use folkmoot_ports::ClusterPort;
 use folkmoot_ports::moderation::ModerationService;
-use folkmoot_ports::{ClusterPort, erasure};
 use folkmoot_wire::proto::change_retention::Change;
 use folkmoot_wire::proto::{
     ChangeRetention, Command, FenceCuts, RetentionHold, SetSetting, Setting, command, meta_command,

@@ -3,9 +3,9 @@
 use std::ops::RangeInclusive;
 
 use bytes::Bytes;
+use folkmoot_actions::access::{Credential, judge, person_of, with_mark};
 use folkmoot_chat::is_swept;
 use folkmoot_crdt::hlc::Hlc;
-use folkmoot_ports::access::{Credential, judge, person_of, with_mark};
 use folkmoot_ports::media::files_of;
 use folkmoot_ports::{ClusterPort, LogRange, MembersWanted, Sorted, member_of};
 use folkmoot_wire::holds::KEEPS_ITEMS;

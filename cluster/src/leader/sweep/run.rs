@@ -5,10 +5,11 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use bytes::Bytes;
+use folkmoot_actions::access::{self, By, Change, person_of};
+use folkmoot_actions::erasure;
 use folkmoot_chat::{Due, SWEEPS_MS};
-use folkmoot_ports::access::{self, By, Change, person_of};
 use folkmoot_ports::media::files_of_row;
-use folkmoot_ports::{ClusterPort, GroupsWanted, erasure};
+use folkmoot_ports::{ClusterPort, GroupsWanted};
 use folkmoot_replication::meta::role_record;
 use folkmoot_wire::holds::KEEPS_ITEMS;
 use folkmoot_wire::proto::advance_sweep::Step;

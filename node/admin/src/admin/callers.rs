@@ -6,9 +6,9 @@ use std::time::Duration;
 
 use axum::http::request::Parts;
 use axum::http::{HeaderMap, header};
+use folkmoot_actions::access::{SessionClaim, judge_by_role, predates_role};
 use folkmoot_node_core::audit::Way;
 use folkmoot_node_core::boot::Running;
-use folkmoot_ports::access::{SessionClaim, judge_by_role, predates_role};
 use folkmoot_replication::meta::{outlasts_maker, supports};
 use folkmoot_wire::proto::ApiKey;
 use folkmoot_wire::{Code, Fault, UserId, version};

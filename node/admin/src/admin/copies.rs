@@ -6,10 +6,10 @@ use folkmoot_wire::{Code, Fault, GroupId, NodeId, limits};
 use tokio::time::timeout;
 
 use super::state::Admin;
+use folkmoot_actions::row_digests::RowDigests;
 use folkmoot_cluster::peers::rpc_client::Class;
 use folkmoot_ops::api::groups::{GroupCopy, GroupHead};
 use folkmoot_ports::ClusterPort;
-use folkmoot_ports::row_digests::RowDigests;
 
 /// The copy of node `at`, with its digests.
 ///

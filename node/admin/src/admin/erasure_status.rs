@@ -4,12 +4,12 @@ use std::sync::Arc;
 
 use axum::Json;
 use axum::extract::{Path, State};
+use folkmoot_actions::erasure::progress;
 use folkmoot_node_core::boot::Running;
 use folkmoot_node_core::erasures::{Purged, Status};
 use folkmoot_ops::api::people::{Erasure, ErasureCertificate, ErasureState, NodePurge};
 use folkmoot_ops::audit_export::Line;
 use folkmoot_ports::LogRange;
-use folkmoot_ports::erasure::progress;
 use folkmoot_wire::proto::{SweepProgress, SweepWait};
 use folkmoot_wire::{Code, Fault, GroupId, UserId, limits};
 use serde_json::{Value, json};

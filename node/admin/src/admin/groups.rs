@@ -20,14 +20,14 @@ use super::nodes::find_node;
 use super::roles::{find_person, name_of};
 use super::state::{Admin, Refusal};
 use crate::access::Caller;
+use folkmoot_actions::commands::{self, NewGroup};
+use folkmoot_actions::people::{Asker, PersonName, find_people, only_one};
 use folkmoot_cluster::peers::rpc_client::Class;
 use folkmoot_ops::api::groups::{
     CreatedGroup, GroupCopyQuery, GroupCreation, GroupHead, GroupLog, GroupLogQuery, GroupOrCopy,
     GroupPage, GroupPageQuery, GroupSummary,
 };
 use folkmoot_ops::entry_line::EntryLine;
-use folkmoot_ports::commands::{self, NewGroup};
-use folkmoot_ports::people::{Asker, PersonName, find_people, only_one};
 use folkmoot_ports::{ClusterPort, LogRange};
 
 /// The realm of the users that represent operators.
@@ -149,7 +149,7 @@ pub(super) async fn create(
         open: request.open,
         history_from_join: false,
         threads_apart: false,
-        in_team: folkmoot_ports::team::of(placement.state()).is_some(),
+        in_team: folkmoot_actions::team::of(placement.state()).is_some(),
     };
     let mut first = commands::create_group(new)?;
     placement.check_not_removed(&request.region)?;

@@ -7,6 +7,7 @@ use std::sync::Arc;
 
 use axum::extract::{Path, State};
 use axum::{Extension, Json};
+use folkmoot_actions::provider_people;
 use folkmoot_node_core::audit::{Entry, Notes, Way};
 use folkmoot_node_core::boot::Running;
 use folkmoot_ops::api::providers::{
@@ -14,7 +15,7 @@ use folkmoot_ops::api::providers::{
     ProviderAttachment, ProviderChange, ProviderDetachment, ProviderList, ProviderRemoval,
     ProviderSettings, RemovedProvider,
 };
-use folkmoot_ports::{ClusterPort, provider_people};
+use folkmoot_ports::ClusterPort;
 use folkmoot_replication::meta::role_record;
 use folkmoot_sign_in::oidc::Addresses;
 use folkmoot_sign_in::{Arrival, PublicUrl};

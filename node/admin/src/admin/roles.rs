@@ -6,11 +6,11 @@ use std::time::Duration;
 
 use axum::extract::State;
 use axum::{Extension, Json};
+use folkmoot_actions::people::{self, Asker};
 use folkmoot_node_core::audit::Notes;
 use folkmoot_node_core::boot::Running;
 use folkmoot_ops::api::roles::{ChangedRole, NewRole, ReturningRole, RoleHolder, RoleList};
 use folkmoot_ports::ClusterPort;
-use folkmoot_ports::people::{self, Asker};
 use folkmoot_replication::meta::{console_passkeys, role_record};
 use folkmoot_wire::proto::meta_command::Op;
 use folkmoot_wire::proto::{MetaState, RevokeApiKey, row};

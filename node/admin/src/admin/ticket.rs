@@ -2,8 +2,8 @@
 //! cut off. It names the person, but their stored role is looked up at each request.
 
 use axum::http::{HeaderMap, header};
+use folkmoot_actions::access::SessionClaim;
 use folkmoot_node_core::boot::Running;
-use folkmoot_ports::access::SessionClaim;
 use folkmoot_sign_in::{CONSOLE_DEVICE, Proof};
 use folkmoot_wire::{Code, Fault, UserId};
 use serde::{Deserialize, Serialize};

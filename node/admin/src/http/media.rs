@@ -10,13 +10,13 @@ use axum::http::{Method, header};
 use axum::middleware::{Next, from_fn_with_state};
 use axum::response::{IntoResponse, Response};
 use axum::routing::post;
+use folkmoot_actions::access::SessionClaim;
+use folkmoot_actions::watching::{TokenHolder, Visitor};
 use folkmoot_media::{Media, Refusal};
 use folkmoot_node_core::address_secrets::KEY_MS;
 use folkmoot_node_core::boot::Running;
 use folkmoot_node_core::node::Node;
 use folkmoot_ports::ClusterPort;
-use folkmoot_ports::access::SessionClaim;
-use folkmoot_ports::watching::{TokenHolder, Visitor};
 use folkmoot_replication::meta::supports;
 use folkmoot_wire::{Code, Fault, GroupId, UserId, version};
 

@@ -10,12 +10,12 @@ use std::time::Duration;
 
 use anyhow::Context;
 use async_trait::async_trait;
+use folkmoot_actions::access::{self, By, Change};
+use folkmoot_actions::erasure::progress;
 use folkmoot_backup::erased::{self, Erased};
 use folkmoot_backup::repository::Repository;
 use folkmoot_ops::Folder;
 use folkmoot_ports::ClusterPort;
-use folkmoot_ports::access::{self, By, Change};
-use folkmoot_ports::erasure::progress;
 use folkmoot_replication::meta::role_record;
 use folkmoot_transport::{Connection, Listener, PeerKind};
 use folkmoot_wire::holds::KEEPS_ITEMS;

@@ -164,7 +164,7 @@ impl Draft {
             Guests::Keep if self.totals().guests > 0 => {
                 self.confine_guests();
                 for person in self.people.values_mut().filter(|person| person.guest) {
-                    person.kind = folkmoot_ports::kinds::GUEST.to_owned();
+                    person.kind = folkmoot_actions::kinds::GUEST.to_owned();
                 }
             }
             Guests::Keep | Guests::Promote => {}

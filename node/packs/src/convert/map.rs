@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use anyhow::bail;
 use encoding_rs::{UTF_8, WINDOWS_1252};
-use folkmoot_ports::people::PersonName;
+use folkmoot_actions::people::PersonName;
 
 fn is_target(cell: &str) -> bool {
     PersonName::parse(cell).is_ok_and(|name| !matches!(name, PersonName::Plain(_)))

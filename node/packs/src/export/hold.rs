@@ -4,7 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use anyhow::{Context, ensure};
-use folkmoot_ports::holds::{self, HeldCopy};
+use folkmoot_actions::holds::{self, HeldCopy};
 use folkmoot_wire::proto::{EntryHeader, RetentionHold, SealedEntry};
 use folkmoot_wire::{GroupId, expiry};
 

@@ -4,8 +4,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use bytes::Bytes;
 use chrono::DateTime;
-use folkmoot_ports::evidence::copy_of;
-use folkmoot_ports::streamed::StreamedMessage;
+use folkmoot_actions::evidence::copy_of;
+use folkmoot_actions::streamed::StreamedMessage;
 use folkmoot_wire::proto::{
     Attachment, Cipher, Content, EntryHeader, Evidence, Kind, ReactionValue, SealedEntry, Streaming,
 };

@@ -3,8 +3,8 @@
 
 use std::collections::BTreeSet;
 
-use folkmoot_ports::commands::{self, NewGroup};
-use folkmoot_ports::team;
+use folkmoot_actions::commands::{self, NewGroup};
+use folkmoot_actions::team;
 use folkmoot_wire::proto::{
     Append, GroupDataBody, GroupRules, Kind, SetOff, SettingsChange, SlowBody, command,
 };

@@ -4,8 +4,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use anyhow::bail;
 use bytes::Bytes;
+use folkmoot_actions::all_messages;
 use folkmoot_crdt::hlc::Hlc;
-use folkmoot_ports::all_messages;
 use folkmoot_wire::entry::SALT_LEN;
 use folkmoot_wire::limits::packs::GROUP_MESSAGES;
 use folkmoot_wire::proto::{

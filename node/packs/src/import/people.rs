@@ -7,8 +7,9 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use anyhow::{Context, bail};
 use bytes::Bytes;
-use folkmoot_ports::people::{Asker, PersonName, find_person};
-use folkmoot_ports::{GroupsWanted, commands, kinds};
+use folkmoot_actions::people::{Asker, PersonName, find_person};
+use folkmoot_actions::{commands, kinds};
+use folkmoot_ports::GroupsWanted;
 use folkmoot_sign_in::sign_in_name;
 use folkmoot_wire::proto::{SetKind, command, row};
 use folkmoot_wire::row::RowKey;

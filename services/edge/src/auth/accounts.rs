@@ -3,14 +3,14 @@
 
 use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
-use folkmoot_ports::access::SessionClaim;
+use folkmoot_actions::access::SessionClaim;
 use folkmoot_replication::placement::Placement;
 use folkmoot_wire::{Code, Fault, NodeId, UserId};
 use serde_json::{Value, json};
 
 use super::{Auth, Identity, SigningKey, TOKEN_MAX, Verifier, malformed, object};
 
-pub use folkmoot_ports::people::ACCOUNT_REALM;
+pub use folkmoot_actions::people::ACCOUNT_REALM;
 
 /// The `typ` in the header, which tells these tokens from those of the application.
 const TYPE: &str = "folkmoot-account+jwt";

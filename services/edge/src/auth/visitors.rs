@@ -1,6 +1,6 @@
 //! The claim with which a token names groups to watch, and no user.
 
-use folkmoot_ports::watching::Visitor;
+use folkmoot_actions::watching::Visitor;
 use folkmoot_wire::limits::live::VISITOR_GROUPS;
 use folkmoot_wire::watching::check_group_key;
 use folkmoot_wire::{Fault, GroupId};

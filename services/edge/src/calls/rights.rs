@@ -2,10 +2,11 @@
 
 use std::time::Duration;
 
+use folkmoot_actions::access::{Credential, SessionClaim, judge};
+use folkmoot_actions::kinds;
 use folkmoot_chat::may_talk;
-use folkmoot_ports::access::{Credential, SessionClaim, judge};
 use folkmoot_ports::calls::SeatRights;
-use folkmoot_ports::{kinds, member_of};
+use folkmoot_ports::member_of;
 use folkmoot_wire::proto::{GroupValue, TakeSeat};
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, Fault, GroupId, UserId};

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use bytes::Bytes;
-use folkmoot_ports::{erasure, team};
+use folkmoot_actions::{erasure, team};
 use folkmoot_wire::proto::client_frame::Request;
 use folkmoot_wire::proto::{ClientFrame, Groups, Welcome, server_frame};
 use folkmoot_wire::version::{self, Range};

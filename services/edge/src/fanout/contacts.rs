@@ -1,7 +1,7 @@
 //! Tells users about changes of their friends and friend requests.
 
+use folkmoot_actions::consent::is_friend;
 use folkmoot_crdt::hlc::Hlc;
-use folkmoot_ports::consent::is_friend;
 use folkmoot_wire::proto::{
     Contact, ContactHalf, ContactState, ContactValue, Contacts, GroupInvitation, GroupPush,
     InvitationValue, row, server_frame,

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use bytes::Bytes;
-use folkmoot_ports::profile::profile_content;
+use folkmoot_actions::profile::profile_content;
 use folkmoot_wire::proto::{
     Covers, Deliver, MemberSelf, MessageReactions, MessageResponses, OwnReactions, Responses, Row,
     RowsChanged, SealedEntry, row, server_frame,

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use bytes::Bytes;
-use folkmoot_ports::people::faces::FaceChange;
+use folkmoot_ports::FaceChange;
 use folkmoot_wire::{GroupId, UserId, limits};
 use futures_util::stream::{FuturesUnordered, StreamExt};
 use smallvec::SmallVec;

@@ -12,7 +12,7 @@ use std::ops::Range;
 use std::sync::Arc;
 
 use bytes::Bytes;
-use folkmoot_ports::watching::Watching;
+use folkmoot_actions::watching::Watching;
 use folkmoot_wire::keys::WAITING;
 use folkmoot_wire::proto::{Head, Kind, Row, row};
 use folkmoot_wire::{Code, GroupId, without};

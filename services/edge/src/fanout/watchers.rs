@@ -1,6 +1,6 @@
 //! The sessions that have a group active without being members.
 
-use folkmoot_ports::kinds::{self, UserRight};
+use folkmoot_actions::kinds::{self, UserRight};
 use folkmoot_wire::GroupId;
 use folkmoot_wire::proto::PersonValue;
 

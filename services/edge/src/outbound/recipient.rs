@@ -5,7 +5,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 
 use bytes::Bytes;
-use folkmoot_ports::access::{Credential, SessionClaim, judge};
+use folkmoot_actions::access::{Credential, SessionClaim, judge};
 use folkmoot_wire::proto::{Head, PersonValue, SessionsValue};
 use folkmoot_wire::{Code, Fault, GroupId, UserId, without};
 use parking_lot::Mutex;

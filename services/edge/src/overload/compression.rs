@@ -1,7 +1,7 @@
 //! Compresses large answers as long as the edge has the CPU time for it.
 
 use bytes::Bytes;
-use folkmoot_ports::memo::Memo;
+use folkmoot_actions::memo::Memo;
 use folkmoot_wire::proto::server_frame::Body;
 use folkmoot_wire::{deflate, limits};
 use parking_lot::Mutex;

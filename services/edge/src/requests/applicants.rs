@@ -1,8 +1,8 @@
 //! An admin accepts a user who has asked to join: with an answer, by adding them, or by inviting them.
 
-use folkmoot_ports::access::person_of;
-use folkmoot_ports::kinds::{self, UserRight};
-use folkmoot_ports::{applicant_of, is_accepted_by_invitation};
+use folkmoot_actions::access::person_of;
+use folkmoot_actions::kinds::{self, UserRight};
+use folkmoot_actions::{applicant_of, is_accepted_by_invitation};
 use folkmoot_wire::proto::{Role, command, server_frame};
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Fault, GroupId, UserId};

@@ -3,7 +3,7 @@
 
 use std::time::Duration;
 
-use folkmoot_ports::consent::contact_in;
+use folkmoot_actions::consent::contact_in;
 use folkmoot_wire::UserId;
 use tokio::time::timeout;
 

@@ -5,9 +5,9 @@ use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use bytes::Bytes;
+use folkmoot_actions::rings::ring_of;
 use folkmoot_chat::running_call;
 use folkmoot_ports::calls::{CallId, group_of};
-use folkmoot_ports::rings::ring_of;
 use folkmoot_wire::entry::{APPEND_CALL, holds};
 use folkmoot_wire::limits::calls::{
     JOINS_PER_MINUTE, MESSAGE_BYTES, OFFER_BYTES, RUNG, SEATS, STARTS_PER_MINUTE,

@@ -4,9 +4,9 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
+use folkmoot_actions::consent::is_friend;
+use folkmoot_actions::kinds;
 use folkmoot_crdt::hlc::Hlc;
-use folkmoot_ports::consent::is_friend;
-use folkmoot_ports::kinds;
 use folkmoot_wire::proto::{
     ContactState, ContactValue, Contacts, GetContacts, Row, SetCard, SetContact, UpdateContact,
     command, row, server_frame,

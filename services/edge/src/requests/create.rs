@@ -4,9 +4,9 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
+use folkmoot_actions::commands::{self, NewGroup};
+use folkmoot_actions::consent::{Consent, consent_of};
 use folkmoot_ports::ClusterPort;
-use folkmoot_ports::commands::{self, NewGroup};
-use folkmoot_ports::consent::{Consent, consent_of};
 use folkmoot_wire::proto::{
     Append, CreateGroup, GroupCreated, OpenDirect, Outcome, command, outcome, server_frame,
 };

@@ -7,7 +7,7 @@ use folkmoot_wire::{Fault, GroupId, limits};
 
 use super::arguments::group_id;
 use crate::session::Session;
-use folkmoot_ports::row_digests::RowDigests;
+use folkmoot_actions::row_digests::RowDigests;
 
 /// Most rows for which the edge computes the digests by kind. For larger groups, the reply
 /// contains only the digest of all rows, which is part of the head.

@@ -3,8 +3,8 @@
 use std::time::Duration;
 
 use bytes::Bytes;
-use folkmoot_ports::profile::profile_content;
-use folkmoot_ports::{kinds, team};
+use folkmoot_actions::profile::profile_content;
+use folkmoot_actions::{kinds, team};
 use folkmoot_wire::limits::team::{DIRECTORY_PAGE, DIRECTORY_PAGE_MAX};
 use folkmoot_wire::proto::{Directory, DirectoryEntry, GetDirectory, server_frame};
 use folkmoot_wire::row::RowKey;

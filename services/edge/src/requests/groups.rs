@@ -7,7 +7,7 @@ use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use bytes::Bytes;
-use folkmoot_ports::blocks::hide_mentions;
+use folkmoot_actions::blocks::hide_mentions;
 use folkmoot_ports::{HeadCounters, ReadState};
 use folkmoot_wire::proto::{
     GetUnread, GroupInfo, GroupSummary, Groups, HiddenRange, ListGroups, ListedValue, Row,

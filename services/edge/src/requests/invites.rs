@@ -4,9 +4,9 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
+use folkmoot_actions::kinds::{self, UserRight};
+use folkmoot_actions::{applicant_of, entrance, invite_holds, invites_of};
 use folkmoot_chat::is_valid;
-use folkmoot_ports::kinds::{self, UserRight};
-use folkmoot_ports::{applicant_of, entrance, invite_holds, invites_of};
 use folkmoot_wire::proto::{
     AnswerApplicant, Append, Applicant, AskToJoin, ChangeInvite, GetInvites, GroupPreview, Invite,
     Invites, JoinBody, JoinBy, Joined, Kind, Ok as Done, PreviewGroup, Row, SetInvite, TurnDown,

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use std::sync::atomic::Ordering;
 use std::time::Duration;
 
-use folkmoot_ports::keys;
+use folkmoot_actions::keys;
 use folkmoot_wire::proto::server_frame::Body;
 use folkmoot_wire::proto::{
     Append, ChangeDevices, Devices, DevicesValue, EncryptedParts, EndLeaves, GetDevices,

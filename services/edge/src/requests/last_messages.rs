@@ -4,8 +4,8 @@
 use std::collections::BTreeMap;
 
 use bytes::Bytes;
+use folkmoot_actions::profile::profile_content;
 use folkmoot_crdt::hlc::Hlc;
-use folkmoot_ports::profile::profile_content;
 use folkmoot_wire::expiry::Period;
 use folkmoot_wire::hiding::is_hidden;
 use folkmoot_wire::paging::Pager;

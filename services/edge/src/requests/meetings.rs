@@ -4,10 +4,10 @@
 use std::time::Duration;
 
 use bytes::Bytes;
-use folkmoot_ports::commands::{self, NewGroup};
-use folkmoot_ports::kinds::UserRight;
-use folkmoot_ports::meetings::check;
-use folkmoot_ports::team;
+use folkmoot_actions::commands::{self, NewGroup};
+use folkmoot_actions::kinds::UserRight;
+use folkmoot_actions::meetings::check;
+use folkmoot_actions::team;
 use folkmoot_wire::proto::{
     ChangeInvite, Door, EnterMeeting, GroupCreated, JoinBy, LeaveMeeting, Meet, Meeting,
     Ok as Done, Place, Visit, VisitKind, Visited, server_frame,

@@ -1,7 +1,7 @@
 //! Adds to `Welcome` and `Activated` the answers to a client's usual next requests. The edge omits
 //! a slow or large answer, and the client then sends that request.
 
-use folkmoot_ports::profile::profile_content;
+use folkmoot_actions::profile::profile_content;
 use folkmoot_wire::limits::room::{
     OPENING_ADMINS, OPENING_BYTES, OPENING_WAIT, OPENINGS, WELCOME_OWN_BYTES,
 };

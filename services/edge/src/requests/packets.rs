@@ -1,7 +1,7 @@
 //! Red packets: sends them, and takes shares out of them.
 
 use bytes::Bytes;
-use folkmoot_ports::team;
+use folkmoot_actions::team;
 use folkmoot_wire::entry::{APPEND_PACKET, holds};
 use folkmoot_wire::proto::{
     Append, Balance, Content, Packet, PacketRules, Payment, PaymentStep, SendPacket, Take,

@@ -8,9 +8,10 @@ use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use bytes::Bytes;
-use folkmoot_ports::kinds::{self, UserRight};
+use folkmoot_actions::commands;
+use folkmoot_actions::kinds::{self, UserRight};
+use folkmoot_ports::ClusterPort;
 use folkmoot_ports::media::picture_id;
-use folkmoot_ports::{ClusterPort, commands};
 use folkmoot_wire::proto::{
     Content, FindUser, GetDetails, GetPeople, People, Person, PersonValue, QuietTime, SetCard,
     SetDetails, SetPerson, SetQuietTime, UpdateDetails, command, row, server_frame,

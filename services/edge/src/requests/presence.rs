@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use folkmoot_ports::kinds::UserRight;
+use folkmoot_actions::kinds::UserRight;
 use folkmoot_wire::proto::{Ok as Done, Presences, Typing, WatchPresence, server_frame};
 use folkmoot_wire::{Code, Fault, GroupId, UserId, limits};
 use futures_util::stream::{self, StreamExt, TryStreamExt};

@@ -1,9 +1,9 @@
 //! Reports to the moderators, and answers to their decisions.
 
 use bytes::Bytes;
-use folkmoot_ports::cases::{self, NewReport};
-use folkmoot_ports::entrance;
-use folkmoot_ports::evidence::own_region;
+use folkmoot_actions::cases::{self, NewReport};
+use folkmoot_actions::entrance;
+use folkmoot_actions::evidence::own_region;
 use folkmoot_wire::limits::keys::PROOF_MAX;
 use folkmoot_wire::limits::reports::{QUOTE_MAX, REPORT_TEXT_MAX, REPORTS_PER_DAY};
 use folkmoot_wire::proto::{

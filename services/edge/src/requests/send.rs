@@ -10,8 +10,8 @@
 use std::sync::Arc;
 
 use bytes::{BufMut, Bytes};
-use folkmoot_ports::entrance;
-use folkmoot_ports::kinds::{self, UserRight};
+use folkmoot_actions::entrance;
+use folkmoot_actions::kinds::{self, UserRight};
 use folkmoot_wire::content::holds;
 use folkmoot_wire::entry::{APPEND_POLL, APPEND_SETTINGS, SALT_LEN};
 use folkmoot_wire::expiry::kind_with_timer;

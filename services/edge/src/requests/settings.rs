@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use folkmoot_ports::profile::profile_content;
+use folkmoot_actions::profile::profile_content;
 use folkmoot_wire::entry::APPEND_GROUP_DATA;
 use folkmoot_wire::proto::{
     ChangeSettings, Content, GroupDataBody, ProfileBody, SetGroupData, Settings, row, server_frame,

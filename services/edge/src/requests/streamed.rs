@@ -2,7 +2,8 @@
 
 use std::sync::Arc;
 
-use folkmoot_ports::streamed::{StreamedMessage, Writer};
+use folkmoot_actions::streamed::StreamedMessage;
+use folkmoot_ports::streamed::Writer;
 use folkmoot_wire::proto::server_frame::Body;
 use folkmoot_wire::proto::{
     AppendPiece, GetStreamText, Kind, Ok as Done, Send, StopStream, StreamPiece, Streaming,

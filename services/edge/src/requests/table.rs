@@ -5,7 +5,7 @@ use std::future::ready;
 use std::ops::ControlFlow;
 use std::sync::Arc;
 
-use folkmoot_ports::kinds::UserRight;
+use folkmoot_actions::kinds::UserRight;
 use folkmoot_wire::limits::{CREATE_SENDS, NOTE_SENDS, PROFILE_SENDS};
 use folkmoot_wire::proto::client_frame::Request;
 

@@ -1,6 +1,6 @@
 //! The threads that a user follows, and the inbox.
 
-use folkmoot_ports::blocks::hide_mentions;
+use folkmoot_actions::blocks::hide_mentions;
 use folkmoot_wire::limits::threads::INBOX_GROUPS;
 use folkmoot_wire::proto::{GetInbox, Inbox, MarkThread, SetThread, command, server_frame};
 use folkmoot_wire::{Code, Fault, GroupId, hiding, limits};

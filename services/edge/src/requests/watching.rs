@@ -1,8 +1,8 @@
 //! The requests that visitors may send, and the application's keys of groups.
 
-use folkmoot_ports::entrance;
-use folkmoot_ports::kinds::UserRight;
-use folkmoot_ports::watching::not_in_token;
+use folkmoot_actions::entrance;
+use folkmoot_actions::kinds::UserRight;
+use folkmoot_actions::watching::not_in_token;
 use folkmoot_wire::proto::client_frame::Request;
 use folkmoot_wire::proto::{FindGroup, FoundGroup, server_frame};
 use folkmoot_wire::watching::check_group_key;

@@ -1,9 +1,9 @@
 //! Checks what the kind of a session's user allows. The row of the user is read at each use, and
 //! without an answer the request fails.
 
+use folkmoot_actions::kinds::{self, UserRight};
+use folkmoot_actions::{Entrance, invite_holds, invites_of, team};
 use folkmoot_chat::invitation;
-use folkmoot_ports::kinds::{self, UserRight};
-use folkmoot_ports::{Entrance, invite_holds, invites_of, team};
 use folkmoot_wire::proto::PersonValue;
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, Fault, GroupId, UserId};

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use folkmoot_ports::watching::{Watching, watching};
+use folkmoot_actions::watching::{Watching, watching};
 use folkmoot_wire::proto::{GroupValue, MemberValue};
 use folkmoot_wire::{Code, Fault, GroupId};
 

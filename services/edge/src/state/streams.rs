@@ -3,7 +3,8 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use folkmoot_ports::streamed::{StreamedMessage, Writer};
+use folkmoot_actions::streamed::StreamedMessage;
+use folkmoot_ports::streamed::Writer;
 use folkmoot_wire::limits::live::{STREAM_SAVE_INTERVAL, STREAM_SILENCE};
 use folkmoot_wire::limits::{self, streamed};
 use folkmoot_wire::proto::StreamPiece;

@@ -4,7 +4,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use folkmoot_ports::watching::group_of;
+use folkmoot_actions::watching::group_of;
 use folkmoot_wire::proto::{GetMessages, GroupValue, Messages, Threads};
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Fault, GroupId};

@@ -3,8 +3,8 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use folkmoot_actions::streamed::StreamedMessage;
 use folkmoot_ports::moderation;
-use folkmoot_ports::streamed::StreamedMessage;
 use folkmoot_wire::limits::streamed::SAVE_DIVISOR;
 use folkmoot_wire::proto::{Streaming, outcome};
 use folkmoot_wire::{Code, Fault, GroupId, UserId};

@@ -1,7 +1,8 @@
 //! Reports, their evidence, and the notices of the moderators.
 
 use bytes::Bytes;
-use folkmoot_ports::{ClusterPort, all_messages, cases, evidence};
+use folkmoot_actions::{all_messages, cases, evidence};
+use folkmoot_ports::ClusterPort;
 use folkmoot_wire::proto::client_frame::Request;
 use folkmoot_wire::proto::server_frame::Body;
 use folkmoot_wire::proto::{

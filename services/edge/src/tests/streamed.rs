@@ -4,10 +4,10 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use async_trait::async_trait;
+use folkmoot_actions::streamed::{StreamedMessage, interrupt_if_abandoned};
 use folkmoot_chat::dues;
 use folkmoot_ports::ClusterPort;
 use folkmoot_ports::moderation::{ModerationService, Screened};
-use folkmoot_ports::streamed::{StreamedMessage, interrupt_if_abandoned};
 use folkmoot_storage::log;
 use folkmoot_wire::limits::live::STREAM_TEXT_MAX;
 use folkmoot_wire::limits::streamed::OF_USER;

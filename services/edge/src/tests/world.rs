@@ -8,10 +8,10 @@ use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
 use bytes::Bytes;
+use folkmoot_actions::meetings::Meetings;
+use folkmoot_actions::presence::{BOUNDS, Home};
 use folkmoot_chat::{At, ChatMachine, ShardConfig, pending};
 use folkmoot_crdt::hlc::Hlc;
-use folkmoot_ports::meetings::Meetings;
-use folkmoot_ports::presence::{BOUNDS, Home};
 use folkmoot_replication::placement::Placement;
 use folkmoot_storage::{Batch, Indexed, MemStore, Read, Store, Table, keys, value};
 use folkmoot_wire::proto::{

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use axum::extract::{Extension, Path, Query, State};
 use axum::http::{HeaderMap, Method};
-use folkmoot_ports::watching::{TokenHolder, Visitor};
+use folkmoot_actions::watching::{TokenHolder, Visitor};
 use folkmoot_wire::proto::{GroupValue, MemberAuthority, MemberStatus, MemberValue, Row, row};
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, GroupId, ObjectId, RegionId, Slot, UserId};

@@ -2,8 +2,9 @@
 //! and however soon its author recalls it.
 
 use anyhow::{Context, ensure};
-use folkmoot_ports::evidence::evidence_of;
-use folkmoot_ports::{ClusterPort, all_messages, cases};
+use folkmoot_actions::evidence::evidence_of;
+use folkmoot_actions::{all_messages, cases};
+use folkmoot_ports::ClusterPort;
 use folkmoot_wire::GroupId;
 use folkmoot_wire::proto::Kind;
 

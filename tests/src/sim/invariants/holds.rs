@@ -4,7 +4,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use bytes::Bytes;
-use folkmoot_ports::{ClusterPort, holds};
+use folkmoot_actions::holds;
+use folkmoot_ports::ClusterPort;
 use folkmoot_storage::{Batch, Op, Place, Table, value};
 use folkmoot_wire::proto::{Kind, SealedEntry};
 use folkmoot_wire::{Fault, GroupId, expiry};

@@ -4,7 +4,7 @@
 
 use std::time::Duration;
 
-use folkmoot_ports::access::{By, Change, change};
+use folkmoot_actions::access::{By, Change, change};
 use folkmoot_wire::UserId;
 use tokio::time::{Instant, sleep};
 

@@ -12,8 +12,9 @@ use std::sync::Arc;
 
 use axum::Json;
 use axum::extract::{Extension, Path, Query, State};
+use folkmoot_actions::evidence;
 use folkmoot_ops::api::cases::{CaseDetails, CaseList, CaseQuery, CaseSummary, CurrentAuthor};
-use folkmoot_ports::{MediaService, evidence};
+use folkmoot_ports::MediaService;
 use folkmoot_wire::{Code, Fault, ObjectId};
 
 use super::lookup::Lookup;

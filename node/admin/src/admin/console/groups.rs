@@ -4,6 +4,8 @@ use std::sync::Arc;
 
 use axum::Json;
 use axum::extract::{Extension, Path, Query, State};
+use folkmoot_actions::access::{Credential, judge};
+use folkmoot_actions::{commands, kinds, team};
 use folkmoot_crdt::hlc::Hlc;
 use folkmoot_node_core::audit::Notes;
 use folkmoot_ops::api::people::{GroupRole, NameSearch, PersonName};
@@ -11,8 +13,7 @@ use folkmoot_ops::api::team::{
     DissolvedGroup, FoundGroups, GroupDetails, GroupFreeze, GroupMember, GroupMemberList,
     GroupOwner, GroupSettings, GroupTraffic, GroupWebhook, NewGroupOwner,
 };
-use folkmoot_ports::access::{Credential, judge};
-use folkmoot_ports::{ClusterPort, MembersWanted, Sorted, commands, kinds, member_of, team};
+use folkmoot_ports::{ClusterPort, MembersWanted, Sorted, member_of};
 use folkmoot_wire::proto::{
     Append, BotsValue, Freeze, GroupValue, HomePhase, JoinBody, Kind, MemberValue, PersonValue,
     Role, RoleBody, Row, TakeDown, command, outcome, row,

@@ -5,12 +5,12 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
+use folkmoot_actions::people::{Asker, find_person};
 use folkmoot_cluster::Cluster;
 use folkmoot_node_core::boot::Running;
 use folkmoot_node_core::questions::{self, WAIT};
 use folkmoot_ops::api::common::{GroupName, NodeName, Unreached};
 use folkmoot_ports::ClusterPort;
-use folkmoot_ports::people::{Asker, find_person};
 use folkmoot_replication::placement::{Placement, Shard};
 use folkmoot_wire::proto::{GroupValue, command, row};
 use folkmoot_wire::row::RowKey;

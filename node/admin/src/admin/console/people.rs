@@ -6,6 +6,8 @@ use std::sync::Arc;
 use axum::Json;
 use axum::extract::{Extension, Path, Query, State};
 use bytes::Bytes;
+use folkmoot_actions::access::notified_devices;
+use folkmoot_actions::kinds;
 use folkmoot_node_core::questions;
 use folkmoot_ops::api::people::{
     Membership, MembershipList, NameSearch, NotifiedDevice, NotifiedMessages, Person,
@@ -13,8 +15,6 @@ use folkmoot_ops::api::people::{
     TestedDevice,
 };
 use folkmoot_ports::ClusterPort;
-use folkmoot_ports::access::notified_devices;
-use folkmoot_ports::kinds;
 use folkmoot_push::{notifies_about, service_of};
 use folkmoot_wire::proto::push_target::Service;
 use folkmoot_wire::proto::{

@@ -5,13 +5,13 @@ use std::sync::Arc;
 
 use axum::Json;
 use axum::extract::{Extension, Path, State};
+use folkmoot_actions::access::{Change, change, is_lost};
+use folkmoot_actions::kinds;
+use folkmoot_actions::people::check_only;
 use folkmoot_ops::api::people::{
     ChangedPerson, DisabledChange, DisabledPerson, EmailChange, PasswordLink, PersonKind,
     PersonKindChange, SignedOutPerson,
 };
-use folkmoot_ports::access::{Change, change, is_lost};
-use folkmoot_ports::kinds;
-use folkmoot_ports::people::check_only;
 use folkmoot_sign_in::Ending;
 use folkmoot_wire::{Code, Fault, UserId};
 

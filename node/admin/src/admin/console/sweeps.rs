@@ -4,10 +4,10 @@ use std::sync::Arc;
 
 use axum::Json;
 use axum::extract::{Extension, Path, State};
+use folkmoot_actions::erasure;
 use folkmoot_ops::api::people::{
     NewErasure, NewSweep, PersonSweep, Sweep, SweepObstacle, SweepState,
 };
-use folkmoot_ports::erasure;
 use folkmoot_wire::proto::{SweepValue, SweepWait};
 use folkmoot_wire::{Code, Fault, UserId};
 

@@ -5,12 +5,13 @@ use std::sync::Arc;
 use axum::Json;
 use axum::extract::{Extension, Path, State};
 use bytes::Bytes;
+use folkmoot_actions::{kinds, team};
 use folkmoot_node_core::audit::Notes;
 use folkmoot_ops::api::team::{
     GroupOfTeam, KindChange, KindList, KindOfUsers, NewTeamGroup, TeamChange, TeamDetails,
     TeamPreview,
 };
-use folkmoot_ports::{ClusterPort, GroupsWanted, kinds, team};
+use folkmoot_ports::{ClusterPort, GroupsWanted};
 use folkmoot_wire::proto::meta_command::Op;
 use folkmoot_wire::proto::{
     Append, MetaState, ProfileBody, SettingsChange, Team, TeamGroup, UserKind, UserKinds,

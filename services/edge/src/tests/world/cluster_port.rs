@@ -5,9 +5,9 @@ use std::sync::atomic::Ordering;
 
 use async_trait::async_trait;
 use bytes::Bytes;
+use folkmoot_actions::people::faces;
 use folkmoot_chat::{GROUP_KEY_REALM, directory_place};
 use folkmoot_crdt::hlc::Hlc;
-use folkmoot_ports::people::faces;
 use folkmoot_ports::presence::{Answer, PresenceUpdate};
 use folkmoot_replication::placement::{Placement, Shard};
 use folkmoot_storage::{

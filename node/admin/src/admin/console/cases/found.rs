@@ -4,8 +4,9 @@ use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 
-use folkmoot_ports::evidence::{evidence_of, one_message};
-use folkmoot_ports::{ClusterPort, all_messages, cases, member_of};
+use folkmoot_actions::evidence::{evidence_of, one_message};
+use folkmoot_actions::{all_messages, cases};
+use folkmoot_ports::{ClusterPort, member_of};
 use folkmoot_wire::limits::reports::CASE_HISTORY;
 use folkmoot_wire::proto::{
     CaseId, CaseValue, CaseVerdict, Evidence, GroupValue, PersonValue, SealedEntry, row,

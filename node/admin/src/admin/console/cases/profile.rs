@@ -1,7 +1,7 @@
 //! Removes what a reported person shows of themselves.
 
 use bytes::Bytes;
-use folkmoot_ports::evidence::original_files;
+use folkmoot_actions::evidence::original_files;
 use folkmoot_ports::media::files_of_row;
 use folkmoot_ports::{ClusterPort, MediaService};
 use folkmoot_wire::proto::command::Op;

@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use base64::Engine;
 use base64::prelude::BASE64_STANDARD;
+use folkmoot_actions::evidence::copy_of;
 use folkmoot_crdt::hlc::Hlc;
 use folkmoot_ops::api::cases::{
     AuthorAnswer, CaseAttachment, CaseAuthor, CaseComment, CaseEvidence, CaseFacts, CaseFile,
@@ -11,7 +12,6 @@ use folkmoot_ops::api::cases::{
     EarlierCase, Verdict,
 };
 use folkmoot_ops::api::people::PersonName;
-use folkmoot_ports::evidence::copy_of;
 use folkmoot_wire::proto::{
     Attachment, CaseDecision, CaseVerdict, Content, Evidence, ReportReason, SealedEntry,
 };
