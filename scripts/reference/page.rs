@@ -69,7 +69,7 @@ pub(crate) fn check_file(path: &str, page: &str) {
         "{path}:{} is stale: run `{UPDATE}`\n the page has: {}\n the code has: {}",
         equal + 1,
         line(&stored),
-        line(&page),
+        line(page),
     );
 }
 
