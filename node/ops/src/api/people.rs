@@ -114,6 +114,7 @@ pub struct SignedInDevice {
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct NotifiedDevice {
     pub device: String,
+    #[schema(value_type = super::connections::PushService)]
     pub service: String,
     /// Of a browser's push service.
     #[schema(required)]

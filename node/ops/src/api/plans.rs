@@ -58,6 +58,7 @@ pub struct Preview {
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct PlanConfirmation {
     pub path: String,
+    #[schema(value_type = Object)]
     pub body: Value,
 }
 
