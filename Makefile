@@ -204,7 +204,7 @@ web-tests: deps-web
 web-checks: deps-npm
 	cd client-sdk/web && npm run check:types && npm run check:fresh
 	cd client-sdk/react && npm run check:types
-	cd web && npm run check:types && npm run check:fresh
+	cd web && npm run check:generated && npm run check:types && npm run check:fresh
 
 # The part of the next two targets that needs neither a node nor a browser.
 web-unit-tests: deps-npm

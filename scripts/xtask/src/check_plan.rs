@@ -13,6 +13,8 @@ use crate::repo::Repo;
 const WEB: &[&str] = &["web/", "client-sdk/web/", "client-sdk/react/"];
 /// The TypeScript SDK has code that is generated from this file.
 const ERROR_CODES: &str = "wire/src/error.rs";
+/// The types of the console are generated from this file.
+const ADMIN_API: &str = "docs/reference/admin-api.json";
 /// The checks themselves.
 const SCRIPTS: &[&str] = &["scripts/", ".ci/", "Makefile", "biome.json", "ruff.toml"];
 /// Crates that are not among the default members of the workspace.
@@ -79,7 +81,7 @@ impl Plan {
         self.dependencies |= path.ends_with("Cargo.toml");
         self.clippy |= path.ends_with(".rs") || path.ends_with("Cargo.toml");
         self.clippy_of_extra_crates |= is_in(EXTRA_CRATES);
-        self.web |= path == ERROR_CODES;
+        self.web |= path == ERROR_CODES || path == ADMIN_API;
         // Of nested crates, the inner one sorts last.
         let owner = self
             .crates

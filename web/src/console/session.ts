@@ -1,7 +1,8 @@
 /** Who is signed in to the console, and what they may do. The node checks each call again: this only decides what to show. */
 import { useSyncExternalStore } from "react";
 import { consoleIsSettled, isConsoleLeft } from "../app/accounts/console_cookie.ts";
-import type { Right, Session } from "./answers.ts";
+import type { Right, Session, SignInProof } from "./answers.ts";
+import type { Body } from "./api.ts";
 import { call, messageOf, statusOf } from "./http.ts";
 import { t } from "./texts/common.ts";
 
@@ -60,7 +61,7 @@ export function showSignIn(notice?: string): void {
 }
 
 /** `proof` is a password, a passkey, the answer of a provider, or the key of a development cluster. */
-export async function signIn(proof: object): Promise<void> {
+export async function signIn(proof: Body<SignInProof>): Promise<void> {
   const session = await call<Session>(`${ADMIN}/sign-in`, proof);
   consoleIsSettled();
   generation++;

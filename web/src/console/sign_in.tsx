@@ -3,6 +3,7 @@ import { useEffect, useState } from "react";
 import { readMethods, type Methods } from "../app/accounts/api.ts";
 import { askForPasskey, canUsePasskeys, isCancelled } from "../app/accounts/passkeys.ts";
 import { goToProvider, takeProviderAnswer } from "../app/accounts/providers.ts";
+import type { SignInMethods } from "./answers.ts";
 import { useWork } from "./api.ts";
 import { call, messageOf, statusOf } from "./http.ts";
 import { Button, Copyable, Field, textOf } from "./parts/controls.tsx";
@@ -11,8 +12,6 @@ import { language, setLanguage } from "./preferences.ts";
 import { replaceAddress } from "./route.ts";
 import { ADMIN, showSignIn, signIn } from "./session.ts";
 import { t } from "./texts/common.ts";
-
-interface Situation { development: boolean; needs_passkey: boolean; user: string | null }
 
 /** Takes the key of a development cluster out of the address. */
 function takeKey(): string | undefined {
@@ -31,7 +30,7 @@ export function signInByAddress(): Promise<void> | undefined {
 
 async function withPassword(form: FormData): Promise<void> {
   try {
-    await signIn({ name: textOf(form, "name") || undefined, password: form.get("password") });
+    await signIn({ name: textOf(form, "name") || undefined, password: String(form.get("password") ?? "") });
   } catch (error) {
     throw statusOf(error) === 401 ? new Error(t.wrongPassword) : error;
   }
@@ -51,13 +50,13 @@ async function withPasskey(): Promise<void> {
 }
 
 export function SignIn({ notice }: { notice: string | undefined }) {
-  const [situation, setSituation] = useState<Situation>();
+  const [situation, setSituation] = useState<SignInMethods>();
   const [methods, setMethods] = useState<Methods>();
   const { isBusy, error, run } = useWork();
   useEffect(() => {
     document.title = t.product;
     // Without these answers the page offers the password alone, and a sign-in shows what is wrong.
-    call<Situation>(`${ADMIN}/sign-in`).then(setSituation, () => undefined);
+    call<SignInMethods>(`${ADMIN}/sign-in`).then(setSituation, () => undefined);
     readMethods().then(setMethods, () => undefined);
   }, []);
   const isKnown = situation?.user != null;

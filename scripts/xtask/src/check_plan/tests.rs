@@ -88,6 +88,11 @@ fn a_file_that_two_languages_read_is_checked_in_both() {
 }
 
 #[test]
+fn the_console_is_checked_when_the_admin_api_changes() {
+    assert_eq!(commands(&[ADMIN_API]), [WEB_CHECKS]);
+}
+
+#[test]
 fn unknown_changes_and_unknown_files_need_everything() {
     let everything = [
         "make deny",

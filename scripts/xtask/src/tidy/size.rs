@@ -10,7 +10,7 @@ const MOST: usize = 800;
 const ALLOWED: &[(&str, &str)] = &[];
 
 /// Made by programs.
-const GENERATED: &[&str] = &["client-sdk/web/src/gen/"];
+const GENERATED: &[&str] = &["client-sdk/web/src/gen/", "web/src/console/answers.ts"];
 
 const SOURCES: &[&str] = &["rs", "ts", "mjs", "css", "sh", "proto"];
 
@@ -26,7 +26,7 @@ pub(super) fn check(repo: &Repo) -> Vec<Finding> {
 fn too_long(file: &File) -> Option<Finding> {
     let lines = file.text.lines().count();
     let applies = SOURCES.iter().any(|extension| file.is(extension))
-        && !GENERATED.iter().any(|folder| file.path.starts_with(folder))
+        && !GENERATED.iter().any(|place| file.path.starts_with(place))
         && !ALLOWED.iter().any(|(path, _)| *path == file.path);
     (applies && lines > MOST).then(|| {
         Finding::file(

@@ -1,5 +1,6 @@
 /** One case: what was reported and why, and what was decided before. */
 import { useState } from "react";
+import type { CaseDetails, Decision, EarlierCase, Verdict } from "../answers.ts";
 import { useAnswer } from "../api.ts";
 import { moment } from "../format.ts";
 import { Button } from "../parts/controls.tsx";
@@ -8,7 +9,6 @@ import { Card, type Crumb, Loaded, Notice, NotReached, Page, Tag, When } from ".
 import { addressOf } from "../route.ts";
 import { t } from "../texts/common.ts";
 import { reports as words } from "../texts/reports.ts";
-import type { Case, Decided, Decision } from "./answers.ts";
 import { Decisions } from "./decisions.tsx";
 import { Context, Evidence, Said } from "./evidence.tsx";
 import { LastDecision, Reasons, titleOf } from "./queue.tsx";
@@ -20,7 +20,7 @@ const REPORTS: Crumb = [t.pages.reports, addressOf("reports")];
 /** In the case of a group these would seem to mean the group. The page of its owner has them. */
 const AGAINST_OWNER: readonly Decision[] = ["disable", "remove_all"];
 
-function Comments({ of: { comments, reports } }: { of: Case }) {
+function Comments({ of: { comments, reports } }: { of: CaseDetails }) {
   return (
     <Card title={words.reports(reports)} help={reports > comments.length && words.someShown(comments.length)}>
       <ul className="case-lines">
@@ -42,7 +42,7 @@ function Comments({ of: { comments, reports } }: { of: Case }) {
 }
 
 /** Decisions of other cases have an `id`. */
-function History({ decisions }: { decisions: readonly (Decided & { id?: string; name?: string | null })[] }) {
+function History({ decisions }: { decisions: readonly (Verdict & Partial<EarlierCase>)[] }) {
   return (
     <ul className="case-lines">
       {decisions.map(({ id, name, decision, reason, by, by_name, at_ms, until_ms }) => (
@@ -71,7 +71,7 @@ function History({ decisions }: { decisions: readonly (Decided & { id?: string; 
   );
 }
 
-function Place({ of: { group, author } }: { of: Case }) {
+function Place({ of: { group, author } }: { of: CaseDetails }) {
   if (group === null)
     return author.id !== null && <a href={addressOf("people", author.id)}>{t.lookAt(author.name || author.id)}</a>;
   return group.direct ? t.directChat : <a href={addressOf("groups", group.id)}>{nameOf(group)}</a>;
@@ -79,7 +79,7 @@ function Place({ of: { group, author } }: { of: Case }) {
 
 export function CasePage({ id }: { id: string }) {
   // The audit log records each look, so this page does not refresh itself.
-  const answer = useAnswer<Case>(routeOfCase(id), false);
+  const answer = useAnswer<CaseDetails>(routeOfCase(id), false);
   const [terms, setTerms] = useState(USUAL_TERMS);
   const shown = answer.value;
   if (shown === undefined) {

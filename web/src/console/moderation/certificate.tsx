@@ -1,11 +1,11 @@
 /** The end of an erasure: the nodes that still have to clear their files, and then the certificate. */
+import type { Erasure } from "../answers.ts";
 import { path, useAnswer } from "../api.ts";
 import { download } from "../download.ts";
 import { moment } from "../format.ts";
 import { Button } from "../parts/controls.tsx";
 import { Card, Facts, Loaded, Notice } from "../parts/page.tsx";
 import { erasure as words } from "../texts/erasure.ts";
-import type { Erasure } from "./answers.ts";
 
 function Awaited({ erasure: { state, nodes, backup_error } }: { erasure: Erasure }) {
   if (state !== "purging") return <p className="nothing">{words.afterRemoval}</p>;

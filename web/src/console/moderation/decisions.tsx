@@ -1,6 +1,7 @@
 /** The buttons and keys that decide a case and open the next. */
 import { useEffect, useEffectEvent, useState } from "react";
-import { change, useWork } from "../api.ts";
+import type { CaseDetails, DecidedCase, Decision, NewDecision } from "../answers.ts";
+import { type Body, change, useWork } from "../api.ts";
 import { Button } from "../parts/controls.tsx";
 import { Dialog } from "../parts/dialog.tsx";
 import { Failure } from "../parts/page.tsx";
@@ -8,8 +9,7 @@ import { t } from "../texts/common.ts";
 import { erasure } from "../texts/erasure.ts";
 import { groups } from "../texts/people.ts";
 import { reports as words } from "../texts/reports.ts";
-import type { Case, Decision } from "./answers.ts";
-import { leaveCase, type Outcome, routeOfCase } from "./round.ts";
+import { leaveCase, routeOfCase } from "./round.ts";
 import { useSeen } from "./seen.ts";
 import { requestOf, SweepTerms, spanOf, type TermsProps } from "./terms.tsx";
 
@@ -24,6 +24,7 @@ const KEYS: Record<Decision, string | undefined> = {
   lift: "7",
   remove_all: "9",
   dissolve: undefined,
+  unspecified: undefined,
 };
 const SKIP_KEY = "n";
 /** A finger slips easily, so these buttons ask first. */
@@ -35,7 +36,7 @@ function isCommand(event: KeyboardEvent): boolean {
   return !(isTyped || event.repeat || event.ctrlKey || event.metaKey || event.altKey);
 }
 
-export function Decisions({ of, terms, onTerms }: TermsProps & { of: Case }) {
+export function Decisions({ of, terms, onTerms }: TermsProps & { of: CaseDetails }) {
   const { isBusy, error, run } = useWork();
   const [asked, setAsked] = useState<Decision>();
   const { isSeen, startAgain } = useSeen(`${of.version} ${asked}`);
@@ -53,7 +54,10 @@ export function Decisions({ of, terms, onTerms }: TermsProps & { of: Case }) {
     run(() =>
       leaveCase(
         of.id,
-        change<Outcome>(`${routeOfCase(of.id)}/decide`, { ...requestOf(decision, terms), version: of.version }),
+        change<DecidedCase>(`${routeOfCase(of.id)}/decide`, {
+          ...requestOf(decision, terms),
+          version: of.version,
+        } satisfies Body<NewDecision>),
       ),
     );
   };

@@ -1,12 +1,12 @@
 /** The copies that a case keeps. Texts stay plain, so that a link shows where it leads. */
 import { useState } from "react";
+import type { CaseAttachment, CaseDetails, CaseFile, CaseMessage } from "../answers.ts";
 import { bytes } from "../format.ts";
 import { Icon } from "../parts/icon.tsx";
 import { PersonLink } from "../parts/names.tsx";
 import { Card, Notice, Tag, When } from "../parts/page.tsx";
 import { ADMIN } from "../session.ts";
 import { reports as words } from "../texts/reports.ts";
-import type { Case, CaseFile, Line } from "./answers.ts";
 
 export const Said = ({ text }: { text: string }) =>
   text !== "" && (
@@ -24,7 +24,7 @@ function Media({ type, url }: { type: string; url: string }) {
   return Player && <Player src={url} controls preload="metadata" onError={onError} />;
 }
 
-function Attachment({ file }: { file: CaseFile }) {
+function Attachment({ file }: { file: CaseFile & Partial<CaseAttachment> }) {
   const url = file.path === null ? undefined : ADMIN + file.path;
   const name = <bdi>{file.name || file.type}</bdi>;
   return (
@@ -51,7 +51,7 @@ function Attachment({ file }: { file: CaseFile }) {
   );
 }
 
-function Message({ line, tag, isMarked = false }: { line: Line; tag?: string | undefined; isMarked?: boolean }) {
+function Message({ line, tag, isMarked = false }: { line: CaseMessage; tag?: string | undefined; isMarked?: boolean }) {
   return (
     <li className={isMarked ? "is-marked" : undefined}>
       <div className="row">
@@ -79,7 +79,7 @@ function Message({ line, tag, isMarked = false }: { line: Line; tag?: string | u
   );
 }
 
-export function Evidence({ of: { versions, items, profile, quote } }: { of: Case }) {
+export function Evidence({ of: { versions, items, profile, quote } }: { of: CaseDetails }) {
   // The newest comes first: an edit may be why the case is open again.
   const newestFirst = versions
     .map((line, at) => <Message key={line.seq} line={line} tag={versions.length > 1 ? words.version(at) : undefined} />)
@@ -113,7 +113,7 @@ export function Evidence({ of: { versions, items, profile, quote } }: { of: Case
   );
 }
 
-export function Context({ of: { context, versions, kind } }: { of: Case }) {
+export function Context({ of: { context, versions, kind } }: { of: CaseDetails }) {
   if (context.length === 0) return null;
   // Here the message only marks its place, without showing its pictures a second time.
   const reported = versions.slice(0, 1).map((line) => ({ ...line, files: [] }));

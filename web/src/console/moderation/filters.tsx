@@ -1,5 +1,5 @@
 /** What stops a message before anybody sees it: words, the application's check, and limits for new people. */
-import type { Check } from "../answers.ts";
+import type { ChangedCheck, CheckSettings, ModerationRules, NewPeopleChange } from "../answers.ts";
 import { change, useAnswer } from "../api.ts";
 import { milliseconds } from "../format.ts";
 import { TestButton } from "../pages/calls.tsx";
@@ -9,13 +9,12 @@ import { Card, Facts, Loaded, NotReached, Page } from "../parts/page.tsx";
 import { useMay } from "../session.ts";
 import { t } from "../texts/common.ts";
 import { filters as words } from "../texts/filters.ts";
-import type { Filters } from "./answers.ts";
 import { WordLists } from "./word_lists.tsx";
 
-function CheckButtons({ check }: { check: Check | null }) {
+function CheckButtons({ check }: { check: CheckSettings | null }) {
   const save = async (form: FormData) => {
     const url = textOf(form, "url");
-    const { secret } = await change<{ secret: string | null }>("/check", {
+    const { secret } = await change<ChangedCheck>("/check", {
       // The node may show the address without its secret parts.
       url: url === check?.url ? undefined : url,
       deadline_ms: Number(textOf(form, "deadline_ms")),
@@ -77,7 +76,7 @@ function CheckButtons({ check }: { check: Check | null }) {
   );
 }
 
-function CheckCard({ check }: { check: Check | null }) {
+function CheckCard({ check }: { check: CheckSettings | null }) {
   const mayChange = useMay()("manage_access");
   return (
     <Card title={words.check} help={words.checkHelp} actions={mayChange && <CheckButtons check={check} />}>
@@ -100,7 +99,7 @@ function CheckCard({ check }: { check: Check | null }) {
 
 function NewPeople({ hours }: { hours: number }) {
   const save = (form: FormData) =>
-    change("/new-people", { hours: Number(textOf(form, "hours")) }).then(() => words.saved);
+    change("/new-people", { hours: Number(textOf(form, "hours")) } satisfies NewPeopleChange).then(() => words.saved);
   const edit = (
     <FormButton label={words.setTime} title={words.newPeople} action={t.save} submit={save}>
       <Field
@@ -124,7 +123,7 @@ function NewPeople({ hours }: { hours: number }) {
 
 export function FiltersPage() {
   // The lists can be long, so this page does not refresh itself.
-  const answer = useAnswer<Filters>("/moderation", false);
+  const answer = useAnswer<ModerationRules>("/moderation", false);
   return (
     <Page title={t.pages.filters} help={words.help}>
       <Loaded answer={answer}>

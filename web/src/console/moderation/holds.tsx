@@ -1,4 +1,5 @@
 /** The legal holds, with the people and groups that they cover. */
+import type { HoldList } from "../answers.ts";
 import { useAnswer } from "../api.ts";
 import { date, UNKNOWN } from "../format.ts";
 import { Card, Failure } from "../parts/page.tsx";
@@ -7,7 +8,6 @@ import { addressOf } from "../route.ts";
 import { useMay } from "../session.ts";
 import { t } from "../texts/common.ts";
 import { erasure as words } from "../texts/erasure.ts";
-import type { Hold } from "./answers.ts";
 
 function links(page: "people" | "groups", ids: readonly string[]) {
   return ids.length === 0 ? (
@@ -25,7 +25,7 @@ function links(page: "people" | "groups", ids: readonly string[]) {
 
 /** Shows nothing without a hold. With `user`, only the holds that name this person. */
 export function Holds({ user }: { user?: string }) {
-  const { value, error } = useAnswer<{ holds: Hold[] }>(useMay()("operate_cluster") ? "/holds" : undefined, false);
+  const { value, error } = useAnswer<HoldList>(useMay()("operate_cluster") ? "/holds" : undefined, false);
   const holds = value?.holds.filter(({ users }) => user === undefined || users.includes(user)) ?? [];
   if (holds.length === 0) return <Failure error={error} />;
   return (

@@ -1,5 +1,6 @@
 /** The open cases of all regions, oldest first. */
 import { useEffect } from "react";
+import type { CaseList, CaseSummary } from "../answers.ts";
 import { useAnswer } from "../api.ts";
 import { number } from "../format.ts";
 import { nameOf } from "../parts/names.tsx";
@@ -9,7 +10,6 @@ import { type Column, Table } from "../parts/table.tsx";
 import { addressOf, withQuery } from "../route.ts";
 import { t } from "../texts/common.ts";
 import { reports as words } from "../texts/reports.ts";
-import type { CaseSummary, Queue } from "./answers.ts";
 import { beginRound, outcomeBefore } from "./round.ts";
 
 export function titleOf({ kind, group, author }: CaseSummary): string {
@@ -71,7 +71,7 @@ const COLUMNS: readonly Column<CaseSummary>[] = [
 
 /** Shows nothing for a person about whom nothing was decided. */
 export function DecidedCases({ author }: { author: string }) {
-  const { value, error } = useAnswer<Pick<Queue, "cases">>(withQuery("/cases", { author }), false);
+  const { value, error } = useAnswer<CaseList>(withQuery("/cases", { author }), false);
   if (!value?.cases.length) return <Failure error={error} />;
   return (
     <Card title={words.decidedCases}>
@@ -83,7 +83,7 @@ export function DecidedCases({ author }: { author: string }) {
 /** With so many open cases in a region, word lists and the check open no more. */
 const RULE_CASES = 5_000;
 
-function Cases({ queue: { cases, open, unreached } }: { queue: Queue }) {
+function Cases({ queue: { cases, open = cases.length, unreached } }: { queue: CaseList }) {
   const isWhole = !unreached?.regions.length;
   const begin = cases[0] && (
     <a className="button is-main" href={addressOf("reports", cases[0].id)}>
@@ -113,7 +113,7 @@ export function ReportsPage() {
   return (
     <Page title={t.pages.reports} help={words.help} actions={decided}>
       <LastDecision />
-      <Pages<Queue> route="/cases" isLive>
+      <Pages<CaseList> route="/cases" isLive>
         {(queue) => <Cases queue={queue} />}
       </Pages>
     </Page>

@@ -1,21 +1,15 @@
 /** A moderator's way through the queue, from one case to the next. */
-import type { Gathered } from "../answers.ts";
+import type { CaseList, DecidedCase } from "../answers.ts";
 import { ask, path } from "../api.ts";
 import { addressOf, withQuery } from "../route.ts";
-import type { Decision, Queue } from "./answers.ts";
-
-export interface Outcome extends Gathered {
-  id: string;
-  decision: Decision;
-}
 
 /** Skipped and decided cases. A region that is behind may still list a decided one as open. */
 const passed = new Set<string>();
 /** The last decision, and the address to which it has led. */
-let arrival: { address: string; outcome: Outcome | undefined } | undefined;
+let arrival: { address: string; outcome: DecidedCase | undefined } | undefined;
 
 export const beginRound = (): void => passed.clear();
-export const outcomeBefore = (): Outcome | undefined =>
+export const outcomeBefore = (): DecidedCase | undefined =>
   arrival?.address === location.hash ? arrival.outcome : undefined;
 
 export function routeOfCase(id: string): string {
@@ -27,7 +21,7 @@ export function routeOfCase(id: string): string {
 async function oldestWaiting(): Promise<string | undefined> {
   let page: string | undefined;
   do {
-    const { cases, next } = await ask<Queue>(withQuery("/cases", { page }));
+    const { cases, next } = await ask<CaseList>(withQuery("/cases", { page }));
     const waiting = cases.find(({ id }) => !passed.has(id));
     if (waiting !== undefined) return waiting.id;
     page = next ?? undefined;
@@ -36,7 +30,7 @@ async function oldestWaiting(): Promise<string | undefined> {
 }
 
 /** Waits for the decision, if there is one, and opens the next case. After the last one, it opens the queue. */
-export async function leaveCase(id: string, deciding?: Promise<Outcome>): Promise<void> {
+export async function leaveCase(id: string, deciding?: Promise<DecidedCase>): Promise<void> {
   const from = location.hash;
   const outcome = await deciding;
   passed.add(id);

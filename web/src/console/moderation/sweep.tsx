@@ -1,6 +1,6 @@
 /** Removes all that a person wrote, or erases the person, and shows how far that is. */
-import type { Named } from "../answers.ts";
-import { change, path, useAnswer } from "../api.ts";
+import type { NewErasure, NewSweep, PersonName, PersonSweep, Sweep } from "../answers.ts";
+import { type Body, change, path, useAnswer } from "../api.ts";
 import { moment } from "../format.ts";
 import { Choice, Field, Select, textOf } from "../parts/controls.tsx";
 import { FormButton } from "../parts/dialog.tsx";
@@ -8,20 +8,19 @@ import { nameOf } from "../parts/names.tsx";
 import { Card, Facts, Failure, Loaded, Notice, Tag } from "../parts/page.tsx";
 import { t } from "../texts/common.ts";
 import { erasure as words } from "../texts/erasure.ts";
-import type { Sweep } from "./answers.ts";
 import { Certificate } from "./certificate.tsx";
 import { SWEEP_SPANS } from "./terms.tsx";
 
 const TONES = { running: "plain", waiting: "warning", done: "good" } as const;
 const REASON = <Field label={t.reason} help={t.reasonHelp} name="reason" maxLength={200} />;
 
-export function SweepButton({ person }: { person: Named }) {
+export function SweepButton({ person }: { person: PersonName }) {
   const begin = async (form: FormData) => {
     const span = textOf(form, "seconds");
     await change(path`/people/${person.id}/sweep`, {
       seconds: span === "0" ? null : Number(span),
       reason: textOf(form, "reason") || undefined,
-    });
+    } satisfies Body<NewSweep>);
     return words.sweepBegun;
   };
   return (
@@ -38,12 +37,12 @@ export function SweepButton({ person }: { person: Named }) {
   );
 }
 
-export function EraseButton({ person }: { person: Named }) {
+export function EraseButton({ person }: { person: PersonName }) {
   const begin = async (form: FormData) => {
     await change(path`/people/${person.id}/erase`, {
       all_groups: form.has("all_groups"),
       reason: textOf(form, "reason") || undefined,
-    });
+    } satisfies Body<NewErasure>);
     return words.erasureBegun;
   };
   return (
@@ -85,7 +84,7 @@ function Progress({ sweep }: { sweep: Sweep }) {
 
 /** Shows nothing for a person who has had no sweep. */
 export function SweepStatus({ user }: { user: string }) {
-  const answer = useAnswer<{ sweep: Sweep | null }>(path`/people/${user}/sweep`);
+  const answer = useAnswer<PersonSweep>(path`/people/${user}/sweep`);
   const sweep = answer.value?.sweep;
   if (!sweep) return <Failure error={answer.error} />;
   return (

@@ -1,11 +1,12 @@
 /** What goes with a decision: the words for the author, and how long it lasts. */
 import { useRef } from "react";
+import type { Decision, NewDecision } from "../answers.ts";
+import type { Body } from "../api.ts";
 import { duration } from "../format.ts";
 import { Choice, Field, Select } from "../parts/controls.tsx";
 import { Card } from "../parts/page.tsx";
 import { erasure } from "../texts/erasure.ts";
 import { reports as words } from "../texts/reports.ts";
-import type { Decision } from "./answers.ts";
 
 const [HOUR, DAY, WEEK] = [3_600, 86_400, 604_800];
 
@@ -46,7 +47,10 @@ const SPANS: Partial<Record<Decision, Spans>> = {
 export const spanOf = (decision: Decision, terms: Terms): string | undefined =>
   SPANS[decision]?.find(([seconds]) => Number(seconds) === terms.seconds[decision])?.[1];
 
-export const requestOf = (decision: Decision, { reason, seconds, disable, dissolve, items }: Terms) => ({
+export const requestOf = (
+  decision: Decision,
+  { reason, seconds, disable, dissolve, items }: Terms,
+): Body<NewDecision> => ({
   decision,
   reason: reason.trim() || undefined,
   seconds: seconds[decision] || undefined,

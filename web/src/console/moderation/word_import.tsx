@@ -1,6 +1,7 @@
 /** Takes words from a file that a spreadsheet has saved. The node reads it, as it does for the command line. */
 import { useState } from "react";
-import { ask, useWork } from "../api.ts";
+import type { WordFile, WordsOfFile } from "../answers.ts";
+import { ask, type Body, useWork } from "../api.ts";
 import { bytes } from "../format.ts";
 import { messageOf } from "../http.ts";
 import { Button, Field } from "../parts/controls.tsx";
@@ -11,25 +12,21 @@ const FILE_BYTES_MOST = 1 << 20;
 /** The node's error begins with one of these if the file leaves it open. */
 const QUESTIONS = ["column", "encoding"] as const;
 type Hints = Partial<Record<(typeof QUESTIONS)[number], string>>;
-interface Found {
-  words: string[];
-  skipped: string[];
-}
 
-async function wordsIn(file: File, { column, encoding }: Hints): Promise<Found> {
+async function wordsIn(file: File, { column, encoding }: Hints): Promise<WordsOfFile> {
   if (file.size > FILE_BYTES_MOST) throw new Error(words.fileTooLarge(bytes(FILE_BYTES_MOST)));
   const content = Array.from(new Uint8Array(await file.arrayBuffer()), (byte) => String.fromCharCode(byte)).join("");
   return ask("/word-lists/read", {
     file: btoa(content),
     column: column?.trim() || undefined,
     encoding: encoding?.trim() || undefined,
-  });
+  } satisfies Body<WordFile>);
 }
 
 export function WordImport({ onWords }: { onWords: (words: string[]) => void }) {
   const { isBusy, error, run } = useWork();
   const [unclear, setUnclear] = useState<{ file: File; hints: Hints }>();
-  const [found, setFound] = useState<Found>();
+  const [found, setFound] = useState<WordsOfFile>();
   const read = (file: File, hints: Hints) =>
     run(async () => {
       setFound(undefined);

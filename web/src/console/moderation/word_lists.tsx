@@ -1,5 +1,6 @@
 /** The lists of words, their form, and the field that tries a text against them. */
 import { useEffect, useState } from "react";
+import type { ModerationRules, SampleText, WordList, WordTest } from "../answers.ts";
 import { type Answer, ask, change, path } from "../api.ts";
 import { bytes, itemsOf, number } from "../format.ts";
 import { messageOf, statusOf } from "../http.ts";
@@ -10,7 +11,6 @@ import { Table } from "../parts/table.tsx";
 import { keys } from "../texts/access.ts";
 import { t } from "../texts/common.ts";
 import { filters as words } from "../texts/filters.ts";
-import type { Filters, WordList, WordTest } from "./answers.ts";
 import { WordImport } from "./word_import.tsx";
 
 const NEW_LIST: WordList = {
@@ -124,7 +124,7 @@ function Verdict({ text }: { text: string }) {
   const [{ value, error }, setAnswer] = useState<Answer<WordTest>>({});
   useEffect(() => {
     const test = () =>
-      ask<WordTest>("/word-lists/test", { text }).then(
+      ask<WordTest>("/word-lists/test", { text } satisfies SampleText).then(
         (value) => setAnswer({ value }),
         (refusal) => setAnswer({ error: messageOf(refusal) }),
       );
@@ -139,7 +139,7 @@ function Verdict({ text }: { text: string }) {
   );
 }
 
-export function WordLists({ filters }: { filters: Filters }) {
+export function WordLists({ filters }: { filters: ModerationRules }) {
   const { lists } = filters;
   const [tried, setTried] = useState("");
   const add = (

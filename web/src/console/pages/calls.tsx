@@ -1,5 +1,5 @@
 /** How the last calls to another system went, and tests of it. */
-import type { Calls, TestResult } from "../answers.ts";
+import type { PushTest, RecentRequests, TestResult } from "../answers.ts";
 import { change, path } from "../api.ts";
 import { UNKNOWN } from "../format.ts";
 import { ActionButton } from "../parts/controls.tsx";
@@ -7,7 +7,7 @@ import { When } from "../parts/page.tsx";
 import type { Column } from "../parts/table.tsx";
 import { t } from "../texts/common.ts";
 
-export const CALL_COLUMNS: readonly Column<Calls>[] = [
+export const CALL_COLUMNS: readonly Column<RecentRequests>[] = [
   { title: t.lastSuccess, cell: (calls) => <When time={calls.last_success_ms} /> },
   { title: t.lastError, cell: (calls) => (calls.last_error === null ? UNKNOWN : <><When time={calls.last_error_ms} /><small lang="en">{calls.last_error}</small></>) },
 ];
@@ -18,7 +18,7 @@ export const TestButton = ({ route }: { route: string }) => <ActionButton act={(
 
 /** Sends a notification to each device of a person. Returns what happened, in words. */
 export async function testPush(user: string): Promise<string> {
-  const { devices } = await change<{ devices: TestResult[] }>(path`/people/${user}/push-test`);
+  const { devices } = await change<PushTest>(path`/people/${user}/push-test`);
   const worst = devices.find((device) => !device.ok) ?? devices[0];
   return worst === undefined ? t.noPushDevice : describeTest(worst);
 }

@@ -1,5 +1,5 @@
 /** What the pages about regions, nodes and shards share. */
-import type { Cluster, ClusterNode, Region, Shard } from "../answers.ts";
+import type { ClusterMap, JoinTokenRequest, MapNode, MapRegion, MapShard, NewJoinToken } from "../answers.ts";
 import { change } from "../api.ts";
 import { bytes, number, percent, UNKNOWN } from "../format.ts";
 import { Copyable, Field, textOf } from "../parts/controls.tsx";
@@ -14,21 +14,21 @@ import { t } from "../texts/common.ts";
 
 export const MAP: Crumb = [t.pages.map, addressOf("map")];
 export const crumbOf = (region: string): Crumb => [words.regionTitle(region), addressOf("regions", region)];
-export const nodesOf = (cluster: Cluster): ClusterNode[] => cluster.regions.flatMap((region) => region.nodes);
+export const nodesOf = (cluster: ClusterMap): MapNode[] => cluster.regions.flatMap((region) => region.nodes);
 /** The state of a node that is being drained does not say this. */
-const isSilent = (node: ClusterNode): boolean => node.troubles.some(({ kind }) => kind === "node_unreachable" || kind === "temporary_node_gone");
-export const nodesUp = ({ nodes }: Region): string => words.nodesUp(nodes.filter((node) => !isSilent(node)).length, nodes.length);
+const isSilent = (node: MapNode): boolean => node.troubles.some(({ kind }) => kind === "node_unreachable" || kind === "temporary_node_gone");
+export const nodesUp = ({ nodes }: MapRegion): string => words.nodesUp(nodes.filter((node) => !isSilent(node)).length, nodes.length);
 
-export function NodeTag({ node: { state, health } }: { node: ClusterNode }) {
+export function NodeTag({ node: { state, health } }: { node: MapNode }) {
   return <Tag tone={health}>{state === "up" && health !== "good" ? words.troubled : words.nodeStates[state]}</Tag>;
 }
 
-export function ShardTag({ shard: { state } }: { shard: Shard }) {
+export function ShardTag({ shard: { state } }: { shard: MapShard }) {
   return <Tag tone={state === "working" ? "good" : state === "no_majority" ? "critical" : "warning"}>{words.shardStates[state]}</Tag>;
 }
 
 /** Links to nodes, by their numbers. Those that do not answer are marked. */
-export function NodeLinks({ cluster, ids }: { cluster: Cluster; ids: readonly (number | null)[] }) {
+export function NodeLinks({ cluster, ids }: { cluster: ClusterMap; ids: readonly (number | null)[] }) {
   const nodes = nodesOf(cluster).filter((node) => ids.includes(node.node));
   if (nodes.length === 0) return UNKNOWN;
   return (
@@ -42,7 +42,7 @@ export function NodeLinks({ cluster, ids }: { cluster: Cluster; ids: readonly (n
   );
 }
 
-export function NodeTable({ nodes, hasRegion = false }: { nodes: readonly ClusterNode[]; hasRegion?: boolean }) {
+export function NodeTable({ nodes, hasRegion = false }: { nodes: readonly MapNode[]; hasRegion?: boolean }) {
   return (
     <Table rows={nodes} keyOf={(node) => node.node} empty={words.noNodes} columns={[
       { title: words.node, cell: (node) => <a className="named" href={addressOf("nodes", node.node)}><Icon name="server" />{node.name}</a> },
@@ -56,7 +56,7 @@ export function NodeTable({ nodes, hasRegion = false }: { nodes: readonly Cluste
   );
 }
 
-export function ShardsCard({ cluster, shards }: { cluster: Cluster; shards: readonly Shard[] }) {
+export function ShardsCard({ cluster, shards }: { cluster: ClusterMap; shards: readonly MapShard[] }) {
   return (
     <Card title={words.shards} help={words.shardsHelp}>
       <Table rows={shards} keyOf={(shard) => shard.shard} empty={words.noShards} columns={[
@@ -73,7 +73,7 @@ export function ShardsCard({ cluster, shards }: { cluster: Cluster; shards: read
 
 export function AddNode({ region }: { region: string }) {
   const makeCommand = async (form: FormData) => {
-    const { command } = await change<{ command: string }>("/tokens", { region: textOf(form, "region") });
+    const { command } = await change<NewJoinToken>("/tokens", { region: textOf(form, "region") } satisfies JoinTokenRequest);
     return <><p>{words.joinHelp}</p><Copyable value={command} /></>;
   };
   return useMay()("manage_access") && (

@@ -1,5 +1,5 @@
 /** The other systems that the cluster works with: providers, push services, the check, hooks, bots and keys. */
-import type { Calls, Connections } from "../answers.ts";
+import type { AddedHook, Connections, NewHook, RecentRequests } from "../answers.ts";
 import { change, path, useAnswer } from "../api.ts";
 import { duration, itemsOf, number, UNKNOWN } from "../format.ts";
 import { ActionButton, Copyable, Field, textOf } from "../parts/controls.tsx";
@@ -14,13 +14,13 @@ import { t } from "../texts/common.ts";
 import { filters } from "../texts/filters.ts";
 import { CALL_COLUMNS, TestButton, testPush } from "./calls.tsx";
 
-function stateOf(calls: Calls) {
+function stateOf(calls: RecentRequests) {
   if (calls.failing === true) return <Tag tone="critical">{words.failing}</Tag>;
   return calls.last_success_ms === null ? <Tag>{words.unused}</Tag> : <Tag tone="good">{words.working}</Tag>;
 }
 
 async function addHook(form: FormData) {
-  const { secret } = await change<{ secret: string | null }>("/hooks", { url: textOf(form, "url"), kinds: itemsOf(textOf(form, "kinds")) });
+  const { secret } = await change<AddedHook>("/hooks", { url: textOf(form, "url"), kinds: itemsOf(textOf(form, "kinds")) } satisfies NewHook);
   return secret === null ? words.hookAdded : <><p>{words.hookSecret} {t.shownOnce}</p><Copyable value={secret} /></>;
 }
 

@@ -1,8 +1,8 @@
 /** One group: its members, home, traffic and settings. */
 import { useState } from "react";
-import type { GroupDetails, Member, Paged } from "../answers.ts";
-import { change, path, useAnswer } from "../api.ts";
-import { bytes, duration, list, number } from "../format.ts";
+import type { GroupDetails, GroupFreeze, GroupMember, GroupMemberList, NewGroupOwner, RegionList } from "../answers.ts";
+import { type Body, change, path, useAnswer } from "../api.ts";
+import { bytes, duration, list, number, UNKNOWN } from "../format.ts";
 import { ActionButton, Field, Select, textOf } from "../parts/controls.tsx";
 import { DialogButton, FormButton } from "../parts/dialog.tsx";
 import { Avatar, nameOf, PersonLink } from "../parts/names.tsx";
@@ -30,8 +30,8 @@ function MoveDialog({ group, regions, onClose }: { group: GroupDetails; regions:
 
 function Freeze({ group }: { group: GroupDetails }) {
   const route = path`/groups/${group.id}/freeze`;
-  if (group.frozen === true) return <ActionButton act={() => change(route, { frozen: false }).then(() => words.isUnfrozen)}>{words.unfreeze}</ActionButton>;
-  const freeze = (form: FormData) => change(route, { frozen: true, reason: textOf(form, "reason") || undefined }).then(() => words.isFrozen);
+  if (group.frozen === true) return <ActionButton act={() => change(route, { frozen: false } satisfies GroupFreeze).then(() => words.isUnfrozen)}>{words.unfreeze}</ActionButton>;
+  const freeze = (form: FormData) => change(route, { frozen: true, reason: textOf(form, "reason") || undefined } satisfies Body<GroupFreeze>).then(() => words.isFrozen);
   return (
     <FormButton label={words.freeze} title={words.freezeTitle(nameOf(group))} help={words.freezeHelp} submit={freeze}>
       <Field label={t.reason} help={t.reasonHelp} name="reason" maxLength={200} />
@@ -41,9 +41,9 @@ function Freeze({ group }: { group: GroupDetails }) {
 
 function Actions({ group }: { group: GroupDetails }) {
   const may = useMay();
-  const regions = useAnswer<{ regions: { region: string }[] }>(may("operate_cluster") ? "/regions" : undefined, false).value?.regions ?? [];
+  const regions = useAnswer<RegionList>(may("operate_cluster") ? "/regions" : undefined, false).value?.regions ?? [];
   const elsewhere = regions.map(({ region }) => region).filter((region) => region !== group.home);
-  const give = (form: FormData) => change(path`/groups/${group.id}/owner`, { user: textOf(form, "user") }).then(() => words.newOwner(textOf(form, "user")));
+  const give = (form: FormData) => change(path`/groups/${group.id}/owner`, { user: textOf(form, "user") } satisfies NewGroupOwner).then(() => words.newOwner(textOf(form, "user")));
   const dissolve = (form: FormData) => change(path`/groups/${group.id}/dissolve`, { reason: textOf(form, "reason") || undefined }).then(() => words.isDissolved);
   return (
     <>
@@ -66,16 +66,16 @@ function Actions({ group }: { group: GroupDetails }) {
 function Members({ group }: { group: GroupDetails }) {
   const mayGive = useMay()("moderate") && group.dissolved !== true;
   const [search, setSearch] = useState("");
-  const giveTo = (member: Member) => member.role !== "owner" && (
+  const giveTo = (member: GroupMember) => member.role !== "owner" && (
     <FormButton
       label={words.makeOwner} title={words.makeOwnerTitle(nameOf(group), nameOf(member))} help={words.makeOwnerHelp}
-      submit={() => change(path`/groups/${group.id}/owner`, { user: member.id }).then(() => words.newOwner(nameOf(member)))}
+      submit={() => change(path`/groups/${group.id}/owner`, { user: member.id } satisfies NewGroupOwner).then(() => words.newOwner(nameOf(member)))}
     />
   );
   return (
     <Card title={`${t.members} · ${number(group.members)}`}>
       <SearchBox label={words.searchMembers} search={search} onSearch={setSearch} />
-      <Pages<Paged & { members: Member[] }> route={path`/groups/${group.id}/members`} query={{ search }}>
+      <Pages<GroupMemberList> route={path`/groups/${group.id}/members`} query={{ search }}>
         {({ members }) => (
           <Table rows={members} keyOf={(member) => member.id} empty={people.nobody} isNarrow columns={[
             { title: people.person, cell: (member) => <span className="row"><PersonLink person={member} />{member.disabled === true && <Tag tone="critical">{people.disabled}</Tag>}</span> },
@@ -100,7 +100,7 @@ function About({ group }: { group: GroupDetails }) {
         <Facts facts={[
           [words.roles.owner, group.owner === null ? t.none : <PersonLink person={group.owner} hasAvatar={false} />],
           [t.home, linked(group.home, addressOf("regions", group.home))],
-          [cluster.shard, linked(t.shard(group.shard), addressOf("shards", group.shard))],
+          [cluster.shard, group.shard === null ? UNKNOWN : linked(t.shard(group.shard), addressOf("shards", group.shard))],
           [words.messages, number(traffic.messages)],
           [t.perMinute, number(traffic.messages_per_minute)],
           [words.lastEntry, <When time={traffic.last_entry_ms} />],
@@ -116,7 +116,7 @@ function About({ group }: { group: GroupDetails }) {
           [words.slowMode, limit(settings.slow_mode_seconds, t.none)],
           [words.editWithin, limit(settings.edit_within_seconds, words.noLimit)],
           [words.recallWithin, limit(settings.recall_within_seconds, words.noLimit)],
-          [words.webhooks, list(group.webhooks.map(nameOf)) || t.none],
+          [words.webhooks, list(group.webhooks.map(({ id, name }) => name || id || UNKNOWN)) || t.none],
           [words.bots, list(group.bots) || t.none],
         ]} />
       </Card>

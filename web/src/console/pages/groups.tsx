@@ -1,4 +1,4 @@
-import type { Group, Paged } from "../answers.ts";
+import type { FoundGroups, GroupName } from "../answers.ts";
 import { number } from "../format.ts";
 import { GroupLink } from "../parts/names.tsx";
 import { Page, Tag } from "../parts/page.tsx";
@@ -8,7 +8,7 @@ import { addressOf, replaceAddress, withQuery } from "../route.ts";
 import { t } from "../texts/common.ts";
 import { groups as words, people } from "../texts/people.ts";
 
-export function GroupTag({ group }: { group: Group }) {
+export function GroupTag({ group }: { group: GroupName }) {
   if (group.dissolved === true) return <Tag tone="critical">{words.dissolved}</Tag>;
   return group.frozen === true ? <Tag tone="warning">{words.frozen}</Tag> : <Tag>{group.open === true ? words.open : words.closed}</Tag>;
 }
@@ -18,7 +18,7 @@ export function GroupsPage({ search }: { search: string }) {
     <Page title={t.pages.groups} help={words.help}>
       <SearchBox label={words.search} search={search} onSearch={(wanted) => replaceAddress(withQuery(addressOf("groups"), { search: wanted }))} />
       <div className="card">
-        <Pages<Paged & { groups: Group[] }> route="/groups/search" query={{ search }}>
+        <Pages<FoundGroups> route="/groups/search" query={{ search }}>
           {({ groups, next }) => (
             <Table rows={groups} keyOf={(group) => group.id} empty={next === null ? words.noneFound : people.notOnThisPage} columns={[
               { title: t.group, cell: (group) => <GroupLink group={group} /> },

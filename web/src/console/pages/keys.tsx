@@ -1,7 +1,8 @@
 /** The keys of applications, scripts and laptops. */
 import { useState } from "react";
-import { ROLES, type Key } from "../answers.ts";
-import { change, useAnswer } from "../api.ts";
+import type { CreatedKey, KeyDetails, KeyList, KeyName, NewKey } from "../answers.ts";
+import { type Body, change, useAnswer } from "../api.ts";
+import { ROLES } from "../choices.ts";
 import { date, itemsOf } from "../format.ts";
 import { Choice, Copyable, Field, Select, textOf } from "../parts/controls.tsx";
 import { FormButton } from "../parts/dialog.tsx";
@@ -14,10 +15,10 @@ import { t } from "../texts/common.ts";
 const LIFETIME_DAYS = [30, 90, 365];
 
 async function create(form: FormData) {
-  const [role, scopes] = [textOf(form, "role"), form.getAll("scopes")];
-  if (role === "" && scopes.length === 0) throw new Error(words.chooseScope);
-  const rights = role === "" ? { scopes, groups: itemsOf(textOf(form, "groups")) } : { role };
-  const { key } = await change<{ key: string }>("/keys", { name: textOf(form, "name"), seconds: Number(textOf(form, "days")) * 86_400 || undefined, ...rights });
+  const [role, scopes] = [ROLES.find((name) => name === textOf(form, "role")), form.getAll("scopes").map(String)];
+  if (role === undefined && scopes.length === 0) throw new Error(words.chooseScope);
+  const rights = role === undefined ? { scopes, groups: itemsOf(textOf(form, "groups")) } : { role };
+  const { key } = await change<CreatedKey>("/keys", { name: textOf(form, "name"), seconds: Number(textOf(form, "days")) * 86_400 || undefined, ...rights } satisfies Body<NewKey>);
   return <><p>{t.shownOnce}</p><Copyable value={key} /></>;
 }
 
@@ -42,12 +43,12 @@ function KeyFields() {
   );
 }
 
-function revokeButton({ name }: Key) {
-  return <FormButton label={words.revoke} look="risky" title={words.revokeTitle(name)} help={words.revokeHelp} submit={() => change("/keys/revoke", { name }).then(() => words.revoked)} />;
+function revokeButton({ name }: KeyDetails) {
+  return <FormButton label={words.revoke} look="risky" title={words.revokeTitle(name)} help={words.revokeHelp} submit={() => change("/keys/revoke", { name } satisfies KeyName).then(() => words.revoked)} />;
 }
 
 export function Keys() {
-  const answer = useAnswer<{ keys: Key[] }>("/keys");
+  const answer = useAnswer<KeyList>("/keys");
   return (
     <Card title={words.title} help={words.help} actions={<FormButton label={words.create} title={words.create} submit={create}><KeyFields /></FormButton>}>
       <Loaded answer={answer}>

@@ -1,5 +1,5 @@
 /** The audit log, with its filters and its export. */
-import type { AuditPage } from "../answers.ts";
+import type { AuditExport, AuditPage, RegionList } from "../answers.ts";
 import { ask, useAnswer } from "../api.ts";
 import { download } from "../download.ts";
 import { ActionButton, Button, Field, Select, textOf } from "../parts/controls.tsx";
@@ -23,9 +23,9 @@ const timeOn = (day: string, time: string): number | undefined => new Date(`${da
 /** Saves the records of all regions as JSON lines. */
 async function exportLog(): Promise<string> {
   const lines: string[] = [];
-  for (const { region } of (await ask<{ regions: { region: string }[] }>("/regions")).regions) {
+  for (const { region } of (await ask<RegionList>("/regions")).regions) {
     for (let after: number | undefined = 0; after !== undefined;) {
-      const page: { lines: { seq: number }[] } = await ask(withQuery("/audit/export", { region, after }));
+      const page: AuditExport = await ask(withQuery("/audit/export", { region, after }));
       lines.push(...page.lines.map((line) => `${JSON.stringify(line)}\n`));
       if (lines.length > EXPORT_LINES_MOST) throw new Error(words.tooLarge);
       after = page.lines.at(-1)?.seq;

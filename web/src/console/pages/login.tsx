@@ -1,6 +1,6 @@
 /** Confirms the code of `folkmoot login`. The person types it: a link with the code would let a stranger ask for the click. */
 import { useState } from "react";
-import type { LoginRequest } from "../answers.ts";
+import type { LaptopKey, LoginRequest } from "../answers.ts";
 import { ask, change, path, useWork } from "../api.ts";
 import { date } from "../format.ts";
 import { statusOf } from "../http.ts";
@@ -15,10 +15,10 @@ function explain(error: unknown): never {
 
 export function LoginPage() {
   const [request, setRequest] = useState<LoginRequest>();
-  const [key, setKey] = useState<{ name: string; expires_ms: number }>();
+  const [key, setKey] = useState<LaptopKey>();
   const { isBusy, error, run } = useWork();
   const lookUp = (form: FormData): void => run(() => ask<LoginRequest>(path`/logins/${textOf(form, "code").replace(/\s/g, "")}`).then(setRequest, explain));
-  const confirm = (code: string): void => run(() => change<typeof key>(path`/logins/${code}/confirm`).then(setKey, explain));
+  const confirm = (code: string): void => run(() => change<LaptopKey>(path`/logins/${code}/confirm`).then(setKey, explain));
   return (
     <Page title={t.pages.login} help={words.help}>
       <div className="narrow" aria-live="polite">

@@ -1,5 +1,5 @@
 /** All regions with their nodes, as a picture and as lists. */
-import type { Cluster } from "../answers.ts";
+import type { ClusterMap } from "../answers.ts";
 import { useAnswer } from "../api.ts";
 import { milliseconds } from "../format.ts";
 import { Card, Facts, Loaded, NotReached, Page, Tag } from "../parts/page.tsx";
@@ -11,7 +11,7 @@ import { AddNode, nodesUp, NodeTable } from "./cluster_parts.tsx";
 import { isLocated, World } from "./world.tsx";
 
 export function MapPage() {
-  const answer = useAnswer<Cluster>("/map");
+  const answer = useAnswer<ClusterMap>("/map");
   return (
     <Page title={t.pages.map} help={words.mapHelp} actions={<AddNode region={useSession()?.region ?? ""} />}>
       <Loaded answer={answer}>

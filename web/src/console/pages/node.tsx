@@ -1,6 +1,6 @@
 /** One node: its troubles, its shards, and the steps that take it out of service. */
 import type { ReactNode } from "react";
-import type { Cluster, ClusterNode } from "../answers.ts";
+import type { ClusterMap, DrainRequest, MapNode } from "../answers.ts";
 import { change, path, useAnswer } from "../api.ts";
 import { bytes, duration, number, percent, UNKNOWN } from "../format.ts";
 import { ActionButton, Copyable } from "../parts/controls.tsx";
@@ -25,7 +25,7 @@ function Step({ place, current, title, help, children }: { place: number; curren
   );
 }
 
-function Retirement({ node, survivesRestart }: { node: ClusterNode; survivesRestart: boolean }) {
+function Retirement({ node, survivesRestart }: { node: MapNode; survivesRestart: boolean }) {
   const mayAddNodes = useMay()("manage_access");
   const current = node.state === "drained" ? 3 : node.state === "draining" ? 2 : 1;
   const advice = (
@@ -34,7 +34,7 @@ function Retirement({ node, survivesRestart }: { node: ClusterNode; survivesRest
       {mayAddNodes ? <div className="row"><AddNode region={node.region} /></div> : <Copyable value={`folkmoot token create --region ${node.region}`} />}
     </>
   );
-  const undo = () => change(path`/nodes/${node.node}/drain`, { undo: true }).then(() => words.drainUndone);
+  const undo = () => change(path`/nodes/${node.node}/drain`, { undo: true } satisfies DrainRequest).then(() => words.drainUndone);
   return (
     <Card title={words.retire} help={words.retireHelp}>
       <ol className="items">
@@ -68,7 +68,7 @@ function Retirement({ node, survivesRestart }: { node: ClusterNode; survivesRest
 
 export function NodePage({ id }: { id: string }) {
   const may = useMay();
-  const answer = useAnswer<Cluster>("/map");
+  const answer = useAnswer<ClusterMap>("/map");
   const node = answer.value && nodesOf(answer.value).find((candidate) => String(candidate.node) === id);
   if (node === undefined) return <Pending answer={answer} title={words.node} above={[MAP]} />;
   const regions = answer.value?.regions.filter((region) => region.shards.some(({ shard }) => node.shards.includes(shard))) ?? [];

@@ -1,5 +1,5 @@
 /** The first page: whether anything needs the operator, and how busy the cluster is. */
-import type { Cluster, Figure, Lack, Now, Steps } from "../answers.ts";
+import type { ClusterMap, ClusterNow, DayFigures, Figure, Problem } from "../answers.ts";
 import { useAnswer } from "../api.ts";
 import { clock, milliseconds, number } from "../format.ts";
 import { Chart } from "../parts/chart.tsx";
@@ -17,7 +17,7 @@ import { nodesOf, NodeTable } from "./cluster_parts.tsx";
 const NODES_SHOWN = 9;
 const WORST_FIRST = ["critical", "warning", "good"];
 
-function FigureCard({ title, page, figure, steps, format }: { title: string; page: string; figure: Figure; steps: Steps; format: (value: number | null) => string }) {
+function FigureCard({ title, page, figure, steps, format }: { title: string; page: string; figure: Figure; steps: DayFigures; format: (value: number | null) => string }) {
   return (
     <div className="card figure">
       <a href={addressOf(page)}><span>{title}</span><strong>{format(figure.now)}</strong></a>
@@ -26,7 +26,7 @@ function FigureCard({ title, page, figure, steps, format }: { title: string; pag
   );
 }
 
-function LackItem({ lack }: { lack: Lack }) {
+function LackItem({ lack }: { lack: Problem }) {
   const [title, meaning] = inOwnWords(lack, lack.meaning);
   return (
     <li>
@@ -36,8 +36,8 @@ function LackItem({ lack }: { lack: Lack }) {
 }
 
 export function NowPage() {
-  const answer = useAnswer<Now>("/now");
-  const cluster = useAnswer<Cluster>("/map").value;
+  const answer = useAnswer<ClusterNow>("/now");
+  const cluster = useAnswer<ClusterMap>("/map").value;
   const now = answer.value;
   if (now === undefined) return <Page title={t.pages.now}><Loaded answer={answer}>{() => null}</Loaded></Page>;
   const { problems, lacks, figures } = now;

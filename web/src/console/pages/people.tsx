@@ -1,4 +1,4 @@
-import type { Paged, Person } from "../answers.ts";
+import type { Person, PersonList } from "../answers.ts";
 import { UNKNOWN } from "../format.ts";
 import { PersonLink } from "../parts/names.tsx";
 import { Page, Tag } from "../parts/page.tsx";
@@ -20,7 +20,7 @@ export function PeoplePage({ search }: { search: string }) {
     <Page title={t.pages.people} help={words.help}>
       <SearchBox label={words.search} search={search} onSearch={(wanted) => replaceAddress(withQuery(addressOf("people"), { search: wanted }))} />
       <div className="card">
-        <Pages<Paged & { people: Person[] }> route="/people" query={{ search }}>
+        <Pages<PersonList> route="/people" query={{ search }}>
           {({ people, next }) => (
             <Table rows={people} keyOf={(person) => person.id} empty={next === null ? words.nobody : words.notOnThisPage} columns={[
               { title: words.person, cell: (person) => <span className="row"><PersonLink person={person} />{person.disabled && <Tag tone="critical">{person.erased ? erasure.deletedAccount : words.disabled}</Tag>}<KindTag person={person} /></span> },

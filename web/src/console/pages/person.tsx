@@ -1,5 +1,5 @@
 /** One person: whether they get notifications, their devices and groups, and what operators did. */
-import type { AuditPage, Membership, Paged, PersonDetails, Reason } from "../answers.ts";
+import type { AuditPage, DisabledChange, MembershipList, NotificationReason, PasswordLink, PersonDetails } from "../answers.ts";
 import { change, path, useAnswer } from "../api.ts";
 import { moment, number, UNKNOWN } from "../format.ts";
 import { Holds } from "../moderation/holds.tsx";
@@ -25,7 +25,7 @@ import { ChangeKind, KindTag } from "./team.tsx";
 const PEOPLE: Crumb = [t.pages.people, addressOf("people")];
 const TONES = { none: "critical", some: "warning", all: "good" } as const;
 
-function ReasonItem({ reason }: { reason: Reason }) {
+function ReasonItem({ reason }: { reason: NotificationReason }) {
   const [title, advice] = inOwnWords(reason, reason.advice);
   return <li><div><strong>{title}</strong><p className="quiet">{advice}</p></div></li>;
 }
@@ -62,7 +62,7 @@ function LeftBehind({ left }: { left: PersonDetails["leaves_behind"] }) {
 
 function OwnedGroups({ id }: { id: string }) {
   return (
-    <Pages<Paged & { groups: Membership[] }> route={path`/people/${id}/groups`}>
+    <Pages<MembershipList> route={path`/people/${id}/groups`}>
       {({ groups }) => {
         const owned = groups.filter(({ role, dissolved }) => role === "owner" && dissolved !== true);
         return owned.length > 0 && <Notice tone="warning" title={words.ownsGroups}>{owned.map((group) => <p key={group.id}><GroupLink group={group} /></p>)}</Notice>;
@@ -79,7 +79,7 @@ function Actions({ person }: { person: PersonDetails }) {
   const send = <T,>(action: string, form: FormData, body = {}) => change<T>(path`/people/${person.id}/${action}`, { ...body, reason: textOf(form, "reason") || undefined });
   const reason = <Field label={t.reason} help={t.reasonHelp} name="reason" maxLength={200} />;
   const makeLink = async (form: FormData) => {
-    const { link, expires_ms } = await send<{ link: string; expires_ms: number }>("password-link", form);
+    const { link, expires_ms } = await send<PasswordLink>("password-link", form);
     return <><p>{words.passOn(name, moment(expires_ms))}</p><Copyable value={link} /></>;
   };
   return (
@@ -89,9 +89,9 @@ function Actions({ person }: { person: PersonDetails }) {
         <FormButton label={words.passwordLink} title={words.passwordLink} help={words.passwordLinkHelp(name)} action={words.makeLink} submit={makeLink}>{reason}</FormButton>
       )}
       {person.disabled
-        ? <ActionButton act={() => send("disable", new FormData(), { disabled: false }).then(() => words.isEnabled(name))}>{words.enable}</ActionButton>
+        ? <ActionButton act={() => send("disable", new FormData(), { disabled: false } satisfies DisabledChange).then(() => words.isEnabled(name))}>{words.enable}</ActionButton>
         : !isSelf && (
-          <FormButton label={words.disable} look="risky" title={words.disableTitle(name)} help={words.disableHelp} submit={(form) => send("disable", form, { disabled: true }).then(() => words.isDisabled(name))}>
+          <FormButton label={words.disable} look="risky" title={words.disableTitle(name)} help={words.disableHelp} submit={(form) => send("disable", form, { disabled: true } satisfies DisabledChange).then(() => words.isDisabled(name))}>
             <OwnedGroups id={person.id} />
             <LeftBehind left={person.leaves_behind} />
             {reason}
@@ -106,7 +106,7 @@ function Actions({ person }: { person: PersonDetails }) {
 function Memberships({ id }: { id: string }) {
   return (
     <Card title={t.pages.groups}>
-      <Pages<Paged & { groups: Membership[]; direct_chats: number }> route={path`/people/${id}/groups`}>
+      <Pages<MembershipList> route={path`/people/${id}/groups`}>
         {({ groups, direct_chats }) => (
           <>
             <Table rows={groups} keyOf={(group) => group.id} empty={words.noGroups} columns={[

@@ -1,6 +1,6 @@
 /** Shows what an action would do to the cluster, and then does it. */
 import { useEffect, useState, type ReactNode } from "react";
-import type { Plan, Preview } from "../answers.ts";
+import type { PlanConfirmation, PlannedChange, Preview } from "../answers.ts";
 import { ask, change, useWork, type Answer } from "../api.ts";
 import { bytes, list } from "../format.ts";
 import { messageOf, statusOf } from "../http.ts";
@@ -46,7 +46,7 @@ function Outcome({ preview, advice }: { preview: Preview; advice: ReactNode }) {
 }
 
 export function PreviewDialog({ title, plan, note, advice, onClose, onDone, children }: {
-  title: string; plan: Plan;
+  title: string; plan: PlannedChange;
   /** What to say when the cluster has accepted the action. */
   note: string;
   /** What to show if the cluster would refuse it. */
@@ -69,7 +69,7 @@ export function PreviewDialog({ title, plan, note, advice, onClose, onDone, chil
   // The button must never confirm the preview of another plan.
   const answer = newest.question === question ? newest : {};
   const confirm = answer.value?.confirm;
-  const act = async ({ path, body }: { path: string; body: object }): Promise<void> => {
+  const act = async ({ path, body }: PlanConfirmation): Promise<void> => {
     try {
       await change(path.replace(/^\/v1/, ""), body);
     } catch (failure) {

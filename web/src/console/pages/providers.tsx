@@ -1,7 +1,8 @@
 /** The providers of OpenID Connect, and who may use a password beside them. */
 import { useState } from "react";
-import { ROLES, type Provider } from "../answers.ts";
-import { change, path, useAnswer } from "../api.ts";
+import type { PasswordRule, ProviderAttachment, ProviderChange, ProviderList, ProviderSettings } from "../answers.ts";
+import { type Body, change, path, useAnswer } from "../api.ts";
+import { ROLES } from "../choices.ts";
 import { duration, list } from "../format.ts";
 import { Choice, Copyable, Field, Lines, Select, textOf } from "../parts/controls.tsx";
 import { FormButton } from "../parts/dialog.tsx";
@@ -11,15 +12,15 @@ import { providers as words, roles as roleWords } from "../texts/access.ts";
 import { t } from "../texts/common.ts";
 
 /** After a change of these, an id from the provider may name somebody else. */
-const NAMING = ["issuer", "client_id", "subject_claim"];
-const TEXTS = [...NAMING, "label", "client_secret", "client_auth", "name_claim", "roles_claim", "sign_out_url"];
+const NAMING: (keyof ProviderChange)[] = ["issuer", "client_id", "subject_claim"];
+const TEXTS: (keyof ProviderChange)[] = [...NAMING, "label", "client_secret", "client_auth", "name_claim", "roles_claim", "sign_out_url"];
 const RECHECK_SECONDS = [0, 15 * 60, 3_600, 24 * 3_600];
 
 /** The name of a group can contain commas, as in LDAP. */
 const linesOf = (written: string): string[] => written.split("\n").map((line) => line.trim()).filter((line) => line !== "");
 
 /** What the fields show at first, by their names. */
-function shownOf(provider?: Provider): Readonly<Partial<Record<string, string>>> {
+function shownOf(provider?: ProviderSettings): Readonly<Partial<Record<string, string>>> {
   if (provider === undefined) return { client_auth: "auto", recheck_seconds: "3600" };
   const { name, label, issuer, client_id, client_auth, subject_claim, name_claim, roles_claim, sign_out_url } = provider;
   const groupsWith = (role: string): string => Object.keys(provider.roles).filter((group) => provider.roles[group] === role).join("\n");
@@ -30,27 +31,27 @@ function shownOf(provider?: Provider): Readonly<Partial<Record<string, string>>>
   };
 }
 
-const differs = (form: FormData, name: string, provider?: Provider): boolean =>
+const differs = (form: FormData, name: string, provider?: ProviderSettings): boolean =>
   linesOf(textOf(form, name)).join("\n") !== linesOf(shownOf(provider)[name] ?? "").join("\n");
 
 /** Sends only what has changed: the node keeps the rest, or takes its default. */
-async function save(form: FormData, provider?: Provider) {
+async function save(form: FormData, provider?: ProviderSettings) {
   const isChanged = (name: string): boolean => differs(form, name, provider);
   const roles = ROLES.toReversed().flatMap((role) => linesOf(textOf(form, role)).map((group) => [group, role]));
-  const saved = await change<Provider>("/providers", {
+  const saved = await change<ProviderSettings>("/providers", {
     name: textOf(form, "name"),
     ...Object.fromEntries(TEXTS.filter(isChanged).map((name) => [name, textOf(form, name)])),
     scopes: isChanged("scopes") ? textOf(form, "scopes").split(/[\s,]+/).filter(Boolean) : undefined,
     allow: isChanged("allow") ? linesOf(textOf(form, "allow")) : undefined,
     roles: ROLES.some(isChanged) ? Object.fromEntries(roles) : undefined,
     recheck_seconds: isChanged("recheck_seconds") ? Number(textOf(form, "recheck_seconds")) : undefined,
-    people: textOf(form, "people") || undefined,
-  });
+    people: (["same", "other"] as const).find((choice) => choice === textOf(form, "people")),
+  } satisfies Body<ProviderChange>);
   const addresses = [[words.redirect, saved.redirect_uri], [words.afterSignOut, saved.post_logout_redirect_uri], [words.backChannel, saved.backchannel_logout_uri]] as const;
   return <><p>{words.register}</p>{addresses.map(([label, address]) => <div key={label}><strong>{label}</strong><Copyable value={address} /></div>)}</>;
 }
 
-function ProviderFields({ provider }: { provider?: Provider }) {
+function ProviderFields({ provider }: { provider?: ProviderSettings }) {
   const shown = shownOf(provider);
   const [asksWho, setAsksWho] = useState(false);
   const field = (name: string) => ({ name, defaultValue: shown[name] });
@@ -92,11 +93,11 @@ function ProviderFields({ provider }: { provider?: Provider }) {
   );
 }
 
-function buttons(provider: Provider) {
+function buttons(provider: ProviderSettings) {
   const label = provider.label || provider.name;
   const remove = () => change(path`/providers/${provider.name}/remove`).then(() => words.removed);
   const attach = (form: FormData) =>
-    change(path`/providers/${provider.name}/attach`, { user: textOf(form, "user"), sub: textOf(form, "sub"), take: form.has("take") }).then(() => words.attached);
+    change(path`/providers/${provider.name}/attach`, { user: textOf(form, "user"), sub: textOf(form, "sub"), take: form.has("take") } satisfies ProviderAttachment).then(() => words.attached);
   return (
     <>
       <FormButton label={words.edit} title={label} action={t.save} submit={(form) => save(form, provider)}><ProviderFields provider={provider} /></FormButton>
@@ -112,12 +113,12 @@ function buttons(provider: Provider) {
 
 function Passwords({ areOpen }: { areOpen: boolean }) {
   const [label, help] = areOpen ? [words.closePasswords, words.closePasswordsHelp] : [words.openPasswords, words.openPasswordsHelp];
-  const submit = () => change("/passwords", { for: areOpen ? "owners" : "everybody" }).then(() => roleWords.ruleSaved);
+  const submit = () => change("/passwords", { for: areOpen ? "owners" : "everybody" } satisfies PasswordRule).then(() => roleWords.ruleSaved);
   return <FormButton label={label} look={areOpen ? "risky" : "quiet"} title={label} help={help} submit={submit} />;
 }
 
 export function Providers() {
-  const answer = useAnswer<{ providers: Provider[]; passwords: "owners" | "everybody" }>("/providers");
+  const answer = useAnswer<ProviderList>("/providers");
   const areOpen = answer.value?.passwords !== "owners";
   const actions = (
     <>

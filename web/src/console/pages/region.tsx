@@ -1,7 +1,8 @@
 /** One region: what it survives, its nodes and its shards. */
 import { useState } from "react";
-import { GOALS, type Cluster, type Region } from "../answers.ts";
+import type { ClusterMap, MapRegion } from "../answers.ts";
 import { useAnswer } from "../api.ts";
+import { GOALS } from "../choices.ts";
 import { Choice } from "../parts/controls.tsx";
 import { DialogButton } from "../parts/dialog.tsx";
 import { Card, Loaded, NotReached, Page, Pending, Tag } from "../parts/page.tsx";
@@ -10,7 +11,7 @@ import { cluster as words } from "../texts/cluster.ts";
 import { AddNode, MAP, nodesUp, NodeTable, ShardsCard } from "./cluster_parts.tsx";
 import { PreviewDialog } from "./preview.tsx";
 
-function GoalDialog({ region, onClose }: { region: Region; onClose: () => void }) {
+function GoalDialog({ region, onClose }: { region: MapRegion; onClose: () => void }) {
   const [goal, setGoal] = useState(region.survival_goal);
   const voters = goal === region.survival_goal ? region.voters : 0;
   return (
@@ -25,7 +26,7 @@ function GoalDialog({ region, onClose }: { region: Region; onClose: () => void }
 
 export function RegionPage({ name }: { name: string }) {
   const may = useMay();
-  const answer = useAnswer<Cluster>("/map");
+  const answer = useAnswer<ClusterMap>("/map");
   const region = answer.value?.regions.find((candidate) => candidate.region === name);
   if (region === undefined) return <Pending answer={answer} title={words.regionTitle(name)} above={[MAP]} />;
   const changeGoal = may("operate_cluster") && <DialogButton label={words.changeGoal}>{(close) => <GoalDialog region={region} onClose={close} />}</DialogButton>;

@@ -1,6 +1,7 @@
 /** Who has a role, and the forms that give and take one. */
-import { ROLES, type Named, type Role, type RoleHolder } from "../answers.ts";
-import { change, path, useAnswer } from "../api.ts";
+import type { ChangedRole, NewRole, PasskeyLink, PasskeyRule, PersonName, Role, RoleList } from "../answers.ts";
+import { type Body, change, path, useAnswer } from "../api.ts";
+import { ROLES } from "../choices.ts";
 import { date, moment, number } from "../format.ts";
 import { Choice, Copyable, Field, textOf } from "../parts/controls.tsx";
 import { FormButton } from "../parts/dialog.tsx";
@@ -12,8 +13,8 @@ import { t } from "../texts/common.ts";
 import { people } from "../texts/people.ts";
 
 async function save(user: string, form: FormData): Promise<string> {
-  const request = { user, role: textOf(form, "role"), reason: textOf(form, "reason") || undefined, accept_loss: form.has("accept_loss") || undefined };
-  const { returns } = await change<{ returns?: { role: Role; provider: string; group: string } | null }>("/roles", request);
+  const request: Body<NewRole> = { user, role: textOf(form, "role"), reason: textOf(form, "reason") || undefined, accept_loss: form.has("accept_loss") || undefined };
+  const { returns } = await change<ChangedRole>("/roles", request);
   return returns ? words.returns(t.roles[returns.role], returns.group, returns.provider) : words.saved;
 }
 
@@ -32,7 +33,7 @@ function RoleFields({ present }: { present?: Role | "none" }) {
   );
 }
 
-export function ChangeRole({ person, role }: { person: Named; role: Role | null }) {
+export function ChangeRole({ person, role }: { person: PersonName; role: Role | null }) {
   return (
     <FormButton label={role === null ? words.give : words.change} title={words.changeTitle(nameOf(person))} action={t.save} submit={(form) => save(person.id, form)}>
       <RoleFields present={role ?? "none"} />
@@ -40,21 +41,21 @@ export function ChangeRole({ person, role }: { person: Named; role: Role | null 
   );
 }
 
-function PasskeyLink({ person }: { person: Named }) {
+function PasskeyLinkButton({ person }: { person: PersonName }) {
   const make = async () => {
-    const { link, expires_ms } = await change<{ link: string; expires_ms: number }>(path`/people/${person.id}/passkey-link`);
+    const { link, expires_ms } = await change<PasskeyLink>(path`/people/${person.id}/passkey-link`);
     return <><p>{people.passOn(nameOf(person), moment(expires_ms))}</p><Copyable value={link} /></>;
   };
   return <FormButton label={words.passkeyLink} title={words.passkeyLink} help={words.passkeyLinkHelp(nameOf(person))} action={people.makeLink} submit={make} />;
 }
 
-function PasskeyRule({ isOn }: { isOn: boolean }) {
+function PasskeyRuleButton({ isOn }: { isOn: boolean }) {
   const [label, help] = isOn ? [words.allowPasswords, words.allowPasswordsHelp] : [words.demandPasskey, words.demandPasskeyHelp];
-  return <FormButton label={label} title={label} help={help} submit={() => change("/roles/passkey", { required: !isOn }).then(() => words.ruleSaved)} />;
+  return <FormButton label={label} title={label} help={help} submit={() => change("/roles/passkey", { required: !isOn } satisfies PasskeyRule).then(() => words.ruleSaved)} />;
 }
 
 export function Roles() {
-  const answer = useAnswer<{ roles: RoleHolder[]; needs_passkey: boolean }>("/roles");
+  const answer = useAnswer<RoleList>("/roles");
   const give = (
     <FormButton label={words.give} title={words.give} action={t.save} submit={(form) => save(textOf(form, "user"), form)}>
       <Field label={words.who} name="user" required />
@@ -62,7 +63,7 @@ export function Roles() {
     </FormButton>
   );
   return (
-    <Card title={words.title} help={words.help} actions={<>{answer.value !== undefined && <PasskeyRule isOn={answer.value.needs_passkey} />}{give}</>}>
+    <Card title={words.title} help={words.help} actions={<>{answer.value !== undefined && <PasskeyRuleButton isOn={answer.value.needs_passkey} />}{give}</>}>
       <Loaded answer={answer}>
         {({ roles }) => (
           <Table rows={roles.map((holder) => ({ ...holder, id: holder.user }))} keyOf={(holder) => holder.id} empty={words.nobody} columns={[
@@ -70,7 +71,7 @@ export function Roles() {
             { title: t.role, cell: (holder) => <>{t.roles[holder.role]}<small>{holder.provider}</small></> },
             { title: words.since, cell: (holder) => date(holder.since_ms) },
             { title: words.passkeys, kind: "number", cell: (holder) => number(holder.passkeys) },
-            { title: t.actions, kind: "buttons", cell: (holder) => <><ChangeRole person={holder} role={holder.role} /><PasskeyLink person={holder} /></> },
+            { title: t.actions, kind: "buttons", cell: (holder) => <><ChangeRole person={holder} role={holder.role} /><PasskeyLinkButton person={holder} /></> },
           ]} />
         )}
       </Loaded>

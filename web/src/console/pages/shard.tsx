@@ -1,5 +1,5 @@
 /** One shard: its voters and its busiest groups. */
-import type { Cluster, Gathered, Group } from "../answers.ts";
+import type { BusiestGroups, ClusterMap } from "../answers.ts";
 import { path, useAnswer } from "../api.ts";
 import { bytes, number } from "../format.ts";
 import { DialogButton } from "../parts/dialog.tsx";
@@ -13,7 +13,7 @@ import { crumbOf, MAP, NodeLinks, ShardTag } from "./cluster_parts.tsx";
 import { PreviewDialog } from "./preview.tsx";
 
 function Busiest({ shard }: { shard: number }) {
-  const answer = useAnswer<Gathered & { groups: (Group & { messages_per_minute: number })[] }>(path`/shards/${shard}/groups`);
+  const answer = useAnswer<BusiestGroups>(path`/shards/${shard}/groups`);
   return (
     <Card title={words.busiest}>
       <Loaded answer={answer}>
@@ -34,7 +34,7 @@ function Busiest({ shard }: { shard: number }) {
 
 export function ShardPage({ id }: { id: string }) {
   const may = useMay();
-  const answer = useAnswer<Cluster>("/map");
+  const answer = useAnswer<ClusterMap>("/map");
   const region = answer.value?.regions.find(({ shards }) => shards.some(({ shard }) => String(shard) === id));
   const shard = region?.shards.find((candidate) => String(candidate.shard) === id);
   if (region === undefined || shard === undefined) return <Pending answer={answer} title={t.shard(id)} above={[MAP]} />;

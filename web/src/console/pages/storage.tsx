@@ -1,5 +1,5 @@
 /** Free space and growth of each disk, the age of the backup, the holds, and the largest groups. */
-import type { Disk, Disks, Steps } from "../answers.ts";
+import type { BackupStatus, ClusterStorage, NodeStorage } from "../answers.ts";
 import { useAnswer } from "../api.ts";
 import { bytes, date, number, UNKNOWN } from "../format.ts";
 import { Holds } from "../moderation/holds.tsx";
@@ -13,7 +13,7 @@ import { t } from "../texts/common.ts";
 
 const WEEK_MS = 7 * 86_400_000;
 
-function DiskCard({ disk, steps }: { disk: Disk; steps: Steps }) {
+function DiskCard({ disk, steps }: { disk: NodeStorage; steps: ClusterStorage }) {
   const { free_bytes: free, disk_bytes: all, growth_bytes_per_day: growth, full_ms: full } = disk;
   const isShort = free !== null && free <= disk.reserve_bytes;
   const tone = isShort ? "critical" : full !== null && full < steps.end_ms + WEEK_MS ? "warning" : "good";
@@ -34,7 +34,7 @@ function DiskCard({ disk, steps }: { disk: Disk; steps: Steps }) {
 }
 
 function BackupCard() {
-  const backup = useAnswer<{ on: boolean; saved_ms: number | null; checked_ms: number | null }>("/backup").value;
+  const backup = useAnswer<BackupStatus>("/backup").value;
   return backup?.on === true && (
     <Card title={words.backup}>
       <Facts facts={[[words.saved, <When key="saved" time={backup.saved_ms} />], [words.checked, <When key="checked" time={backup.checked_ms} />]]} />
@@ -43,7 +43,7 @@ function BackupCard() {
 }
 
 export function StoragePage() {
-  const answer = useAnswer<Disks>("/storage");
+  const answer = useAnswer<ClusterStorage>("/storage");
   return (
     <Page title={t.pages.storage} help={words.help}>
       <Loaded answer={answer}>

@@ -1,7 +1,18 @@
 /** The team with the groups that colleagues join by themselves, and the kind of a person. */
 import { useDeferredValue, useState } from "react";
-import type { Group, Person } from "../answers.ts";
-import { ask, change, path, useAnswer } from "../api.ts";
+import type {
+  FoundGroups,
+  GroupName,
+  GroupOfTeam,
+  KindList,
+  NewTeamGroup,
+  Person,
+  PersonKindChange,
+  TeamChange,
+  TeamDetails,
+  TeamPreview,
+} from "../answers.ts";
+import { ask, type Body, change, path, useAnswer } from "../api.ts";
 import { list, moment, number } from "../format.ts";
 import { Choice, Field, Select, textOf } from "../parts/controls.tsx";
 import { FormButton } from "../parts/dialog.tsx";
@@ -12,23 +23,13 @@ import { withQuery } from "../route.ts";
 import { t } from "../texts/common.ts";
 import { team as words } from "../texts/team.ts";
 
-interface TeamGroup extends Group {
-  provider_group: string | null;
-}
-interface TeamSettings {
-  /** Null: the team is off. */
-  name: string | null;
-  off: string[];
-  groups: TeamGroup[];
-}
-
 const FEATURES = ["packets", "nearby"] as const;
 const GUEST_DAYS = [1, 7, 30, 90];
 const PREVIEW = "/team/preview";
 
 function OpenGroups() {
   return (
-    <Loaded answer={useAnswer<{ open_groups: Group[]; more: boolean }>(PREVIEW, false)}>
+    <Loaded answer={useAnswer<TeamPreview>(PREVIEW, false)}>
       {({ open_groups: groups, more }) =>
         (groups.length > 0 || more) && (
           <Notice tone="warning" title={words.becomeVisible}>
@@ -42,12 +43,15 @@ function OpenGroups() {
   );
 }
 
-function ChangeTeam({ team }: { team: TeamSettings }) {
+function ChangeTeam({ team }: { team: TeamDetails }) {
   const label = team.name === null ? words.turnOn : words.change;
   const save = async (form: FormData): Promise<string> => {
     // Nobody turns the team on while the list of what becomes visible cannot be shown.
     if (team.name === null) await ask(PREVIEW);
-    await change("/team", { name: textOf(form, "name"), off: FEATURES.filter((feature) => !form.has(feature)) });
+    await change("/team", {
+      name: textOf(form, "name"),
+      off: FEATURES.filter((feature) => !form.has(feature)),
+    } satisfies TeamChange);
     return words.saved;
   };
   return (
@@ -72,11 +76,8 @@ function ChangeTeam({ team }: { team: TeamSettings }) {
 
 function GroupFields() {
   const [search, setSearch] = useState("");
-  const answer = useAnswer<{ groups: Group[] }>(
-    withQuery("/groups/search", { search: useDeferredValue(search) }),
-    false,
-  );
-  const optionOf = (group: Group) => [group.id, `${nameOf(group)} (${number(group.members)})`] as const;
+  const answer = useAnswer<FoundGroups>(withQuery("/groups/search", { search: useDeferredValue(search) }), false);
+  const optionOf = (group: GroupName) => [group.id, `${nameOf(group)} (${number(group.members)})`] as const;
   return (
     <>
       <Field label={words.findGroup} type="search" value={search} onChange={(event) => setSearch(event.target.value)} />
@@ -90,16 +91,19 @@ function GroupFields() {
 
 async function addGroup(form: FormData): Promise<string> {
   if (textOf(form, "group") === "") throw new Error(words.chooseGroup);
-  await change("/team/groups", { group: textOf(form, "group"), provider_group: textOf(form, "provider_group") });
+  await change("/team/groups", {
+    group: textOf(form, "group"),
+    provider_group: textOf(form, "provider_group"),
+  } satisfies NewTeamGroup);
   return words.saved;
 }
 
-function removeButton(group: TeamGroup) {
+function removeButton(group: GroupOfTeam) {
   const remove = () => change(path`/team/groups/${group.id}/remove`).then(() => words.saved);
   return <FormButton label={words.removeGroup} title={nameOf(group)} help={words.removeGroupHelp} submit={remove} />;
 }
 
-function Details({ team }: { team: TeamSettings }) {
+function Details({ team }: { team: TeamDetails }) {
   const usable = FEATURES.filter((feature) => !team.off.includes(feature)).map((feature) => words[feature]);
   return (
     <>
@@ -125,7 +129,7 @@ function Details({ team }: { team: TeamSettings }) {
 }
 
 export function Team() {
-  const answer = useAnswer<TeamSettings>("/team");
+  const answer = useAnswer<TeamDetails>("/team");
   const turnOff = () => change("/team/off").then(() => words.isOff);
   const actions = answer.value !== undefined && (
     <>
@@ -171,7 +175,7 @@ export function KindTag({ person: { kind, until_ms: end } }: { person: Person })
 }
 
 function KindFields({ person: { kind, until_ms: end } }: { person: Person }) {
-  const answer = useAnswer<{ kinds: { kind: string }[] }>("/kinds", false);
+  const answer = useAnswer<KindList>("/kinds", false);
   const kept = end === null ? [] : [[String(end), words.keepEnd(moment(end))] as const];
   const [now] = useState(Date.now);
   const ends = GUEST_DAYS.map((days) => [String(now + days * 86_400_000), words.afterDays(days)] as const);
@@ -199,7 +203,10 @@ export function ChangeKind({ person }: { person: Person }) {
     if (!form.has("kind")) throw new Error(t.loading);
     const end = textOf(form, "end");
     const seconds = end === "" ? undefined : Math.max(0, Math.round((Number(end) - Date.now()) / 1000));
-    await change(path`/people/${person.id}/kind`, { kind: textOf(form, "kind"), seconds });
+    await change(path`/people/${person.id}/kind`, {
+      kind: textOf(form, "kind"),
+      seconds,
+    } satisfies Body<PersonKindChange>);
     return words.kindSaved;
   };
   return (

@@ -1,5 +1,5 @@
 /** The regions as a picture: on the world if all have a location, otherwise in a ring. */
-import type { Cluster, Region } from "../answers.ts";
+import type { ClusterMap, MapRegion } from "../answers.ts";
 import { milliseconds } from "../format.ts";
 import { addressOf } from "../route.ts";
 import { nodesUp } from "./cluster_parts.tsx";
@@ -13,9 +13,9 @@ const SHAPE = 1.5;
 /** With more lines, their labels would cover each other. */
 const LABELLED_LINES = 6;
 
-export const isLocated = (regions: readonly Region[]): boolean => regions.every((region) => region.location !== null);
+export const isLocated = (regions: readonly MapRegion[]): boolean => regions.every((region) => region.location !== null);
 
-function placesOf(regions: readonly Region[]): Point[] {
+function placesOf(regions: readonly MapRegion[]): Point[] {
   if (isLocated(regions)) return regions.map(({ location }) => [(location?.longitude ?? 0) * 10, (location?.latitude ?? 0) * -10]);
   const angleAt = (at: number): number => Math.PI + (2 * Math.PI * at) / regions.length;
   return regions.map((_, at) => [300 * Math.cos(angleAt(at)), 170 * Math.sin(angleAt(at))]);
@@ -30,7 +30,7 @@ function viewOf(places: readonly Point[]): { left: number; top: number; width: n
   return { left: middle(xs) - width / 2, top: middle(ys) - width / SHAPE / 2, width, height: width / SHAPE };
 }
 
-export function World({ cluster: { regions, round_trips } }: { cluster: Cluster }) {
+export function World({ cluster: { regions, round_trips } }: { cluster: ClusterMap }) {
   if (regions.length === 0) return null;
   const places = placesOf(regions);
   const { left, top, width, height } = viewOf(places);

@@ -1,6 +1,6 @@
 /** A value over the last day. The pointer shows the value at a time; screen readers get the range. */
 import { useState, type PointerEvent } from "react";
-import type { Steps } from "../answers.ts";
+import type { ClusterStorage, DayFigures } from "../answers.ts";
 import { clock } from "../format.ts";
 import { t } from "../texts/common.ts";
 
@@ -20,7 +20,7 @@ function stretches(values: readonly (number | null)[], top: number): [number, nu
   return found;
 }
 
-export function Chart({ day, steps, format }: { day: readonly (number | null)[]; steps: Steps; format: (value: number | null) => string }) {
+export function Chart({ day, steps, format }: { day: readonly (number | null)[]; steps: DayFigures | ClusterStorage; format: (value: number | null) => string }) {
   const [pointed, setPointed] = useState<number>();
   const known = day.filter((value) => value !== null);
   if (known.length === 0) return <div className="chart"><p className="chart-empty">{t.noValues}</p></div>;

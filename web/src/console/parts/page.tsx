@@ -1,12 +1,12 @@
 /** What pages are made of. */
 import { useEffect, useId, type ReactNode } from "react";
-import type { Gathered, Health } from "../answers.ts";
+import type { Severity, Unreached } from "../answers.ts";
 import type { Answer } from "../api.ts";
 import { clock, list, moment, relative, UNKNOWN } from "../format.ts";
 import { t } from "../texts/common.ts";
 import { Icon } from "./icon.tsx";
 
-export type Tone = Health | "plain";
+export type Tone = Severity | "plain";
 /** The label and the address of a page above this one. */
 export type Crumb = readonly [string, string];
 
@@ -72,7 +72,7 @@ export function Missing({ names }: { names: readonly string[] }) {
 }
 
 /** Names the regions and nodes whose part of an answer is missing. */
-export function NotReached({ answer: { unreached } }: { answer: Gathered }) {
+export function NotReached({ answer: { unreached } }: { answer: { unreached?: Unreached } }) {
   const nodes = unreached?.nodes.map((node) => node.name) ?? [];
   const regions = unreached?.regions.filter((region) => !unreached.nodes.some((node) => node.region === region)) ?? [];
   return <Missing names={[...regions, ...nodes]} />;

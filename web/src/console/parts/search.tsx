@@ -1,6 +1,6 @@
 /** Search boxes, and lists that the node gives page by page. */
 import { useEffect, useState, type ReactNode } from "react";
-import type { Paged } from "../answers.ts";
+import type { Unreached } from "../answers.ts";
 import { useAnswer } from "../api.ts";
 import { withQuery } from "../route.ts";
 import { t } from "../texts/common.ts";
@@ -25,6 +25,9 @@ export function SearchBox({ label, search, onSearch }: { label: string; search: 
     </label>
   );
 }
+
+/** What the pages of all lists have in common. */
+interface Paged { next: string | null; unreached?: Unreached }
 
 interface PagesProps<T> {
   route: string;

@@ -1,5 +1,5 @@
 /** The node describes problems and reasons in English. These are their Chinese words, by kind. */
-import type { Finding } from "../answers.ts";
+import type { NotificationReason, Problem } from "../answers.ts";
 import { language } from "../preferences.ts";
 
 /** A direct chat has no name. */
@@ -66,6 +66,6 @@ const CHINESE: Readonly<Record<string, (subject: string) => [string, string]>> =
 };
 
 /** The title and the explanation of a finding in the user's language, or in English if its kind is new. */
-export function inOwnWords({ kind, subject = "", text }: Finding, explanation: string): [string, string] {
+export function inOwnWords({ kind, subject, text }: Problem | NotificationReason, explanation: string): [string, string] {
   return (language === "zh" ? CHINESE[kind]?.(subject) : undefined) ?? [text, explanation];
 }
