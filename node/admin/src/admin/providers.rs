@@ -76,6 +76,7 @@ fn describe(admin: &Admin, provider: &Provider) -> ProviderSettings {
         realm: providers::realm(provider).to_owned(),
         subject_claim: providers::subject_claim(provider).to_owned(),
         recheck_seconds: held.recheck_seconds,
+        recheck_by_default: held.recheck_by_default,
         sign_out_url: held.sign_out_url,
         scopes: held.scopes,
         name_claim: held.name_claim,

@@ -28,6 +28,10 @@ pub struct ProviderSettings {
     pub subject_claim: String,
     /// 0: never.
     pub recheck_seconds: u32,
+    /// Only at an upgraded provider for which nobody has set `recheck_seconds`: it is asked hourly,
+    /// and sessions without a refresh token last a week.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub recheck_by_default: bool,
     pub sign_out_url: String,
     pub scopes: Vec<String>,
     pub name_claim: String,

@@ -26,7 +26,7 @@ function shownOf(provider?: ProviderSettings): Readonly<Partial<Record<string, s
   const groupsWith = (role: string): string => Object.keys(provider.roles).filter((group) => provider.roles[group] === role).join("\n");
   return {
     name, label, issuer, client_id, client_auth, subject_claim, name_claim, roles_claim, sign_out_url,
-    scopes: provider.scopes.join(" "), allow: provider.allow.join("\n"), recheck_seconds: String(provider.recheck_seconds),
+    scopes: provider.scopes.join(" "), allow: provider.allow.join("\n"), recheck_seconds: provider.recheck_by_default === true ? "" : String(provider.recheck_seconds),
     ...Object.fromEntries(ROLES.map((role) => [role, groupsWith(role)])),
   };
 }
@@ -58,6 +58,7 @@ function ProviderFields({ provider }: { provider?: ProviderSettings }) {
   const noteChange = ({ currentTarget: { form } }: { currentTarget: HTMLInputElement }): void =>
     setAsksWho(provider !== undefined && form !== null && NAMING.some((name) => differs(new FormData(form), name, provider)));
   const times = [...new Set([...RECHECK_SECONDS, provider?.recheck_seconds ?? 0])].sort((a, b) => a - b);
+  const rechecks = times.map((seconds) => [String(seconds), seconds === 0 ? words.noRecheck : duration(seconds * 1_000)] as const);
   return (
     <>
       <Field label={t.name} help={words.nameHelp} {...field("name")} readOnly={provider !== undefined} pattern="[a-z0-9\-]{1,32}" placeholder="company" required />
@@ -68,7 +69,7 @@ function ProviderFields({ provider }: { provider?: ProviderSettings }) {
       <Lines label={words.allow} help={words.allowHelp} {...field("allow")} />
       <Select
         label={words.recheck} help={words.recheckHelp} {...field("recheck_seconds")}
-        options={times.map((seconds) => [String(seconds), seconds === 0 ? words.noRecheck : duration(seconds * 1_000)] as const)}
+        options={provider?.recheck_by_default === true ? [["", words.defaultRecheck], ...rechecks] : rechecks}
       />
       <details>
         <summary>{words.advanced}</summary>

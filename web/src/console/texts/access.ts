@@ -64,6 +64,7 @@ export const providers = {
   signOutUrlHelp: text("Empty: the one that the provider names. “off”: none.", "留空则使用提供方指定的页面。填写 off 表示不使用。"),
   recheck: text("Sign out leavers within", "离职者被退出登录的时限"),
   recheckHelp: text("The client needs refresh tokens. People who are signed in now must sign in once more.", "客户端须允许刷新令牌。目前已登录的用户需要重新登录一次。"),
+  defaultRecheck: text("Not chosen: an hour, or a week without a refresh token", "未选择：一小时；没有刷新令牌时为一周"),
   noRecheck: text("Do not ask the provider again", "不再向提供方核实"),
   who: text("Whom do the provider’s ids name after this change?", "更改后，提供方的 ID 对应哪些人？"),
   samePeople: text("The same people", "同一批人"),
