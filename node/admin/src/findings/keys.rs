@@ -31,8 +31,8 @@ pub(crate) fn with_role(state: &MetaState, now_ms: u64) -> impl Iterator<Item = 
     })
 }
 
-/// Refuses to take the role of an owner who has made keys with a role, or may have. `ending`: the
-/// names of the former.
+/// Refuses to take the role of an owner if keys would end or be limited with it. `ending`: the names
+/// of the former.
 pub(crate) fn check_owner_may_leave(
     state: &MetaState,
     ending: &[String],
@@ -49,6 +49,9 @@ pub(crate) fn check_owner_may_leave(
             false => staying.push(key.name.clone()),
         }
     }
+    if ending.is_empty() && limited.is_empty() {
+        return Ok(());
+    }
     let fates = [
         ("These end", ending),
         (
@@ -61,9 +64,6 @@ pub(crate) fn check_owner_may_leave(
     let fates: Vec<String> = fates
         .map(|(fate, names)| format!("{fate}: {}", names.join(", ")))
         .collect();
-    if fates.is_empty() {
-        return Ok(());
-    }
     let detail = format!(
         "this takes the role owner from a person who may have made keys with a role. {}. Replace and revoke those that the person may know. For the rest, repeat this with --accept-loss (`accept_loss`)",
         fates.join(". ")
@@ -120,7 +120,7 @@ mod tests {
     }
 
     #[test]
-    fn an_owner_does_not_leave_unasked_while_keys_name_no_person() {
+    fn an_owner_does_not_leave_unasked_if_keys_end_or_are_limited() {
         let key = |name: &str, role: &str, by| ApiKey {
             name: name.into(),
             role: role.into(),
@@ -134,9 +134,10 @@ mod tests {
         };
         assert!(check_owner_may_leave(&state, &[], 5).is_ok());
         state.api_keys.push(key("machine", "owner", None));
-        assert!(check_owner_may_leave(&state, &[], 5).is_err());
+        assert!(check_owner_may_leave(&state, &[], 5).is_ok());
         let child = key("child", "owner", Some(Maker::default()));
         state.api_keys.push(child);
+        assert!(check_owner_may_leave(&state, &[], 5).is_err());
         let refused = check_owner_may_leave(&state, &["own".to_owned()], 5).unwrap_err();
         for fate in ["end: own.", "the cluster: child.", "their role: machine."] {
             assert!(refused.detail.contains(fate), "{refused}");

@@ -89,7 +89,7 @@ fn the_owners_link_works_once_and_a_colleague_gets_in() {
         assert_eq!(ok(bob.post(claim, as_bob(PASSWORD)).await)["role"], "owner");
 
         // The links of a person end with the role.
-        let no_role = json!({ "user": team["user"], "role": "none", "accept_loss": true });
+        let no_role = json!({ "user": team["user"], "role": "none" });
         as_owner(&node, "/roles", no_role).await;
         assert_refused(cat.accept(&invitation, "Fay").await, ENDED);
         bob
