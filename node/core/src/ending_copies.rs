@@ -11,8 +11,9 @@ use folkmoot_replication::placement::Placement;
 use folkmoot_sign_in::{Ending, Endings, Kept};
 use folkmoot_wire::proto::NodeRecord;
 use folkmoot_wire::{Code, Fault, NodeId};
+use parking_lot::Mutex;
 
-use crate::endings::StoredEndings;
+use crate::endings::{StoredEndings, key_of};
 use crate::node::Node;
 use crate::questions::{self, WAIT};
 
@@ -29,19 +30,30 @@ const HAND_OVER_WAIT: Duration = Duration::from_secs(8);
 /// Pause between two searches for endings that have no copy on a living node.
 const RENEW_PAUSE: Duration = Duration::from_secs(30);
 
+/// For the key of each waiting ending, another node that has taken it.
+type Holders = BTreeMap<Bytes, NodeId>;
+/// The question of [`KEEP`]: the endings, and the id of the sender if it has stored them too.
+type Copies = (Vec<Ending>, Option<u32>);
+
 /// Keeps each ending on two nodes.
 pub(crate) struct CopiedEndings {
     node: Arc<Node>,
     stored: Arc<StoredEndings>,
+    holders: Arc<Mutex<Holders>>,
 }
 
 impl CopiedEndings {
     /// Also answers the other nodes from now on.
     pub(crate) fn start(node: &Arc<Node>, stored: &Arc<StoredEndings>) -> Arc<Self> {
-        let own = Arc::clone(stored);
-        questions::serve(&node.cluster, KEEP, move |endings: Vec<Ending>| {
-            let own = Arc::clone(&own);
-            async move { own.add(endings).await }
+        let holders = Arc::new(Mutex::new(Holders::new()));
+        let (own, known) = (Arc::clone(stored), Arc::clone(&holders));
+        questions::serve(&node.cluster, KEEP, move |(endings, sender): Copies| {
+            let (own, known) = (Arc::clone(&own), Arc::clone(&known));
+            async move {
+                let added = own.add(endings.clone()).await;
+                note_holder(&mut known.lock(), &endings, sender.map(NodeId));
+                added
+            }
         });
         let own = Arc::clone(stored);
         questions::serve(&node.cluster, COUNT, move |(): ()| {
@@ -54,7 +66,7 @@ impl CopiedEndings {
                 let node = node.ok_or(Code::Unavailable)?;
                 let all: Vec<Ending> = all.into_iter().map(|(_, ending)| ending).collect();
                 for page in all.chunks(PAGE) {
-                    if copy(&node.cluster, page, 2).await.is_empty() {
+                    if copy(&node.cluster, page, 2, true).await.is_empty() {
                         return Err(Fault::from(Code::Unavailable));
                     }
                 }
@@ -62,32 +74,53 @@ impl CopiedEndings {
             }
         });
         let (node, stored) = (Arc::clone(node), Arc::clone(stored));
-        Arc::new(Self { node, stored })
+        Arc::new(Self {
+            node,
+            stored,
+            holders,
+        })
     }
 
     /// Copies an ending again if its other node is lost, or none could take it. Runs until it is
     /// dropped.
     pub(crate) async fn renew_copies(self: Arc<Self>) {
         let cluster: &Cluster = &self.node.cluster;
-        let mut holders = BTreeMap::new();
         loop {
             tokio::time::sleep_until(cluster.view.next_beat(RENEW_PAUSE)).await;
-            let lone = without_copy(self.stored.all(), &mut holders, &living_keepers(cluster));
+            let lone = {
+                // A node that does not stay counts too, because it hands its endings over.
+                let placement = cluster.view.placement();
+                let nodes = placement.nodes().map(|(id, _)| id);
+                let living: Vec<NodeId> = nodes.filter(|id| cluster.view.alive(*id)).collect();
+                // Locks first, or it would drop the holder of an ending that has just come.
+                let mut holders = self.holders.lock();
+                without_copy(self.stored.all(), &mut holders, &living)
+            };
             for page in lone.chunks(PAGE) {
-                let (keys, endings): (Vec<Bytes>, Vec<Ending>) = page.iter().cloned().unzip();
-                if let Some(node) = copy(cluster, &endings, 1).await.pop() {
-                    holders.extend(keys.into_iter().map(|key| (key, node)));
+                let endings: Vec<Ending> = page.iter().map(|(_, ending)| ending.clone()).collect();
+                if let Some(node) = copy(cluster, &endings, 1, true).await.pop() {
+                    note_holder(&mut self.holders.lock(), &endings, Some(node));
                 }
             }
         }
     }
 }
 
-/// Those of the waiting endings that no living node has taken. `holders`: who has taken which key.
+/// `None` forgets the holder of an equal, earlier ending, which may have completed it.
+fn note_holder(holders: &mut Holders, endings: &[Ending], holder: Option<NodeId>) {
+    for key in endings.iter().filter_map(|ending| key_of(ending).ok()) {
+        match holder {
+            Some(node) => holders.insert(key, node),
+            None => holders.remove(&key),
+        };
+    }
+}
+
+/// Those of the waiting endings that no living node has taken.
 /// A holder does not get an ending again, because it would sign the person out each time.
 fn without_copy(
     mut waiting: Vec<(Bytes, Ending)>,
-    holders: &mut BTreeMap<Bytes, NodeId>,
+    holders: &mut Holders,
     living: &[NodeId],
 ) -> Vec<(Bytes, Ending)> {
     holders
@@ -107,7 +140,9 @@ impl Endings for CopiedEndings {
         }
         let placement = cluster.view.placement();
         let stays_here = stored.is_ok() && placement.node(cluster.me()).is_some_and(stays);
-        let copies = copy(cluster, &[ending], 2 - usize::from(stays_here)).await;
+        let (endings, wanted) = ([ending], 2 - usize::from(stays_here));
+        let copies = copy(cluster, &endings, wanted, stored.is_ok()).await;
+        note_holder(&mut self.holders.lock(), &endings, copies.first().copied());
         let nodes = copies.len() + usize::from(stored.is_ok());
         if nodes == 0 {
             tracing::error!(what, "this access stays: sign the person out everywhere");
@@ -146,10 +181,16 @@ fn living_keepers(cluster: &Cluster) -> Vec<NodeId> {
 }
 
 /// Returns the other nodes that have stored the endings: at most `wanted`.
-async fn copy(cluster: &Cluster, endings: &[Ending], wanted: usize) -> Vec<NodeId> {
+async fn copy(
+    cluster: &Cluster,
+    endings: &[Ending],
+    wanted: usize,
+    is_stored_here: bool,
+) -> Vec<NodeId> {
+    let question: Copies = (endings.to_vec(), is_stored_here.then_some(cluster.me().0));
     let mut copies = Vec::new();
     for node in living_keepers(cluster).into_iter().take(ASKED_MAX) {
-        let answer = questions::ask::<()>(cluster, node, KEEP, &endings, WAIT).await;
+        let answer = questions::ask::<()>(cluster, node, KEEP, &question, WAIT).await;
         copies.extend(answer.is_ok().then_some(node));
         if copies.len() == wanted {
             break;
@@ -197,6 +238,19 @@ mod tests {
         state.nodes.extend((3..=6).map(|id| node(id, "us")));
         let placement = Placement::new(Arc::new(state));
         assert_eq!(keepers(&placement, NodeId(1)), [NodeId(6), NodeId(2)]);
+    }
+
+    #[tokio::test]
+    async fn a_stored_ending_whose_holder_is_noted_is_not_copied() {
+        let stored = StoredEndings::new(Arc::new(folkmoot_storage::MemStore::new()));
+        let endings = [Ending::Everywhere { user: "ann".into() }];
+        stored.add(endings.to_vec()).await.unwrap();
+        let mut holders = Holders::new();
+        for (holder, lone) in [(Some(NodeId(2)), 0), (None, 1)] {
+            note_holder(&mut holders, &endings, holder);
+            let found = without_copy(stored.all(), &mut holders, &[NodeId(2)]);
+            assert_eq!(found.len(), lone);
+        }
     }
 
     #[test]

@@ -43,11 +43,17 @@ fn waiting(store: &dyn Store, queue: u8) -> Result<Vec<Pair>, StoreError> {
     store.scan(Table::Node, &from, &to, WAITING_MAX, Direction::Forward)
 }
 
-/// Blocks until the endings are durable. A repeated one has the same key.
+/// The key of an ending in the store. A repeated one has the same.
+pub(crate) fn key_of(ending: &Ending) -> serde_json::Result<Bytes> {
+    let hash = blake3::hash(&serde_json::to_vec(ending)?);
+    Ok(keys::node::ending(queue_of(ending), hash.as_bytes()))
+}
+
+/// Blocks until the endings are durable.
 fn write(store: &dyn Store, endings: &[Ending]) -> anyhow::Result<()> {
     for ending in endings {
         let (queue, json) = (queue_of(ending), serde_json::to_vec(ending)?);
-        let key = keys::node::ending(queue, blake3::hash(&json).as_bytes());
+        let key = key_of(ending)?;
         if store.get(Table::Node, &key)?.is_none() {
             let has_room = waiting(store, queue)?.len() < WAITING_MAX;
             ensure!(has_room, "too much waits for the end of an outage");
