@@ -68,7 +68,7 @@ pub(super) fn raise_apply_version(state: &mut MetaState, now: u64, next: u32) {
         for provider in &mut state.providers {
             provider.recheck_by_default = provider.recheck_seconds == 0;
         }
-        times::raise(state, times::UPGRADED, now);
+        times::note_upgrade(state, now);
     }
     state.apply_version = state.apply_version.max(next);
 }

@@ -3,7 +3,9 @@
 use folkmoot_wire::proto::{MetaState, Setting};
 
 /// When the cluster rose to apply version 17.
-pub(super) const UPGRADED: &str = "upgraded_to_17";
+const UPGRADED: &str = "upgraded_to_17";
+/// How far [`UPGRADED`] may be ahead. The rechecks of providers count from it too.
+const AHEAD_MAX_MS: u64 = 10 * 60_000;
 /// When an owner last lost the role or was disabled while there were keys of unknown makers.
 pub(super) const OWNER_LEFT: &str = "owner_left";
 
@@ -20,8 +22,44 @@ pub(super) fn raise(state: &mut MetaState, key: &str, time_ms: u64) {
     state.settings.push(Setting { key, value });
 }
 
+/// Notes the rise to apply version 17, at a time that no key without a maker is dated after. The clock
+/// of the node that made one may have been ahead: a date beyond the bound is set back to it.
+pub(super) fn note_upgrade(state: &mut MetaState, now: u64) {
+    let mut upgraded = now;
+    for key in &mut state.api_keys {
+        if key.by.is_none() && key.user.is_empty() {
+            key.created_ms = key.created_ms.min(now.saturating_add(AHEAD_MAX_MS));
+            upgraded = upgraded.max(key.created_ms);
+        }
+    }
+    raise(state, UPGRADED, upgraded);
+}
+
 /// When the cluster rose to apply version 17. `None`: it began with it, or has not reached it.
 #[must_use]
 pub fn upgraded_ms(state: &MetaState) -> Option<u64> {
     get(state, UPGRADED)
+}
+
+#[cfg(test)]
+mod tests {
+    use folkmoot_wire::proto::ApiKey;
+
+    use super::*;
+    use crate::meta::{OWNER, has_unknown_maker};
+
+    #[test]
+    fn a_key_from_a_fast_clock_is_older_than_the_upgrade() {
+        for (created_ms, upgraded) in [(1, 5), (9, 9), (u64::MAX, 5 + AHEAD_MAX_MS)] {
+            let mut state = MetaState::default();
+            state.api_keys.push(ApiKey {
+                role: OWNER.into(),
+                created_ms,
+                ..ApiKey::default()
+            });
+            note_upgrade(&mut state, 5);
+            assert_eq!(upgraded_ms(&state), Some(upgraded));
+            assert!(has_unknown_maker(&state, &state.api_keys[0]));
+        }
+    }
 }
