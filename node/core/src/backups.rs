@@ -248,7 +248,7 @@ impl Backups {
                 let Some((settings, series)) = &active else {
                     *self.served.lock() = Served::default();
                     self.node.set_awaits_backup(false);
-                    self.node.edge.set_lease(u64::MAX);
+                    self.node.set_lease(u64::MAX);
                     self.release_logs();
                     return self.remove_deletion_notes().await;
                 };

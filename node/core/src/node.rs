@@ -2,7 +2,7 @@
 //! this node.
 
 use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 
 use folkmoot_cluster::deps::{Parts, StartError};
 use folkmoot_cluster::join::Joining;
@@ -23,6 +23,7 @@ use tokio_util::sync::CancellationToken;
 use tokio_util::task::{AbortOnDropHandle, TaskTracker};
 
 use crate::address_secrets::AddressSecrets;
+use crate::backup_settings::Settings;
 use crate::search::{NodeSearch, SearchOptions};
 
 /// The parts from which a node is built.
@@ -56,6 +57,9 @@ pub const REPLACED: &str = "a restored cluster has replaced this one, so no back
 /// Why a node serves nobody until it has read the backup.
 pub const AWAITS_BACKUP: &str = "this node cannot read the backup, which shows whether a restored cluster has replaced this one while it was down. Repair the backup (`folkmoot backup ls`). If nobody has restored the cluster, `folkmoot backup off` lets it serve without one";
 
+/// How long an answer of the backup proves that no restored cluster has replaced this one.
+const PROOF_MS: u64 = 60_000;
+
 /// A running node.
 pub struct Node {
     /// Works with the other nodes.
@@ -76,6 +80,8 @@ pub struct Node {
     removed: CancellationToken,
     replaced: CancellationToken,
     awaits_backup: AtomicBool,
+    /// When the backup last showed that this cluster is not replaced.
+    confirmed_ms: Arc<AtomicU64>,
     stop: CancellationToken,
     tasks: TaskTracker,
 }
@@ -125,6 +131,13 @@ impl Node {
         let edge = Edge::new(cluster_port, parts.auth, options);
         let edge_port = Arc::downgrade(&edge);
         let server = cluster.start(edge_port, parts.joining).await?;
+        let confirmed_ms = Arc::new(AtomicU64::new(0));
+        let (port, proof) = (Arc::clone(&cluster.cluster_port), Arc::clone(&confirmed_ms));
+        let owns_bucket = move || {
+            let backup = Settings::of(port.placement().state());
+            backup.is_none_or(|backup| backup.series.is_none())
+                || port.wall_ms().abs_diff(proof.load(Ordering::Relaxed)) < PROOF_MS
+        };
         let node = Arc::new(Self {
             pushing: push.as_ref().map(|push| push.run(&cluster.consumers)),
             push,
@@ -132,7 +145,7 @@ impl Node {
             edge: Opaque::new(edge),
             clean_media: media
                 .as_ref()
-                .map(|(media, _)| media.keep_clean(purge_every)),
+                .map(|(media, _)| media.keep_clean(purge_every, owns_bucket)),
             media,
             search,
             moderation: Opaque::new(moderation),
@@ -140,6 +153,7 @@ impl Node {
             removed: CancellationToken::new(),
             replaced: CancellationToken::new(),
             awaits_backup: AtomicBool::new(false),
+            confirmed_ms,
             stop: CancellationToken::new(),
             tasks: TaskTracker::new(),
         });
@@ -186,6 +200,19 @@ impl Node {
         let awaited = self.awaits_backup.swap(awaits, Ordering::Relaxed);
         if awaits && !awaited {
             tracing::warn!(why = AWAITS_BACKUP, "this node serves no users");
+        }
+    }
+
+    /// Notes that the backup had no newer claim at `at_ms`.
+    pub(crate) fn confirm(&self, at_ms: u64) {
+        self.confirmed_ms.store(at_ms, Ordering::Relaxed);
+    }
+
+    /// Lets the edge serve until `end_ms`. With 0, it does not serve, and pushes wait too.
+    pub(crate) fn set_lease(&self, end_ms: u64) {
+        self.edge.set_lease(end_ms);
+        if let Some(push) = &self.push {
+            push.set_paused(end_ms == 0);
         }
     }
 

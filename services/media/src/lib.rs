@@ -153,13 +153,23 @@ impl Media {
     }
 
     /// Deletes files that nobody needs any longer, until the handle is dropped. Searches every
-    /// hour, or more often if `every` is shorter.
-    pub fn keep_clean(self: &Arc<Self>, every: Duration) -> AbortOnDropHandle<()> {
+    /// hour, or more often if `every` is shorter. Leaves a bucket alone unless `owns_bucket`,
+    /// because it may have the files of a restored cluster.
+    pub fn keep_clean(
+        self: &Arc<Self>,
+        every: Duration,
+        owns_bucket: impl Fn() -> bool + Send + 'static,
+    ) -> AbortOnDropHandle<()> {
         let media = Arc::clone(self);
         AbortOnDropHandle::new(tokio::spawn(async move {
             loop {
                 tokio::time::sleep(every.min(SEARCH_INTERVAL)).await;
-                media.delete_unused(media.cluster_port.wall_ms()).await;
+                let now_ms = media.cluster_port.wall_ms();
+                if media.records.objects.is_shared() && !owns_bucket() {
+                    media.delete_abandoned_uploads(now_ms);
+                } else {
+                    media.delete_unused(now_ms).await;
+                }
             }
         }))
     }

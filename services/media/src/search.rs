@@ -40,17 +40,24 @@ pub(crate) fn adopted_nodes(
     }
 }
 
+fn unused_before(now_ms: u64) -> u64 {
+    now_ms.saturating_sub(limits::MEDIA_UNUSED.as_millis() as u64)
+}
+
 impl Media {
+    pub(crate) fn delete_abandoned_uploads(&self, now_ms: u64) {
+        if let Err(error) = self.uploads.delete_untouched(unused_before(now_ms)) {
+            tracing::warn!(%error, "cannot delete abandoned uploads");
+        }
+    }
+
     /// Searches all files of this node once, as of the time `now_ms`, in milliseconds since 1970.
     /// With S3, also those of nodes that have left the cluster.
     pub async fn delete_unused(&self, now_ms: u64) {
         if self.records.check_writable().is_err() {
             return;
         }
-        let before_ms = now_ms.saturating_sub(limits::MEDIA_UNUSED.as_millis() as u64);
-        if let Err(error) = self.uploads.delete_untouched(before_ms) {
-            tracing::warn!(%error, "cannot delete abandoned uploads");
-        }
+        self.delete_abandoned_uploads(now_ms);
         let placement = self.cluster_port.placement();
         let state = placement.state();
         // A cluster that was restored for a trial may share its bucket with the real one.
@@ -58,7 +65,7 @@ impl Media {
             return;
         }
         for owner in self.searched_owners(state, now_ms) {
-            self.search_owner(owner, before_ms).await;
+            self.search_owner(owner, unused_before(now_ms)).await;
         }
         if let Err(fault) = self.records.drop_orphaned_withdrawals().await {
             tracing::warn!(%fault, "cannot check the records of withdrawn files");

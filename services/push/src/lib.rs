@@ -43,7 +43,7 @@ use folkmoot_ports::push::{PushPort, PushService};
 use folkmoot_wire::proto::{AbsentNews, EntryHeader, Kind, PushOffer, PushTarget};
 use folkmoot_wire::{Code, Fault, GroupId, UserId};
 use parking_lot::Mutex;
-use tokio::sync::Semaphore;
+use tokio::sync::{Semaphore, watch};
 use tokio::task::JoinSet;
 use tokio::time::{Instant, sleep, sleep_until, timeout};
 use tokio_util::task::AbortOnDropHandle;
@@ -96,6 +96,7 @@ pub struct Push {
     attempts: Mutex<BTreeMap<&'static str, Attempts>>,
     /// Number of users whose news did not reach their home.
     untold: AtomicU64,
+    is_paused: watch::Sender<bool>,
 }
 
 impl fmt::Debug for Push {
@@ -140,7 +141,13 @@ impl Push {
             device_calls: CallLog::default(),
             attempts: Mutex::default(),
             untold: AtomicU64::new(0),
+            is_paused: watch::Sender::new(false),
         }))
+    }
+
+    /// While `is_paused`, notifications wait.
+    pub fn set_paused(&self, is_paused: bool) {
+        self.is_paused.send_replace(is_paused);
     }
 
     /// Sends notifications until the handle is dropped. Becomes one of the `consumers` of events.
@@ -237,6 +244,9 @@ impl Push {
     /// and services that hang must not take the room of the others.
     async fn make_room_to_send(&self, running: &mut JoinSet<()>, at_once: usize) {
         while running.try_join_next().is_some() {}
+        let mut pause = self.is_paused.subscribe();
+        // The sender lives as long as `self`.
+        let _ = pause.wait_for(|is_paused| !is_paused).await;
         while running.len() >= at_once + self.services.under_way() {
             _ = timeout(LOOK, running.join_next()).await;
         }

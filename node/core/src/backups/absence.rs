@@ -30,8 +30,12 @@ const CHECK_EVERY: Duration = Duration::from_secs(2);
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub(super) struct Served {
-    /// When the last lease began. `None`: the node has had none with this backup, or ran an older release.
+    /// When the cluster last served, or the backup had no newer claim. `None`: never with this backup,
+    /// or the node ran an older release.
     last_ms: Option<u64>,
+    /// The machine's uptime then, if this process saw it. A step of the clock does not change it.
+    #[serde(skip)]
+    last_uptime: Option<Duration>,
     /// The last answer of the backup named a restored cluster.
     is_replaced: bool,
 }
@@ -46,19 +50,26 @@ impl Served {
         folder.write(FILE, &serde_json::to_vec(&self)?)
     }
 
-    /// Whether the node may have a lease that begins at `since_ms`. Notes it if so.
-    pub(super) fn renew(&mut self, since_ms: u64) -> bool {
-        let was_absent = |last_ms: u64| since_ms.saturating_sub(last_ms) > ABSENCE_MS;
-        if self.is_replaced || self.last_ms.is_some_and(was_absent) {
+    /// Whether the node may have a lease that begins at `since_ms`. Notes it only if `is_ready`:
+    /// a node without a majority serves nobody, so its cluster is absent although it runs.
+    pub(super) fn renew(&mut self, since_ms: u64, uptime: Duration, is_ready: bool) -> bool {
+        let absent_ms = match self.last_uptime {
+            Some(last) => uptime.saturating_sub(last).as_millis() as u64,
+            None => since_ms.saturating_sub(self.last_ms.unwrap_or(since_ms)),
+        };
+        if self.is_replaced || absent_ms > ABSENCE_MS {
             return false;
         }
-        self.last_ms = Some(since_ms);
+        if is_ready {
+            (self.last_ms, self.last_uptime) = (Some(since_ms), Some(uptime));
+        }
         true
     }
 
     /// Notes that the backup had no newer claim at `at_ms`.
-    pub(super) fn confirm(&mut self, at_ms: u64) {
+    pub(super) fn confirm(&mut self, at_ms: u64, uptime: Duration) {
         self.is_replaced = false;
+        self.last_uptime = self.last_uptime.max(Some(uptime));
         self.last_ms = self.last_ms.max(Some(at_ms));
     }
 
@@ -68,8 +79,8 @@ impl Served {
 
     /// Takes what the other nodes [report](Self::for_others): one node's absence is not the cluster's.
     fn adopt(&mut self, others_ms: Option<u64>) {
-        if !self.is_replaced {
-            self.last_ms = self.last_ms.max(others_ms);
+        if !self.is_replaced && others_ms > self.last_ms {
+            (self.last_ms, self.last_uptime) = (others_ms, None);
         }
     }
 
@@ -132,26 +143,51 @@ mod tests {
 
     const LATE_MS: u64 = 1_000 + ABSENCE_MS + 1;
 
+    /// Renews the lease of a ready node whose clock is steady.
+    fn renew(served: &mut Served, at_ms: u64) -> bool {
+        served.renew(at_ms, Duration::from_millis(at_ms), true)
+    }
+
     fn served_at(at_ms: u64) -> Served {
         let mut served = Served::default();
-        assert!(served.renew(at_ms), "a node without a file serves");
+        assert!(renew(&mut served, at_ms), "a node without a file serves");
         served
     }
 
     #[test]
     fn an_outage_of_the_backup_stops_no_cluster_that_runs_or_restarts() {
         let mut served = served_at(1_000);
-        assert!((1..=100).all(|restarts| served.renew(1_000 + restarts * ABSENCE_MS)));
+        assert!((1..=100).all(|restarts| renew(&mut served, 1_000 + restarts * ABSENCE_MS)));
     }
 
     #[test]
     fn after_an_absence_a_node_needs_the_backup_or_a_node_that_has_served() {
         let (mut first, mut second) = (served_at(1_000), served_at(1_000));
         first.adopt(second.for_others());
-        assert!(!first.renew(LATE_MS) && !second.renew(LATE_MS));
-        first.confirm(LATE_MS);
+        assert!(!renew(&mut first, LATE_MS) && !renew(&mut second, LATE_MS));
+        first.confirm(LATE_MS, Duration::from_millis(LATE_MS));
         second.adopt(first.for_others());
-        assert!(first.renew(LATE_MS) && second.renew(LATE_MS));
+        assert!(renew(&mut first, LATE_MS) && renew(&mut second, LATE_MS));
+    }
+
+    #[test]
+    fn a_survivor_without_a_majority_bridges_only_a_short_outage() {
+        for (back_ms, serves) in [(ABSENCE_MS, true), (LATE_MS, false)] {
+            let (mut survivor, mut peer) = (served_at(1_000), served_at(1_000));
+            assert!(survivor.renew(ABSENCE_MS, Duration::from_millis(ABSENCE_MS), false));
+            peer.adopt(survivor.for_others());
+            assert_eq!(renew(&mut peer, back_ms), serves);
+            assert_eq!(renew(&mut survivor, back_ms), serves);
+        }
+    }
+
+    #[test]
+    fn a_step_of_the_clock_is_no_absence_unless_the_node_has_restarted() {
+        let (mut running, uptime) = (served_at(1_000), Duration::from_secs(6));
+        let json = serde_json::to_vec(&running).unwrap();
+        let mut restarted: Served = serde_json::from_slice(&json).unwrap();
+        assert!(running.renew(LATE_MS, uptime, true));
+        assert!(!restarted.renew(LATE_MS, uptime, true));
     }
 
     #[test]
@@ -166,13 +202,13 @@ mod tests {
 
         let mut served = Served::read(&folder);
         served.adopt(Some(20_000));
-        assert!(!served.renew(20_000));
+        assert!(!renew(&mut served, 20_000));
         assert_eq!(served.for_others(), None);
         assert!(served.warning(8_000).unwrap().contains("group export"));
         assert_eq!(served.warning(10_000), None);
         // The operator has begun a backup at an empty place.
-        served.confirm(30_000);
-        assert!(served.renew(30_000));
+        served.confirm(30_000, Duration::from_millis(30_000));
+        assert!(renew(&mut served, 30_000));
     }
 
     #[test]

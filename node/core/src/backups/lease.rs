@@ -6,6 +6,7 @@ use std::time::Duration;
 
 use folkmoot_backup::live::{HANDOVER, LEASE_MS, claimed_ms};
 use folkmoot_backup::repository::Repository;
+use folkmoot_cluster::environment::{Clock, SystemClock};
 use folkmoot_ports::ClusterPort;
 use futures_util::future::join_all;
 use tokio::sync::OnceCell;
@@ -31,24 +32,30 @@ impl Backups {
         let own_ms = || live_since_ms(node.cluster.view.placement().state());
         let now_ms = || node.cluster.cluster_port.wall_ms();
         let look = || async move {
-            let began_ms = now_ms();
+            let (began_ms, uptime) = (now_ms(), SystemClock.uptime());
             let repository = opened.get_or_try_init(|| settings.open()).await.ok()?;
             // The rounds report failures.
             let found_ms = claimed_ms(repository).await.ok()?;
             if found_ms > own_ms() {
                 return Some(found_ms);
             }
-            self.served.lock().confirm(began_ms);
+            self.served.lock().confirm(began_ms, uptime);
+            node.confirm(began_ms);
             None
         };
         let mut has_served = false;
         let found_ms = loop {
             let set_lease = |end_ms: u64| {
-                let is_refused = end_ms > 0 && !self.served.lock().renew(end_ms - LEASE_MS);
+                let (uptime, is_ready) = (SystemClock.uptime(), node.cluster.unready().is_empty());
+                let is_refused = end_ms > 0
+                    && !self
+                        .served
+                        .lock()
+                        .renew(end_ms - LEASE_MS, uptime, is_ready);
                 node.set_awaits_backup(is_refused);
                 let end_ms = if is_refused { 0 } else { end_ms };
                 has_served |= end_ms > 0;
-                node.edge.set_lease(end_ms);
+                node.set_lease(end_ms);
             };
             let found_ms = renew_until_claimed(look, now_ms, set_lease).await;
             // The settings of this node may be outdated, and only a restart undoes what follows.
