@@ -111,13 +111,21 @@ pub async fn just_begun(port: &dyn ClusterPort, user: UserId) -> SweepValue {
     }
 }
 
-/// The state of a sweep, as both APIs name it.
+/// How far a sweep is.
+#[derive(Debug, Clone, Copy)]
+pub enum Stage {
+    Running,
+    Waiting,
+    Done,
+}
+
+/// The stage that both APIs show.
 #[must_use]
-pub fn state_name(sweep: &SweepValue) -> &'static str {
+pub fn stage(sweep: &SweepValue) -> Stage {
     match &sweep.progress {
-        _ if sweep.ended_ms > 0 => "done",
-        Some(progress) if progress.waits_for() != SweepWait::Nothing => "waiting",
-        _ => "running",
+        _ if sweep.ended_ms > 0 => Stage::Done,
+        Some(progress) if progress.waits_for() != SweepWait::Nothing => Stage::Waiting,
+        _ => Stage::Running,
     }
 }
 

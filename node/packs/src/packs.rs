@@ -13,10 +13,12 @@ use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, Fault, GroupId, UserId};
 use futures_util::stream::{self, StreamExt};
 use parking_lot::Mutex;
+use serde::{Deserialize, Serialize};
 use tokio::io::AsyncWriteExt;
 use tokio::sync::{Semaphore, mpsc};
 use tokio::task::spawn_blocking;
 use tokio::time::timeout;
+use utoipa::ToSchema;
 
 use crate::export::{self, PersonOptions};
 use crate::import::{self, Progress};
@@ -50,8 +52,9 @@ impl Drop for Downloading {
     }
 }
 
-/// What the command needs to know before and during an import.
-#[derive(Debug)]
+/// The limits of imports, and how far the running one is.
+#[derive(Debug, Serialize, Deserialize, ToSchema)]
+#[schema(as = ImportProgress)]
 pub struct ImportStatus {
     /// Size of the largest file that the node takes, in bytes.
     pub largest_file: u64,

@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use folkmoot_wire::text::{clean_name, cut};
 use serde::{Deserialize, Serialize};
+use utoipa::ToSchema;
 
 /// Examples that a report keeps for each reason.
 const EXAMPLES: usize = 5;
@@ -15,10 +16,13 @@ const TEXT_MAX: usize = 200;
 const NOTES: usize = 10_000;
 
 /// What was left out, by the reason.
-#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize, ToSchema)]
+#[schema(as = ImportCasesByReason)]
 pub struct Skipped(BTreeMap<String, Cases>);
 
-#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
+/// How often an import has met a problem.
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize, ToSchema)]
+#[schema(as = ImportCases)]
 struct Cases {
     count: u64,
     examples: Vec<String>,
@@ -60,12 +64,6 @@ impl Skipped {
         }
     }
 
-    /// Each reason with its count and its examples.
-    pub fn into_cases(self) -> impl Iterator<Item = (String, u64, Vec<String>)> {
-        let all = self.0.into_iter();
-        all.map(|(reason, cases)| (reason, cases.count, cases.examples))
-    }
-
     /// One line for each reason.
     #[must_use]
     pub fn lines(&self) -> Vec<String> {
@@ -77,26 +75,32 @@ impl Skipped {
     }
 }
 
-/// The result of an import.
-#[derive(Debug, Default, Serialize, Deserialize)]
+/// The result of an import, or of its trial.
+#[derive(Debug, Default, Serialize, Deserialize, ToSchema)]
+#[schema(as = ImportReport)]
 pub struct Report {
     pub people: Vec<PersonReport>,
     pub groups: Vec<GroupReport>,
     pub skipped: Skipped,
     /// What the import has decided about rights, for the operator to check.
     #[serde(default)]
+    #[schema(required)]
     pub notes: Vec<String>,
     /// Of a trial: what it would take to leave nobody more rights than the archive gives.
     #[serde(default)]
+    #[schema(required)]
     pub lost_rights: Vec<String>,
     /// The groups of the pack that got no messages, because their owners may no longer read them.
     #[serde(default)]
+    #[schema(required)]
     pub held_back: Vec<String>,
     /// The positions in the pack, from 0 on, of all groups that get no messages.
     #[serde(default)]
+    #[schema(required)]
     pub left_out: Vec<usize>,
     /// What is imported, and may be damaged.
     #[serde(default)]
+    #[schema(required)]
     pub doubtful: Skipped,
 }
 
@@ -146,18 +150,21 @@ impl Report {
 }
 
 /// A person of the pack, and their user in the cluster.
-#[derive(Debug, Default, Serialize, Deserialize)]
+#[derive(Debug, Default, Serialize, Deserialize, ToSchema)]
+#[schema(as = ImportedPerson)]
 pub struct PersonReport {
     /// The id in the pack.
     pub source: String,
     pub name: String,
     pub email: String,
-    /// `None`: only a real import creates this user.
+    /// Null: only a real import creates this user.
+    #[schema(required)]
     pub user: Option<String>,
     /// `account:NAME`, `sub:SUB`, `provider:ISSUER:SUB` or `nobody`. Empty: as before the import.
     pub signs_in_as: String,
     pub is_new: bool,
     #[serde(default)]
+    #[schema(required)]
     pub is_guest: bool,
     /// An import has created the account, and it has no password yet.
     pub needs_password: bool,
@@ -177,7 +184,8 @@ impl Report {
 }
 
 /// What a group has received.
-#[derive(Debug, Default, Serialize, Deserialize)]
+#[derive(Debug, Default, Serialize, Deserialize, ToSchema)]
+#[schema(as = ImportedGroup)]
 pub struct GroupReport {
     /// The id in the pack.
     pub source: String,

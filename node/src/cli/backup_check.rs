@@ -145,7 +145,7 @@ pub(super) async fn run(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<
             };
             let result = check_here(&url, key, deep).await?;
             let request = RecoveryKeyCheck {
-                deep: deep.is_some(),
+                deep: Some(deep.is_some()),
             };
             api.submit::<NotedBackupCheck>("/v1/backup/checked", &request)
                 .await?;

@@ -239,7 +239,7 @@ async fn token(api: &AdminClient, user: &str) -> anyhow::Result<String> {
     let request = ClientTokenRequest {
         subject: Some(user.to_owned()),
         watch: None,
-        seconds: 0,
+        seconds: None,
     };
     let reply = api.submit::<NewClientToken>("/v1/client-token", &request);
     Ok(reply.await?.body.token)

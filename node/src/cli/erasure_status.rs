@@ -2,7 +2,7 @@
 
 use folkmoot_backup::calendar::second;
 use folkmoot_ops::AdminClient;
-use folkmoot_ops::api::people::{Erasure, ErasureCertificate, ErasureState};
+use folkmoot_ops::api::people::{Erasure, ErasureCertificate, ErasureState, PurgeTimes};
 
 use super::output::{json_lines, out};
 use super::table::text;
@@ -49,8 +49,10 @@ fn print_certificate(id: &str, certificate: &ErasureCertificate) -> anyhow::Resu
     out!("Certificate of the erasure of {id}")?;
     out!("  begun: {}", second(certificate.begun_ms))?;
     out!("  gone from all groups: {}", second(certificate.swept_ms))?;
-    for (node, ms) in &certificate.purged_ms {
-        out!("  gone from the files of node {node}: {}", second(*ms))?;
+    if let PurgeTimes::ByNode(times) = &certificate.purged_ms {
+        for (node, ms) in times {
+            out!("  gone from the files of node {node}: {}", second(*ms))?;
+        }
     }
     match certificate.noted_in_backup {
         true => out!("A restore from the backup repeats the erasure")?,

@@ -8,11 +8,10 @@ use std::time::Duration;
 
 use anyhow::{Context, bail};
 use clap::{Arg, ArgAction, ArgMatches, Command, value_parser};
-use folkmoot_ops::api::groups::ImportProgress;
 use folkmoot_ops::api::people::PasswordLink;
 use folkmoot_ops::{AdminClient, Reply};
 use folkmoot_packs::convert::{self, Draft, Guests, Limits, Origin};
-use folkmoot_packs::{PersonReport, Report};
+use folkmoot_packs::{ImportStatus, PersonReport, Report};
 use serde_json::json;
 use tokio::task::block_in_place;
 use tokio::time::sleep;
@@ -126,7 +125,7 @@ pub(super) async fn group(api: &AdminClient, args: &ArgMatches) -> anyhow::Resul
     import(api, Origin::Folkmoot, args).await
 }
 
-async fn status(api: &AdminClient) -> anyhow::Result<ImportProgress> {
+async fn status(api: &AdminClient) -> anyhow::Result<ImportStatus> {
     Ok(api.read("/v1/imports", &[]).await?.body)
 }
 
@@ -219,7 +218,7 @@ fn check_decisions(draft: &Draft, report: &Report, args: &ArgMatches) -> anyhow:
     }
 }
 
-fn read(origin: Origin, args: &ArgMatches, node: &ImportProgress) -> anyhow::Result<Draft> {
+fn read(origin: Origin, args: &ArgMatches, node: &ImportStatus) -> anyhow::Result<Draft> {
     let limits = Limits {
         largest_file: node.largest_file,
         kept_since_ms: node.kept_since_ms,

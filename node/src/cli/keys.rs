@@ -4,8 +4,9 @@ use anyhow::bail;
 use clap::{Arg, ArgAction, ArgMatches, Command};
 use folkmoot_node_admin::access::Role;
 use folkmoot_node_admin::api_keys;
-use folkmoot_ops::api::keys::{CreatedKey, KeyDetails, KeyList, KeyName, NewKey, RevokedKey};
+use folkmoot_ops::api::keys::{KeyDetails, KeyList, KeyName, NewKey, RevokedKey};
 use folkmoot_ops::{AdminClient, Reply, find_group};
+use serde::Deserialize;
 
 use super::output::{json_lines, note, out};
 use super::table::{self, Column};
@@ -94,6 +95,15 @@ async fn revoke(api: &AdminClient, name: &str) -> anyhow::Result<Reply<RevokedKe
     api.submit("/v1/keys/revoke", &KeyName { name }).await
 }
 
+/// The part of a `CreatedKey` that every release sends. The secret is shown only once, so no other
+/// field may make the answer unreadable.
+#[derive(Deserialize)]
+struct Secret {
+    key: String,
+    /// `None`: an older node, which ignores the limits.
+    groups: Option<Vec<String>>,
+}
+
 async fn create(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<()> {
     let scopes = args.get_many::<String>("scope").into_iter().flatten();
     let scopes = scopes.cloned().collect();
@@ -102,19 +112,19 @@ async fn create(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<()> {
         groups.push(find_group(api, group).await?.to_string());
     }
     let name = views::text(args, "name");
-    let request = serde_json::to_value(NewKey {
+    let request = NewKey {
         name: name.to_owned(),
         scopes,
         role: args.get_one::<String>("role").cloned(),
         groups,
         seconds: args.get_one::<u64>("expires").copied(),
-    })?;
-    let answer = api.post("/v1/keys", &request).await?;
-    // A node whose answer lacks the limits has ignored them, so its key must not stay.
-    let Ok(reply) = Reply::<CreatedKey>::of("/v1/keys", answer) else {
-        revoke(api, name).await?;
-        bail!("this node is too old for this command: upgrade it first");
     };
+    let reply = api.submit::<Secret>("/v1/keys", &request).await?;
+    let has_limits = request.seconds.is_some() || !request.groups.is_empty();
+    if has_limits && reply.body.groups.is_none() {
+        revoke(api, name).await?;
+        bail!("this node is too old for --group and --expires: upgrade it first");
+    }
     if api.json {
         return json_lines(&reply.json);
     }

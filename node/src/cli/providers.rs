@@ -165,7 +165,7 @@ pub(super) async fn run(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<
         }
         Some(("set", args)) => set(api, args).await,
         Some(("rm", args)) => {
-            let (name, accept_loss) = (text(args, "name"), args.get_flag("accept_loss"));
+            let (name, accept_loss) = (text(args, "name"), Some(args.get_flag("accept_loss")));
             let path = format!("/v1/providers/{name}/remove");
             let done = format!("removed the provider {name}");
             act::<RemovedProvider>(api, &path, &ProviderRemoval { accept_loss }, &done).await

@@ -35,9 +35,14 @@ pub(crate) struct Erasure {
 
 impl Erasure {
     fn new(user: UserId, sweep: &SweepValue) -> Json<Self> {
+        let state = match erasure::stage(sweep) {
+            erasure::Stage::Running => "running",
+            erasure::Stage::Waiting => "waiting",
+            erasure::Stage::Done => "done",
+        };
         Json(Self {
             user: user.to_string(),
-            state: erasure::state_name(sweep).to_owned(),
+            state: state.to_owned(),
             certified: sweep.certificate > 0,
         })
     }

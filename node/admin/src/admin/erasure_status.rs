@@ -12,7 +12,7 @@ use folkmoot_ops::audit_export::Line;
 use folkmoot_ports::LogRange;
 use folkmoot_wire::proto::{SweepProgress, SweepWait};
 use folkmoot_wire::{Code, Fault, GroupId, UserId, limits};
-use serde_json::{Value, json};
+use serde_json::Value;
 
 use super::roles::find_person;
 use super::state::{Admin, Refusal};
@@ -97,13 +97,6 @@ async fn certificate(
         }
         values.insert("seq".to_owned(), seq.into());
         values.insert("hash".to_owned(), line.hash.into());
-        // The log replaces a value that is too long.
-        if let Some(times) = values
-            .get_mut("purged_ms")
-            .filter(|times| !times.is_object())
-        {
-            *times = json!({});
-        }
         let certificate =
             serde_json::from_value::<ErasureCertificate>(Value::Object(values)).ok()?;
         (entry["target"] == user.to_string()).then_some(certificate)

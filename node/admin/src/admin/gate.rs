@@ -53,7 +53,7 @@ impl Gate {
             return Ok(next.run(Request::from_parts(parts, body.into())).await);
         }
         let caller = callers::identify(&self.admin, self.port, &parts, address).await?;
-        let (body, file) = match self.rule.contract.takes_file {
+        let (mut body, file) = match self.rule.contract.takes_file {
             true => (Bytes::new(), Some(body)),
             false => (read_body(body, self.rule.body_max).await?, None),
         };
@@ -72,7 +72,12 @@ impl Gate {
             return Err(refusal);
         }
         if entry.is_some() && self.rule.contract.body.is_some() {
-            check_is_object(&body)?;
+            let mut values = read_object(&body)?;
+            // The reason is for the audit log, and some handlers refuse fields that they do not know.
+            let takes_reason = self.rule.fields.iter().any(|name| name == "reason");
+            if !takes_reason && values.remove("reason").is_some() {
+                body = json!(values).to_string().into();
+            }
         }
         let notes = Notes::default();
         parts.extensions.insert(caller);
@@ -142,13 +147,13 @@ impl Gate {
 }
 
 /// Handlers would also take their fields from an array, whose values the entry would lack.
-fn check_is_object(body: &[u8]) -> Result<(), Fault> {
-    match serde_json::from_slice::<BTreeMap<String, Value>>(body) {
+fn read_object(body: &[u8]) -> Result<BTreeMap<String, Value>, Fault> {
+    match serde_json::from_slice(body) {
         Err(error) if !body.is_empty() => {
             let detail = format!("the body must be a JSON object: {error}");
             Err(Fault::new(Code::Invalid, detail))
         }
-        _ => Ok(()),
+        read => Ok(read.unwrap_or_default()),
     }
 }
 

@@ -10,7 +10,7 @@ use folkmoot_node_core::edge_directory::Published;
 use folkmoot_node_core::ending_copies;
 use folkmoot_ops::api::common::NodeName;
 use folkmoot_ops::api::nodes::{
-    DrainRequest, GossipState, ListedNode, NodeDrain, NodeList, RemoveQuery, RemovedNode,
+    DrainRequest, GossipState, ListedNode, NodeDrain, NodeList, RemovedNode,
 };
 use folkmoot_wire::duration::rounded;
 use folkmoot_wire::proto::{DrainNode, RemoveNode, meta_command::Op};
@@ -157,12 +157,12 @@ pub(super) fn ca_warning(admin: &Admin, node: NodeId) -> Option<&'static str> {
 pub(super) async fn remove(
     State(admin): State<Arc<Admin>>,
     Path(name): Path<String>,
-    query: RemoveQuery,
+    accept_loss: bool,
 ) -> Result<Json<RemovedNode>, Refusal> {
     let node = find_node(&admin, &name)?;
     check_survival(&admin, node)?;
     let handed_over = ending_copies::hand_over(&admin.running.node.cluster, node).await;
-    if !query.accept_loss {
+    if !accept_loss {
         handed_over?;
         node_files::check_none(&admin.running, node).await?;
     }

@@ -4,7 +4,7 @@ use axum::http::Method;
 use serde_json::{Map, Value, json};
 
 use super::route::Rule;
-use super::schema::Type;
+use super::schema::{Type, list};
 use super::table;
 use crate::access::Right;
 
@@ -86,12 +86,36 @@ fn operation(rule: &Rule, schemas: &mut Map<String, Value>) -> Value {
             schema["properties"]["reason"] = text;
         }
         if let Some(body) = contract.body.map(Type::of) {
-            schema["allOf"] = json!([refer(body)]);
+            add_fields(&mut schema, &body);
+            refer(body);
         }
         operation["requestBody"] =
             json!({ "content": { "application/json": { "schema": schema } } });
     }
     operation
+}
+
+/// Makes a request's schema one flat object, where released scripts look for its fields. Its title
+/// names the type.
+fn add_fields(schema: &mut Value, body: &Type) {
+    let own = &body.schemas[&body.name];
+    let is_union = !list(own, "oneOf").is_empty();
+    let mut required = Vec::new();
+    for field in body.fields() {
+        // The type of a field can differ between variants, so only they describe it.
+        schema["properties"][field.name] = match is_union {
+            true => json!({}),
+            false => field.schema.clone(),
+        };
+        required.extend(field.is_required.then_some(field.name));
+    }
+    schema["title"] = json!(body.name);
+    schema["required"] = json!(required);
+    for key in ["oneOf", "additionalProperties"] {
+        if let Some(value) = own.get(key) {
+            schema[key] = value.clone();
+        }
+    }
 }
 
 fn path_parameters(path: &str) -> Vec<Value> {
@@ -108,7 +132,7 @@ mod tests {
     use super::{Type, table};
 
     #[test]
-    fn each_type_has_fields_and_a_name_of_its_own() {
+    fn each_type_is_an_object_with_a_name_of_its_own() {
         let mut known = BTreeMap::new();
         for rule in table::routes().into_iter().map(|route| route.rule) {
             let parts = [
@@ -117,7 +141,12 @@ mod tests {
                 rule.contract.answer,
             ];
             for named in parts.into_iter().flatten().map(Type::of) {
-                assert!(!named.fields().is_empty(), "{} has no type", rule.path);
+                let is_object = named.schemas[&named.name]["type"] == "object";
+                assert!(
+                    is_object || !named.fields().is_empty(),
+                    "{} has no type",
+                    rule.path
+                );
                 for (name, schema) in named.schemas {
                     let first = known.entry(name.clone()).or_insert_with(|| schema.clone());
                     assert_eq!(*first, schema, "two types are called {name}");

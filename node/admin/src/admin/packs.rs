@@ -1,6 +1,5 @@
 //! Exports groups and people, and imports packs.
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use axum::Json;
@@ -9,11 +8,8 @@ use axum::extract::{Extension, Path, Query, State};
 use axum::http::{HeaderMap, header};
 use folkmoot_api::zip_response;
 use folkmoot_node_core::audit::{Notes, Way};
-use folkmoot_ops::api::groups::{
-    ExportReason, ImportCases, ImportProgress, ImportReport, ImportedGroup, ImportedPerson,
-    PersonExportQuery,
-};
-use folkmoot_packs::{PersonOptions, Report, Skipped};
+use folkmoot_ops::api::groups::{ExportReason, PersonExportQuery};
+use folkmoot_packs::{ImportStatus, PersonOptions, Report};
 use folkmoot_ports::media::FileBytes;
 use folkmoot_wire::{Code, Fault, GroupId};
 use futures_util::{StreamExt, TryStreamExt};
@@ -64,25 +60,18 @@ pub(super) async fn export_person(
     Ok(Download(zip_response(&user.to_string(), zip)))
 }
 
-pub(super) async fn status(State(admin): State<Arc<Admin>>) -> Json<ImportProgress> {
-    let status = admin.running.packs.import_status();
-    Json(ImportProgress {
-        largest_file: status.largest_file,
-        kept_since_ms: status.kept_since_ms,
-        is_running: status.is_running,
-        groups: status.groups,
-        messages: status.messages,
-    })
+pub(super) async fn status(State(admin): State<Arc<Admin>>) -> Json<ImportStatus> {
+    Json(admin.running.packs.import_status())
 }
 
 pub(super) async fn try_people(
     State(admin): State<Arc<Admin>>,
     headers: HeaderMap,
     body: Body,
-) -> Result<Json<ImportReport>, Refusal> {
+) -> Result<Json<Report>, Refusal> {
     let pack = pack(&admin, &headers, body)?;
     let report = admin.running.packs.import(pack, true).await?;
-    Ok(Json(describe(report)))
+    Ok(Json(report))
 }
 
 pub(super) async fn import(
@@ -90,7 +79,7 @@ pub(super) async fn import(
     Extension(notes): Extension<Notes>,
     headers: HeaderMap,
     body: Body,
-) -> Result<Json<ImportReport>, Refusal> {
+) -> Result<Json<Report>, Refusal> {
     let pack = pack(&admin, &headers, body)?;
     let report = admin.running.packs.import(pack, false).await?;
     let groups = report.groups.iter().take(NAMED_GROUPS);
@@ -99,42 +88,7 @@ pub(super) async fn import(
         0 => ids.join(" "),
         more => format!("{} and {more} more", ids.join(" ")),
     });
-    Ok(Json(describe(report)))
-}
-
-fn describe(report: Report) -> ImportReport {
-    let people = report.people.into_iter().map(|person| ImportedPerson {
-        source: person.source,
-        name: person.name,
-        email: person.email,
-        user: person.user,
-        signs_in_as: person.signs_in_as,
-        is_new: person.is_new,
-        is_guest: person.is_guest,
-        needs_password: person.needs_password,
-    });
-    let groups = report.groups.into_iter().map(|group| ImportedGroup {
-        source: group.source,
-        id: group.id,
-        name: group.name,
-        added: group.added,
-        existing: group.existing,
-    });
-    ImportReport {
-        people: people.collect(),
-        groups: groups.collect(),
-        skipped: by_reason(report.skipped),
-        notes: report.notes,
-        lost_rights: report.lost_rights,
-        held_back: report.held_back,
-        left_out: report.left_out,
-        doubtful: by_reason(report.doubtful),
-    }
-}
-
-fn by_reason(skipped: Skipped) -> BTreeMap<String, ImportCases> {
-    let entry = |(reason, count, examples)| (reason, ImportCases { count, examples });
-    skipped.into_cases().map(entry).collect()
+    Ok(Json(report))
 }
 
 /// The body, if the data folder has room for it beside the reserve.

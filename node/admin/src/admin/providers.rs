@@ -147,6 +147,7 @@ pub(super) async fn remove(
     if let Some(old) = held(&admin, &name) {
         notes.old(json!(describe(&admin, &old)));
     }
+    let accept_loss = accept_loss.unwrap_or_default();
     propose(&admin, Op::RemoveProvider(name.clone()), accept_loss).await?;
     Ok(Json(RemovedProvider {
         name,

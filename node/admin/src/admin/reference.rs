@@ -105,14 +105,15 @@ fn write_types(page: &mut Page, schemas: &Map<String, Value>) {
     for (name, schema) in schemas {
         page.text(&format!("### {name}"));
         page.text(&meaning(schema));
-        let is_union = list(schema, "oneOf")
-            .iter()
-            .any(|one| one["type"] == "object");
+        let variants = list(schema, "oneOf");
+        let is_union = variants.iter().any(|one| one["type"] == "object");
+        let is_named = |one: &Value| referred(one).is_some() || one["type"] == "null";
+        let only_refers = !variants.is_empty() && variants.iter().all(is_named);
         match fields(schema, schemas) {
-            fields if fields.is_empty() => page.text(&type_of(schema)),
+            fields if fields.is_empty() || only_refers => page.text(&type_of(schema)),
             fields if !is_union => page.table(TITLES, fields.into_iter().map(row)),
             _ => {
-                for variant in list(schema, "oneOf") {
+                for variant in variants {
                     page.table(TITLES, fields(variant, schemas).into_iter().map(row));
                 }
             }

@@ -10,7 +10,7 @@ use bytes::Bytes;
 use folkmoot_cluster::Cluster;
 use folkmoot_node_core::archive::same_bucket;
 use folkmoot_ops::api::retention::{
-    AgeLimits, AgeProposal, ArchiveAge, RetentionReport, RetentionSettings,
+    AgeLimits, AgeProposal, ArchiveAge, ConfirmedLimits, RetentionReport, RetentionSettings,
 };
 use folkmoot_ports::{ClusterPort, restored};
 use folkmoot_replication::placement::Shard;
@@ -74,8 +74,13 @@ pub(super) async fn propose(
 /// names them.
 pub(super) async fn enforce(
     State(admin): State<Arc<Admin>>,
-    Json(limits): Json<AgeLimits>,
+    Json(confirmed): Json<ConfirmedLimits>,
 ) -> Result<Json<RetentionSettings>, Refusal> {
+    let limits = AgeLimits {
+        keep_seconds: confirmed.keep_seconds,
+        at_least_seconds: confirmed.at_least_seconds,
+        dissolved_seconds: confirmed.dissolved_seconds,
+    };
     let cluster = &admin.running.node.cluster;
     fence(
         cluster,

@@ -173,8 +173,8 @@ pub(super) async fn client_token(
         .into());
     };
     let seconds = match request.seconds {
-        0 => CLIENT_TOKEN_SECONDS,
-        seconds => seconds,
+        None | Some(0) => CLIENT_TOKEN_SECONDS,
+        Some(seconds) => seconds,
     };
     let now = SystemClock.wall_ms();
     let grant = Grant {

@@ -102,8 +102,7 @@ pub struct BackupCheck {
 #[derive(Debug, Clone, Default, Serialize, Deserialize, ToSchema)]
 pub struct RecoveryKeyCheck {
     /// It has also restored the backup.
-    #[serde(default)]
-    pub deep: bool,
+    pub deep: Option<bool>,
 }
 
 /// The cluster has noted a check of the backup.

@@ -1,6 +1,4 @@
-//! Requests and answers about groups, their logs, and imports.
-
-use std::collections::BTreeMap;
+//! Requests and answers about groups, their logs, and exports.
 
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
@@ -212,70 +210,4 @@ pub struct PersonExportQuery {
     /// For the audit log.
     #[serde(default)]
     pub reason: String,
-}
-
-/// The limits of imports, and how far the running one is.
-#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
-pub struct ImportProgress {
-    /// In bytes.
-    pub largest_file: u64,
-    /// Retention deletes what is older; 0: nothing.
-    pub kept_since_ms: u64,
-    pub is_running: bool,
-    pub groups: u64,
-    pub messages: u64,
-}
-
-/// The result of an import, or of its trial.
-#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
-pub struct ImportReport {
-    pub people: Vec<ImportedPerson>,
-    pub groups: Vec<ImportedGroup>,
-    /// What was left out, by the reason.
-    pub skipped: BTreeMap<String, ImportCases>,
-    /// Decisions about rights, for the operator to check.
-    pub notes: Vec<String>,
-    /// Of a trial: the rights that the archive does not give.
-    pub lost_rights: Vec<String>,
-    /// Groups that got no messages, because their owners may no longer read them.
-    pub held_back: Vec<String>,
-    /// The positions in the pack, from 0 on, of all groups that get no messages.
-    pub left_out: Vec<usize>,
-    /// What is imported and may be damaged, by the reason.
-    pub doubtful: BTreeMap<String, ImportCases>,
-}
-
-/// How often an import has met a problem.
-#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
-pub struct ImportCases {
-    pub count: u64,
-    pub examples: Vec<String>,
-}
-
-/// A person of a pack, and their user in the cluster.
-#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
-pub struct ImportedPerson {
-    /// The id in the pack.
-    pub source: String,
-    pub name: String,
-    pub email: String,
-    /// Null: only a real import creates this user.
-    #[schema(required)]
-    pub user: Option<String>,
-    /// `account:NAME`, `sub:SUB`, `provider:ISSUER:SUB` or `nobody`. Empty: as before.
-    pub signs_in_as: String,
-    pub is_new: bool,
-    pub is_guest: bool,
-    pub needs_password: bool,
-}
-
-/// A group of a pack, with the numbers of its new and its existing messages.
-#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
-pub struct ImportedGroup {
-    /// The id in the pack.
-    pub source: String,
-    pub id: String,
-    pub name: String,
-    pub added: u64,
-    pub existing: u64,
 }

@@ -89,14 +89,6 @@ pub struct NodeDrain {
     pub ca_warning: Option<String>,
 }
 
-/// Says what the removal of a node may cost.
-#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
-pub struct RemoveQuery {
-    /// Gives up the files and sign-outs that only this node has.
-    #[serde(default)]
-    pub accept_loss: bool,
-}
-
 /// A node that has left the cluster.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct RemovedNode {
@@ -259,6 +251,8 @@ pub struct RegionRemoval {
     /// What is given up, in words.
     pub lost: Vec<String>,
     /// What to do about each silent node that keeps the key of the CA.
+    #[serde(default)]
+    #[schema(required)]
     pub ca_warnings: Vec<String>,
 }
 

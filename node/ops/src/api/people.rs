@@ -12,9 +12,17 @@ use super::rights::Role;
 /// A search for people, groups or members.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct NameSearch {
-    /// A part of a name. The list of a person's groups ignores it.
+    /// A part of a name.
     #[serde(default)]
     pub search: String,
+    /// `next` of the previous answer.
+    #[serde(default)]
+    pub page: String,
+}
+
+/// Chooses a page of the groups of a person.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct MembershipQuery {
     /// `next` of the previous answer.
     #[serde(default)]
     pub page: String,
@@ -419,10 +427,17 @@ pub struct ErasureCertificate {
     pub begun_ms: u64,
     pub swept_ms: u64,
     pub all_groups: bool,
-    /// By the id of the node. Empty if there were too many for the audit log.
-    pub purged_ms: BTreeMap<String, u64>,
+    pub purged_ms: PurgeTimes,
     /// A restore from the backup repeats the erasure.
     pub noted_in_backup: bool,
     /// What the erasure does not cover.
     pub stays: Vec<String>,
+}
+
+/// The times by the id of the node, or a text if there were too many for the audit log.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+#[serde(untagged)]
+pub enum PurgeTimes {
+    ByNode(BTreeMap<String, u64>),
+    TooMany(String),
 }

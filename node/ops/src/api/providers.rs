@@ -97,8 +97,7 @@ pub struct ProviderChange {
 #[derive(Debug, Clone, Default, Serialize, Deserialize, ToSchema)]
 pub struct ProviderRemoval {
     /// Agrees that the keys with a role of those who stop being owners are revoked.
-    #[serde(default)]
-    pub accept_loss: bool,
+    pub accept_loss: Option<bool>,
 }
 
 /// A provider that is removed.

@@ -6,7 +6,6 @@ use utoipa::ToSchema;
 
 /// The limits for the age of messages. 0: no such limit.
 #[derive(Debug, Clone, Copy, Serialize, Deserialize, ToSchema)]
-#[serde(deny_unknown_fields)]
 pub struct AgeLimits {
     /// Messages of this age are deleted.
     pub keep_seconds: u64,
@@ -46,6 +45,15 @@ pub struct AgeProposal {
     pub at_least_seconds: Option<u64>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub dissolved_seconds: Option<u64>,
+}
+
+/// The limits to enforce, as the caller has read them.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub struct ConfirmedLimits {
+    pub keep_seconds: u64,
+    pub at_least_seconds: u64,
+    pub dissolved_seconds: u64,
 }
 
 /// The age at which messages move into the bucket.

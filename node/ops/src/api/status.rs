@@ -253,8 +253,8 @@ pub struct ClientTokenRequest {
     /// The groups of a visitor.
     pub watch: Option<Vec<String>>,
     /// How long the token is valid; by default a day.
-    #[serde(default)]
-    pub seconds: u64,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub seconds: Option<u64>,
 }
 
 /// A client token, signed with the cluster's secret.

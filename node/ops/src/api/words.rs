@@ -76,7 +76,8 @@ pub struct WordListChange {
     /// Keeps the words, parts and exceptions that the list has.
     #[serde(default)]
     pub add: bool,
-    /// The list as the caller has read it; `{}`: there was none.
+    /// The `WordList` as the caller has read it; `{}`: there was none.
+    #[schema(value_type = Option<std::collections::BTreeMap<String, serde_json::Value>>)]
     pub before: Option<WordList>,
 }
 

@@ -394,3 +394,20 @@ fn without_the_check_messages_arrive_or_wait_as_set() {
         );
     }
 }
+
+#[test]
+fn a_route_that_refuses_unknown_fields_takes_a_reason() {
+    let folder = tempfile::tempdir().expect("a folder");
+    let node = development_node(&folder, &[]);
+    first_rule(&node, &["words", "set", "ads"]);
+    let change = json!({ "hours": 3, "reason": "a wave of spam" });
+    assert_eq!(post(&node, "/v1/new-people", &change)["new_user_hours"], 3);
+    page(&node, "/v1/audit", |log| {
+        let mut entries = log["entries"].as_array().into_iter().flatten();
+        entries.any(|entry| entry["reason"] == "a wave of spam")
+    });
+    let misspelt = json!({ "hours": 3, "reason": "again", "huors": 4 }).to_string();
+    let answer = node.at.http("POST /v1/new-people", &misspelt);
+    let (status, text) = answer.expect("an answer");
+    assert!(status != 200 && text.contains("huors"), "{status}: {text}");
+}

@@ -29,6 +29,7 @@ function Awaited({ erasure: { state, nodes, backup_error } }: { erasure: Erasure
 
 function Issued({ user, certificate }: { user: string; certificate: NonNullable<Erasure["certificate"]> }) {
   const { region, seq, hash, purged_ms, stays } = certificate;
+  const times = typeof purged_ms === "string" ? [] : Object.entries(purged_ms);
   const save = () =>
     download(
       `erasure-${user}.json`,
@@ -41,7 +42,7 @@ function Issued({ user, certificate }: { user: string; certificate: NonNullable<
           {words.inLog(seq, region)} <code>{hash}</code>
         </p>
       </Notice>
-      <Facts facts={Object.entries(purged_ms).map(([node, time]) => [words.node(node), moment(time)])} />
+      <Facts facts={times.map(([node, time]) => [words.node(node), moment(time)])} />
       <strong>{words.stays}</strong>
       <ul className="sentences" lang="en">
         {stays.map((what) => (

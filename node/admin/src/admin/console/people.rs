@@ -10,8 +10,8 @@ use folkmoot_actions::access::notified_devices;
 use folkmoot_actions::kinds;
 use folkmoot_node_core::questions;
 use folkmoot_ops::api::people::{
-    Membership, MembershipList, NameSearch, NotifiedDevice, NotifiedMessages, Person,
-    PersonDetails, PersonIdentity, PersonList, PersonPresence, PushTest, SignedInDevice,
+    Membership, MembershipList, MembershipQuery, NameSearch, NotifiedDevice, NotifiedMessages,
+    Person, PersonDetails, PersonIdentity, PersonList, PersonPresence, PushTest, SignedInDevice,
     TestedDevice,
 };
 use folkmoot_ports::ClusterPort;
@@ -29,7 +29,7 @@ use reqwest::Url;
 use super::connections::recent_requests;
 use super::groups::group_role;
 use super::left_behind::leaves_behind;
-use super::lookup::{Lookup, bad_page, next_page};
+use super::lookup::{Lookup, bad_page, next_page, page_start};
 use super::notifications::{self, Conversation, Device, Facts};
 use super::search::{self, PAGE};
 use crate::access::{self, Caller};
@@ -349,10 +349,10 @@ async fn conversation(lookup: &Lookup<'_>, user: UserId, id: GroupId) -> Option<
 pub(in crate::admin) async fn groups(
     State(admin): State<Arc<Admin>>,
     Path(id): Path<String>,
-    Query(query): Query<NameSearch>,
+    Query(query): Query<MembershipQuery>,
 ) -> Result<Json<MembershipList>, Refusal> {
     let lookup = Lookup::new(&admin);
-    let (_, after) = search::read(&query)?;
+    let after = page_start(&query.page)?;
     if !after.is_empty() && !matches!(RowKey::from_slice(&after), Ok(RowKey::Listed(_))) {
         return Err(bad_page().into());
     }

@@ -10,8 +10,7 @@ use folkmoot_cluster::leader::split::split_command;
 use folkmoot_node_core::survival;
 use folkmoot_ops::api::groups::{BegunMove, Rehome};
 use folkmoot_ops::api::nodes::{
-    DrainRequest, GoalAnswer, GoalRequest, NodeDrain, RemoveQuery, RemovedNode, ShardSplit,
-    SplitRequest,
+    DrainRequest, GoalAnswer, GoalRequest, NodeDrain, RemovedNode, ShardSplit, SplitRequest,
 };
 use folkmoot_ops::api::plans::{
     PlanConfirmation, PlannedChange, Preview, Previewed, PreviewedRemoval,
@@ -333,8 +332,7 @@ pub(in crate::admin) async fn remove(
 ) -> Result<Json<RemovedNode>, Refusal> {
     let node = name.0.clone();
     check(&admin, query.previewed, PlannedChange::Remove { node }).await?;
-    let accept_loss = query.accept_loss;
-    nodes::remove(admin, name, RemoveQuery { accept_loss }).await
+    nodes::remove(admin, name, query.accept_loss).await
 }
 
 pub(in crate::admin) async fn set_goal(

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use axum::Json;
 use axum::extract::{Extension, Path, State};
-use folkmoot_actions::erasure;
+use folkmoot_actions::erasure::{self, Stage};
 use folkmoot_ops::api::people::{
     NewErasure, NewSweep, PersonSweep, Sweep, SweepObstacle, SweepState,
 };
@@ -19,10 +19,10 @@ use crate::admin::state::{Admin, Refusal};
 
 fn answer(user: UserId, sweep: Option<SweepValue>) -> Json<PersonSweep> {
     let sweep = sweep.map(|sweep| {
-        let state = match erasure::state_name(&sweep) {
-            "done" => SweepState::Done,
-            "waiting" => SweepState::Waiting,
-            _ => SweepState::Running,
+        let state = match erasure::stage(&sweep) {
+            Stage::Done => SweepState::Done,
+            Stage::Waiting => SweepState::Waiting,
+            Stage::Running => SweepState::Running,
         };
         let progress = sweep.progress.unwrap_or_default();
         let waits_for = match progress.waits_for() {
