@@ -50,9 +50,9 @@ impl Served {
         folder.write(FILE, &serde_json::to_vec(&self)?)
     }
 
-    /// Whether the node may have a lease that begins at `since_ms`. Notes it only if `is_ready`:
-    /// a node without a majority serves nobody, so its cluster is absent although it runs.
-    pub(super) fn renew(&mut self, since_ms: u64, uptime: Duration, is_ready: bool) -> bool {
+    /// Whether the node may have a lease that begins at `since_ms`. Notes it if so, also on a node
+    /// without a majority: a cut-off region loses the bucket too, and must go on serving.
+    pub(super) fn renew(&mut self, since_ms: u64, uptime: Duration) -> bool {
         let absent_ms = match self.last_uptime {
             Some(last) => uptime.saturating_sub(last).as_millis() as u64,
             None => since_ms.saturating_sub(self.last_ms.unwrap_or(since_ms)),
@@ -60,9 +60,7 @@ impl Served {
         if self.is_replaced || absent_ms > ABSENCE_MS {
             return false;
         }
-        if is_ready {
-            (self.last_ms, self.last_uptime) = (Some(since_ms), Some(uptime));
-        }
+        (self.last_ms, self.last_uptime) = (Some(since_ms), Some(uptime));
         true
     }
 
@@ -143,9 +141,9 @@ mod tests {
 
     const LATE_MS: u64 = 1_000 + ABSENCE_MS + 1;
 
-    /// Renews the lease of a ready node whose clock is steady.
+    /// Renews the lease of a node whose clock is steady.
     fn renew(served: &mut Served, at_ms: u64) -> bool {
-        served.renew(at_ms, Duration::from_millis(at_ms), true)
+        served.renew(at_ms, Duration::from_millis(at_ms))
     }
 
     fn served_at(at_ms: u64) -> Served {
@@ -171,23 +169,12 @@ mod tests {
     }
 
     #[test]
-    fn a_survivor_without_a_majority_bridges_only_a_short_outage() {
-        for (back_ms, serves) in [(ABSENCE_MS, true), (LATE_MS, false)] {
-            let (mut survivor, mut peer) = (served_at(1_000), served_at(1_000));
-            assert!(survivor.renew(ABSENCE_MS, Duration::from_millis(ABSENCE_MS), false));
-            peer.adopt(survivor.for_others());
-            assert_eq!(renew(&mut peer, back_ms), serves);
-            assert_eq!(renew(&mut survivor, back_ms), serves);
-        }
-    }
-
-    #[test]
     fn a_step_of_the_clock_is_no_absence_unless_the_node_has_restarted() {
         let (mut running, uptime) = (served_at(1_000), Duration::from_secs(6));
         let json = serde_json::to_vec(&running).unwrap();
         let mut restarted: Served = serde_json::from_slice(&json).unwrap();
-        assert!(running.renew(LATE_MS, uptime, true));
-        assert!(!restarted.renew(LATE_MS, uptime, true));
+        assert!(running.renew(LATE_MS, uptime));
+        assert!(!restarted.renew(LATE_MS, uptime));
     }
 
     #[test]

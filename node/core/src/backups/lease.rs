@@ -46,12 +46,8 @@ impl Backups {
         let mut has_served = false;
         let found_ms = loop {
             let set_lease = |end_ms: u64| {
-                let (uptime, is_ready) = (SystemClock.uptime(), node.cluster.unready().is_empty());
-                let is_refused = end_ms > 0
-                    && !self
-                        .served
-                        .lock()
-                        .renew(end_ms - LEASE_MS, uptime, is_ready);
+                let uptime = SystemClock.uptime();
+                let is_refused = end_ms > 0 && !self.served.lock().renew(end_ms - LEASE_MS, uptime);
                 node.set_awaits_backup(is_refused);
                 let end_ms = if is_refused { 0 } else { end_ms };
                 has_served |= end_ms > 0;
