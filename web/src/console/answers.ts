@@ -303,7 +303,7 @@ export interface components {
         };
         ClientAuth: "auto" | "post";
         ClientTokenRequest: {
-            seconds?: number;
+            seconds?: number | null;
             subject?: string | null;
             watch?: string[] | null;
         };
@@ -326,6 +326,11 @@ export interface components {
             nodes: components["schemas"]["NodeStorage"][];
             step_ms: number;
             unreached: components["schemas"]["Unreached"];
+        };
+        ConfirmedLimits: {
+            at_least_seconds: number;
+            dissolved_seconds: number;
+            keep_seconds: number;
         };
         Connections: {
             bots: components["schemas"]["BotConnection"][];
@@ -451,9 +456,7 @@ export interface components {
             begun_ms: number;
             hash: string;
             noted_in_backup: boolean;
-            purged_ms: {
-                [key: string]: number;
-            };
+            purged_ms: components["schemas"]["PurgeTimes"];
             region: string;
             seq: number;
             stays: string[];
@@ -673,6 +676,9 @@ export interface components {
             count: number;
             examples: string[];
         };
+        ImportCasesByReason: {
+            [key: string]: components["schemas"]["ImportCases"];
+        };
         ImportProgress: {
             groups: number;
             is_running: boolean;
@@ -681,18 +687,14 @@ export interface components {
             messages: number;
         };
         ImportReport: {
-            doubtful: {
-                [key: string]: components["schemas"]["ImportCases"];
-            };
+            doubtful: components["schemas"]["ImportCasesByReason"];
             groups: components["schemas"]["ImportedGroup"][];
             held_back: string[];
             left_out: number[];
             lost_rights: string[];
             notes: string[];
             people: components["schemas"]["ImportedPerson"][];
-            skipped: {
-                [key: string]: components["schemas"]["ImportCases"];
-            };
+            skipped: components["schemas"]["ImportCasesByReason"];
         };
         ImportedGroup: {
             added: number;
@@ -902,6 +904,9 @@ export interface components {
             groups: components["schemas"]["Membership"][];
             next: string | null;
             unreached: components["schemas"]["Unreached"];
+        };
+        MembershipQuery: {
+            page?: string;
         };
         ModerationRules: {
             bytes: number;
@@ -1275,7 +1280,7 @@ export interface components {
         };
         ProviderPeople: "same" | "other";
         ProviderRemoval: {
-            accept_loss?: boolean;
+            accept_loss?: boolean | null;
         };
         ProviderSettings: {
             allow: string[];
@@ -1290,6 +1295,7 @@ export interface components {
             picture_claim: string;
             post_logout_redirect_uri: string;
             realm: string;
+            recheck_by_default?: boolean;
             recheck_seconds: number;
             redirect_uri: string;
             roles: {
@@ -1300,6 +1306,9 @@ export interface components {
             sign_out_url: string;
             subject_claim: string;
         };
+        PurgeTimes: {
+            [key: string]: number;
+        } | string;
         PurgedObjects: {
             claimed: number;
             deleted: number;
@@ -1322,7 +1331,7 @@ export interface components {
             last_success_ms: number | null;
         };
         RecoveryKeyCheck: {
-            deep?: boolean;
+            deep?: boolean | null;
         };
         RegionAdmission: {
             admitted: string;
@@ -1597,7 +1606,9 @@ export interface components {
         WordListChange: {
             action?: components["schemas"]["WordAction"] | null;
             add?: boolean;
-            before?: components["schemas"]["WordList"] | null;
+            before?: {
+                [key: string]: unknown;
+            } | null;
             exceptions?: string[] | null;
             groups?: string[] | null;
             message?: string | null;
@@ -1689,6 +1700,7 @@ export type ClusterKind = components['schemas']['ClusterKind'];
 export type ClusterMap = components['schemas']['ClusterMap'];
 export type ClusterNow = components['schemas']['ClusterNow'];
 export type ClusterStorage = components['schemas']['ClusterStorage'];
+export type ConfirmedLimits = components['schemas']['ConfirmedLimits'];
 export type Connections = components['schemas']['Connections'];
 export type ConsoleLink = components['schemas']['ConsoleLink'];
 export type ConsolePage = components['schemas']['ConsolePage'];
@@ -1757,6 +1769,7 @@ export type HookList = components['schemas']['HookList'];
 export type HookStatus = components['schemas']['HookStatus'];
 export type IfBackupKnown = components['schemas']['IfBackupKnown'];
 export type ImportCases = components['schemas']['ImportCases'];
+export type ImportCasesByReason = components['schemas']['ImportCasesByReason'];
 export type ImportProgress = components['schemas']['ImportProgress'];
 export type ImportReport = components['schemas']['ImportReport'];
 export type ImportedGroup = components['schemas']['ImportedGroup'];
@@ -1789,6 +1802,7 @@ export type MapShard = components['schemas']['MapShard'];
 export type MapShardState = components['schemas']['MapShardState'];
 export type Membership = components['schemas']['Membership'];
 export type MembershipList = components['schemas']['MembershipList'];
+export type MembershipQuery = components['schemas']['MembershipQuery'];
 export type ModerationRules = components['schemas']['ModerationRules'];
 export type MovePhase = components['schemas']['MovePhase'];
 export type NameSearch = components['schemas']['NameSearch'];
@@ -1854,6 +1868,7 @@ export type ProviderList = components['schemas']['ProviderList'];
 export type ProviderPeople = components['schemas']['ProviderPeople'];
 export type ProviderRemoval = components['schemas']['ProviderRemoval'];
 export type ProviderSettings = components['schemas']['ProviderSettings'];
+export type PurgeTimes = components['schemas']['PurgeTimes'];
 export type PurgedObjects = components['schemas']['PurgedObjects'];
 export type PushConnection = components['schemas']['PushConnection'];
 export type PushService = components['schemas']['PushService'];
