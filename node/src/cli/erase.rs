@@ -11,8 +11,7 @@ use folkmoot_ops::{AdminClient, Reply};
 use tokio::time::sleep;
 
 use super::output::{json_lines, out};
-use super::users::WithReason;
-use super::views::{self, text};
+use super::views::{self, WithReason, text};
 use super::{erasure_status, table};
 
 /// Time between two questions of `--wait`.

@@ -12,11 +12,10 @@ use folkmoot_ops::api::people::{
     PersonList, SignedInDevice,
 };
 use folkmoot_wire::duration::rounded;
-use serde::Serialize;
 
 use super::output::{json_lines, out};
 use super::table::{self, Column};
-use super::views::{self, text};
+use super::views::{self, WithReason, text};
 use super::{erase, export, retention};
 
 const PEOPLE: &[Column<Person>] = &[
@@ -44,14 +43,6 @@ const DEVICES: &[Column<SignedInDevice>] = &[
     ("device", |row| table::text(&row.device)),
     ("provider", |row| table::text(&row.provider)),
 ];
-
-/// A request with the reason that the audit log keeps.
-#[derive(Serialize)]
-pub(super) struct WithReason<'a, T> {
-    #[serde(flatten)]
-    pub request: T,
-    pub reason: &'a str,
-}
 
 pub(super) fn command() -> Command {
     let change = |name: &'static str, about: &'static str| {

@@ -3,6 +3,7 @@
 use anyhow::bail;
 use clap::{Arg, ArgMatches};
 use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
+use serde::Serialize;
 use serde::de::DeserializeOwned;
 
 use super::output::{json_lines, note, out};
@@ -84,6 +85,14 @@ pub(super) fn seconds(text: &str) -> Result<u64, String> {
         Some(u64::from(number) * seconds)
     });
     seconds.ok_or_else(|| "use a number and a unit: 90s, 30m, 12h, 7d or 1y".to_owned())
+}
+
+/// A request with the reason that the audit log keeps.
+#[derive(Serialize)]
+pub(super) struct WithReason<'a, T> {
+    #[serde(flatten)]
+    pub request: T,
+    pub reason: &'a str,
 }
 
 /// The person to whom a command applies.

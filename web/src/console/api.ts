@@ -8,9 +8,6 @@ export const REFRESH_MS = 5_000;
 /** Builds a path, and escapes what is put into it. */
 export const path = (parts: TemplateStringsArray, ...values: (string | number)[]): string => String.raw({ raw: parts }, ...values.map(encodeURIComponent));
 
-/** The body of a request. JSON leaves out what is `undefined`, and each change takes a reason for the audit log. */
-export type Body<T> = { [K in keyof T]: undefined extends T[K] ? T[K] | undefined : T[K] } & { reason?: string | undefined };
-
 /** Calls the admin API without a change. With a body it sends a POST. */
 export async function ask<T>(route: string, body?: object): Promise<T> {
   try {

@@ -4,6 +4,9 @@ import { t } from "./texts/common.ts";
 /** A preview asks every node, and a change waits for a majority. Neither takes this long. */
 const DEADLINE_MS = 40_000;
 
+/** The body of a request. JSON leaves out what is `undefined`, and each change takes a reason for the audit log. */
+export type Body<T> = { [K in keyof T]: undefined extends T[K] ? T[K] | undefined : T[K] } & { reason?: string | undefined };
+
 /** The node refused a call. The status is 0 if it did not answer. */
 export class Refusal extends Error {
   constructor(readonly status: number, message: string) {

@@ -2,8 +2,7 @@
 import { useSyncExternalStore } from "react";
 import { consoleIsSettled, isConsoleLeft } from "../app/accounts/console_cookie.ts";
 import type { Right, Session, SignInProof } from "./answers.ts";
-import type { Body } from "./api.ts";
-import { call, messageOf, statusOf } from "./http.ts";
+import { type Body, call, messageOf, statusOf } from "./http.ts";
 import { t } from "./texts/common.ts";
 
 export const ADMIN = "/admin/v1";

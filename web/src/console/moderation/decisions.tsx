@@ -1,7 +1,8 @@
 /** The buttons and keys that decide a case and open the next. */
 import { useEffect, useEffectEvent, useState } from "react";
 import type { CaseDetails, DecidedCase, Decision, NewDecision } from "../answers.ts";
-import { type Body, change, useWork } from "../api.ts";
+import { change, useWork } from "../api.ts";
+import type { Body } from "../http.ts";
 import { Button } from "../parts/controls.tsx";
 import { Dialog } from "../parts/dialog.tsx";
 import { Failure } from "../parts/page.tsx";

@@ -1,7 +1,7 @@
 /** What goes with a decision: the words for the author, and how long it lasts. */
 import { useRef } from "react";
 import type { Decision, NewDecision } from "../answers.ts";
-import type { Body } from "../api.ts";
+import type { Body } from "../http.ts";
 import { duration } from "../format.ts";
 import { Choice, Field, Select } from "../parts/controls.tsx";
 import { Card } from "../parts/page.tsx";

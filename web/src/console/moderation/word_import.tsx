@@ -1,9 +1,9 @@
 /** Takes words from a file that a spreadsheet has saved. The node reads it, as it does for the command line. */
 import { useState } from "react";
 import type { WordFile, WordsOfFile } from "../answers.ts";
-import { ask, type Body, useWork } from "../api.ts";
+import { ask, useWork } from "../api.ts";
 import { bytes } from "../format.ts";
-import { messageOf } from "../http.ts";
+import { type Body, messageOf } from "../http.ts";
 import { Button, Field } from "../parts/controls.tsx";
 import { Failure } from "../parts/page.tsx";
 import { filters as words } from "../texts/filters.ts";

@@ -1,7 +1,8 @@
 /** One group: its members, home, traffic and settings. */
 import { useState } from "react";
 import type { GroupDetails, GroupFreeze, GroupMember, GroupMemberList, NewGroupOwner, RegionList } from "../answers.ts";
-import { type Body, change, path, useAnswer } from "../api.ts";
+import { change, path, useAnswer } from "../api.ts";
+import type { Body } from "../http.ts";
 import { bytes, duration, list, number, UNKNOWN } from "../format.ts";
 import { ActionButton, Field, Select, textOf } from "../parts/controls.tsx";
 import { DialogButton, FormButton } from "../parts/dialog.tsx";

@@ -1,7 +1,8 @@
 /** The keys of applications, scripts and laptops. */
 import { useState } from "react";
 import type { CreatedKey, KeyDetails, KeyList, KeyName, NewKey } from "../answers.ts";
-import { type Body, change, useAnswer } from "../api.ts";
+import { change, useAnswer } from "../api.ts";
+import type { Body } from "../http.ts";
 import { ROLES } from "../choices.ts";
 import { date, itemsOf } from "../format.ts";
 import { Choice, Copyable, Field, Select, textOf } from "../parts/controls.tsx";

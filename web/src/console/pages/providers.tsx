@@ -1,7 +1,8 @@
 /** The providers of OpenID Connect, and who may use a password beside them. */
 import { useState } from "react";
 import type { PasswordRule, ProviderAttachment, ProviderChange, ProviderList, ProviderSettings } from "../answers.ts";
-import { type Body, change, path, useAnswer } from "../api.ts";
+import { change, path, useAnswer } from "../api.ts";
+import type { Body } from "../http.ts";
 import { ROLES } from "../choices.ts";
 import { duration, list } from "../format.ts";
 import { Choice, Copyable, Field, Lines, Select, textOf } from "../parts/controls.tsx";

@@ -1,6 +1,7 @@
 /** Who has a role, and the forms that give and take one. */
 import type { ChangedRole, NewRole, PasskeyLink, PasskeyRule, PersonName, Role, RoleList } from "../answers.ts";
-import { type Body, change, path, useAnswer } from "../api.ts";
+import { change, path, useAnswer } from "../api.ts";
+import type { Body } from "../http.ts";
 import { ROLES } from "../choices.ts";
 import { date, moment, number } from "../format.ts";
 import { Choice, Copyable, Field, textOf } from "../parts/controls.tsx";

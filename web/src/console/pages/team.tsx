@@ -12,7 +12,8 @@ import type {
   TeamDetails,
   TeamPreview,
 } from "../answers.ts";
-import { ask, type Body, change, path, useAnswer } from "../api.ts";
+import { ask, change, path, useAnswer } from "../api.ts";
+import type { Body } from "../http.ts";
 import { list, moment, number } from "../format.ts";
 import { Choice, Field, Select, textOf } from "../parts/controls.tsx";
 import { FormButton } from "../parts/dialog.tsx";
