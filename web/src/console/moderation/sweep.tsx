@@ -1,8 +1,8 @@
 /** Removes all that a person wrote, or erases the person, and shows how far that is. */
 import type { NewErasure, NewSweep, PersonName, PersonSweep, Sweep } from "../answers.ts";
 import { change, path, useAnswer } from "../api.ts";
-import type { Body } from "../http.ts";
 import { moment } from "../format.ts";
+import type { Body } from "../http.ts";
 import { Choice, Field, Select, textOf } from "../parts/controls.tsx";
 import { FormButton } from "../parts/dialog.tsx";
 import { nameOf } from "../parts/names.tsx";

@@ -1,8 +1,8 @@
 /** What goes with a decision: the words for the author, and how long it lasts. */
 import { useRef } from "react";
 import type { Decision, NewDecision } from "../answers.ts";
-import type { Body } from "../http.ts";
 import { duration } from "../format.ts";
+import type { Body } from "../http.ts";
 import { Choice, Field, Select } from "../parts/controls.tsx";
 import { Card } from "../parts/page.tsx";
 import { erasure } from "../texts/erasure.ts";

@@ -13,8 +13,8 @@ import type {
   TeamPreview,
 } from "../answers.ts";
 import { ask, change, path, useAnswer } from "../api.ts";
-import type { Body } from "../http.ts";
 import { list, moment, number } from "../format.ts";
+import type { Body } from "../http.ts";
 import { Choice, Field, Select, textOf } from "../parts/controls.tsx";
 import { FormButton } from "../parts/dialog.tsx";
 import { GroupLink, nameOf } from "../parts/names.tsx";
