@@ -3,7 +3,7 @@
     folkmoot start --outgoing-networks 127.0.0.0/8
     export CHAT_KEY=$(folkmoot key create --name bot --scope post,direct)
     export CHAT_HOOK_SECRET=$(folkmoot hook add http://127.0.0.1:8000 --kind message)
-    pip install requests && python3 docs/examples/bot.py
+    pip install requests && python3 bot.py
 """
 import base64
 import hmac
@@ -26,7 +26,7 @@ class Bot(BaseHTTPRequestHandler):
         if not hmac.compare_digest(self.headers["webhook-signature"], expected):
             return self.send_error(401)
         event = json.loads(body)["data"]
-        if "sender" in event:  # and not what bots say
+        if "sender" in event:  # and not what keys and webhooks post
             path = f"{address}/v1/groups/{event['group']}/messages"
             answer = {"text": "You said: " + event.get("text", ""), "bot": "Echo", "reply_to": event["seq"]}
             # A repeated call posts no second answer.

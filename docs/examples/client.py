@@ -4,7 +4,7 @@
     pip install blake3 grpcio-tools protobuf requests websockets
     export CHAT_TOKEN=… PYTHONPATH=$(mktemp -d)
     python3 -m grpc_tools.protoc -I wire/proto --python_out=$PYTHONPATH wire/proto/folkmoot/v1/*.proto
-    python3 docs/examples/client.py [--frames]
+    python3 client.py [--frames]
 
 It follows docs/protocol.md. A real client also pings, connects again, and keeps what it has read.
 """

@@ -2,7 +2,7 @@
 
     folkmoot start
     export CHAT_KEY=$(folkmoot key create --name shop --scope users,groups,messages,moderation)
-    pip install requests && python3 docs/examples/server.py
+    pip install requests && python3 server.py
 """
 import os
 

@@ -96,7 +96,7 @@ test("the console answers an operator's questions", { timeout: 600_000 }, async 
     await ada.click(`dialog [value=${role}]`);
     await ada.press("Save", "dialog");
     if (revokedKey !== undefined) {
-      await ada.reads(`which end with it: ${revokedKey}`, "dialog");
+      await ada.reads(`These end: ${revokedKey}`, "dialog");
       await ada.click("dialog [name=accept_loss]");
       await ada.press("Save", "dialog");
     }

@@ -213,7 +213,10 @@ fn register(state: &mut MetaState, now: u64, register: RegisterNode) -> Result<u
         return Err(Fault::new(Code::JoinTokenExpired, detail));
     }
     if !token.region.is_empty() && token.region != node.region {
-        let detail = format!("the token is for region {:?}", token.region);
+        let detail = format!(
+            "the token is for region {:?}: make one with `folkmoot token create --region {}`",
+            token.region, node.region
+        );
         return Err(Fault::new(Code::UnknownRegion, detail));
     }
     let forgotten = removed_nodes::to_forget(state);

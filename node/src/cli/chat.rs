@@ -3,7 +3,9 @@
 mod input;
 
 use std::net::SocketAddr;
+use std::pin::pin;
 use std::sync::Mutex;
+use std::time::Duration;
 
 use anyhow::{Context, anyhow, bail};
 use clap::{Arg, ArgMatches, Command};
@@ -12,6 +14,7 @@ use folkmoot_client::{Client, Entry, Event, Group, Receipt, SendOptions, Start};
 use futures_util::stream::{FuturesUnordered, StreamExt};
 use prost::Message;
 use serde_json::json;
+use tokio::time::timeout;
 
 use super::output::{json_line, note, out, printable};
 use super::{groups, views};
@@ -21,6 +24,8 @@ use input::Input;
 
 /// Number of messages that can wait for their answer. Further input has to wait.
 const UNANSWERED_MAX: usize = 64;
+/// After this time without an answer, the user learns that the command waits.
+const PATIENCE: Duration = Duration::from_secs(5);
 /// Number of earlier entries to show by default.
 const RECENT: &str = "20";
 
@@ -65,13 +70,12 @@ pub(super) async fn run(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<
         .or_else(|| std::env::var("USER").ok().filter(|user| !user.is_empty()))
         .unwrap_or_else(|| "someone".to_owned());
     let nick = text("nick").unwrap_or_else(|| user.clone());
-    let id = find_group(api, views::text(args, "group")).await?;
+    let id = noting_delay(find_group(api, views::text(args, "group"))).await?;
     let recent = args.get_one::<u64>("recent").copied().unwrap_or_default();
 
-    let client = connect(api, &user).await?;
+    let client = noting_delay(connect(api, &user)).await?;
     let group = client.group(id);
-    group
-        .join(nick.as_str())
+    noting_delay(group.join(nick.as_str()))
         .await
         .context("cannot join the group")?;
     let mut chat = Chat {
@@ -92,6 +96,16 @@ pub(super) async fn run(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<
     }
 }
 
+/// Waits for the cluster, and says so if that takes long.
+async fn noting_delay<T>(work: impl Future<Output = T>) -> T {
+    let mut work = pin!(work);
+    if let Ok(done) = timeout(PATIENCE, &mut work).await {
+        return done;
+    }
+    note!("! waiting for the cluster: `folkmoot status` says what it lacks");
+    work.await
+}
+
 struct Chat {
     json: bool,
     group: Group,
@@ -109,7 +123,7 @@ impl Chat {
     /// Chats until the input has ended, and everything is sent and shown.
     async fn run(&mut self, client: &Client, start: Start) -> anyhow::Result<()> {
         let mut events = client.events();
-        let mut entries = self.group.entries_from(start).await?;
+        let mut entries = noting_delay(self.group.entries_from(start)).await?;
         if start != Start::Recent(0) {
             // This group is active already, so this only returns its state.
             let active = self.group.activate().await?;
@@ -129,7 +143,7 @@ impl Chat {
                     }
                     None => return Err(self.ended().await),
                 },
-                Some(answer) = self.unanswered.next() => match answer {
+                Some(answer) = noting_delay(self.unanswered.next()) => match answer {
                     Ok(sent) => self.to_show = self.to_show.max(sent.seq),
                     Err(error) => self.refuse(&error.to_string()),
                 },

@@ -29,6 +29,9 @@ use super::signals::StopSignals;
 use super::views::text;
 use super::{start, table};
 
+const FOR_A_SERVICE: &str =
+    "With the package, make that file /etc/folkmoot/folkmoot.toml, and start the service instead";
+
 /// The whole configuration of a copy, besides its folder and the issuer of its users. It only reads and
 /// claims the archive, and reaches no other system of the real cluster.
 const OF_A_COPY: [(&str, &str); 8] = [
@@ -334,6 +337,7 @@ async fn restore(args: &ArgMatches, folder: &Folder) -> anyhow::Result<Config> {
         )?;
         out!("  folkmoot start --config {}", shell_word(&file))?;
         out!("  folkmoot restore --go-live")?;
+        note!("{FOR_A_SERVICE}");
     }
     ensure!(
         files.problems.is_empty() || !args.get_flag("require_files"),
@@ -405,6 +409,7 @@ async fn restore_from_node(
         )?;
         out!("  folkmoot start --config {}", shell_word(&file))?;
         out!("  folkmoot restore --go-live")?;
+        note!("{FOR_A_SERVICE}");
     }
     Ok(config)
 }

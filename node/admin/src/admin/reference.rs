@@ -10,8 +10,8 @@ use crate::reference_page::{Page, check_file};
 
 const INTRODUCTION: &str = "\
 The [commands](commands.md) and the console use this API. Each route exists below `/admin/v1` on the \
-clients' port, and below `/v1` on the admin port. `/openapi.json` there describes the same for \
-programs.
+clients' port, and below `/v1` on the admin port: `/status` is `/v1/status` there. `/openapi.json` \
+describes the same for programs. Without `url`, the clients' port is 7443.
 
 ```sh
 export FOLKMOOT_KEY=$(folkmoot key create --name deploy --role operator)
@@ -20,8 +20,8 @@ curl -H \"Authorization: Bearer $FOLKMOOT_KEY\" https://chat.example.org/admin/v
 
 - *Parameters* with `?` belong in the query. The body and the answer are JSON objects of the [types](#types) that their links describe.
 - *Roles* are [those that may use the route](../operating/roles.md). With *open*, it needs no key on the admin port.
-- *Audit* is the action in the audit log. A `POST` with an action also takes `reason`, which the log keeps for ever.
-- A refusal is `{\"error\": {…}}` with an [error code](errors.md). Status 401 means that the key is missing, expired or revoked, and 403 that its role lacks the right.
+- *Audit* is the action in the audit log. A route with an action also takes `reason`, which the log keeps for ever.
+- A refusal is `{\"error\": {…}}` with an [error code](errors.md). Status 401 means that the key is missing, expired or revoked, and 403 that its role lacks the right. Parameters that are missing or of another type can instead get plain text, with status 400, 415 or 422.
 - The admin port refuses requests from web pages, and requests that address it by a domain name: use the IP address.";
 
 const MONITORING: [[&str; 2]; 3] = [
@@ -68,7 +68,11 @@ fn row(rule: &Rule) -> [String; 6] {
     let contract = rule.contract;
     let names = |named: Option<Type>, sign: &str| {
         let fields = named.iter().flat_map(Type::fields);
-        Vec::from_iter(fields.map(|field| format!("`{sign}{}`", field.name)))
+        Vec::from_iter(fields.map(|field| {
+            let is_demanded = field.is_required && !sign.is_empty();
+            let remark = if is_demanded { " (required)" } else { "" };
+            format!("`{sign}{}`{remark}", field.name)
+        }))
     };
     let mut parameters = names(contract.query.map(Type::of), "?");
     if let Some(body) = contract.body.map(Type::of) {

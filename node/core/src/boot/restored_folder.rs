@@ -79,7 +79,7 @@ pub fn check_empty(folder: &Folder) -> anyhow::Result<()> {
     let mut names = files.flatten().map(|file| file.file_name());
     if let Some(name) = names.find(|name| name != OF_THE_DISK && !is_interrupted) {
         bail!(
-            "{} is not empty: it has {}. A restore changes no existing data: move the folder aside, or choose another one with --data",
+            "{} is not empty: it has {}. A restore changes no existing data: move all that is in it aside, or choose another folder with --data",
             path.display(),
             name.display()
         );

@@ -81,12 +81,15 @@ pub struct StatusQuery {
 /// The state of a node, and what it knows of the cluster.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct NodeStatus {
+    /// It has no problems.
     pub healthy: bool,
     /// The node can serve clients.
     pub ready: bool,
     /// Why it is not healthy.
     pub problems: Vec<String>,
+    /// What needs attention, but leaves it healthy.
     pub warnings: Vec<String>,
+    /// What is still to set up.
     pub advice: Vec<String>,
     /// The id of the cluster.
     pub cluster: String,
@@ -118,6 +121,7 @@ pub struct NodeStatus {
     pub reached_through: Vec<String>,
     /// Why it does not vote yet.
     pub waits_to_vote: Vec<String>,
+    /// Rises with each change of the nodes, shards or settings.
     pub meta_version: u64,
     #[schema(required)]
     pub meta_voters: Option<Vec<u32>>,
