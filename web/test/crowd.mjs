@@ -1,18 +1,19 @@
 // The page with a large group on real nodes, in a headless Chromium. MEMBERS sets the number of simulated users who
 // join the group and talk. FOLKMOOT is the path of the program. Screenshots are written to the folder in SCREENSHOTS.
+// It runs only with MEMBERS or FULL_SIZE.
 import assert from "node:assert/strict";
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import test from "node:test";
 import { WholeBrowser } from "./browser.mjs";
 import { Demo, shortReplay } from "./program.mjs";
-import { size } from "./size.mjs";
+import { fullSizeTest, size } from "./size.mjs";
 import { Work } from "./work.mjs";
 
 const shots = process.env.SCREENSHOTS;
 /** The test scrolls past 243 rows of the list, which has pages of 100. Fewer than 250 would also be outnumbered by the
  * 240 members with clients and the visitors, so that the count would say nothing about their joins. */
-const members = Number(process.env.MEMBERS ?? size(250, 4_000));
+const members = Number(process.env.MEMBERS ?? 4_000);
 /** The largest group reserves some places for the users of the page. */
 const come = Math.min(members, 999_700);
 /** Seconds until all regions know the members who joined last, and until these talk. */
@@ -33,7 +34,9 @@ const scroll = (what, by, frames) => `new Promise((resolve) => {
   requestAnimationFrame(step);
 })`;
 
-test(`the page stays fast with a group of ${members} members`, { timeout: 300_000 + 3 * members }, async (t) => {
+const crowdTest = process.env.MEMBERS === undefined ? fullSizeTest : test;
+
+crowdTest(`the page stays fast with a group of ${members} members`, { timeout: 300_000 + 3 * members }, async (t) => {
   // The replay goes to a group that this test does not open.
   const demo = await Demo.start("--members", String(members), ...size(shortReplay(t), []));
   const browser = await WholeBrowser.start();

@@ -10,7 +10,7 @@ import { require } from "./bundle.mjs";
 import { withCamera } from "./calls/media.mjs";
 import { Firefox } from "./firefox.mjs";
 import { fullSizeTest } from "./size.mjs";
-import { makeGroup, step, User } from "./user.mjs";
+import { fullSizeStep, makeGroup, step, User } from "./user.mjs";
 
 /** A push service for Firefox: the browser connects with a WebSocket, and the node posts notifications. */
 async function pushService(t) {
@@ -91,7 +91,7 @@ test("bob closes the app, and a notification leads him back to the conversation"
     await bob.reads("Come over!", ".timeline");
   });
 
-  await step("a call rings the closed app and an open one, and an answer there ends both rings", async () => {
+  await fullSizeStep("a call rings the closed app and an open one, and an answer there ends both rings", async () => {
     await bob.say("Call me");
     await browser.go("about:blank");
     const desk = await User.start(t, withCamera(Browser), `${eu.url}#name=bob`, 1280, 800);

@@ -13,7 +13,6 @@ use tokio::net::TcpListener;
 use tokio::task::block_in_place;
 use tokio_rustls::TlsConnector;
 
-use super::full_size;
 use super::node::{Cluster, Node};
 use super::people::{connect, make_group, runtime, until};
 use super::voters::leader;
@@ -180,80 +179,84 @@ async fn bytes_for_each_packet(node: &Node, viewer: &Peer) -> f64 {
     (bytes_to_nodes(node) - bytes) / packets as f64
 }
 
-#[test]
-fn each_region_meets_at_one_node_and_a_picture_crosses_once() {
-    let mut cluster = Cluster::start(&["ap", "us", "us", "eu"], &["--shards=1", "--voters=1"]);
-    let nodes = &mut cluster.nodes;
-    let (id, _) = make_group(&nodes[0], "lounge", "ap");
-    let viewer_count = if full_size() { 10 } else { 4 };
-    let viewing = |mark| Setup {
-        microphone: false,
-        voices: 1,
-        pictures: 1,
-        ..Setup::voice(mark)
-    };
-    runtime().block_on(async {
-        let ann = member(&nodes[3], "ann", id).await;
-        let seq = until("a call", async || ann.start_call(true, &[]).await.ok()).await;
-        let one_layer = Setup {
-            camera_layers: 1,
-            picture_bytes: 1_000,
-            ..Setup::video(1)
+mod full_size {
+    use super::*;
+
+    #[test]
+    fn each_region_meets_at_one_node_and_a_picture_crosses_once() {
+        let mut cluster = Cluster::start(&["ap", "us", "us", "eu"], &["--shards=1", "--voters=1"]);
+        let nodes = &mut cluster.nodes;
+        let (id, _) = make_group(&nodes[0], "lounge", "ap");
+        let viewer_count = 10;
+        let viewing = |mark| Setup {
+            microphone: false,
+            voices: 1,
+            pictures: 1,
+            ..Setup::voice(mark)
         };
-        let (at_ann, _) = join(&ann, seq, one_layer, None).await;
-        let bob = member(&nodes[0], "bob", id).await;
-        let (at_bob, _) = join(&bob, seq, Setup::video(2), None).await;
-        let cid = member(&nodes[1], "cid", id).await;
-        let (at_cid, cid_seat) = join(&cid, seq, Setup::video(3), None).await;
-        for (peer, marks) in [(&at_ann, [2, 3]), (&at_bob, [1, 3]), (&at_cid, [1, 2])] {
-            for mark in marks {
-                receives(peer, mark, Track::Microphone).await;
-                receives(peer, mark, Track::Camera).await;
+        runtime().block_on(async {
+            let ann = member(&nodes[3], "ann", id).await;
+            let seq = until("a call", async || ann.start_call(true, &[]).await.ok()).await;
+            let one_layer = Setup {
+                camera_layers: 1,
+                picture_bytes: 1_000,
+                ..Setup::video(1)
+            };
+            let (at_ann, _) = join(&ann, seq, one_layer, None).await;
+            let bob = member(&nodes[0], "bob", id).await;
+            let (at_bob, _) = join(&bob, seq, Setup::video(2), None).await;
+            let cid = member(&nodes[1], "cid", id).await;
+            let (at_cid, cid_seat) = join(&cid, seq, Setup::video(3), None).await;
+            for (peer, marks) in [(&at_ann, [2, 3]), (&at_bob, [1, 3]), (&at_cid, [1, 2])] {
+                for mark in marks {
+                    receives(peer, mark, Track::Microphone).await;
+                    receives(peer, mark, Track::Camera).await;
+                }
             }
-        }
-        let with_one = bytes_for_each_packet(&nodes[3], &at_cid).await;
+            let with_one = bytes_for_each_packet(&nodes[3], &at_cid).await;
 
-        let mut viewers = Vec::new();
-        for mark in 10..10 + viewer_count {
-            let edge = &nodes[1 + mark as usize % 2];
-            let group = member(edge, &format!("viewer{mark}"), id).await;
-            let (viewer, _) = join(&group, seq, viewing(mark), None).await;
-            let ann_seat = at_ann.seen().view.expect("a view").people[0].seat;
-            viewer.say(What::Pictures(WantedPictures {
-                pictures: vec![WantedPicture {
-                    seat: ann_seat,
-                    ..WantedPicture::default()
-                }],
-            }));
-            viewers.push(viewer);
-        }
-        for viewer in &viewers {
-            receives(viewer, 1, Track::Camera).await;
-        }
-        let seats = nodes
-            .iter()
-            .map(|node| node.at.metric("folkmoot_call_seats", &[]));
-        assert_eq!(
-            Vec::from_iter(seats.flatten()),
-            [1.0, f64::from(viewer_count + 1), 0.0, 1.0]
-        );
-        let with_many = bytes_for_each_packet(&nodes[3], &at_cid).await;
-        assert!(with_many < 1.5 * with_one, "{with_one}, {with_many}");
-        drop(viewers);
+            let mut viewers = Vec::new();
+            for mark in 10..10 + viewer_count {
+                let edge = &nodes[1 + mark as usize % 2];
+                let group = member(edge, &format!("viewer{mark}"), id).await;
+                let (viewer, _) = join(&group, seq, viewing(mark), None).await;
+                let ann_seat = at_ann.seen().view.expect("a view").people[0].seat;
+                viewer.say(What::Pictures(WantedPictures {
+                    pictures: vec![WantedPicture {
+                        seat: ann_seat,
+                        ..WantedPicture::default()
+                    }],
+                }));
+                viewers.push(viewer);
+            }
+            for viewer in &viewers {
+                receives(viewer, 1, Track::Camera).await;
+            }
+            let seats = nodes
+                .iter()
+                .map(|node| node.at.metric("folkmoot_call_seats", &[]));
+            assert_eq!(
+                Vec::from_iter(seats.flatten()),
+                [1.0, f64::from(viewer_count + 1), 0.0, 1.0]
+            );
+            let with_many = bytes_for_each_packet(&nodes[3], &at_cid).await;
+            assert!(with_many < 1.5 * with_one, "{with_one}, {with_many}");
+            drop(viewers);
 
-        nodes[3].kill();
-        until("another forwarder", async || {
-            let call = bob.running_call().await.ok()?.call.expect("a call");
-            (call.forwarder != 4).then_some(())
-        })
-        .await;
-        assert_eq!(receives(&at_bob, 3, Track::Microphone).await.end, None);
-        // A new session at another edge finds the seat.
-        let cid = connect(&nodes[2], "cid", Carrier::Quic).await.group(id);
-        let renewed = async || cid.join_call(seq, "", Some(cid_seat.seat)).await.ok();
-        assert_eq!(until("a renewal", renewed).await.seat, cid_seat.seat);
-        cid.leave_call(seq, Some(cid_seat.seat)).await.unwrap();
-        let closed = at_cid.wait_for(|seen| seen.is_closed);
-        closed.await.expect("the end of the seat");
-    });
+            nodes[3].kill();
+            until("another forwarder", async || {
+                let call = bob.running_call().await.ok()?.call.expect("a call");
+                (call.forwarder != 4).then_some(())
+            })
+            .await;
+            assert_eq!(receives(&at_bob, 3, Track::Microphone).await.end, None);
+            // A new session at another edge finds the seat.
+            let cid = connect(&nodes[2], "cid", Carrier::Quic).await.group(id);
+            let renewed = async || cid.join_call(seq, "", Some(cid_seat.seat)).await.ok();
+            assert_eq!(until("a renewal", renewed).await.seat, cid_seat.seat);
+            cid.leave_call(seq, Some(cid_seat.seat)).await.unwrap();
+            let closed = at_cid.wait_for(|seen| seen.is_closed);
+            closed.await.expect("the end of the seat");
+        });
+    }
 }

@@ -20,27 +20,31 @@ const FOLDER: &str = "FOLKMOOT_TEST_FOLDER";
 /// Clients in each network.
 const CLIENTS: usize = 2;
 
-/// Runs itself again in namespaces of its own.
-#[test]
-fn each_network_uses_its_nearest_region_while_that_lives() {
-    if let Some(folder) = std::env::var_os(FOLDER) {
-        return inside(folder.as_ref());
+mod full_size {
+    use super::*;
+
+    /// Runs itself again in namespaces of its own.
+    #[test]
+    fn each_network_uses_its_nearest_region_while_that_lives() {
+        if let Some(folder) = std::env::var_os(FOLDER) {
+            return inside(folder.as_ref());
+        }
+        let this = std::env::current_exe().expect("the path of this program");
+        let folder = tempfile::tempdir().expect("a folder");
+        let done = run_alone("networks.sh")
+            .arg(folder.path())
+            .arg(this)
+            .arg("nearest::full_size::each_network_uses_its_nearest_region_while_that_lives")
+            .env(FOLDER, folder.path())
+            .output();
+        let done = done.expect("unshare runs");
+        assert!(
+            done.status.success(),
+            "{}{}",
+            String::from_utf8_lossy(&done.stdout),
+            String::from_utf8_lossy(&done.stderr)
+        );
     }
-    let this = std::env::current_exe().expect("the path of this program");
-    let folder = tempfile::tempdir().expect("a folder");
-    let done = run_alone("networks.sh")
-        .arg(folder.path())
-        .arg(this)
-        .arg("nearest::each_network_uses_its_nearest_region_while_that_lives")
-        .env(FOLDER, folder.path())
-        .output();
-    let done = done.expect("unshare runs");
-    assert!(
-        done.status.success(),
-        "{}{}",
-        String::from_utf8_lossy(&done.stdout),
-        String::from_utf8_lossy(&done.stderr)
-    );
 }
 
 /// Starts the node of a region.

@@ -176,7 +176,7 @@ fullSizeTest("captions, marks, pushes and removals follow what has changed", { t
   assert.deepEqual(ann.faults, []);
 });
 
-test("the counts and the view follow what ann reads", { timeout: 120_000 }, async (t) => {
+fullSizeTest("the counts and the view follow what ann reads", { timeout: 120_000 }, async (t) => {
   const { ids, group, post, ann, open } = await start(t);
   const gap = `(({ scrollHeight, scrollTop, clientHeight }) => scrollHeight - scrollTop - clientHeight)(document.querySelector(".timeline"))`;
   await step("a mention ends when she has read it, although later messages are unread", async () => {

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 import { Browser } from "../browser.mjs";
-import { office, step, User } from "../user.mjs";
+import { fullSizeStep, office, step, User } from "../user.mjs";
 
 /** Whether the last element with this text is on the screen. */
 const shows = (selector, text) =>
@@ -167,7 +167,7 @@ test("ann keeps up with threads", { timeout: 600_000 }, async (t) => {
     await ann.sees(isAt("The house rules"), "the message of the link");
   });
 
-  await step("at a cold start, links lead to what the store lacks, and a turned phone stays there", async () => {
+  await fullSizeStep("at a cold start, links lead to what the store lacks, and a turned phone stays", async () => {
     // The arrow first leads back, if the jump had to be repeated from another place.
     const isAtEnd = `document.querySelector(".timeline").innerText.includes("Caught up")`;
     for (let presses = 0; presses < 3 && !(await browser.value(isAtEnd)); presses++) {
@@ -195,7 +195,7 @@ test("ann keeps up with threads", { timeout: 600_000 }, async (t) => {
     await browser.value("void tab.close()");
   });
 
-  await step("without a connection, the pin stays, and leads to its message when there is one", async () => {
+  await fullSizeStep("without a connection, the pin stays, and leads to its message when there is one", async () => {
     await ann.reads("The house rules", ".above");
     server.cut = true;
     await ann.reload();
