@@ -3,9 +3,9 @@ import assert from "node:assert/strict";
 import { createECDH, randomBytes } from "node:crypto";
 import { once } from "node:events";
 import { createServer } from "node:http";
+import test from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
 import { WholeBrowser } from "./browser.mjs";
-import { fullSizeTest } from "./size.mjs";
 import { office, step, User } from "./user.mjs";
 
 /** Opens the app with notifications on and a subscription at this address. The page records its own notifications in `shown`. */
@@ -28,7 +28,7 @@ async function subscribed(t, url, endpoint) {
   return user;
 }
 
-fullSizeTest("a page that is left alone lets notifications through, and one in use holds them back", { timeout: 300_000 }, async (t) => {
+test("a page that is left alone lets notifications through, and one in use holds them back", { timeout: 300_000 }, async (t) => {
   const got = { "/ann": 0, "/cat": 0 };
   const service = createServer((request, response) => (got[request.url]++, response.writeHead(201).end())).listen(0, "127.0.0.1");
   await once(service, "listening");

@@ -1,4 +1,5 @@
 mod archived;
+mod bucket;
 mod cluster;
 mod ending;
 mod node;

@@ -1,4 +1,4 @@
-//! A cluster that has served nobody for a while may have been restored elsewhere. Only the backup can
+//! A cluster whose nodes were all down a while may have been restored elsewhere. Only the backup can
 //! tell, so its nodes then get no lease until they have read it. Each node keeps in its data folder
 //! when its cluster last served.
 
