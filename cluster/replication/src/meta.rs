@@ -45,7 +45,7 @@ pub use lost_users::{id_in_lost_directory, lose_in_restore, loss_of, new_user_id
 pub use makers::{OWNER, has_unknown_maker, outlasts_maker, role_of_maker, upholds_keys};
 pub use roles::{check_mark, is_disabling, role_record};
 pub use team::{ALL_KINDS, APPLICANT, BUILT_IN_KINDS, GUEST, MEMBER, NEARBY, PACKETS, UserRight};
-pub use times::upgraded_ms;
+pub use times::{OWNER_LEFT, upgraded_ms};
 
 /// The setting with the time of the last `restore --go-live`, in milliseconds since 1970. It only
 /// rises: a cluster that finds a later time in its backup takes itself for replaced.

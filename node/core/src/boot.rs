@@ -10,6 +10,7 @@ mod calls;
 mod certificate;
 mod client_keys;
 mod empty_folder;
+mod former_owners;
 mod joining;
 mod leaving;
 mod location_database;
@@ -475,6 +476,8 @@ async fn open(
     }
     let cluster_port = Arc::clone(&node.cluster.cluster_port) as Arc<dyn ClusterPort>;
     let audit = Arc::new(AuditLog::open(cluster_port, folder.path()));
+    let old_keys = former_owners::limit_keys(Arc::clone(&node), Arc::clone(&audit));
+    finding.push(AbortOnDropHandle::new(tokio::spawn(old_keys)));
     let erasures = Erasures::new(&node, &audit, &backups);
     let purges = Arc::clone(&erasures).run();
     finding.push(AbortOnDropHandle::new(tokio::spawn(purges)));

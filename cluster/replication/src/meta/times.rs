@@ -7,7 +7,7 @@ const UPGRADED: &str = "upgraded_to_17";
 /// How far [`UPGRADED`] may be ahead. The rechecks of providers count from it too.
 const AHEAD_MAX_MS: u64 = 10 * 60_000;
 /// When an owner last lost the role or was disabled while there were keys of unknown makers.
-pub(super) const OWNER_LEFT: &str = "owner_left";
+pub const OWNER_LEFT: &str = "owner_left";
 
 pub(super) fn get(state: &MetaState, key: &str) -> Option<u64> {
     let setting = state.settings.iter().find(|held| held.key == key)?;
