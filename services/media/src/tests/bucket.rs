@@ -12,6 +12,8 @@ use crate::{Media, MediaOptions};
 
 #[tokio::test]
 async fn the_search_for_unused_files_asks_the_bucket_only_once_the_cluster_owns_it() {
+    // This fails only if another test has set it.
+    let _ = rustls::crypto::ring::default_provider().install_default();
     let server = TcpListener::bind("127.0.0.1:0").await.unwrap();
     let bucket = Bucket {
         name: "files".into(),
