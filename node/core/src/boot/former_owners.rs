@@ -8,9 +8,9 @@ use std::time::Duration;
 use folkmoot_ops::api::audit::AuditFilter;
 use folkmoot_ports::ClusterPort;
 use folkmoot_replication::meta::{
-    OWNER, OWNER_LEFT, has_unknown_maker, outlasts_maker, supports, upgraded_ms,
+    OWNER, OWNER_LEFT, has_unknown_maker, outlasts_maker, role_of_maker, supports, upgraded_ms,
 };
-use folkmoot_wire::proto::{MetaState, ReplaceSetting, Setting, meta_command::Op};
+use folkmoot_wire::proto::{Maker, MetaState, ReplaceSetting, Setting, meta_command::Op};
 use folkmoot_wire::{ShardId, UserId, limits, version};
 use tokio::time::sleep;
 
@@ -127,10 +127,14 @@ fn owner_left(state: &MetaState, events: &[(u64, Event, UserId)]) -> Option<u64>
         let Ok(user) = UserId::from_slice(&record.user) else {
             continue;
         };
-        if record.disabled {
-            owners.entry(user).or_insert(upgraded);
-        } else {
+        let maker = Maker {
+            user: record.user.clone(),
+            ..Maker::default()
+        };
+        if role_of_maker(state, &maker, upgraded) == OWNER {
             owners.remove(&user);
+        } else {
+            owners.entry(user).or_insert(upgraded);
         }
     }
     let left = owners.into_values().max()?;
