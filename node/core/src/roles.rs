@@ -1,4 +1,4 @@
-//! Who has which role.
+//! Looks up people's roles in the meta state.
 
 pub use folkmoot_ops::api::rights::{Right, Role};
 use folkmoot_wire::UserId;

@@ -70,7 +70,7 @@ pub struct Person {
     pub region: String,
 }
 
-/// Who a person is at a provider. Texts that it has not sent are empty.
+/// A person's identity at a provider. Texts that it has not sent are empty.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct PersonIdentity {
     pub provider: String,

@@ -144,7 +144,7 @@ pub struct DetachedProvider {
     pub detached: bool,
 }
 
-/// Who may use a password.
+/// The people who may use a password.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[serde(rename_all = "lowercase")]
 pub enum PasswordUsers {

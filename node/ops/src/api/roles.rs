@@ -1,4 +1,4 @@
-//! Who has which role, and how they open the console.
+//! Requests and answers about roles, and about passkeys for the console.
 
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;

@@ -67,7 +67,7 @@ pub struct Session {
     pub region: String,
 }
 
-/// Whose console closes.
+/// Selects the console session that ends.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct SignOutQuery {
     /// The id of a person who has signed in to the app. Only the console of another person closes.
