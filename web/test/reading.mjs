@@ -15,6 +15,7 @@ test("ann reads", { timeout: 600_000 }, async (t) => {
       while (next < count) await post(`Line ${next++}`, {}, into);
     }));
   };
+  const unreadIn = async (within) => (await api("GET", "users/sub:ann/unread")).groups.find(({ id }) => id === within)?.unread;
   const root = await post("Where do we meet?");
   const ann = await User.start(t, Browser, `${server.url}#name=ann`, 390, 780, true);
   const { browser } = ann;
@@ -96,6 +97,8 @@ test("ann reads", { timeout: 600_000 }, async (t) => {
     }
     await fill(busy, 30);
     await post("The end", {}, busy);
+    // An edge passes read marks on once a second.
+    while ((await unreadIn(busy)) !== 94) await new Promise((resolve) => setTimeout(resolve, 100));
     await ann.choose(".entry", "Busy");
     await ann.reads("The answer", ".timeline-row:has(.unread-divider)");
     await ann.sees(`document.querySelector(".jump-down .badge")?.innerText < 94`, "that the screen is read");
@@ -112,8 +115,7 @@ test("ann reads", { timeout: 600_000 }, async (t) => {
     await ann.reads("The end", ".timeline");
     await ann.reads("Go to the first of", ".above");
     await ann.audit("skipped messages");
-    const { groups } = await api("GET", "users/sub:ann/unread");
-    assert.ok(groups.find(({ id }) => id === busy).unread > 31, "the second call and all after it");
+    assert.ok((await unreadIn(busy)) > 31, "the second call and all after it");
     await ann.press("Mark as read", ".above");
     await ann.sees(`!${hasUnread}`, "that all is read");
     await browser.value(`void document.querySelector("${WRITE}").dispatchEvent(new KeyboardEvent("keydown", { key: "PageUp", bubbles: true }))`);
