@@ -62,9 +62,13 @@ for (const Kind of size([Browser], [Browser, Firefox])) {
       request.pipe = (node) => {
         let sent = 0;
         request.on("data", (data) => {
-          if (!isHalf) node.write(data, () => (isHalf = (sent += data.length) > 1_000_000));
+          if (sent > 1_000_000) return;
+          sent += data.length;
+          const isLast = sent > 1_000_000;
+          node.write(data, () => (isHalf ||= isLast));
         });
-        request.on("close", () => node.destroy());
+        // The request itself closes as soon as it is read, and the browser would then send the piece again.
+        request.socket.on("close", () => node.destroy());
       };
     });
     await send(browser, zeros("large.bin", 20_000_000));
