@@ -138,3 +138,20 @@ test("a crowded call shows screens, the latest speakers and raised hands, each i
   assert.deepEqual([shown(16), shown(4), shown(2)], ["4s 0 1 2 3 4 5", "4s 1 2 5", "4s 5"]);
   assert.deepEqual([columnsFor(2, 390, 640), columnsFor(3, 920, 300), columnsFor(9, 1200, 900)], [1, 3, 3]);
 });
+
+test("a tab that removes its last value after a sign-out leaves no name in the browser", async (t) => {
+  const { LocalValues } = await appModule("local_values.ts");
+  const stored = new Map();
+  globalThis.localStorage = {
+    getItem: (name) => stored.get(name) ?? null,
+    setItem: (name, value) => stored.set(name, value),
+    removeItem: (name) => stored.delete(name),
+  };
+  t.after(() => delete globalThis.localStorage);
+  const tab = new LocalValues("keys of ann");
+  tab.update("own", { isHeld: true });
+  assert.deepEqual([...stored.keys()], ["keys of ann"]);
+  new LocalValues("keys of ann").forget();
+  tab.update("own", { isHeld: undefined });
+  assert.deepEqual([...stored.keys()], []);
+});

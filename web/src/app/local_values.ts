@@ -4,6 +4,12 @@ import { Emitter } from "./sdk.ts";
 /** Values that the device keeps. Beyond this number, it forgets the one that has not changed for the longest time. */
 const KEPT_MOST = 200;
 
+/** Without values, not even the name stays: it has the user's id, and another tab may have just signed them out. */
+function save(name: string, values: ReadonlyMap<string, object>): void {
+  if (values.size === 0) localStorage.removeItem(name);
+  else localStorage.setItem(name, JSON.stringify([...values]));
+}
+
 /** Small values of one user that survive a reload, by a key. A value without fields takes no room. */
 export class LocalValues<T extends object> extends Emitter<{ change: undefined }> {
   #name: string | undefined;
@@ -36,7 +42,7 @@ export class LocalValues<T extends object> extends Emitter<{ change: undefined }
     if (value !== "{}") this.#values.set(key, JSON.parse(value) as T);
     this.#values = new Map([...this.#values].slice(-KEPT_MOST));
     try {
-      if (this.#name !== undefined) localStorage.setItem(this.#name, JSON.stringify([...this.#values]));
+      if (this.#name !== undefined) save(this.#name, this.#values);
       this.#isSaved = true;
     } catch {
       this.#isSaved = false; // they last until the page is closed

@@ -219,7 +219,10 @@ export function Timeline({ group, handle, onWrite, isReplay = false, stayAtEnd =
   const mayBeLarge = isLarge(group) || (online && group.memberCount === undefined);
   // No row is above the screen until the list has scrolled to its place.
   const staysAtEnd = mayBeLarge && (isAtEnd || missed.isMoving) && list.virtualizer.getTotalSize() > (box.current?.clientHeight ?? 0);
-  const older = useOlder(group, !isPast && list.rowsAbove <= (mayBeLarge ? AHEAD_IN_LARGE : AHEAD) && !staysAtEnd);
+  // After a page has arrived, the list needs a frame to be at its end again.
+  const { startIndex = 0, endIndex = 0 } = list.virtualizer.range ?? {};
+  const rowsAbove = Math.max(list.rowsAbove, isAtEnd ? all.length - 1 - (endIndex - startIndex) : 0);
+  const older = useOlder(group, !isPast && rowsAbove <= (mayBeLarge ? AHEAD_IN_LARGE : AHEAD) && !staysAtEnd);
 
   const shown = useRef({ list, past });
   shown.current = { list, past };

@@ -1,1 +1,0 @@
-import{g as o,h as r,i as m}from"./part-IAY34BTJ.js";import"./part-725U53MR.js";import"./part-IGGX6A6P.js";import"./part-E2JJF6VB.js";export{r as setNotifications,o as showNotification,m as useNotifications};

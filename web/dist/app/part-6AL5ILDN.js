@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-DR3XPNTR.js";import"./part-3SDYZ5F7.js";import"./part-YQ2FMO3C.js";import"./part-725U53MR.js";import"./part-IGGX6A6P.js";import"./part-E2JJF6VB.js";export{o as Report,r as ReportMessage};

@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m}from"./part-27IVCPAG.js";import"./part-YARXCFS6.js";import"./part-ZOBT2TDV.js";import"./part-IGGX6A6P.js";import"./part-E2JJF6VB.js";export{o as NAMED_MOST,r as membersFor,m as search};

@@ -1,1 +1,0 @@
-import{a as i,b as e,c as f,d as x,e as a,f as b}from"./part-725U53MR.js";import"./part-IGGX6A6P.js";import{de as o,ee as r,ge as m,he as p,je as t}from"./part-E2JJF6VB.js";export{b as Confirm,a as Dialog,f as Menu,e as Popover,o as anchorOf,t as copy,r as pointOf,p as retract,m as tell,i as useBackCloses,x as useModal};

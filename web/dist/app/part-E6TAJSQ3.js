@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m,d as p}from"./part-MS5AUGPS.js";import"./part-CHK2KIHL.js";import"./part-IGGX6A6P.js";import"./part-E2JJF6VB.js";export{p as CountSender,o as refuseEncrypted,r as sendValue,m as stopStream};

@@ -1,1 +1,0 @@
-import{c as o,d as r,e as m,f as p}from"./part-PYR4YMKO.js";import"./part-725U53MR.js";import"./part-IGGX6A6P.js";import"./part-E2JJF6VB.js";export{p as PacketCard,o as useEnded,m as useIsDirect,r as useStateOf};

@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-V5N5YWQR.js";import"./part-CAO7NJIQ.js";import"./part-ARXVQDA7.js";import"./part-XXYKMRJ6.js";import"./part-ITOKJLZZ.js";import"./part-725U53MR.js";import"./part-IGGX6A6P.js";import"./part-E2JJF6VB.js";export{r as EncryptionPanel,o as EncryptionSummary};

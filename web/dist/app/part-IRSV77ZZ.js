@@ -1,1 +1,0 @@
-import{c as o,d as r,e as m}from"./part-2PRXFN5L.js";import"./part-MS5AUGPS.js";import"./part-CHK2KIHL.js";import"./part-IGGX6A6P.js";import"./part-E2JJF6VB.js";export{r as beginStream,o as ending,m as streamInGroup};

@@ -1,1 +1,0 @@
-import{a as o}from"./part-5KH3IEMU.js";import"./part-UPQJT3CZ.js";import"./part-F4HA4KHX.js";import"./part-AGMAAMG6.js";import"./part-EEYZAXCC.js";import"./part-KNFYDZNQ.js";import"./part-TFUYQEUB.js";import"./part-ECSCL7OL.js";import"./part-4IPXR75D.js";import"./part-INIDPLL5.js";import"./part-IGGX6A6P.js";import"./part-E2JJF6VB.js";export{o as notebookOf};

@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m}from"./part-M5W4CZZA.js";import"./part-3SDYZ5F7.js";import"./part-YQ2FMO3C.js";import"./part-BEVHLLS3.js";import"./part-725U53MR.js";import"./part-IGGX6A6P.js";import"./part-E2JJF6VB.js";export{o as NewNotices,m as Notices,r as NoticesSetting};

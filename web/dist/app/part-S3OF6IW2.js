@@ -1,1 +1,0 @@
-import{a as o}from"./part-MG7OQVJZ.js";import"./part-6QGUQOYW.js";import"./part-YGKDQX3A.js";import"./part-E4M36RZH.js";import"./part-725U53MR.js";import"./part-IGGX6A6P.js";import"./part-E2JJF6VB.js";export{o as Devices};

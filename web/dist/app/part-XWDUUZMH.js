@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-CN6FBLE7.js";import"./part-SJRQ3AMX.js";import"./part-3MSYEVN2.js";import"./part-YGKDQX3A.js";import"./part-E4M36RZH.js";import"./part-725U53MR.js";import"./part-IGGX6A6P.js";import"./part-E2JJF6VB.js";export{r as ApproveLink,o as PasteLink};
