@@ -39,6 +39,7 @@ pub(crate) fn of_cluster(survey: &Survey) -> Vec<Finding> {
     findings.extend(nodes::of_ca_key(survey));
     findings.extend(nodes::of_ca_change(survey));
     findings.extend(bucket::of(survey));
+    findings.extend(bucket::of_copy(survey));
     findings.extend(backup::of(survey));
     findings.extend(archive::of(survey));
     findings.extend(losses::of_archive(survey));

@@ -236,6 +236,7 @@ pub(crate) fn brief(running: &Running) -> NodeReport {
         check_unanswered: moderation.unanswered,
         word_matches: moderation.matches,
         bucket_failure: running.bucket.failure(),
+        folder_copy: running.copies.copy(),
         provider_calls: by_name(running.oidc.log.last_calls()),
         backup: BackupPart {
             failure: running.backups.failure().map(|(why, _)| why),

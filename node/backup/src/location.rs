@@ -133,6 +133,12 @@ pub struct Storage {
 }
 
 impl Storage {
+    /// All objects of the place, and the name that this folder of the backup has among them.
+    #[must_use]
+    pub fn folder(&self, name: &str) -> (&Objects, String) {
+        (&self.objects, self.full_name(name))
+    }
+
     pub(crate) async fn put(&self, name: &str, bytes: Vec<u8>) -> anyhow::Result<()> {
         let written = self.objects.put(&self.full_name(name), bytes).await;
         written.with_context(|| format!("cannot write to {}", self.url))

@@ -78,6 +78,8 @@ use crate::ending_copies::CopiedEndings;
 use crate::endings::StoredEndings;
 use crate::erasures::Erasures;
 use crate::file_budget::FileBudget;
+use crate::folder_copies::Runs;
+use crate::folder_copies::files::CopyWatch;
 use crate::join_secret::JoinSecret;
 use crate::node::{Node, NodeParts};
 use crate::providers::Providers;
@@ -157,6 +159,8 @@ pub struct Running {
     pub key_calls: Arc<CallLog<String>>,
     /// Whether `s3_bucket` works.
     pub bucket: Arc<BucketWatch>,
+    /// Whether a copy of the cluster uses its files.
+    pub copies: Arc<CopyWatch>,
     /// The configuration without the shared values.
     own_config: Config,
     pub disk: DiskUsage,
@@ -428,6 +432,17 @@ async fn open(
         },
     })
     .await?;
+    let runs = Runs::of(&node, folder);
+    let copies = Arc::new(CopyWatch::default());
+    let renewals = media::has_outside_place(config).then(|| {
+        let cluster = identity.cluster.clone();
+        Arc::clone(&copies).start(
+            Arc::clone(&runs),
+            Arc::clone(&node),
+            archive.clone(),
+            cluster,
+        )
+    });
     let collector = archive::start(&node.cluster, archive.clone(), folder);
     node.moderation.allow_calls(networks.clone())?;
     if identity.founder {
@@ -452,7 +467,13 @@ async fn open(
         sessions,
     };
     let sharing = shared_round_trips::share(Arc::clone(&node), Arc::clone(&steering));
-    let backups = Backups::new(Arc::clone(&node), folder.clone(), archive.clone(), config);
+    let backups = Backups::new(
+        Arc::clone(&node),
+        folder.clone(),
+        archive.clone(),
+        runs,
+        config,
+    );
     let ballast = ballast.keep(Arc::clone(&node), reserve.bytes);
     let mut finding = vec![
         AbortOnDropHandle::new(tokio::spawn(Arc::clone(&backups).run())),
@@ -467,6 +488,7 @@ async fn open(
     let files = waiting_files::move_when_live(Arc::clone(&node), folder.clone(), config.clone());
     finding.push(AbortOnDropHandle::new(tokio::spawn(files)));
     finding.extend(collector);
+    finding.extend(renewals.flatten());
     let bucket = Arc::new(BucketWatch::default());
     finding.extend(media::watch_bucket(&node, &bucket));
     finding.push(peer_search.start(Arc::clone(&node)));
@@ -534,6 +556,7 @@ async fn open(
         audit,
         key_calls: Arc::default(),
         bucket,
+        copies,
         own_config: own_config.clone(),
         disk,
         archive,

@@ -19,6 +19,7 @@ pub mod ending_copies;
 mod endings;
 pub mod erasures;
 pub mod file_budget;
+pub mod folder_copies;
 mod join_secret;
 mod machine_load;
 mod machine_memory;

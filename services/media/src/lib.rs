@@ -152,6 +152,12 @@ impl Media {
         reserve.store(bytes, std::sync::atomic::Ordering::Relaxed);
     }
 
+    /// Says whether a copy of the cluster may need any file. Recalled files then stay, unreadable.
+    pub fn keep_all(&self, keeps: bool) {
+        let keeps_all = &self.records.keeps_all;
+        keeps_all.store(keeps, std::sync::atomic::Ordering::Relaxed);
+    }
+
     /// Deletes files that nobody needs any longer, until the handle is dropped. Searches every
     /// hour, or more often if `every` is shorter. Leaves a bucket alone unless `owns_bucket`,
     /// because it may have the files of a restored cluster.

@@ -1,6 +1,7 @@
 //! The finished files of this node, or of all nodes if they are in S3, and the record of each.
 
 use std::collections::BTreeSet;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, PoisonError};
 use std::time::Duration;
 
@@ -49,6 +50,8 @@ pub(crate) struct Records {
     withdrawals: Objects,
     /// Says whether `objects` may be changed; `None`: always.
     cluster_port: Option<Arc<dyn ClusterPort>>,
+    /// Whether a copy of the cluster may need any file.
+    pub(crate) keeps_all: AtomicBool,
     /// Held while a record changes.
     changing: Mutex<()>,
     /// The folders in which this node has written or deleted objects. An owner has few folders.
@@ -65,6 +68,7 @@ impl Records {
                 .build(),
             withdrawals,
             cluster_port: None,
+            keeps_all: AtomicBool::new(false),
             changing: Mutex::default(),
             changed_folders: std::sync::Mutex::default(),
         }
@@ -85,6 +89,15 @@ impl Records {
             Some(port) => restored::check_own_files(port.placement().state()),
             None => Ok(()),
         }
+    }
+
+    /// Call this before each deletion of a file.
+    pub(crate) fn check_deletable(&self) -> Result<(), Fault> {
+        if self.keeps_all.load(Ordering::Relaxed) {
+            let detail = "the server deletes no file while a copy of it may use the same files";
+            return Err(Fault::new(Code::Unavailable, detail));
+        }
+        self.check_writable()
     }
 
     /// The file of an object with this name; `None` for records.
@@ -244,7 +257,7 @@ impl Records {
 
     /// Deletes a file that nobody needs, and lets the backup drop its copy.
     async fn delete_with_note(&self, file: &ObjectId) -> Result<(), Fault> {
-        self.check_writable()?;
+        self.check_deletable()?;
         let note = format!("{DELETION_NOTES}/{}", object_name(file));
         let noted = self.objects.put(&note, "").await;
         self.delete(file).await?;
@@ -259,7 +272,7 @@ impl Records {
     /// Deletes a file, but not its copy in the backup. Its record goes first, so that no record is
     /// without its file.
     pub(crate) async fn delete(&self, file: &ObjectId) -> Result<(), Fault> {
-        self.check_writable()?;
+        self.check_deletable()?;
         self.forget(file).await;
         for name in [Self::record_name(file), object_name(file)] {
             let deleted = self.objects.delete(&name).await;

@@ -60,8 +60,8 @@ impl Media {
         self.delete_abandoned_uploads(now_ms);
         let placement = self.cluster_port.placement();
         let state = placement.state();
-        // A cluster that was restored for a trial may share its bucket with the real one.
-        if restored::is_paused(state) {
+        // A trial restore or a copy may share its bucket with the real cluster.
+        if restored::is_paused(state) || self.records.check_deletable().is_err() {
             return;
         }
         for owner in self.searched_owners(state, now_ms) {

@@ -1,6 +1,7 @@
 //! Backups, and restores after everything is lost or beside the running cluster.
 
 mod bad_input;
+mod copied_folder;
 mod drill;
 mod last_node;
 mod lost_files;

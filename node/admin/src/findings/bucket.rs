@@ -1,4 +1,4 @@
-//! The finding about `s3_bucket`.
+//! The findings about the place for files.
 
 use super::finding::{Area, Finding};
 use crate::survey::Survey;
@@ -13,4 +13,12 @@ pub(super) fn of(survey: &Survey) -> Option<Finding> {
     let meaning = "People chat on, but uploads and downloads fail, and archived messages may not load. Check the bucket and its access key.";
     let failing = Finding::new(Area::Bucket, "bucket_failing", "The bucket fails", meaning);
     (!failures.is_empty()).then(|| failing.critical().because(&failures.join("; ")))
+}
+
+pub(super) fn of_copy(survey: &Survey) -> Option<Finding> {
+    let mut reports = survey.reports.values();
+    let object = reports.find_map(|report| report.folder_copy.as_ref())?;
+    let text = "A copy of this cluster has used its files";
+    let meaning = "Two nodes have run from copies of one data folder, so none deletes files or archived messages. Stop the copy. Deleting goes on a day later, or when you delete its objects in `runs/`.";
+    Some(Finding::new(Area::Disk, "folder_copied", text, meaning).because(object))
 }

@@ -59,6 +59,8 @@ pub(crate) struct NodeReport {
     pub word_matches: BTreeMap<String, u64>,
     /// Why the last trial of `s3_bucket` has failed.
     pub bucket_failure: Option<String>,
+    /// The object that shows a copy of a data folder in the place for files.
+    pub folder_copy: Option<String>,
     pub key_calls: CallsByName,
     pub provider_calls: CallsByName,
     pub provider_groups: BTreeMap<String, ArrivedGroups>,

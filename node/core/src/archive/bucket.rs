@@ -48,6 +48,7 @@ pub struct Bucket {
     pub(super) comparison_wanted: Notify,
     /// Whether a check has said that this may be the wrong bucket. Another bucket needs a restart.
     was_doubted: AtomicBool,
+    keeps_all: AtomicBool,
 }
 
 impl Bucket {
@@ -60,6 +61,7 @@ impl Bucket {
             lost: Mutex::default(),
             comparison_wanted: Notify::new(),
             was_doubted: AtomicBool::new(false),
+            keeps_all: AtomicBool::new(false),
         }
     }
 
@@ -72,6 +74,15 @@ impl Bucket {
     /// Takes parts from now on, whenever it has the marker that this function returns.
     pub(crate) fn allow_writes(&self, marker: impl Fn() -> Option<u64> + Send + Sync + 'static) {
         self.marker.get_or_init(|| Box::new(marker));
+    }
+
+    /// Says whether a [copy](crate::folder_copies) of this cluster may need any object.
+    pub(crate) fn keep_all(&self, keeps: bool) {
+        self.keeps_all.store(keeps, Ordering::Relaxed);
+    }
+
+    pub(super) fn keeps_all(&self) -> bool {
+        self.keeps_all.load(Ordering::Relaxed)
     }
 
     /// The folder with all slices.

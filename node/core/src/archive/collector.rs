@@ -139,6 +139,10 @@ impl Collector<'_> {
         within_ms: u64,
         collected: &mut Collected,
     ) -> Result<bool, ObjectError> {
+        if self.bucket.keeps_all() {
+            collected.claimed += 1;
+            return Ok(true);
+        }
         let own = Claim::Live(self.times.live_since_ms);
         let renewed_ms = self.times.now_ms.saturating_sub(within_ms);
         let Some(claim) = own.find_other(self.bucket, marked_ms, renewed_ms).await? else {

@@ -12,7 +12,7 @@ use tokio::time::sleep;
 use super::settings::Settings;
 
 /// A running cluster writes its backup at least this often: a round, and time for it to finish.
-const SILENCE: Duration = super::ROUND_EVERY.saturating_add(Duration::from_secs(15));
+pub(super) const SILENCE: Duration = super::ROUND_EVERY.saturating_add(Duration::from_secs(15));
 
 /// Checks that nobody has written the backup since the restore began. If the last write is recent,
 /// waits until the next one would have come.

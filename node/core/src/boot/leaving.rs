@@ -18,7 +18,7 @@ const POLL: Duration = Duration::from_millis(100);
 /// This file exists while a temporary node deletes its data.
 const CLEARING: &str = "clearing";
 /// What it deletes. The folder may also have files of the operator, and a certificate worth keeping.
-const DATA: [&str; 15] = [
+const DATA: [&str; 16] = [
     "db",
     "search",
     "media",
@@ -29,6 +29,7 @@ const DATA: [&str; 15] = [
     "media.keys",
     "meta.first",
     crate::backups::absence::FILE,
+    crate::folder_copies::FILE,
     super::authority::PROGRESS_FILE,
     "node.crt",
     "node.key",

@@ -77,6 +77,11 @@ pub(super) fn objects(config: &Config, folder: &Folder) -> anyhow::Result<(Objec
     Ok((objects, folder))
 }
 
+/// Whether a copy of the data folder would use the same files.
+pub(super) fn has_outside_place(config: &Config) -> bool {
+    config.optional("s3_bucket").is_some() || config.optional("media").is_some()
+}
+
 /// Returns the task that tries the bucket; `None`: the files are in a folder.
 pub(super) fn watch_bucket(
     node: &Arc<Node>,

@@ -30,6 +30,22 @@ async fn a_recall_that_the_record_has_missed_ends_the_file() {
 }
 
 #[tokio::test]
+async fn a_recalled_file_stays_unreadable_while_a_copy_may_need_it() {
+    let node = Node::start();
+    let file = node.upload(1).await;
+    node.media.keep_all(true);
+    node.recall(node.post(file).await);
+    assert_eq!(node.read(file).await, Err(Code::NotFound));
+    node.wait_for_news().await;
+    node.search().await;
+    assert!(node.path(file).exists());
+
+    node.media.keep_all(false);
+    node.search().await;
+    assert!(!node.path(file).exists());
+}
+
+#[tokio::test]
 async fn the_readers_of_a_file_share_an_answer_of_the_log() {
     let node = Node::start();
     let file = node.upload(1).await;

@@ -1,0 +1,184 @@
+//! Clusters that were started from copies of the same data folders have one id, and would destroy
+//! each other's files and backup. So each *run* of a node renews an object in these places, and
+//! removes only those that its data folder remembers. Two objects of one node show a copy.
+//!
+//! An object is named `NODE-RUN`, and has the number of its renewals. If that is higher than the
+//! folder remembers, the run has gone on after the folder was copied.
+
+pub mod files;
+#[cfg(test)]
+mod tests;
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+use std::time::Duration;
+
+use folkmoot_backup::calendar::DAY_MS;
+use folkmoot_object_store::{Listed, ObjectError, Objects};
+use folkmoot_ops::Folder;
+use folkmoot_ports::ClusterPort;
+use folkmoot_wire::NodeId;
+use futures_util::TryStreamExt;
+use parking_lot::Mutex;
+use serde::{Deserialize, Serialize};
+use tokio::task::spawn_blocking;
+
+use crate::node::Node;
+
+/// The file in the data folder with its last runs.
+pub(crate) const FILE: &str = "runs.json";
+/// How many it has. A place that fails can miss several starts.
+const RUNS_KEPT: usize = 32;
+
+#[derive(Debug, Clone, Copy, Serialize, Deserialize)]
+struct Run {
+    id: u64,
+    renewals: u64,
+}
+
+/// The objects of all nodes that have more than one in a place, without that of this run.
+#[derive(Debug, Default, PartialEq, Eq)]
+pub(crate) struct Copies {
+    /// Those of nodes with two runs that go on.
+    pub running: Vec<Listed>,
+    /// Those of runs that have ended, as when a folder was put back from a snapshot.
+    pub stopped: Vec<Listed>,
+}
+
+/// This run of the node, and the earlier ones of its data folder.
+pub struct Runs {
+    folder: Folder,
+    node: NodeId,
+    id: u64,
+    earlier: Vec<Run>,
+    /// The renewals that the folder has; 0: it does not know this run yet.
+    saved: Mutex<u64>,
+}
+
+impl Runs {
+    pub(crate) fn of(node: &Node, folder: &Folder) -> Arc<Self> {
+        let mut id = [0; 8];
+        node.cluster.cluster_port.random(&mut id);
+        Self::begin(folder.clone(), node.cluster.me(), u64::from_le_bytes(id))
+    }
+
+    fn begin(folder: Folder, node: NodeId, id: u64) -> Arc<Self> {
+        let json = folder.read(FILE).unwrap_or_default();
+        let mut earlier: Vec<Run> = serde_json::from_str(&json).unwrap_or_default();
+        earlier.truncate(RUNS_KEPT - 1);
+        Arc::new(Self {
+            folder,
+            node,
+            id,
+            earlier,
+            saved: Mutex::new(0),
+        })
+    }
+
+    /// Renews the object of this run in the folder `place`, and looks for copies. A run has ended if
+    /// its object is `silence` older than the newest one. A place that takes no write must still be
+    /// able to free space, so only a failure to read it is an error.
+    pub(crate) async fn renew(
+        self: &Arc<Self>,
+        objects: &Objects,
+        place: &str,
+        silence: Duration,
+        now_ms: u64,
+    ) -> Result<Copies, ObjectError> {
+        let list = || objects.list(place).try_collect::<Vec<_>>();
+        let (mut listed, mut earlier, mut is_clear) = (list().await?, Vec::new(), true);
+        for object in &listed {
+            if self.is_earlier(objects, place, &object.name).await? {
+                is_clear &= objects.delete(&object.name).await.is_ok();
+                earlier.push(object.name.clone());
+            }
+        }
+        let (runs, own) = (Arc::clone(self), self.name(place, self.id));
+        let renewals = spawn_blocking(move || runs.save()).await.unwrap_or(0);
+        // Beside an earlier object, or unknown to the next start, this one would look like a copy.
+        if is_clear && renewals > 0 {
+            let _ = objects.put(&own, renewals.to_string()).await;
+        }
+        listed.retain(|object| !earlier.contains(&object.name));
+        if self.copies_in(&listed, &own, silence) == Copies::default() {
+            // Temporary nodes come and go.
+            for object in listed {
+                if object.name != own && object.changed_ms + DAY_MS < now_ms {
+                    let _ = objects.delete(&object.name).await;
+                }
+            }
+            return Ok(Copies::default());
+        }
+        // The new object tells the time by the clock of the place.
+        listed = list().await?;
+        listed.retain(|object| !earlier.contains(&object.name));
+        Ok(self.copies_in(&listed, &own, silence))
+    }
+
+    fn name(&self, place: &str, run: u64) -> String {
+        format!("{place}/{}-{run:016x}", self.node.0)
+    }
+
+    /// Whether an object is of an earlier run of this very folder.
+    async fn is_earlier(
+        &self,
+        objects: &Objects,
+        place: &str,
+        name: &str,
+    ) -> Result<bool, ObjectError> {
+        let mut runs = self.earlier.iter();
+        let Some(run) = runs.find(|run| self.name(place, run.id) == name) else {
+            return Ok(false);
+        };
+        let content = match objects.get(name).await {
+            Err(ObjectError::NotFound) => return Ok(true),
+            content => content?,
+        };
+        let renewals = String::from_utf8_lossy(&content).parse::<u64>();
+        Ok(renewals.is_ok_and(|renewals| renewals <= run.renewals))
+    }
+
+    /// Counts a renewal in the folder, and returns how many it has. A full disk keeps the old number.
+    fn save(&self) -> u64 {
+        let mut saved = self.saved.lock();
+        let own = Run {
+            id: self.id,
+            renewals: *saved + 1,
+        };
+        let json = serde_json::to_vec(&[&[own], &self.earlier[..]].concat());
+        if json.is_ok_and(|json| self.folder.write(FILE, &json).is_ok()) {
+            *saved = own.renewals;
+        }
+        *saved
+    }
+
+    fn copies_in(&self, listed: &[Listed], own: &str, silence: Duration) -> Copies {
+        let newest_ms = listed.iter().map(|object| object.changed_ms).max();
+        let has_ended = |object: &Listed| {
+            Duration::from_millis(newest_ms.unwrap_or(0) - object.changed_ms) >= silence
+        };
+        let mut nodes: BTreeMap<u32, Vec<Listed>> = BTreeMap::new();
+        for object in listed.iter().filter(|object| object.name != own) {
+            if let Some(node) = node_of(&object.name) {
+                nodes.entry(node).or_default().push(object.clone());
+            }
+        }
+        let mut copies = Copies::default();
+        for (node, objects) in nodes {
+            // This run counts even if it could not write.
+            let own_runs = usize::from(node == self.node.0);
+            if objects.len() + own_runs > 1 {
+                let (stopped, running): (Vec<_>, Vec<_>) = objects.into_iter().partition(has_ended);
+                copies.stopped.extend(stopped);
+                if running.len() + own_runs > 1 {
+                    copies.running.extend(running);
+                }
+            }
+        }
+        copies
+    }
+}
+
+fn node_of(name: &str) -> Option<u32> {
+    name.rsplit('/').next()?.split_once('-')?.0.parse().ok()
+}

@@ -1,0 +1,95 @@
+//! Keeps the uploaded files and the archive while a copy of this cluster may need them.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use folkmoot_backup::calendar::{DAY_MS, second};
+use folkmoot_object_store::Listed;
+use parking_lot::Mutex;
+use tokio::time::{Instant, sleep_until};
+use tokio_util::task::AbortOnDropHandle;
+
+use super::Runs;
+use crate::archive::bucket::Bucket;
+use crate::backup_settings::live_since_ms;
+use crate::bucket_watch;
+use crate::node::Node;
+
+const RENEW_EVERY: Duration = Duration::from_secs(60);
+/// The same after a failure.
+const RETRY: Duration = Duration::from_secs(5);
+/// Time between two looks whether a restored cluster has gone live.
+const LOOK_EVERY: Duration = Duration::from_secs(2);
+/// A cluster that has stopped may be the real one, and only down for a while.
+const SILENCE: Duration = Duration::from_millis(DAY_MS);
+
+/// Whether a copy uses the place for files.
+#[derive(Default)]
+pub struct CopyWatch {
+    copy: Mutex<Option<Listed>>,
+}
+
+impl CopyWatch {
+    /// Names the object of the copy.
+    #[must_use]
+    pub fn copy(&self) -> Option<String> {
+        let copy = self.copy.lock().clone()?;
+        Some(format!("{}, of {}", copy.name, second(copy.changed_ms)))
+    }
+
+    /// Watches until the handle is dropped. Nothing is deleted before its first look.
+    pub(crate) fn start(
+        self: Arc<Self>,
+        runs: Arc<Runs>,
+        node: Arc<Node>,
+        archive: Option<Arc<Bucket>>,
+        cluster: String,
+    ) -> Option<AbortOnDropHandle<()>> {
+        let media = Arc::clone(&node.media.as_ref()?.0);
+        let objects = media.objects().clone();
+        let keep_all = move |keeps: bool| {
+            media.keep_all(keeps);
+            if let Some(archive) = &archive {
+                archive.keep_all(keeps);
+            }
+        };
+        keep_all(true);
+        let watch = async move {
+            let mut due = Instant::now();
+            loop {
+                if due <= Instant::now() && bucket_watch::writer(&node).is_some() {
+                    // A restored cluster and its original have other guards.
+                    let since_ms = live_since_ms(node.cluster.view.placement().state());
+                    let place = format!("runs/{cluster}-{since_ms}");
+                    let now_ms = node.cluster.wall_ms();
+                    let mut pause = RETRY;
+                    // A failure changes nothing, and has its own finding.
+                    if let Ok(copies) = runs.renew(&objects, &place, SILENCE, now_ms).await {
+                        for ended in &copies.stopped {
+                            let _ = objects.delete(&ended.name).await;
+                        }
+                        let copy = copies.running.into_iter().min_by_key(|it| it.changed_ms);
+                        pause = RENEW_EVERY;
+                        keep_all(copy.is_some());
+                        self.note(copy);
+                    }
+                    due = Instant::now() + pause;
+                }
+                sleep_until(node.cluster.view.next_beat(LOOK_EVERY)).await;
+            }
+        };
+        Some(AbortOnDropHandle::new(tokio::spawn(watch)))
+    }
+
+    fn note(&self, copy: Option<Listed>) {
+        let former = std::mem::replace(&mut *self.copy.lock(), copy);
+        match (former, self.copy()) {
+            (None, Some(object)) => tracing::warn!(
+                object,
+                "a node from a copy of a data folder has used the place for files, so this node deletes nothing there"
+            ),
+            (Some(_), None) => tracing::info!("no copy uses the place for files any longer"),
+            _ => {}
+        }
+    }
+}
