@@ -25,7 +25,7 @@ use folkmoot_backup::names::Series;
 use folkmoot_backup::repository::Repository;
 use folkmoot_backup::shard_writer::{Diverged, ShardWriter};
 use folkmoot_consensus::Sequencer;
-use folkmoot_object_store::{Listed, Objects};
+use folkmoot_object_store::Objects;
 use folkmoot_ops::Folder;
 use folkmoot_ports::restored::{is_paused, setting};
 use folkmoot_replication::placement::FOUNDER;
@@ -153,8 +153,6 @@ pub struct Backups {
     lost_files: AtomicU64,
     served: Mutex<Served>,
     runs: Arc<Runs>,
-    /// The copies after which this node has begun a new series.
-    stopped_copies: Mutex<Vec<Listed>>,
 }
 
 impl Backups {
@@ -177,7 +175,6 @@ impl Backups {
             outcomes: Mutex::default(),
             lost_files: AtomicU64::new(0),
             runs,
-            stopped_copies: Mutex::default(),
         });
         let (cluster, weak) = (&backups.node.cluster, Arc::downgrade(&backups));
         questions::serve(cluster, PROGRESS, move |request: Option<Request>| {
@@ -210,19 +207,12 @@ impl Backups {
         Some((settings, series))
     }
 
-    /// Opens the backup to write it. Also returns the copies of this cluster that have stopped.
-    async fn open(&self, settings: &Settings) -> anyhow::Result<(Repository, Vec<Listed>)> {
+    /// Opens the backup to write it.
+    async fn open(&self, settings: &Settings) -> anyhow::Result<Repository> {
         let repository = settings.open().await?;
         let since_ms = settings::live_since_ms(self.node.cluster.view.placement().state());
         live::claim(&repository, since_ms).await?;
-        let stopped = self.check_copies(&repository, since_ms).await?;
-        Ok((repository, stopped))
-    }
-
-    async fn open_series(&self, settings: &Settings) -> anyhow::Result<Repository> {
-        let (repository, stopped) = self.open(settings).await?;
-        self.leave_series_of_copies(settings, &repository, stopped)
-            .await?;
+        self.check_copies(settings, &repository, since_ms).await?;
         Ok(repository)
     }
 
@@ -241,7 +231,7 @@ impl Backups {
         // A trial must not erase people from the real cluster.
         folkmoot_ports::restored::check_live(placement.state())?;
         let note = async {
-            let (repository, _) = self.open(&settings).await?;
+            let repository = self.open(&settings).await?;
             folkmoot_backup::erased::note(&repository, user, all_groups).await
         };
         let late = |_| Err(anyhow::anyhow!("the backup does not answer"));
@@ -328,10 +318,7 @@ impl Backups {
     /// A failure here is no failure of the backup: the next leader has the entries or saves a state.
     async fn save_rests(&self, settings: &Settings, ended: &[Arc<ShardWriter>]) {
         let saved = async {
-            let (repository, journal) = (
-                self.open_series(settings).await?,
-                &self.node.cluster.journal,
-            );
+            let (repository, journal) = (self.open(settings).await?, &self.node.cluster.journal);
             for writer in ended {
                 writer
                     .save_rest(&repository, journal, self.now_ms())
@@ -359,7 +346,7 @@ impl Backups {
             };
             let began = Instant::now();
             if has_new || is_urgent || requests.all > answered || began >= due {
-                let (repository, result) = match self.open_series(settings).await {
+                let (repository, result) = match self.open(settings).await {
                     Ok(repository) => {
                         let result = self.save_each_log(settings, &repository).await;
                         (Some(repository), result)

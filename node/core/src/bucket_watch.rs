@@ -10,9 +10,11 @@ use std::time::Duration;
 use folkmoot_object_store::{ObjectError, Objects};
 use folkmoot_ports::restored::is_paused;
 use folkmoot_wire::{NodeId, text};
+use futures_util::TryStreamExt;
 use parking_lot::Mutex;
 use tokio::time::{sleep, timeout};
 
+use crate::folder_copies::FOLDER;
 use crate::node::Node;
 
 /// The pause after a trial that has worked, and after one that has failed.
@@ -87,7 +89,7 @@ pub(crate) fn writer(node: &Node) -> Option<NodeId> {
     (!is_guest).then_some(node.cluster.me())
 }
 
-/// Lists objects. With a `writer`, it also writes, reads and deletes the object `trial/NODE`.
+/// Lists objects. With a `writer`, it also writes, reads and deletes the object `runs/trial-NODE`.
 ///
 /// # Errors
 /// What this node cannot do, and why, such as "cannot write: …".
@@ -99,12 +101,12 @@ pub(crate) async fn try_out(objects: &Objects, writer: Option<NodeId>) -> Result
 }
 
 async fn requests(objects: &Objects, writer: Option<NodeId>) -> Result<(), String> {
-    let listed = objects.try_list().await;
+    let listed = objects.list(FOLDER).try_next().await;
     listed.map_err(|error| reason("list", &error))?;
     let Some(node) = writer else {
         return Ok(());
     };
-    let name = format!("trial/{}", node.0);
+    let name = format!("{FOLDER}/trial-{}", node.0);
     let written = objects.put(&name, "trial").await;
     written.map_err(|error| reason("write", &error))?;
     let read = objects.get(&name).await;

@@ -5,7 +5,6 @@
 //! An object is named `NODE-RUN`, and has the number of its renewals. If that is higher than the
 //! folder remembers, the run has gone on after the folder was copied.
 
-pub mod files;
 #[cfg(test)]
 mod tests;
 
@@ -25,6 +24,8 @@ use tokio::task::spawn_blocking;
 
 use crate::node::Node;
 
+/// The folder of these objects in each place.
+pub(crate) const FOLDER: &str = "runs";
 /// The file in the data folder with its last runs.
 pub(crate) const FILE: &str = "runs.json";
 /// How many it has. A place that fails can miss several starts.
@@ -34,6 +35,15 @@ const RUNS_KEPT: usize = 32;
 struct Run {
     id: u64,
     renewals: u64,
+}
+
+/// Where runs have their objects.
+pub(crate) struct Place<'a> {
+    pub objects: &'a Objects,
+    pub folder: String,
+    /// A run has ended if its object is so old.
+    pub silence: Duration,
+    pub now_ms: u64,
 }
 
 /// The objects of all nodes that have more than one in a place, without that of this run.
@@ -75,62 +85,67 @@ impl Runs {
         })
     }
 
-    /// Renews the object of this run in the folder `place`, and looks for copies. A run has ended if
-    /// its object is `silence` older than the newest one. A place that takes no write must still be
-    /// able to free space, so only a failure to read it is an error.
-    pub(crate) async fn renew(
-        self: &Arc<Self>,
-        objects: &Objects,
-        place: &str,
-        silence: Duration,
-        now_ms: u64,
-    ) -> Result<Copies, ObjectError> {
-        let list = || objects.list(place).try_collect::<Vec<_>>();
-        let (mut listed, mut earlier, mut is_clear) = (list().await?, Vec::new(), true);
-        for object in &listed {
-            if self.is_earlier(objects, place, &object.name).await? {
-                is_clear &= objects.delete(&object.name).await.is_ok();
-                earlier.push(object.name.clone());
-            }
-        }
-        let (runs, own) = (Arc::clone(self), self.name(place, self.id));
-        let renewals = spawn_blocking(move || runs.save()).await.unwrap_or(0);
+    /// Renews the object of this run, and looks for copies. A place that takes no write must still
+    /// be able to free space, so only a failure to read it is an error.
+    pub(crate) async fn renew(self: &Arc<Self>, place: &Place<'_>) -> Result<Copies, ObjectError> {
+        let (mut others, earlier) = self.list(place).await?;
         // Beside an earlier object, or unknown to the next start, this one would look like a copy.
-        if is_clear && renewals > 0 {
-            let _ = objects.put(&own, renewals.to_string()).await;
+        let mut is_clear = true;
+        for object in earlier {
+            is_clear &= place.objects.delete(&object.name).await.is_ok();
         }
-        listed.retain(|object| !earlier.contains(&object.name));
-        if self.copies_in(&listed, &own, silence) == Copies::default() {
+        let (runs, own) = (Arc::clone(self), self.name(&place.folder, self.id));
+        let renewals = spawn_blocking(move || runs.save()).await.unwrap_or(0);
+        let is_written =
+            is_clear && renewals > 0 && place.objects.put(&own, renewals.to_string()).await.is_ok();
+        others.retain(|object| object.name != own);
+        let copies = self.copies_in(&others, place.now_ms, place.silence);
+        if copies == Copies::default() {
             // Temporary nodes come and go.
-            for object in listed {
-                if object.name != own && object.changed_ms + DAY_MS < now_ms {
-                    let _ = objects.delete(&object.name).await;
-                }
+            others.retain(|object| object.changed_ms + DAY_MS < place.now_ms);
+            for object in others {
+                let _ = place.objects.delete(&object.name).await;
             }
-            return Ok(Copies::default());
+        } else if is_written {
+            // The new object tells the time by the clock of the place.
+            (others, _) = self.list(place).await?;
+            let written = others.iter().position(|object| object.name == own);
+            let now_ms = written.map_or(place.now_ms, |at| others.remove(at).changed_ms);
+            return Ok(self.copies_in(&others, now_ms, place.silence));
         }
-        // The new object tells the time by the clock of the place.
-        listed = list().await?;
-        listed.retain(|object| !earlier.contains(&object.name));
-        Ok(self.copies_in(&listed, &own, silence))
+        Ok(copies)
     }
 
-    fn name(&self, place: &str, run: u64) -> String {
-        format!("{place}/{}-{run:016x}", self.node.0)
+    /// Looks for copies, and changes nothing.
+    pub(crate) async fn look(&self, place: &Place<'_>) -> Result<Copies, ObjectError> {
+        let (mut others, _) = self.list(place).await?;
+        others.retain(|object| object.name != self.name(&place.folder, self.id));
+        Ok(self.copies_in(&others, place.now_ms, place.silence))
     }
 
-    /// Whether an object is of an earlier run of this very folder.
-    async fn is_earlier(
-        &self,
-        objects: &Objects,
-        place: &str,
-        name: &str,
-    ) -> Result<bool, ObjectError> {
+    /// The objects of a place; second, those of earlier runs of this very data folder.
+    async fn list(&self, place: &Place<'_>) -> Result<(Vec<Listed>, Vec<Listed>), ObjectError> {
+        let listed: Vec<Listed> = place.objects.list(&place.folder).try_collect().await?;
+        let (mut others, mut earlier) = (Vec::new(), Vec::new());
+        for object in listed {
+            match self.is_earlier(place, &object.name).await? {
+                true => earlier.push(object),
+                false => others.push(object),
+            }
+        }
+        Ok((others, earlier))
+    }
+
+    fn name(&self, folder: &str, run: u64) -> String {
+        format!("{folder}/{}-{run:016x}", self.node.0)
+    }
+
+    async fn is_earlier(&self, place: &Place<'_>, name: &str) -> Result<bool, ObjectError> {
         let mut runs = self.earlier.iter();
-        let Some(run) = runs.find(|run| self.name(place, run.id) == name) else {
+        let Some(run) = runs.find(|run| self.name(&place.folder, run.id) == name) else {
             return Ok(false);
         };
-        let content = match objects.get(name).await {
+        let content = match place.objects.get(name).await {
             Err(ObjectError::NotFound) => return Ok(true),
             content => content?,
         };
@@ -152,13 +167,12 @@ impl Runs {
         *saved
     }
 
-    fn copies_in(&self, listed: &[Listed], own: &str, silence: Duration) -> Copies {
-        let newest_ms = listed.iter().map(|object| object.changed_ms).max();
+    fn copies_in(&self, others: &[Listed], now_ms: u64, silence: Duration) -> Copies {
         let has_ended = |object: &Listed| {
-            Duration::from_millis(newest_ms.unwrap_or(0) - object.changed_ms) >= silence
+            Duration::from_millis(now_ms.saturating_sub(object.changed_ms)) >= silence
         };
         let mut nodes: BTreeMap<u32, Vec<Listed>> = BTreeMap::new();
-        for object in listed.iter().filter(|object| object.name != own) {
+        for object in others {
             if let Some(node) = node_of(&object.name) {
                 nodes.entry(node).or_default().push(object.clone());
             }

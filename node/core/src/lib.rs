@@ -12,6 +12,7 @@ mod ballast;
 pub mod boot;
 pub mod bucket_watch;
 pub mod config;
+pub mod copy_watch;
 pub mod disk_reserve;
 pub mod disk_usage;
 pub mod edge_directory;

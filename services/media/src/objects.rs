@@ -43,6 +43,11 @@ pub(crate) fn failed(error: &ObjectError) -> Fault {
     }
 }
 
+fn kept_for_copy() -> Fault {
+    let detail = "the server deletes no file while a copy of it may use the same files";
+    Fault::new(Code::Unavailable, detail)
+}
+
 pub(crate) struct Records {
     pub(crate) objects: Objects,
     known: Cache<ObjectId, (Arc<StoredObject>, Instant)>,
@@ -94,8 +99,7 @@ impl Records {
     /// Call this before each deletion of a file.
     pub(crate) fn check_deletable(&self) -> Result<(), Fault> {
         if self.keeps_all.load(Ordering::Relaxed) {
-            let detail = "the server deletes no file while a copy of it may use the same files";
-            return Err(Fault::new(Code::Unavailable, detail));
+            return Err(kept_for_copy());
         }
         self.check_writable()
     }
@@ -216,10 +220,19 @@ impl Records {
         if !change(&mut record) {
             return self.delete_with_note(file).await;
         }
+        // The other cluster has another log, so a shared record may only gain entries.
+        let is_kept = self.keeps_all.load(Ordering::Relaxed);
+        if is_kept {
+            let seqs = BTreeSet::from_iter(record.seqs.iter().chain(&before.seqs).copied());
+            (record.seqs, record.searched) = (Vec::from_iter(seqs), before.searched);
+        }
         if record == *before && self.withdrawal(file).await?.is_none() {
             return Ok(());
         }
-        let written = self.write(file, record.clone()).await;
+        let written = match is_kept && record.withdrawn_ms > 0 {
+            true => Err(kept_for_copy()),
+            false => self.write(file, record.clone()).await,
+        };
         if written.is_ok() || record.withdrawn_ms == 0 {
             let dropped = self.drop_withdrawal(file).await;
             if written.is_err() {

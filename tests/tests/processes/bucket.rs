@@ -13,7 +13,7 @@ fn bucket(is_full: Arc<AtomicBool>) -> String {
         let is_refused = request.what.starts_with("PUT") && is_full.load(Ordering::Relaxed);
         let (status, body) = match request.what.split(' ').next() {
             _ if is_refused => (403, "<Error><Code>QuotaExceeded</Code></Error>"),
-            Some("GET") if request.what.contains("/trial/") => (404, ""),
+            Some("GET") if request.what.contains("/runs/") => (404, ""),
             Some("GET") => (200, "<ListBucketResult></ListBucketResult>"),
             _ => (200, ""),
         };

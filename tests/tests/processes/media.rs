@@ -552,13 +552,14 @@ pub async fn small_s3() -> String {
     let objects = Arc::new(Mutex::new(BTreeMap::new()));
     let answer = move |method: Method, uri: Uri, Path(name): Path<String>, body: Bytes| {
         let mut objects = objects.lock().expect("no panic");
+        let query = uri.query().unwrap_or_default();
         let (status, body) = match method {
             Method::PUT => (StatusCode::OK, objects.insert(name, body).and(None)),
             Method::DELETE => (StatusCode::NO_CONTENT, objects.remove(&name).and(None)),
-            // The only list that it answers.
-            _ if uri
-                .query()
-                .is_some_and(|query| query.contains("prefix=trial")) =>
+            // The only lists that it answers.
+            _ if ["prefix=trial", "prefix=runs"]
+                .iter()
+                .any(|prefix| query.contains(prefix)) =>
             {
                 let list = Bytes::from_static(b"<ListBucketResult></ListBucketResult>");
                 (StatusCode::OK, Some(list))

@@ -19,6 +19,6 @@ pub(super) fn of_copy(survey: &Survey) -> Option<Finding> {
     let mut reports = survey.reports.values();
     let object = reports.find_map(|report| report.folder_copy.as_ref())?;
     let text = "A copy of this cluster has used its files";
-    let meaning = "Two nodes have run from copies of one data folder, so none deletes files or archived messages. Stop the copy. Deleting goes on a day later, or when you delete its objects in `runs/`.";
+    let meaning = "Two nodes have run from copies of one data folder, so none deletes files or archived messages, and erasures wait. Stop the copy. Deleting goes on a day later, or when you delete its objects in `runs/`.";
     Some(Finding::new(Area::Disk, "folder_copied", text, meaning).because(object))
 }

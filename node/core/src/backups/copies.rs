@@ -1,57 +1,78 @@
 //! Keeps the logs of two clusters from [copied folders](crate::folder_copies) out of one series, in
 //! which a restore would mix them. Nobody can tell which is the real one, so neither writes.
 
+use std::time::Duration;
+
 use anyhow::{Context, bail};
 use folkmoot_backup::calendar::second;
 use folkmoot_backup::repository::Repository;
-use folkmoot_object_store::Listed;
 
 use super::Backups;
 use super::original::SILENCE;
 use super::settings::Settings;
+use crate::folder_copies::{FOLDER, Place};
 
 impl Backups {
-    /// Fails while a copy runs. Returns the objects of those that have stopped.
+    /// Fails while a copy runs. After one that has stopped, begins a new series. Only then deletes
+    /// its object, so that a node which dies in between does not forget it.
     pub(super) async fn check_copies(
         &self,
+        settings: &Settings,
         repository: &Repository,
         since_ms: u64,
-    ) -> anyhow::Result<Vec<Listed>> {
-        let (objects, place) = repository.storage.folder(&format!("runs/{since_ms}"));
-        let copies = self.runs.renew(objects, &place, SILENCE, self.now_ms());
-        let copies = copies.await.context("cannot read the backup")?;
+    ) -> anyhow::Result<()> {
+        let (objects, folder) = repository.storage.folder(&format!("{FOLDER}/{since_ms}"));
+        let place = Place {
+            objects,
+            folder,
+            silence: SILENCE,
+            now_ms: self.now_ms(),
+        };
+        // A copy whose backup is off must not pause that of the other cluster.
+        let copies = match settings.series {
+            Some(_) => self.runs.renew(&place).await,
+            None => self.runs.look(&place).await,
+        };
+        let copies = copies.context("cannot read the backup")?;
         if let Some(copy) = copies.running.iter().min_by_key(|copy| copy.changed_ms) {
             bail!(
                 "a node from a copy of a data folder used this backup at {}. Stop the copy, or run `folkmoot backup off` there: the backup goes on two minutes later",
                 second(copy.changed_ms)
             );
         }
-        Ok(copies.stopped)
-    }
-
-    /// Begins a new series after a copy, which may have written into the present one. Only then
-    /// deletes its objects, so that a node which dies in between does not forget it.
-    pub(super) async fn leave_series_of_copies(
-        &self,
-        settings: &Settings,
-        repository: &Repository,
-        stopped: Vec<Listed>,
-    ) -> anyhow::Result<()> {
-        // Noted first, because the new settings end this task.
-        let former = std::mem::replace(&mut *self.stopped_copies.lock(), stopped.clone());
-        if stopped.iter().any(|copy| !former.contains(copy)) {
-            tracing::warn!("a copy has used the backup: all shards save their states again");
-            let cluster = &self.node.cluster;
-            let settings = settings.clone().with_new_series(cluster);
-            let stored = settings.store(cluster).await;
-            stored.inspect_err(|_| *self.stopped_copies.lock() = former)?;
-            bail!("this node waits for the new series");
-        }
-        let (objects, _) = repository.storage.folder("");
-        for copy in stopped {
+        let Some(series) = settings.series else {
+            return Ok(());
+        };
+        for copy in copies.stopped {
+            if may_have_written(series.began_ms, copy.changed_ms, place.now_ms) {
+                tracing::warn!("a copy has used the backup: all shards save their states again");
+                let cluster = &self.node.cluster;
+                let settings = settings.clone().with_new_series(cluster);
+                settings.store(cluster).await?;
+                bail!("the backup begins again, because a copy of a data folder has used it");
+            }
             // The cleanup reports a place that allows no deletion.
             let _ = objects.delete(&copy.name).await;
         }
         Ok(())
+    }
+}
+
+/// Whether a copy that has been silent for [`SILENCE`] can know a series. A younger series is new
+/// whatever the clock of the place says, so one that is ahead starts no series after series.
+fn may_have_written(series_began_ms: u64, renewed_ms: u64, now_ms: u64) -> bool {
+    let age = Duration::from_millis(now_ms.saturating_sub(series_began_ms));
+    age >= SILENCE && series_began_ms <= renewed_ms
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_a_series_from_before_the_end_of_a_copy_must_be_left() {
+        assert!(may_have_written(1_000, 5_000, 100_000));
+        assert!(!may_have_written(6_000, 5_000, 100_000));
+        assert!(!may_have_written(99_000, 500_000, 100_000));
     }
 }

@@ -3,7 +3,7 @@ use super::*;
 /// A store that can be listed, and that takes no trial of node 1: a folder has that name.
 fn refusing_writes() -> (tempfile::TempDir, Objects) {
     let folder = tempfile::tempdir().unwrap();
-    std::fs::create_dir_all(folder.path().join("trial/1/taken")).unwrap();
+    std::fs::create_dir_all(folder.path().join("runs/trial-1/taken")).unwrap();
     let objects = Objects::in_folder(folder.path()).unwrap();
     (folder, objects)
 }
@@ -13,7 +13,10 @@ async fn a_trial_leaves_no_object() {
     let folder = tempfile::tempdir().unwrap();
     let objects = Objects::in_folder(folder.path()).unwrap();
     assert_eq!(try_out(&objects, Some(NodeId(1))).await, Ok(()));
-    assert_eq!(objects.get("trial/1").await, Err(ObjectError::NotFound));
+    assert_eq!(
+        objects.get("runs/trial-1").await,
+        Err(ObjectError::NotFound)
+    );
 }
 
 #[tokio::test]

@@ -31,11 +31,19 @@ impl Machines {
         fs::copy(from.join(FILE), to.join(FILE)).unwrap();
     }
 
+    fn place(&self) -> Place<'_> {
+        let now = SystemTime::now().duration_since(UNIX_EPOCH).unwrap();
+        Place {
+            objects: &self.objects,
+            folder: FOLDER.to_owned(),
+            silence: SILENCE,
+            now_ms: now.as_millis() as u64,
+        }
+    }
+
     /// The numbers of running and of stopped copies.
     async fn renew(&self, runs: &Arc<Runs>) -> (usize, usize) {
-        let now_ms = SystemTime::now().duration_since(UNIX_EPOCH).unwrap();
-        let copies = runs.renew(&self.objects, "runs", SILENCE, now_ms.as_millis() as u64);
-        let copies = copies.await.unwrap();
+        let copies = runs.renew(&self.place()).await.unwrap();
         (copies.running.len(), copies.stopped.len())
     }
 
@@ -131,6 +139,29 @@ async fn a_run_that_its_folder_cannot_remember_writes_nothing_but_still_looks() 
     let full = machines.start("full", 1, 1);
     fs::remove_dir(full.folder.path()).unwrap();
     assert_eq!((machines.renew(&full).await, machines.count()), (ALONE, 0));
-    machines.renew(&machines.start("one", 1, 2)).await;
+    let copy = machines.start("one", 1, 2);
+    machines.renew(&copy).await;
     assert_eq!(machines.renew(&full).await, (1, 0));
+    machines.age(&copy, 2 * SILENCE);
+    assert_eq!(machines.renew(&full).await, (0, 1), "time goes on");
+}
+
+#[tokio::test]
+async fn a_look_does_not_disturb_the_other_cluster() {
+    let machines = Machines::new();
+    let original = machines.start("one", 1, 1);
+    machines.renew(&original).await;
+    let copies = machines.start("copy", 1, 2).look(&machines.place()).await;
+    assert_eq!(copies.unwrap().running.len(), 1);
+    assert_eq!(machines.renew(&original).await, ALONE);
+}
+
+#[tokio::test]
+async fn a_place_whose_clock_is_behind_hides_no_running_copy() {
+    let machines = Machines::new();
+    machines.renew(&machines.start("one", 1, 1)).await;
+    let mut place = machines.place();
+    place.now_ms += 2 * SILENCE.as_millis() as u64;
+    let copies = machines.start("copy", 1, 2).renew(&place).await.unwrap();
+    assert_eq!((copies.running.len(), copies.stopped.len()), (1, 0));
 }

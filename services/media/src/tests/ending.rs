@@ -33,12 +33,25 @@ async fn a_recall_that_the_record_has_missed_ends_the_file() {
 async fn a_recalled_file_stays_unreadable_while_a_copy_may_need_it() {
     let node = Node::start();
     let file = node.upload(1).await;
+    let (first, second) = (node.post(file).await, node.post(file).await);
+    let record = || std::fs::read(node.path(file).with_extension("about")).unwrap();
+    let shared = record();
     node.media.keep_all(true);
-    node.recall(node.post(file).await);
+    for seq in [first, second] {
+        node.recall(seq);
+        let _ = node
+            .media
+            .search_group(
+                group(),
+                vec![(file, node.media.records.read(&file).await.unwrap())],
+                0,
+            )
+            .await;
+    }
     assert_eq!(node.read(file).await, Err(Code::NotFound));
     node.wait_for_news().await;
     node.search().await;
-    assert!(node.path(file).exists());
+    assert!(node.path(file).exists() && record() == shared);
 
     node.media.keep_all(false);
     node.search().await;

@@ -10,6 +10,7 @@ use folkmoot_wire::{NodeId, ObjectId};
 use super::bad_input::assert_fails;
 use super::{Backup, texts_in};
 use crate::disks::copy;
+use crate::full_size;
 use crate::media::has;
 use crate::node::{Node, json, until};
 use crate::people::{connect, make_group, runtime};
@@ -81,14 +82,21 @@ fn a_cluster_from_a_copied_folder_destroys_neither_files_nor_the_backup() {
 
     twin.kill();
     assert!(real.stop().success());
-    for run in places.map(runs_in).concat() {
+    // At full size, the backup finds by itself that the copy has stopped.
+    for run in places[..if full_size() { 1 } else { 2 }]
+        .iter()
+        .flat_map(|place| runs_in(place))
+    {
         assert!(!real_runs.contains(&run), "a restart removes it");
         two_days_pass_for(&run);
     }
     real.again();
     say(&real, "after");
     until("the backup", || saves(&real));
-    assert!(real.log().contains("a copy has used the backup"));
+    assert_eq!(
+        real.log().contains("a copy has used the backup"),
+        full_size()
+    );
     until("the deletion", || (!unused.exists()).then_some(()));
     assert!(!finds_copy(&real));
     assert_eq!(places.map(|place| runs_in(place).len()), [1, 1]);

@@ -9,10 +9,10 @@ use parking_lot::Mutex;
 use tokio::time::{Instant, sleep_until};
 use tokio_util::task::AbortOnDropHandle;
 
-use super::Runs;
 use crate::archive::bucket::Bucket;
 use crate::backup_settings::live_since_ms;
 use crate::bucket_watch;
+use crate::folder_copies::{FOLDER, Place, Runs};
 use crate::node::Node;
 
 const RENEW_EVERY: Duration = Duration::from_secs(60);
@@ -55,23 +55,33 @@ impl CopyWatch {
         };
         keep_all(true);
         let watch = async move {
-            let mut due = Instant::now();
+            let (mut due, mut pause) = (Instant::now(), RENEW_EVERY);
             loop {
                 if due <= Instant::now() && bucket_watch::writer(&node).is_some() {
                     // A restored cluster and its original have other guards.
                     let since_ms = live_since_ms(node.cluster.view.placement().state());
-                    let place = format!("runs/{cluster}-{since_ms}");
-                    let now_ms = node.cluster.wall_ms();
-                    let mut pause = RETRY;
-                    // A failure changes nothing, and has its own finding.
-                    if let Ok(copies) = runs.renew(&objects, &place, SILENCE, now_ms).await {
-                        for ended in &copies.stopped {
-                            let _ = objects.delete(&ended.name).await;
+                    let place = Place {
+                        objects: &objects,
+                        folder: format!("{FOLDER}/{cluster}-{since_ms}"),
+                        silence: SILENCE,
+                        now_ms: node.cluster.wall_ms(),
+                    };
+                    match runs.renew(&place).await {
+                        Ok(copies) => {
+                            for ended in &copies.stopped {
+                                let _ = objects.delete(&ended.name).await;
+                            }
+                            let copy = copies.running.into_iter().min_by_key(|it| it.changed_ms);
+                            keep_all(copy.is_some());
+                            self.note(copy);
+                            pause = RENEW_EVERY;
                         }
-                        let copy = copies.running.into_iter().min_by_key(|it| it.changed_ms);
-                        pause = RENEW_EVERY;
-                        keep_all(copy.is_some());
-                        self.note(copy);
+                        // The trial of the bucket uses the same folder, and has the finding.
+                        Err(error) => {
+                            if std::mem::replace(&mut pause, RETRY) != RETRY {
+                                tracing::warn!(%error, "cannot read `runs/` in the place for files. Nothing is deleted there until a node has read it once");
+                            }
+                        }
                     }
                     due = Instant::now() + pause;
                 }
