@@ -76,10 +76,10 @@ impl CopyWatch {
                             self.note(copy);
                             pause = RENEW_EVERY;
                         }
-                        // The trial of the bucket uses the same folder, and has the finding.
+                        // With `s3_bucket`, its trial uses the same folder, and has a finding.
                         Err(error) => {
                             if std::mem::replace(&mut pause, RETRY) != RETRY {
-                                tracing::warn!(%error, "cannot read `runs/` in the place for files. Nothing is deleted there until a node has read it once");
+                                tracing::warn!(%error, "cannot read `runs/` in the place for files. Nothing is deleted there until this node has read it once");
                             }
                         }
                     }

@@ -43,15 +43,11 @@ pub(crate) fn failed(error: &ObjectError) -> Fault {
     }
 }
 
-fn kept_for_copy() -> Fault {
-    let detail = "the server deletes no file while a copy of it may use the same files";
-    Fault::new(Code::Unavailable, detail)
-}
-
 pub(crate) struct Records {
     pub(crate) objects: Objects,
     known: Cache<ObjectId, (Arc<StoredObject>, Instant)>,
-    /// The records of withdrawn files that `objects` has refused, until their next change.
+    /// The records of withdrawn files that `objects` has refused or a copy of the cluster may need,
+    /// until their next change.
     withdrawals: Objects,
     /// Says whether `objects` may be changed; `None`: always.
     cluster_port: Option<Arc<dyn ClusterPort>>,
@@ -99,7 +95,8 @@ impl Records {
     /// Call this before each deletion of a file.
     pub(crate) fn check_deletable(&self) -> Result<(), Fault> {
         if self.keeps_all.load(Ordering::Relaxed) {
-            return Err(kept_for_copy());
+            let detail = "the server deletes no file while a copy of it may use the same files";
+            return Err(Fault::new(Code::Unavailable, detail));
         }
         self.check_writable()
     }
@@ -229,10 +226,10 @@ impl Records {
         if record == *before && self.withdrawal(file).await?.is_none() {
             return Ok(());
         }
-        let written = match is_kept && record.withdrawn_ms > 0 {
-            true => Err(kept_for_copy()),
-            false => self.write(file, record.clone()).await,
-        };
+        if is_kept && record.withdrawn_ms > 0 {
+            return self.keep_withdrawal(file, record).await;
+        }
+        let written = self.write(file, record.clone()).await;
         if written.is_ok() || record.withdrawn_ms == 0 {
             let dropped = self.drop_withdrawal(file).await;
             if written.is_err() {
@@ -241,6 +238,10 @@ impl Records {
             return written.and(dropped);
         }
         // A full store must not keep a removed file readable.
+        self.keep_withdrawal(file, record).await.and(written)
+    }
+
+    async fn keep_withdrawal(&self, file: &ObjectId, record: StoredObject) -> Result<(), Fault> {
         let bytes = record.encode_to_vec();
         self.remember(*file, Arc::new(record)).await;
         let name = file.to_string();
@@ -249,7 +250,7 @@ impl Records {
             // Both may be on the same disk. An empty file needs no block of it.
             kept = self.withdrawals.put(&name, "").await;
         }
-        kept.map_err(|error| failed(&error)).and(written)
+        kept.map_err(|error| failed(&error))
     }
 
     /// Deletes the withdrawals of files that another node has deleted. They name the uploader.

@@ -6,6 +6,7 @@
 //! their tentative messages.
 
 use std::sync::PoisonError;
+use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use folkmoot_actions::cases::awaited_files;
@@ -47,7 +48,7 @@ impl Media {
         // A full store fails here, and has room only after the deletion.
         let stored = self.records.change(&file, withdraw).await;
         let (withdrawn_ms, awaited_ms) = (after.withdrawn_ms, after.awaited_ms);
-        if withdrawn_ms == 0 {
+        if withdrawn_ms == 0 || self.records.keeps_all.load(Ordering::Relaxed) {
             return stored;
         }
         let is_overdue = now_ms >= withdrawn_ms.max(awaited_ms) + SILENT_REGION_MS;

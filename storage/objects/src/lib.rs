@@ -276,18 +276,10 @@ impl Objects {
     /// When it does not.
     pub async fn try_out(&self) -> Result<()> {
         if self.is_shared() {
-            return self.try_list().await;
+            return self.list("runs").next().await.transpose().map(drop);
         }
         self.put("trial", "").await?;
         self.delete("trial").await
-    }
-
-    /// Checks that objects can be listed. This writes nothing.
-    ///
-    /// # Errors
-    /// When the folder or the server fails.
-    pub async fn try_list(&self) -> Result<()> {
-        self.list("trial").next().await.transpose().map(drop)
     }
 
     /// Stores a small object.

@@ -556,11 +556,8 @@ pub async fn small_s3() -> String {
         let (status, body) = match method {
             Method::PUT => (StatusCode::OK, objects.insert(name, body).and(None)),
             Method::DELETE => (StatusCode::NO_CONTENT, objects.remove(&name).and(None)),
-            // The only lists that it answers.
-            _ if ["prefix=trial", "prefix=runs"]
-                .iter()
-                .any(|prefix| query.contains(prefix)) =>
-            {
+            // The only list that it answers.
+            _ if query.contains("prefix=runs") => {
                 let list = Bytes::from_static(b"<ListBucketResult></ListBucketResult>");
                 (StatusCode::OK, Some(list))
             }

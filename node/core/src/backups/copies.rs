@@ -6,6 +6,7 @@ use std::time::Duration;
 use anyhow::{Context, bail};
 use folkmoot_backup::calendar::second;
 use folkmoot_backup::repository::Repository;
+use folkmoot_wire::ShardId;
 
 use super::Backups;
 use super::original::SILENCE;
@@ -45,10 +46,15 @@ impl Backups {
         };
         for copy in copies.stopped {
             if may_have_written(series.began_ms, copy.changed_ms, place.now_ms) {
-                tracing::warn!("a copy has used the backup: all shards save their states again");
+                // Another node may have the settings of an old folder.
                 let cluster = &self.node.cluster;
-                let settings = settings.clone().with_new_series(cluster);
-                settings.store(cluster).await?;
+                if cluster.leads(ShardId::META) {
+                    tracing::warn!(
+                        "a copy has used the backup: all shards save their states again"
+                    );
+                    let settings = settings.clone().with_new_series(cluster);
+                    settings.store(cluster).await?;
+                }
                 bail!("the backup begins again, because a copy of a data folder has used it");
             }
             // The cleanup reports a place that allows no deletion.

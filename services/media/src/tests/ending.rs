@@ -39,14 +39,8 @@ async fn a_recalled_file_stays_unreadable_while_a_copy_may_need_it() {
     node.media.keep_all(true);
     for seq in [first, second] {
         node.recall(seq);
-        let _ = node
-            .media
-            .search_group(
-                group(),
-                vec![(file, node.media.records.read(&file).await.unwrap())],
-                0,
-            )
-            .await;
+        let files = vec![(file, node.media.records.read(&file).await.unwrap())];
+        node.media.search_group(group(), files, 0).await.unwrap();
     }
     assert_eq!(node.read(file).await, Err(Code::NotFound));
     node.wait_for_news().await;
