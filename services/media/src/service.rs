@@ -1,6 +1,7 @@
 //! What the edge and other nodes ask of this service.
 
 use std::sync::Arc;
+use std::sync::atomic::Ordering;
 
 use async_trait::async_trait;
 use bytes::Bytes;
@@ -219,14 +220,22 @@ impl Media {
     }
 
     async fn record(&self, file: &ObjectId) -> Result<Arc<StoredObject>, Fault> {
-        if self.is_owner(file) || self.records.objects.is_shared() {
+        let is_shared = self.records.objects.is_shared();
+        // While a copy of the cluster runs, only the owner has the record of a withdrawn file.
+        if self.is_owner(file) || (is_shared && !self.records.keeps_all.load(Ordering::Relaxed)) {
             return self.records.read(file).await;
         }
         if let Some(known) = self.records.known(file).await {
             return Ok(known);
         }
         let what = media_request::What::Describe(DescribeObject {});
-        match self.ask_owner(file, what).await {
+        let reply = self.ask_owner(file, what).await;
+        let is_withdrawn =
+            matches!(&reply, Ok(media_reply::What::Object(record)) if record.withdrawn_ms > 0);
+        if is_shared && !is_withdrawn {
+            return self.records.read(file).await;
+        }
+        match reply {
             Ok(media_reply::What::Object(record)) => {
                 let record = Arc::new(record);
                 self.records.remember(*file, Arc::clone(&record)).await;

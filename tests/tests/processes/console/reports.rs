@@ -6,12 +6,15 @@ use folkmoot_client::{Carrier, Client, Code, GroupId, Post, Report, Upload};
 use folkmoot_ports::media::object_name;
 use folkmoot_wire::ObjectId;
 use folkmoot_wire::proto::ReportReason::Spam;
+use futures_util::StreamExt;
 use serde_json::json;
 use tokio::runtime::Runtime;
 
 use super::super::http_server::serve;
+use super::super::media::has;
 use super::super::node::Cluster;
 use super::super::people::{builder, connect, make_group, runtime};
+use super::super::s3::S3;
 use super::*;
 
 fn member(runtime: &Runtime, node: &Node, group: GroupId, name: &str) -> Client {
@@ -369,6 +372,59 @@ fn not_even_its_owner_reads_a_removed_picture() {
         );
     }
     until("only the copy", || (count_files(&node) == 1).then_some(()));
+}
+
+#[test]
+fn no_node_serves_a_removed_picture_that_s3_keeps_for_a_copy_of_the_cluster() {
+    let (runtime, folder) = (runtime(), tempfile::tempdir().expect("a folder"));
+    let s3 = runtime.block_on(S3::start(folder.path()));
+    let (bucket, flags) = (s3.objects(), s3.flags(&s3.at));
+    let mut flags: Vec<&str> = flags.iter().map(String::as_str).collect();
+    flags.extend(["--shards=1", "--voters=1"]);
+    let mut cluster = Cluster::start(&["eu", "eu"], &flags);
+    let run = until("the object of the first node's run", || {
+        let listed = runtime.block_on(bucket.list("runs").collect::<Vec<_>>());
+        let mut names = listed.into_iter().flatten().map(|object| object.name);
+        names.find(|name| name.contains("/1-"))
+    });
+    let copy = runtime.block_on(bucket.put(&format!("{run}0"), "1"));
+    copy.expect("the run of a copy");
+    let restart = |node: &mut Node| {
+        assert!(node.stop().success());
+        node.again();
+        until("the node", || node.at.ready().then_some(()));
+    };
+    restart(&mut cluster.nodes[0]);
+    let owner = &cluster.nodes[0];
+    until("the finding", || {
+        has(&owner.ask(&["status"]).stdout, "copy of this cluster has").then_some(())
+    });
+
+    let [eve, bob] =
+        ["eve", "bob"].map(|name| runtime.block_on(connect(owner, name, Carrier::Quic)));
+    let (user, path) = (eve.user(), folder.path().join("a.png"));
+    let face = image::RgbImage::new(40, 30);
+    face.save(&path).expect("a picture");
+    let picture = runtime.block_on(async {
+        let (people, mut upload) = (eve.people(), Upload::open(&path).await.expect("a file"));
+        people.set_picture(Some(&mut upload)).await.expect("set");
+        let mut details = people.details(&[user]).await.expect("an answer");
+        details.remove(&user).expect("eve").picture
+    });
+    report(&runtime, &bob, &Report::person(user, Spam));
+    let decide = format!("/v1/cases/{}/0/decide", user.self_group());
+    post(owner, &decide, &json!({ "decision": "remove" }));
+
+    // It may remember the record from before.
+    restart(&mut cluster.nodes[1]);
+    for node in &cluster.nodes {
+        let eve = runtime.block_on(connect(node, "eve", Carrier::Quic));
+        let read = runtime.block_on(eve.people().download_picture(user, &picture));
+        let code = read.err().and_then(|error| error.code());
+        assert_eq!(code, Some(Code::NotFound));
+    }
+    let name = object_name(&ObjectId::from_slice(&picture).expect("an id"));
+    runtime.block_on(bucket.get(&name)).expect("it is kept");
 }
 
 fn a_person_loses_their_name(runtime: &Runtime, node: &Node, reporter: &Client, author: &Client) {
