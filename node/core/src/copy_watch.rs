@@ -47,8 +47,9 @@ impl CopyWatch {
     ) -> Option<AbortOnDropHandle<()>> {
         let media = Arc::clone(&node.media.as_ref()?.0);
         let objects = media.objects().clone();
+        let files = Arc::clone(&media);
         let keep_all = move |keeps: bool| {
-            media.keep_all(keeps);
+            files.keep_all(keeps);
             if let Some(archive) = &archive {
                 archive.keep_all(keeps);
             }
@@ -56,6 +57,7 @@ impl CopyWatch {
         keep_all(true);
         let watch = async move {
             let (mut due, mut pause) = (Instant::now(), RENEW_EVERY);
+            let mut has_kept = true;
             loop {
                 if due <= Instant::now() && bucket_watch::writer(&node).is_some() {
                     // A restored cluster and its original have other guards.
@@ -72,8 +74,12 @@ impl CopyWatch {
                                 let _ = objects.delete(&ended.name).await;
                             }
                             let copy = copies.running.into_iter().min_by_key(|it| it.changed_ms);
-                            keep_all(copy.is_some());
+                            let keeps = copy.is_some();
+                            keep_all(keeps);
                             self.note(copy);
+                            if std::mem::replace(&mut has_kept, keeps) && !keeps {
+                                media.store_withdrawals().await;
+                            }
                             pause = RENEW_EVERY;
                         }
                         // With `s3_bucket`, its trial uses the same folder, and has a finding.

@@ -92,9 +92,13 @@ impl Records {
         }
     }
 
+    pub(crate) fn is_keeping_all(&self) -> bool {
+        self.keeps_all.load(Ordering::Relaxed)
+    }
+
     /// Call this before each deletion of a file.
     pub(crate) fn check_deletable(&self) -> Result<(), Fault> {
-        if self.keeps_all.load(Ordering::Relaxed) {
+        if self.is_keeping_all() {
             let detail = "the server deletes no file while a copy of it may use the same files";
             return Err(Fault::new(Code::Unavailable, detail));
         }
@@ -218,7 +222,7 @@ impl Records {
             return self.delete_with_note(file).await;
         }
         // The other cluster has another log, so a shared record may only gain entries.
-        let is_kept = self.keeps_all.load(Ordering::Relaxed);
+        let is_kept = self.is_keeping_all();
         if is_kept {
             let seqs = BTreeSet::from_iter(record.seqs.iter().chain(&before.seqs).copied());
             (record.seqs, record.searched) = (Vec::from_iter(seqs), before.searched);
@@ -251,6 +255,22 @@ impl Records {
             kept = self.withdrawals.put(&name, "").await;
         }
         kept.map_err(|error| failed(&error))
+    }
+
+    /// Moves the withdrawals that this node has kept into `objects`.
+    pub(crate) async fn store_withdrawals(&self) -> Result<(), Fault> {
+        let mut withdrawals = self.withdrawals.list("");
+        while let Some(listed) = withdrawals.next().await {
+            let listed = listed.map_err(|error| failed(&error))?;
+            let Some(file) = Self::file_of(&listed.name) else {
+                continue;
+            };
+            match self.change(&file, |_| true).await {
+                Err(fault) if fault.code == Code::NotFound => {}
+                changed => changed?,
+            }
+        }
+        Ok(())
     }
 
     /// Deletes the withdrawals of files that another node has deleted. They name the uploader.

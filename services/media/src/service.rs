@@ -1,7 +1,6 @@
 //! What the edge and other nodes ask of this service.
 
 use std::sync::Arc;
-use std::sync::atomic::Ordering;
 
 use async_trait::async_trait;
 use bytes::Bytes;
@@ -220,22 +219,20 @@ impl Media {
     }
 
     async fn record(&self, file: &ObjectId) -> Result<Arc<StoredObject>, Fault> {
-        let is_shared = self.records.objects.is_shared();
-        // While a copy of the cluster runs, only the owner has the record of a withdrawn file.
-        if self.is_owner(file) || (is_shared && !self.records.keeps_all.load(Ordering::Relaxed)) {
+        if self.is_owner(file) {
             return self.records.read(file).await;
         }
         if let Some(known) = self.records.known(file).await {
             return Ok(known);
         }
-        let what = media_request::What::Describe(DescribeObject {});
-        let reply = self.ask_owner(file, what).await;
-        let is_withdrawn =
-            matches!(&reply, Ok(media_reply::What::Object(record)) if record.withdrawn_ms > 0);
-        if is_shared && !is_withdrawn {
-            return self.records.read(file).await;
+        if self.records.objects.is_shared() {
+            return match self.withdrawal_at_owner(file).await {
+                Some(record) => Ok(record),
+                None => self.records.read(file).await,
+            };
         }
-        match reply {
+        let what = media_request::What::Describe(DescribeObject {});
+        match self.ask_owner(file, what).await {
             Ok(media_reply::What::Object(record)) => {
                 let record = Arc::new(record);
                 self.records.remember(*file, Arc::clone(&record)).await;
@@ -370,13 +367,16 @@ impl Media {
         });
     }
 
-    /// With S3, this node changes the record itself if the owner cannot.
+    /// With S3, this node changes the record itself if the owner cannot, unless no other node would
+    /// learn of that.
     async fn tell_owner(self: &Arc<Self>, file: ObjectId, what: media_request::What) -> Reply {
         let is_shared = self.records.objects.is_shared();
         let has_left = self.cluster_port.placement().has_left(file.node());
         if !(self.is_owner(&file) || (is_shared && has_left)) {
+            let needs_owner =
+                self.records.is_keeping_all() && matches!(what, media_request::What::Unname(_));
             match self.ask_owner(&file, what.clone()).await {
-                Err(fault) if is_shared && fault.code.temporary() => {}
+                Err(fault) if is_shared && !needs_owner && fault.code.temporary() => {}
                 reply => return reply,
             }
         }

@@ -5,21 +5,22 @@
 //! back. So the deletion waits for a grace period, in which all regions answer and can hand over
 //! their tentative messages.
 
-use std::sync::PoisonError;
-use std::sync::atomic::Ordering;
+use std::sync::{Arc, PoisonError};
 use std::time::Duration;
 
 use folkmoot_actions::cases::awaited_files;
 use folkmoot_wire::limits::reports::{CASE_KEEP_MS, SILENT_REGION_MS};
-use folkmoot_wire::proto::StoredObject;
+use folkmoot_wire::proto::{DescribeObject, StoredObject, media_reply, media_request};
 use folkmoot_wire::{Code, Fault, GroupId, ObjectId, limits};
-use tokio::time::Instant;
+use tokio::time::{Instant, timeout};
 
 use crate::Media;
 use crate::objects::UNDATED;
 
 /// After a region has not answered, the next files do not ask for this long.
 const PAUSE: Duration = Duration::from_secs(10);
+/// How long a reader waits for the owner of a file that S3 has.
+const OWNER_WAIT: Duration = Duration::from_secs(1);
 
 impl Media {
     /// Changes the record of a file with `is_named`, and ends the file if that returns false. The
@@ -48,7 +49,7 @@ impl Media {
         // A full store fails here, and has room only after the deletion.
         let stored = self.records.change(&file, withdraw).await;
         let (withdrawn_ms, awaited_ms) = (after.withdrawn_ms, after.awaited_ms);
-        if withdrawn_ms == 0 || self.records.keeps_all.load(Ordering::Relaxed) {
+        if withdrawn_ms == 0 || self.records.is_keeping_all() {
             return stored;
         }
         let is_overdue = now_ms >= withdrawn_ms.max(awaited_ms) + SILENT_REGION_MS;
@@ -78,6 +79,34 @@ impl Media {
                 }
                 self.records.change(&file, is_named).await
             }
+        }
+    }
+
+    /// The record of a file that its owner has withdrawn without a change in S3, which a copy of
+    /// the cluster uses too. No log refuses a removed profile picture.
+    pub(crate) async fn withdrawal_at_owner(&self, file: &ObjectId) -> Option<Arc<StoredObject>> {
+        if !self.records.is_keeping_all() || self.cluster_port.placement().has_left(file.node()) {
+            return None;
+        }
+        let what = media_request::What::Describe(DescribeObject {});
+        match timeout(OWNER_WAIT, self.ask_owner(file, what)).await {
+            Ok(Ok(media_reply::What::Object(record))) if record.withdrawn_ms > 0 => {
+                let record = Arc::new(record);
+                self.records.remember(*file, Arc::clone(&record)).await;
+                Some(record)
+            }
+            Ok(Ok(_)) => None,
+            _ => {
+                let old = self.records.old(file, Code::Unavailable.into()).await;
+                old.ok().filter(|record| record.withdrawn_ms > 0)
+            }
+        }
+    }
+
+    /// Shows all nodes the withdrawals from the time of [`keep_all`](Self::keep_all).
+    pub async fn store_withdrawals(&self) {
+        if let Err(fault) = self.records.store_withdrawals().await {
+            tracing::warn!(%fault, "cannot store the records of withdrawn files: the next search does");
         }
     }
 

@@ -48,6 +48,8 @@ async fn a_recalled_file_stays_unreadable_while_a_copy_may_need_it() {
     assert!(node.path(file).exists() && record() == shared);
 
     node.media.keep_all(false);
+    node.media.store_withdrawals().await;
+    assert!(record() != shared && node.is_withdrawn(file).await);
     node.search().await;
     assert!(!node.path(file).exists());
 }
