@@ -95,10 +95,7 @@ impl PlacementDriver {
         let work = async {
             loop {
                 let placement = self.shared.view.placement();
-                let nodes = placement.nodes();
-                self.seen.look(
-                    nodes.map(|(id, _)| (id, id == self.shared.me || self.shared.view.is_seen(id))),
-                );
+                self.look(&placement);
                 if self.shared.meta.leads() {
                     self.take_steps(&placement).await;
                     if let Err(fault) = self.raise_apply_version(&placement).await {
@@ -109,6 +106,14 @@ impl PlacementDriver {
             }
         };
         let _ = stop.run_until_cancelled(work).await;
+    }
+
+    /// Notes which nodes are up now. An operator's command cannot use the last beat: a node may have
+    /// come or died since.
+    fn look(&self, placement: &Placement) {
+        let is_up = |node| node == self.shared.me || self.shared.view.is_seen(node);
+        self.seen
+            .look(placement.nodes().map(|(node, _)| (node, is_up(node))));
     }
 
     /// Starts the newest rules of the meta shard once all live nodes and all its voters have them.
@@ -181,6 +186,7 @@ impl PlacementDriver {
     #[must_use]
     pub fn lost_without(&self, node: NodeId) -> Vec<String> {
         let placement = self.shared.view.placement();
+        self.look(&placement);
         let health = |node| self.seen.health(node);
         let view = View {
             placement: &placement,
@@ -204,6 +210,7 @@ impl PlacementDriver {
         statuses: &[NodeStatus],
         op: meta_command::Op,
     ) -> Result<Placement, Fault> {
+        self.look(&self.shared.view.placement());
         self.seen.note_builds(statuses);
         let view = View {
             placement,
