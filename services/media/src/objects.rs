@@ -257,7 +257,8 @@ impl Records {
         kept.map_err(|error| failed(&error))
     }
 
-    /// Moves the withdrawals that this node has kept into `objects`.
+    /// Moves the withdrawals that this node has kept into `objects`, for files that no entry names.
+    /// About the others the log decides: a newer message may have brought one back.
     pub(crate) async fn store_withdrawals(&self) -> Result<(), Fault> {
         let mut withdrawals = self.withdrawals.list("");
         while let Some(listed) = withdrawals.next().await {
@@ -265,9 +266,12 @@ impl Records {
             let Some(file) = Self::file_of(&listed.name) else {
                 continue;
             };
-            match self.change(&file, |_| true).await {
-                Err(fault) if fault.code == Code::NotFound => {}
-                changed => changed?,
+            let stored = match self.objects.get(&Self::record_name(&file)).await {
+                Err(ObjectError::NotFound) => continue,
+                stored => stored.map_err(|error| failed(&error))?,
+            };
+            if StoredObject::decode(stored).is_ok_and(|record| record.seqs.is_empty()) {
+                self.change(&file, |_| true).await?;
             }
         }
         Ok(())

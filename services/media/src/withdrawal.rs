@@ -85,7 +85,8 @@ impl Media {
     /// The record of a file that its owner has withdrawn without a change in S3, which a copy of
     /// the cluster uses too. No log refuses a removed profile picture.
     pub(crate) async fn withdrawal_at_owner(&self, file: &ObjectId) -> Option<Arc<StoredObject>> {
-        if !self.records.is_keeping_all() || self.cluster_port.placement().has_left(file.node()) {
+        let has_left = || self.cluster_port.placement().has_left(self.owner(file));
+        if !self.records.is_keeping_all() || has_left() {
             return None;
         }
         let what = media_request::What::Describe(DescribeObject {});
@@ -103,7 +104,7 @@ impl Media {
         }
     }
 
-    /// Shows all nodes the withdrawals from the time of [`keep_all`](Self::keep_all).
+    /// Shows all nodes which profile pictures were removed during [`keep_all`](Self::keep_all).
     pub async fn store_withdrawals(&self) {
         if let Err(fault) = self.records.store_withdrawals().await {
             tracing::warn!(%fault, "cannot store the records of withdrawn files: the next search does");

@@ -5,9 +5,12 @@ use std::collections::BTreeSet;
 use folkmoot_ports::MediaService;
 use folkmoot_ports::media::{RECORD, object_name};
 use folkmoot_wire::limits::reports::SILENT_REGION_MS;
-use folkmoot_wire::proto::{Attachment, Row, Sticker, StickersValue, StoredUpload, row};
+use folkmoot_wire::proto::{
+    Attachment, Row, Sticker, StickersValue, StoredObject, StoredUpload, row,
+};
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, version};
+use prost::Message;
 
 use super::node::{DAY_MS, Node, group, reports, uploader};
 
@@ -49,9 +52,27 @@ async fn a_recalled_file_stays_unreadable_while_a_copy_may_need_it() {
 
     node.media.keep_all(false);
     node.media.store_withdrawals().await;
-    assert!(record() != shared && node.is_withdrawn(file).await);
+    assert!(record() == shared);
     node.search().await;
     assert!(!node.path(file).exists());
+}
+
+#[tokio::test]
+async fn the_store_learns_of_a_removed_picture_when_the_copy_is_gone() {
+    let node = Node::start();
+    let picture = node.upload(1).await;
+    let stored_withdrawn_ms = || {
+        let bytes = std::fs::read(node.path(picture).with_extension("about")).unwrap();
+        StoredObject::decode(&bytes[..]).unwrap().withdrawn_ms
+    };
+    node.media.keep_all(true);
+    node.media.end_picture(picture).await.unwrap();
+    assert_eq!(node.read(picture).await, Err(Code::NotFound));
+    assert_eq!(stored_withdrawn_ms(), 0);
+
+    node.media.keep_all(false);
+    node.media.store_withdrawals().await;
+    assert_eq!(stored_withdrawn_ms(), node.state().now_ms);
 }
 
 #[tokio::test]

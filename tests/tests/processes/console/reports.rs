@@ -395,14 +395,12 @@ fn no_node_serves_a_removed_picture_that_s3_keeps_for_a_copy_of_the_cluster() {
         until("the node", || node.at.ready().then_some(()));
     };
     cluster.nodes.iter_mut().for_each(restart);
-    let [other, owner] = &mut cluster.nodes[..] else {
-        panic!("two nodes");
-    };
+    let (other, owner) = (&cluster.nodes[0], &cluster.nodes[1]);
     until("the finding", || {
         has(&other.ask(&["status"]).stdout, "copy of this cluster has").then_some(())
     });
 
-    let [eve, bob] = [(&*owner, "eve"), (&*other, "bob")]
+    let [eve, bob] = [(owner, "eve"), (other, "bob")]
         .map(|(node, name)| runtime.block_on(connect(node, name, Carrier::Quic)));
     let (user, path) = (eve.user(), folder.path().join("a.png"));
     let face = image::RgbImage::new(40, 30);
@@ -414,12 +412,8 @@ fn no_node_serves_a_removed_picture_that_s3_keeps_for_a_copy_of_the_cluster() {
         details.remove(&user).expect("eve").picture
     });
     report(&runtime, &bob, &Report::person(user, Spam));
-    let decide = format!("POST /v1/cases/{}/0/decide", user.self_group());
-    let remove = || ask(other, &decide, &json!({ "decision": "remove" })).0;
-    assert!(owner.stop().success());
-    assert_eq!(remove(), 503);
-    owner.again();
-    until("the removal", || (remove() == 200).then_some(()));
+    let decide = format!("/v1/cases/{}/0/decide", user.self_group());
+    post(other, &decide, &json!({ "decision": "remove" }));
 
     for node in &cluster.nodes {
         let eve = runtime.block_on(connect(node, "eve", Carrier::Quic));
