@@ -370,10 +370,14 @@ impl Media {
     /// With S3, this node changes the record itself if the owner cannot.
     async fn tell_owner(self: &Arc<Self>, file: ObjectId, what: media_request::What) -> Reply {
         let is_shared = self.records.objects.is_shared();
-        let has_left = self.cluster_port.placement().has_left(file.node());
+        let has_left = self.cluster_port.placement().has_left(self.owner(&file));
         if !(self.is_owner(&file) || (is_shared && has_left)) {
+            // Beside a copy, this node would keep the withdrawal, and miss a message that undoes it.
+            // The log refuses a recalled file meanwhile.
+            let needs_owner = self.records.is_keeping_all()
+                && matches!(&what, media_request::What::Unname(it) if it.seqs != [REMOVED_PICTURE]);
             match self.ask_owner(&file, what.clone()).await {
-                Err(fault) if is_shared && fault.code.temporary() => {}
+                Err(fault) if is_shared && !needs_owner && fault.code.temporary() => {}
                 reply => return reply,
             }
         }
