@@ -5,7 +5,7 @@
 # As root, or where users may create network namespaces. Arguments are for folkmoot-chaos.
 set -euo pipefail
 cd "$(dirname "$0")/.."
-version=${RELEASED:-351b374}
+version=${RELEASED:-58b039a}
 released=$(scripts/tools-dir.sh)/released/$version
 target=$(scripts/target-dir.sh)
 

@@ -9,7 +9,7 @@ pub const NODE: u32 = 1;
 pub const APPLY: u32 = 17;
 /// The apply version of the last release. A cluster can be upgraded node by node only from this
 /// version: a node refuses its first start beside an older one.
-pub const APPLY_LAST_RELEASE: u32 = 16;
+pub const APPLY_LAST_RELEASE: u32 = 17;
 /// The lowest apply version of a released build. A new shard starts with it.
 pub const APPLY_OLDEST: u32 = 12;
 /// From this apply version on, the rules of the whole chat apply: reactions, polls, red packets,

@@ -2,6 +2,8 @@
 
 mod expiring;
 mod of_351b374;
+mod of_58b039a;
+mod programs;
 
 use std::collections::BTreeMap;
 use std::fs;

@@ -14,14 +14,21 @@ use tempfile::TempDir;
 use super::{REGIONS, ports, released, unpack, wait_until_ready};
 use crate::node::{Node, command};
 
-/// The data was made at 2025-08-12 12:00 UTC.
-const MADE: i128 = 1_755_000_000;
+/// When the data of a release was made, in seconds since 1970.
+fn made_at(commit: &str) -> i128 {
+    match commit {
+        "58b039a" => 1_760_011_200, // 2025-10-09 12:00 UTC
+        _ => 1_755_000_000,         // 2025-08-12 12:00 UTC
+    }
+}
 
 /// The unpacked `three-regions.tar.gz` of such a release.
 pub struct Expiring {
     folder: TempDir,
     /// The first port of `eu`.
     first_port: u16,
+    /// When the data was made, in seconds since 1970.
+    made: i128,
     /// Seconds from the real clock to that of the programs.
     offset: i128,
 }
@@ -32,6 +39,7 @@ impl Expiring {
         let mut data = Self {
             folder: unpack(&released(commit).join("three-regions.tar.gz")),
             first_port,
+            made: made_at(commit),
             offset: 0,
         };
         data.set_age(2 * 3_600);
@@ -41,7 +49,7 @@ impl Expiring {
     /// Sets the clock of the programs that start afterwards.
     pub fn set_age(&mut self, seconds: i128) {
         let now = SystemTime::now().duration_since(UNIX_EPOCH);
-        self.offset = MADE + seconds - i128::from(now.expect("a clock").as_secs());
+        self.offset = self.made + seconds - i128::from(now.expect("a clock").as_secs());
     }
 
     pub fn path(&self, name: &str) -> PathBuf {
