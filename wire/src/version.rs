@@ -6,7 +6,7 @@ pub const CLIENT: Range = Range { min: 1, max: 1 };
 pub const NODE: u32 = 1;
 /// The highest apply version that this build supports. It determines the rules by which
 /// all replicas apply commands.
-pub const APPLY: u32 = 17;
+pub const APPLY: u32 = 18;
 /// The apply version of the last release. A cluster can be upgraded node by node only from this
 /// version: a node refuses its first start beside an older one.
 pub const APPLY_LAST_RELEASE: u32 = 17;
@@ -121,6 +121,9 @@ pub const APPLY_MOVES_DEDUP: u32 = 16;
 pub const APPLY_RECOVERY: u32 = 17;
 /// Watchable groups, groups with a key of the application, and streamed messages.
 pub const APPLY_LIVE: u32 = 17;
+/// Files have replicas, credentials depend on their creator, providers decide about their accounts,
+/// and expired messages stay hidden.
+pub const APPLY_SAFE_DEFAULTS: u32 = 18;
 /// ALPN of native clients.
 pub const ALPN_CLIENT: &[u8] = b"folkmoot/1";
 /// ALPN of browsers, which use WebTransport over HTTP/3.
