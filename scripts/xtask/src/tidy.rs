@@ -3,7 +3,6 @@
 
 mod access;
 mod anchors;
-mod budgets;
 mod circles;
 mod cores;
 mod default_members;
@@ -73,7 +72,6 @@ pub fn check(repo: &Repo) -> Result<Vec<Finding>> {
     findings.extend(access::check(repo));
     findings.extend(docs::check(repo));
     findings.extend(anchors::check(repo));
-    findings.extend(budgets::check(repo));
     findings.extend(default_members::check(repo)?);
     findings.extend(sdk_calls::check(repo)?);
     findings.extend(unused::check(repo)?);

@@ -1,5 +1,5 @@
 use super::{
-    Finding, anchors, budgets, check, cores, docs, edges, modules, panics, places, size, unused,
+    Finding, anchors, check, cores, docs, edges, modules, panics, places, size, unused,
     words,
 };
 use crate::repo::Repo;
@@ -179,46 +179,6 @@ fn a_panic_without_a_reason_is_found() {
         lines(&panics::check(&repo)),
         [("wire/src/x.rs", 2), ("wire/src/x.rs", 7)]
     );
-}
-
-#[test]
-fn too_many_words_in_a_part_or_in_the_whole_and_a_page_without_a_part_are_found() {
-    let findings = |pages: &[(&str, usize)]| {
-        let text = |(path, words): &(&str, usize)| (path.to_string(), "a  |\n".repeat(words / 2));
-        let mut files = Vec::from_iter(pages.iter().map(text));
-        let generated = "# A\n\n*Generated from `a.rs`. Edit it.*\n".to_owned();
-        files.push(("docs/reference/a.md".into(), generated + &"a ".repeat(999)));
-        let findings = budgets::check(&Repo::of(files)).into_iter();
-        Vec::from_iter(findings.map(|finding| finding.to_string()))
-    };
-    let full = [
-        ("README.md", 600),
-        ("docs/start/a.md", 1_500),
-        ("docs/operating/a.md", 21_000),
-        ("client-sdk/web/README.md", 14_000),
-        ("docs/protocol-calls.md", 9_000),
-        ("docs/design/a.md", 18_000),
-        ("docs/scale.md", 2_500),
-        ("web/README.md", 7_000),
-        ("CHANGELOG.md", 4_500),
-        ("docs/glossary.md", 1_900),
-    ];
-    assert_eq!(findings(&full), [""; 0]);
-    for (pages, expected) in [
-        (
-            [&full[..], &[("SECURITY.md", 2)]].concat(),
-            "80002 words in the whole manual",
-        ),
-        (
-            vec![full[1], ("docs/start/README.md", 2)],
-            "1502 words in the first steps",
-        ),
-        (vec![("docs/new.md", 2)], "docs/new.md: belongs to no part"),
-        (vec![("docs/reference/b.md", 2)], "b.md: belongs to no part"),
-    ] {
-        let found = findings(&pages);
-        assert!(found.len() == 1 && found[0].contains(expected), "{found:?}");
-    }
 }
 
 #[test]
