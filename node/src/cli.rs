@@ -1,5 +1,6 @@
 //! The command line.
 
+mod adopt;
 mod archive;
 mod audit;
 mod backup;
@@ -217,6 +218,7 @@ fn sections() -> Vec<Section> {
         ("Other systems", vec![
             keys::command(),
             hooks::commands(listing("hook", "Other systems that receive the events of groups")),
+            adopt::command(),
         ]),
         ("Help in the shell", vec![completions::command(), completions::man_command()]),
     ]
@@ -354,6 +356,7 @@ async fn run(matches: &ArgMatches, signals: Option<StopSignals>) -> anyhow::Resu
         Some(("token", args)) => views::token(&api, args).await,
         Some(("provider", args)) => providers::run(&api, args).await,
         Some(("key", args)) => keys::run(&api, args).await,
+        Some(("adopt", args)) => adopt::run(&api, args).await,
         Some(("owner", _)) => owner::run(&api).await,
         Some(("role", args)) => roles::run(&api, args).await,
         Some(("audit", args)) => audit::run(&api, args).await,

@@ -13,9 +13,16 @@ use crate::state::group::Group;
 /// Adds or removes a webhook or a bot.
 pub(crate) fn change(group: &mut Group, change: ChangeBots) -> Answer {
     check_allowed(group, &change)?;
-    let Some(wanted) = change.change else {
+    let Some(mut wanted) = change.change else {
         return refuse(Code::Invalid, "the command changes nothing");
     };
+    if let Change::AddWebhook(new) = &mut wanted
+        && !group.supports(version::APPLY_SAFE_DEFAULTS)
+    {
+        // An older replica would drop these fields.
+        new.key.clear();
+        new.key_creator.clear();
+    }
     let before: BotsValue = group.row_or_default(RowKey::Bots)?;
     let mut after = changed(before.clone(), wanted, group.text_unit())?;
     if after != before {

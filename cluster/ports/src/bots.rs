@@ -4,6 +4,8 @@ use std::fmt::Debug;
 use std::sync::Arc;
 
 use bytes::Bytes;
+use folkmoot_replication::meta::creators::Credential;
+pub use folkmoot_replication::meta::creators::{creator_with_key, is_webhook_paused};
 use folkmoot_wire::limits::SECRET_LEN;
 use folkmoot_wire::proto::{BotRecord, BotsValue, MetaState, Row, row};
 use folkmoot_wire::{ClientMsgId, Fault, GroupId, UserId, id_text};
@@ -65,6 +67,14 @@ pub fn serving<'a>(
 pub fn bot_named<'a>(state: &'a MetaState, name: &str) -> Option<&'a BotRecord> {
     let is_named = |one: &&BotRecord| one.bot.as_ref().is_some_and(|bot| bot.name == name);
     state.bots.iter().find(is_named)
+}
+
+/// Checks that a bot may get commands.
+///
+/// # Errors
+/// `forbidden` while it is paused.
+pub fn check_bot(state: &MetaState, bot: &BotRecord, now_ms: u64) -> Result<(), Fault> {
+    Credential::Bot(bot).check(state, now_ms)
 }
 
 /// The hash of a webhook's secret, which the group stores. The secret is random, so nobody can

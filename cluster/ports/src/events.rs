@@ -11,10 +11,21 @@ use std::sync::Arc;
 use async_trait::async_trait;
 use bytes::Bytes;
 use folkmoot_crdt::hlc::Hlc;
-use folkmoot_wire::proto::{Content, EntryHeader, Kind, SealedEntry, Streaming};
+use folkmoot_replication::meta::creators::Credential;
+use folkmoot_wire::proto::{Content, EntryHeader, Kind, MetaState, SealedEntry, Streaming};
 use folkmoot_wire::{Fault, GroupId};
 use prost::Message;
 use tokio::sync::watch;
+
+/// Checks that the hook with this id may get events.
+///
+/// # Errors
+/// `forbidden` while it is paused.
+pub fn check_hook(state: &MetaState, id: ConsumerId, now_ms: u64) -> Result<(), Fault> {
+    let mut hooks = state.hooks.iter().flat_map(|all| &all.hooks);
+    let hook = hooks.find(|hook| hook.id == id);
+    hook.map_or(Ok(()), |hook| Credential::Hook(hook).check(state, now_ms))
+}
 
 /// A committed entry of a group. There are none for the private groups of users, and none for
 /// commands that make no entry, such as reactions and joins into large groups.

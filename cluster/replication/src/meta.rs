@@ -11,6 +11,8 @@ pub mod ca_change;
 mod challenges;
 mod checks;
 mod console_passkeys;
+pub mod creators;
+pub mod group_lists;
 mod hooks;
 mod lost_users;
 mod makers;
@@ -41,11 +43,13 @@ use crate::placement::{FOUNDER, plan};
 pub use bots::is_long_bot;
 pub use checks::{check_build, supports, voters_know_version_15};
 pub use console_passkeys::console_passkeys;
+pub use creators::OWNER;
 pub use lost_users::{id_in_lost_directory, lose_in_restore, loss_of, new_user_id};
-pub use makers::{OWNER, has_unknown_maker, outlasts_maker, role_of_maker, upholds_keys};
+pub use makers::role_of_maker;
+pub use retention::PAUSED;
 pub use roles::{check_mark, is_disabling, role_record};
 pub use team::{ALL_KINDS, APPLICANT, BUILT_IN_KINDS, GUEST, MEMBER, NEARBY, PACKETS, UserRight};
-pub use times::{OWNER_LEFT, upgraded_ms};
+pub use times::upgraded_ms;
 
 /// The setting with the time of the last `restore --go-live`, in milliseconds since 1970. It only
 /// rises: a cluster that finds a later time in its backup takes itself for replaced.
@@ -90,6 +94,7 @@ pub fn apply(state: &mut MetaState, index: u64, command: MetaCommand) -> MetaOut
         Some(meta_command::Op::RequirePasskey(is_on)) => console_passkeys::require(state, is_on),
         Some(meta_command::Op::AllowPasskey(allow)) => console_passkeys::allow(state, allow),
         Some(meta_command::Op::RevokeApiKey(revoke)) => api_keys::revoke(state, &revoke.name),
+        Some(meta_command::Op::AdoptCredentials(adopt)) => creators::adopt(state, now, &adopt),
         Some(meta_command::Op::MoveShard(to)) => voter_changes::start(state, to),
         Some(meta_command::Op::SettleShard(settled)) => voter_changes::settle(state, &settled),
         Some(meta_command::Op::DrainNode(drain)) => voter_changes::drain(state, &drain),
@@ -171,6 +176,9 @@ fn init(state: &mut MetaState, now: u64, init: InitCluster) -> Result<u32, Fault
         next_region: 1,
         ..MetaState::default()
     };
+    if supports(&made, folkmoot_wire::version::APPLY_SAFE_DEFAULTS) {
+        made.settings.push(group_lists::completion());
+    }
     region_for(&mut made, &first.region, init.shards, survive)?;
     first.id = FOUNDER.0;
     first.joined_ms = now;

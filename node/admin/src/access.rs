@@ -18,7 +18,7 @@ pub use folkmoot_node_core::roles::{Right, Role, has_owner, role_of};
 const COPY_WAIT: Duration = Duration::from_secs(2);
 
 /// What a caller whose access may have ended may still do: the console is needed most during an
-/// outage, and the scripts of a former owner still watch and save the cluster.
+/// outage.
 const ROUTINE_RIGHTS: [Right; 5] = [
     Right::Public,
     Right::SignedIn,
@@ -63,8 +63,6 @@ pub struct Caller {
     pub session: Option<u64>,
     /// The person who has made the key of this script.
     pub key_maker: Option<UserId>,
-    /// A former owner has made the key or may have, and may still know it.
-    pub outlasts_maker: bool,
     /// False while the home of the person does not answer: their session may have ended there.
     pub is_checked: bool,
 }
@@ -73,37 +71,19 @@ impl Caller {
     /// Whether the caller has the right.
     #[must_use]
     pub fn may(&self, right: Right) -> bool {
-        self.role.may(right) && (self.is_trusted() || ROUTINE_RIGHTS.contains(&right))
-    }
-
-    /// False if the access of the person behind the request may have ended.
-    fn is_trusted(&self) -> bool {
-        self.is_checked && !self.outlasts_maker
-    }
-
-    /// Why a caller who is not trusted may do only routine work.
-    fn only_routine(&self) -> Fault {
-        if !self.outlasts_maker {
-            return unchecked();
-        }
-        let detail = format!(
-            "a former owner may have made this key, so it can only see and operate the cluster. An owner can replace it: `folkmoot key create --name NAME --role {}`",
-            self.role.name()
-        );
-        Fault::new(Code::Forbidden, detail)
+        self.role.may(right) && (self.is_checked || ROUTINE_RIGHTS.contains(&right))
     }
 
     /// Demands a right.
     ///
     /// # Errors
-    /// `forbidden`, with the roles that have the right, or for a key that outlasts its maker;
-    /// `unavailable` if the caller cannot be checked.
+    /// `forbidden`, with the roles that have the right; `unavailable` if the caller cannot be checked.
     pub fn require(&self, right: Right) -> Result<(), Fault> {
         if self.may(right) {
             return Ok(());
         }
         if self.role.may(right) {
-            return Err(self.only_routine());
+            return Err(unchecked());
         }
         let roles: Vec<&str> = right.roles().iter().map(|role| role.name()).collect();
         let (own, needed) = (self.role.name(), roles.join(" or "));
@@ -118,10 +98,8 @@ impl Caller {
     pub fn require_route(&self, right: Right, action: Option<&str>) -> Result<(), Fault> {
         self.require(right)?;
         let begins = |start: &&str| action.is_some_and(|action| action.starts_with(*start));
-        // An outage is the time to remove a region, but no routine job does that.
-        let destroys = self.outlasts_maker && action == Some("region.remove");
-        match destroys || (!self.is_trusted() && LASTING_ACTIONS.iter().any(begins)) {
-            true => Err(self.only_routine()),
+        match !self.is_checked && LASTING_ACTIONS.iter().any(begins) {
+            true => Err(unchecked()),
             false => Ok(()),
         }
     }
@@ -136,11 +114,17 @@ impl Caller {
         } else {
             ""
         };
+        let cluster = &running.node.cluster;
+        let placement = cluster.view.placement();
+        let mut keys = placement.state().api_keys.iter();
+        // The clock of the node that created the key may be ahead.
+        let own_key = keys.find(|held| Some(&held.name) == key.as_ref());
+        let at_ms = (cluster.wall_ms()).max(own_key.map_or(0, |held| held.created_ms));
         (user.is_some() || key.is_some()).then(|| Maker {
             user: user.map(|user| user.to_bytes()).unwrap_or_default(),
             key: key.unwrap_or_default(),
             claimed: claimed.to_owned(),
-            at_ms: running.node.cluster.wall_ms(),
+            at_ms,
         })
     }
 
@@ -182,6 +166,7 @@ impl Caller {
 /// key if no person has made that. `null`: the machine, or an earlier release.
 #[must_use]
 pub fn maker_name(maker: Option<&Maker>) -> Option<String> {
+    let maker = maker.filter(|maker| !maker.user.is_empty() || !maker.key.is_empty());
     maker.map(|maker| match UserId::from_slice(&maker.user) {
         Ok(user) => user.to_string(),
         Err(_) => format!("key:{}", maker.key),

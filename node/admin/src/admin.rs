@@ -12,6 +12,7 @@ mod console_host;
 mod console_passkeys;
 mod contract;
 mod copies;
+mod credentials;
 mod doctor;
 mod erasure_status;
 mod gate;

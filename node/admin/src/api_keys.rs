@@ -5,6 +5,7 @@ use std::time::{Duration, UNIX_EPOCH};
 use bytes::Bytes;
 use folkmoot_api::Scope;
 use folkmoot_cluster::environment::Random;
+use folkmoot_replication::meta::creators::Credential;
 use folkmoot_wire::proto::{ApiKey, MetaState};
 use folkmoot_wire::{Code, Fault};
 
@@ -38,7 +39,7 @@ pub fn scopes() -> impl Iterator<Item = &'static str> {
     Scope::ALL.iter().map(|scope| scope.name()).chain([METRICS])
 }
 
-/// The key with this secret, unless it has expired.
+/// The key with this secret, unless it has expired or is paused.
 pub fn valid<'a>(state: &'a MetaState, secret: &str, now_ms: u64) -> Result<&'a ApiKey, Fault> {
     // How long the comparison takes tells nothing about the secret, only about its hash.
     let hashes = [hash(secret), hash_of_limited(secret)];
@@ -47,7 +48,7 @@ pub fn valid<'a>(state: &'a MetaState, secret: &str, now_ms: u64) -> Result<&'a 
         return Err(Fault::new(Code::TokenSignature, detail));
     };
     if key.expires_ms == 0 || key.expires_ms > now_ms {
-        return Ok(key);
+        return Credential::Key(key).check(state, now_ms).map(|()| key);
     }
     let end = httpdate::fmt_http_date(UNIX_EPOCH + Duration::from_millis(key.expires_ms));
     let advice = match key.user.is_empty() {

@@ -22,7 +22,7 @@ use crate::report::answers::Wanted;
 use crate::survey::Survey;
 pub(crate) use finding::{Area, Finding};
 pub(crate) use folkmoot_ops::api::status::Severity;
-pub(crate) use keys::{check_owner_may_leave, with_role as keys_with_role};
+pub(crate) use keys::{credential_names, paused_credentials};
 
 /// All findings, the worst first.
 pub(crate) fn of_cluster(survey: &Survey) -> Vec<Finding> {

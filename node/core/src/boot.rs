@@ -10,7 +10,6 @@ mod calls;
 mod certificate;
 mod client_keys;
 mod empty_folder;
-mod former_owners;
 mod joining;
 mod leaving;
 mod location_database;
@@ -94,6 +93,7 @@ use sockets::{Sockets, SystemNames};
 
 pub use calls::NodeForwarder;
 pub use certificate::CertificateState;
+pub use empty_folder::AWAITS_OWNER;
 pub use running_file::RunningFile;
 pub use sockets::{Addresses, Advertised, HttpSockets};
 
@@ -184,19 +184,7 @@ pub struct Running {
 /// # Errors
 /// When the folder already belongs to a node, or cannot be written.
 pub fn init(config: &Config, kind: Kind) -> anyhow::Result<Identity> {
-    let folder = Folder::new(config.text("data"));
-    if folder.exists()? {
-        bail!(
-            "{} already belongs to a node. To create another cluster, choose another folder with --data",
-            folder.path().display()
-        );
-    }
-    if !config.is_on("votes") {
-        bail!("a node with `votes = off` cannot create a cluster: set `join`");
-    }
-    restored_folder::check_not_interrupted(folder.path())?;
-    folder.check_unused()?;
-    new_cluster::found(&folder, config, kind, &SystemRandom, now())
+    new_cluster::found(config, kind, true, &SystemRandom, now())
 }
 
 /// Starts the node of the configured data folder. If the folder is new, the node joins the
@@ -224,7 +212,9 @@ pub async fn start(config: &Config) -> anyhow::Result<(Running, HttpSockets)> {
     } else if !joins.is_empty() {
         joining::join(config, &folder, &joins, &sockets.at).await?
     } else {
-        init(config, empty_folder::kind_of_cluster(config)?)?
+        let kind = empty_folder::kind_of_cluster(config)?;
+        let is_confirmed = kind == Kind::Development;
+        new_cluster::found(config, kind, is_confirmed, &SystemRandom, now())?
     };
     let (mut running, http) = open(config, &folder, identity, sockets, steering).await?;
     running._finding.extend(locations);
@@ -432,6 +422,7 @@ async fn open(
         },
     })
     .await?;
+    node.set_unconfirmed(empty_folder::is_unconfirmed(folder));
     let runs = Runs::of(&node, folder);
     let copies = Arc::new(CopyWatch::default());
     let renewals = media::has_outside_place(config).then(|| {
@@ -498,8 +489,6 @@ async fn open(
     }
     let cluster_port = Arc::clone(&node.cluster.cluster_port) as Arc<dyn ClusterPort>;
     let audit = Arc::new(AuditLog::open(cluster_port, folder.path()));
-    let old_keys = former_owners::limit_keys(Arc::clone(&node), Arc::clone(&audit));
-    finding.push(AbortOnDropHandle::new(tokio::spawn(old_keys)));
     let erasures = Erasures::new(&node, &audit, &backups);
     let purges = Arc::clone(&erasures).run();
     finding.push(AbortOnDropHandle::new(tokio::spawn(purges)));

@@ -10,7 +10,7 @@ use serde::Deserialize;
 
 use super::output::{json_lines, note, out};
 use super::table::{self, Column};
-use super::views;
+use super::{adopt, views};
 
 const KEYS: &[Column<KeyDetails>] = &[
     ("name", |row| table::text(&row.name)),
@@ -21,6 +21,7 @@ const KEYS: &[Column<KeyDetails>] = &[
     ("made by", |row| table::text(&row.made_by)),
     ("created", |row| table::text(&row.created)),
     ("expires", |row| table::text(&row.expires)),
+    ("paused", |row| table::text(&row.paused)),
 ];
 
 pub(super) fn command() -> Command {
@@ -67,7 +68,7 @@ pub(super) fn command() -> Command {
         )
         .subcommand(
             Command::new("revoke")
-                .about("Revoke a key: all nodes refuse it within seconds")
+                .about("Revoke a key: all nodes refuse it within seconds, and what it has created pauses")
                 .arg(name()),
         )
 }
@@ -81,10 +82,11 @@ pub(super) async fn run(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<
         Some(("revoke", args)) => {
             let name = views::text(args, "name");
             let reply = revoke(api, name).await?;
-            match api.json {
-                true => json_lines(&reply.json),
-                false => out!("revoked the key {name}"),
+            if api.json {
+                return json_lines(&reply.json);
             }
+            out!("revoked the key {name}")?;
+            adopt::print_paused(reply.body.paused.as_ref())
         }
         _ => bail!("unknown command"),
     }

@@ -9,6 +9,7 @@ use folkmoot_ops::api::roles::{
     ChangedPasskeyRule, ChangedRole, NewRole, PasskeyLink, PasskeyRule, RoleHolder, RoleList,
 };
 
+use super::adopt;
 use super::output::{json_lines, note, out};
 use super::table::{self, Column};
 use super::views::{self, person};
@@ -30,17 +31,17 @@ pub(super) fn commands(listing: Command) -> Command {
     let accept_loss = Arg::new("accept_loss")
         .long("accept-loss")
         .action(ArgAction::SetTrue)
-        .help("Revoke the keys with a role that the person has made as an owner");
+        .help("Pause the keys, hooks and bots that the person could no longer create");
     listing
         .subcommand(
             Command::new("set")
                 .about("Give a person a role, in place of the one that they have")
-                .args([person(), role, accept_loss.clone()]),
+                .args([person(), role, accept_loss.clone(), adopt::flag()]),
         )
         .subcommand(
             Command::new("remove")
                 .about("Take a person's role away: their console and their laptops lose it at once")
-                .args([person(), accept_loss]),
+                .args([person(), accept_loss, adopt::flag()]),
         )
         .subcommand(
             Command::new("passkey")
@@ -105,6 +106,7 @@ pub(super) async fn run(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<
         user: person.to_owned(),
         role: role.to_owned(),
         accept_loss: args.get_flag("accept_loss"),
+        adopt: args.get_flag("adopt"),
     };
     let reply = api.submit::<ChangedRole>("/v1/roles", &request).await?;
     let changed = &reply.body;
@@ -136,12 +138,8 @@ pub(super) async fn run(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<
     if !keys.is_empty() {
         note!("These keys are revoked: {keys}");
     }
-    let keys = table::text(&changed.remaining_keys);
-    if !keys.is_empty() {
-        note!(
-            "{person} has made these keys with a role, which work until `folkmoot key revoke`: {keys}"
-        );
-    }
+    adopt::print_adopted(changed.adopted.as_ref())?;
+    adopt::print_paused(changed.paused.as_ref())?;
     let user = table::text(&changed.user);
     match role {
         "none" => out!("{person} ({user}) has no role {until}"),

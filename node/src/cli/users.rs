@@ -6,6 +6,7 @@ use anyhow::bail;
 use clap::{Arg, ArgMatches, Command};
 use folkmoot_backup::calendar::second;
 use folkmoot_ops::AdminClient;
+use folkmoot_ops::api::keys::CredentialNames;
 use folkmoot_ops::api::people::{
     ChangedPerson, DisabledChange, DisabledPerson, EmailChange, GroupRole, LeftBehind, Membership,
     MembershipList, Person, PersonDetails, PersonIdentity, PersonKind, PersonKindChange,
@@ -16,7 +17,7 @@ use folkmoot_wire::duration::rounded;
 use super::output::{json_lines, out};
 use super::table::{self, Column};
 use super::views::{self, WithReason, text};
-use super::{erase, export, retention};
+use super::{adopt, erase, export, retention};
 
 const PEOPLE: &[Column<Person>] = &[
     ("id", |row| table::text(&row.id)),
@@ -65,7 +66,11 @@ pub(super) fn command() -> Command {
             Command::new("show")
                 .about("Show a person, who they are at providers, and their devices")
                 .arg(views::person()),
-            change("disable", "End all access of a person. Their messages stay"),
+            change(
+                "disable",
+                "End all access of a person, and pause their keys, hooks and bots. Their messages stay",
+            )
+            .arg(adopt::flag()),
             change("enable", "Let a disabled person sign in again"),
             Command::new("email")
                 .about("Change the e-mail address of an account")
@@ -201,7 +206,10 @@ async fn set_kind(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<()> {
 
 async fn set_disabled(api: &AdminClient, args: &ArgMatches, disabled: bool) -> anyhow::Result<()> {
     let body = WithReason {
-        request: DisabledChange { disabled },
+        request: DisabledChange {
+            disabled,
+            adopt: disabled && args.get_flag("adopt"),
+        },
         reason: text(args, "reason"),
     };
     let path = format!("{}/disable", views::person_path(args));
@@ -217,6 +225,7 @@ async fn set_disabled(api: &AdminClient, args: &ArgMatches, disabled: bool) -> a
     if let Err(error) = print_owned_groups(api, &id).await {
         out!("cannot list the groups that they own: {error}")?;
     }
+    adopt::print_adopted(reply.body.adopted.as_ref())?;
     reply
         .body
         .leaves_behind
@@ -225,16 +234,14 @@ async fn set_disabled(api: &AdminClient, args: &ArgMatches, disabled: bool) -> a
 }
 
 fn print_left_behind(left: &LeftBehind) -> anyhow::Result<()> {
-    let lists = [
-        ("revoked keys", table::text(&left.revoked_keys)),
-        ("their keys that go on working", table::text(&left.keys)),
-        ("their hooks that go on working", table::text(&left.hooks)),
-    ];
-    for (title, list) in lists {
-        if !list.is_empty() {
-            out!("{title}: {list}")?;
-        }
+    if !left.revoked_keys.is_empty() {
+        out!("revoked keys: {}", table::text(&left.revoked_keys))?;
     }
+    adopt::print_paused(Some(&CredentialNames {
+        keys: left.keys.clone(),
+        hooks: left.hooks.iter().map(|hook| hook.hook).collect(),
+        bots: left.bots.clone().unwrap_or_default(),
+    }))?;
     let unknown = &left.without_maker;
     let tokens = (unknown.join_tokens > 0).then_some(unknown.join_tokens);
     let kinds = [
@@ -256,11 +263,11 @@ fn print_left_behind(left: &LeftBehind) -> anyhow::Result<()> {
     ];
     for (kind, list, end) in kinds {
         if !list.is_empty() {
-            out!("{kind} that name no maker, and go on working: {list} ({end})")?;
+            out!("{kind} that depend on no person, and go on working: {list} ({end})")?;
         }
     }
     if unknown.owner_link {
-        out!("an owner's link names no maker: `folkmoot owner` replaces it")?;
+        out!("an owner's link depends on no person: `folkmoot owner` replaces it")?;
     }
     Ok(())
 }

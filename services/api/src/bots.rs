@@ -3,15 +3,17 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use axum::Json;
 use axum::extract::State;
 use axum::http::StatusCode;
+use axum::{Extension, Json};
 use bytes::Bytes;
 use folkmoot_outgoing::SigningKey;
-use folkmoot_ports::bots::{bot_named, bots_of, serving, webhook_hash, webhook_path};
+use folkmoot_ports::bots::{
+    bot_named, bots_of, check_bot, creator_with_key, serving, webhook_hash, webhook_path,
+};
 use folkmoot_wire::proto::change_bots::Change;
 use folkmoot_wire::proto::{
-    BotCommand, BotRecord, BotsValue, ChangeBots, IncomingWebhook, command, meta_command,
+    BotCommand, BotRecord, BotsValue, ChangeBots, IncomingWebhook, Maker, command, meta_command,
 };
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::text::clean_name;
@@ -24,7 +26,7 @@ use utoipa_axum::routes;
 
 use crate::arguments::{Body, Place};
 use crate::groups::group_id;
-use crate::{Api, Failure};
+use crate::{Api, Application, Failure};
 
 /// How long it can take until this node knows a bot that another one has registered, and the pause
 /// between two looks.
@@ -74,6 +76,10 @@ pub(crate) struct RegisteredBot {
     /// registration contains it.
     #[serde(skip_serializing_if = "Option::is_none")]
     secret: Option<String>,
+    /// Why the bot gets no commands: its creator could no longer register it. Registering it again
+    /// ends the pause. Missing while it works.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    paused: Option<String>,
 }
 
 /// All bots, without a certain order.
@@ -118,7 +124,8 @@ pub(crate) struct WebhookList {
 #[utoipa::path(get, path = "/v1/bots", responses((status = 200, body = BotList, description = "The bots")))]
 async fn list_bots(State(api): State<Arc<Api>>) -> Json<BotList> {
     let placement = api.cluster_port.placement();
-    let bots = placement.state().bots.iter().map(described).collect();
+    let bots = placement.state().bots.iter();
+    let bots = bots.map(|record| api.described(record)).collect();
     Json(BotList { bots })
 }
 
@@ -132,6 +139,7 @@ async fn list_bots(State(api): State<Arc<Api>>) -> Json<BotList> {
 #[utoipa::path(post, path = "/v1/bots", request_body = NewBot, responses((status = 200, body = RegisteredBot, description = "The bot")))]
 async fn register_bot(
     State(api): State<Arc<Api>>,
+    Extension(application): Extension<Application>,
     Body(new): Body<NewBot>,
 ) -> Result<Json<RegisteredBot>, Failure> {
     api.commands.check(&new.url)?;
@@ -153,6 +161,7 @@ async fn register_bot(
         }),
         url: new.url,
         secret: secret.clone(),
+        by: Some(api.creator(&application)),
     };
     let set = meta_command::Op::SetBot(record);
     let has_secret = api.cluster_port.change_cluster(set).await?.node == 1;
@@ -160,6 +169,7 @@ async fn register_bot(
         name: new.name,
         commands: new.commands,
         secret: has_secret.then_some(secret),
+        paused: None,
     }))
 }
 
@@ -190,7 +200,8 @@ async fn list_group_bots(
 ) -> Result<Json<BotList>, Failure> {
     let value = api.bots(group_id(&group)?).await?;
     let placement = api.cluster_port.placement();
-    let bots = serving(&value, placement.state()).map(described).collect();
+    let bots = serving(&value, placement.state());
+    let bots = bots.map(|record| api.described(record)).collect();
     Ok(Json(BotList { bots }))
 }
 
@@ -276,6 +287,7 @@ async fn list_webhooks(
 async fn create_webhook(
     State(api): State<Arc<Api>>,
     Place(group): Place<String>,
+    Extension(application): Extension<Application>,
     Body(new): Body<NewWebhook>,
 ) -> Result<(StatusCode, Json<Webhook>), Failure> {
     let group = group_id(&group)?;
@@ -286,6 +298,8 @@ async fn create_webhook(
         name: clean_name(&new.name),
         by: Bytes::new(),
         created_ms: api.cluster_port.wall_ms(),
+        key_creator: api.creator(&application).user,
+        key: application.name,
     };
     let add = Change::AddWebhook(new.clone());
     api.change_bots(group, add).await?;
@@ -313,19 +327,6 @@ async fn revoke_webhook(
     api.change_bots(group, revoke).await
 }
 
-fn described(record: &BotRecord) -> RegisteredBot {
-    let bot = record.bot.clone().unwrap_or_default();
-    let commands = bot.commands.into_iter().map(|one| SlashCommand {
-        name: one.name,
-        hint: one.hint,
-    });
-    RegisteredBot {
-        name: bot.name,
-        commands: commands.collect(),
-        secret: None,
-    }
-}
-
 fn webhook(one: IncomingWebhook, path: Option<String>) -> Webhook {
     Webhook {
         id: id_text::encode(&one.hash),
@@ -340,6 +341,36 @@ fn webhook(one: IncomingWebhook, path: Option<String>) -> Webhook {
 }
 
 impl Api {
+    /// The creator of what this application creates now.
+    fn creator(&self, application: &Application) -> Maker {
+        let (placement, now_ms) = (self.cluster_port.placement(), self.cluster_port.wall_ms());
+        let mut keys = placement.state().api_keys.iter();
+        match keys.find(|key| key.name == application.name) {
+            Some(key) => creator_with_key(key, now_ms),
+            // The key was revoked during this request.
+            None => Maker {
+                key: application.name.clone(),
+                ..Maker::default()
+            },
+        }
+    }
+
+    fn described(&self, record: &BotRecord) -> RegisteredBot {
+        let bot = record.bot.clone().unwrap_or_default();
+        let commands = bot.commands.into_iter().map(|one| SlashCommand {
+            name: one.name,
+            hint: one.hint,
+        });
+        let now_ms = self.cluster_port.wall_ms();
+        let checked = check_bot(self.cluster_port.placement().state(), record, now_ms);
+        RegisteredBot {
+            name: bot.name,
+            commands: commands.collect(),
+            secret: None,
+            paused: checked.err().map(|fault| fault.detail),
+        }
+    }
+
     async fn bots(&self, group: GroupId) -> Result<BotsValue, Failure> {
         self.group_value(group).await?;
         let row = self.cluster_port.row_at_home(group, RowKey::Bots).await?;

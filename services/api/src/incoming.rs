@@ -12,7 +12,7 @@ use axum::body::{Body, Bytes};
 use axum::extract::{ConnectInfo, Path, State};
 use axum::routing::post;
 use folkmoot_actions::access::{Credential, judge, person_of, with_mark};
-use folkmoot_ports::bots::{bots_of, parse_webhook_path};
+use folkmoot_ports::bots::{bots_of, is_webhook_paused, parse_webhook_path};
 use folkmoot_ports::moderation::ModerationService;
 use folkmoot_ports::{ClusterPort, member_of};
 use folkmoot_wire::proto::{Append, IncomingWebhook, Role};
@@ -111,6 +111,10 @@ async fn check_creator(
 ) -> Result<(), ToolError> {
     let Ok(creator) = UserId::from_slice(&webhook.by) else {
         // An application created it.
+        let now_ms = cluster_port.wall_ms();
+        if is_webhook_paused(cluster_port.placement().state(), webhook, now_ms) {
+            return Err(ToolError::PROHIBITED);
+        }
         return Ok(());
     };
     let person = cluster_port.row_at_home(creator.self_group(), RowKey::Person);

@@ -19,7 +19,7 @@ use folkmoot_outgoing::reqwest::Url;
 use folkmoot_outgoing::{Caller, Networks, Reach, SigningKey};
 use folkmoot_ports::ClusterPort;
 use folkmoot_ports::call_log::{CallLog, LastCalls};
-use folkmoot_ports::events::{ConsumerId, Consumers};
+use folkmoot_ports::events::{ConsumerId, Consumers, check_hook};
 use folkmoot_wire::proto::{EntryHeader, Hook, Kind};
 use folkmoot_wire::{Code, Fault, GroupId, limits};
 
@@ -106,7 +106,8 @@ impl Hooks {
 
     /// Keeps the consumers up to date. Runs until it is dropped.
     pub async fn run(self: Arc<Self>) {
-        let mut known: BTreeMap<ConsumerId, Hook> = BTreeMap::new();
+        // The hooks that have a consumer, and whether they work.
+        let mut known: BTreeMap<ConsumerId, bool> = BTreeMap::new();
         loop {
             let placement = self.cluster_port.placement();
             let hooks = placement.state().hooks.as_ref();
@@ -121,14 +122,16 @@ impl Hooks {
                 stays
             });
             for hook in hooks.iter().filter(is_on) {
-                if known.contains_key(&hook.id) {
+                let now_ms = self.cluster_port.wall_ms();
+                let works = check_hook(placement.state(), hook.id, now_ms).is_ok();
+                // After a pause, a new consumer begins at once instead of waiting for the next retry.
+                let worked = known.insert(hook.id, works);
+                if worked.is_some_and(|worked| worked || !works) {
                     continue;
                 }
-                known.insert(hook.id, hook.clone());
                 match self.consumer(hook) {
                     Ok(consumer) => self.consumers.add(hook.id, Arc::new(consumer)),
                     Err(fault) => {
-                        let now_ms = self.cluster_port.wall_ms();
                         self.calls.note(hook.id, now_ms, Some(&fault.detail));
                         tracing::error!(hook = hook.id, %fault, "this node cannot use the hook, so its events wait: remove the hook, or change the configuration of this node and restart it");
                     }

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use async_trait::async_trait;
 use folkmoot_ports::ClusterPort;
 use folkmoot_ports::call_log::CallLog;
-use folkmoot_ports::events::{Consumer, ConsumerId, Event, NotTaken};
+use folkmoot_ports::events::{Consumer, ConsumerId, Event, NotTaken, check_hook};
 use folkmoot_wire::proto::EntryHeader;
 use folkmoot_wire::{Fault, GroupId, RegionId, Slot};
 use serde_json::Value;
@@ -28,7 +28,15 @@ pub(crate) struct Logged {
 }
 
 impl Logged {
+    /// A paused hook stays a consumer and refuses its events. So the shards keep its position, and
+    /// delete no entry that it lacks.
+    fn check_not_paused(&self) -> Result<(), Fault> {
+        let placement = self.cluster_port.placement();
+        check_hook(placement.state(), self.hook, self.cluster_port.wall_ms())
+    }
+
     pub(crate) async fn test(&self) -> Result<(), Fault> {
+        self.check_not_paused()?;
         let id = format!("test-{}", self.cluster_port.stamp()?.as_u64());
         let no_group = GroupId::new(RegionId(0), Slot(0), [0; 11]);
         let sent = self.target.send(&no_group, &id, test_event(&id)).await;
@@ -54,12 +62,15 @@ impl Consumer for Logged {
     }
 
     async fn take(&self, events: &[Event]) -> Result<(), NotTaken> {
+        self.check_not_paused()
+            .map_err(|why| NotTaken { taken: 0, why })?;
         let taken = self.target.take(events).await;
         self.note(taken.as_ref().err().map(|failure| &failure.why));
         taken
     }
 
     async fn lost(&self, group: &GroupId, up_to: u64) -> Result<(), Fault> {
+        self.check_not_paused()?;
         self.target.lost(group, up_to).await
     }
 }

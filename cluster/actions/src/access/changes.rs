@@ -1,7 +1,7 @@
 //! Disables, enables and signs out a person, for the console, both APIs and imports.
 //!
-//! The home of the person decides. The meta shard also marks their role and revokes what they have
-//! made, so that every node refuses them while their home does not answer. It keeps a disabling
+//! The home of the person decides. The meta shard also marks their role, which pauses what they have
+//! created, so that every node refuses them while their home does not answer. It keeps a disabling
 //! until the home has confirmed it.
 
 use std::collections::BTreeSet;
@@ -255,8 +255,8 @@ pub async fn mark_signed_out(cluster_port: &dyn ClusterPort, user: UserId) -> Re
 }
 
 /// Marks the roles of disabled people that lack the mark: an earlier release or a region that was cut
-/// off has disabled them, or they got the role afterwards. That also revokes the keys with a role that
-/// they have made, so it includes makers without a role. Skips those whose home does not answer.
+/// off has disabled them, or they got the role afterwards. The mark pauses the credentials that they
+/// have created. Skips those whose home does not answer.
 ///
 /// # Errors
 /// When the meta shard has not confirmed a mark.
@@ -270,13 +270,11 @@ pub async fn mark_disabled_roles(cluster_port: &dyn ClusterPort) -> Result<(), F
     checks.collect::<Vec<_>>().await.into_iter().collect()
 }
 
-/// The people who have a role without the mark, or have made a key with a role.
-pub(super) fn unmarked(state: &MetaState) -> BTreeSet<UserId> {
+/// The people who have a role without the mark.
+fn unmarked(state: &MetaState) -> BTreeSet<UserId> {
     let holders = state.roles.iter().filter(|held| !held.disabled);
-    let keys = state.api_keys.iter().filter(|key| !key.role.is_empty());
-    let makers = keys.filter_map(|key| key.by.as_ref()).map(|by| &by.user);
-    let all = holders.map(|held| &held.user).chain(makers);
-    all.filter_map(|id| UserId::from_slice(id).ok()).collect()
+    let users = holders.filter_map(|held| UserId::from_slice(&held.user).ok());
+    users.collect()
 }
 
 /// As [`mark_disabled_roles`], for one person.

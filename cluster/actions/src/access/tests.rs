@@ -1,6 +1,4 @@
-use folkmoot_wire::proto::{
-    AccountSession, ApiKey, LostUsers, Maker, Provider, RoleRecord, Setting,
-};
+use folkmoot_wire::proto::{AccountSession, LostUsers, Provider, RoleRecord, Setting};
 use folkmoot_wire::{RegionId, Slot, limits, providers};
 
 use super::*;
@@ -283,22 +281,6 @@ fn the_password_link_of_an_operator_opens_no_account_with_a_role() {
     assert_eq!(open_to("operator"), [false, false, true]);
     assert_eq!(open_to("moderator"), [false; 3]);
     assert_eq!(open_to(""), [false; 3]);
-}
-
-#[test]
-fn the_search_for_missed_marks_includes_former_owners_with_keys() {
-    let key = |role: &str, maker| ApiKey {
-        role: role.into(),
-        by: Some(Maker {
-            user: user(maker).to_bytes(),
-            ..Maker::default()
-        }),
-        ..ApiKey::default()
-    };
-    let mut state = with_role(false, 0);
-    state.api_keys = vec![key("owner", 2), key("", 3)];
-    assert_eq!(changes::unmarked(&state), [user(1), user(2)].into());
-    assert!(changes::unmarked(&with_role(true, 0)).is_empty());
 }
 
 #[test]

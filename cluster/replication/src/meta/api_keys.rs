@@ -4,7 +4,8 @@ use folkmoot_wire::proto::{ApiKey, MetaState};
 use folkmoot_wire::{Code, Fault, limits, version};
 
 use super::checks::supports;
-use super::makers::{OWNER, outlasts_maker};
+use super::creators::{Credential, OWNER};
+use super::makers::outlasts_maker;
 use super::roles::role_record;
 
 /// Most keys of a cluster. All nodes keep them in memory.
@@ -52,7 +53,13 @@ pub(super) fn add(state: &mut MetaState, key: Option<ApiKey>) -> Result<u32, Fau
             (state.api_keys.iter()).any(|held| is_making_key(held) && outlasts_maker(state, held))
         }
     };
-    if supports(state, version::APPLY_RECOVERY) && !key.role.is_empty() && has_left {
+    if supports(state, version::APPLY_SAFE_DEFAULTS) {
+        let pause = Credential::Key(&key).pause(state, key.created_ms);
+        if key.by.is_some() && pause.is_some() {
+            let detail = "only an owner, or a key that works, can create a key";
+            return Err(Fault::new(Code::Forbidden, detail));
+        }
+    } else if supports(state, version::APPLY_RECOVERY) && !key.role.is_empty() && has_left {
         let detail = "only an owner, or a key that an owner has made, can make a key with a role";
         return Err(Fault::new(Code::Forbidden, detail));
     }

@@ -23,7 +23,7 @@ pub(super) fn set(state: &mut MetaState, new: BotRecord, unit: Unit) -> Result<u
         return Err(Fault::new(Code::Invalid, detail));
     }
     if let Some(held) = state.bots.iter_mut().find(|held| is_named(held, &bot.name)) {
-        (held.bot, held.url) = (new.bot, new.url);
+        (held.bot, held.url, held.by) = (new.bot, new.url, new.by);
         return Ok((held.secret == new.secret).into());
     }
     if state.bots.len() >= limits::BOTS_MAX {

@@ -6,7 +6,8 @@ use folkmoot_wire::proto::{Maker, MarkPerson, MarkSessions, MetaState, RoleRecor
 use folkmoot_wire::{Code, Fault, limits, providers, version};
 
 use super::checks::supports;
-use super::makers::{OWNER, end_owner, limit_unknown_keys};
+use super::creators::OWNER;
+use super::makers::{end_owner, note_owner_left};
 
 /// Most people with a role. All nodes keep them in memory.
 const ROLES_MAX: usize = 500;
@@ -82,8 +83,8 @@ pub fn check_mark(state: &MetaState, mark: &MarkPerson) -> Result<(), Fault> {
     }
 }
 
-/// Marks the role of a person, and revokes their laptops. A disabled person also loses what they have
-/// made and could return with: keys with a role, join tokens and the owner's link.
+/// Marks the role of a person, and revokes their laptops. A disabled person also loses their join
+/// tokens and the owner's link. The mark pauses the keys, hooks and bots that they have created.
 pub(super) fn mark(state: &mut MetaState, now: u64, mark: &MarkPerson) -> Result<u32, Fault> {
     check_supported(state)?;
     if mark.user.is_empty() {
@@ -102,11 +103,13 @@ pub(super) fn mark(state: &mut MetaState, now: u64, mark: &MarkPerson) -> Result
             .owner_link
             .take_if(|link| is_maker(&link.by) || (is_owner && link.by.is_none()));
         if is_owner {
-            limit_unknown_keys(state, now);
+            note_owner_left(state, now);
         }
-        state
-            .api_keys
-            .retain(|key| key.role.is_empty() || !is_maker(&key.by));
+        if !supports(state, version::APPLY_SAFE_DEFAULTS) {
+            state
+                .api_keys
+                .retain(|key| key.role.is_empty() || !is_maker(&key.by));
+        }
         for token in state.tokens.iter_mut().filter(|token| is_maker(&token.by)) {
             token.expires_ms = token.expires_ms.min(now);
         }

@@ -6,8 +6,9 @@ use folkmoot_wire::proto::{MetaState, Setting};
 const UPGRADED: &str = "upgraded_to_17";
 /// How far [`UPGRADED`] may be ahead. The rechecks of providers count from it too.
 const AHEAD_MAX_MS: u64 = 10 * 60_000;
-/// When an owner last lost the role or was disabled while there were keys of unknown makers.
-pub const OWNER_LEFT: &str = "owner_left";
+/// When an owner last lost the role or was disabled. Before apply version 18, it was only noted while
+/// there were keys with a role and an unknown creator.
+pub(super) const OWNER_LEFT: &str = "owner_left";
 
 pub(super) fn get(state: &MetaState, key: &str) -> Option<u64> {
     let setting = state.settings.iter().find(|held| held.key == key)?;
@@ -46,7 +47,8 @@ mod tests {
     use folkmoot_wire::proto::ApiKey;
 
     use super::*;
-    use crate::meta::{OWNER, has_unknown_maker};
+    use crate::meta::OWNER;
+    use crate::meta::makers::has_unknown_maker;
 
     #[test]
     fn a_key_from_a_fast_clock_is_older_than_the_upgrade() {

@@ -9,7 +9,7 @@ use axum::http::{HeaderMap, header};
 use folkmoot_actions::access::{SessionClaim, judge_by_role, predates_role};
 use folkmoot_node_core::audit::Way;
 use folkmoot_node_core::boot::Running;
-use folkmoot_replication::meta::{outlasts_maker, supports};
+use folkmoot_replication::meta::supports;
 use folkmoot_wire::proto::ApiKey;
 use folkmoot_wire::{Code, Fault, UserId, version};
 use tokio::time::timeout;
@@ -144,7 +144,6 @@ pub(super) async fn of_key(running: &Running, key: &ApiKey) -> Result<Caller, Fa
                 .by
                 .as_ref()
                 .and_then(|by| UserId::from_slice(&by.user).ok()),
-            outlasts_maker: outlasts_maker(running.node.cluster.view.placement().state(), key),
             ..owner(Way::Key, 0)
         },
         (Err(_), None) => {
@@ -193,7 +192,6 @@ pub(super) fn owner(way: Way, expires_ms: u64) -> Caller {
         expires_ms,
         session: None,
         key_maker: None,
-        outlasts_maker: false,
         is_checked: true,
     }
 }

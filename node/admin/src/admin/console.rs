@@ -4,7 +4,6 @@
 pub(super) mod cases;
 pub(super) mod connections;
 pub(super) mod groups;
-mod left_behind;
 mod lookup;
 pub(super) mod map;
 mod notifications;

@@ -5,13 +5,17 @@ use std::sync::Arc;
 
 use axum::extract::{Path, State};
 use axum::{Extension, Json};
-use folkmoot_node_core::audit::{Notes, Way, without_path, without_secrets};
+use folkmoot_node_core::audit::{Notes, without_path, without_secrets};
 use folkmoot_node_core::node::Node;
 use folkmoot_ops::api::connections::{
     AddedHook, EventToSkip, HookList, HookStatus, NewHook, RemovedHook, SkippedEvent, StuckDelivery,
 };
+use folkmoot_replication::meta::creators::{
+    Credential, gets_direct_chats, named_groups, needs_owner,
+};
 use folkmoot_wire::proto::{
-    ChangeHook, ConsumerStatus, EventPlace, Hook, SkipEvent, StuckEvent, meta_command::Op,
+    ChangeHook, ConsumerStatus, EventPlace, Hook, MetaState, SkipEvent, StuckEvent,
+    meta_command::Op,
 };
 use folkmoot_wire::{Code, Fault, GroupId, limits, version};
 use futures_util::future::join_all;
@@ -40,16 +44,9 @@ pub(super) async fn add(
     }
     let mut hook = admin.running.hooks.prepare(&url, kinds, &groups)?;
     hook.by = caller.maker(&admin.running);
-    hook.without_direct_chats =
-        groups.is_empty() && !direct_chats.unwrap_or(caller.way == Way::Machine);
-    if named_groups(&hook).any(|group| group.is_record()) {
-        caller.require(Right::ReadWholeAudit)?;
-    }
+    hook.without_direct_chats = groups.is_empty() && !direct_chats.unwrap_or(false);
+    check_may_manage(&caller, &hook)?;
     let direct_chats = gets_direct_chats(&hook);
-    if direct_chats && !caller.may(Right::ManageAccess) {
-        let detail = "only an owner may add a hook that gets direct chats";
-        return Err(Fault::new(Code::Forbidden, detail).into());
-    }
     let cluster = &admin.running.node.cluster;
     // An older node would not know the hook, and not deliver the events of its shards.
     cluster.check_versions(version::APPLY_CHAT).await?;
@@ -73,16 +70,25 @@ pub(super) async fn add(
     }))
 }
 
-fn named_groups(hook: &Hook) -> impl Iterator<Item = GroupId> {
-    let groups = hook.groups.iter();
-    groups.filter_map(|id| GroupId::from_slice(id).ok())
+/// Whoever may not add a hook may not remove, change or test it either.
+fn check_may_manage(caller: &Caller, hook: &Hook) -> Result<(), Fault> {
+    if !needs_owner(hook) || caller.may(Right::ManageAccess) {
+        return Ok(());
+    }
+    let detail = "only an owner may add, change or remove a hook that gets direct chats or a record, such as the audit log";
+    Err(Fault::new(Code::Forbidden, detail))
 }
 
-fn gets_direct_chats(hook: &Hook) -> bool {
-    match hook.groups.is_empty() {
-        true => !hook.without_direct_chats,
-        false => named_groups(hook).any(|group| group.is_direct()),
-    }
+/// The hook with this number, if the caller may manage it.
+pub(super) fn managed<'a>(
+    state: &'a MetaState,
+    caller: &Caller,
+    id: &str,
+) -> Result<&'a Hook, Fault> {
+    let mut hooks = state.hooks.iter().flat_map(|all| &all.hooks);
+    let hook = hooks.find(|hook| id.parse() == Ok(hook.id));
+    let hook = hook.ok_or_else(|| no_hook(id))?;
+    check_may_manage(caller, hook).map(|()| hook)
 }
 
 /// The URL of a hook or a bot. Only those who can replace a hook see the path, where many services
@@ -96,8 +102,14 @@ pub(super) fn shown_url(caller: &Caller, url: &str) -> String {
 
 pub(super) async fn remove(
     State(admin): State<Arc<Admin>>,
+    Extension(caller): Extension<Caller>,
     Path(hook): Path<String>,
 ) -> Result<Json<RemovedHook>, Refusal> {
+    // An owner can also remove a hook that this node does not know yet.
+    if !caller.may(Right::ManageAccess) {
+        let placement = admin.running.node.cluster.view.placement();
+        managed(placement.state(), &caller, &hook)?;
+    }
     let id = hook.parse().map_err(|_| no_hook(&hook))?;
     let off = String::new();
     run(&admin, Op::ChangeHook(ChangeHook { id, off })).await?;
@@ -121,19 +133,11 @@ pub(super) async fn skip(
 ) -> Result<Json<SkippedEvent>, Refusal> {
     let node = &admin.running.node;
     let placement = node.cluster.view.placement();
-    let hooks = placement.state().hooks.as_ref();
-    let hook = hooks.and_then(|all| all.hooks.iter().find(|hook| hook.id.to_string() == id));
-    let hook = hook.ok_or_else(|| no_hook(&id))?;
+    let hook = managed(placement.state(), &caller, &id)?;
     let group: GroupId = group.parse().map_err(|_| {
         let detail = format!("{group} is not the id of a group: see `folkmoot hook ls`");
         Fault::new(Code::Invalid, detail)
     })?;
-    if group.is_direct() {
-        caller.require(Right::ManageAccess)?;
-    }
-    if group.is_record() {
-        caller.require(Right::ReadWholeAudit)?;
-    }
     node.cluster
         .check_meta_voters(version::APPLY_SKIPPED_EVENTS)
         .await?;
@@ -163,11 +167,13 @@ pub(super) async fn list(
     let placement = node.cluster.view.placement();
     let progress = Progress::of_cluster(node).await;
     let now = node.cluster.wall_ms();
-    let hooks = placement.state().hooks.iter();
-    let hooks = hooks.flat_map(|hooks| &hooks.hooks);
-    let hooks = hooks
-        .map(|hook| view(&caller, hook, progress.of_hook(hook.id).collect(), now))
-        .collect();
+    let state = placement.state();
+    let hooks = state.hooks.iter().flat_map(|hooks| &hooks.hooks);
+    let status = |hook: &Hook| {
+        let shards = progress.of_hook(hook.id).collect();
+        view(&caller, state, hook, shards, now)
+    };
+    let hooks = hooks.map(status).collect();
     Json(HookList {
         hooks,
         silent_nodes: progress.silent_nodes,
@@ -222,13 +228,17 @@ impl Progress {
 
 pub(super) fn view(
     caller: &Caller,
+    state: &MetaState,
     hook: &Hook,
     shards: Vec<&ConsumerStatus>,
     now: u64,
 ) -> HookStatus {
     let behind = shards.iter().map(|one| one.behind_ms).filter(|ms| *ms > 0);
-    let error = shards.iter().find(|one| !one.error.is_empty());
-    let mut stuck: Vec<_> = shards.iter().flat_map(|one| &one.stuck).collect();
+    let paused = Credential::Hook(hook).check(state, now).err();
+    // The events of a paused hook only wait: the other system has refused none of them.
+    let tried = if paused.is_some() { &[] } else { &shards[..] };
+    let error = tried.iter().find(|one| !one.error.is_empty());
+    let mut stuck: Vec<_> = tried.iter().flat_map(|one| &one.stuck).collect();
     stuck.sort_by_key(|one| Reverse(one.attempts));
     stuck.truncate(limits::HOOK_STUCK_LISTED);
     let error = error.map(|one| &one.error);
@@ -239,14 +249,15 @@ pub(super) fn view(
         made_by: maker_name(hook.by.as_ref()),
         groups: named_groups(hook).map(|group| group.to_string()).collect(),
         direct_chats: gets_direct_chats(hook),
-        state: match hook.off.is_empty() {
-            true => "on".to_owned(),
-            false => format!("off: {}", hook.off),
+        state: match paused {
+            _ if !hook.off.is_empty() => format!("off: {}", hook.off),
+            Some(fault) => format!("paused: {}", fault.detail),
+            None => "on".to_owned(),
         },
         waiting: shards.iter().map(|one| one.waiting).sum(),
         behind_seconds: behind.min().map_or(0, |ms| now.saturating_sub(ms) / 1_000),
         error: error.or(stuck.first().map(|one| &one.error)).cloned(),
-        stuck_groups: shards.iter().map(|one| one.stuck_groups).sum(),
+        stuck_groups: tried.iter().map(|one| one.stuck_groups).sum(),
         stuck: stuck
             .into_iter()
             .filter_map(|one| stuck_view(caller, one))
@@ -268,4 +279,43 @@ fn stuck_view(caller: &Caller, stuck: &StuckEvent) -> Option<StuckDelivery> {
         waiting: stuck.waiting,
         error: stuck.error.clone(),
     })
+}
+
+#[cfg(test)]
+mod tests {
+    use folkmoot_wire::RegionId;
+    use folkmoot_wire::proto::Hooks;
+
+    use super::super::callers;
+    use super::*;
+    use crate::access::Role;
+
+    #[test]
+    fn an_operator_manages_only_the_hooks_that_operators_may_add() {
+        let hook = |id, groups, without_direct_chats| Hook {
+            id,
+            groups,
+            without_direct_chats,
+            ..Hook::default()
+        };
+        let audit_log = vec![GroupId::audit_log(RegionId(1)).to_bytes()];
+        let hooks = vec![
+            hook(1, vec![], true),
+            hook(2, vec![], false),
+            hook(3, audit_log, false),
+        ];
+        let state = MetaState {
+            hooks: Some(Hooks { last: 3, hooks }),
+            ..MetaState::default()
+        };
+        let manages = |role| {
+            let caller = Caller {
+                role,
+                ..callers::owner(Way::Key, 0)
+            };
+            ["1", "2", "3", "03"].map(|id| managed(&state, &caller, id).is_ok())
+        };
+        assert_eq!(manages(Role::Owner), [true; 4]);
+        assert_eq!(manages(Role::Operator), [true, false, false, false]);
+    }
 }

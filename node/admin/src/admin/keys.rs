@@ -10,9 +10,11 @@ use folkmoot_api::Scope;
 use folkmoot_cluster::environment::SystemRandom;
 use folkmoot_node_core::audit::Notes;
 use folkmoot_ops::api::keys::{CreatedKey, KeyDetails, KeyList, KeyName, NewKey, RevokedKey};
-use folkmoot_wire::proto::{AddApiKey, ApiKey, MetaState, meta_command::Op};
+use folkmoot_replication::meta::creators::Credential;
+use folkmoot_wire::proto::{AddApiKey, ApiKey, MetaState, RevokeApiKey, meta_command::Op};
 use folkmoot_wire::{Code, Fault, GroupId, UserId, version};
 
+use super::credentials::Effect;
 use super::state::{Admin, Refusal};
 use super::{groups, laptops};
 use crate::access::{self, Caller, Role, maker_name, role_of};
@@ -48,6 +50,7 @@ fn view(state: &MetaState, key: &ApiKey, now_ms: u64) -> KeyDetails {
         expires: expires_ms.map(date),
         expires_ms,
         expired: expires_ms.is_some_and(|end| end <= now_ms),
+        paused: (Credential::Key(key).check(state, now_ms).err()).map(|fault| fault.detail),
     }
 }
 
@@ -119,7 +122,7 @@ pub(super) async fn create(
         by: caller.maker(running),
         ..ApiKey::default()
     };
-    let details = view(&MetaState::default(), &key, now_ms);
+    let details = view(cluster.view.placement().state(), &key, now_ms);
     let (name, scopes) = (key.name.clone(), key.scopes.join(","));
     // Older voters of the meta shard would lose the key.
     let op = if is_limited {
@@ -143,10 +146,14 @@ pub(super) async fn revoke(
     Json(key): Json<KeyName>,
 ) -> Result<Json<RevokedKey>, Refusal> {
     notes.target(key.name.clone());
+    let (cluster, name) = (&admin.running.node.cluster, key.name.clone());
+    let op = Op::RevokeApiKey(RevokeApiKey { name });
+    let paused = Effect::of(&op, cluster.view.placement().state(), cluster.wall_ms()).paused;
     laptops::revoke(&admin.running, &key.name).await?;
     tracing::info!(key = key.name, "an operator revoked a key");
     Ok(Json(RevokedKey {
         name: key.name,
         revoked: true,
+        paused: (!paused.is_empty()).then_some(paused),
     }))
 }

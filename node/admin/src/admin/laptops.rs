@@ -166,6 +166,7 @@ pub(super) async fn log_out(
     Ok(Json(RevokedKey {
         name,
         revoked: true,
+        paused: None,
     }))
 }
 

@@ -17,7 +17,7 @@ use folkmoot_ops::api::providers::{
 };
 use folkmoot_ports::ClusterPort;
 use folkmoot_replication::meta::role_record;
-use folkmoot_sign_in::oidc::Addresses;
+use folkmoot_sign_in::oidc::{self, Addresses};
 use folkmoot_sign_in::{Arrival, PublicUrl};
 use folkmoot_wire::proto::{Provider, SetSetting, Setting, meta_command::Op};
 use folkmoot_wire::{Code, Fault, UserId, providers, version};
@@ -28,7 +28,7 @@ use super::roles::find_only_person;
 use super::state::{Admin, Refusal};
 use super::ticket::Ticket;
 use crate::access::{self, Role, role_of};
-use change::{apply, check_keys};
+use change::apply;
 
 const EVERYBODY: &str = "everybody";
 
@@ -129,6 +129,10 @@ pub(super) async fn set(
     if provider != providers::as_released(provider.clone()) {
         check_upgraded(&admin).await?;
     }
+    // An older node would take it for the name of a group, and sign everybody out.
+    if provider.allow.iter().any(|group| group == oidc::EVERYBODY) {
+        cluster.check_versions(version::APPLY_SAFE_DEFAULTS).await?;
+    }
     // An owner must be able to take roles away while the provider is down.
     if old_issuer.as_ref() != Some(&provider.issuer) {
         let checked = admin.running.oidc.check(&provider.issuer).await;
@@ -160,7 +164,7 @@ async fn propose(admin: &Admin, op: Op, accept_loss: bool) -> Result<(), Fault> 
     let cluster = &admin.running.node.cluster;
     if !accept_loss {
         let placement = cluster.view.placement();
-        check_keys(&op, placement.state(), cluster.wall_ms())?;
+        super::credentials::check_nothing_pauses(&op, placement.state(), cluster.wall_ms())?;
     }
     cluster.check_meta_voters(version::APPLY_PROVIDERS).await?;
     access::change(&admin.running, op).await
@@ -310,6 +314,9 @@ pub(super) async fn ticket(running: &Running, arrival: &Arrival) -> Result<Ticke
     }
     let groups = vouched.person.groups_with_roles(provider);
     (running.providers.store_groups(user, &provider.name, groups)).await?;
+    if let Some(groups) = vouched.person.groups.known() {
+        running.providers.leave_team_groups(user, groups).await;
+    }
     let claimed = vouched.person.roles(provider).filter_map(Role::named).min();
     let stored = role_of(running.node.cluster.view.placement().state(), user);
     if claimed.or(stored).is_none() {

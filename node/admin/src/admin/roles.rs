@@ -13,16 +13,16 @@ use folkmoot_ops::api::roles::{ChangedRole, NewRole, ReturningRole, RoleHolder, 
 use folkmoot_ports::ClusterPort;
 use folkmoot_replication::meta::{console_passkeys, role_record};
 use folkmoot_wire::proto::meta_command::Op;
-use folkmoot_wire::proto::{MetaState, RevokeApiKey, row};
+use folkmoot_wire::proto::{MetaState, SetRole, row};
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, Fault, UserId, providers};
 use futures_util::future::join_all;
 use serde_json::json;
 use tokio::time::timeout;
 
+use super::credentials::{Effect, adopt_as, check_nothing_pauses};
 use super::state::{Admin, Refusal};
 use crate::access::{self, Caller, Role, role_of};
-use crate::findings::{check_owner_may_leave, keys_with_role};
 
 /// How long a list waits for the names of people.
 const NAME_WAIT: Duration = Duration::from_secs(1);
@@ -118,15 +118,6 @@ fn returning_role(state: &MetaState, user: UserId, new: Option<Role>) -> Option<
     })
 }
 
-/// The names of the person's keys that must not outlast their change to the role `new`.
-fn ending_keys(running: &Running, user: UserId, new: Option<Role>) -> Vec<String> {
-    let cluster = &running.node.cluster;
-    let placement = cluster.view.placement();
-    let keys = keys_with_role(placement.state(), cluster.wall_ms());
-    let keys = keys.filter(|(maker, _)| *maker == user && new != Some(Role::Owner));
-    keys.map(|(_, key)| key.name.clone()).collect()
-}
-
 pub(super) async fn set(
     State(admin): State<Arc<Admin>>,
     Extension(caller): Extension<Caller>,
@@ -144,39 +135,35 @@ pub(super) async fn set(
     let returns = returning_role(running.node.cluster.view.placement().state(), user, role);
     notes.target(user.to_string());
     notes.old(json!({ "role": old.map_or("none", Role::name) }));
-    let mut revoked = ending_keys(running, user, role);
-    if !new.accept_loss {
-        if old == Some(Role::Owner) && role != old {
-            let cluster = &running.node.cluster;
-            check_owner_may_leave(
-                cluster.view.placement().state(),
-                &revoked,
-                cluster.wall_ms(),
-            )?;
-        }
-        // Those that have outlasted an earlier change stay.
-        revoked.clear();
+    let cluster = &running.node.cluster;
+    let op = Op::SetRole(SetRole {
+        user: user.to_bytes(),
+        role: role.map_or("", Role::name).to_owned(),
+        ..SetRole::default()
+    });
+    let effect_now = || Effect::of(&op, cluster.view.placement().state(), cluster.wall_ms());
+    let adopted = new.adopt.then(|| effect_now().paused);
+    if let Some(names) = &adopted {
+        adopt_as(running, &caller, names).await?;
     }
+    if !new.accept_loss {
+        check_nothing_pauses(&op, cluster.view.placement().state(), cluster.wall_ms())?;
+    }
+    let Effect {
+        revoked, paused, ..
+    } = effect_now();
     // The meta shard does not know roles from claims.
     let by = caller.user.filter(|_| !caller.has_claimed_role);
     access::set_role(running, user, role, by).await?;
-    // Before apply version 17, the meta shard leaves the keys.
-    let left = ending_keys(running, user, role).into_iter();
-    let (to_revoke, remaining): (Vec<String>, Vec<String>) =
-        left.partition(|name| revoked.contains(name));
-    for name in to_revoke {
-        match access::change(running, Op::RevokeApiKey(RevokeApiKey { name })).await {
-            Err(fault) if fault.code != Code::TargetNotFound => return Err(fault.into()),
-            _ => {}
-        }
-    }
     let namesakes = namesakes(running, &new.user, user).await;
     Ok(Json(ChangedRole {
         user: user.to_string(),
         role,
         old,
         revoked_keys: Some(revoked),
-        remaining_keys: remaining,
+        remaining_keys: paused.keys.clone(),
+        paused: Some(paused),
+        adopted,
         namesakes,
         returns,
     }))

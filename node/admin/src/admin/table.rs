@@ -104,7 +104,7 @@ fn of_backups() -> Vec<Route> {
 fn of_groups() -> Vec<Route> {
     vec![
         Route::read("/groups", Right::SeeGroups, "Lists the groups of which this node has a copy", groups::list),
-        Route::change("/groups", Right::OperateCluster, "group.create", "Creates a group. Only `name` is required. `region` is its home. Without an `owner`, no member can moderate it; `nick` is that of the owner. `open`, by default true, lets every user join and read. `member_cap` is 500 by default, and at most 1,000,000. In the name and the nick, line breaks become spaces, and other control characters, direction overrides and outer spaces go; a name that is then empty gets `invalid`", groups::create).hiding(&["owner", "nick"]),
+        Route::change("/groups", Right::OperateCluster, "group.create", "Creates a group. Only `name` is required. `region` is its home. Without an `owner`, no member can moderate it; `nick` is that of the owner. `open`, by default false, lets every user join and read. `member_cap` is 500 by default, and at most 1,000,000. In the name and the nick, line breaks become spaces, and other control characters, direction overrides and outer spaces go; a name that is then empty gets `invalid`", groups::create).hiding(&["owner", "nick"]),
         Route::read("/groups/{group}", Right::SeeGroups, "Shows a group. With `node`, it shows the copy of that node", groups::show),
         Route::read("/groups/search", Right::SeeGroups, "Finds groups by a part of their name or id", console::groups::search),
         Route::read("/groups/{group}/details", Right::SeeGroups, "Shows the owner, traffic, webhooks and settings of a group", console::groups::details),
@@ -145,7 +145,7 @@ fn of_people() -> Vec<Route> {
         Route::read("/people/{user}/erasure", Right::ManagePeople, "Shows how far the erasure of a person is, and its certificate", super::erasure_status::show),
         Route::read("/people/{user}/groups", Right::ManagePeople, "Lists the groups of a person", people::groups),
         Route::change("/people/{user}/sign-out", Right::ManagePeople, "person.sign_out", "Ends all sessions of a person", person_access::sign_out),
-        Route::change("/people/{user}/disable", Right::ManagePeople, "person.disable", "Disables a person, or enables them again", person_access::disable),
+        Route::change("/people/{user}/disable", Right::ManagePeople, "person.disable", "Disables a person, or enables them again. Disabling pauses the keys, hooks and bots that the person has created, unless the caller sets `adopt`", person_access::disable),
         Route::read("/people/{user}/sweep", Right::ManagePeople, "Shows how far the sweep or the erasure of a person is", console::sweeps::show),
         Route::change("/people/{user}/sweep", Right::Moderate, "person.sweep", "Recalls the recent messages of a person, or all of them", console::sweeps::begin),
         Route::change("/people/{user}/erase", Right::ManageAccess, "person.erase", "Erases a person with their messages, for ever", console::sweeps::erase),
@@ -185,8 +185,9 @@ fn access() -> Vec<Route> {
         Route::read("/keys", Right::ManageAccess, "Lists the keys", keys::list),
         Route::change("/keys", Right::ManageAccess, "key.create", "Creates a key for an application or a script", keys::create),
         Route::change("/keys/revoke", Right::ManageAccess, "key.revoke", "Revokes a key", keys::revoke),
+        Route::change("/credentials/adopt", Right::ManageAccess, "credential.adopt", "Makes the caller the creator of keys, hooks and bots, so that paused ones work again", super::credentials::adopt),
         Route::change("/tokens", Right::ManageAccess, "node.invite", "Creates a join token, valid for an hour or for fewer `seconds`. With `region`, the new node must have that region", views::join_token),
-        Route::change("/client-token", Right::ManageAccess, "person.token", "Signs a client token for the `sub` in `subject`, or for visitors of the groups in `watch`, with the cluster's secret, valid for a day or for `seconds`", views::client_token).hiding(&["subject"]),
+        Route::change("/client-token", Right::ManageAccess, "person.token", "Signs a client token for the `sub` in `subject`, or for visitors of the groups in `watch`, with the cluster's secret, valid for a day or for `seconds`. Only the machine of a node gets a user's token for more than a day", views::client_token).hiding(&["subject"]),
         Route::read("/audit", Right::SignedIn, "Lists actions, the newest first. Operators and moderators get their own", audit::list),
         Route::audited_read("/audit/export", Right::ReadWholeAudit, "audit.export", "Reads the audit log of a region with its proof", audit::export),
     ]
@@ -243,36 +244,4 @@ fn sign_in() -> Vec<Route> {
 }
 
 #[cfg(test)]
-mod tests {
-    use folkmoot_node_core::audit::Way;
-
-    use super::super::{callers, hooks};
-    use super::routes;
-    use crate::access::Caller;
-
-    #[test]
-    fn a_key_that_outlasts_its_maker_does_only_routine_work() {
-        let key = Caller {
-            outlasts_maker: true,
-            ..callers::owner(Way::Key, 0)
-        };
-        let (mut paths, mut actions) = (Vec::new(), Vec::<&str>::new());
-        for rule in routes().into_iter().map(|route| route.rule) {
-            if let Err(fault) = key.require_route(rule.right, rule.action) {
-                assert!(fault.detail.contains("folkmoot key create"), "{fault}");
-            } else {
-                paths.push(rule.path);
-                actions.extend(rule.action);
-            }
-        }
-        assert!(paths.contains(&"/status") && paths.contains(&"/backup/now"));
-        // A further action belongs here only if it gives no access, and shows no secret or message.
-        actions.sort_unstable();
-        assert_eq!(
-            actions.join(" "),
-            "backup.check backup.checked bot.test check.test group.create group.move hold.add \
-             laptop.logout node.drain node.remove region.goal search.rebuild shard.split"
-        );
-        assert!(!hooks::shown_url(&key, "https://hooks.test/in/abc").contains("abc"));
-    }
-}
+mod tests;

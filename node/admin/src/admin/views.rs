@@ -7,7 +7,7 @@ use axum::extract::{Query, State};
 use axum::http::StatusCode;
 use axum::response::IntoResponse;
 use axum::{Extension, Json};
-use folkmoot_node_core::audit::Notes;
+use folkmoot_node_core::audit::{Notes, Way};
 use folkmoot_node_core::boot::CLUSTER_KEY;
 use folkmoot_ops::api::status::{
     ClientTokenRequest, JoinTokenRequest, NewClientToken, NewJoinToken, NodeStatus, SessionCounts,
@@ -26,7 +26,7 @@ use folkmoot_cluster::join::JoinToken;
 use folkmoot_edge::{Grant, SigningKey, issue, issue_for_visitor};
 use folkmoot_ops::Kind;
 
-/// How long a client token is valid by default.
+/// How long a client token is valid by default, and at most unless the machine of a node asks for it.
 const CLIENT_TOKEN_SECONDS: u64 = 24 * 3600;
 /// How long to wait for the id of a token's user.
 const FIND_WAIT: Duration = Duration::from_millis(500);
@@ -56,6 +56,7 @@ pub(super) async fn status(
         true => findings::known_anywhere(running).await,
         false => findings::known_here(running),
     };
+    let not_survived = regions::not_survived(running, query.all_nodes).await;
     let status = running.node.cluster.status();
     let placement = running.node.cluster.view.placement();
     let led = status
@@ -108,7 +109,7 @@ pub(super) async fn status(
         meta_voters: placement
             .shard(ShardId::META)
             .map(|meta| meta.voters.iter().map(|node| node.0).collect()),
-        not_survived: regions::not_survived(&running.node.cluster),
+        not_survived,
     })
 }
 
@@ -161,6 +162,7 @@ pub(super) async fn join_token(
 /// Creates a client token, signed with the cluster's secret.
 pub(super) async fn client_token(
     State(admin): State<Arc<Admin>>,
+    Extension(caller): Extension<Caller>,
     Extension(notes): Extension<Notes>,
     Json(request): Json<ClientTokenRequest>,
 ) -> Result<Json<NewClientToken>, Refusal> {
@@ -176,6 +178,10 @@ pub(super) async fn client_token(
         None | Some(0) => CLIENT_TOKEN_SECONDS,
         Some(seconds) => seconds,
     };
+    if seconds > CLIENT_TOKEN_SECONDS && request.subject.is_some() && caller.way != Way::Machine {
+        let detail = "seconds: a signed token cannot be paused when its creator leaves, so it lasts at most a day. Ask for a longer one on the machine of a node";
+        return Err(Fault::new(Code::Invalid, detail).into());
+    }
     let now = SystemClock.wall_ms();
     let grant = Grant {
         subject: request.subject.as_deref().unwrap_or_default(),

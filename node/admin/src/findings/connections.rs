@@ -1,6 +1,7 @@
 //! Findings about the other systems that the cluster calls.
 
 use folkmoot_ops::api::status::ConsolePage;
+use folkmoot_replication::meta::creators::Credential;
 
 use super::finding::{Area, Finding};
 use crate::survey::Survey;
@@ -18,6 +19,14 @@ fn stuck_reason(survey: &Survey, hook: u32) -> Option<&'static str> {
         .flat_map(|one| &one.stuck);
     let is_stuck = stuck.any(|one| one.attempts >= STUCK_ATTEMPTS);
     is_stuck.then_some("it keeps refusing single events: see `folkmoot hook ls`")
+}
+
+/// Names the people whose last recheck at this provider has failed.
+fn unconfirmed_people(survey: &Survey, provider: &str) -> Option<String> {
+    let reports = survey.reports.values();
+    let lists = reports.filter_map(|report| report.provider_unconfirmed.get(provider));
+    let people: Vec<&str> = lists.flatten().map(String::as_str).collect();
+    (!people.is_empty()).then(|| format!("among them: {}", people.join(", ")))
 }
 
 pub(super) fn of(survey: &Survey) -> Vec<Finding> {
@@ -43,9 +52,23 @@ pub(super) fn of(survey: &Survey) -> Vec<Finding> {
         let text = format!("People of the provider {name} are turned away");
         let meaning = "Compare its allowed groups with those that arrived. This ends with the next sign-in that works.";
         add("provider_turns_away", name, &text, meaning, why.as_deref());
+        let text = format!("The provider {name} does not confirm people who are signed in");
+        let meaning = "They may have left. They are signed out after a few rechecks if the provider confirms others, and otherwise after a week. To end their access now, disable them.";
+        let people = unconfirmed_people(survey, name);
+        add(
+            "provider_unconfirmed",
+            name,
+            &text,
+            meaning,
+            people.as_deref(),
+        );
     }
     for hook in state.hooks.iter().flat_map(|hooks| &hooks.hooks) {
         let id = hook.id.to_string();
+        if Credential::Hook(hook).pause(state, survey.now_ms).is_some() {
+            // Paused hooks have their own finding.
+            continue;
+        }
         if hook.off.is_empty() {
             let calls = survey.calls(|report| &report.hook_calls, &id);
             let text = format!("Hook {id} fails");

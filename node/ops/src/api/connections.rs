@@ -29,8 +29,7 @@ pub struct NewHook {
     /// Ids. Empty: all.
     #[serde(default)]
     pub groups: Vec<String>,
-    /// Whether a hook without `groups` gets direct chats. Default: only if it is added on a node's
-    /// machine, whose disk has them too.
+    /// Whether a hook without `groups` gets direct chats. By default it does not.
     pub direct_chats: Option<bool>,
 }
 
@@ -89,7 +88,7 @@ pub struct HookStatus {
     /// Empty: all.
     pub groups: Vec<String>,
     pub direct_chats: bool,
-    /// `on`, or `off: ` and the reason.
+    /// `on`, or `off: ` or `paused: ` and the reason. The events of a paused hook wait.
     pub state: String,
     /// The number of undelivered events.
     pub waiting: u64,
@@ -205,6 +204,9 @@ pub struct BotConnection {
     pub name: String,
     pub url: String,
     pub commands: Vec<String>,
+    /// Why the bot is paused, and how to adopt it. Null: it is not paused.
+    #[schema(required)]
+    pub paused: Option<String>,
     #[serde(flatten)]
     pub requests: RecentRequests,
 }
@@ -215,6 +217,9 @@ pub struct KeyConnection {
     pub name: String,
     pub scopes: Vec<String>,
     pub created_ms: u64,
+    /// Why the key is paused, and how to adopt it. Null: it is not paused.
+    #[schema(required)]
+    pub paused: Option<String>,
     #[serde(flatten)]
     pub requests: RecentRequests,
 }

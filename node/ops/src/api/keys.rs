@@ -1,5 +1,7 @@
 //! Keys: with scopes for the HTTP API, or with a role for the admin API.
 
+use std::fmt;
+
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
@@ -35,6 +37,9 @@ pub struct KeyDetails {
     #[schema(required)]
     pub expires_ms: Option<u64>,
     pub expired: bool,
+    /// Why the key is paused, and how to adopt it. Null: it is not paused.
+    #[schema(required)]
+    pub paused: Option<String>,
 }
 
 /// A key to create, with either scopes or a role.
@@ -72,4 +77,49 @@ pub struct KeyName {
 pub struct RevokedKey {
     pub name: String,
     pub revoked: bool,
+    /// What the key has created, and is now paused. Missing: nothing.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(nullable = false)]
+    pub paused: Option<CredentialNames>,
+}
+
+/// Names keys, hooks and bots.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+pub struct CredentialNames {
+    pub keys: Vec<String>,
+    pub hooks: Vec<u32>,
+    pub bots: Vec<String>,
+}
+
+impl CredentialNames {
+    /// Whether it names nothing.
+    #[must_use]
+    pub fn is_empty(&self) -> bool {
+        self.keys.is_empty() && self.hooks.is_empty() && self.bots.is_empty()
+    }
+}
+
+impl fmt::Display for CredentialNames {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let keys = self.keys.iter().map(|name| format!("key {name}"));
+        let hooks = self.hooks.iter().map(|id| format!("hook {id}"));
+        let bots = self.bots.iter().map(|name| format!("bot {name}"));
+        let all: Vec<String> = keys.chain(hooks).chain(bots).collect();
+        f.write_str(&all.join(", "))
+    }
+}
+
+/// The keys, hooks and bots whose creator the caller becomes.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub struct Adoption {
+    #[serde(default)]
+    pub keys: Vec<String>,
+    #[serde(default)]
+    pub hooks: Vec<u32>,
+    #[serde(default)]
+    pub bots: Vec<String>,
+    /// Also adopts everything that is paused.
+    #[serde(default)]
+    pub all_paused: bool,
 }

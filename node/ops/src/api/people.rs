@@ -7,6 +7,7 @@ use utoipa::ToSchema;
 
 use super::common::{GroupName, Unreached};
 use super::connections::RecentRequests;
+use super::keys::CredentialNames;
 use super::rights::Role;
 
 /// A search for people, groups or members.
@@ -136,10 +137,13 @@ pub struct NotifiedDevice {
 /// What a person has made for the cluster, and what becomes of it when they are disabled.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct LeftBehind {
+    /// The keys of the person's laptops.
     pub revoked_keys: Vec<String>,
-    /// These go on working, as do the hooks.
+    /// These pause until an owner adopts them, as do `hooks` and `bots`.
     pub keys: Vec<String>,
     pub hooks: Vec<LeftHook>,
+    #[schema(required, nullable = false)]
+    pub bots: Option<Vec<String>>,
     pub without_maker: WithoutMaker,
 }
 
@@ -150,7 +154,8 @@ pub struct LeftHook {
     pub url: String,
 }
 
-/// What still works and names no maker, so that anybody may have asked for it.
+/// What goes on working, because no person is recorded as its creator. The person may know it if they
+/// had access to the machine of a node.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct WithoutMaker {
     pub keys: Vec<String>,
@@ -265,6 +270,9 @@ pub struct SignedOutPerson {
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct DisabledChange {
     pub disabled: bool,
+    /// The caller adopts the keys, hooks and bots that would pause. Needs the right `manage_access`.
+    #[serde(default)]
+    pub adopt: bool,
 }
 
 /// A person who was disabled or enabled.
@@ -276,6 +284,10 @@ pub struct DisabledPerson {
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(nullable = false)]
     pub leaves_behind: Option<LeftBehind>,
+    /// Only with `adopt`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(nullable = false)]
+    pub adopted: Option<CredentialNames>,
 }
 
 /// The new kind of a person.
@@ -327,10 +339,10 @@ pub struct NewSweep {
     pub seconds: Option<u64>,
 }
 
-/// Where to erase a person.
-#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+/// Begins the erasure of a person.
+#[derive(Debug, Clone, Default, Serialize, Deserialize, ToSchema)]
 pub struct NewErasure {
-    /// Also reads every other group, for those that they left long ago.
+    /// Has no effect: an erasure always finds all groups of the person.
     #[serde(default)]
     pub all_groups: bool,
 }

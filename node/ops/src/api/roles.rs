@@ -3,6 +3,7 @@
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
+use super::keys::CredentialNames;
 use super::rights::Role;
 
 /// The people who have a role.
@@ -38,9 +39,12 @@ pub struct NewRole {
     pub user: String,
     /// `owner`, `operator`, `moderator`, `auditor` or `none`.
     pub role: String,
-    /// Agrees that the keys with a role which the person has made are revoked.
+    /// Agrees that the keys, hooks and bots which the new role could not create are paused.
     #[serde(default)]
     pub accept_loss: bool,
+    /// The caller adopts them instead.
+    #[serde(default)]
+    pub adopt: bool,
 }
 
 /// A role that has changed.
@@ -51,10 +55,18 @@ pub struct ChangedRole {
     pub role: Option<Role>,
     #[schema(required)]
     pub old: Option<Role>,
+    /// The keys of the person's laptops.
     #[schema(required, nullable = false)]
     pub revoked_keys: Option<Vec<String>>,
-    /// The keys with a role that the person has made, and that still work.
+    /// The keys that this change has paused. They remain until an owner adopts or revokes them.
     pub remaining_keys: Vec<String>,
+    /// Everything that this change has paused.
+    #[schema(required, nullable = false)]
+    pub paused: Option<CredentialNames>,
+    /// Only with `adopt`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(nullable = false)]
+    pub adopted: Option<CredentialNames>,
     /// The ids of others with the same name. Null: unknown.
     #[schema(required)]
     pub namesakes: Option<Vec<String>>,

@@ -46,6 +46,7 @@ pub(super) async fn create_webhook(
         name,
         by: session.user.to_bytes(),
         created_ms: session.core.cluster_port.wall_ms(),
+        ..IncomingWebhook::default()
     };
     let change = ChangeBots {
         user: session.user.to_bytes(),

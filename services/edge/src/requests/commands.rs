@@ -4,7 +4,7 @@
 use std::sync::Arc;
 
 use folkmoot_chat::{may_post, must_wait};
-use folkmoot_ports::bots::{CommandCall, bots_of, serving};
+use folkmoot_ports::bots::{CommandCall, bots_of, check_bot, serving};
 use folkmoot_ports::member_of;
 use folkmoot_wire::proto::{BotRecord, GetMessages, Role, Send, Sent, row, server_frame};
 use folkmoot_wire::row::RowKey;
@@ -72,6 +72,9 @@ async fn start(
     client_msg_id: Result<ClientMsgId, Fault>,
 ) -> Result<(), Fault> {
     let nick = may_write(session, command.group, thread).await?;
+    let cluster_port = &session.core.cluster_port;
+    let now_ms = cluster_port.wall_ms();
+    check_bot(cluster_port.placement().state(), &command.bot, now_ms)?;
     let call = CommandCall {
         bot: command.bot,
         moderation: session.core.options.moderation.clone(),

@@ -1,11 +1,14 @@
 //! Everything that an owner holds or has made, and every way in which it ends.
 
+use std::sync::Arc;
+
 use folkmoot_client::{Carrier, PushDevice};
 use folkmoot_node_admin::api_keys::hash_of_limited;
+use parking_lot::Mutex;
 use serde_json::{Value, json};
 
 use super::{PASSWORD, URL, Visitor, create_key, owner, team};
-use crate::http_server::{respond, serve_with};
+use crate::http_server::{respond, serve, serve_with};
 use crate::node::{Cluster, Node, until};
 use crate::people::builder;
 use crate::push::register;
@@ -238,7 +241,7 @@ fn every_credential_meets_every_end() {
             "{status} {refusal}"
         );
         assert_eq!(held.script.get("/admin/v1/session").0, 200);
-        assert!(set_role("none")["revoked_keys"][0].is_string());
+        assert!(set_role("none")["paused"]["keys"][0].is_string());
     };
     assert_eq!(
         after(&loses_role),
@@ -250,10 +253,8 @@ fn every_credential_meets_every_end() {
     let disabled_for_a_while = |held: &Held| {
         let kept = json!({ "name": "his-shop", "scopes": ["post"] });
         ok(held.console.post("/admin/v1/keys", &kept));
-        assert_eq!(
-            ok(disable(true))["leaves_behind"]["keys"],
-            json!(["his-shop"])
-        );
+        let paused = ok(disable(true))["leaves_behind"]["keys"].to_string();
+        assert!(paused.contains("his-shop"), "{paused}");
         assert_eq!(held.working(node), "");
         let (path, enable) = (
             format!("/v1/users/{}", team.bob),
@@ -267,7 +268,7 @@ fn every_credential_meets_every_end() {
         );
         ok(disable(false));
     };
-    assert_eq!(after(&disabled_for_a_while), (String::new(), false));
+    assert_eq!(after(&disabled_for_a_while), ("script".to_owned(), false));
     assert_eq!(
         Held::get(node, &team).working(node),
         format!("{SIGN_INS} script owner-link password-link")
@@ -275,7 +276,7 @@ fn every_credential_meets_every_end() {
 }
 
 #[test]
-fn nothing_of_a_disabled_owner_works_while_his_home_is_down_or_after_he_is_enabled() {
+fn nothing_of_a_disabled_owner_works_while_his_home_is_down_and_only_his_key_returns() {
     let mut cluster = team(&["eu", "us"]);
     let [eu, us] = &mut cluster.nodes[..] else {
         panic!("two nodes");
@@ -344,7 +345,7 @@ fn nothing_of_a_disabled_owner_works_while_his_home_is_down_or_after_he_is_enabl
     us.again();
     disable(false);
     patiently(dans_link);
-    assert_eq!(held.working(eu), "");
+    assert_eq!(held.working(eu), "script");
     until("the disabling at Cat's home", || {
         (ann.get(&cats_page).1["disabled"] == true).then_some(())
     });
@@ -354,4 +355,55 @@ fn nothing_of_a_disabled_owner_works_while_his_home_is_down_or_after_he_is_enabl
     until("the end of the console that Dan has left", || {
         (dans_sessions() == Some(staying)).then_some(())
     });
+}
+
+#[test]
+fn credentials_pause_with_their_creator_and_a_hook_catches_up_after_its_adoption() {
+    let local = "--outgoing-networks=127.0.0.0/8";
+    let cluster = Cluster::start(&["eu"], &["--shards=1", "--url", URL, "--acme=off", local]);
+    let node = &cluster.nodes[0];
+    let [_, bob] = ["ann", "bob"].map(|name| owner(node, name).1);
+    let bobs = Visitor::console(node, "bob");
+    let events = Arc::new(Mutex::new(String::new()));
+    let received = Arc::clone(&events);
+    let server = serve(move |_, body| {
+        received.lock().push_str(body);
+        (200, String::new())
+    });
+    let url = format!("http://{server}/");
+    ok(bobs.post("/admin/v1/hooks", &json!({ "url": url })));
+    let key = json!({ "name": "shop", "scopes": ["groups"] });
+    let shop = Visitor::with_key(node, &text(&ok(bobs.post("/admin/v1/keys", &key))["key"]));
+    let bot = json!({ "name": "dice", "url": url, "commands": [{ "name": "roll" }] });
+    ok(shop.post("/v1/bots", &bot));
+    let group = text(&node.json(&["group", "create", "Board"])["group"]);
+    let webhooks = format!("/v1/groups/{group}/webhooks");
+    let webhook = text(&shop.post(&webhooks, &json!({ "name": "build" })).1["path"]);
+    let alert = || Visitor::anonymous(node).post(&webhook, &json!({ "text": "failed" }));
+    let long_token = json!({ "subject": "ann", "seconds": 10_000_000 });
+    assert_eq!(bobs.post("/admin/v1/client-token", &long_token).0, 400);
+
+    node.json(&["user", "disable", &bob]);
+    let (status, refusal) = shop.get("/v1/bots");
+    let says_how = refusal.to_string().contains("folkmoot adopt --key");
+    assert!(status == 403 && says_how, "{refusal}");
+    assert_eq!(alert().0, 403);
+    let poster = Visitor::with_key(node, &create_key(node, "poster", &["--scope", "post"]));
+    let messages = format!("/v1/groups/{group}/messages");
+    assert!(poster.post(&messages, &json!({ "text": "the plan" })).0 < 300);
+    let hook = until("a waiting event", || {
+        Some(node.json(&["hook", "ls"])[0].clone()).filter(|hook| hook["waiting"] != 0)
+    });
+    assert!(text(&hook["state"]).starts_with("paused"), "{hook}");
+    assert!(!events.lock().contains("the plan"));
+
+    let adopted = &node.json(&["user", "disable", &bob, "--adopt"])["adopted"];
+    let all = json!({ "keys": ["shop"], "hooks": [1], "bots": ["dice"] });
+    assert_eq!(*adopted, all);
+    assert_eq!(ok(shop.get("/v1/bots"))["bots"][0]["paused"], Value::Null);
+    assert_eq!(alert().0, 200);
+    until("the event from the pause", || {
+        events.lock().contains("the plan").then_some(())
+    });
+    assert_eq!(node.json(&["adopt", "--all-paused"])["keys"], json!([]));
 }

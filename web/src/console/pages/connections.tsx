@@ -2,6 +2,7 @@
 import type { AddedHook, Connections, NewHook, RecentRequests } from "../answers.ts";
 import { change, path, useAnswer } from "../api.ts";
 import { duration, itemsOf, number, UNKNOWN } from "../format.ts";
+import { Paused } from "../parts/adoption.tsx";
 import { ActionButton, Copyable, Field, textOf } from "../parts/controls.tsx";
 import { FormButton } from "../parts/dialog.tsx";
 import { MakerLink } from "../parts/names.tsx";
@@ -17,6 +18,12 @@ import { CALL_COLUMNS, TestButton, testPush } from "./calls.tsx";
 function stateOf(calls: RecentRequests) {
   if (calls.failing === true) return <Tag tone="critical">{words.failing}</Tag>;
   return calls.last_success_ms === null ? <Tag>{words.unused}</Tag> : <Tag tone="good">{words.working}</Tag>;
+}
+
+function stateOfHook(hook: Connections["hooks"][number]) {
+  if (hook.state === "on") return stateOf(hook);
+  if (hook.state.startsWith("paused")) return <Paused name={hook.url} request={{ hooks: [hook.hook] }} />;
+  return <><Tag tone="critical">{words.off}</Tag><small lang="en">{hook.state.replace(/^off: /, "")}</small></>;
 }
 
 async function addHook(form: FormData) {
@@ -42,7 +49,7 @@ function Hooks({ hooks }: Pick<Connections, "hooks">) {
     <Card title={words.hooks} help={words.hooksHelp} actions={add}>
       <Table rows={hooks} keyOf={(hook) => hook.hook} empty={words.noHooks} columns={[
         { title: t.address, cell: (hook) => <>{hook.url}<small>{hook.kinds.join(", ")}</small><MakerLink maker={hook.made_by} />{hook.direct_chats && <Tag>{words.getsDirectChats}</Tag>}</> },
-        { title: t.state, cell: (hook) => (hook.state === "on" ? stateOf(hook) : <><Tag tone="critical">{words.off}</Tag><small lang="en">{hook.state.replace(/^off: /, "")}</small></>) },
+        { title: t.state, cell: stateOfHook },
         { title: words.waiting, cell: (hook) => <>{number(hook.waiting)}{hook.behind_seconds > 0 && <small>{duration(hook.behind_seconds * 1_000)}</small>}</> },
         ...CALL_COLUMNS,
         mayOperate && { title: t.actions, kind: "buttons", cell: buttons },
@@ -106,7 +113,7 @@ export function ConnectionsPage() {
             <Card title={words.bots}>
               <Table rows={connections.bots} keyOf={(bot) => bot.name} empty={words.noBots} columns={[
                 { title: t.name, cell: (bot) => <>{bot.name}<small>{bot.url}</small></> },
-                { title: t.state, cell: stateOf },
+                { title: t.state, cell: (bot) => (bot.paused === null ? stateOf(bot) : <Paused name={bot.name} request={{ bots: [bot.name] }} />) },
                 ...CALL_COLUMNS,
                 may("operate_cluster") && { title: t.actions, kind: "buttons", cell: (bot) => <TestButton route={path`/bots/${bot.name}/test`} /> },
               ]} />
@@ -114,7 +121,7 @@ export function ConnectionsPage() {
             <Card title={words.keys} actions={may("manage_access") && <a className="button is-quiet" href={addressOf("rules")}>{words.manageKeys}</a>}>
               <Table rows={connections.keys} keyOf={(key) => key.name} empty={words.noKeys} columns={[
                 { title: t.name, cell: (key) => <>{key.name}<small>{key.scopes.join(", ")}</small></> },
-                { title: t.state, cell: stateOf },
+                { title: t.state, cell: (key) => (key.paused === null ? stateOf(key) : <Paused name={key.name} request={{ keys: [key.name] }} />) },
                 ...CALL_COLUMNS,
               ]} />
             </Card>

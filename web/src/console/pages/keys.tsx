@@ -5,6 +5,7 @@ import { change, useAnswer } from "../api.ts";
 import type { Body } from "../http.ts";
 import { ROLES } from "../choices.ts";
 import { date, itemsOf } from "../format.ts";
+import { Paused } from "../parts/adoption.tsx";
 import { Choice, Copyable, Field, Select, textOf } from "../parts/controls.tsx";
 import { FormButton } from "../parts/dialog.tsx";
 import { MakerLink } from "../parts/names.tsx";
@@ -55,7 +56,7 @@ export function Keys() {
       <Loaded answer={answer}>
         {({ keys }) => (
           <Table rows={keys} keyOf={(key) => key.name} empty={words.none} columns={[
-            { title: t.name, cell: (key) => key.name },
+            { title: t.name, cell: (key) => <>{key.name} {key.paused !== null && !key.expired && <Paused name={key.name} request={{ keys: [key.name] }} />}</> },
             { title: words.may, cell: ({ role, scopes, groups }) => (role === null ? <>{scopes.join(", ")}{groups.length > 0 && <small>{words.inGroups(groups.length)}</small>}</> : t.roles[role]) },
             { title: words.created, cell: (key) => <>{date(key.created_ms)}<MakerLink maker={key.made_by} /></> },
             { title: words.ends, cell: (key) => (key.expired ? <Tag tone="warning">{words.expired}</Tag> : key.expires_ms === null ? t.never : date(key.expires_ms)) },

@@ -5,7 +5,7 @@ import { moment, number, UNKNOWN } from "../format.ts";
 import { Holds } from "../moderation/holds.tsx";
 import { DecidedCases } from "../moderation/queue.tsx";
 import { EraseButton, SweepButton, SweepStatus } from "../moderation/sweep.tsx";
-import { ActionButton, Copyable, Field, textOf } from "../parts/controls.tsx";
+import { ActionButton, Choice, Copyable, Field, textOf } from "../parts/controls.tsx";
 import { FormButton } from "../parts/dialog.tsx";
 import { Avatar, GroupLink, nameOf } from "../parts/names.tsx";
 import { Card, Loaded, Notice, NotReached, Page, Pending, Tag, When, type Crumb } from "../parts/page.tsx";
@@ -13,6 +13,7 @@ import { Pages } from "../parts/search.tsx";
 import { Table } from "../parts/table.tsx";
 import { addressOf } from "../route.ts";
 import { useMay, useSession } from "../session.ts";
+import { adoption } from "../texts/access.ts";
 import { t } from "../texts/common.ts";
 import { erasure } from "../texts/erasure.ts";
 import { inOwnWords } from "../texts/findings.ts";
@@ -48,13 +49,14 @@ function Notifications({ person }: { person: PersonDetails }) {
 
 function LeftBehind({ left }: { left: PersonDetails["leaves_behind"] }) {
   if (left === null) return null;
-  const staying = [...left.keys, ...left.hooks.map((hook) => hook.url)];
+  const pausing = [...left.keys, ...left.hooks.map((hook) => hook.url), ...left.bots];
   const { keys, hooks, join_tokens, owner_link } = left.without_maker;
   const unknown = [...keys, ...hooks.map((hook) => words.hookNumber(hook)), ...(join_tokens > 0 ? [words.joinTokens(join_tokens)] : []), ...(owner_link ? [words.ownerLink] : [])];
   return (
     <>
       {left.revoked_keys.length > 0 && <Notice tone="warning" title={words.keysRevoked}><p>{left.revoked_keys.join(", ")}</p></Notice>}
-      {staying.length > 0 && <Notice tone="warning" title={words.staysBehind}><p>{staying.join(", ")}</p></Notice>}
+      {pausing.length > 0 && <Notice tone="warning" title={words.willPause}><p>{pausing.join(", ")}</p></Notice>}
+      {pausing.length > 0 && <Choice type="checkbox" name="adopt" label={adoption.instead} help={adoption.insteadHelp} />}
       {unknown.length > 0 && <Notice tone="warning" title={words.withoutMaker}><p>{unknown.join(", ")}</p></Notice>}
     </>
   );
@@ -91,7 +93,7 @@ function Actions({ person }: { person: PersonDetails }) {
       {person.disabled
         ? <ActionButton act={() => send("disable", new FormData(), { disabled: false } satisfies DisabledChange).then(() => words.isEnabled(name))}>{words.enable}</ActionButton>
         : !isSelf && (
-          <FormButton label={words.disable} look="risky" title={words.disableTitle(name)} help={words.disableHelp} submit={(form) => send("disable", form, { disabled: true } satisfies DisabledChange).then(() => words.isDisabled(name))}>
+          <FormButton label={words.disable} look="risky" title={words.disableTitle(name)} help={words.disableHelp} submit={(form) => send("disable", form, { disabled: true, ...(form.has("adopt") && { adopt: true }) } satisfies DisabledChange).then(() => words.isDisabled(name))}>
             <OwnedGroups id={person.id} />
             <LeftBehind left={person.leaves_behind} />
             {reason}

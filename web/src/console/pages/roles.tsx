@@ -9,12 +9,12 @@ import { FormButton } from "../parts/dialog.tsx";
 import { nameOf, PersonLink } from "../parts/names.tsx";
 import { Card, Loaded, Tag } from "../parts/page.tsx";
 import { Table } from "../parts/table.tsx";
-import { roles as words } from "../texts/access.ts";
+import { adoption, roles as words } from "../texts/access.ts";
 import { t } from "../texts/common.ts";
 import { people } from "../texts/people.ts";
 
 async function save(user: string, form: FormData): Promise<string> {
-  const request: Body<NewRole> = { user, role: textOf(form, "role"), reason: textOf(form, "reason") || undefined, accept_loss: form.has("accept_loss") || undefined };
+  const request: Body<NewRole> = { user, role: textOf(form, "role"), reason: textOf(form, "reason") || undefined, accept_loss: form.has("accept_loss") || undefined, adopt: form.has("adopt") || undefined };
   const { returns } = await change<ChangedRole>("/roles", request);
   return returns ? words.returns(t.roles[returns.role], returns.group, returns.provider) : words.saved;
 }
@@ -28,7 +28,12 @@ function RoleFields({ present }: { present?: Role | "none" }) {
         {ROLES.map((role) => <Choice key={role} type="radio" name="role" value={role} label={t.roles[role]} help={words.may[role]} defaultChecked={role === present} required />)}
         {present !== undefined && <Choice type="radio" name="role" value="none" label={words.noRole} defaultChecked={present === "none"} />}
       </fieldset>
-      {present === "owner" && <Choice type="checkbox" name="accept_loss" label={words.revokeKeys} />}
+      {(present === "owner" || present === "operator") && (
+        <>
+          <Choice type="checkbox" name="accept_loss" label={words.pauseCredentials} />
+          <Choice type="checkbox" name="adopt" label={adoption.instead} help={adoption.insteadHelp} />
+        </>
+      )}
       <Field label={t.reason} help={t.reasonHelp} name="reason" maxLength={200} />
     </>
   );

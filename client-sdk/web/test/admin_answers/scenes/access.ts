@@ -46,7 +46,7 @@ export async function access(stage: Stage): Promise<void> {
   });
   await recordAudit(
     api,
-    `owner.link console.sign_in key.revoke laptop.login laptop.logout provider.set provider.attach provider.detach
+    `owner.link console.sign_in credential.adopt key.revoke laptop.login laptop.logout provider.set provider.attach provider.detach
     provider.remove passwords.set role.set person.email person.password_link config.set person.passkey_link
     console.passkey role.passkey audit.export`,
   );
@@ -66,6 +66,7 @@ async function keys({ stage, node, api, browser, olga }: Server): Promise<void> 
   const script = stage.caller(node, "/admin/v1", key);
   await script.get("/session", { label: "key" });
   await script.get("/keys", { label: "without the right", status: 403 });
+  await browser.post("/credentials/adopt", { keys: ["graphs"] });
   await api.post("/keys/revoke", { name: "graphs" });
 }
 

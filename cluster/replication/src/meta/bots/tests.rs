@@ -20,6 +20,7 @@ fn bot(name: &str, commands: &[&str], secret: &str) -> BotRecord {
         }),
         url: format!("https://{secret}.example"),
         secret: secret.into(),
+        by: None,
     }
 }
 

@@ -3,7 +3,8 @@ use folkmoot_wire::proto::{
     AddToken, ApiKey, ClaimedRole, JoinToken, MetaCommand, NodeRecord, OwnerLink, RegisterNode,
 };
 
-use super::super::{api_keys, apply, outlasts_maker, provider_roles, role_of_maker, upholds_keys};
+use super::super::makers::outlasts_maker;
+use super::super::{api_keys, apply, provider_roles, role_of_maker};
 use super::*;
 
 fn change(
@@ -367,7 +368,6 @@ fn keys_of_unknown_makers_are_limited_once_an_owner_leaves() {
         change(&mut state, "ann", "eve", "operator").unwrap();
         change(&mut state, "ann", "eve", "").unwrap();
         assert!(limited(&state).is_empty());
-        assert!(upholds_keys(&state, b"ann") && !upholds_keys(&state, b"eve"));
 
         match way {
             "command" => assert_eq!(change(&mut state, "ann", "bob", ""), Ok(0)),
@@ -388,7 +388,5 @@ fn keys_of_unknown_makers_are_limited_once_an_owner_leaves() {
         assert_eq!(late.unwrap_err().code, Code::Forbidden);
         api_keys::add_limited(&mut state, 10, key("new", 10, Some("machine"))).unwrap();
         assert_eq!(limited(&state), ["old", "child"], "{way}");
-        state.api_keys.truncate(3);
-        assert!(!upholds_keys(&state, b"ann"));
     }
 }

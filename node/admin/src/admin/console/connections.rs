@@ -10,7 +10,8 @@ use folkmoot_ops::api::connections::{
     BotConnection, CheckConnection, Connections, HookConnection, KeyConnection, LastSignInGroups,
     ProviderConnection, PushConnection, RecentRequests, TestResult,
 };
-use folkmoot_ports::bots::bot_named;
+use folkmoot_ports::bots::{bot_named, check_bot};
+use folkmoot_replication::meta::creators::Credential;
 use folkmoot_wire::proto::{BotRecord, Hook, Provider};
 use folkmoot_wire::{Code, Fault};
 
@@ -41,6 +42,7 @@ pub(in crate::admin) async fn show(
         name: key.name.clone(),
         scopes: key.scopes.clone(),
         created_ms: key.created_ms,
+        paused: why_paused(&survey, Credential::Key(key)),
         requests: recent_requests(&survey.calls(|report| &report.key_calls, &key.name)),
     });
     let providers = state.providers.iter();
@@ -73,6 +75,11 @@ pub(in crate::admin) fn recent_requests(calls: &Calls) -> RecentRequests {
     }
 }
 
+fn why_paused(survey: &Survey, credential: Credential<'_>) -> Option<String> {
+    let checked = credential.check(survey.placement.state(), survey.now_ms);
+    checked.err().map(|fault| fault.detail)
+}
+
 fn of_provider(survey: &Survey, provider: &Provider) -> ProviderConnection {
     let calls = survey.calls(|report| &report.provider_calls, &provider.name);
     let last = survey.last_groups(&provider.name);
@@ -94,8 +101,9 @@ fn of_hook(caller: &Caller, survey: &Survey, hook: &Hook, now_ms: u64) -> HookCo
     let consumers = statuses.flat_map(|status| &status.consumers);
     let consumers = consumers.filter(|status| status.consumer == hook.id);
     let calls = survey.calls(|report| &report.hook_calls, &hook.id.to_string());
+    let state = survey.placement.state();
     HookConnection {
-        status: hooks::view(caller, hook, consumers.collect(), now_ms),
+        status: hooks::view(caller, state, hook, consumers.collect(), now_ms),
         requests: recent_requests(&calls),
     }
 }
@@ -125,21 +133,18 @@ fn of_bot(caller: &Caller, survey: &Survey, record: &BotRecord) -> Option<BotCon
         name: bot.name.clone(),
         url: hooks::shown_url(caller, &record.url),
         commands: commands.map(|command| command.name.clone()).collect(),
+        paused: why_paused(survey, Credential::Bot(record)),
         requests: recent_requests(&survey.calls(|report| &report.bot_calls, &bot.name)),
     })
 }
 
 pub(in crate::admin) async fn test_hook(
     State(admin): State<Arc<Admin>>,
+    Extension(caller): Extension<Caller>,
     Path(id): Path<String>,
 ) -> Result<Json<TestResult>, Refusal> {
     let placement = admin.running.node.cluster.view.placement();
-    let hooks = placement.state().hooks.as_ref();
-    let hook = hooks.and_then(|all| all.hooks.iter().find(|hook| hook.id.to_string() == id));
-    let hook = hook.ok_or_else(|| {
-        let detail = format!("there is no hook {id}: see `folkmoot hook ls`");
-        Fault::new(Code::NotFound, detail)
-    })?;
+    let hook = hooks::managed(placement.state(), &caller, &id)?;
     let error = admin.running.hooks.test(hook).await.err();
     Ok(tested(error.map(|fault| fault.to_string())))
 }
@@ -152,6 +157,7 @@ pub(in crate::admin) async fn test_bot(
     let placement = cluster.view.placement();
     let bot = bot_named(placement.state(), &name);
     let bot = bot.ok_or_else(|| Fault::new(Code::NotFound, format!("there is no bot {name}")))?;
+    check_bot(placement.state(), bot, cluster.wall_ms())?;
     let called = admin.running.commands.test(bot, cluster.wall_ms());
     Ok(tested(called.await.err()))
 }

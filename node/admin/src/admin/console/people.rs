@@ -28,11 +28,11 @@ use reqwest::Url;
 
 use super::connections::recent_requests;
 use super::groups::group_role;
-use super::left_behind::leaves_behind;
 use super::lookup::{Lookup, bad_page, next_page, page_start};
 use super::notifications::{self, Conversation, Device, Facts};
 use super::search::{self, PAGE};
 use crate::access::{self, Caller};
+use crate::admin::credentials::leaves_behind;
 use crate::admin::state::{Admin, Refusal};
 use crate::report::answers::{self, Calls, PersonReport};
 

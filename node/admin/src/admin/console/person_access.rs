@@ -15,10 +15,10 @@ use folkmoot_ops::api::people::{
 use folkmoot_sign_in::Ending;
 use folkmoot_wire::{Code, Fault, UserId};
 
-use super::left_behind::leaves_behind;
 use super::lookup::Lookup;
 use super::people::find;
-use crate::access::{Caller, is_cut_off, role_of};
+use crate::access::{Caller, Right, is_cut_off, role_of};
+use crate::admin::credentials::{Effect, adopt_as, leaves_behind};
 use crate::admin::state::{Admin, Refusal};
 
 /// The person whom `text` names, if the caller may act on them.
@@ -68,7 +68,7 @@ pub(in crate::admin) async fn disable(
     State(admin): State<Arc<Admin>>,
     Extension(caller): Extension<Caller>,
     Path(id): Path<String>,
-    Json(DisabledChange { disabled }): Json<DisabledChange>,
+    Json(DisabledChange { disabled, adopt }): Json<DisabledChange>,
 ) -> Result<Json<DisabledPerson>, Refusal> {
     let user = target(&admin, &caller, &id).await?;
     if disabled && caller.user == Some(user) {
@@ -76,20 +76,32 @@ pub(in crate::admin) async fn disable(
         return Err(Fault::new(Code::Invalid, detail).into());
     }
     let cluster = &admin.running.node.cluster;
-    let left = leaves_behind(
-        &caller,
-        cluster.view.placement().state(),
-        user,
-        cluster.wall_ms(),
-    );
-    let answer = DisabledPerson {
+    let now_ms = cluster.wall_ms();
+    let mut adopted = Ok(None);
+    if disabled && adopt {
+        caller.require(Right::ManageAccess)?;
+        // Adopting comes first, so that nothing pauses in between.
+        let names = Effect::of_disabling(user, cluster.view.placement().state(), now_ms).paused;
+        let done = adopt_as(&admin.running, &caller, &names).await;
+        adopted = done.map(|()| Some(names));
+    }
+    let left = leaves_behind(&caller, cluster.view.placement().state(), user, now_ms);
+    // A failed adoption must not leave the person enabled.
+    let wanted = Change::to_disabled(disabled);
+    change(&*cluster.cluster_port, user, wanted, caller.by()).await?;
+    let adopted = adopted.map_err(|fault| {
+        let detail = format!(
+            "the person is disabled, but their keys, hooks and bots were not adopted, and are paused: {}",
+            fault.detail
+        );
+        Fault::new(fault.code, detail)
+    })?;
+    Ok(Json(DisabledPerson {
         id: user.to_string(),
         disabled,
         leaves_behind: left.filter(|_| disabled),
-    };
-    let wanted = Change::to_disabled(disabled);
-    change(&*cluster.cluster_port, user, wanted, caller.by()).await?;
-    Ok(Json(answer))
+        adopted,
+    }))
 }
 
 pub(in crate::admin) async fn set_kind(

@@ -1,14 +1,11 @@
 //! Turns a request into the settings of a provider, and decides whose accounts its people get.
 
 use folkmoot_ops::api::providers::{ClientAuth, ProviderChange, ProviderPeople};
-use folkmoot_replication::meta;
 use folkmoot_sign_in::oidc::check_sign_out_url;
-use folkmoot_wire::proto::meta_command::Op;
-use folkmoot_wire::proto::{MetaCommand, MetaState, Provider, ProviderRole};
+use folkmoot_wire::proto::{MetaState, Provider, ProviderRole};
 use folkmoot_wire::{Code, Fault, limits, providers, text};
 
 use crate::access::Role;
-use crate::findings::{check_owner_may_leave, keys_with_role};
 
 /// The shortest and the longest time between two checks of a person, in seconds.
 const RECHECK_SECONDS: std::ops::RangeInclusive<u32> = 5..=30 * 24 * 3600;
@@ -23,22 +20,6 @@ const UNSTABLE_CLAIMS: [&str; 8] = [
     "unique_name",
     "upn",
 ];
-
-/// Refuses a change of the providers that takes the role of an owner who may have made keys.
-pub(super) fn check_keys(op: &Op, state: &MetaState, now_ms: u64) -> Result<(), Fault> {
-    let (mut after, op) = (state.clone(), Some(op.clone()));
-    // A refused command changes nothing.
-    let _ = meta::apply(&mut after, state.version, MetaCommand { now_ms, op });
-    let stays =
-        |user: &[u8]| meta::role_record(&after, user).is_some_and(|held| held.role == meta::OWNER);
-    if (state.roles.iter()).all(|held| held.role != meta::OWNER || stays(&held.user)) {
-        return Ok(());
-    }
-    let keys = keys_with_role(state, now_ms).map(|(_, key)| key);
-    let ended = keys.filter(|key| !after.api_keys.contains(key));
-    let ended: Vec<String> = ended.map(|key| key.name.clone()).collect();
-    check_owner_may_leave(state, &ended, now_ms)
-}
 
 fn invalid<T>(detail: impl Into<String>) -> Result<T, Fault> {
     Err(Fault::new(Code::Invalid, detail.into()))
@@ -203,7 +184,9 @@ fn tidy(provider: &mut Provider) -> Result<(), Fault> {
 
 #[cfg(test)]
 mod tests {
-    use folkmoot_wire::proto::{ApiKey, ClaimRole, Maker};
+    use folkmoot_replication::meta;
+    use folkmoot_wire::proto::meta_command::Op;
+    use folkmoot_wire::proto::{ApiKey, ClaimRole, Maker, MetaCommand};
     use folkmoot_wire::{RegionId, Slot, UserId, version};
     use serde_json::{Value, json};
 
@@ -300,7 +283,7 @@ mod tests {
     }
 
     #[test]
-    fn the_keys_of_an_owner_by_a_group_end_with_the_group_or_the_provider() {
+    fn the_keys_of_an_owner_by_a_group_pause_with_the_group_or_the_provider() {
         let mut state = state();
         state.apply_version = version::APPLY_RECOVERY;
         state.providers[0] = changed(&state, json!({ "roles": { "admins": "owner" } })).unwrap();
@@ -322,7 +305,7 @@ mod tests {
         let claimed = meta::apply(&mut state, 1, MetaCommand { now_ms: 1, op });
         assert_eq!(claimed.code, 0);
 
-        let check = |op: Op| check_keys(&op, &state, 2);
+        let check = |op: Op| crate::admin::credentials::check_nothing_pauses(&op, &state, 2);
         let set = |change: Value| Op::SetProvider(changed(&state, change).unwrap());
         assert!(check(set(json!({ "label": "New" }))).is_ok());
         for op in [
@@ -330,7 +313,7 @@ mod tests {
             Op::RemoveProvider("company".into()),
         ] {
             let refused = check(op).unwrap_err();
-            assert!(refused.detail.contains("These end: deploy."), "{refused}");
+            assert!(refused.detail.contains("pause: key deploy."), "{refused}");
         }
     }
 

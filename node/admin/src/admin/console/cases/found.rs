@@ -290,7 +290,6 @@ mod tests {
                 role,
                 user,
                 key_maker,
-                outlasts_maker: false,
                 has_claimed_role: false,
                 key: None,
                 way: Way::Key,

@@ -1,0 +1,265 @@
+//! The rule for API keys, hooks and bots: a credential works only while its creator could create it.
+//!
+//! Otherwise it is paused. Nothing stores that: each use derives it from the roles and keys in the
+//! meta state. An owner can adopt a credential, and so become its creator.
+
+use std::fmt;
+
+use folkmoot_wire::proto::{
+    AdoptCredentials, ApiKey, BotRecord, Hook, IncomingWebhook, Maker, MetaState,
+};
+use folkmoot_wire::{Code, Fault, GroupId, version};
+
+use super::checks::supports;
+use super::times;
+
+/// The name of the role that may do everything.
+pub const OWNER: &str = "owner";
+const OPERATOR: &str = "operator";
+/// The longest chain of keys that were created by keys. A cluster has no more keys, so a longer chain
+/// is a cycle.
+const CHAIN_MAX: usize = 200;
+
+/// Something that gives another system lasting access to the cluster.
+#[derive(Debug, Clone, Copy)]
+pub enum Credential<'a> {
+    Key(&'a ApiKey),
+    Hook(&'a Hook),
+    Bot(&'a BotRecord),
+}
+
+/// Why a credential is paused.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Pause {
+    /// The person who created it is disabled, or no longer has the necessary role.
+    CreatorLeft,
+    /// The key that created it is revoked, expired or paused.
+    CreatingKeyEnded,
+    /// An earlier release did not record its creator, who may be an owner who has left.
+    CreatorUnknown,
+}
+
+impl fmt::Display for Pause {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(match self {
+            Self::CreatorLeft => "its creator is disabled or has lost the necessary role",
+            Self::CreatingKeyEnded => "the key that created it no longer works",
+            Self::CreatorUnknown => "its creator is unknown, and an owner has left",
+        })
+    }
+}
+
+impl<'a> Credential<'a> {
+    /// All credentials of the cluster. The keys of laptops are sessions, and expired keys have ended,
+    /// so both are left out.
+    pub fn all(state: &'a MetaState, now_ms: u64) -> impl Iterator<Item = Self> {
+        let keys = state.api_keys.iter();
+        let keys = keys.filter(move |key| key.user.is_empty() && !is_expired(key, now_ms));
+        let hooks = state.hooks.iter().flat_map(|all| &all.hooks);
+        (keys.map(Self::Key))
+            .chain(hooks.map(Self::Hook))
+            .chain(state.bots.iter().map(Self::Bot))
+    }
+
+    /// `key`, `hook` or `bot`, and the name or number by which commands address it.
+    #[must_use]
+    pub fn kind_and_name(self) -> (&'static str, String) {
+        match self {
+            Self::Key(key) => ("key", key.name.clone()),
+            Self::Hook(hook) => ("hook", hook.id.to_string()),
+            Self::Bot(record) => ("bot", bot_name(record).to_owned()),
+        }
+    }
+
+    /// Who created or adopted it. `None`: the machine of a node, or an earlier release.
+    #[must_use]
+    pub fn creator(self) -> Option<&'a Maker> {
+        match self {
+            Self::Key(key) => key.by.as_ref(),
+            Self::Hook(hook) => hook.by.as_ref(),
+            Self::Bot(record) => record.by.as_ref(),
+        }
+    }
+
+    /// Why it is paused. `None`: it works.
+    #[must_use]
+    pub fn pause(self, state: &'a MetaState, now_ms: u64) -> Option<Pause> {
+        if let Some(pause) = self.pause_by_person(state) {
+            return Some(pause);
+        }
+        let mut link = self;
+        for _ in 0..=CHAIN_MAX {
+            let by = link.creator().filter(|by| !by.key.is_empty())?;
+            match creating_key(state, by, now_ms).map(Self::Key) {
+                Some(key) if key.pause_by_person(state).is_none() => link = key,
+                _ => break,
+            }
+        }
+        Some(Pause::CreatingKeyEnded)
+    }
+
+    /// Checks that it works.
+    ///
+    /// # Errors
+    /// `forbidden`, with the reason of the pause and the command that ends it.
+    pub fn check(self, state: &'a MetaState, now_ms: u64) -> Result<(), Fault> {
+        let Some(pause) = self.pause(state, now_ms) else {
+            return Ok(());
+        };
+        let (kind, name) = self.kind_and_name();
+        let detail = format!(
+            "the {kind} {name} is paused, because {pause}. An owner can adopt it: `folkmoot adopt --{kind} {name:?}`"
+        );
+        Err(Fault::new(Code::Forbidden, detail))
+    }
+
+    /// Judges the person who created it, directly or with a key of theirs.
+    fn pause_by_person(self, state: &MetaState) -> Option<Pause> {
+        let Some(by) = self.creator() else {
+            return (self.may_be_of_former_owner(state)).then_some(Pause::CreatorUnknown);
+        };
+        let may_create = match role_of_person(state, &by.user) {
+            OWNER => true,
+            OPERATOR => matches!(self, Self::Hook(hook) if !needs_owner(hook)),
+            _ => by.user.is_empty(),
+        };
+        (!may_create).then_some(Pause::CreatorLeft)
+    }
+
+    /// Whether an owner who has left may have created this credential, which names no creator. Since
+    /// apply version 17, only keys and hooks from the machine of a node name none.
+    fn may_be_of_former_owner(self, state: &MetaState) -> bool {
+        let created_ms = match self {
+            Self::Key(key) if !key.user.is_empty() => return false,
+            Self::Key(key) => Some(key.created_ms),
+            Self::Hook(hook) => Some(hook.created_ms),
+            Self::Bot(_) => None,
+        };
+        let is_not_after = |time: Option<u64>| {
+            time.is_some_and(|time| created_ms.is_none_or(|created| created <= time))
+        };
+        let is_unknown = created_ms.is_none() || is_not_after(times::upgraded_ms(state));
+        // Earlier releases did not note every departure.
+        let has_disabled_owner =
+            || (state.roles.iter()).any(|held| held.role == OWNER && held.disabled);
+        is_unknown && (is_not_after(times::get(state, times::OWNER_LEFT)) || has_disabled_owner())
+    }
+}
+
+/// Whether a webhook that an application created is paused. Webhooks are stored in their groups, where
+/// no owner can list and adopt them. So a webhook follows the key with the name of its creating key.
+/// Without such a key it follows the person, and survives an ordinary rotation of keys.
+#[must_use]
+pub fn is_webhook_paused(state: &MetaState, webhook: &IncomingWebhook, now_ms: u64) -> bool {
+    let person = &webhook.key_creator;
+    match state.api_keys.iter().find(|key| key.name == webhook.key) {
+        Some(key) => Credential::Key(key).pause(state, now_ms).is_some(),
+        None => !person.is_empty() && role_of_person(state, person) != OWNER,
+    }
+}
+
+/// Whether a hook gets the events of direct chats.
+#[must_use]
+pub fn gets_direct_chats(hook: &Hook) -> bool {
+    match hook.groups.is_empty() {
+        true => !hook.without_direct_chats,
+        false => named_groups(hook).any(|group| group.is_direct()),
+    }
+}
+
+/// Whether only an owner may create this hook: it gets direct chats, or a record such as the audit log.
+#[must_use]
+pub fn needs_owner(hook: &Hook) -> bool {
+    gets_direct_chats(hook) || named_groups(hook).any(|group| group.is_record())
+}
+
+/// The groups to which a hook is limited.
+pub fn named_groups(hook: &Hook) -> impl Iterator<Item = GroupId> {
+    let groups = hook.groups.iter();
+    groups.filter_map(|id| GroupId::from_slice(id).ok())
+}
+
+/// The creator of what this key creates now.
+#[must_use]
+pub fn creator_with_key(key: &ApiKey, now_ms: u64) -> Maker {
+    Maker {
+        user: (key.by.as_ref().map(|by| by.user.clone())).unwrap_or_default(),
+        key: key.name.clone(),
+        claimed: String::new(),
+        // The clock of the node that created the key may be ahead.
+        at_ms: now_ms.max(key.created_ms),
+    }
+}
+
+/// The key that this creator used, unless it is revoked or has expired.
+pub(super) fn creating_key<'a>(
+    state: &'a MetaState,
+    by: &Maker,
+    now_ms: u64,
+) -> Option<&'a ApiKey> {
+    // A later key with the same name is another key.
+    let is_same = |key: &&ApiKey| key.name == by.key && key.created_ms <= by.at_ms;
+    let key = state.api_keys.iter().find(is_same);
+    key.filter(|key| !is_expired(key, now_ms))
+}
+
+/// Empty: the person has no role, or is disabled.
+pub(super) fn role_of_person<'a>(state: &'a MetaState, user: &[u8]) -> &'a str {
+    let record = state.roles.iter().find(|held| held.user[..] == *user);
+    let is_disabling = state.disabling.iter().any(|held| held[..] == *user);
+    let record = record.filter(|held| !held.disabled && !is_disabling);
+    record.map_or("", |held| &held.role)
+}
+
+fn is_expired(key: &ApiKey, now_ms: u64) -> bool {
+    (1..=now_ms).contains(&key.expires_ms)
+}
+
+fn bot_name(record: &BotRecord) -> &str {
+    record.bot.as_ref().map_or("", |bot| &bot.name)
+}
+
+/// Gives credentials a new creator. Refuses if one of them would not work afterwards.
+pub(super) fn adopt(
+    state: &mut MetaState,
+    now: u64,
+    adopt: &AdoptCredentials,
+) -> Result<u32, Fault> {
+    if !supports(state, version::APPLY_SAFE_DEFAULTS) {
+        return Err(Code::UnknownRequest.into());
+    }
+    let by = adopt.by.clone().unwrap_or_default();
+    let missing = |kind: &str, name: &dyn fmt::Display| {
+        Fault::new(
+            Code::NotFound,
+            format!("there is no {kind} {name} to adopt"),
+        )
+    };
+    // A refusal must change nothing.
+    let mut after = state.clone();
+    for name in &adopt.keys {
+        let mut keys = after.api_keys.iter_mut();
+        let key = keys.find(|key| key.name == *name && key.user.is_empty());
+        key.ok_or_else(|| missing("key", name))?.by = Some(by.clone());
+    }
+    for id in &adopt.hooks {
+        let mut hooks = after.hooks.iter_mut().flat_map(|all| &mut all.hooks);
+        let hook = hooks.find(|hook| hook.id == *id);
+        hook.ok_or_else(|| missing("hook", id))?.by = Some(by.clone());
+    }
+    for name in &adopt.bots {
+        let bot = after.bots.iter_mut().find(|bot| bot_name(bot) == name);
+        bot.ok_or_else(|| missing("bot", name))?.by = Some(by.clone());
+    }
+    let stays_paused =
+        |one: Credential<'_>| one.creator() == Some(&by) && one.pause(&after, now).is_some();
+    if Credential::all(&after, now).any(stays_paused) {
+        let detail = "only an owner can adopt, and a key can adopt neither itself nor a key on which it depends";
+        return Err(Fault::new(Code::Forbidden, detail));
+    }
+    *state = after;
+    Ok(0)
+}
+
+#[cfg(test)]
+mod tests;

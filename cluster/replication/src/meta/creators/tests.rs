@@ -1,0 +1,311 @@
+use folkmoot_wire::proto::meta_command::Op;
+use folkmoot_wire::proto::{
+    AddApiKey, Bot, BotCommand, ClaimedRole, MarkPerson, MetaCommand, RoleRecord, SetRole,
+};
+use folkmoot_wire::{RegionId, Slot, UserId};
+
+use super::super::{apply, provider_roles, role_of_maker};
+use super::*;
+
+const NOW: u64 = 50;
+
+fn run(state: &mut MetaState, op: Op) -> Option<Code> {
+    let command = MetaCommand {
+        now_ms: NOW,
+        op: Some(op),
+    };
+    Code::from_u32(apply(state, 1, command).code)
+}
+
+#[track_caller]
+fn must(state: &mut MetaState, op: Op) {
+    assert_eq!(run(state, op), None);
+}
+
+/// Ann and Bob are owners, and Eve is an operator.
+fn cluster(apply_version: u32) -> MetaState {
+    let record = |(user, role): (&'static str, &str)| RoleRecord {
+        user: user.into(),
+        role: role.into(),
+        ..RoleRecord::default()
+    };
+    let roles = [("ann", OWNER), ("bob", OWNER), ("eve", OPERATOR)];
+    MetaState {
+        apply_version,
+        roles: roles.map(record).into(),
+        ..MetaState::default()
+    }
+}
+
+fn by(user: &'static str, key: &str) -> Maker {
+    Maker {
+        user: user.into(),
+        key: key.into(),
+        at_ms: NOW,
+        ..Maker::default()
+    }
+}
+
+fn key(name: &str, by: Option<Maker>) -> ApiKey {
+    ApiKey {
+        hash: name.to_owned().into(),
+        name: name.into(),
+        role: OWNER.into(),
+        created_ms: NOW,
+        by,
+        ..ApiKey::default()
+    }
+}
+
+fn add_key(name: &str, by: Option<Maker>) -> Op {
+    Op::AddLimitedKey(key(name, by))
+}
+
+fn add_application_key(name: &str, by: Option<Maker>) -> Op {
+    let key = Some(ApiKey {
+        role: String::new(),
+        scopes: vec!["messages".into()],
+        ..key(name, by)
+    });
+    Op::AddApiKey(AddApiKey { key })
+}
+
+fn add_hook(secret: &str, direct_chats: bool, by: Option<Maker>) -> Op {
+    Op::AddHook(Hook {
+        url: "https://hook.example".into(),
+        secret: secret.into(),
+        without_direct_chats: !direct_chats,
+        by,
+        ..Hook::default()
+    })
+}
+
+fn set_bot(by: Maker) -> Op {
+    let command = BotCommand {
+        name: "roll".into(),
+        hint: String::new(),
+    };
+    Op::SetBot(BotRecord {
+        bot: Some(Bot {
+            name: "dice".into(),
+            commands: vec![command],
+        }),
+        url: "https://bot.example".into(),
+        secret: "secret".into(),
+        by: Some(by),
+    })
+}
+
+fn set_role(user: &'static str, role: &str) -> Op {
+    Op::SetRole(SetRole {
+        user: user.into(),
+        role: role.into(),
+        ..SetRole::default()
+    })
+}
+
+/// The home of the person does not confirm it, as if its region were cut off.
+fn disable(user: &'static str) -> Op {
+    Op::MarkPerson(MarkPerson {
+        user: user.into(),
+        disabled: Some(true),
+        awaits_home: true,
+        ..MarkPerson::default()
+    })
+}
+
+fn adopt_keys(by: Maker, keys: &[&str]) -> Op {
+    Op::AdoptCredentials(AdoptCredentials {
+        by: Some(by),
+        keys: keys.iter().map(|name| (*name).to_owned()).collect(),
+        ..AdoptCredentials::default()
+    })
+}
+
+fn paused(state: &MetaState) -> String {
+    let paused = Credential::all(state, NOW).filter(|one| one.pause(state, NOW).is_some());
+    let names: Vec<String> = paused.map(|one| one.kind_and_name().1).collect();
+    names.join(" ")
+}
+
+/// Bob has created one credential of each kind, also with his keys.
+fn with_bobs_credentials() -> MetaState {
+    let mut state = cluster(version::APPLY_SAFE_DEFAULTS);
+    for op in [
+        add_key("script", Some(by("bob", ""))),
+        add_application_key("shop", Some(by("bob", "script"))),
+        add_key("anns", Some(by("ann", ""))),
+        add_key("machine", None),
+        add_hook("groups", false, Some(by("bob", ""))),
+        add_hook("direct", true, Some(by("bob", ""))),
+        add_hook("eves", false, Some(by("eve", ""))),
+        set_bot(by("bob", "shop")),
+    ] {
+        must(&mut state, op);
+    }
+    assert_eq!(paused(&state), "");
+    state
+}
+
+#[test]
+fn a_credential_pauses_when_its_creator_could_no_longer_create_it() {
+    for (op, expected) in [
+        (disable("bob"), "script shop 1 2 dice"),
+        (set_role("bob", ""), "script shop 1 2 dice"),
+        (set_role("bob", "auditor"), "script shop 1 2 dice"),
+        (set_role("bob", OPERATOR), "script shop 2 dice"),
+        (disable("eve"), "3"),
+        (set_role("eve", OWNER), ""),
+    ] {
+        let state = &mut with_bobs_credentials();
+        must(state, op);
+        assert_eq!(paused(state), expected);
+    }
+}
+
+#[test]
+fn credentials_pause_with_a_role_from_a_provider_and_resume_with_the_role() {
+    let state = &mut with_bobs_credentials();
+    state.roles[1].claimed = Some(ClaimedRole::default());
+    provider_roles::settle(state, NOW);
+    assert_eq!(paused(state), "script shop 1 2 dice");
+    let late = add_application_key("late", Some(by("bob", "")));
+    assert_eq!(run(state, late), Some(Code::Forbidden));
+    must(state, set_role("bob", OWNER));
+    assert_eq!(paused(state), "");
+}
+
+#[test]
+fn what_a_key_has_created_pauses_when_that_key_ends() {
+    let state = &mut with_bobs_credentials();
+    state.api_keys[0].expires_ms = NOW;
+    assert_eq!(paused(state), "shop dice");
+    state.api_keys[0] = ApiKey {
+        created_ms: NOW + 1,
+        ..key("script", None)
+    };
+    assert_eq!(paused(state), "shop dice", "another key with the same name");
+    state.api_keys.remove(0);
+    let refusal = Credential::Bot(&state.bots[0]).check(state, NOW);
+    let detail = refusal.unwrap_err().detail;
+    assert!(detail.contains("folkmoot adopt --bot \"dice\""), "{detail}");
+}
+
+#[test]
+fn adoption_revives_only_what_it_names() {
+    let state = &mut with_bobs_credentials();
+    must(state, disable("bob"));
+    must(state, adopt_keys(by("ann", ""), &["script"]));
+    assert_eq!(paused(state), "shop 1 2 dice");
+    assert_eq!(role_of_maker(state, &by("bob", "script"), NOW), "");
+    assert_eq!(role_of_maker(state, &by("ann", "script"), NOW), OWNER);
+    let rest = AdoptCredentials {
+        by: Some(Maker::default()),
+        keys: vec!["shop".into()],
+        hooks: vec![1, 2],
+        bots: vec!["dice".into()],
+    };
+    must(state, Op::AdoptCredentials(rest));
+    assert_eq!(paused(state), "");
+    must(state, disable("ann"));
+    assert_eq!(paused(state), "script anns");
+}
+
+#[test]
+fn a_refused_adoption_changes_nothing() {
+    let state = &mut with_bobs_credentials();
+    must(state, add_key("child", Some(by("", "machine"))));
+    must(state, disable("bob"));
+    let before = state.clone();
+    for (adopter, keys, code) in [
+        (by("bob", ""), &["script"][..], Code::Forbidden),
+        (by("eve", ""), &["script"], Code::Forbidden),
+        (by("ann", ""), &["script", "missing"], Code::NotFound),
+        (by("", "machine"), &["machine"], Code::Forbidden),
+        (by("", "child"), &["machine"], Code::Forbidden),
+    ] {
+        assert_eq!(run(state, adopt_keys(adopter, keys)), Some(code));
+        assert!(*state == before);
+    }
+}
+
+#[test]
+fn credentials_of_unknown_creators_wait_for_adoption_once_an_owner_has_left() {
+    for leaves in [disable("bob"), set_role("bob", OPERATOR)] {
+        let state = &mut cluster(version::APPLY_CREDENTIALS);
+        let laptop = Op::AddLimitedKey(ApiKey {
+            user: "ann".into(),
+            ..key("laptop", None)
+        });
+        for op in [
+            add_application_key("old", None),
+            laptop,
+            add_hook("old", true, None),
+            set_bot(by("", "old")),
+            Op::RaiseApplyVersion(version::APPLY_SAFE_DEFAULTS),
+            Op::AddLimitedKey(ApiKey {
+                created_ms: NOW + 1,
+                ..key("machine", None)
+            }),
+            disable("eve"),
+        ] {
+            must(state, op);
+        }
+        assert_eq!(paused(state), "");
+        must(state, leaves);
+        assert_eq!(paused(state), "old 1 dice");
+        assert_eq!(Credential::Key(&state.api_keys[1]).pause(state, NOW), None);
+        must(state, adopt_keys(Maker::default(), &["old"]));
+        assert_eq!(paused(state), "1 dice");
+    }
+}
+
+#[test]
+fn older_voters_reach_the_same_state() {
+    let state = &mut cluster(version::APPLY_RECOVERY);
+    must(state, add_key("script", Some(by("bob", ""))));
+    must(state, add_application_key("shop", Some(by("bob", ""))));
+    must(state, set_bot(by("bob", "shop")));
+    assert_eq!(state.bots[0].by, None);
+    let early = run(state, adopt_keys(by("ann", ""), &["shop"]));
+    assert_eq!(early, Some(Code::UnknownRequest));
+    must(state, disable("bob"));
+    assert_eq!((state.api_keys.len(), state.settings.len()), (1, 0));
+    assert_eq!(paused(state), "shop dice");
+}
+
+#[test]
+fn the_webhook_of_an_application_follows_its_key_and_survives_a_rotation() {
+    let webhook = IncomingWebhook {
+        key: "shop".into(),
+        key_creator: "bob".into(),
+        ..IncomingWebhook::default()
+    };
+    let is_paused = |state: &MetaState| is_webhook_paused(state, &webhook, NOW);
+    let state = &mut with_bobs_credentials();
+    let mut rotated = state.clone();
+    rotated.api_keys.remove(1);
+    assert!(!is_paused(state) && !is_paused(&rotated));
+    must(state, disable("bob"));
+    must(&mut rotated, disable("bob"));
+    assert!(is_paused(state) && is_paused(&rotated));
+    must(state, adopt_keys(by("ann", ""), &["shop"]));
+    assert!(!is_paused(state));
+}
+
+#[test]
+fn only_owners_create_hooks_for_direct_chats_and_records() {
+    let user = |number| UserId::new(RegionId(1), Slot(2), [number; 11]);
+    let groups = [
+        GroupId::new(RegionId(1), Slot(2), [3; 11]),
+        GroupId::direct(&user(4), &user(5)),
+        GroupId::audit_log(RegionId(1)),
+    ];
+    let needs = groups.map(|group| {
+        needs_owner(&Hook {
+            groups: vec![group.to_bytes()],
+            ..Hook::default()
+        })
+    });
+    assert_eq!(needs, [false, true, true]);
+}

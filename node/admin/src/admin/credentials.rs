@@ -1,0 +1,228 @@
+//! Adopts keys, hooks and bots, and foresees which of them a change would pause.
+
+use std::sync::Arc;
+
+use axum::extract::State;
+use axum::{Extension, Json};
+use folkmoot_node_core::audit::Notes;
+use folkmoot_node_core::boot::Running;
+use folkmoot_ops::api::keys::{Adoption, CredentialNames};
+use folkmoot_ops::api::people::{LeftBehind, LeftHook, WithoutMaker};
+use folkmoot_replication::meta;
+use folkmoot_replication::meta::creators::Credential;
+use folkmoot_wire::proto::meta_command::Op;
+use folkmoot_wire::proto::{AdoptCredentials, Maker, MarkPerson, MetaCommand, MetaState};
+use folkmoot_wire::{Code, Fault, UserId, version};
+
+use super::hooks::shown_url;
+use super::state::{Admin, Refusal};
+use crate::access::{self, Caller, Right};
+use crate::findings::{credential_names, paused_credentials};
+
+/// What a change of the meta state does to the credentials.
+pub(super) struct Effect {
+    /// The names of the keys that it revokes.
+    pub(super) revoked: Vec<String>,
+    /// What works now, and not afterwards.
+    pub(super) paused: CredentialNames,
+    after: MetaState,
+}
+
+impl Effect {
+    /// Applies the change to a copy of the state. A refused change has no effect.
+    pub(super) fn of(op: &Op, state: &MetaState, now_ms: u64) -> Self {
+        let (mut after, op) = (state.clone(), Some(op.clone()));
+        let _ = meta::apply(&mut after, state.version, MetaCommand { now_ms, op });
+        let revoked = state.api_keys.iter();
+        let revoked = revoked.filter(|key| !after.api_keys.contains(key));
+        let stops = |one: &Credential<'_>| {
+            one.pause(state, now_ms).is_none() && one.pause(&after, now_ms).is_some()
+        };
+        Self {
+            revoked: revoked.map(|key| key.name.clone()).collect(),
+            paused: credential_names(Credential::all(state, now_ms).filter(stops)),
+            after,
+        }
+    }
+
+    /// The effect of disabling a person. It includes what they have created and is paused already, so
+    /// that a repeated request adopts the same.
+    pub(super) fn of_disabling(user: UserId, state: &MetaState, now_ms: u64) -> Self {
+        let user = user.to_bytes();
+        let mark = Op::MarkPerson(MarkPerson {
+            user: user.clone(),
+            disabled: Some(true),
+            ..MarkPerson::default()
+        });
+        let effect = Self::of(&mark, state, now_ms);
+        let stops = |one: &Credential<'_>| {
+            let is_theirs = one.creator().is_some_and(|by| by.user == user);
+            (is_theirs || one.pause(state, now_ms).is_none())
+                && one.pause(&effect.after, now_ms).is_some()
+        };
+        let paused = credential_names(Credential::all(state, now_ms).filter(stops));
+        Self { paused, ..effect }
+    }
+}
+
+/// Refuses a change of roles or providers that would pause credentials.
+pub(super) fn check_nothing_pauses(op: &Op, state: &MetaState, now_ms: u64) -> Result<(), Fault> {
+    let paused = Effect::of(op, state, now_ms).paused;
+    if paused.is_empty() {
+        return Ok(());
+    }
+    let detail = format!(
+        "this takes a role from somebody who has or may have created these, so they would pause: {paused}. Adopt those that must go on working with `folkmoot adopt`, or repeat this with --accept-loss (`accept_loss`)"
+    );
+    Err(Fault::new(Code::Invalid, detail))
+}
+
+pub(super) async fn adopt(
+    State(admin): State<Arc<Admin>>,
+    Extension(caller): Extension<Caller>,
+    Extension(notes): Extension<Notes>,
+    Json(wanted): Json<Adoption>,
+) -> Result<Json<CredentialNames>, Refusal> {
+    let cluster = &admin.running.node.cluster;
+    let mut names = match wanted.all_paused {
+        true => paused_credentials(cluster.view.placement().state(), cluster.wall_ms()),
+        false => CredentialNames::default(),
+    };
+    names.keys.extend(wanted.keys);
+    names.hooks.extend(wanted.hooks);
+    names.bots.extend(wanted.bots);
+    if names.is_empty() && !wanted.all_paused {
+        let detail = "name `keys`, `hooks` or `bots`, or set `all_paused`";
+        return Err(Fault::new(Code::Invalid, detail).into());
+    }
+    notes.target(names.to_string());
+    adopt_as(&admin.running, &caller, &names).await?;
+    Ok(Json(names))
+}
+
+/// Makes the caller the creator of these credentials.
+pub(super) async fn adopt_as(
+    running: &Running,
+    caller: &Caller,
+    names: &CredentialNames,
+) -> Result<(), Fault> {
+    if names.is_empty() {
+        return Ok(());
+    }
+    let cluster = &running.node.cluster;
+    cluster
+        .check_meta_voters(version::APPLY_SAFE_DEFAULTS)
+        .await?;
+    let CredentialNames { keys, hooks, bots } = names.clone();
+    let adopt = AdoptCredentials {
+        by: caller.maker(running),
+        keys,
+        hooks,
+        bots,
+    };
+    access::change(running, Op::AdoptCredentials(adopt)).await
+}
+
+/// What disabling a person would revoke, pause and leave. `None` for a caller who may not list keys.
+pub(super) fn leaves_behind(
+    caller: &Caller,
+    state: &MetaState,
+    user: UserId,
+    now_ms: u64,
+) -> Option<LeftBehind> {
+    if !caller.may(Right::ManageAccess) {
+        return None;
+    }
+    let effect = Effect::of_disabling(user, state, now_ms);
+    let hooks = state.hooks.iter().flat_map(|all| &all.hooks);
+    let hooks = hooks.filter(|hook| effect.paused.hooks.contains(&hook.id));
+    let hooks = hooks.map(|hook| LeftHook {
+        hook: hook.id,
+        url: shown_url(caller, &hook.url),
+    });
+    Some(LeftBehind {
+        hooks: hooks.collect(),
+        without_maker: without_person(&effect.after, now_ms),
+        revoked_keys: effect.revoked,
+        keys: effect.paused.keys,
+        bots: Some(effect.paused.bots),
+    })
+}
+
+/// What works, and depends on no person.
+fn without_person(state: &MetaState, now_ms: u64) -> WithoutMaker {
+    let has_no_person = |by: Option<&Maker>| by.is_none_or(|by| by.user.is_empty());
+    let working = Credential::all(state, now_ms)
+        .filter(|one| has_no_person(one.creator()) && one.pause(state, now_ms).is_none());
+    let CredentialNames { keys, hooks, .. } = credential_names(working);
+    let tokens = state.tokens.iter().filter(|token| {
+        !token.used && token.expires_ms > now_ms && has_no_person(token.by.as_ref())
+    });
+    WithoutMaker {
+        keys,
+        hooks,
+        join_tokens: tokens.count(),
+        owner_link: state.owner_link.as_ref().is_some_and(|link| {
+            link.user.is_empty() && link.until_ms > now_ms && has_no_person(link.by.as_ref())
+        }),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use folkmoot_node_core::audit::Way;
+    use folkmoot_wire::proto::{ApiKey, RoleRecord, SetRole};
+    use folkmoot_wire::{RegionId, Slot};
+    use serde_json::json;
+
+    use super::super::callers;
+    use super::*;
+
+    #[test]
+    fn the_effect_of_a_departure_is_known_before_and_after_it() {
+        let [ann, bob] = [3, 4].map(|number| UserId::new(RegionId(1), Slot(2), [number; 11]));
+        let key = |name: &str, creator: Option<UserId>| ApiKey {
+            name: name.into(),
+            by: creator.map(|user| Maker {
+                user: user.to_bytes(),
+                ..Maker::default()
+            }),
+            ..ApiKey::default()
+        };
+        let laptop = ApiKey {
+            user: bob.to_bytes(),
+            ..key("laptop", None)
+        };
+        let owner = |user: UserId| RoleRecord {
+            user: user.to_bytes(),
+            role: meta::OWNER.into(),
+            ..RoleRecord::default()
+        };
+        let state = MetaState {
+            apply_version: version::APPLY_SAFE_DEFAULTS,
+            api_keys: vec![
+                key("anns", Some(ann)),
+                key("bobs", Some(bob)),
+                key("machine", None),
+                laptop,
+            ],
+            roles: vec![owner(ann), owner(bob)],
+            ..MetaState::default()
+        };
+        let left = |state: &MetaState| {
+            let left = leaves_behind(&callers::owner(Way::Machine, 0), state, bob, 5).unwrap();
+            json!([left.revoked_keys, left.keys, left.without_maker.keys])
+        };
+        assert_eq!(left(&state), json!([["laptop"], ["bobs"], ["machine"]]));
+        let disabled = Effect::of_disabling(bob, &state, 5).after;
+        assert_eq!(left(&disabled), json!([[], ["bobs"], ["machine"]]));
+
+        let demote = Op::SetRole(SetRole {
+            user: bob.to_bytes(),
+            ..SetRole::default()
+        });
+        let refused = check_nothing_pauses(&demote, &state, 5).unwrap_err();
+        assert!(refused.detail.contains("pause: key bobs."), "{refused}");
+        assert!(check_nothing_pauses(&demote, &disabled, 5).is_ok());
+    }
+}
