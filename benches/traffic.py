@@ -95,6 +95,7 @@ class Link:
 class Node:
     def __init__(self, options, folder):
         self.phone = options.phone
+        self.key_file = folder / "node/admin.key"
         flags = ["--data", folder / "node", "--listen", f"{SERVER}:7443"]
         start(options.folkmoot, "init", *flags, stdout=subprocess.DEVNULL).wait()
         start(options.folkmoot, "start", *flags, "--admin", ADMIN.removeprefix("http://"), stderr=open(folder / "log", "w"))
@@ -111,7 +112,8 @@ class Node:
             writer.close()
 
     def ask(self, path, body=None):
-        request = urllib.request.Request(f"{ADMIN}/v1/{path}", body and json.dumps(body).encode(), {"Content-Type": "application/json"})
+        headers = {"Content-Type": "application/json", "Authorization": f"Bearer {self.key_file.read_text()}"}
+        request = urllib.request.Request(f"{ADMIN}/v1/{path}", body and json.dumps(body).encode(), headers)
         return json.load(urllib.request.urlopen(request))
 
     def connect(self, user, inside=(), carrier="quic", keep_alive=5):

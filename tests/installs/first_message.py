@@ -35,13 +35,14 @@ def check_page(path):
 
 
 def token(name):
-    body = json.dumps({"name": name}).encode()
-    request = urllib.request.Request(f"{NODE}/v1/app/token", body, {"content-type": "application/json"})
+    body = json.dumps({"subject": name}).encode()
+    url = f"http://{os.environ['ADMIN']}/v1/client-token"
+    request = urllib.request.Request(url, body, {"content-type": "application/json"})
     with http.open(request, timeout=PATIENCE) as answer:
         return json.load(answer)["token"]
 
 
-group = json.loads(folkmoot("group", "create", "lounge", "--owner", "ann", "--json"))["group"]
+group = json.loads(folkmoot("group", "create", "lounge", "--owner", "ann", "--open", "--json"))["group"]
 if sender:
     variables = {**os.environ, "TOKEN": token("bob"), "GROUP": group, "TEXT": TEXT}
     subprocess.run(sender, env=variables, check=True, timeout=PATIENCE)

@@ -40,7 +40,7 @@ export class AppServer {
   static async before(port) {
     const server = await AppServer.#listen(0);
     server.url = `http://127.0.0.1:${server.http.address().port}/`;
-    server.node = { local: `127.0.0.1:${port}`, stop() {} };
+    server.node = { local: `127.0.0.1:${port}`, keyOf: () => "", stop() {} };
     return server.#takePolicy();
   }
 
@@ -75,6 +75,8 @@ export class AppServer {
 
   #ask(request, response) {
     const { method, url, headers } = request;
+    // Tests open `#name=…` without the key of the printed link.
+    if (url === "/v1/app/token") headers.authorization ??= `Bearer ${this.node.keyOf("app")}`;
     const passed = ask(`http://${this.node.local}${url}`, { method, headers }, async (answer) => {
       await this.beforeAnswer(url);
       response.writeHead(answer.statusCode, answer.headers);

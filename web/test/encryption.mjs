@@ -150,10 +150,13 @@ test("ann writes encrypted on two devices, and loses no message", { timeout: 600
   const server = await AppServer.start({ accounts: true });
   t.after(() => server.stop());
   const { node, url } = server;
+  // A new link replaces the printed one, and lets the cluster serve.
+  await node.prints(/the owner's link/);
+  const { link: ownerLink } = await node.post("/v1/owner-link", {});
   await until(async () => (await node.connect("first")).welcome.encryption);
   const desk = Object.assign(await User.start(t, WholeBrowser, "about:blank", ...DESK), { view: DESK });
   await record(desk);
-  await desk.browser.go(await node.prints(/the owner's link: (\S+)/));
+  await desk.browser.go(ownerLink);
   await submit(desk, { name: "Ann", password: PASSWORD, team: "Practice" }, ".account-page");
   await desk.reads("Practice", ".conversation-head");
   await desk.press("QR code", ".above");
@@ -440,6 +443,7 @@ test("ann writes encrypted on two devices, and loses no message", { timeout: 600
     await desk.reads("Signed out, but still has your keys", "dialog");
     await look(desk, "devices");
     await desk.press("End all others", "dialog");
+    await desk.press("End", ".dialog-buttons");
     await desk.sees(`document.querySelectorAll("dialog li").length === 1`, "one device");
     await closeDialogs(desk);
     await phone.sees(`document.querySelector(".account-page")`, "the end of the session");

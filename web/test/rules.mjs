@@ -121,3 +121,34 @@ test("the app's schema writes and reads each field as the SDK's does", async () 
   }
   assert.ok(compared.size > 200);
 });
+
+test("only the cluster that has begun a session ends it, and a node that waits ends nothing", async (t) => {
+  const { renewed } = await appModule("account.ts");
+  globalThis.localStorage = { getItem: () => null, setItem() {} };
+  t.after(() => delete globalThis.localStorage);
+  const endingAt = (cluster, status, name) => {
+    const answer = (url) => (url === "v1/app" ? Response.json({ cluster }) : Response.json({ error: { name } }, { status }));
+    const { mock } = t.mock.method(globalThis, "fetch", async (url) => answer(url));
+    const account = { subject: "u1", profile: {}, cluster: "ours" };
+    return renewed(account, { by: "account" }).catch(({ ending }) => ending).finally(() => mock.restore());
+  };
+  assert.equal(await endingAt("ours", 401, "signed_out"), "signed out");
+  assert.equal(await endingAt("another", 401, "signed_out"), "new server");
+  assert.equal(await endingAt("another", 503, "unavailable"), undefined);
+});
+
+test("the key in the link of a development node leaves the address, and goes with the request for a token", async (t) => {
+  const { renewed, takeFromAddress } = await appModule("account.ts");
+  const values = new Map();
+  const storage = { getItem: (key) => values.get(key) ?? null, setItem: (key, value) => values.set(key, value), removeItem() {} };
+  const location = { pathname: "/", search: "", hash: "#key=0a1b&name=Ann%20Lee&co" };
+  const page = { localStorage: storage, sessionStorage: storage, location, history: { replaceState: t.mock.fn() } };
+  Object.assign(globalThis, page);
+  t.after(() => Object.keys(page).forEach((name) => delete globalThis[name]));
+  const { account } = takeFromAddress();
+  assert.deepEqual(account, { subject: "Ann Lee&co" });
+  assert.equal(page.history.replaceState.mock.calls[0].arguments[2], "/");
+  const { mock } = t.mock.method(globalThis, "fetch", async () => Response.json({ token: "t" }));
+  await renewed(account, { by: "name" });
+  assert.equal(mock.calls[0].arguments[1].headers.authorization, "Bearer 0a1b");
+});

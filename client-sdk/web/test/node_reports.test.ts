@@ -60,7 +60,8 @@ async function onPhone(
 }
 
 async function caseOf(group: string, seq: number) {
-  const response = await fetch(`http://${node.admin}/v1/cases/${group}/${seq}`);
+  const headers = { authorization: `Bearer ${node.keyOf("admin")}` };
+  const response = await fetch(`http://${node.admin}/v1/cases/${group}/${seq}`, { headers });
   return (await response.json()) as {
     open: boolean;
     allowed: string[];

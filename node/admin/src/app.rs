@@ -17,7 +17,6 @@ use folkmoot_ops::Kind;
 
 pub use files::{File, Pages, console_routes, content_type};
 use sign_in::ByName;
-pub use sign_in::link;
 
 /// The clients that can reach a server of this node.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -39,42 +38,49 @@ pub struct App {
 
 impl App {
     /// The app of this node; `None` if it is off.
-    #[must_use]
-    pub fn of(config: &Config, running: &Arc<Running>) -> Option<Arc<Self>> {
-        (config.text("app") == "on").then_some(())?;
+    ///
+    /// # Errors
+    /// When the data folder is not writable.
+    pub fn of(config: &Config, running: &Arc<Running>) -> anyhow::Result<Option<Arc<Self>>> {
+        if !config.is_on("app") {
+            return Ok(None);
+        }
         let login_url = config.optional("login_url").map(str::to_owned);
         let is_for_trying = running.identity.kind == Kind::Development
             && login_url.is_none()
             && running.sign_in.url().is_none();
         let by_name = match config.text("sign_in_by_name") {
+            _ if running.jwt_secret.is_none() => ByName::Off,
             "anywhere" => ByName::Anywhere,
-            "loopback" => ByName::Loopback,
-            "" if is_for_trying => ByName::Loopback,
+            "loopback" => ByName::with_key(running)?,
+            "" if is_for_trying => ByName::with_key(running)?,
             _ => ByName::Off,
         };
-        let by_name = match running.jwt_secret {
-            Some(_) => by_name,
-            None => ByName::Off,
-        };
-        if by_name == ByName::Anywhere {
+        if matches!(by_name, ByName::Anywhere) {
             tracing::warn!(
                 "`sign_in_by_name` = \"anywhere\": everybody who can reach this node can sign in as any user, without a password"
             );
         }
-        Some(Arc::new(Self {
+        Ok(Some(Arc::new(Self {
             title: config.text("app_title").to_owned(),
             login_url,
             by_name,
             running: Arc::clone(running),
-        }))
+        })))
+    }
+
+    /// The address that opens the app on this machine, signed in as the user who started the node.
+    /// `None`: users do not sign in by name.
+    #[must_use]
+    pub fn link(&self) -> Option<String> {
+        self.by_name.link(self.running.at.local_http?)
     }
 
     /// Whether users may sign in by their name alone.
-    #[must_use]
-    pub fn signs_in_by_name(&self, reach: Reach) -> bool {
+    fn signs_in_by_name(&self, reach: Reach) -> bool {
         match self.by_name {
             ByName::Off => false,
-            ByName::Loopback => reach == Reach::Loopback,
+            ByName::Loopback { .. } => reach == Reach::Loopback,
             ByName::Anywhere => true,
         }
     }

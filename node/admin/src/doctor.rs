@@ -6,7 +6,7 @@ mod names;
 mod ports;
 mod settings;
 
-use folkmoot_node_core::boot::Running;
+use folkmoot_node_core::boot::{AWAITS_OWNER, Running};
 use folkmoot_node_core::config::Config;
 use folkmoot_ops::api::status::DoctorCheck as Check;
 use folkmoot_wire::limits;
@@ -29,7 +29,9 @@ pub(crate) async fn examine(
     );
     let me = Some(running.identity.node);
     let mut checks = Vec::new();
-    if !findings.iter().any(|finding| finding.area == Area::Outage) {
+    if running.awaits_owner() {
+        checks.push(Check::bad("cluster", AWAITS_OWNER));
+    } else if !findings.iter().any(|finding| finding.area == Area::Outage) {
         checks.push(Check::good(
             "cluster",
             "this node is ready and reaches all others",

@@ -11,6 +11,7 @@ mod first_byte_timeout;
 mod http_sessions;
 mod idle_connections;
 mod media;
+mod new_cluster;
 mod own_export;
 mod relay;
 mod routes;
@@ -61,7 +62,7 @@ pub fn serve(
         Some(app) => routes.clone().merge(app::routes(app, reach, pages)),
         None => routes.clone(),
     };
-    let with_app = |reach| admin::beside(with_app(reach), admin);
+    let with_app = |reach| new_cluster::guarded(admin::beside(with_app(reach), admin), admin);
     let tls = TlsAcceptor::new(&running.certificate, limits::HANDSHAKE_TIME)?;
     let tls = tls.with_challenges(running.challenge_answers());
     let tls = NodeAcceptor::before(tls, Arc::clone(&running.tcp));

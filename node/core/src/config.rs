@@ -25,6 +25,7 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use folkmoot_dns::{Zone, ZoneError};
+use folkmoot_ops::Kind;
 use folkmoot_outgoing::{InvalidNetwork, Networks};
 use folkmoot_steering::{Location, LocationError};
 use folkmoot_transport::pki::NodeName;
@@ -215,7 +216,7 @@ impl Config {
                 self.addr(name)?;
             }
         }
-        self.admin_login()?;
+        self.admin_login(Kind::Cluster)?;
         self.reserve()?;
         self.quic_sockets()?;
         self.check_role()?;
@@ -381,21 +382,21 @@ impl Config {
         }
     }
 
-    /// Whether the admin API demands a key; `None`: it does not, but nobody has chosen that.
-    /// Scripts for older versions send no key, and never set `url`.
+    /// Whether the admin API demands a key in a cluster of this kind. By default, only a development
+    /// cluster without accounts has no login, and only on loopback.
     ///
     /// # Errors
     /// When the value is unknown, or turns the login off for other machines.
-    pub fn admin_login(&self) -> Result<Option<bool>, ConfigError> {
+    pub fn admin_login(&self, kind: Kind) -> Result<bool, ConfigError> {
         let is_local = self.addr("admin")?.ip().to_canonical().is_loopback();
         match self.text("admin_login") {
-            "" if is_local && self.optional("url").is_none() => Ok(None),
-            "" | "on" => Ok(Some(true)),
+            "" => Ok(kind != Kind::Development || !is_local || self.optional("url").is_some()),
+            "on" => Ok(true),
             "off" if !is_local => Err(self.invalid(
                 "admin_login",
                 "`on`, because `admin` is not a loopback address",
             )),
-            "off" => Ok(Some(false)),
+            "off" => Ok(false),
             _ => Err(self.invalid("admin_login", "`on` or `off`")),
         }
     }
@@ -496,6 +497,7 @@ impl Config {
         let zone: Zone = zone.parse().map_err(|_: ZoneError| {
             self.invalid("dns_zone", "a domain name, for example chat.example.org")
         })?;
+        let zone = zone.with_console(self.console_host().as_deref());
         let Some(alias) = self.optional("dns_acme_alias") else {
             return Ok(Some(zone));
         };

@@ -60,6 +60,15 @@ pub const AWAITS_BACKUP: &str = "this node cannot read the backup, which shows w
 /// How long an answer of the backup proves that no restored cluster has replaced this one.
 const PROOF_MS: u64 = 60_000;
 
+/// What decides how long the edge serves.
+#[derive(Default)]
+struct Lease {
+    /// Until when the backup allows it, in milliseconds since 1970.
+    end_ms: u64,
+    /// No operator has confirmed the new cluster yet, so the edge does not serve at all.
+    is_unconfirmed: bool,
+}
+
 /// A running node.
 pub struct Node {
     /// Works with the other nodes.
@@ -80,6 +89,7 @@ pub struct Node {
     removed: CancellationToken,
     replaced: CancellationToken,
     awaits_backup: AtomicBool,
+    lease: parking_lot::Mutex<Lease>,
     /// When the backup last showed that this cluster is not replaced.
     confirmed_ms: Arc<AtomicU64>,
     stop: CancellationToken,
@@ -153,6 +163,7 @@ impl Node {
             removed: CancellationToken::new(),
             replaced: CancellationToken::new(),
             awaits_backup: AtomicBool::new(false),
+            lease: parking_lot::Mutex::default(),
             confirmed_ms,
             stop: CancellationToken::new(),
             tasks: TaskTracker::new(),
@@ -210,6 +221,25 @@ impl Node {
 
     /// Lets the edge serve until `end_ms`. With 0, it does not serve, and pushes wait too.
     pub(crate) fn set_lease(&self, end_ms: u64) {
+        self.change_lease(|lease| lease.end_ms = end_ms);
+    }
+
+    pub(crate) fn is_unconfirmed(&self) -> bool {
+        self.lease.lock().is_unconfirmed
+    }
+
+    pub(crate) fn set_unconfirmed(&self, is_unconfirmed: bool) {
+        self.change_lease(|lease| lease.is_unconfirmed = is_unconfirmed);
+    }
+
+    fn change_lease(&self, change: impl FnOnce(&mut Lease)) {
+        let mut lease = self.lease.lock();
+        change(&mut lease);
+        let end_ms = if lease.is_unconfirmed {
+            0
+        } else {
+            lease.end_ms
+        };
         self.edge.set_lease(end_ms);
         if let Some(push) = &self.push {
             push.set_paused(end_ms == 0);

@@ -19,6 +19,7 @@ use axum::middleware::{self, Next};
 use axum::response::{IntoResponse, Response};
 use axum::routing::{any, get, post};
 use folkmoot_client::{Carrier, GroupId};
+use folkmoot_ops::data_folder::{APP_KEY, Folder};
 use folkmoot_transport::{
     Connection, Dial, FrameRecv, FrameSend, FramedStream, TransportError, WsOptions, ws,
 };
@@ -200,9 +201,11 @@ async fn visitor(replay: &Replay, groups: &[GroupId], region: usize) -> anyhow::
 
 /// The link that opens the app at a node of a region, signed in as a user of the replayed log.
 fn app(replay: &Replay, conversations: &Conversations, region: usize) -> Option<String> {
-    let port = edge_of(replay, region)?.local_http?.port();
+    let edge = edge_of(replay, region)?;
+    let port = edge.local_http?.port();
+    let key = Folder::new(&edge.place.folder).read(APP_KEY).ok()?;
     let name = conversations.name(region)?;
-    Some(format!("http://localhost:{port}/#name={name}"))
+    Some(format!("http://localhost:{port}/#key={key}&name={name}"))
 }
 
 /// The node to which a region's pane connects: the last one, because the observers use the

@@ -23,6 +23,9 @@ const NEW_IDENTITY: &str = "identity.json.new";
 /// This file exists once the node has created its cluster.
 const FOUNDED: &str = "founded";
 
+/// The file with the key that the app needs to sign users in by their name alone.
+pub const APP_KEY: &str = "app.key";
+
 /// Files of a node that a new node would replace or misuse.
 const OF_A_NODE: [&str; 4] = ["ca.key", "node.key", FOUNDED, "db/FORMAT"];
 

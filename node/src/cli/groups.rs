@@ -110,10 +110,17 @@ pub(super) fn command() -> Command {
                         .help("The owner's nick in the group [default: their name]"),
                 )
                 .arg(
+                    Arg::new("open")
+                        .long("open")
+                        .action(ArgAction::SetTrue)
+                        .help("Every user can join the group and read its history"),
+                )
+                .arg(
                     Arg::new("closed")
                         .long("closed")
                         .action(ArgAction::SetTrue)
-                        .help("Only admins can add members"),
+                        .conflicts_with("open")
+                        .help("Only those who are added or invited can join; this is the default"),
                 ),
         )
         .subcommand(
@@ -174,7 +181,7 @@ pub(super) async fn run(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<
                 region: text(args, "region").to_owned(),
                 owner: owner.to_owned(),
                 nick: nick.to_owned(),
-                open: !args.get_flag("closed"),
+                open: args.get_flag("open"),
                 member_cap: 0,
             };
             let reply = api.submit::<CreatedGroup>("/v1/groups", &new).await?;

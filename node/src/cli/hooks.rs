@@ -47,7 +47,9 @@ pub(super) fn commands(hook: Command) -> Command {
                  each event is a signed call (Standard Webhooks); the command prints the secret once. \
                  Answer 2xx within 10 seconds, otherwise the call is repeated; 410 switches the hook off. \
                  nats://HOST/SUBJECT publishes in JetStream, and kafka://HOST/TOPIC writes records with \
-                 the group as key; with +tls, such as kafka+tls://, the connection is encrypted.",
+                 the group as key; with +tls, such as kafka+tls://, the connection is encrypted. \
+                 USER:PASSWORD@ logs in; for SCRAM, end the URL with ?mechanism=scram-sha-512 or \
+                 ?mechanism=scram-sha-256.",
             )
             .arg(Arg::new("url").required(true).help("Address of the other system"))
             .arg(several(
@@ -67,7 +69,7 @@ pub(super) fn commands(hook: Command) -> Command {
                     .value_parser(BoolishValueParser::new())
                     .hide_possible_values(true)
                     .conflicts_with("group")
-                    .help("Also the events of direct chats, which only an owner may ask for [default: yes on a node's machine, otherwise no]"),
+                    .help("Also the events of direct chats, which only an owner may ask for [default: no]"),
             ),
     )
     .subcommand(
@@ -153,9 +155,6 @@ async fn add(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<()> {
         return json_lines(&reply.json);
     }
     let hook = reply.body.hook;
-    if reply.body.direct_chats && request.direct_chats.is_none() {
-        note!("Hook {hook} also gets direct chats. A hook with `--direct-chats no` does not");
-    }
     let Some(secret) = reply.body.secret else {
         return out!("added hook {hook}");
     };

@@ -8,7 +8,7 @@ use anyhow::Context;
 use clap::ArgMatches;
 use clap::parser::ValueSource;
 use folkmoot_node_admin::admin::{self, Admin};
-use folkmoot_node_admin::app::{App, Reach, link};
+use folkmoot_node_admin::app::App;
 use folkmoot_node_admin::http;
 use folkmoot_node_core::boot;
 use folkmoot_node_core::config::{Config, KEYS, Layers, expand_home};
@@ -137,7 +137,7 @@ pub(super) async fn run_node(
     let _marks = AbortOnDropHandle::new(tokio::spawn(marks));
     let exports = exporter.map(|exporter| exporter.run(running.identity.clone()));
     let _exports = exports.map(|exports| AbortOnDropHandle::new(tokio::spawn(exports)));
-    let app = App::of(&config, &running);
+    let app = App::of(&config, &running)?;
     let shared = Admin::of(&config, &running)?;
     // Before any port says that the node is ready: commands need this file to use the admin key.
     let file = running.file()?;
@@ -163,22 +163,15 @@ pub(super) async fn run_node(
         local_http = running.at.local_http.map(tracing::field::display),
         "node started"
     );
-    if running.identity.kind == Kind::Development {
-        tracing::warn!(
-            "this is a development cluster: it has one node on loopback, and no other node can join. \
-             To create a production cluster, run `folkmoot init`"
-        );
-        development_token(&running);
-    }
+    describe_cluster(&running);
     let first_link = app
         .is_some()
         .then(|| owner::print_first_link(Arc::clone(&running)));
     let _first_link = first_link.map(|print| AbortOnDropHandle::new(tokio::spawn(print)));
-    if let (Some(app), Some(at)) = (app, running.at.local_http)
-        && app.signs_in_by_name(Reach::Loopback)
+    if let Some(link) = app.and_then(|app| app.link())
         && !args.get_flag("json")
     {
-        print_without_waiting(std::io::stdout(), &format!("the app: {}", link(at)));
+        print_without_waiting(std::io::stdout(), &format!("the app: {link}"));
     }
     let prints_link = (!args.get_flag("json")).then(|| tokio::spawn(print_console_link(shared)));
     let _prints_link = prints_link.map(AbortOnDropHandle::new);
@@ -249,6 +242,20 @@ async fn until_end(running: &boot::Running, signals: &mut StopSignals) -> anyhow
     }
     tracing::info!("stopping");
     Ok(())
+}
+
+/// Says so if the cluster is not one that serves real users.
+fn describe_cluster(running: &boot::Running) {
+    if running.awaits_owner() {
+        tracing::warn!("{}", boot::AWAITS_OWNER);
+    }
+    if running.identity.kind == Kind::Development {
+        tracing::warn!(
+            "this is a development cluster: it has one node on loopback, and no other node can join. \
+             To create a production cluster, run `folkmoot init`"
+        );
+        development_token(running);
+    }
 }
 
 /// Only a development cluster has such a link.

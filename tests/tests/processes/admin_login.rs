@@ -9,9 +9,7 @@ use super::people::runtime;
 
 #[test]
 fn only_those_who_can_read_the_key_operate_the_cluster() {
-    let team = ["--url=https://chat.test", "--acme=off"];
-    let flags = [&team[..], &["--shards=1", "--metrics=127.0.0.1:0"]].concat();
-    let cluster = Cluster::start(&["eu"], &flags);
+    let cluster = Cluster::start(&["eu"], &["--shards=1", "--metrics=127.0.0.1:0"]);
     let node = &cluster.nodes[0];
     // Another user of the machine, who cannot read the key.
     let stranger = Running {

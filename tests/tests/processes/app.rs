@@ -4,13 +4,14 @@ use std::io::{BufRead, BufReader, ErrorKind, Read, Write};
 use std::net::{TcpListener, TcpStream};
 use std::path::Path;
 use std::process::Stdio;
+use std::time::Duration;
 
-use folkmoot_client::Client;
+use folkmoot_client::{Carrier, Client};
 use folkmoot_demo::supervisor::Process;
 use serde_json::{Value, json};
 
 use super::node::{Node, Running, command, until};
-use super::people::runtime;
+use super::people::{builder, connect, runtime};
 
 const ANYWHERE: &str = "127.0.0.1:0";
 
@@ -54,15 +55,20 @@ fn get(at: &str, path: &str) -> Answer {
     ask(at, &format!("GET {path}"), &[&format!("host: {at}")], "")
 }
 
-/// Asks for a token for `name`, as a page of `origin` at the host `host`.
-fn sign_in(at: &str, host: &str, origin: &str, name: &str) -> Answer {
+/// Asks for a token for `name`, as a page of `origin` that has this key.
+fn sign_in(at: &str, key: &str, origin: &str, name: &str) -> Answer {
     let headers = [
-        &format!("host: {host}"),
+        &format!("host: {at}"),
         &format!("origin: {origin}"),
+        &format!("authorization: Bearer {key}"),
         "content-type: application/json",
     ];
     let body = json!({ "name": name }).to_string();
     ask(at, "POST /v1/app/token", &headers, &body)
+}
+
+fn app_key(data: &Path) -> String {
+    std::fs::read_to_string(data.join("app.key")).expect("a key")
 }
 
 fn local_http(data: &Path) -> Option<String> {
@@ -97,7 +103,7 @@ fn the_printed_link_opens_the_app_signed_in() {
     let line = output.lines().next().expect("a line").expect("UTF-8");
     let link = line.strip_prefix("the app: http://").expect("a link");
     let (at, user) = link.split_once("/#").expect("a fragment");
-    assert_eq!(user, "name=Ann%20Lee");
+    assert_eq!(user, format!("key={}&name=Ann%20Lee", app_key(&data)));
     let port = at
         .strip_prefix("localhost:")
         .expect("a port of this machine");
@@ -119,19 +125,20 @@ fn the_printed_link_opens_the_app_signed_in() {
     let policy = "script-src 'self' 'wasm-unsafe-eval';";
     assert!(page.head.contains(policy), "{}", page.head);
     let settings = get(&at, "/v1/app").json();
-    let expected = json!({ "title": "Folkmoot", "signIn": { "by": "name" }, "team": null });
-    assert_eq!(settings, expected);
+    assert_eq!(settings["title"], "Folkmoot");
+    assert_eq!(settings["signIn"], json!({ "by": "name" }));
 }
 
 #[test]
 fn users_sign_in_by_name_and_chat_over_a_websocket() {
     let folder = tempfile::tempdir().expect("a folder");
     let (mut node, at) = start(folder.path(), &[]);
-    pages_of_other_websites_get_no_token(&node, &at);
+    let key = app_key(&node.data);
+    strangers_get_no_token(&node, &at, &key);
 
     let made = node.json(&["group", "create", "lounge", "--owner", "ann"]);
     let group = made["group"].as_str().expect("an id");
-    let signed_in = sign_in(&at, &at, &format!("http://{at}"), "ann");
+    let signed_in = sign_in(&at, &key, &format!("http://{at}"), "ann");
     assert_eq!(signed_in.status, 200);
     let signed_in = signed_in.json();
     let token = signed_in["token"].as_str().expect("a token");
@@ -147,22 +154,22 @@ fn users_sign_in_by_name_and_chat_over_a_websocket() {
     assert!(node.offline(group).contains("hello"));
 }
 
-fn pages_of_other_websites_get_no_token(node: &Node, at: &str) {
+fn strangers_get_no_token(node: &Node, at: &str, key: &str) {
     let own = format!("http://{at}");
-    // The second one has a domain that resolves to this machine.
-    for (host, origin) in [
-        (at, "http://evil.example"),
-        ("evil.example", "http://evil.example"),
-    ] {
-        let refused = sign_in(at, host, origin, "ann");
-        assert_eq!(refused.status, 403, "{host} {origin}");
+    // A visitor of a reverse proxy looks like a program on this machine, but lacks the key.
+    for (key, origin) in [("", own.as_str()), (key, "http://evil.example")] {
+        let refused = sign_in(at, key, origin, "ann");
+        assert_eq!(refused.status, 403, "{origin}");
         assert!(refused.json()["token"].is_null());
     }
     for name in ["", "a\nb", &"a".repeat(65), &"a".repeat(9_999)] {
-        let refused = sign_in(at, at, &own, name);
+        let refused = sign_in(at, key, &own, name);
         assert!((400..500).contains(&refused.status), "{name:?}");
         assert!(refused.json()["error"]["message"].is_string());
     }
+    // A proxy that names its client gets nothing at all.
+    let proxied = [&format!("host: {at}"), "x-forwarded-for: 203.0.113.9"];
+    assert_eq!(ask(at, "GET /v1/ws", &proxied, "").status, 503);
     // Everybody can reach the other port.
     let (_, settings) = super::environment::https(node, "/v1/app");
     let settings: Value = serde_json::from_str(&settings).expect("JSON");
@@ -175,16 +182,52 @@ fn pages_of_other_websites_get_no_token(node: &Node, at: &str) {
 }
 
 #[test]
+fn a_server_with_an_empty_folder_serves_nobody_until_its_operator_confirms() {
+    let folder = tempfile::tempdir().expect("a folder");
+    let flags = ["--url=https://chat.test", "--acme=off", "--shards=1"];
+    let (mut node, _) = start(folder.path(), &flags);
+    let statuses = |node: &Node| {
+        let at = local_http(&node.data).expect("an address");
+        until("a ready node", || node.at.ready().then_some(()));
+        let headers = ["host: chat.test", "content-type: application/json"];
+        let token = ask(&at, "POST /v1/sign-in/token", &headers, "{}");
+        [
+            token.status,
+            get(&at, "/readyz").status,
+            get(&at, "/").status,
+        ]
+    };
+    assert_eq!(statuses(&node), [503, 503, 200]);
+    assert!(node.stop().success(), "{}", node.log());
+    node.again();
+    assert_eq!(statuses(&node), [503, 503, 200]);
+    let status = node.at.get("/v1/status").expect("the status");
+    assert_eq!(status["healthy"], false);
+    assert!(status["problems"].to_string().contains("mount its disk"));
+
+    runtime().block_on(async {
+        let ann = builder(&node, "ann", Carrier::Quic).connect();
+        let early = tokio::time::timeout(Duration::from_secs(1), ann).await;
+        assert!(!matches!(early, Ok(Ok(_))), "QUIC does not wait");
+        until("the owner's link", || {
+            node.ask(&["owner"]).status.success().then_some(())
+        });
+        connect(&node, "ann", Carrier::Quic).await.close().await;
+    });
+    assert_eq!(statuses(&node), [401, 200, 200]);
+    assert!(node.stop().success(), "{}", node.log());
+    node.again();
+    assert_eq!(statuses(&node), [401, 200, 200]);
+}
+
+#[test]
 fn the_operator_decides_what_is_served() {
     let folder = tempfile::tempdir().expect("a folder");
     let login = "https://chat.example.org/login";
     let (mut node, at) = start(folder.path(), &["--login-url", login]);
     let settings = get(&at, "/v1/app").json();
     assert_eq!(settings["signIn"], json!({ "by": "url", "url": login }));
-    assert_eq!(
-        sign_in(&at, &at, &format!("http://{at}"), "ann").status,
-        403
-    );
+    assert_eq!(sign_in(&at, "", &format!("http://{at}"), "ann").status, 403);
     assert!(node.stop().success(), "{}", node.log());
     drop(node);
 

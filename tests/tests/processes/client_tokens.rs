@@ -70,7 +70,7 @@ fn when_a_fixed_token_expires_messages_fail_with_the_reason(node: &Node) {
 }
 
 fn chat_fetches_a_new_token_when_the_old_one_expires(node: &Node) {
-    node.json(&["group", "create", "lounge"]);
+    node.json(&["group", "create", "lounge", "--open"]);
     let tokens = Arc::new(AtomicUsize::new(0));
     let (given, at) = (Arc::clone(&tokens), node.at.clone());
     let admin = serve(move |request, body| {

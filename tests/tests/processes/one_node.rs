@@ -107,7 +107,7 @@ fn an_interrupted_first_start_continues() {
 }
 
 fn control_characters_in_messages_do_not_reach_the_terminal(node: &Node) {
-    let made = node.json(&["group", "create", "lounge"]);
+    let made = node.json(&["group", "create", "lounge", "--open"]);
     let group = made["group"].as_str().expect("an id");
     super::scripts::run(
         node,

@@ -60,10 +60,10 @@ pub async fn connect(node: &Node, subject: &str, carrier: Carrier) -> Client {
     client.expect("a session")
 }
 
-/// Ann creates a group with its home in `region`; also returns its id as text.
+/// Ann creates an open group with its home in `region`; also returns its id as text.
 pub fn make_group(node: &Node, name: &str, region: &str) -> (GroupId, String) {
     let group = super::node::until("a home for the group", || {
-        let owner = ["--owner", "ann", "--nick", "Ann"];
+        let owner = ["--owner", "ann", "--nick", "Ann", "--open"];
         let made = [&["group", "create", name, "--region", region], &owner[..]].concat();
         let made = node.ask(&made);
         made.status.success().then(|| super::node::json(&made))

@@ -54,6 +54,7 @@ fn commands_work_in_scripts_pipes_and_terminals() {
     a_long_line_is_sent_whole(&node);
     a_typed_line_that_the_terminal_cuts_is_not_sent(&node);
     text_of_other_users_does_not_control_the_terminal(&node);
+    a_new_group_is_closed_unless_it_is_opened(&node);
     names_work_wherever_ids_do(&mut node);
 }
 
@@ -105,7 +106,7 @@ fn all_groups_are_listed_and_found_by_name() {
 }
 
 fn chat_shows_recent_entries_and_its_own_before_it_ends(node: &Node) {
-    node.json(&["group", "create", "recent"]);
+    node.json(&["group", "create", "recent", "--open"]);
     let chat = ["chat", "recent", "--user", "ann"];
     let first = run(node, &chat, "one\n\n/me waves\ntwo");
     assert!(first.status.success(), "{}", text(&first.stderr));
@@ -126,7 +127,7 @@ fn chat_shows_recent_entries_and_its_own_before_it_ends(node: &Node) {
 }
 
 fn chat_fails_if_something_was_not_sent(node: &Node) {
-    node.json(&["group", "create", "refusals"]);
+    node.json(&["group", "create", "refusals", "--open"]);
     let chat = ["chat", "refusals", "--user", "ann"];
     let long = "x".repeat(70_000);
     for refused in [
@@ -151,7 +152,7 @@ fn chat_fails_if_something_was_not_sent(node: &Node) {
 }
 
 fn a_long_line_is_sent_whole(node: &Node) {
-    node.json(&["group", "create", "long"]);
+    node.json(&["group", "create", "long", "--open"]);
     let long = "0123456789".repeat(1_000);
     let output = run(node, &["chat", "long", "--user", "ann"], &long);
     assert!(output.status.success(), "{}", text(&output.stderr));
@@ -159,7 +160,7 @@ fn a_long_line_is_sent_whole(node: &Node) {
 }
 
 fn a_typed_line_that_the_terminal_cuts_is_not_sent(node: &Node) {
-    node.json(&["group", "create", "typed"]);
+    node.json(&["group", "create", "typed", "--open"]);
     let program = env!("CARGO_BIN_EXE_folkmoot-under-test");
     let chat = format!(
         "{program} --at-admin {} chat typed --user ann",
@@ -186,7 +187,7 @@ fn a_typed_line_that_the_terminal_cuts_is_not_sent(node: &Node) {
 }
 
 fn text_of_other_users_does_not_control_the_terminal(node: &Node) {
-    node.json(&["group", "create", "controls"]);
+    node.json(&["group", "create", "controls", "--open"]);
     let bad = "\u{9b}2J\u{202e}\u{2066}\u{2028}\u{7f}";
     let nick = format!("ann{bad}");
     let chat = ["chat", "controls", "--user", "ann", "--nick", &nick];
@@ -203,6 +204,17 @@ fn text_of_other_users_does_not_control_the_terminal(node: &Node) {
         [format!("hi{bad}")],
         "nothing is lost"
     );
+}
+
+fn a_new_group_is_closed_unless_it_is_opened(node: &Node) {
+    node.json(&["group", "create", "board", "--owner", "ann"]);
+    let chat = |user| run(node, &["chat", "board", "--user", user], "the layoffs");
+    assert!(chat("ann").status.success());
+    let stranger = chat("cat");
+    assert!(!stranger.status.success() && stranger.stdout.is_empty());
+    let made = node.at.http("POST /v1/groups", r#"{"name":"by a script"}"#);
+    assert_eq!(made.expect("an answer").0, 200);
+    assert_eq!(node.json(&["group", "show", "by a script"])["open"], false);
 }
 
 fn names_work_wherever_ids_do(node: &mut Node) {

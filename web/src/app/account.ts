@@ -7,6 +7,8 @@ export interface Config {
   title: string;
   team?: { name: string } | null;
   signIn: SignIn;
+  /** The id of the cluster. Older nodes do not say. */
+  cluster?: string;
 }
 
 export interface Account {
@@ -19,6 +21,8 @@ export interface Account {
   expiresAt?: number | undefined;
   /** Grows when the server was set up anew: the old store does not fit then. */
   generation?: number | undefined;
+  /** The id of the cluster at which an account of the server has signed in. */
+  cluster?: string | undefined;
 }
 
 const ACCOUNT = "folkmoot account";
@@ -27,6 +31,10 @@ const KEPT_STORE = "folkmoot kept store of ";
 /** Set from the end of a session that has deleted unsent messages until the next sign-in. */
 export const LOST_UNSENT = "folkmoot lost unsent";
 const CONFIG = "folkmoot app";
+/** The key in the link that a development node prints. Signing in by name needs it. */
+const APP_KEY = "folkmoot app key";
+/** Its place in that link, before `name`. */
+const KEY_IN_ADDRESS = /^#key=(\w+)&(?=name=)/;
 /** What the address named before the user went to sign in. */
 const GOAL = "folkmoot goal";
 /** The random value that the operator's page gets, and returns with the token. */
@@ -74,7 +82,8 @@ function accountOf(token: string): Account | undefined {
 }
 
 export function accountFrom({ user, token, expiresAt, name, role, mayInviteAccounts, hasPassword, passwordLinkAt }: SignedIn): Account {
-  return { subject: user, token, expiresAt, profile: { name, role, mayInviteAccounts, hasPassword, passwordLinkAt } };
+  const profile = { name, role, mayInviteAccounts, hasPassword, passwordLinkAt };
+  return { subject: user, token, expiresAt, profile, cluster: rememberedConfig()?.cluster };
 }
 
 /** A link that makes somebody an owner, or lets them choose a password. */
@@ -98,12 +107,14 @@ export interface Offer {
   readonly state: "right" | "wrong" | "awaited" | "missing";
 }
 
-export const namesAccount = (hash: string): boolean => /^#(?:state=[^&]*&)?(?:token|name)=/.test(hash);
+export const namesAccount = (hash: string): boolean => /^#(?:state=[^&]*&)?(?:token|name)=/.test(hash) || KEY_IN_ADDRESS.test(hash);
 
 /** Takes `#token=…` or `#name=…` out of the address, and shows again what the user wanted before signing in. */
 export function takeFromAddress(): Offer | undefined {
-  const { hash } = location;
-  if (!namesAccount(hash)) return undefined;
+  if (!namesAccount(location.hash)) return undefined;
+  const [, key] = KEY_IN_ADDRESS.exec(location.hash) ?? [];
+  if (key !== undefined) write(APP_KEY, key);
+  const hash = location.hash.replace(KEY_IN_ADDRESS, "#");
   history.replaceState(null, "", location.pathname + location.search + (read<string>(GOAL, sessionStorage) ?? ""));
   write(GOAL, undefined, sessionStorage);
   // A name can have these signs.
@@ -182,7 +193,7 @@ export async function readConfig(): Promise<Config | undefined> {
 export class SignInNeeded extends Error {}
 
 /** Why an account of the server is no longer signed in. */
-export type Ending = "signed out" | "new password" | "disabled" | "expired" | "replaced" | "deleted" | "maybe deleted";
+export type Ending = "signed out" | "new password" | "new server" | "disabled" | "expired" | "replaced" | "deleted" | "maybe deleted";
 
 export class SessionEnded extends Error {
   readonly ending: Ending;
@@ -193,20 +204,29 @@ export class SessionEnded extends Error {
   }
 }
 
-async function tokenByCookie(user: string): Promise<Account> {
-  const answer = await call<SignedIn>("sign-in/token", {}).catch((error: unknown) => {
-    if (isRefusal(error, "signed_out")) throw new SessionEnded((error as Refusal).passwordChanged ? "new password" : "signed out");
+/** Only the cluster that has begun a session can end it. Another one may answer because the server has started without its disk. */
+async function whySignedOut({ cluster }: Account, refusal: Refusal): Promise<Ending> {
+  if (refusal.passwordChanged) return "new password";
+  const answering = cluster && (await readConfig())?.cluster;
+  return answering && answering !== cluster ? "new server" : "signed out";
+}
+
+async function tokenByCookie(account: Account): Promise<Account> {
+  const answer = await call<SignedIn>("sign-in/token", {}).catch(async (error: unknown) => {
+    if ((error as Refusal).deletedUser === account.subject) throw new SessionEnded("deleted");
+    if (isRefusal(error, "signed_out")) throw new SessionEnded(await whySignedOut(account, error as Refusal));
     throw isRefusal(error, "user_disabled") ? new SessionEnded("disabled") : error;
   });
-  if (answer.user !== user) throw new SessionEnded("replaced"); // somebody else has signed in in another tab
-  return accountFrom(answer);
+  if (answer.user !== account.subject) throw new SessionEnded("replaced"); // somebody else has signed in in another tab
+  const fresh = accountFrom(answer);
+  return { ...fresh, cluster: account.cluster ?? fresh.cluster };
 }
 
 /** Gets a token for a user who signs in by name. Rejects with the server's reason. */
 async function tokenByName(name: string): Promise<Account> {
-  const response = await fetch("v1/app/token", {
-    method: "POST", headers: { "content-type": "application/json" }, body: JSON.stringify({ name }),
-  });
+  const key = read<string>(APP_KEY);
+  const headers = { "content-type": "application/json", ...(key && { authorization: `Bearer ${key}` }) };
+  const response = await fetch("v1/app/token", { method: "POST", headers, body: JSON.stringify({ name }) });
   const text = await response.text();
   let answer: { token?: string; expiresAt?: number; message?: string; error?: string | { message?: string } } = {};
   try {
@@ -226,7 +246,7 @@ export async function renewed(account: Account, signIn: SignIn): Promise<Account
   const { token, expiresAt = Infinity, subject, generation, profile } = account;
   const margin = signIn?.by === "name" || profile !== undefined ? MARGIN_MS : 0;
   if (token !== undefined && expiresAt > Date.now() + margin) return account;
-  if (profile !== undefined) return { ...(await tokenByCookie(subject)), generation };
+  if (profile !== undefined) return { ...(await tokenByCookie(account)), generation };
   if (signIn?.by === "name") return { ...(await tokenByName(subject)), generation };
   throw new SignInNeeded("the token has expired");
 }

@@ -127,7 +127,7 @@ function Start() {
   };
   const name = session && (session.chat.subject || (session.chat.names.known(session.chat.me ?? "") ?? t.unknownPerson));
   const notice = ending && {
-    "signed out": t.sessionEnded, "new password": t.sessionEnded, replaced: t.sessionEnded, disabled: t.accountDisabled, expired: t.guestEnded,
+    "signed out": t.sessionEnded, "new password": t.sessionEnded, "new server": t.sessionEnded, replaced: t.sessionEnded, disabled: t.accountDisabled, expired: t.guestEnded,
     deleted: t.accountDeleted, "maybe deleted": t.deletionUnconfirmed,
   }[ending];
   return (

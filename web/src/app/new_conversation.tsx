@@ -163,7 +163,7 @@ function NewGroup({ onDone }: { onDone: (group: string) => void }) {
   const { hasDirectory, may } = useRights();
   const choice = useEncryptedChoice("group");
   const encrypted = choice.isOn;
-  const [isOpen = hasDirectory && !encrypted, setOpen] = useState<boolean>();
+  const [isOpen, setOpen] = useState(false);
   const [isLarge, setLarge] = useState(false);
   const create = async (): Promise<void> => {
     if (!(await choice.prepare())) return;

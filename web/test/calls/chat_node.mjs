@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { once } from "node:events";
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { require, sdkModule } from "../bundle.mjs";
@@ -19,14 +20,14 @@ export async function until(what, look, seconds = 120) {
 
 const portOf = (index, first) => first + 10 * index;
 const adminOf = (index) => `127.0.0.1:${portOf(index, 7445)}`;
+/** The data folder of the node with each index. */
+const folders = [];
 
 /** Calls the admin API of the node with this index. */
 export async function admin(index, path, body) {
-  const request = body && {
-    method: "POST",
-    headers: { "content-type": "application/json" },
-    body: JSON.stringify(body),
-  };
+  const key = readFileSync(join(folders[index], "admin.key"), "utf8");
+  const headers = { "content-type": "application/json", authorization: `Bearer ${key}` };
+  const request = { method: body ? "POST" : "GET", headers, body: body && JSON.stringify(body) };
   const answer = await fetch(`http://${adminOf(index)}/v1/${path}`, request);
   assert.ok(answer.ok, `${path}: ${answer.ok || (await answer.text())}`);
   return answer.json();
@@ -45,8 +46,9 @@ export class ChatNode {
     this.port = index === 0 ? 443 : portOf(index, 7443);
     this.url = `https://${NODE_NAME}:${this.port}/`;
     this.local = `127.0.0.1:${portOf(index, 7080)}`;
+    folders[index] = join(folder, `data${index}`);
     const common = Object.entries({
-      data: join(folder, `data${index}`),
+      data: folders[index],
       listen: `0.0.0.0:${this.port}`,
       advertise: `${NODE_NAME}:${this.port}`,
       gossip: `0.0.0.0:${portOf(index, 7444)}`,

@@ -12,10 +12,10 @@ private func variable(_ name: String) throws -> String {
 
 private func token(for user: String) async throws -> String {
     struct Issued: Decodable { let token: String }
-    var request = URLRequest(url: try XCTUnwrap(URL(string: "http://\(variable("LOCAL_HTTP"))/v1/app/token")))
+    var request = URLRequest(url: try XCTUnwrap(URL(string: "http://\(variable("ADMIN"))/v1/client-token")))
     request.httpMethod = "POST"
     request.setValue("application/json", forHTTPHeaderField: "content-type")
-    request.httpBody = try JSONEncoder().encode(["name": user])
+    request.httpBody = try JSONEncoder().encode(["subject": user])
     let (data, _) = try await URLSession.shared.data(for: request)
     return try JSONDecoder().decode(Issued.self, from: data).token
 }

@@ -156,11 +156,15 @@ export class RealNode {
     });
   }
 
+  /** The key of the admin port, or the one for signing in by name. Empty if the node demands none. */
+  keyOf(what: "admin" | "app"): string {
+    const file = path.join(this.#folder, `${what}.key`);
+    return existsSync(file) ? readFileSync(file, "utf8") : "";
+  }
+
   /** Calls the admin API. */
   async post(route: string, body: object): Promise<Record<string, string>> {
-    // A node with `url` demands its key.
-    const file = `${this.#folder}/admin.key`;
-    const key = existsSync(file) ? readFileSync(file, "utf8") : "";
+    const key = this.keyOf("admin");
     const response = await fetch(`http://${this.#addresses.admin}${route}`, {
       method: "POST", headers: { "content-type": "application/json", authorization: `Bearer ${key}` }, body: JSON.stringify(body),
     });
@@ -211,7 +215,7 @@ export class RealNode {
 
   /** Creates an open group and returns its id. */
   async createGroup(name: string, owner: string): Promise<string> {
-    return (await this.post("/v1/groups", { name, owner, nick: owner })).group ?? "";
+    return (await this.post("/v1/groups", { name, owner, nick: owner, open: true })).group ?? "";
   }
 
   async stop(): Promise<void> {

@@ -20,14 +20,7 @@ impl Login {
     pub(super) fn of(config: &Config, kind: Kind) -> anyhow::Result<Option<Self>> {
         let folder = Folder::new(config.text("data"));
         let file = std::path::absolute(folder.path().join(admin_key::FILE))?;
-        let setting = config.admin_login()?;
-        if setting != Some(true) {
-            if setting.is_none() && kind == Kind::Cluster {
-                tracing::warn!(
-                    "every user of this machine can operate the cluster. \
-                     Set `admin_login` = \"on\" once your scripts send a key, or \"off\" to keep it so"
-                );
-            }
+        if !config.admin_login(kind)? {
             return Ok(None);
         }
         let mut random = [0; 32];

@@ -1,10 +1,11 @@
-//! Makes the link with which somebody becomes an owner.
+//! Makes the link with which somebody becomes an owner. This also confirms a new cluster.
 
 use std::sync::Arc;
 
 use axum::extract::State;
 use axum::{Extension, Json};
 use folkmoot_ops::api::roles::OwnerLink;
+use folkmoot_wire::{Code, Fault};
 
 use super::state::{Admin, Refusal};
 use crate::access::{Caller, check_upgraded};
@@ -16,6 +17,8 @@ pub(super) async fn create(
     check_upgraded(&admin.running).await?;
     let by = caller.maker(&admin.running);
     let link = admin.running.sign_in.owner_link(by).await?;
+    let confirmed = admin.running.confirm_new_cluster();
+    confirmed.map_err(|error| Fault::new(Code::Internal, format!("{error:#}")))?;
     Ok(Json(OwnerLink {
         link: link.url,
         expires_ms: link.expires_ms,

@@ -11,9 +11,11 @@ use axum::http::{HeaderMap, StatusCode, header};
 use axum::response::{IntoResponse, Response};
 use axum::{Json, Router};
 use folkmoot_actions::team;
-use folkmoot_cluster::environment::{Clock, SystemClock};
+use folkmoot_cluster::environment::{Clock, Random, SystemClock, SystemRandom};
 use folkmoot_edge::{Grant, SigningKey, issue};
-use folkmoot_node_core::boot::CLUSTER_KEY;
+use folkmoot_node_core::boot::{CLUSTER_KEY, Running};
+use folkmoot_ops::Folder;
+use folkmoot_ops::data_folder::APP_KEY;
 use folkmoot_wire::limits;
 use serde::Deserialize;
 use serde_json::{Value, json};
@@ -27,11 +29,67 @@ const TOKEN_LIFE_MS: u64 = 24 * 3_600_000;
 const REQUEST_MAX: usize = 1_024;
 
 /// Where users may sign in by their name alone.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum ByName {
     Off,
-    Loopback,
+    /// At `local_http`, with the key of the printed link. Only the key proves that a request comes from
+    /// this machine: a reverse proxy connects from loopback too, and need not add any header.
+    Loopback {
+        key: String,
+    },
     Anywhere,
+}
+
+impl ByName {
+    /// Reads the key from the data folder, or creates it. It outlasts restarts, so that open pages
+    /// can renew their tokens.
+    pub(super) fn with_key(running: &Running) -> anyhow::Result<Self> {
+        let folder = Folder::new(running.data_folder());
+        if let Some(key) = folder.read(APP_KEY).ok().filter(|key| !key.is_empty()) {
+            return Ok(Self::Loopback { key });
+        }
+        let mut random = [0; 16];
+        SystemRandom.fill(&mut random);
+        let key = hex::encode(random);
+        folder.write(APP_KEY, key.as_bytes())?;
+        Ok(Self::Loopback { key })
+    }
+
+    /// Whether a request with these headers gets a token.
+    fn admits(&self, headers: &HeaderMap) -> bool {
+        let text = |name| headers.get(name).map(|value| value.to_str().unwrap_or("?"));
+        // The page of another website has another origin.
+        let is_own_page = text(header::ORIGIN).is_none_or(|origin| {
+            let hosts = origin.split_once("://").zip(text(header::HOST));
+            hosts.is_some_and(|((_, from), host)| from.eq_ignore_ascii_case(host))
+        });
+        let given = text(header::AUTHORIZATION).and_then(|text| text.strip_prefix("Bearer "));
+        // Comparing hashes takes the same time for every wrong key.
+        let hash = |text: &str| blake3::hash(text.as_bytes());
+        match self {
+            Self::Off => false,
+            Self::Loopback { key } => is_own_page && given.map(hash) == Some(hash(key)),
+            Self::Anywhere => is_own_page,
+        }
+    }
+
+    /// See [`App::link`].
+    pub(super) fn link(&self, at: SocketAddr) -> Option<String> {
+        let key = match self {
+            Self::Off => return None,
+            Self::Loopback { key } => format!("key={key}&"),
+            Self::Anywhere => String::new(),
+        };
+        let user = ["USER", "LOGNAME"].into_iter().find_map(|name| {
+            let name = env::var(name).ok()?;
+            check(&name).is_ok().then_some(name)
+        });
+        let user = user.unwrap_or_else(|| "developer".to_owned());
+        let host = match at.ip() {
+            IpAddr::V4(Ipv4Addr::LOCALHOST) => format!("localhost:{}", at.port()),
+            _ => at.to_string(),
+        };
+        Some(format!("http://{host}/#{key}name={}", escaped(&user)))
+    }
 }
 
 pub(super) fn routes(app: &Arc<App>, reach: Reach) -> Router {
@@ -55,7 +113,9 @@ async fn settings(State((app, reach)): State<(Arc<App>, Reach)>) -> impl IntoRes
     let placement = app.running.node.cluster.view.placement();
     let team =
         team::of(placement.state()).map(|team| json!({ "name": team.name, "off": team.off }));
-    let settings = json!({ "title": app.title, "signIn": sign_in, "team": team });
+    let cluster = &app.running.identity.cluster;
+    let settings =
+        json!({ "title": app.title, "signIn": sign_in, "team": team, "cluster": cluster });
     ([(header::CACHE_CONTROL, "no-store")], Json(settings))
 }
 
@@ -77,10 +137,10 @@ async fn token(
             "this node does not sign in users by name here: see `sign_in_by_name` in its configuration",
         );
     };
-    if !is_own_page(&headers, app.by_name) {
+    if !app.by_name.admits(&headers) {
         return refuse(
             StatusCode::FORBIDDEN,
-            "only the app of this node may ask for a token: open it at the address that the node printed",
+            "to sign in by name, open the whole link that the node printed at its start",
         );
     }
     let request = match request {
@@ -115,28 +175,6 @@ fn refuse(status: StatusCode, why: &str) -> Response {
     (status, Json(json!({ "error": { "message": why } }))).into_response()
 }
 
-/// Whether the request comes from the page of this node, or from no web page. A page of another
-/// website has another origin. If its domain resolves to this machine, it has a foreign host.
-fn is_own_page(headers: &HeaderMap, by_name: ByName) -> bool {
-    let text = |name| headers.get(name).map(|value| value.to_str().unwrap_or("?"));
-    let host = text(header::HOST).unwrap_or_default();
-    let is_same = text(header::ORIGIN).is_none_or(|origin| {
-        origin
-            .split_once("://")
-            .is_some_and(|(_, from)| from.eq_ignore_ascii_case(host))
-    });
-    is_same && (by_name == ByName::Anywhere || is_loopback(host))
-}
-
-fn is_loopback(host: &str) -> bool {
-    let name = match host.rsplit_once(':') {
-        Some((name, port)) if port.bytes().all(|byte| byte.is_ascii_digit()) => name,
-        _ => host,
-    };
-    let ip = name.trim_matches(['[', ']']).parse();
-    name.eq_ignore_ascii_case("localhost") || ip.is_ok_and(|ip: IpAddr| ip.is_loopback())
-}
-
 /// Whether a character may be in a name: it is visible, and does not change the order of others.
 fn is_allowed(c: char) -> bool {
     let turns = matches!(c, '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}');
@@ -157,21 +195,6 @@ fn check(name: &str) -> Result<(), String> {
         return Err("name: control characters are not allowed".to_owned());
     }
     Ok(())
-}
-
-/// The address that opens the app on this machine, signed in as the user who started the node.
-#[must_use]
-pub fn link(at: SocketAddr) -> String {
-    let user = ["USER", "LOGNAME"].into_iter().find_map(|name| {
-        let name = env::var(name).ok()?;
-        check(&name).is_ok().then_some(name)
-    });
-    let user = user.unwrap_or_else(|| "developer".to_owned());
-    let host = match at.ip() {
-        IpAddr::V4(Ipv4Addr::LOCALHOST) => format!("localhost:{}", at.port()),
-        _ => at.to_string(),
-    };
-    format!("http://{host}/#name={}", escaped(&user))
 }
 
 /// A name as a part of an address.
@@ -195,51 +218,44 @@ fn escaped(name: &str) -> String {
 mod tests {
     use super::*;
 
+    fn admits(by_name: &ByName, headers: &[(&'static str, &str)]) -> bool {
+        let mut all = HeaderMap::new();
+        for (name, value) in [("host", "localhost:7080")].iter().chain(headers) {
+            all.insert(*name, value.parse().expect("a value"));
+        }
+        by_name.admits(&all)
+    }
+
     #[test]
-    fn only_the_page_of_this_node_gets_tokens() {
-        let is_own = |host: &str, origin: Option<&str>, by_name| {
-            let mut headers = HeaderMap::new();
-            headers.insert(header::HOST, host.parse().expect("a value"));
-            if let Some(origin) = origin {
-                headers.insert(header::ORIGIN, origin.parse().expect("a value"));
-            }
-            is_own_page(&headers, by_name)
-        };
-        for host in [
-            "localhost:7080",
-            "127.0.0.1:7080",
-            "[::1]:7080",
-            "LocalHost",
-        ] {
-            let own = format!("http://{host}");
-            assert!(is_own(host, None, ByName::Loopback), "{host}");
-            assert!(is_own(host, Some(&own), ByName::Loopback), "{host}");
+    fn a_request_from_loopback_needs_the_key_of_the_link() {
+        let by_name = ByName::Loopback { key: "abc".into() };
+        assert!(admits(&by_name, &[("authorization", "Bearer abc")]));
+        assert!(!admits(&by_name, &[]));
+        for wrong in ["", "Bearer ", "Bearer ab", "Bearer abcd", "abc"] {
+            assert!(!admits(&by_name, &[("authorization", wrong)]), "{wrong}");
+        }
+        let link = by_name.link(SocketAddr::from((Ipv4Addr::LOCALHOST, 1)));
+        let link = link.expect("a link");
+        assert!(
+            link.starts_with("http://localhost:1/#key=abc&name="),
+            "{link}"
+        );
+    }
+
+    #[test]
+    fn pages_of_other_websites_get_no_token() {
+        for by_name in [ByName::Loopback { key: "abc".into() }, ByName::Anywhere] {
+            let from = |origin| {
+                admits(
+                    &by_name,
+                    &[("authorization", "Bearer abc"), ("origin", origin)],
+                )
+            };
+            assert!(from("http://localhost:7080"));
             for foreign in ["http://evil.example", "null", "http://localhost:1", "é"] {
-                assert!(!is_own(host, Some(foreign), ByName::Loopback), "{foreign}");
+                assert!(!from(foreign), "{foreign}");
             }
         }
-        // These names can resolve to this machine.
-        for host in [
-            "evil.example:7080",
-            "localhost.evil.example",
-            "127.0.0.1.evil.example",
-            "",
-        ] {
-            let own = format!("http://{host}");
-            assert!(!is_own(host, None, ByName::Loopback), "{host}");
-            assert!(!is_own(host, Some(&own), ByName::Loopback), "{host}");
-        }
-        let host = "chat.example.org";
-        assert!(is_own(
-            host,
-            Some("https://chat.example.org"),
-            ByName::Anywhere
-        ));
-        assert!(!is_own(
-            host,
-            Some("https://evil.example"),
-            ByName::Anywhere
-        ));
     }
 
     #[test]

@@ -15,7 +15,7 @@ use super::CLUSTER_KEY;
 use crate::config::Config;
 
 /// Shortest secret, in bytes, that nobody can guess by trying.
-pub(super) const SECRET_MIN: usize = 32;
+const SECRET_MIN: usize = 32;
 /// Length of the longest answer of an identity provider, in bytes.
 const ANSWER_MAX: usize = 256 * 1024;
 /// How long an identity provider may take to answer.
@@ -54,13 +54,9 @@ pub(super) fn auth(
     config: &Config,
     secret: Option<&str>,
 ) -> anyhow::Result<(Auth, Option<AbortOnDropHandle<()>>)> {
+    check_secrets(config)?;
     let mut auth = Auth::new(config.text("issuer"), config.text("audience"));
     if let Some(secret) = secret {
-        if secret.len() < SECRET_MIN {
-            tracing::warn!(
-                "jwt_secret has fewer than {SECRET_MIN} bytes: a user can guess it and sign in as any other user. Set a longer one"
-            );
-        }
         auth = auth.with_hs256(CLUSTER_KEY, secret.as_bytes());
     }
     if let Some(secret) = config.optional("jwt_old_secret") {
@@ -81,8 +77,22 @@ pub(super) fn auth(
 
 /// Checks the keys in the configuration. Reads no file, and calls no provider.
 pub(super) fn check(config: &Config) -> anyhow::Result<()> {
+    check_secrets(config)?;
     fixed_keys(config)?;
     Origin::of(config).map(drop)
+}
+
+/// One token is enough to try secrets offline, so a short secret protects nothing.
+fn check_secrets(config: &Config) -> anyhow::Result<()> {
+    for key in ["jwt_secret", "jwt_old_secret"] {
+        if (config.optional(key)).is_some_and(|secret| secret.len() < SECRET_MIN) {
+            bail!(
+                "`{key}` needs at least {SECRET_MIN} bytes, or a user could guess it and sign in as anybody. \
+                 Create a secret with `openssl rand -hex 32`, and give it to your application too"
+            );
+        }
+    }
+    Ok(())
 }
 
 fn fixed_keys(config: &Config) -> anyhow::Result<Vec<Key>> {
@@ -190,4 +200,31 @@ async fn fetch(http: &reqwest::Client, url: &reqwest::Url) -> anyhow::Result<Str
         body.extend_from_slice(&chunk);
     }
     String::from_utf8(body).context("the answer is not text")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::config::Layers;
+
+    #[test]
+    fn a_short_secret_is_refused_and_not_shown() {
+        let config = |key, length| {
+            let layers = Layers {
+                flags: vec![(key, "s".repeat(length))],
+                ..Layers::default()
+            };
+            Config::load(layers).unwrap()
+        };
+        for key in ["jwt_secret", "jwt_old_secret"] {
+            assert!(auth(&config(key, SECRET_MIN), None).is_ok(), "{key}");
+            let short = config(key, SECRET_MIN - 1);
+            assert!(auth(&short, None).is_err(), "{key}");
+            let refusal = check(&short).unwrap_err().to_string();
+            assert!(
+                refusal.contains(key) && !refusal.contains("sss"),
+                "{refusal}"
+            );
+        }
+    }
 }

@@ -1,10 +1,24 @@
 //! Decides whether `start` may create a cluster. With the configuration of one node among several,
 //! an empty folder is probably a mistake: a forgotten `init`, or a disk that is lost or not mounted.
+//!
+//! A team's only server cannot tell its first start from a start without its disk. It creates a
+//! cluster, but serves no users until an operator confirms that the cluster is meant to be new.
+//! Otherwise it would sign everybody out, and accept messages that vanish when the disk returns.
 
-use anyhow::bail;
-use folkmoot_ops::Kind;
+use anyhow::{Context, bail};
+use folkmoot_ops::{Folder, Kind};
 
+use super::Running;
 use crate::config::{Config, ConfigError};
+use crate::roles::has_owner;
+
+/// This file is in the data folder until an operator has confirmed the new cluster.
+pub(super) const UNCONFIRMED: &str = "unconfirmed";
+
+/// What an operator is told about a cluster that is not confirmed.
+pub const AWAITS_OWNER: &str = "this node has started with an empty data folder, and serves no users yet. \
+     If the server had data before, stop it, and mount its disk or restore a backup. \
+     If it is new, run `folkmoot owner`";
 
 /// Keys that show that others expect a cluster at this node, perhaps through a proxy.
 const PUBLIC: [&str; 3] = ["advertise", "advertise_gossip", "certificate"];
@@ -29,6 +43,46 @@ pub(super) fn kind_of_cluster(config: &Config) -> anyhow::Result<Kind> {
          Otherwise create a cluster with `folkmoot init`, or join one with `folkmoot start --join ADDR --token TOKEN`. {why}",
         config.text("data")
     )
+}
+
+/// Whether the cluster in this folder still needs the confirmation of an operator.
+pub(super) fn is_unconfirmed(folder: &Folder) -> bool {
+    folder.path().join(UNCONFIRMED).exists()
+}
+
+impl Running {
+    /// Whether this node serves no users because nobody has confirmed its new cluster. The first
+    /// owner confirms it too.
+    #[must_use]
+    pub fn awaits_owner(&self) -> bool {
+        if self.node.is_unconfirmed()
+            && has_owner(self.node.cluster.view.placement().state())
+            && let Err(error) = self.confirm_new_cluster()
+        {
+            tracing::error!("{error:#}");
+        }
+        self.node.is_unconfirmed()
+    }
+
+    /// Begins to serve users, if this node has waited for that.
+    ///
+    /// # Errors
+    /// When the data folder is not writable.
+    pub fn confirm_new_cluster(&self) -> anyhow::Result<()> {
+        if !self.node.is_unconfirmed() {
+            return Ok(());
+        }
+        let path = self.folder.path();
+        let removed = match std::fs::remove_file(path.join(UNCONFIRMED)) {
+            // Another request was faster.
+            Err(error) if error.kind() == std::io::ErrorKind::NotFound => Ok(()),
+            removed => removed.and_then(|()| std::fs::File::open(path)?.sync_all()),
+        };
+        removed
+            .context("cannot confirm the new cluster: check that the data folder is writable")?;
+        self.node.set_unconfirmed(false);
+        Ok(())
+    }
 }
 
 /// What a development cluster cannot do with this configuration; `None`: the node may create one.

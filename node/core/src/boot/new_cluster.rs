@@ -2,22 +2,37 @@
 
 use std::time::Duration;
 
+use anyhow::bail;
 use folkmoot_cluster::environment::Random;
 use folkmoot_cluster::join::CERTIFICATE_LIFE;
 use folkmoot_ops::data_folder::{Folder, Identity, Kind, pem};
 use folkmoot_transport::{ClusterCa, ClusterId, NodeKey};
 use folkmoot_wire::NodeId;
 
+use super::{empty_folder, restored_folder};
 use crate::config::Config;
 
-/// Creates the data folder of the first node of a new cluster, with the CA and the keys.
+/// Creates the data folder of the first node of a new cluster, with the CA and the keys. Unless it
+/// `is_confirmed`, the cluster serves no users until an operator confirms it.
 pub(super) fn found(
-    folder: &Folder,
     config: &Config,
     kind: Kind,
+    is_confirmed: bool,
     random: &dyn Random,
     now: Duration,
 ) -> anyhow::Result<Identity> {
+    let folder = Folder::new(config.text("data"));
+    if folder.exists()? {
+        bail!(
+            "{} already belongs to a node. To create another cluster, choose another folder with --data",
+            folder.path().display()
+        );
+    }
+    if !config.is_on("votes") {
+        bail!("a node with `votes = off` cannot create a cluster: set `join`");
+    }
+    restored_folder::check_not_interrupted(folder.path())?;
+    folder.check_unused()?;
     let mut cluster = [0; 16];
     random.fill(&mut cluster);
     let region = config.new_region()?.to_owned();
@@ -42,6 +57,9 @@ pub(super) fn found(
     folder.write("ca.key", ca.key_pem().as_bytes())?;
     folder.write("node.crt", pem("CERTIFICATE", &certificate).as_bytes())?;
     folder.write("node.key", key.to_pem().as_bytes())?;
+    if !is_confirmed {
+        folder.write(empty_folder::UNCONFIRMED, b"")?;
+    }
     folder.complete()?;
     Ok(identity)
 }

@@ -38,13 +38,6 @@ fn check_services(config: &Config) -> anyhow::Result<()> {
 /// # Errors
 /// The reason why it cannot.
 pub fn check(old: &Values, new: &Values) -> anyhow::Result<()> {
-    if let Some(secret) = new.get("jwt_secret") {
-        let least = client_keys::SECRET_MIN;
-        anyhow::ensure!(
-            secret.len() >= least,
-            "`jwt_secret` needs at least {least} bytes, or a user could guess it"
-        );
-    }
     let defaults = Config::load(Layers::default())?;
     // A value of a newer build must not block other changes.
     let known = defaults.with_shared(old, check_services).unusable;

@@ -58,7 +58,7 @@ pub const KEYS: &[Key] = &[
         "url",
         "",
         "address at which people open the app, such as `https://chat.example.org`: turns accounts on, and \
-         lets a new node without `join`, `advertise` and `advertise_gossip` create a cluster; unless `listen` is set, the node listens on its port",
+         lets a new node without `join`, `advertise` and `advertise_gossip` create a cluster, which waits for its first owner; unless `listen` is set, the node listens on its port",
     ),
     key(
         "listen",
@@ -82,7 +82,7 @@ pub const KEYS: &[Key] = &[
         "",
         "`on`: the admin API demands the key in the data folder, except for health, metrics and reading \
          the status, nodes, regions and shards; `off` works on loopback only; the Debian package sets `on`; \
-         default: `on` if `url` is set or `admin` is not on loopback, otherwise no login",
+         default: `on`, except in a development cluster without `url` whose `admin` is on loopback",
     ),
     key(
         "metrics",
@@ -150,7 +150,8 @@ pub const KEYS: &[Key] = &[
         "development",
         "loopback",
         "where a new node without `join` may create a development cluster: `loopback`, or `anywhere`; \
-         never if `advertise`, `advertise_gossip` or `certificate` is set",
+         never if `advertise`, `advertise_gossip` or `certificate` is set; with `loopback`, such a cluster \
+         also refuses requests that come through a proxy",
     ),
     key(
         "sessions",
@@ -186,7 +187,8 @@ pub const KEYS: &[Key] = &[
         "survival_goal",
         "",
         "loss that the region's shards survive: `node`, `region`, or `topology`, which means `node` \
-         once the region has three nodes, else `region` once the cluster has three regions; applies \
+         once the region has three nodes, else `region` once the cluster has three regions, else \
+         three voters over both regions once the cluster has three nodes; applies \
          only when this node is the first of its region; default: `topology`, or `node` if `voters` \
          is set",
     ),
@@ -211,8 +213,8 @@ pub const KEYS: &[Key] = &[
     key(
         "reserve_mb",
         "",
-        "free disk space, in MB, below which the cluster refuses new messages and groups that this node \
-         would store; 0: none; default: 5% of the disk, 1 to 20 GB, at most a quarter",
+        "free disk space, in MB, below which this node is short of space; a shard refuses new messages \
+         and groups unless most of its voters have room; 0: none; default: 5% of the disk, 1 to 20 GB, at most a quarter",
     ),
     key(
         "search",
@@ -238,11 +240,11 @@ pub const KEYS: &[Key] = &[
     ),
     secret(
         "jwt_secret",
-        "HS256 secret for client tokens; default: the cluster's own",
+        "HS256 secret for client tokens, of at least 32 bytes; default: the cluster's own",
     ),
     secret(
         "jwt_old_secret",
-        "former HS256 secret, accepted until you remove it",
+        "former HS256 secret of at least 32 bytes, accepted until you remove it",
     ),
     key(
         "jwt_public_key",
@@ -325,8 +327,8 @@ pub const KEYS: &[Key] = &[
     key(
         "sign_in_by_name",
         "",
-        "where the app signs in any user without a password: `off`, `loopback` (`local_http`), or \
-         `anywhere`; default: `loopback` in a development cluster without `login_url`, else `off`",
+        "where the app signs in any user without a password: `off`, `loopback` (at `local_http`, with the \
+         key in the printed link), or `anywhere` (for everybody); default: `loopback` in a development cluster without `login_url`, else `off`",
     ),
     key(
         "log",

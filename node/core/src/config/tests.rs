@@ -3,6 +3,7 @@ use std::time::Duration;
 
 use super::{Config, ConfigError, Layers};
 use folkmoot_edge::{DailyLimits, UserLimits};
+use folkmoot_ops::Kind;
 
 fn layers(
     toml: &str,
@@ -68,32 +69,34 @@ fn the_error_of_an_invalid_region_names_the_key() {
 
 #[test]
 fn the_admin_login_can_be_turned_off_only_on_loopback() {
-    let login =
-        |admin, login| layers("", &[], &[("admin", admin), ("admin_login", login)])?.admin_login();
-    assert_eq!(login("127.0.0.1:1", "off").expect("valid"), Some(false));
-    assert_eq!(login("0.0.0.0:1", "on").expect("valid"), Some(true));
+    let login = |admin, login| {
+        layers("", &[], &[("admin", admin), ("admin_login", login)])?.admin_login(Kind::Cluster)
+    };
+    assert!(!login("127.0.0.1:1", "off").expect("valid"));
+    assert!(login("0.0.0.0:1", "on").expect("valid"));
     assert!(login("0.0.0.0:1", "off").is_err());
     assert!(login("127.0.0.1:1", "yes").is_err());
 }
 
 #[test]
-fn the_admin_login_is_on_by_default_beyond_loopback_and_with_url() {
-    let login = |key, value| {
+fn only_a_development_cluster_on_loopback_has_no_admin_login_by_default() {
+    let login = |kind, key, value| {
         let config = layers("", &[], &[(key, value)]).expect("valid");
-        config.admin_login().expect("valid")
+        config.admin_login(kind).expect("valid")
     };
+    assert!(!login(Kind::Development, "admin", "[::1]:1"));
+    assert!(login(Kind::Cluster, "admin", "[::1]:1"));
     for admin in ["0.0.0.0:1", "[::]:1", "10.0.0.5:1"] {
-        assert_eq!(login("admin", admin), Some(true), "{admin}");
+        assert!(login(Kind::Development, "admin", admin), "{admin}");
     }
-    assert_eq!(login("url", "https://chat.example.org"), Some(true));
-    assert_eq!(login("admin", "[::1]:1"), None);
+    assert!(login(Kind::Development, "url", "https://chat.example.org"));
 }
 
 #[test]
 fn the_packaged_configuration_has_a_login() {
     let packaged = include_str!("../../../../deploy/debian/folkmoot.toml");
     let config = layers(packaged, &[], &[]).expect("valid");
-    assert_eq!(config.admin_login().expect("valid"), Some(true));
+    assert!(config.admin_login(Kind::Development).expect("valid"));
     assert_eq!(config.text("log_format"), "json");
 }
 

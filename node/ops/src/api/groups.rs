@@ -98,16 +98,12 @@ pub struct GroupCreation {
     /// The nick of the owner.
     #[serde(default)]
     pub nick: String,
-    /// By default true.
-    #[serde(default = "yes")]
+    /// Whether every user may join and read it. By default false.
+    #[serde(default)]
     pub open: bool,
     /// 0: the default.
     #[serde(default, skip_serializing_if = "is_zero")]
     pub member_cap: u32,
-}
-
-fn yes() -> bool {
-    true
 }
 
 fn is_zero(number: &u32) -> bool {
@@ -204,7 +200,7 @@ pub struct PersonExportQuery {
     /// What others wrote and the person can read.
     #[serde(default)]
     pub conversations: bool,
-    /// Reads every group, to find those that the person left before nodes noted it.
+    /// Has no effect: the export always finds all groups of the person.
     #[serde(default)]
     pub all_groups: bool,
     /// For the audit log.

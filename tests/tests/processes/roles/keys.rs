@@ -123,7 +123,7 @@ fn only_owners_give_hooks_direct_chats(node: &Node, operator: &str) {
         ["hook", "add", &url, "--direct-chats=yes"],
     );
     let owner = create_key(node, "owner", &["--role", "owner"]);
-    assert_eq!(node.json(&add)["direct_chats"], true);
+    assert_eq!(node.json(&add)["direct_chats"], false);
     assert_eq!(json(&script(node, &owner, &direct))["direct_chats"], true);
     assert_eq!(json(&script(node, operator, &add))["direct_chats"], false);
     let said = complaint(&script(node, operator, &direct));

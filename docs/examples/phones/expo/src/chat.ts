@@ -9,6 +9,7 @@ import { AppState } from "react-native";
 
 /** A node for development on your computer. In production, pass `cluster` instead of `urls`. */
 const NODE = "127.0.0.1:7080";
+const ADMIN = "127.0.0.1:7445";
 
 const platform = nativePlatform({
   appState: AppState,
@@ -24,10 +25,10 @@ const keychain = {
   setItem: (key: string, value: string) => setItem(key, value, thisPhoneOnly),
 };
 
-/** Only a node for development signs in by name. In production, your server signs the tokens. */
+/** Only a node for development gives out tokens at its admin port. In production, your server signs the tokens. */
 async function fetchToken(name: string): Promise<string> {
-  const response = await fetch(`http://${NODE}/v1/app/token`, {
-    method: "POST", headers: { "content-type": "application/json" }, body: JSON.stringify({ name }),
+  const response = await fetch(`http://${ADMIN}/v1/client-token`, {
+    method: "POST", headers: { "content-type": "application/json" }, body: JSON.stringify({ subject: name }),
   });
   if (!response.ok) throw new Error(await response.text());
   return ((await response.json()) as { token: string }).token;

@@ -18,6 +18,7 @@ const root = resolve(fileURLToPath(import.meta.url), "../..");
 const NATIVE = new Set(["expo", "expo-crypto", "expo-network", "expo-secure-store", "expo-sqlite", "expo-sqlite/kv-store", "react-native"]);
 /** The address in `src/chat.ts`. The device leads it to the node of the test. */
 const NODE = "127.0.0.1:7080";
+const ADMIN = "127.0.0.1:7445";
 
 /** Bundles the app for Android, with the configuration of Expo. */
 export async function bundle() {
@@ -57,22 +58,26 @@ export class Device {
   #networks = emitter();
   #sockets = new Set();
   #isOnline = true;
-  #proxy;
+  /** The way to each address of the node that the app uses. */
+  #proxies = new Map();
   /** The running app: its screen, and what ends with it. */
   #run;
 
   static async start(code, node) {
     const device = new Device();
     device.#code = code;
-    device.#proxy = createServer((near) => device.#pass(near, node));
-    await new Promise((resolve) => device.#proxy.listen(0, "127.0.0.1", resolve));
+    for (const [known, real] of [[NODE, node.local], [ADMIN, node.admin]]) {
+      const proxy = createServer((near) => device.#pass(near, real));
+      await new Promise((resolve) => proxy.listen(0, "127.0.0.1", resolve));
+      device.#proxies.set(known, proxy);
+    }
     return device;
   }
 
-  #pass(near, node) {
+  #pass(near, address) {
     this.traffic++;
     if (!this.#isOnline) return near.destroy();
-    const far = connect(Number(node.local.split(":")[1]), "127.0.0.1");
+    const far = connect(Number(address.split(":")[1]), "127.0.0.1");
     near.on("data", (data) => (this.traffic += data.length));
     for (const [from, to] of [[near, far], [far, near]]) from.on("error", () => {}).on("close", () => to.destroy()).pipe(to);
     this.#sockets.add(near.on("close", () => this.#sockets.delete(near)));
@@ -101,8 +106,9 @@ export class Device {
     const whileAlive = (call) => (...values) => (run.isKilled ? new Promise(() => {}) : call(...values));
     const timer = (start) => (callback, ...rest) => start(whileAlive(callback), ...rest);
     const address = (url) => {
-      assert.ok(url.includes(NODE), `the app asks for ${url}`);
-      return url.replace(NODE, `127.0.0.1:${this.#proxy.address().port}`);
+      const { host } = new URL(url);
+      assert.ok(this.#proxies.has(host), `the app asks for ${url}`);
+      return url.replace(host, `127.0.0.1:${this.#proxies.get(host).address().port}`);
     };
     const device = {
       show: (screen) => (run.screen = screen),
@@ -164,7 +170,7 @@ export class Device {
 
   stop() {
     this.kill();
-    this.#proxy.close();
+    for (const proxy of this.#proxies.values()) proxy.close();
     rmSync(this.#folder, { recursive: true });
   }
 

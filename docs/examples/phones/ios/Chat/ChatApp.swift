@@ -2,13 +2,13 @@ import Folkmoot
 import SwiftUI
 import UserNotifications
 
-/// Only a node for development signs in by name. In production, your server signs the tokens.
+/// Only a node for development gives out tokens at its admin port. In production, your server signs the tokens.
 func fetchToken(_ name: String) async throws -> String {
     struct Issued: Decodable { let token: String }
-    var request = URLRequest(url: URL(string: "http://127.0.0.1:7080/v1/app/token")!)
+    var request = URLRequest(url: URL(string: "http://127.0.0.1:7445/v1/client-token")!)
     request.httpMethod = "POST"
     request.setValue("application/json", forHTTPHeaderField: "content-type")
-    request.httpBody = try JSONEncoder().encode(["name": name])
+    request.httpBody = try JSONEncoder().encode(["subject": name])
     let (data, _) = try await URLSession.shared.data(for: request)
     return try JSONDecoder().decode(Issued.self, from: data).token
 }

@@ -15,12 +15,12 @@ import org.folkmoot.Options
 import org.folkmoot.open
 import org.json.JSONObject
 
-/** Only a node for development signs in by name. In production, your server signs the tokens. */
+/** Only a node for development gives out tokens at its admin port. In production, your server signs the tokens. */
 private suspend fun fetchToken(name: String): String = withContext(Dispatchers.IO) {
-    val connection = URL("http://127.0.0.1:7080/v1/app/token").openConnection()
+    val connection = URL("http://127.0.0.1:7445/v1/client-token").openConnection()
     connection.doOutput = true
     connection.setRequestProperty("content-type", "application/json")
-    connection.getOutputStream().use { it.write(JSONObject().put("name", name).toString().toByteArray()) }
+    connection.getOutputStream().use { it.write(JSONObject().put("subject", name).toString().toByteArray()) }
     JSONObject(connection.getInputStream().use { it.readBytes().decodeToString() }).getString("token")
 }
 
