@@ -1,60 +1,55 @@
 //! Writes events to a topic of Kafka. The group is the key, so all events of a group are in one
 //! partition. A repeated write adds a record with the same id.
 
+mod connection;
+
 use std::collections::BTreeMap;
 use std::sync::Arc;
-use std::time::{Duration, Instant, SystemTime};
+use std::time::{Duration, Instant};
 
 use async_trait::async_trait;
-use chrono::DateTime;
-use folkmoot_outgoing::CLOUD_EVENT;
 use folkmoot_ports::events::{Consumer, Event, NotTaken};
 use folkmoot_wire::proto::EntryHeader;
 use folkmoot_wire::{Code, Fault, GroupId};
-use rskafka::BackoffConfig;
-use rskafka::client::error::{Error, ProtocolError};
-use rskafka::client::partition::{Compression, PartitionClient, UnknownTopicHandling};
-use rskafka::client::{Client, ClientBuilder, Credentials, SaslConfig};
-use rskafka::record::Record;
-use rustls::{ClientConfig, RootCertStore};
 use serde_json::Value;
 use tokio::sync::Mutex;
 
 use crate::Wanted;
 use crate::event_json::lost_event;
-use crate::server::{Login, Server, in_time, unavailable};
+use crate::server::{Server, in_time, unavailable};
 use crate::subs::Subs;
 use crate::target::Target;
+use connection::{Connection, Outgoing};
 
 /// The port of a Kafka broker.
 pub(crate) const PORT: u16 = 9092;
-/// How long the client tries again by itself. Afterwards it tells the last error, and the event
-/// stream tries again.
-const TRIES: Duration = Duration::from_secs(5);
 /// How long the list of partitions counts. A new partition changes where the events of a group
 /// belong, and all nodes must soon agree about that.
 const PARTITIONS_LIFE: Duration = Duration::from_secs(10);
 /// The fields that an event loses if it is too large for the topic.
 const LARGE_FIELDS: [&str; 5] = ["text", "files", "mentions", "topic", "announcement"];
 
-/// An event, after its id.
-type Outgoing = (String, Value);
-
 /// A topic.
 pub(crate) struct Kafka {
     wanted: Wanted,
     subs: Arc<Subs>,
     server: Server,
-    topic: Mutex<Option<Arc<Topic>>>,
+    metadata: Mutex<Metadata>,
+    /// The connections that carry events, by the address of their broker.
+    writers: Mutex<BTreeMap<String, Arc<Connection>>>,
 }
 
-/// A connection to the brokers of a topic.
-struct Topic {
-    name: String,
-    client: Client,
-    /// The partitions, and when a broker listed them.
-    partitions: Mutex<Option<(Instant, Vec<i32>)>>,
-    writers: Mutex<BTreeMap<i32, Arc<PartitionClient>>>,
+/// What this node knows about the brokers of a topic.
+#[derive(Default)]
+struct Metadata {
+    /// It carries no events, so the pause of a quota does not delay it.
+    connection: Option<Connection>,
+    /// The addresses to try when that connection fails, before the address in the URL.
+    brokers: Vec<String>,
+    /// The partitions with the addresses of their leaders.
+    partitions: Vec<(i32, Option<String>)>,
+    /// When a broker listed the partitions. `None`: they must be listed again.
+    listed_at: Option<Instant>,
 }
 
 impl Kafka {
@@ -63,50 +58,60 @@ impl Kafka {
             wanted,
             subs,
             server,
-            topic: Mutex::default(),
-        }
-    }
-
-    async fn topic(&self) -> Result<Arc<Topic>, Fault> {
-        let mut topic = self.topic.lock().await;
-        if let Some(topic) = &*topic {
-            return Ok(Arc::clone(topic));
-        }
-        let connected = Arc::new(self.connect().await?);
-        Ok(Arc::clone(topic.insert(connected)))
-    }
-
-    async fn connect(&self) -> Result<Topic, Fault> {
-        let server = &self.server;
-        server.check().await?;
-        let mut builder = ClientBuilder::new(vec![server.address.clone()])
-            .client_id("folkmoot")
-            .backoff_config(BackoffConfig {
-                deadline: Some(TRIES),
-                ..BackoffConfig::default()
-            });
-        if server.is_encrypted {
-            builder = builder.tls_config(Arc::new(tls()));
-        }
-        if let Some(Login::Password(user, password)) = server.login.clone() {
-            let credentials = Credentials::new(user, password);
-            builder = builder.sasl_config(SaslConfig::Plain(credentials));
-        }
-        Ok(Topic {
-            name: server.name.clone(),
-            client: builder.build().await.map_err(unavailable)?,
-            partitions: Mutex::default(),
+            metadata: Mutex::default(),
             writers: Mutex::default(),
-        })
+        }
     }
 
+    /// The partition for a key, and the address of its leader.
+    async fn leader_of(&self, key: &[u8]) -> Result<(i32, String), Fault> {
+        let mut metadata = self.metadata.lock().await;
+        if (metadata.listed_at).is_none_or(|at| at.elapsed() >= PARTITIONS_LIFE) {
+            let usable = metadata.connection.take().filter(Connection::is_usable);
+            let connection = if let Some(connection) = usable {
+                connection
+            } else {
+                self.server.check().await?;
+                let broker = metadata.brokers.pop();
+                let address = broker.as_ref().unwrap_or(&self.server.address);
+                Connection::open(&self.server, address).await?
+            };
+            let listing = connection.list(&self.server.name).await?;
+            *metadata = Metadata {
+                connection: Some(connection),
+                brokers: listing.brokers,
+                partitions: listing.partitions,
+                listed_at: Some(Instant::now()),
+            };
+        }
+        let (index, leader) = partition(key, &metadata.partitions);
+        let leader = leader.clone();
+        let leader = leader.ok_or_else(|| unavailable(format!("partition {index} has no leader")));
+        Ok((*index, leader?))
+    }
+
+    async fn writer(&self, address: String) -> Result<Arc<Connection>, Fault> {
+        let mut writers = self.writers.lock().await;
+        writers.retain(|_, writer| writer.is_usable());
+        if let Some(writer) = writers.get(&address) {
+            return Ok(Arc::clone(writer));
+        }
+        let writer = Arc::new(Connection::open(&self.server, &address).await?);
+        writers.insert(address, Arc::clone(&writer));
+        Ok(writer)
+    }
+
+    /// Makes one attempt. The event stream repeats it after a failure.
     async fn write(&self, group: &GroupId, events: Vec<Outgoing>) -> Result<(), Fault> {
-        let topic = in_time(self.topic()).await?;
-        let written = in_time(topic.write(group, events)).await;
+        let key = group.to_string().into_bytes();
+        let (partition, leader) = in_time(self.leader_of(&key)).await?;
+        let written = match in_time(self.writer(leader)).await {
+            Ok(writer) => (writer.produce(&self.server.name, partition, &key, events)).await,
+            Err(fault) => Err(fault),
+        };
         if matches!(&written, Err(fault) if fault.code != Code::TooLarge) {
-            // The next attempt asks again where the brokers are.
-            let mut current = self.topic.lock().await;
-            current.take_if(|current| Arc::ptr_eq(current, &topic));
+            // The partition may have another leader now.
+            self.metadata.lock().await.listed_at = None;
         }
         written
     }
@@ -151,80 +156,11 @@ fn remove_content(event: &mut Value) -> bool {
     had_content
 }
 
-impl Topic {
-    /// The broker stores all events or none.
-    async fn write(&self, group: &GroupId, events: Vec<Outgoing>) -> Result<(), Fault> {
-        let key = group.to_string().into_bytes();
-        let timestamp = DateTime::from(SystemTime::now());
-        let record = |(id, event): Outgoing| Record {
-            key: Some(key.clone()),
-            value: Some(event.to_string().into_bytes()),
-            headers: BTreeMap::from([
-                ("id".to_owned(), id.into_bytes()),
-                ("content-type".to_owned(), CLOUD_EVENT.into()),
-            ]),
-            timestamp,
-        };
-        let records = events.into_iter().map(record).collect();
-        let writer = self.writer(self.partition_of(&key).await?).await?;
-        // Not every broker knows Zstandard. With `compression.type`, a topic compresses by itself.
-        match writer.produce(records, Compression::NoCompression).await {
-            Ok(_) => Ok(()),
-            Err(Error::ServerError {
-                protocol_error: ProtocolError::MessageTooLarge | ProtocolError::RecordListTooLarge,
-                ..
-            }) => Err(Fault::new(
-                Code::TooLarge,
-                "the topic takes no event of this size: raise `max.message.bytes`",
-            )),
-            Err(error) => Err(unavailable(error)),
-        }
-    }
-
-    async fn partition_of(&self, key: &[u8]) -> Result<i32, Fault> {
-        let mut known = self.partitions.lock().await;
-        if let Some((listed, partitions)) = &*known
-            && listed.elapsed() < PARTITIONS_LIFE
-        {
-            return Ok(partition(key, partitions));
-        }
-        let name = &self.name;
-        let topics = self.client.list_topics().await.map_err(unavailable)?;
-        let topic = topics
-            .into_iter()
-            .find(|topic| topic.name == *name && !topic.partitions.is_empty())
-            .ok_or_else(|| unavailable(format!("there is no topic {name}: create it")))?;
-        let (_, partitions) = known.insert((Instant::now(), Vec::from_iter(topic.partitions)));
-        Ok(partition(key, partitions))
-    }
-
-    async fn writer(&self, partition: i32) -> Result<Arc<PartitionClient>, Fault> {
-        let mut writers = self.writers.lock().await;
-        if let Some(writer) = writers.get(&partition) {
-            return Ok(Arc::clone(writer));
-        }
-        let client = &self.client;
-        let writer = client.partition_client(&self.name, partition, UnknownTopicHandling::Error);
-        let writer = Arc::new(writer.await.map_err(unavailable)?);
-        writers.insert(partition, Arc::clone(&writer));
-        Ok(writer)
-    }
-}
-
-/// Trusts the certificate authorities of this machine.
-fn tls() -> ClientConfig {
-    let mut roots = RootCertStore::empty();
-    roots.add_parsable_certificates(rustls_native_certs::load_native_certs().certs);
-    ClientConfig::builder()
-        .with_root_certificates(roots)
-        .with_no_client_auth()
-}
-
 /// The partition for a key, as Kafka's own clients choose it.
-fn partition(key: &[u8], partitions: &[i32]) -> i32 {
+fn partition<'a, T>(key: &[u8], partitions: &'a [T]) -> &'a T {
     let hash = (murmur2(key) & 0x7fff_ffff) as usize;
     // There is at least one partition.
-    partitions[hash % partitions.len()]
+    &partitions[hash % partitions.len()]
 }
 
 fn murmur2(bytes: &[u8]) -> u32 {

@@ -10,7 +10,7 @@ use percent_encoding::percent_decode_str;
 use tokio::time::timeout;
 
 /// How long a server may take to accept a connection, and to store events.
-const ANSWER_WAIT: Duration = Duration::from_secs(10);
+pub(crate) const ANSWER_WAIT: Duration = Duration::from_secs(10);
 
 /// What stands before the host.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -21,6 +21,27 @@ pub(crate) enum Login {
     Token(String),
 }
 
+/// The SASL mechanism with which a password logs in to Kafka.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Mechanism {
+    Plain,
+    ScramSha256,
+    ScramSha512,
+}
+
+impl Mechanism {
+    /// Reads `?mechanism=`. `None`: the URL names an unknown one.
+    fn of(url: &Url) -> Option<Self> {
+        let named = url.query_pairs().find(|(key, _)| key == "mechanism");
+        match named.map(|(_, name)| name.to_lowercase()).as_deref() {
+            None | Some("plain") => Some(Self::Plain),
+            Some("scram-sha-256") => Some(Self::ScramSha256),
+            Some("scram-sha-512") => Some(Self::ScramSha512),
+            Some(_) => None,
+        }
+    }
+}
+
 /// A server, and the subject or topic that gets the events.
 #[derive(Debug)]
 pub(crate) struct Server {
@@ -28,6 +49,7 @@ pub(crate) struct Server {
     pub(crate) address: String,
     pub(crate) is_encrypted: bool,
     pub(crate) login: Option<Login>,
+    pub(crate) mechanism: Mechanism,
     /// The subject or topic.
     pub(crate) name: String,
     networks: Networks,
@@ -58,10 +80,14 @@ impl Server {
             (token, None) => Some(Login::Token(decode(token))),
             (user, Some(password)) => Some(Login::Password(decode(user), decode(password))),
         };
+        let mechanism = Mechanism::of(url).ok_or_else(|| {
+            invalid(&"`mechanism` must be `plain`, `scram-sha-256` or `scram-sha-512`")
+        })?;
         Ok(Self {
             address: format!("{host}:{port}"),
             is_encrypted: url.scheme().ends_with("+tls"),
             login,
+            mechanism,
             name: name.to_owned(),
             networks: networks.clone(),
         })

@@ -21,7 +21,7 @@ fn groups_get_the_partitions_that_other_clients_choose() {
     ] {
         assert_eq!(murmur2(key.as_bytes()) as i32, hash, "{key}");
     }
-    assert_eq!(partition(b"abc", &[0, 1, 2]), 479_470_107 % 3);
+    assert_eq!(*partition(b"abc", &[0, 1, 2]), 479_470_107 % 3);
 }
 
 /// Writes events with texts of these lengths to a topic that takes `batch_max` bytes at once, and

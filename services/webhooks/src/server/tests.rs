@@ -31,8 +31,21 @@ fn other_urls_are_refused() {
         "nats:///chat",
         "nats://127.0.0.1/chat",
         "kafka://[::1]/chat",
+        "kafka://ann:secret@a.example/chat?mechanism=scram",
     ] {
         assert_eq!(parse(url).unwrap_err().code, Code::Invalid, "{url}");
     }
     assert!(parse("nats://10.1.2.3/chat").is_ok());
+}
+
+#[test]
+fn a_url_names_the_mechanism_of_its_password() {
+    for (query, expected) in [
+        ("", Mechanism::Plain),
+        ("?mechanism=scram-sha-256", Mechanism::ScramSha256),
+        ("?mechanism=SCRAM-SHA-512", Mechanism::ScramSha512),
+    ] {
+        let server = parse(&format!("kafka://ann:secret@a.example/chat{query}")).unwrap();
+        assert_eq!((server.mechanism, &*server.name), (expected, "chat"));
+    }
 }
