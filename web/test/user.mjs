@@ -132,14 +132,14 @@ export class User {
     if (await this.browser.value("window.axe === undefined")) await this.browser.value(`${axe}; void 0`);
     // The rule for contrast is slow. Firefox and the whole Chromium check it.
     const rules = this.browser.constructor.isWhole === false ? { "color-contrast": { enabled: false } } : {};
-    let found;
-    // Text that arrives late and fades in is too pale for a moment.
-    for (let tries = 0; tries < 3; tries++) {
-      await this.browser.value(`window.hasAnimated = false; addEventListener("animationstart", () => { window.hasAnimated = true; }, { once: true })`);
-      await this.settled();
-      found = await this.browser.value(`axe.run(${json({ resultTypes: ["violations"], rules })}).then(({ violations }) => violations.map(({ id, nodes }) => id + ": " + nodes.slice(0, 3).map((one) => one.html.slice(0, 150) + " " + (one.any[0]?.message ?? "")).join(" | ")))`);
-      if (found.length === 0 || !(await this.browser.value(`window.hasAnimated || document.getAnimations().some(({ pending }) => pending)`))) break;
-    }
+    // Text that fades in is too pale for a moment. The sheet stays, because its removal would begin the animations again.
+    await this.browser.value(`if (window.stillSheet === undefined) {
+      window.stillSheet = new CSSStyleSheet();
+      stillSheet.replaceSync("*, ::before, ::after, ::backdrop { animation-duration: 0s !important; transition-duration: 0s !important }");
+      document.adoptedStyleSheets = [...document.adoptedStyleSheets, stillSheet];
+    }; void 0`);
+    await this.settled();
+    const found = await this.browser.value(`axe.run(${json({ resultTypes: ["violations"], rules })}).then(({ violations }) => violations.map(({ id, nodes }) => id + ": " + nodes.slice(0, 3).map((one) => one.html.slice(0, 150) + " " + (one.any[0]?.message ?? "")).join(" | ")))`);
     assert.deepEqual(found, [], what);
   }
 
