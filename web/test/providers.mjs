@@ -8,6 +8,7 @@ import test from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
 import { realNode } from "./bundle.mjs";
 import { IdentityProvider, Visitor } from "./identity_provider.mjs";
+import { startProvider } from "./mock_provider.mjs";
 
 const DOMAIN = "chat.test";
 const ORIGIN = `https://${DOMAIN}`;
@@ -109,7 +110,7 @@ test("people sign in without a password of this cluster", { timeout: 600_000 }, 
   let ada;
 
   await t.test("an owner sets the provider with one command, which checks it and keeps its secret", async () => {
-    const flags = ["--client-id", IdentityProvider.CLIENT.id, "--client-secret-file", "-", "--role", `${groups[299]}=operator`, "--recheck", "off"];
+    const flags = ["--client-id", IdentityProvider.CLIENT.id, "--client-secret-file", "-", "--role", `${groups[299]}=operator`, "--allow", "*", "--recheck", "off"];
     await assert.rejects(setProvider(["--issuer", `${provider.issuer}/`, ...flags], "wrong"), /calls itself/);
     const set = await setProvider(["--issuer", provider.issuer, ...flags], "wrong");
     assert.equal(set.redirect_uri, `${ORIGIN}/v1/sign-in/providers/company/callback`);
@@ -291,7 +292,7 @@ test("people sign in without a password of this cluster", { timeout: 600_000 }, 
     await signIn(moved);
     const app = us.client({ token });
     await app.ready;
-    await app.push.register({ service: "phones", token: "leaver" });
+    await app.push.register({ service: "phones", token: "leaver" }, { unencrypted: true });
     const notified = async () => (await us.post(`/v1/people/${user}/push-test`, {})).devices.length;
     await until("a second use of each session's token", () => provider.refreshed >= 6);
 
@@ -307,7 +308,7 @@ test("people sign in without a password of this cluster", { timeout: 600_000 }, 
     await until("the end of the role", async () => !JSON.stringify(await command(eu, ["role", "ls"])).includes(user));
     assert.equal(await notified(), 0);
     assert.ok(await isSignedIn(phone));
-    await setProvider(["--recheck", "off", "--allow", ""]);
+    await setProvider(["--recheck", "off", "--allow", "*"]);
   });
 
   await t.test("accounts follow their people to a provider, and passwords stay with owners", async () => {
@@ -391,5 +392,98 @@ test("people sign in without a password of this cluster", { timeout: 600_000 }, 
     assert.equal((await signIn(connie)).error.message, message);
     await command(eu, ["user", "kind", waiting, "guest"]);
     assert.equal((await signIn(connie)).user, waiting);
+  });
+});
+
+test("a provider decides about its people, also one that answers as Dex, GitLab or Keycloak does", { timeout: 600_000 }, async (t) => {
+  const { RealNode } = await realNode();
+  const node = await RealNode.start({ region: "eu", flags: ["--url", ORIGIN, "--acme", "off", "--outgoing-networks", "127.0.0.1"] });
+  t.after(() => node.stop());
+  const [atProvider, password] = [{}, "a long password"];
+  const provider = await startProvider(t, atProvider, "/protocol/openid-connect/auth");
+  const link = (await command(node, ["owner"])).link.split("#owner=")[1];
+  const team = await call(new Visitor(), node, "/v1/sign-in/owner", { link, name: "Grace", password, team: "Acme" });
+  await command(node, ["provider", "set", "company", "--issuer", provider.issuer, "--client-id", provider.clientId, "--recheck", "5s"]);
+  const owner = node.client({ token: team.token });
+  await owner.ready;
+  const ops = await owner.createGroup({ name: "Ops", nick: "Grace" });
+  await command(node, ["team", "add-group", ops.id, "--provider-group", "sre"]);
+
+  async function signIn(visitor, { page = "app", link, groups } = {}) {
+    Object.assign(atProvider, { sub: visitor.name, name: visitor.name, groups });
+    let { url, pending } = await call(visitor, node, "/v1/sign-in/providers/company/start", { page });
+    while (url.startsWith(provider.issuer)) {
+      const back = await visitor.visit(url);
+      url = (await visitor.fetch(`http://${node.local}${back.pathname}${back.search}`)).headers.get("location");
+    }
+    const arrival = { pending, answer: url.split("#provider_answer=")[1], link };
+    return call(visitor, node, `/v1/sign-in/providers/${page === "app" ? "finish" : "attach"}`, arrival);
+  }
+  const isSignedIn = async (visitor) => (await call(visitor, node, "/v1/sign-in/token", {})).status === 200;
+  const unconfirmed = async () => {
+    const headers = { authorization: `Bearer ${node.keyOf("admin")}` };
+    const { problems } = await (await fetch(`http://${node.admin}/v1/now`, { headers })).json();
+    return problems.find(({ kind }) => kind === "provider_unconfirmed")?.detail ?? "";
+  };
+  const ada = new Visitor("ada");
+
+  await t.test("a newcomer needs an invitation, and Keycloak is asked for a token only in a second step", async () => {
+    provider.refuses = true;
+    assert.match((await signIn(ada)).error.message, /was cancelled/);
+    provider.refuses = false;
+    assert.match((await signIn(ada)).error.message, /ask for an invitation/);
+    assert.equal((await signIn(ada, { link: team.invitation })).group, team.group);
+    assert.deepEqual(provider.scopes.slice(-2), ["openid profile", "openid profile offline_access"]);
+    await call(ada, node, "/v1/sign-out", {});
+    await until("the revocation of her token", () => provider.revoked.length === 1);
+    assert.equal((await signIn(ada)).status, 200);
+  });
+
+  await t.test("a group of the team follows the provider's group at each recheck", async () => {
+    const { token } = await signIn(ada, { groups: ["sre"] });
+    const app = node.client({ token });
+    await app.ready;
+    const isMember = async () => (await app.groups()).some(({ group }) => group === ops.id);
+    await until("the join", isMember);
+    provider.people.get("ada").groups = undefined;
+    await until("the removal", async () => !(await isMember()));
+    provider.people.get("ada").groups = ["sre"];
+    await until("the return", isMember);
+  });
+
+  await t.test("leavers lose all sessions and their password, while a replaced token ends nothing", async () => {
+    const [bob, tablet] = [new Visitor("bob"), new Visitor("bob")];
+    const byPassword = (visitor) => call(visitor, node, "/v1/sign-in", { name: "bob", password });
+    const { user } = await call(bob, node, "/v1/sign-in/invitation", { link: team.invitation, name: "bob", password });
+    await byPassword(tablet);
+    assert.equal((await signIn(bob, { page: "attach" })).provider, "company");
+    assert.equal((await byPassword(new Visitor())).error.name, "other_way");
+    const passwordLink = () => node.post(`/v1/people/${user}/password-link`, {});
+    await assert.rejects(passwordLink(), /provider detach/);
+    const [dan, phone, gil, rita] = ["dan", "dan", "gil", "rita"].map((name) => new Visitor(name));
+    for (const visitor of [dan, phone, gil, rita]) await signIn(visitor, { link: team.invitation });
+
+    // Dex has deleted the first token of Dan for his second.
+    const refusal = { error: "invalid_request" };
+    const replaced = provider.tokens.find((token) => token.startsWith("dan."));
+    let refusals = 0;
+    provider.onRefresh = (token) => (token === replaced ? (refusals++, [400, refusal]) : undefined);
+    await until("several rounds", () => refusals >= 4);
+    for (const visitor of [bob, tablet, dan, phone, gil, rita]) assert.ok(await isSignedIn(visitor), visitor.name);
+
+    provider.onRefresh = () => [500, refusal];
+    await until("the finding", async () => (await unconfirmed()).includes(user));
+    assert.ok(await isSignedIn(bob), "the provider fails for everybody");
+
+    // LDAP behind Dex no longer has Bob, Dex has revoked the token of Rita, and GitLab has blocked Gil.
+    const answers = { bob: [500, refusal], rita: [400, refusal], gil: [200, { access_token: "blocked" }] };
+    provider.onRefresh = (token) => answers[token.split(".")[0]];
+    for (const visitor of [bob, tablet, rita, gil]) await until(`the end of ${visitor.name}`, async () => !(await isSignedIn(visitor)));
+    for (const visitor of [ada, dan, phone]) assert.ok(await isSignedIn(visitor), visitor.name);
+    await until("the end of the finding", async () => (await unconfirmed()) === "");
+
+    await command(node, ["provider", "rm", "company"]);
+    assert.equal((await byPassword(new Visitor())).error.name, "other_way");
+    assert.match(JSON.stringify(await passwordLink()), /#password=/);
   });
 });

@@ -116,10 +116,26 @@ impl Client {
     /// when the token changes. A former user of the token loses it.
     ///
     /// # Errors
-    /// `invalid` if the cluster is not set up for this kind of device;
+    /// `invalid` for a phone without a [key](PushDevice::key), or if the cluster is not set up for
+    /// this kind of device;
     /// `unknown_request` for a key, an app or the sandbox until all nodes know them. A token for
     /// calls can get it too, but an edge from before calls ignores that token without an error.
     pub async fn register_push(&self, device: PushDevice) -> Result<()> {
+        // Web Push is always encrypted.
+        if device.0.key.is_empty() && !matches!(device.0.service, Some(Service::Web(_))) {
+            let detail = "without a key, the push service reads names and texts: give the device \
+                          a `PushKey`, or accept that with `register_unencrypted_push`";
+            return Err(Fault::new(Code::Invalid, detail).into());
+        }
+        self.register_unencrypted_push(device).await
+    }
+
+    /// As [`Client::register_push`], but also for a phone without a key. The system then shows its
+    /// notifications, and **the push service reads their names and texts**.
+    ///
+    /// # Errors
+    /// As [`Client::register_push`], except for the missing key.
+    pub async fn register_unencrypted_push(&self, device: PushDevice) -> Result<()> {
         // An older edge would ignore the key, and the push service could read the texts.
         if device.0.needs_key_support() && !self.push_offer().await?.accepts_keys {
             let detail = "this node does not support sealed push notifications yet";

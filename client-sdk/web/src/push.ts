@@ -34,6 +34,8 @@ export interface PhonePushSettings extends PushSettings {
    * The device then gets one for each conversation, and the number for its icon. The app must show them itself: see `openPush`.
    */
   readonly key?: Uint8Array;
+  /** Instead of `key`: the system shows the notifications, and **the push service reads their names and texts**. */
+  readonly unencrypted?: boolean;
   /** The bundle id of the app, if the cluster serves several Apple apps. */
   readonly app?: string;
   /** The token belongs to Apple's service for development, as in an app that Xcode has started. */
@@ -52,6 +54,7 @@ const bytes = (key: ArrayBuffer | null): Uint8Array => new Uint8Array(key ?? new
 
 export class Push {
   readonly #session: () => Session;
+  #registration: PushRegistration | undefined;
 
   /** `Folkmoot` makes it. `session` throws while the client is disconnected. */
   constructor(session: () => Session) {
@@ -64,6 +67,7 @@ export class Push {
    * `body`, `messages`, `conversations`, and `group` if all messages are in the same one.
    */
   async subscribe(registration: PushRegistration, settings: PushSettings = {}): Promise<void> {
+    this.#registration = registration;
     const { key } = await this.#offer();
     const { pushManager } = registration;
     let subscription = await pushManager.getSubscription();
@@ -77,12 +81,15 @@ export class Push {
   }
 
   /**
-   * Registers a device that gets notifications through APNs, FCM or the push service of your application. With `key`, `app`
-   * or `sandbox`, it fails with `unknown_request` until all nodes know them.
+   * Registers a device that gets notifications through APNs, FCM or the push service of your application. It needs `key` or
+   * `unencrypted`. With `key`, `app` or `sandbox`, it fails with `unknown_request` until all nodes know them.
    */
-  async register(token: PushToken, settings: PhonePushSettings = {}): Promise<void> {
-    // With an empty key, or at an older edge, the push service could read the texts.
-    if (settings.key?.length === 0) throw FolkmootError.of(Code.Invalid);
+  async register(token: PushToken, { unencrypted = false, ...settings }: PhonePushSettings = {}): Promise<void> {
+    if (!settings.key?.length && !unencrypted) {
+      const why = "without a key, the push service reads names and texts: pass a stored `newPushKey()` as `key`, or accept that with `unencrypted: true`";
+      throw new FolkmootError(Code.Invalid, "invalid", why, false);
+    }
+    // An older edge would ignore the key.
     const needsKeySupport = settings.key || settings.app || settings.sandbox;
     if (needsKeySupport && !(await this.#offer()).acceptsKeys) throw FolkmootError.of(Code.UnknownRequest);
     if ("apns" in token) return this.#set({ ...settings, service: { case: "apns", value: token.apns } });
@@ -90,8 +97,8 @@ export class Push {
     return this.#set({ ...settings, service: { case: "other", value: token } });
   }
 
-  /** Ends the notifications of this device. Pass the registration in browsers: it then works without a connection too. */
-  async remove(registration?: PushRegistration): Promise<void> {
+  /** Ends the notifications of this device. With a browser's registration, by default that of `subscribe`, it works without a connection too. */
+  async remove(registration: PushRegistration | undefined = this.#registration): Promise<void> {
     const subscription = await registration?.pushManager.getSubscription();
     await subscription?.unsubscribe();
     await this.#session().request({ case: "setPush", value: create(SetPushSchema) }, "ok");

@@ -31,18 +31,19 @@ test("a key goes only to an edge that keeps it", async () => {
   const settings = { key: newPushKey(), app: "org.example.tea", sandbox: true };
   await assert.rejects(edge(false).register({ apns: "beef" }, settings), { code: Code.UnknownRequest });
   await assert.rejects(edge(true).register({ apns: "beef" }, { key: new Uint8Array(0) }), { code: Code.Invalid });
+  await assert.rejects(edge(true).register({ fcm: "phone" }), { code: Code.Invalid, message: /reads names and texts/ });
   assert.equal(sent.length, 0);
   await edge(true).register({ apns: "beef" }, settings);
   const { key, app, sandbox } = sent[0]!.target!;
   assert.deepEqual({ key, app, sandbox }, settings);
   assert.equal(key.length, 32);
-  await edge(false).register({ fcm: "phone" });
+  await edge(false).register({ fcm: "phone" }, { unencrypted: true });
   assert.equal(sent.length, 2);
 });
 
 test("the token for calls goes with the ordinary one", async () => {
   const sent: SetPush[] = [];
   const session = { request: async ({ value }: { value: SetPush }) => sent.push(value) } as unknown as Session;
-  await new Push(() => session).register({ apns: "beef" }, { call: "cafe" });
+  await new Push(() => session).register({ apns: "beef" }, { call: "cafe", unencrypted: true });
   assert.deepEqual(sent.map(({ target }) => [target?.service.value, target?.call]), [["beef", "cafe"]]);
 });

@@ -72,7 +72,7 @@ pub fn browser(service: &str, path: &str) -> PushDevice {
 /// nodes do.
 pub async fn register(client: &Client, device: PushDevice) {
     let registering = async {
-        while let Err(error) = client.register_push(device.clone()).await {
+        while let Err(error) = client.register_unencrypted_push(device.clone()).await {
             let code = match &error {
                 ClientError::Fault(fault) => fault.code,
                 _ => Code::Internal,
@@ -119,7 +119,7 @@ fn the_home_of_an_absent_user_notifies_browsers() {
         let cat = connect(eu, "cat", Carrier::WebSocket).await;
         let offer = bob.push_offer().await.expect("a key for browsers");
         assert_eq!((offer.key.len(), offer.apns, offer.fcm), (65, false, false));
-        let wrong = bob.register_push(PushDevice::apns("00")).await;
+        let wrong = bob.register_unencrypted_push(PushDevice::apns("00")).await;
         let wrong = wrong.map_err(|error| error.code());
         assert_eq!(wrong, Err(Some(Code::Invalid)));
         register(&bob, browser(&service, "bob")).await;

@@ -255,7 +255,13 @@ fn three_conversations_make_three_notifications_that_only_the_phone_can_read() {
         let devices = devices.map(|device| device.key(&key)).to_vec();
         let ann = connect(&world.node, "ann", Carrier::Quic).await;
         let (bob, groups) = world.bob(&ann, devices, 6).await;
-        let foreign = bob.register_push(PushDevice::apns("a2").app("org.example.other"));
+        let without_key = bob.register_push(PushDevice::apns("a2")).await;
+        assert_eq!(
+            without_key.map_err(|error| error.code()),
+            Err(Some(Code::Invalid))
+        );
+        let foreign =
+            bob.register_unencrypted_push(PushDevice::apns("a2").app("org.example.other"));
         assert_eq!(
             foreign.await.map_err(|error| error.code()),
             Err(Some(Code::Invalid))

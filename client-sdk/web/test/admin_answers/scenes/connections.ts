@@ -31,7 +31,7 @@ export async function connections(stage: Stage): Promise<void> {
   await api.post("/check/test");
   await api.get("/moderation");
 
-  await ann.push.register({ service: "pager", token: "7" }, { language: "zh", hideText: true });
+  await ann.push.register({ service: "pager", token: "7" }, { language: "zh", hideText: true, unencrypted: true });
   await api.post(`/people/${idOf(ann)}/push-test`, {}, { volatile: ["device"] });
   await api.get(`/people/${idOf(ann)}`, { volatile: ["device"] });
 

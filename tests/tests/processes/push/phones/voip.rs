@@ -25,7 +25,10 @@ fn a_call_is_one_voip_push_and_nothing_else_reaches_that_token() {
             PushDevice::apns("a2").call_token("../a1"),
             PushDevice::fcm("android").call_token("ac2"),
         ] {
-            let refusal = bob.register_push(wrong).await.expect_err("no such token");
+            let refusal = bob
+                .register_unencrypted_push(wrong)
+                .await
+                .expect_err("no such token");
             assert_eq!(refusal.code(), Some(Code::Invalid));
         }
         bob.close().await;
