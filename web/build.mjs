@@ -33,7 +33,7 @@ const options = {
 process.chdir(root);
 mkdirSync(out, { recursive: true });
 // The page opens no notes, and its clients have no encryption.
-const unused = ["*/automerge.ts", "*/notes/page.tsx", "./encryption/engine.ts", "./encryption/files.ts"];
+const unused = ["*/automerge.ts", "*/notes/page.tsx", "./encryption/engine.ts", "./encryption/files.ts", "./encryption/export.ts"];
 const { metafile } = await build({ ...options, entryPoints: { demo: "src/demo/main.tsx" }, outdir: out, external: [...options.external, ...unused] });
 await build({ ...options, entryPoints: { demo: "src/demo/demo.css" }, outdir: out });
 appendFileSync(join(out, "demo.js"), notices(root, metafile));

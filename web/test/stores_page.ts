@@ -54,7 +54,7 @@ async function written(store: BrowserStore): Promise<void> {
 
 /** Keeps a user's conversations and messages. */
 async function fill(): Promise<void> {
-  const store = new BrowserStore();
+  const store = new BrowserStore({ name: "filled" });
   await store.open();
   const entries = log();
   for (let n = 0; n < READ; n++) await store.keep(groupIdText(groupOf(n)), entries);
@@ -74,7 +74,7 @@ async function fill(): Promise<void> {
 /** Milliseconds until a new client shows all conversations, and then the timelines of these groups. */
 async function open(groups: readonly number[]): Promise<{ list: number; timelines: number[] }> {
   const begin = performance.now();
-  const client = Folkmoot.connect({ urls: [NOWHERE], token: "none", store: new BrowserStore() });
+  const client = Folkmoot.connect({ urls: [NOWHERE], token: "none", store: new BrowserStore({ name: "filled" }) });
   await listed(client.conversations, (list) => list.length === GROUPS);
   const list = performance.now() - begin;
   // The user looks at the list. This store has never heard what the user has deleted, so the client waits for that.

@@ -1,6 +1,6 @@
 /** The client: it keeps one session open, reconnects after failures, and holds the groups. */
 import { Background } from "./background.ts";
-import { fullJitter } from "./backoff.ts";
+import { atMost, fullJitter } from "./backoff.ts";
 import { beginsCall } from "./calls/summary.ts";
 import { carrierSockets } from "./carriers.ts";
 import { fillList, outboxOf } from "./client_outbox.ts";
@@ -18,12 +18,12 @@ import { Gate } from "./gate.ts";
 import type { Activated, Bump, EdgeInfo, Hello, Welcome } from "./gen/folkmoot/v1/client_pb.ts";
 import { Group } from "./group.ts";
 import type { OpenOptions } from "./group_types.ts";
-import { helloOf, resumePoints } from "./hello.ts";
+import { helloOf, resumePoints, visitHello } from "./hello.ts";
 import { groupIdBytes, groupIdText, isDirect, isEncrypted, newDevice, selfGroupBytes, setRandomSource, userIdText } from "./ids.ts";
 import type { InboxPage } from "./inbox.ts";
 import type { IncomingHost, NewsListener } from "./incoming/host.ts";
 import type { IncomingMessage, IncomingOptions } from "./incoming/types.ts";
-import { BACKOFF_CAP_MS, CARRIER_DEADLINE_MS, CONNECT_DEADLINE_MS } from "./limits.ts";
+import { BACKOFF_CAP_MS, CARRIER_DEADLINE_MS, CONNECT_DEADLINE_MS, SIGN_OUT_FLUSH_MS, SIGN_OUT_PUSH_MS } from "./limits.ts";
 import { partsOf } from "./invites.ts";
 import { Media, MediaKeys } from "./media.ts";
 import { mediaBase } from "./media_http.ts";
@@ -396,6 +396,11 @@ export class Folkmoot extends ClientRequests {
   }
 
   /** @internal */
+  protected get hasEncryption(): boolean {
+    return this.#gate !== undefined;
+  }
+
+  /** @internal */
   protected mediaAccess(): MediaKeys["access"] {
     return this.#media.access;
   }
@@ -446,6 +451,24 @@ export class Folkmoot extends ClientRequests {
     await this.#background.flush();
   }
 
+  /**
+   * Sends what waits for up to 10 seconds, ends this device's push notifications, closes the client in all tabs, and deletes
+   * its store and its keys. It rejects and deletes nothing while `isRecoveryKeyUnsaved`, or if it cannot tell whose the store
+   * is. The store of another user stays.
+   */
+  async signOut(): Promise<void> {
+    await atMost(SIGN_OUT_FLUSH_MS, this.flush());
+    const { isAwaited, isForeign } = this.#owner;
+    if (isForeign && this.#error?.name === "wrong_store") return this.close();
+    if (isAwaited || isForeign) throw disconnected("the client cannot tell whose store this is, so it has deleted nothing; `store.delete()` deletes it anyway");
+    const engine = await this.#gate?.engine();
+    await engine?.checkRecoveryKey();
+    await atMost(SIGN_OUT_PUSH_MS, this.push.remove());
+    this.#tabs?.signOut();
+    this.close();
+    await Promise.all([engine?.eraseKeys(), this.store?.delete()]);
+  }
+
   /** Disconnects and closes all groups. The client cannot be used again. */
   close(): void {
     if (this.#state === "closed") return;
@@ -479,15 +502,17 @@ export class Folkmoot extends ClientRequests {
   async #open(url: string, Sockets: readonly SocketConstructor[], knownToken?: string): Promise<Session | undefined> {
     // Get the token before connecting: the server closes connections that send no Hello in time.
     const token = knownToken ?? (await this.#token());
+    // While the store is locked, the session only asks who the user is.
+    const onlyAsks = this.#owner.isAwaited;
     // They continue after what the store has.
-    await Promise.all([...this.#groups.values(), this.#kept, this.people.contacts].map(({ restored }) => restored));
+    if (!onlyAsks) await Promise.all([...this.#groups.values(), this.#kept, this.people.contacts].map(({ restored }) => restored));
     let failure: unknown;
     for (const Socket of Sockets) {
       if (this.#mayNotConnect()) return undefined;
       const deadline = Sockets.length === 1 ? CONNECT_DEADLINE_MS : CARRIER_DEADLINE_MS;
-      const hooks = { gate: this.#gate, edges: this.#edges, push: (body: PushBody) => this.#push(body), opening: (session: Session) => (this.#opening = session) };
+      const hooks = { gate: this.#gate, edges: this.#edges, push: (body: PushBody) => void (onlyAsks || this.#push(body)), opening: (session: Session) => (this.#opening = session) };
       try {
-        const session = await Session.open(Socket, url, () => this.#hello(token), hooks, deadline);
+        const session = await Session.open(Socket, url, () => (onlyAsks ? visitHello(token, this.#device) : this.#hello(token)), hooks, deadline);
         if (this.#tabs?.leads === false && Socket !== this.#tabs.Socket && this.#state !== "closed") {
           session.goodbye();
           failure = disconnected("another tab leads now");
@@ -550,7 +575,7 @@ export class Folkmoot extends ClientRequests {
     let refusals = 0;
     /** Attempts without a session since the last one. */
     let failures = 0;
-    await this.#storeOpened;
+    if (!this.#owner.isAwaited) await this.#storeOpened;
     while (this.#state !== "closed") {
       if (this.#mayNotConnect()) {
         await new Promise<void>((resolve) => {
@@ -565,7 +590,11 @@ export class Folkmoot extends ClientRequests {
       let error: FolkmootError;
       let others: readonly EdgeInfo[];
       try {
-        const session = await this.#open(this.#edges.first, await this.#carriers(failures++));
+        const earlier = failures++;
+        const token = this.#owner.isAwaited ? await this.#unlockStore(earlier) : undefined;
+        if (this.#owner.isAwaited) continue;
+        if (token !== undefined) await this.#storeOpened;
+        const session = await this.#open(this.#edges.first, await this.#carriers(earlier), token);
         if (session === undefined) continue;
         const since = Date.now();
         refusals = failures = 0;
@@ -577,11 +606,7 @@ export class Folkmoot extends ClientRequests {
         const tokenFault = error.code >= 200 && error.code < 300 && typeof this.#options.token === "function";
         const local = error.code < 100 && error.code !== LocalCode.Closed;
         if (!canSucceedLater(error) && !local && !(tokenFault && ++refusals < TOKEN_TRIES)) {
-          if (error.name === "wrong_store" && !this.#owner.isConfirmed) {
-            // The owner's next client would send them in the owner's name.
-            this.#kept.undoDrafts();
-            await this.#outbox.abandon(error);
-          }
+          if (error.name === "wrong_store" && !this.#owner.isConfirmed) await this.#leaveStore(error);
           if (this.#state as ClientState !== "closed") this.#refused(error);
           return;
         }
@@ -600,13 +625,31 @@ export class Folkmoot extends ClientRequests {
     }
   }
 
+  /** Finds out whether the locked store is this user's: by the token, or else in a short visit to a node. Returns the token. */
+  async #unlockStore(failures: number): Promise<string> {
+    const token = await this.#token();
+    await this.#owner.recognize(token);
+    if (this.#owner.isAwaited) (await this.#open(this.#edges.first, await this.#carriers(failures), token))?.goodbye();
+    return token;
+  }
+
+  /** The store is another user's. Shows nothing more of it, and takes back what the owner's next client would send in their name. */
+  async #leaveStore(error: FolkmootError): Promise<void> {
+    this.#owner.stop();
+    this.#kept.leaveStore();
+    await this.#outbox.abandon(error);
+    await this.store?.close();
+    for (const part of [this.#conversations, this.people.contacts, ...this.#groups.values()]) part?.forget();
+  }
+
   /** Opens the store, and takes over what was not sent before. */
   async #openStore(): Promise<void> {
     const { store, device, visit } = this.#options;
     if (device === undefined && store === undefined && this.#gate) this.#device = (await this.#gate.storedDevice()) ?? this.#device;
     if (store === undefined) return;
     await store.open();
-    await this.#owner.restore();
+    await this.#owner.restored;
+    if (this.#owner.isForeign) return;
     if (device === undefined) this.#device = await store.claimDevice(this.#device);
     else await store.rememberDevice(this.#device);
     if (store.channel !== undefined && visit !== true && "BroadcastChannel" in globalThis) {
@@ -616,6 +659,7 @@ export class Folkmoot extends ClientRequests {
         uses: (group) => this.#groups.has(group),
         connect: () => this.reconnectNow(),
         useChanged: () => this.#reportAway(),
+        signedOut: () => this.close(),
       });
       if (this.#state === "closed") return this.#tabs.close(); // it would keep the lead
     }
@@ -705,7 +749,10 @@ export class Folkmoot extends ClientRequests {
   #set(state: ClientState): void {
     if (this.#state === state) return;
     this.#state = state;
-    if (state === "closed" || state === "refused") this.#gate?.tell((engine) => engine.close());
+    if (state === "closed" || state === "refused") {
+      this.#owner.stop();
+      this.#gate?.tell((engine) => engine.close());
+    }
     this.emit("state", state);
   }
 

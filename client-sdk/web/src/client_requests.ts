@@ -16,7 +16,7 @@ import { FindGroupSchema } from "./gen/folkmoot/v1/live_pb.ts";
 import { GetBalanceSchema } from "./gen/folkmoot/v1/responses_pb.ts";
 import type { Group } from "./group.ts";
 import { type ListedGroup, readGroups, readUnread, readUnreadCounts, type UnreadCounts } from "./group_lists.ts";
-import { groupIdBytes, groupIdText, newClientMsgId, userIdBytes } from "./ids.ts";
+import { groupIdBytes, groupIdText, newClientMsgId, userIdBytes, userIdText } from "./ids.ts";
 import { type GroupPreview, previewGroup } from "./invites.ts";
 import { type LinkPreview, previewOf } from "./link_preview.ts";
 import type { Media, MediaKeys } from "./media.ts";
@@ -43,6 +43,8 @@ export abstract class ClientRequests extends Emitter<ClientEvents> {
   abstract request<K extends ReplyCase>(request: Request, expect: K): Promise<Reply<K>>;
   /** @internal Throws while the client is disconnected. */
   protected abstract need(): Session;
+  /** @internal */
+  protected abstract get hasEncryption(): boolean;
   /** @internal */
   protected abstract mediaAccess(): MediaKeys["access"];
 
@@ -95,10 +97,15 @@ export abstract class ClientRequests extends Emitter<ClientEvents> {
     return previewGroup(this.need(), link, (group) => this.media(group));
   }
 
-  /** Returns a ZIP archive with the user's profile, contacts, messages and files. It can take minutes. */
-  async exportData(): Promise<FileData> {
-    await whenOpen(this.need());
-    return (await mediaRequest(this.mediaAccess(), "/export", { method: "GET" })).file as FileData;
+  /**
+   * Returns a ZIP archive with the user's profile, contacts, messages and files. It can take minutes. With `encryption`, this
+   * device adds those of the user's encrypted conversations. `onSkipped` gets each one that it could not read completely.
+   */
+  async exportData(onSkipped: (group: string) => void = () => {}): Promise<FileData> {
+    const user = userIdText((await whenOpen(this.need())).welcome.user);
+    const archive = (await mediaRequest(this.mediaAccess(), "/export", { method: "GET" })).file as FileData;
+    if (!this.hasEncryption) return archive;
+    return (await import("./encryption/export.ts")).withEncrypted(this, user, archive as Blob, onSkipped);
   }
 
   /** As `group.findMembers`, for a group that need not be open. */
@@ -125,9 +132,13 @@ export abstract class ClientRequests extends Emitter<ClientEvents> {
    * Finds a page of messages that this user can read, on the server and in the store. `query` has at most 1,000 characters:
    * words that must all occur, and the filters `from:NAME`, `in:NAME`, `has:media`, `has:file`, `has:link`, `has:poll`,
    * `before:2026-01-31`, `after:2026-01-31` and `mentions:me`. Without a connection, the page has only the hits of the store.
+   * With `encryption`, so has a search in all groups, unless `onDevice` is false.
    */
   async search(query: string, options: SearchOptions = {}): Promise<SearchPage> {
-    return (await import("./search_pages.ts")).search(this, query, options);
+    // A further page continues a search that the server already knows.
+    const mayBeSecret = this.hasEncryption && options.group === undefined && !options.page && query.trim() !== "";
+    const onDevice = options.onDevice ?? mayBeSecret;
+    return (await import("./search_pages.ts")).search(this, query, { ...options, onDevice });
   }
 
   /** Counts the unread messages in all groups of this user, without fetching them. */

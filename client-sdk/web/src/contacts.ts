@@ -228,6 +228,13 @@ export class Contacts extends Emitter<ContactsEvents> {
     void this.#restored.then(() => this.#ask());
   }
 
+  /** @internal Forgets what the store of another user had. */
+  forget(): void {
+    this.#known.clear();
+    this.#card = undefined;
+    this.#update([]);
+  }
+
   async #restore(): Promise<void> {
     const kept = await this.#store?.contacts();
     if (kept === undefined) return;

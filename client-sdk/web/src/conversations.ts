@@ -3,10 +3,11 @@ import { create } from "@bufbuild/protobuf";
 import { dataFromWire } from "./app_data.ts";
 import { HIDDEN_CHANGED, type Conversation, type Known, type LastLine, type Unsent } from "./conversation_types.ts";
 import { Emitter } from "./emitter.ts";
+import { readEntry } from "./entry.ts";
 import { asError, LocalCode } from "./errors.ts";
 import { GroupsSchema, ListGroupsSchema, type Groups, type GroupSummary } from "./gen/folkmoot/v1/client_pb.ts";
-import { groupIdBytes, groupIdText, hlcMillis, hlcText, isEncrypted, objectIdText, userIdText } from "./ids.ts";
-import { LIST_PAGES, LIST_PAUSE_MS, LIST_RETRY_MS, NAMED_GROUPS } from "./limits.ts";
+import { groupIdBytes, groupIdText, hlcMillis, hlcText, isEncrypted, objectIdText, sameBytes, userIdText } from "./ids.ts";
+import { LAST_LINE_MAX, LIST_PAGES, LIST_PAUSE_MS, LIST_RETRY_MS, NAMED_GROUPS } from "./limits.ts";
 import { MarkedCounts } from "./marked_counts.ts";
 import type { OpenLog, advanced } from "./open_row.ts";
 import { openings } from "./opened.ts";
@@ -31,9 +32,16 @@ const CURSOR_LAG_MS = 3_000;
 
 const userText = (id: Uint8Array): string => (id.length === 0 ? "" : userIdText(id));
 
+/** What the list says about an encrypted last message that has no plain line. */
+function withoutLine({ entry, change = entry, sender }: NonNullable<GroupSummary["last"]>): Partial<LastLine> {
+  const { unreadable, signer = "current" } = (change && openings.get(change)) ?? {};
+  if (change === undefined || signer === "current") return { ...(unreadable && { unreadable }) };
+  const { text, header } = readEntry(change);
+  return sameBytes(header.sender, sender) ? { doubtfulText: [...text].slice(0, LAST_LINE_MAX).join("") } : {};
+}
+
 function knownOf(summary: GroupSummary): Known {
   const { name, peer, picture, unread, mentions, applicants, head, last, muted, notify, pinned, hidden } = summary;
-  const unreadable = last?.entry && openings.get(last.change ?? last.entry)?.unreadable;
   return {
     shown: {
       group: groupIdText(summary.group), name, peer: userText(peer) || undefined, unread: Number(unread),
@@ -43,7 +51,7 @@ function knownOf(summary: GroupSummary): Known {
       headSeq: head && Number(head.seq), ...(head?.archived && { hasArchive: true }), ...(isEncrypted(summary.group) && { waits: summary.waits }),
       last: last && {
         seq: Number(last.seq), sender: userText(last.sender), nick: last.nick, time: hlcMillis(last.hlc), text: last.text,
-        recalled: last.recalled, ...(unreadable && { unreadable }),
+        recalled: last.recalled, ...withoutLine(last),
       },
     },
     time: hlcText(last?.hlc ?? head?.hlc ?? 0n),
@@ -146,6 +154,12 @@ export class Conversations extends Emitter<ConversationsEvents> {
   dropRead(group: string): void {
     this.#read.delete(group);
     this.touch(group);
+  }
+
+  /** @internal Forgets what the store of another user had. */
+  forget(): void {
+    this.#groups.clear();
+    this.#show();
   }
 
   /** @internal Asks for the whole list again, because changes may have been missed. */

@@ -508,6 +508,11 @@ export class Group extends GroupLive {
     if (readsAgain) this.#sync.readAgain();
   }
 
+  /** @internal Forgets what the store of another user had. */
+  forget(): void {
+    this.#sync.forget();
+  }
+
   /** @internal */
   report(error: FolkmootError): void {
     this.emit("error", error);

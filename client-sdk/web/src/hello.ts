@@ -51,3 +51,7 @@ export function helloOf(options: ConnectOptions, followsEdges: boolean, active: 
     me: !visit,
   });
 }
+
+/** For a session that only asks which user a token names. */
+export const visitHello = (token: string, device: bigint): Hello =>
+  create(HelloSchema, { token, device, versionMin: VERSION_MIN, versionMax: VERSION_MAX, visit: true });

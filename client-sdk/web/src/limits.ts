@@ -280,3 +280,9 @@ export const INCOMING_LIST_MS = 60_000;
 export const INCOMING_GROUPS_MAX = 10_000;
 /** Characters of a message that a report quotes. The client cuts off the rest. */
 export const REPORT_QUOTE_MAX = 4_000;
+/** Characters of the last line of an encrypted conversation in the list. */
+export const LAST_LINE_MAX = 200;
+/** How long a sign-out sends what waits, in milliseconds. The rest is then deleted. */
+export const SIGN_OUT_FLUSH_MS = 10_000;
+/** How long it waits for the end of push notifications, in milliseconds. */
+export const SIGN_OUT_PUSH_MS = 5_000;

@@ -100,8 +100,13 @@ export abstract class OutboxItems {
   constructor(store: Store | undefined, hooks: ItemsHooks) {
     this.store = store;
     this.#hooks = hooks;
-    if (store?.channel === undefined || !("BroadcastChannel" in globalThis)) return;
-    this.#channel = new BroadcastChannel(`${store.channel} outbox`);
+    if (!store?.isLocked) this.#joinTabs(); // otherwise the other tabs may be another user's
+  }
+
+  #joinTabs(): void {
+    const name = this.store?.channel;
+    if (name === undefined || this.#channel || this.isClosed || !("BroadcastChannel" in globalThis)) return;
+    this.#channel = new BroadcastChannel(`${name} outbox`);
     this.#channel.onmessage = ({ data }: MessageEvent<string>) => this.#hear(decode(data));
   }
 
@@ -129,6 +134,7 @@ export abstract class OutboxItems {
 
   /** Takes over what earlier visits have left. */
   async open(): Promise<void> {
+    this.#joinTabs();
     await this.load();
     const items = [...this.waiting.values()];
     // The clock may have been set back since the earlier visit.
@@ -168,10 +174,11 @@ export abstract class OutboxItems {
     );
   }
 
-  /** Closes the outbox, and deletes what this client has added: the store is another user's. */
+  /** Closes the outbox, deletes what this client has added, and hides the rest: the store is another user's. */
   async abandon(why: FolkmootError): Promise<void> {
     this.close(why);
     for (const { isOwn, record } of this.waiting.values()) if (isOwn) this.#forget(record, why);
+    for (const item of [...this.waiting.values()]) this.#unlist(item);
     await this.store?.written;
   }
 

@@ -26,7 +26,7 @@ export class Own {
   #store: Store | undefined;
   /** Called with the id of a group, and whether other messages are deleted now. */
   readonly #changed: (group: string, hidden: boolean) => void;
-  readonly #values = new OwnValues();
+  #values = new OwnValues();
   readonly #writing = new Set<string>();
   /** The drafts that the store had before this client, by group. Undefined: only this client has written one. */
   readonly #oldDrafts = new Map<string, string | undefined>();
@@ -85,10 +85,11 @@ export class Own {
     await this.#store?.keepDraft(group, this.#values.unsaved(group));
   }
 
-  /** Gives the store of another user its drafts back, and writes no more to it. */
-  undoDrafts(): void {
+  /** Gives the store of another user its drafts back, writes no more to it, and forgets what it had. */
+  leaveStore(): void {
     for (const [group, text] of this.#oldDrafts) void this.#store?.keepDraft(group, text);
     this.#store = undefined;
+    this.#values = new OwnValues();
   }
 
   /** Takes what the server has. */

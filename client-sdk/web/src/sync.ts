@@ -60,6 +60,8 @@ export class Sync {
   deleted: Floor | undefined;
   /** The age at which entries expire, in milliseconds; 0: at none. Undefined until a server has named it. */
   keepFor: number | undefined;
+  /** The last entry that an earlier period has ended. The server may not have deleted it yet. */
+  #expired = 0;
   #canExpire = false;
   #fetching = false;
   #older: Promise<boolean> | undefined;
@@ -165,6 +167,7 @@ export class Sync {
     this.#visibleFrom = Number(activated.visibleFrom);
     const before = this.keepFor;
     this.keepFor = Number(activated.keepMs);
+    this.#expired = Number(activated.expiredSeq);
     if (before !== undefined && before !== this.keepFor) this.#hooks.periodChanged();
     this.#see(activated.head);
     this.#hooks.activated(activated.resumed);
@@ -270,10 +273,10 @@ export class Sync {
 
   /** Drops the entries that have expired, now and later. `added` are new in the timeline. */
   expire(added: readonly Entry[]): void {
-    this.#canExpire ||= !!(this.keepFor || this.deleted) || added.some(({ header }) => header.eraseAtMs > 0n);
+    this.#canExpire ||= !!(this.keepFor || this.deleted || this.#expired) || added.some(({ header }) => header.eraseAtMs > 0n);
     if (!this.#canExpire) return;
     // If the module cannot be loaded now, the next entry tries again.
-    import("./expiry.ts").then(({ expireGroup }) => expireGroup(this.#hooks.expiring, Number(this.deleted?.seq ?? 0), this.keepFor), () => {});
+    import("./expiry.ts").then(({ expireGroup }) => expireGroup(this.#hooks.expiring, Math.max(Number(this.deleted?.seq ?? 0), this.#expired), this.keepFor), () => {});
   }
 
   #see(head: Head | undefined): void {
@@ -404,6 +407,11 @@ export class Sync {
     const slice = await session.request({ case: "history", value }, "log");
     this.#see(slice.head);
     return slice;
+  }
+
+  /** Empties the timeline of a client that has stopped. */
+  forget(): void {
+    this.#reset();
   }
 
   #reset(): void {

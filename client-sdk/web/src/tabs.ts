@@ -23,7 +23,8 @@ type Note =
   /** The leading tab has a session. `continues`: it replaces one without a pause, so the other tabs stay connected. */
   | { readonly kind: "online"; readonly continues?: boolean }
   /** The leading tab has no session any more. */
-  | { readonly kind: "offline" };
+  | { readonly kind: "offline" }
+  | { readonly kind: "signedOut" };
 
 const OK: PushBody = { case: "ok", value: { $typeName: "folkmoot.v1.Ok" } };
 
@@ -36,6 +37,8 @@ export interface TabsHooks {
   connect(): void;
   /** `isInUse` may have changed. */
   useChanged(): void;
+  /** The user has signed out in another tab. */
+  signedOut(): void;
 }
 
 export class Tabs {
@@ -114,6 +117,11 @@ export class Tabs {
     for (const tab of this.#others.keys()) this.#answer(tab, 0n, body);
   }
 
+  /** Closes the clients of the other tabs. They would share the store and the session with the next user. */
+  signOut(): void {
+    this.#tell({ kind: "signedOut" });
+  }
+
   close(): void {
     this.#end("this client was closed");
     this.offline();
@@ -157,6 +165,7 @@ export class Tabs {
   }
 
   #hear(note: Note): void {
+    if (note.kind === "signedOut") return this.#hooks.signedOut();
     if (note.kind === "online") {
       if (note.continues && this.#hooks.session() !== undefined) return this.#replaced?.();
       this.#end("the leading tab has another session");

@@ -24,13 +24,21 @@ export async function newToken(source: ConnectOptions["token"]): Promise<string>
   throw new FolkmootError(Code.Forbidden, "no_token", "the application gives this user no token", false);
 }
 
-/** In milliseconds since 1970. NaN if the token does not tell. */
-function expiryOf(token: string): number {
+function claimsOf(token: string): { exp?: unknown; iss?: unknown; sub?: unknown } {
   try {
-    return JSON.parse(atob((token.split(".")[1] ?? "").replace(/-/g, "+").replace(/_/g, "/"))).exp * 1000;
+    return { ...JSON.parse(atob((token.split(".")[1] ?? "").replace(/-/g, "+").replace(/_/g, "/"))) };
   } catch {
-    return NaN;
+    return {};
   }
+}
+
+/** In milliseconds since 1970. NaN if the token does not tell. */
+const expiryOf = (token: string): number => Number(claimsOf(token).exp) * 1000;
+
+/** A text that is the same for all tokens of one user. Undefined if the token names no user. */
+export function subjectOf(token: string): string | undefined {
+  const { iss, sub } = claimsOf(token);
+  return sub ? JSON.stringify([iss, sub]) : undefined;
 }
 
 /**

@@ -5,13 +5,25 @@ import { after, before, describe, test } from "node:test";
 import "fake-indexeddb/auto";
 import { create, fromBinary, toBinary } from "@bufbuild/protobuf";
 import { base64Encode } from "@bufbuild/protobuf/wire";
+import { strFromU8, unzipSync } from "fflate";
 import { ErrorSchema, GetMessagesSchema } from "../src/gen/folkmoot/v1/client_pb.ts";
 import { Cipher, ContentSchema, EntryHeaderSchema, Role } from "../src/gen/folkmoot/v1/entry_pb.ts";
 import { GetKeyCopiesSchema, OwnKeyCopySchema } from "../src/gen/folkmoot/v1/keys_pb.ts";
 import { groupIdBytes, userIdBytes } from "../src/ids.ts";
 import { Scheduled } from "../src/scheduled.ts";
 import { BrowserStore } from "../src/store/browser.ts";
-import { device, encryption, groupOf, MemoryKeys, person, say, shows, startNode, written } from "./support/devices.ts";
+import {
+  type Device,
+  device,
+  encryption,
+  groupOf,
+  MemoryKeys,
+  person,
+  say,
+  shows,
+  startNode,
+  written,
+} from "./support/devices.ts";
 import { eventually } from "./support/harness.ts";
 import type { RealNode } from "./support/real_node.ts";
 
@@ -557,6 +569,46 @@ describe("encrypted conversations", { concurrency: 4 }, () => {
     await shows(ann, group.id, "one", "two");
   });
 
+  test("an export has the user's encrypted messages and files, and names what a device without keys lacks", async () => {
+    const [ann, bob] = [await person(node), await person(node)];
+    const group = await groupOf(ann, bob);
+    await say(bob, group.id, "of bob");
+    const file = await group.media.upload(new File(["tea"], "a/b.txt")).done;
+    await group.post({ text: "of ann", attach: [file] }).done;
+    const exported = async ({ client }: Device) => {
+      const skipped: string[] = [];
+      const archive = (await client.exportData((id) => skipped.push(id))) as Blob;
+      const files = unzipSync(new Uint8Array(await archive.arrayBuffer()));
+      assert.ok("data.json" in files);
+      const [{ messages }] = JSON.parse(strFromU8(files["encrypted/messages.json"] as Uint8Array)).groups;
+      type Exported = { text: string; files: [{ file: string }] };
+      const read = ({ text, files: [{ file }] }: Exported) => [text, strFromU8(files[file] as Uint8Array)];
+      return [messages.map(read), skipped];
+    };
+    assert.deepEqual(await exported(ann), [[["of ann", "tea"]], []]);
+    assert.deepEqual(await exported(await device(node, ann.name)), [[], [group.id]]);
+  });
+
+  test("after new keys, the list has the last line as a doubtful one", async () => {
+    const [ann, bob] = [await person(node), await person(node)];
+    const { id } = await groupOf(ann, bob);
+    await say(ann, id, "before");
+    await ann.keys.newKeys(await ann.keys.drawRecoveryKey());
+    const { conversations } = ann.client;
+    await eventually(() => conversations.list[0]?.last?.doubtfulText === "before", "the line");
+    assert.equal(conversations.list[0]?.last?.text, "");
+  });
+
+  test("a sign-out deletes the keys only once the recovery key is saved", async () => {
+    const { client, keys, storage } = await device(node, "signs out");
+    await keys.setUp();
+    await assert.rejects(client.signOut(), { name: "forbidden" });
+    assert.equal(client.state, "online");
+    await keys.markRecoveryKeySaved();
+    await client.signOut();
+    assert.deepEqual([client.state, [...(await storage.names())]], ["closed", []]);
+  });
+
   test("with a store, a device reads, searches and writes without a connection", async () => {
     const stored = () => ({ store: new BrowserStore({ name: "offline" }), keys: undefined });
     const [ann, bob] = [await device(node, "with a store", undefined, stored()), await person(node)];
@@ -564,7 +616,9 @@ describe("encrypted conversations", { concurrency: 4 }, () => {
     const { id } = await groupOf(bob, ann);
     await say(bob, id, "numbat");
     await shows(ann, id, "numbat");
-    assert.equal((await ann.client.search("numbat")).hits.length, 1);
+    const found = await ann.client.search("numbat");
+    assert.deepEqual([found.hits.length, found.isLocal], [1, true], "the words stay on the device");
+    assert.equal((await ann.client.search("numbat", { onDevice: false })).isLocal, false);
     await ann.client.store?.written;
     ann.client.close();
     const client = node.client({ ...stored(), encryption, token: () => Promise.reject(new Error("offline")) });

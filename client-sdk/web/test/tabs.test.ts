@@ -12,7 +12,7 @@ test("a tab that opens after a sleep of the device gets the server's present tim
   const { network, edge } = world();
   const hello = create(HelloSchema, { token: "ann", versionMin: VERSION_MIN, versionMax: VERSION_MAX });
   const session = await Session.open(network.WebSocket, "ws://a", () => hello, { push() {} });
-  const leader = await Tabs.join("sleep", { session: () => session, uses: () => false, connect() {}, useChanged() {} });
+  const leader = await Tabs.join("sleep", { session: () => session, uses: () => false, connect() {}, useChanged() {}, signedOut() {} });
   const channel = new BroadcastChannel("sleep");
   t.after(() => (channel.close(), leader.close(), session.goodbye()));
   edge.stamp += 3_600_000n << 16n;

@@ -1,5 +1,5 @@
 /** Joins the parts of the encryption for one client. `gate.ts` calls it. */
-import { noEncryption } from "../errors.ts";
+import { Code, FolkmootError, noEncryption } from "../errors.ts";
 import type { SealedEntry } from "../gen/folkmoot/v1/entry_pb.ts";
 import { groupIdText, hlcMillis, isEncrypted, sameBytes, userIdBytes } from "../ids.ts";
 import { FIRST_PAGE } from "../limits.ts";
@@ -149,6 +149,19 @@ export class Engine {
     const reply = await (group === undefined ? session.forward(request) : this.#outbound.send(session, group, request));
     await this.#open(reply, group);
     return reply;
+  }
+
+  /** Rejects unless the user can do without the keys of this device. */
+  async checkRecoveryKey(): Promise<void> {
+    await this.#device.load();
+    if (!this.encryption.isRecoveryKeyUnsaved) return;
+    const why = "the recovery key is not marked as saved, so nothing was deleted: let the user save one first";
+    throw new FolkmootError(Code.Forbidden, "forbidden", why, false);
+  }
+
+  /** Deletes the keys that are outside of the store. */
+  async eraseKeys(): Promise<void> {
+    if (this.#context.host.options.keys !== undefined) await this.#context.vault.erase();
   }
 
   close(): void {

@@ -5,6 +5,7 @@ import { asError } from "../errors.ts";
 import type { GroupSummary } from "../gen/folkmoot/v1/client_pb.ts";
 import type { OwnState } from "../gen/folkmoot/v1/own_pb.ts";
 import { groupIdText, isDirect, isEncrypted, sameBytes } from "../ids.ts";
+import { LAST_LINE_MAX } from "../limits.ts";
 import type { PushBody } from "../session.ts";
 import type { Device } from "./device.ts";
 import { fetchEntries, isFromReader } from "./entries.ts";
@@ -12,9 +13,6 @@ import type { Context } from "./host.ts";
 import type { Opener } from "./opener.ts";
 import { openResponses } from "./responses.ts";
 import { isChatOf } from "./tree_update.ts";
-
-/** Characters of a last line. */
-const LINE_MAX = 200;
 
 export class Inbound {
   /** A draft has come while this device could not open it. */
@@ -93,9 +91,9 @@ export class Inbound {
     if (latest === undefined) return;
     await this.#opener.open(group, [latest]);
     const { text, signer, header } = readEntry(latest);
-    // A line cannot be marked.
+    // Applications show `text` without a mark. The list gives the other lines as `doubtfulText`.
     if (signer === "current" && sameBytes(header.sender, last.sender))
-      last.text = [...text].slice(0, LINE_MAX).join("");
+      last.text = [...text].slice(0, LAST_LINE_MAX).join("");
   }
 
   async #openDraft({ group, value }: OwnState): Promise<void> {

@@ -93,6 +93,13 @@ export class Vault {
     for (const name of names) if (name.startsWith("group.")) await this.set(name, undefined);
   }
 
+  /** Closes the vault, and deletes all in it. */
+  async erase(): Promise<void> {
+    this.close();
+    await Promise.allSettled(this.#queues.values());
+    for (const name of [...(await this.#storage.names())]) await this.#storage.set(name, undefined);
+  }
+
   /** Runs `work` while no other work of this name runs, in any tab. */
   alone<T>(name: string, work: () => Promise<T>): Promise<T> {
     const done = (this.#queues.get(name) ?? Promise.resolve()).then(() => this.#amongTabs(name, work));

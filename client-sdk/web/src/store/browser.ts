@@ -6,7 +6,10 @@ import { Store, UNSENT_VALUES, type StoreLimits } from "./store.ts";
 import { ALL_TABS, SECRET, Unusable, type ConnectionEvents, type Driver, type EntryRow, type MessageRow, type Tables } from "./tables.ts";
 
 export interface StoreOptions extends StoreLimits {
-  /** Name of the database. Use another one for each user who signs in on this device. Default: `folkmoot`. */
+  /**
+   * Name of the database. Use another one for each user who signs in on this device. Without a name, the store serves one
+   * user until `client.signOut`, and the client uses it only once a token or a node has shown that this user is back.
+   */
   name?: string;
   /** Seals texts and names with this key of 32 bytes. Always open the store with the same key. */
   key?: Uint8Array;
@@ -14,11 +17,13 @@ export interface StoreOptions extends StoreLimits {
 
 export class BrowserStore extends Store {
   readonly name: string;
+  readonly #isShared: boolean;
 
   constructor(options: StoreOptions = {}) {
     const name = options.name ?? "folkmoot";
     super(indexedDbDriver(name, () => this.tab), options, options.key);
     this.name = name;
+    this.#isShared = options.name === undefined;
   }
 
   /**
@@ -56,6 +61,11 @@ export class BrowserStore extends Store {
     for (const key of keys.map(String)) if (!belongsToKeys(key) && !isUnsent(key)) state.delete(key);
     await done(transaction);
     return messages > 0 || keys.map(String).some(isUnsent);
+  }
+
+  /** @internal */
+  override get isShared(): boolean {
+    return this.#isShared;
   }
 
   /** @internal */
@@ -98,6 +108,13 @@ function indexedDbDriver(name: string, tab: () => string): Driver {
       releases ??= [tab(), ALL_TABS].map((one) => liveAs(lockOf(one)));
       return tablesOf(db, lockOf);
     },
+    erase: () => new Promise((resolve, reject) => {
+      if (!("indexedDB" in globalThis)) return resolve();
+      const request = indexedDB.deleteDatabase(name);
+      // If a frozen tab blocks the deletion, the browser completes it before it opens the database again.
+      request.onsuccess = request.onblocked = () => resolve();
+      request.onerror = () => reject(request.error);
+    }),
     faultOf: (error) => FAULTS[(error as Error | null)?.name ?? ""],
     release: () => releases?.forEach((release) => release()),
   };

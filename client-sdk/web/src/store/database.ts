@@ -34,6 +34,8 @@ export class Database {
   #retry: ReturnType<typeof setTimeout> | undefined;
   /** When deleting entries last made no room. */
   #fullAt = -Infinity;
+  /** While it is set, reads and writes wait. */
+  #lock: { readonly opened: Promise<void>; open(): void } | undefined;
 
   /** `check` runs for each new connection, and may throw `Unusable`. */
   constructor(driver: Driver, check: (db: Tables) => Promise<void>) {
@@ -51,8 +53,28 @@ export class Database {
     return this.#queue;
   }
 
+  get isLocked(): boolean {
+    return this.#lock !== undefined;
+  }
+
+  /** Lets all reads and writes wait for `unlock` or `end`. */
+  lock(): void {
+    let open!: () => void;
+    this.#lock ??= { opened: new Promise((resolve) => (open = resolve)), open };
+  }
+
+  unlock(): void {
+    this.#lock?.open();
+    this.#lock = undefined;
+  }
+
   /** Returns the result of `work`, or `otherwise` if it fails. */
   async read<T>(work: (db: Tables) => Promise<T>, otherwise: T): Promise<T> {
+    if (this.#lock !== undefined) await this.#lock.opened;
+    return this.readDespiteLock(work, otherwise);
+  }
+
+  async readDespiteLock<T>(work: (db: Tables) => Promise<T>, otherwise: T): Promise<T> {
     try {
       return await this.#connected(work);
     } catch (error) {
@@ -64,6 +86,7 @@ export class Database {
   /** Resolves when the write has succeeded or failed. */
   write(write: Write): Promise<void> {
     return this.#enqueue(async () => {
+      if (this.#lock !== undefined) await this.#lock.opened;
       if (write.name !== undefined) {
         this.#missing.set(write.name, write);
         if (write.deletes === true) this.#latest.delete(write.name);
@@ -91,6 +114,7 @@ export class Database {
 
   /** Closes the database for good. */
   end(problem: string): void {
+    this.unlock(); // what has waited finds the database closed
     if (this.#isEnded) return;
     this.#isEnded = true;
     this.#problem = problem;
@@ -99,6 +123,12 @@ export class Database {
     this.#missing.clear();
     this.#disconnect(this.#connection);
     this.#driver.release?.();
+  }
+
+  /** Deletes all data. Call `end` first. */
+  async erase(): Promise<void> {
+    await this.written;
+    await this.#driver.erase();
   }
 
   #enqueue(work: () => Promise<void>): Promise<void> {

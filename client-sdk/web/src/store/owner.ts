@@ -1,41 +1,75 @@
-/** The user to whom a store belongs. */
+/**
+ * The user to whom a store belongs. By naming a store, the application says whose it is, so the client shows it at once.
+ * A store without a name stays locked until the client's token names its owner, or a node has said who the user is.
+ */
 import { FolkmootError, LocalCode } from "../errors.ts";
 import { userIdText } from "../ids.ts";
 import type { Session } from "../session.ts";
+import { subjectOf } from "../token.ts";
 import type { Owner, Store } from "./store.ts";
 
 export class StoreOwner {
   /** Whether a server has confirmed that the client's user owns the store. */
   isConfirmed = false;
+  /** Whether the store is another user's, or the client has ended before it could tell. */
+  isForeign = false;
+  /** Resolves when the client knows the owner that the store names. */
+  readonly restored: Promise<void>;
   readonly #store: Store | undefined;
   #known: Owner | undefined;
 
   constructor(store: Store | undefined) {
     this.#store = store;
+    if (store?.isShared) store.lock();
+    this.restored = this.#restore();
+  }
+
+  /** Whether the store waits to learn who the client's user is. */
+  get isAwaited(): boolean {
+    return this.#store?.isLocked === true;
   }
 
   /** Id of the user, from the store or the first session. */
   get user(): string | undefined {
-    return this.#known?.user;
+    return this.isAwaited || this.isForeign ? undefined : this.#known?.user;
   }
 
-  async restore(): Promise<void> {
+  async #restore(): Promise<void> {
     this.#known = await this.#store?.owner();
+  }
+
+  /** Unlocks the store if this token names its owner. That needs no connection. */
+  async recognize(token: string): Promise<void> {
+    await this.restored;
+    const subject = subjectOf(token);
+    if (subject !== undefined && subject === this.#known?.subject) this.#store?.unlock();
+  }
+
+  /** The client has stopped. A store that is still locked must not take what it has written. */
+  stop(): void {
+    if (!this.isAwaited) return;
+    this.isForeign = true;
+    this.#store?.abandon();
   }
 
   /** Ends the session and throws if the store belongs to another user. */
   check(session: Session): void {
     const { cluster, user, visitor } = session.welcome;
     // A visitor has another id in each session.
-    const owner = { cluster, user: user.length === 0 || visitor ? "" : userIdText(user) };
-    const known = this.#known;
-    if (known === undefined) {
-      this.#known = owner;
-      void this.#store?.rememberOwner(owner);
-    } else if (this.#store !== undefined && (known.user !== owner.user || known.cluster !== owner.cluster)) {
+    const id = user.length === 0 || visitor ? "" : userIdText(user);
+    const [known, store] = [this.#known, this.#store];
+    if (store !== undefined && known !== undefined && (known.user !== id || known.cluster !== cluster)) {
       session.goodbye();
-      const help = "this store belongs to another user: use another name or file for each user";
+      this.isForeign = !this.isConfirmed;
+      const help =
+        "this store belongs to another user: give each user a store with its own name or file, or call `signOut` before the next user signs in";
       throw new FolkmootError(LocalCode.Closed, "wrong_store", help, false);
+    }
+    if (known === undefined || this.isAwaited) {
+      const subject = this.isAwaited ? subjectOf(session.token) : undefined;
+      this.#known = { cluster, user: id, ...(subject !== undefined && { subject }) };
+      void store?.rememberOwner(this.#known);
+      store?.unlock();
     }
     this.isConfirmed = true;
   }

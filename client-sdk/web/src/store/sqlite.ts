@@ -88,7 +88,7 @@ class SqliteDriver implements Driver {
     this.#keychain = keychain;
   }
 
-  async open(): Promise<Tables> {
+  async open(): Promise<SqliteTables> {
     let ended!: () => void;
     const end = new Promise<void>((resolve) => (ended = resolve));
     this.closed = this.closed.then(() => end);
@@ -116,6 +116,14 @@ class SqliteDriver implements Driver {
       throw error;
     }
     return tables;
+  }
+
+  /** The libraries have no common way to delete the file, so it stays, empty. */
+  async erase(): Promise<void> {
+    await this.closed;
+    const tables = await this.open();
+    await tables.clear().finally(() => tables.close());
+    await this.closed;
   }
 
   faultOf(error: unknown): ReturnType<Driver["faultOf"]> {
@@ -188,12 +196,15 @@ class SqliteTables implements Tables {
   async claim(phone: string): Promise<void> {
     const known = await this.value<string>(PHONE);
     if (known === phone) return;
-    if (known !== undefined) {
-      await this.#run("DELETE FROM outbox");
-      await this.#run("DELETE FROM entries");
-      await this.#run("DELETE FROM state WHERE key NOT IN ('instance', ?)", PHONE);
-    }
+    if (known !== undefined) await this.clear();
     await this.setValue(PHONE, phone);
+  }
+
+  /** Deletes the data of the user. The owner goes last, so that an interrupted run leaves nothing to another user. */
+  async clear(): Promise<void> {
+    await this.#run("DELETE FROM outbox");
+    await this.#run("DELETE FROM entries");
+    await this.#run("DELETE FROM state WHERE key NOT IN ('instance', ?)", PHONE);
   }
 
   async instance(): Promise<string> {

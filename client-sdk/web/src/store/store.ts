@@ -27,12 +27,16 @@ export interface StoreLimits {
 export interface Owner {
   readonly cluster: string;
   readonly user: string;
+  /** The issuer and subject of the user's token. Only a store that `isShared` keeps them. */
+  readonly subject?: string;
 }
 
 /** Start of the keys of drafts. The group's id follows. */
 const DRAFT = "draft ";
 /** The same for reactions. */
 const RESPONSES = "responses ";
+/** The same for the mark that no entries of a group lie before a gap. */
+const GAPLESS = "gapless ";
 /** The same for notes. */
 const NOTE = "note ";
 /** Older clients keep reactions, recalls and marks under these. */
@@ -59,6 +63,19 @@ async function rememberHandover(db: Tables, id: string): Promise<void> {
   const next = Math.max(0, ...known.map(({ number }) => number)) + 1;
   await db.setValue(id, new TextEncoder().encode(`${next}`));
   for (const { key, number } of known) if (number <= next - HANDOVERS_MAX) await db.setValue(key, undefined);
+}
+
+/** Earlier versions kept entries before a gap, in which any of them may have been recalled. Deletes these, once for each group. */
+async function deleteBeforeOldGap(db: Tables, group: string): Promise<void> {
+  if ((await db.value(GAPLESS + group)) !== undefined) return;
+  for (let to = await db.lastSeq(group); to > 0; to -= STORE_SCAN) {
+    const seqs = new Set((await db.entries(group, to - STORE_SCAN + 1, to)).map(({ seq }) => seq));
+    if (seqs.size === STORE_SCAN) continue;
+    while (seqs.has(to)) to--;
+    if (to > 0) await db.deleteEntries(group, to);
+    break;
+  }
+  await db.setValue(GAPLESS + group, new Uint8Array([1]));
 }
 
 /** A `BrowserStore` or a `SqliteStore`. They differ only in their database. */
@@ -89,6 +106,24 @@ export abstract class Store {
   /** @internal Names the channel of the tabs that share this store and one session. */
   get channel(): string | undefined {
     return undefined;
+  }
+
+  /** @internal Whether all users of the device get this same store, because the application has not named it. */
+  get isShared(): boolean {
+    return false;
+  }
+
+  /** @internal Whether reads and writes wait until the client knows that its user is the owner. */
+  get isLocked(): boolean {
+    return this.#database.isLocked;
+  }
+  /** @internal */
+  lock(): void {
+    this.#database.lock();
+  }
+  /** @internal */
+  unlock(): void {
+    this.#database.unlock();
   }
 
   /** Why the client works without this store, or why the store lacks something. Undefined again when this is over. */
@@ -160,7 +195,7 @@ export abstract class Store {
   }
   /** @internal */
   async owner(): Promise<Owner | undefined> {
-    const owner = await this.#database.read((db) => db.value<Owner>("owner"), undefined);
+    const owner = await this.#database.readDespiteLock((db) => db.value<Owner>("owner"), undefined);
     if (owner !== undefined) this.#database.holds(this.#ownerWrite((this.#owner = owner)));
     return owner;
   }
@@ -177,6 +212,7 @@ export abstract class Store {
   async #keep(db: Tables, group: string, entries: readonly SealedEntry[]): Promise<void> {
     const rows = await Promise.all(entries.map((sealed) => this.#row(db, group, sealed)));
     if (rows.length === 0) return;
+    await deleteBeforeOldGap(db, group);
     const [from, to] = [rows[0]?.seq ?? 0, rows.at(-1)?.seq ?? 0];
     const isOther = await this.#isOtherHistory(db, group, from, to, new Map(rows.map(({ seq }, at) => [seq, entries[at]])));
     // The entries that the client has skipped may have recalled any earlier message.
@@ -200,6 +236,8 @@ export abstract class Store {
     return this.#database.read(async (db) => {
       const end = before ?? (await db.lastSeq(group)) + 1;
       const rows = await db.entries(group, end - limit, end - 1);
+      const mayHaveOldGap = before === undefined && rows.length > 0 && (await db.value(GAPLESS + group)) === undefined;
+      if (mayHaveOldGap) void this.#database.write({ run: (later) => deleteBeforeOldGap(later, group) });
       const gap = rows.findLastIndex((row, at) => row.seq !== end - rows.length + at);
       return this.#openedEntries(group, rows.slice(gap + 1), before === undefined);
     }, []);
@@ -423,6 +461,7 @@ export abstract class Store {
 
   /** Finishes the writes and closes the database. Close the client first. When it resolves, you can delete the database. */
   async close(): Promise<void> {
+    if (this.isLocked) return this.abandon(); // the writes may be those of another user
     this.#database.beginClosing();
     await this.written;
     await this.written; // the latest text of a draft waits for the write before it
@@ -432,6 +471,12 @@ export abstract class Store {
   /** Closes the database at once, and drops the queued writes: for data that you are about to delete. */
   abandon(): void {
     this.#database.end("the application closed the store");
+  }
+
+  /** Closes the store and deletes all in it, also unsent messages and keys. Close the client first, or use `client.signOut`. */
+  delete(): Promise<void> {
+    this.#database.end("the application deleted the store");
+    return this.#database.erase();
   }
 
   /** The rows with this text. Those of one group are opened together. */

@@ -87,6 +87,8 @@ export interface Driver {
   open(events: ConnectionEvents, isClosing: boolean): Promise<Tables>;
   /** `full`: deleting entries may help. `broken`: a new connection may help. `final`: nothing helps. */
   faultOf(error: unknown): "full" | "broken" | "final" | undefined;
+  /** Deletes all data. The store has ended its connections. */
+  erase(): Promise<void>;
   /** The store opens no further connection. */
   release?(): void;
 }

@@ -1,0 +1,130 @@
+/** A store shows nothing to another user, and a sign-out deletes it. */
+import assert from "node:assert/strict";
+import test, { type TestContext } from "node:test";
+import type { Folkmoot } from "../src/client.ts";
+import type { ConnectOptions } from "../src/client_types.ts";
+import { userIdText } from "../src/ids.ts";
+import { BrowserStore } from "../src/store/browser.ts";
+import { SqliteStore } from "../src/store/sqlite.ts";
+import type { Store } from "../src/store/store.ts";
+import { fakeBrowser } from "./support/fake_browser.ts";
+import { ANN, BOB, eventually, GROUP, world } from "./support/harness.ts";
+import { Phone } from "./support/phone.ts";
+
+const jwt = (sub: string, exp = 4e9): string => `header.${btoa(JSON.stringify({ iss: "app", sub, exp }))}.signature`;
+const texts = (client: Folkmoot): string[] =>
+  client.group(GROUP).view.messages.flatMap(({ entry, text }) => (entry.kind === "message" ? [text] : []));
+
+/** Ann has read a message. Without a connection, she has then left a message and a draft. */
+async function afterAnn(t: TestContext, newStore: () => Store) {
+  const w = world(1);
+  fakeBrowser(t, w);
+  w.edge.users.set(jwt("ann"), ANN).set(jwt("bob"), BOB);
+  const end = async (client: Folkmoot): Promise<void> => {
+    client.close();
+    await client.store?.close();
+  };
+  const start = (token: ConnectOptions["token"]): Folkmoot => {
+    const client = w.connect({ token, store: newStore(), random: () => 0.01 });
+    t.after(() => end(client));
+    return client;
+  };
+  const online = start(jwt("ann"));
+  await eventually(() => texts(online).length === 1, "the message");
+  await end(online);
+  w.network.down.add("ws://a");
+  const offline = start(jwt("ann", 5e9));
+  await eventually(() => texts(offline).length === 1, "the stored message");
+  offline.group(GROUP).send("of ann");
+  offline.group(GROUP).setDraft("draft of ann");
+  await end(offline);
+  const hasOnlyAnnsWork = async (): Promise<void> => {
+    const store = newStore();
+    const unsent = (await store.unsent()).map((record) => "text" in record && record.text);
+    assert.deepEqual([unsent, [...(await store.drafts()).values()]], [["of ann"], ["draft of ann"]]);
+    await store.close();
+  };
+  return { ...w, start, end, hasOnlyAnnsWork };
+}
+
+function assertEmpty(client: Folkmoot): void {
+  const { draft, outgoing } = client.group(GROUP);
+  const ofAnn = outgoing.filter(({ text }) => text !== "of bob");
+  assert.deepEqual([texts(client), draft, ofAnn, client.conversations.list], [[], "", [], []]);
+}
+
+for (const [why, token] of [
+  ["another user's token", jwt("bob")],
+  ["no token", () => Promise.reject(new Error("offline"))],
+] as const) {
+  test(`without a connection, a store without a name shows and takes nothing with ${why}`, async (t) => {
+    const { start, end, hasOnlyAnnsWork } = await afterAnn(t, () => new BrowserStore());
+    const client = start(token);
+    let failures = 0;
+    client.on("error", () => failures++);
+    client.group(GROUP).send("of bob");
+    await eventually(() => failures >= 2, "two attempts");
+    assertEmpty(client);
+    assert.ok(client.store?.isLocked);
+    await end(client);
+    await hasOnlyAnnsWork();
+  });
+}
+
+for (const options of [{}, { name: "for everybody" }]) {
+  test(`a refused client shows nothing of a store ${options.name ? "with" : "without"} a name, and cannot delete it`, async (t) => {
+    const { network, start, hasOnlyAnnsWork } = await afterAnn(t, () => new BrowserStore(options));
+    network.down.clear();
+    const bob = start(jwt("bob"));
+    bob.group(GROUP).send("of bob");
+    await assert.rejects(bob.ready, { name: "wrong_store" });
+    assertEmpty(bob);
+    await bob.signOut();
+    await hasOnlyAnnsWork();
+  });
+}
+
+test("another user's tab does not get the session of the owner's tab", async (t) => {
+  const { network, start } = await afterAnn(t, () => new BrowserStore());
+  network.down.clear();
+  await start(jwt("ann")).ready;
+  await assert.rejects(start(jwt("bob")).ready, { name: "wrong_store" });
+});
+
+test("a sign-out closes the user's other tab, so the next user gets a session of their own", async (t) => {
+  const { network, start } = await afterAnn(t, () => new BrowserStore());
+  network.down.clear();
+  const leading = start(jwt("ann"));
+  await leading.ready;
+  await start(jwt("ann")).signOut();
+  await eventually(() => leading.state === "closed", "the end of the other tab");
+  assert.equal(userIdText((await start(jwt("bob")).ready).user), BOB);
+});
+
+test("a node confirms an owner whose token the store does not know", async (t) => {
+  const { network, start } = await afterAnn(t, () => new BrowserStore());
+  network.down.clear();
+  const ann = start("ann");
+  await eventually(() => texts(ann).join() === "old 0,of ann", "her waiting message");
+});
+
+for (const kind of ["browser", "phone"]) {
+  test(`a sign-out on a ${kind} sends what waits, ends push, and leaves an empty store to the next user`, async (t) => {
+    const phone = new Phone();
+    const newStore = () => (kind === "phone" ? new SqliteStore(() => phone.expoSqlite("chat.db")) : new BrowserStore());
+    const { network, log, start } = await afterAnn(t, newStore);
+    network.down.clear();
+    const before = log.entries.length;
+    const ann = start(jwt("ann"));
+    const remove = t.mock.method(ann.push, "remove");
+    await ann.signOut();
+    assert.deepEqual([ann.state, log.entries.length - before, remove.mock.callCount()], ["closed", 1, 1]);
+    const store = newStore();
+    const left = [await store.owner(), await store.page(GROUP, undefined, 9), await store.unsent()];
+    assert.deepEqual(left, [undefined, [], []]);
+    await store.close();
+    const bob = start(jwt("bob"));
+    t.after(() => phone.remove());
+    await bob.ready;
+  });
+}
