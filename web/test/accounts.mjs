@@ -166,6 +166,7 @@ test("a team signs in", { timeout: 600_000 }, async (t) => {
     await bob.reads("Here, now", ".account-list");
     await inspect(bob, "devices");
     await bob.press("End", ".account-list");
+    await bob.press("End", ".dialog-buttons");
     await bob.lacks(".account-list button");
     assert.equal((await elsewhere("sign-in/token", {}, cookie)).status, 401);
     await closeDialogs(bob);
@@ -196,13 +197,21 @@ test("a team signs in", { timeout: 600_000 }, async (t) => {
     await bob.reads("Added just now", ".account-list");
     await inspect(bob, "passkeys");
     await closeDialogs(bob);
+    // So the node answers while the home of the account is unreachable.
+    await bob.browser.value(`{
+      const { fetch } = window;
+      const delayed = () => Response.json({ error: { name: "unavailable" } }, { status: 503 });
+      window.fetch = (path, options) => fetch(path, options).then((answer) => (path === "/v1/sign-out" ? delayed() : answer));
+    }; void 0`);
     await signOut(bob);
+    await bob.reads("could not end your session yet", PAGE);
     await bob.reads("Sign in with a passkey", PAGE);
     await inspect(bob, "sign-in");
     await bob.press("Sign in with a passkey");
     await bob.reads("Welcome", ".sidebar");
     await openSettings(bob, "Passkeys");
     await bob.press("Remove", ".account-list");
+    await bob.press("Remove", ".dialog-buttons");
     await bob.lacks(".account-list li");
     await closeDialogs(bob);
   });
@@ -211,6 +220,7 @@ test("a team signs in", { timeout: 600_000 }, async (t) => {
     await bob.browser.keepsApp();
     server.cut = true;
     await signOut(bob);
+    await bob.reads("Your sign-out has not reached the server", PAGE);
     server.cut = false;
     await bob.browser.reload();
     await bob.press("Sign in with a passkey");

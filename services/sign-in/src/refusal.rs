@@ -16,6 +16,9 @@ pub enum Refusal {
     /// Has the name of [`Refusal::SignedOut`], which programs know.
     #[error("the password has changed, so the session has ended: sign in again")]
     PasswordChanged,
+    /// Also has that name. It names the user, so that a browser can delete what it has kept for them.
+    #[error("this account was deleted")]
+    AccountDeleted(folkmoot_wire::UserId),
     #[error("this link is wrong, was used or has expired: ask for a new one")]
     LinkEnded,
     #[error(
@@ -54,7 +57,7 @@ impl Refusal {
     pub fn name(&self) -> &'static str {
         match self {
             Self::WrongPassword => "wrong_password",
-            Self::SignedOut | Self::PasswordChanged => "signed_out",
+            Self::SignedOut | Self::PasswordChanged | Self::AccountDeleted(_) => "signed_out",
             Self::LinkEnded => "link_ended",
             Self::LinkForAccounts => "link_for_accounts",
             Self::NameTaken => "name_taken",
@@ -78,7 +81,7 @@ impl Refusal {
             Self::WrongPassword
             | Self::Passkey(_)
             | Self::Provider(OidcError::Refused(_) | OidcError::Ended(_)) => Code::TokenSignature,
-            Self::SignedOut | Self::PasswordChanged => Code::TokenMissing,
+            Self::SignedOut | Self::PasswordChanged | Self::AccountDeleted(_) => Code::TokenMissing,
             Self::LinkEnded | Self::LinkForAccounts | Self::Provider(OidcError::Unknown) => {
                 Code::NotFound
             }

@@ -16,6 +16,7 @@ use crate::accounts::Proof;
 use crate::device::CONSOLE_DEVICE;
 use crate::endings::Ending;
 use crate::passwords;
+use crate::provider_identities::needs_provider;
 use crate::refusal::Refusal;
 use crate::secret::Secret;
 use crate::state::{Account, SignIn, Source};
@@ -32,10 +33,13 @@ pub struct Signed {
     pub session: AccountSession,
     /// The sign-in name; empty for the account of a provider.
     pub name: String,
+    /// The account has a password, and no provider has replaced it.
     pub has_password: bool,
     /// When an operator last made a password link, in milliseconds since 1970; 0: never.
     pub link_made_ms: u64,
     nick: String,
+    /// Only a provider signs the account in.
+    pub(crate) needs_provider: bool,
     /// A change of the row of sessions that contains the session.
     seen: u64,
     /// The value of the cookie.
@@ -166,13 +170,16 @@ impl SignIn {
     /// The person whose session the header `Cookie` names.
     ///
     /// # Errors
-    /// [`Refusal::SignedOut`], [`Refusal::PasswordChanged`], or when neither the home of the account
-    /// nor a copy can tell.
+    /// [`Refusal::SignedOut`], [`Refusal::PasswordChanged`], [`Refusal::AccountDeleted`], or when
+    /// neither the home of the account nor a replica can tell.
     pub async fn session_of(&self, cookie_header: &str) -> Result<Signed, Refusal> {
         let (user, secret) = self.cookie_in(cookie_header).ok_or(Refusal::SignedOut)?;
         // A copy may not have a new session yet, so only the home says no.
         for source in [Source::Nearest, Source::Home] {
             let account = self.account(user, source).await?;
+            if account.person.erased_ms > 0 {
+                return Err(Refusal::AccountDeleted(user));
+            }
             let ended = &account.sessions.ended_by_password;
             if matches!(source, Source::Home) && ended.iter().any(|hash| secret.has_hash(hash)) {
                 return Err(Refusal::PasswordChanged);
@@ -204,11 +211,14 @@ impl SignIn {
         if !credentials.name.is_empty() {
             self.remember_name(&credentials.name, user);
         }
+        let needs_provider =
+            needs_provider(self.cluster_port.placement().state(), user, &credentials);
         Some(Signed {
             user,
             session,
             name: credentials.name,
-            has_password: !credentials.password.is_empty(),
+            has_password: !credentials.password.is_empty() && !needs_provider,
+            needs_provider,
             link_made_ms: credentials.link_made_ms,
             nick: person.name,
             seen,
@@ -224,7 +234,9 @@ impl SignIn {
         self.check_key_is_known()?;
         let now_ms = self.cluster_port.wall_ms();
         let (user, id) = (signed.user, signed.session.id);
-        if signed.session.used_ms + USE_EXACT_MS < now_ms {
+        // Use must not keep a session from before the provider alive for ever.
+        let predates_provider = signed.needs_provider && signed.session.provider.is_empty();
+        if signed.session.used_ms + USE_EXACT_MS < now_ms && !predates_provider {
             let sign_in = Arc::clone(self);
             // The token must not wait for a home that is unreachable. The next one tries again.
             tokio::spawn(async move { sign_in.change(user, Change::UseSession(id)).await });
@@ -277,8 +289,10 @@ impl SignIn {
             key.user == user.to_bytes() && key.session != 0 && ids.contains(&key.session)
         });
         let names: Vec<String> = laptops.map(|key| key.name.clone()).collect();
+        let tokens = self.spare_tokens(user, &ids).await;
         let end = Change::EndSessions(EndSessions { ids: ids.clone() });
         tokio::join!(self.change(user, end), self.mark_ended(user, ids)).0?;
+        self.revoke(tokens);
         for name in names {
             // The key has ended with its session. This only tells those who cannot reach the home.
             let revoke = meta_command::Op::RevokeApiKey(RevokeApiKey { name });

@@ -116,7 +116,7 @@ fn a_sweep_and_an_erasure_outlast_their_leader() {
     let (node, began) = (&cluster.nodes[0], Instant::now());
     assert!(!node.ask(&["user", "erase", &user]).status.success());
     assert_eq!(node.json(&["user", "show", &user])["erased"], false);
-    let erased = node.json(&["user", "erase", &user, "--yes", "--all-groups", "--wait"]);
+    let erased = node.json(&["user", "erase", &user, "--yes", "--wait"]);
     println!("erasure: {:?}, {erased}", began.elapsed());
     assert_eq!(erased["sweep"]["groups_done"], count);
     wait_for_end_of("Ann");
@@ -291,7 +291,14 @@ fn people_delete_their_accounts_except_the_last_owner() {
             .ends_after(Duration::from_secs(2));
         group.send_packet(packet).await.expect("sent");
         let open = accounts::open(&node, &token).await.expect("a connection");
+        let mut other_device = Browser::new(&node);
+        ok(other_device.sign_in("Bob", PASSWORD).await);
         ok(bob.post(DELETE, right.clone()).await);
+        let (status, answer) = other_device.post("/v1/sign-in/token", json!({})).await;
+        assert_eq!(
+            (status, &answer["error"]["deleted_user"]),
+            (401, &json!(user))
+        );
         assert_eq!(accounts::end_of(open).await, Code::UserDisabled);
         assert_eq!(sweep_with(&node, &user, "state", "done")["recalled"], 1);
         assert_refused(bob.sign_in("Bob", PASSWORD).await, (401, "wrong_password"));

@@ -1,7 +1,7 @@
 /** The signed-in user of the app: their tokens, their store, and the chat that uses both. */
 import { createContext, useContext } from "react";
 import { forgetInTab, LOST_UNSENT, read, remember, rememberStore, renewed, SessionEnded, SignInNeeded, storeName, write, type Account, type Config, type Ending } from "./account.ts";
-import { call } from "./accounts/api.ts";
+import { call, deletedUser } from "./accounts/api.ts";
 import { endSession } from "./accounts/cookie.ts";
 import { Chat } from "./chat.ts";
 import { forgetEmoji } from "./composer/emoji_store.ts";
@@ -13,6 +13,9 @@ import { BrowserStore, Code, Folkmoot } from "./sdk.ts";
 const INTRODUCE_MS = 3_000;
 /** Entries in memory for each group: enough to scroll far back. */
 const MAX_ENTRIES = 200_000;
+
+/** Time that the deletion of an account with a role gets after the disabling with which it begins. */
+const DELETION_FOLLOWS_MS = 2_000;
 
 /** After these answers, the deletion of the account has certainly not begun. */
 const DELETION_REFUSED = ["wrong_password", "sign_in_again", "last_owner", "too_many_requests"];
@@ -73,7 +76,7 @@ export class Session {
       if (code < 200 || code >= 300) return;
       // The server refused the token. It may have other keys now.
       this.#account = { ...this.#account, token: undefined };
-      if (profile !== undefined && code === Code.UserDisabled) this.#end("disabled");
+      if (profile !== undefined && code === Code.UserDisabled) void this.#endDisabled();
     });
     if (config.signIn?.by === "name" && profile === undefined) client.on("welcome", () => void this.#introduce());
   }
@@ -112,14 +115,21 @@ export class Session {
     return this.#account.token ?? "";
   }
 
+  /** The connection of a deleted account ends like that of a disabled one. Only the second may return, and keeps its keys. */
+  async #endDisabled(): Promise<void> {
+    const { subject, profile } = this.#account;
+    if (profile?.role) await new Promise((resolve) => setTimeout(resolve, DELETION_FOLLOWS_MS));
+    this.#end((await deletedUser()) === subject ? "deleted" : "disabled");
+  }
+
   #end(ending: Ending, farewell?: Farewell): void {
     if (this.#isSignedOut) return;
-    // After a new password, the same person signs in again.
-    const keepsUnsent = this.#deletion === undefined && (farewell === undefined ? ending === "new password" : farewell.keepsUnsent === true);
+    // After a new password, or once the server has its data back, the same person signs in again.
+    const keepsUnsent = this.#deletion === undefined && (farewell === undefined ? ["new password", "new server"].includes(ending) : farewell.keepsUnsent === true);
     const { admission, client, uploads } = this.chat;
     const { until } = admission.get("own") ?? {};
     const hasUnsent = client.conversations.list.some(({ group, unsent }) => unsent ?? uploads.waiting({ id: group })[0]);
-    if (hasUnsent && !keepsUnsent && this.#deletion === undefined) write(LOST_UNSENT, true);
+    if (hasUnsent && !keepsUnsent && ending !== "deleted" && this.#deletion === undefined) write(LOST_UNSENT, true);
     // Somebody may have ended the session because the device is lost.
     const forgotten = farewell === undefined ? this.forget(ending, ending !== "deleted", keepsUnsent) : this.#follow(keepsUnsent);
     void forgotten.then(() => ending === "replaced" && location.reload());
@@ -203,8 +213,7 @@ export class Session {
     this.chat.keys.forget();
     write(this.#keysNote, undefined);
     write(STARTED + this.store.name, undefined);
-    this.store.abandon();
-    return deleteDatabase(this.store.name);
+    return this.store.delete().catch(reportError);
   }
 
   /** The server was set up anew, so what the store has belongs to nobody. */
@@ -234,13 +243,6 @@ function forgetClosedBars(): void {
   } catch {
     // The browser keeps nothing.
   }
-}
-
-function deleteDatabase(name: string): Promise<void> {
-  return new Promise((resolve) => {
-    const request = indexedDB.deleteDatabase(name);
-    request.onsuccess = request.onerror = request.onblocked = () => resolve();
-  });
 }
 
 const Context = createContext<Session | undefined>(undefined);

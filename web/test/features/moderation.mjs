@@ -169,6 +169,8 @@ test("bob is refused, reported and banned, and deletes his account", { timeout: 
 
   await step("a refused name stays in its field, and a deleted account leaves neither name nor data", async () => {
     await bob.press("Back");
+    // The browser goes back a moment later, which would close the settings.
+    await bob.sees(`!location.hash.includes("${group}")`, "the list");
     await bob.press("Settings", ".sidebar");
     await bob.write("Casino Bob", ".own-name input");
     await bob.press("Save", "dialog");
@@ -179,9 +181,20 @@ test("bob is refused, reported and banned, and deletes his account", { timeout: 
     await submit(bob, { password: "not his password" });
     await bob.reads("not your current password", "dialog");
     const id = await bob.browser.value(`JSON.parse(localStorage["folkmoot account"]).subject`);
+    const laptop = await User.start(t, Browser, await bob.browser.value("location.origin"), 1280, 800);
+    await submit(laptop, { name: "Bob", password });
+    await laptop.reads("Office", ".sidebar");
+    // This note makes the app keep the store when only a session ends.
+    await laptop.browser.value(`localStorage.setItem("folkmoot keys ${id}", "ready")`);
     await submit(bob, { password });
-    await bob.reads("Your account is deleted", ".account-page");
-    await bob.sees(`window.kept?.includes("${id}") === false || void indexedDB.databases().then((all) => (window.kept = JSON.stringify([all, localStorage, sessionStorage])))`, "an empty device");
+    for (const device of [bob, laptop]) {
+      await device.reads("Your account is deleted", ".account-page");
+      await device.sees(`window.kept?.includes("${id}") === false || void indexedDB.databases().then((all) => (window.kept = JSON.stringify([all, localStorage, sessionStorage])))`, "an empty device");
+    }
+    // As in a browser whose session had ended before the deletion.
+    await laptop.browser.value(`new Promise((done) => (indexedDB.open("folkmoot of ${id}").onsuccess = ({ target }) => done(target.result.close())))`);
+    await laptop.browser.reload();
+    await laptop.sees(`window.kept?.includes("${id}") === false || void indexedDB.databases().then((all) => (window.kept = JSON.stringify(all)))`, "the end of the kept store");
     await ann.reads("3 messages were deleted", ".event");
     await ann.reads("banned Deleted account", ".event");
     await ann.sees(`!/Bob|is typing/.test(document.body.innerText)`, "the end of his name and of his typing");

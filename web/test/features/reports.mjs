@@ -130,6 +130,10 @@ test("a moderator works through reports and sets filters", { timeout: 600_000 },
     await inspect("phone-case");
     await user.tap(".decisions [name=dismiss]", "", 2);
     await looksAt("fourth offer");
+    await user.sees(`document.querySelector(".decisions [name=remove_all]:not([aria-disabled])")`, "the decisions");
+    await browser.press("9");
+    await user.press("Cancel", "dialog"); // the key asks like its button
+    await user.sees(`!document.querySelector("dialog, .decisions [aria-disabled]")`, "the decisions again");
     await user.tap(".decisions [name=remove_all]");
     await user.tap("dialog .is-danger:not([aria-disabled])");
     await user.reads("Nothing waits for a decision");

@@ -70,8 +70,10 @@ impl IntoResponse for Refused {
             "temporary": code.temporary(),
             "retry_after_ms": retry_after_ms,
         });
-        if self.0 == Refusal::PasswordChanged {
-            error["password_changed"] = json!(true);
+        match &self.0 {
+            Refusal::PasswordChanged => error["password_changed"] = json!(true),
+            Refusal::AccountDeleted(user) => error["deleted_user"] = json!(user.to_string()),
+            _ => {}
         }
         (status, [NO_STORE], Json(json!({ "error": error }))).into_response()
     }

@@ -7,12 +7,15 @@ export class Refusal extends Error {
   readonly retryAfterMs: number;
   /** With `signed_out`: a new password has ended the session. */
   readonly passwordChanged: boolean;
+  /** With `signed_out`: the id of the cookie's user, if their account was deleted. */
+  readonly deletedUser: string | undefined;
 
-  constructor(name: string, message: string, retryAfterMs = 0, passwordChanged = false) {
+  constructor(name: string, message: string, retryAfterMs = 0, passwordChanged = false, deletedUser?: string) {
     super(message);
     this.name = name;
     this.retryAfterMs = retryAfterMs;
     this.passwordChanged = passwordChanged;
+    this.deletedUser = deletedUser;
   }
 }
 
@@ -49,7 +52,7 @@ let lastPost: Promise<unknown> = Promise.resolve();
 export async function call<T>(path: string, body?: object): Promise<T> {
   const post = body && { method: "POST", headers: { "content-type": "application/json" }, body: JSON.stringify(body) };
   let response: Response;
-  let answer: { error?: { name?: string; message?: string; retry_after_ms?: number; password_changed?: boolean } };
+  let answer: { error?: { name?: string; message?: string; retry_after_ms?: number; password_changed?: boolean; deleted_user?: string } };
   try {
     const signal = AbortSignal.timeout(DEADLINE_MS);
     const send = () => fetch(`/v1/${path}`, { ...post, cache: "no-store", signal });
@@ -60,8 +63,12 @@ export async function call<T>(path: string, body?: object): Promise<T> {
   }
   if (response.ok) return answer as T;
   const { name = "internal", message = `the server answered ${response.status}`, retry_after_ms: wait } = answer.error ?? {};
-  throw new Refusal(name, message, wait ?? 0, answer.error?.password_changed);
+  throw new Refusal(name, message, wait ?? 0, answer.error?.password_changed, answer.error?.deleted_user);
 }
+
+/** The user of the browser's cookie, if their account was deleted. */
+export const deletedUser = (): Promise<string | undefined> =>
+  call("sign-in/token", {}).then(() => undefined, (refusal: Refusal) => refusal.deletedUser);
 
 /** The ways to sign in beside a password. */
 export interface Methods {

@@ -17,7 +17,7 @@ const en = {
     "Your name, picture, contacts and sign-in",
     "Your messages and files, for everybody",
     "Your place in all groups. Those that you own pass to another member",
-    "Your data on this device, and on your others when they next connect",
+    "Your data and encryption keys on this device, and on your others when they next connect",
   ],
   stays: "What stays",
   staying: [
@@ -38,7 +38,7 @@ const zh: typeof en = {
     "你的名字、头像、联系人和登录方式",
     "你的消息和文件，所有人都将无法看到",
     "你在所有群组中的成员身份；你的群组将转交给其他成员",
-    "此设备上的数据；其他设备会在下次连接时清除",
+    "此设备上的数据和加密密钥；其他设备会在下次连接时清除",
   ],
   stays: "仍会保留",
   staying: [

@@ -1,8 +1,9 @@
 /** The user's devices: those that are signed in to an account, and those that have the keys. */
+import { useState } from "react";
 import { useChat, useConversation } from "../chat.ts";
 import { useEncryption } from "../encryption/hooks.ts";
 import { keyProblem, ownWords } from "../encryption/own_texts.ts";
-import { Dialog } from "../parts/popover.tsx";
+import { Confirm, Dialog } from "../parts/popover.tsx";
 import { t } from "../preferences.ts";
 import { go } from "../route.ts";
 import type { KeyDevice } from "../sdk.ts";
@@ -24,6 +25,7 @@ export function Devices({ onClose }: { onClose: () => void }) {
   const isReady = encryption?.state === "ready";
   const { items, state, isBusy, change } = useList(async () => (hasSessions ? readDevices() : []), keyProblem);
   const rows = deviceRows(items, isReady ? encryption.devices : []);
+  const [asked, setAsked] = useState<{ title: string; onConfirm: () => void }>();
   const endKeys = async (which: (device: KeyDevice) => boolean): Promise<void> => {
     if (ownKeys.isMissing) return;
     const notEnded = ({ message }: Error): never => {
@@ -73,7 +75,7 @@ export function Devices({ onClose }: { onClose: () => void }) {
                 className="button is-quiet"
                 aria-label={`${w.end}: ${w.deviceName(row.name)}`}
                 aria-disabled={isBusy}
-                onClick={() => end(row)}
+                onClick={() => setAsked({ title: `${w.end}: ${w.deviceName(row.name)}`, onConfirm: () => end(row) })}
               >
                 {w.end}
               </button>
@@ -91,10 +93,16 @@ export function Devices({ onClose }: { onClose: () => void }) {
         </div>
       )}
       {rows.length > 2 && (
-        <button type="button" className="button is-quiet is-bad" aria-disabled={isBusy} onClick={endOthers}>
+        <button
+          type="button"
+          className="button is-quiet is-bad"
+          aria-disabled={isBusy}
+          onClick={() => setAsked({ title: w.endOthers, onConfirm: endOthers })}
+        >
           {w.endOthers}
         </button>
       )}
+      {asked && <Confirm {...asked} help={w.endWarning} action={w.end} onClose={() => setAsked(undefined)} />}
     </Dialog>
   );
 }

@@ -2,7 +2,7 @@
 import { useState } from "react";
 import { useLoaded } from "../hooks.ts";
 import { Icon, type IconName } from "../parts/icon.tsx";
-import { Dialog } from "../parts/popover.tsx";
+import { Confirm, Dialog } from "../parts/popover.tsx";
 import { t } from "../preferences.ts";
 import { useRights } from "../rights.ts";
 import { call, isRefusal, readMethods, type Profile } from "./api.ts";
@@ -131,6 +131,7 @@ function Passkeys({ name, onClose }: WayInProps) {
   const w = words();
   const { items, state, isBusy, change } = useList(readPasskeys);
   const [needsPassword, setNeedsPassword] = useState(false);
+  const [asked, setAsked] = useState<(typeof items)[number]>();
   const add = (): void => change(async () => {
     setNeedsPassword(false);
     try {
@@ -146,10 +147,10 @@ function Passkeys({ name, onClose }: WayInProps) {
       {needsPassword && name !== undefined ? <SignInAgain name={name} onSignedIn={add} /> : (
         <>
           <ul className="account-list">
-            {items.map(({ id, label, createdAt, usedAt }) => (
+            {items.map(({ id, label, createdAt, usedAt }, at) => (
               <Item key={id} icon="key" title={w.deviceName(label)} below={usedAt === null ? w.added(ago(createdAt)) : w.used(ago(usedAt))}>
                 <button
-                  className="button is-quiet" aria-label={`${w.remove}: ${w.deviceName(label)}`} aria-disabled={isBusy} onClick={() => change(() => call("sign-in/passkeys/remove", { id }))}
+                  className="button is-quiet" aria-label={`${w.remove}: ${w.deviceName(label)}`} aria-disabled={isBusy} onClick={() => setAsked(items[at])}
                 >{w.remove}</button>
               </Item>
             ))}
@@ -157,6 +158,12 @@ function Passkeys({ name, onClose }: WayInProps) {
           {state}
           {canUsePasskeys() ? <button className="button" aria-disabled={isBusy} onClick={add}>{w.addPasskey}</button> : <p>{w.browserLacksPasskeys}</p>}
         </>
+      )}
+      {asked && (
+        <Confirm
+          title={`${w.remove}: ${w.deviceName(asked.label)}`} help={w.removeWarning} action={w.remove} onClose={() => setAsked(undefined)}
+          onConfirm={() => change(() => call("sign-in/passkeys/remove", { id: asked.id }))}
+        />
       )}
     </Dialog>
   );

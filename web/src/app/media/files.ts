@@ -26,16 +26,21 @@ export function lineOf(text: string): string {
   return video !== undefined ? t.video : voice !== undefined ? t.voice : file ?? t.photos(Number(count));
 }
 
-/** The same for a line that may be encrypted. The SDK gives no text of one that is unreadable or doubtful. */
-export const lastInWords = (group: string, { text, unreadable }: LastLine): string =>
-  unreadable !== undefined ? t.unreadable : text === "" && isEncrypted(group) ? t.encryptedMessage : lineOf(text);
+const DOUBT_SIGN = "⚠ ";
+
+/** The same for a line that may be encrypted. One with a doubtful signature begins with a warning sign. */
+export function lastInWords(group: string, { text, unreadable, doubtfulText }: LastLine): string {
+  if (unreadable !== undefined) return t.unreadable;
+  if (doubtfulText) return DOUBT_SIGN + lineOf(doubtfulText);
+  return text === "" && isEncrypted(group) ? t.encryptedMessage : lineOf(text);
+}
 
 type Contents = Pick<Message, "text" | "attachments" | "poll" | "packet">;
 
 export const isDoubtful = ({ signer = "current" }: Pick<Message, "signer">): boolean => signer !== "current";
 
 /** Stands before a message with a doubtful signature, where there is no room for the reason. */
-export const doubtSign = (message: Pick<Message, "signer">): string => (isDoubtful(message) ? "⚠ " : "");
+export const doubtSign = (message: Pick<Message, "signer">): string => (isDoubtful(message) ? DOUBT_SIGN : "");
 
 /** A message as a line outside of the timeline. One with a doubtful signature begins with a warning sign. */
 export function inWords(message: Contents & Pick<Message, "unreadable" | "signer">): string {

@@ -28,7 +28,7 @@ const KEYS: Record<Decision, string | undefined> = {
   unspecified: undefined,
 };
 const SKIP_KEY = "n";
-/** A finger slips easily, so these buttons ask first. */
+/** A finger slips easily, so these buttons and their keys ask first. */
 const WARNINGS: Partial<Record<Decision, string>> = { remove_all: erasure.sweepHelp, dissolve: groups.dissolveHelp };
 
 function isCommand(event: KeyboardEvent): boolean {
@@ -62,11 +62,12 @@ export function Decisions({ of, terms, onTerms }: TermsProps & { of: CaseDetails
       ),
     );
   };
+  const choose = (decision: Decision) => (isReady && decision in WARNINGS ? setAsked(decision) : decide(decision));
   const skip = () => run(() => leaveCase(of.id));
   const onKey = useEffectEvent((event: KeyboardEvent) => {
     if (asked !== undefined || !isCommand(event)) return;
     const decision = offered.find((one) => keyOf(one) === event.key);
-    if (decision !== undefined) decide(decision);
+    if (decision !== undefined) choose(decision);
     else if (event.key.toLowerCase() === SKIP_KEY) skip();
   });
   useEffect(() => {
@@ -85,7 +86,7 @@ export function Decisions({ of, terms, onTerms }: TermsProps & { of: CaseDetails
           look={decision in WARNINGS ? "risky" : "quiet"}
           isBusy={!isReady}
           aria-keyshortcuts={keyOf(decision)}
-          onClick={() => (isReady && decision in WARNINGS ? setAsked(decision) : decide(decision))}
+          onClick={() => choose(decision)}
         >
           {keyOf(decision) && <kbd className="no-phone">{keyOf(decision)}</kbd>}
           <span>
