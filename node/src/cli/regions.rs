@@ -42,7 +42,8 @@ pub(super) fn commands(region: Command) -> Command {
                  their voters are in the region, so that commits do not wait for other regions. \
                  `region`: the shards survive the loss of a region; their voters are in three regions, \
                  and each commit waits for the nearest other one. `topology`: `node` if the region has \
-                 three nodes, else `region` once the cluster has three regions. A change moves the \
+                 three nodes, else `region` once the cluster has three regions; in two regions, three \
+                 voters over both once the cluster has three nodes. A change moves the \
                  voters of one shard after the other; `region ls` shows what the shards survive now.",
             )
             .arg(Arg::new("region").required(true).help("Name of the region"))

@@ -22,7 +22,7 @@ use folkmoot_wire::{NodeId, ShardId};
 
 use super::{Placement, Shard};
 use choose_voters::Loads;
-use goals::VoterRegions;
+use goals::{Strength, VoterRegions};
 use moves::Moves;
 
 pub use goals::initial_voters;
@@ -129,15 +129,17 @@ pub fn takes_votes(node: &NodeRecord) -> bool {
     !node.draining && !node.no_votes
 }
 
-/// The number of nodes in the region, and the number of regions with nodes.
-/// Dead nodes count, because a loss must not change the goal. Draining
-/// nodes and those without votes do not count.
-fn strength(placement: &Placement, region: &str) -> (usize, usize) {
+/// Counts the nodes for the goal of a region. Dead nodes count, because a loss
+/// must not change the goal. Draining nodes and those without votes do not.
+fn strength(placement: &Placement, region: &str) -> Strength {
     let nodes = placement.nodes().filter(|(_, node)| takes_votes(node));
     let of: Vec<&str> = nodes.map(|(_, node)| node.region.as_str()).collect();
     let regions: BTreeSet<&str> = of.iter().copied().collect();
-    let here = of.iter().filter(|of| **of == region).count();
-    (here, regions.len())
+    Strength {
+        home: of.iter().filter(|of| **of == region).count(),
+        nodes: of.len(),
+        regions: regions.len(),
+    }
 }
 
 /// The number of voters in each region.
@@ -222,10 +224,9 @@ fn shape<'a>(view: &'a View<'_>, shard: &Shard) -> Option<Shape<'a>> {
     }
     let record = view.placement.keeper(shard.region)?;
     let here = record.name.as_str();
-    let (home, regions) = strength(view.placement, here);
-    match goals::voter_regions(record, home, regions) {
+    match goals::voter_regions(record, strength(view.placement, here)) {
         VoterRegions::Home(voters) => Some(vec![(here, voters)]),
-        VoterRegions::Regions => goals::over_regions(view, shard, here),
+        VoterRegions::Regions | VoterRegions::Cluster => goals::over_regions(view, shard, here),
     }
 }
 

@@ -60,7 +60,7 @@ export const cluster = {
   goalSet: text("The goal is set. The shards move one after the other.", "目标已设置，分片将逐个迁移。"),
   goals: { topology: text("Automatic", "自动"), node: text("Loss of a node", "失去一个节点"), region: text("Loss of a region", "失去一个区域") },
   goalHelp: {
-    topology: text("A node if the region has three nodes; otherwise a region, once there are three regions.", "区域有三个节点时按节点容灾；否则在有三个区域后按区域容灾。"),
+    topology: text("A node, once the cluster has three nodes. With three regions, a region of fewer than three nodes survives its own loss too.", "集群有三个节点后按节点容灾；有三个区域时，不足三个节点的区域按区域容灾。"),
     node: text("Three voters in the region. Messages wait for no other region.", "区域内三个投票节点，消息无需等待其他区域。"),
     region: text("Voters in three regions. Each message waits for the nearest other region.", "投票节点分布在三个区域，每条消息都要等待最近的另一个区域。"),
   },

@@ -11,7 +11,7 @@ use super::{Shape, Shard, View, takes_votes};
 
 /// Regions with voters that are needed to survive the loss of one.
 const REGIONS: usize = 3;
-/// Nodes of a region that are needed to survive the loss of one.
+/// Nodes that are needed to survive the loss of one.
 const NODES: usize = 3;
 
 /// The place for the voters of a region's shards.
@@ -19,20 +19,36 @@ const NODES: usize = 3;
 pub(super) enum VoterRegions {
     /// Three regions.
     Regions,
+    /// Three nodes of the whole cluster, because the home region has too few
+    /// and there is no third region.
+    Cluster,
     /// This many nodes of the home region.
     Home(usize),
 }
 
-/// `home` is the number of nodes in the region, and `regions` is the number of
-/// regions with nodes.
-pub(super) fn voter_regions(region: &RegionRecord, home: usize, regions: usize) -> VoterRegions {
+/// The nodes that can vote on the shards of a region.
+#[derive(Debug, Clone, Copy)]
+pub(super) struct Strength {
+    /// The number of nodes in the region.
+    pub home: usize,
+    /// The number of nodes in the cluster.
+    pub nodes: usize,
+    /// The number of regions with nodes.
+    pub regions: usize,
+}
+
+pub(super) fn voter_regions(region: &RegionRecord, strength: Strength) -> VoterRegions {
+    let home = strength.home;
     let across = match region.goal() {
         SurvivalGoal::Region => true,
         SurvivalGoal::Topology => home < NODES,
         SurvivalGoal::Node => false,
     };
-    if across && regions >= REGIONS {
+    if across && strength.regions >= REGIONS {
         return VoterRegions::Regions;
+    }
+    if across && home < NODES && strength.nodes >= NODES {
+        return VoterRegions::Cluster;
     }
     VoterRegions::Home(match region.voters {
         0 if home >= NODES => NODES,

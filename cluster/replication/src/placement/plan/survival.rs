@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use folkmoot_wire::NodeId;
 use folkmoot_wire::proto::RegionRecord;
 
-use super::goals::{VoterRegions, voter_regions};
+use super::goals::{Strength, VoterRegions, voter_regions};
 use super::{Placement, Shard, View, strength};
 
 /// The largest loss after which a shard still works without intervention.
@@ -67,10 +67,11 @@ pub fn fatal_site<'a>(placement: &'a Placement, shard: &Shard) -> Option<&'a str
 /// The loss that the shards of a region survive once their voters match the goal in `region`.
 #[must_use]
 pub fn survives_with_goal(placement: &Placement, region: &RegionRecord) -> Survives {
-    let (home, regions) = strength(placement, &region.name);
-    match voter_regions(region, home, regions) {
+    let strength = strength(placement, &region.name);
+    match voter_regions(region, strength) {
         VoterRegions::Regions => Survives::Region,
-        VoterRegions::Home(voters) if voters.min(home) >= 3 => Survives::Node,
+        VoterRegions::Cluster => Survives::Node,
+        VoterRegions::Home(voters) if voters.min(strength.home) >= 3 => Survives::Node,
         VoterRegions::Home(_) => Survives::Nothing,
     }
 }
@@ -111,11 +112,14 @@ fn lost_in(view: &View<'_>, region: &RegionRecord, node: NodeId) -> Option<Strin
     candidates.retain(|_, nodes| !nodes.is_empty());
     let home = candidates.get(name.as_str()).map_or(0, BTreeSet::len);
     let regions = candidates.len();
-    let (had, over) = strength(view.placement, name);
-    let (before, after) = (
-        voter_regions(region, had, over),
-        voter_regions(region, home, regions),
-    );
+    let nodes = candidates.values().map(BTreeSet::len).sum();
+    let left = Strength {
+        home,
+        nodes,
+        regions,
+    };
+    let before = voter_regions(region, strength(view.placement, name));
+    let after = voter_regions(region, left);
     if before == VoterRegions::Regions && (home == 0 || after != VoterRegions::Regions) {
         return Some(format!(
             "region {name}: its shards must survive the loss of a region. This needs live nodes in \
@@ -125,13 +129,17 @@ fn lost_in(view: &View<'_>, region: &RegionRecord, node: NodeId) -> Option<Strin
     }
     if home == 0 {
         return Some(format!(
-            "region {name}: its shards would have no node left, and its groups would stop. To close the region, use `folkmoot region remove {name}`"
+            "region {name}: its shards would have no node left in their region. To close the region, use `folkmoot region remove {name}`"
         ));
     }
     match (before, after) {
         (VoterRegions::Home(wanted), VoterRegions::Home(_)) if home < wanted => Some(format!(
             "region {name}: each shard needs {wanted} voters to survive the loss of a node, \
              but only {home} live nodes would be left"
+        )),
+        (VoterRegions::Cluster, VoterRegions::Home(_)) => Some(format!(
+            "region {name}: each shard needs 3 voters to survive the loss of a node, \
+             but only {nodes} live nodes would be left in the cluster"
         )),
         _ => None,
     }

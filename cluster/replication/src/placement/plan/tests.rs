@@ -1,6 +1,7 @@
 //! Plans for clusters that lose, add and drain nodes: the properties of each
 //! step, and the final state.
 
+mod default_goal;
 mod elastic_nodes;
 mod goals;
 mod preview;

@@ -153,7 +153,10 @@ fn with_the_topology_goal_large_regions_survive_a_node_and_small_ones_a_region()
         ([2, 0, 0], Survives::Nothing),
         ([3, 0, 0], Survives::Node),
         ([3, 1, 1], Survives::Node),
-        ([2, 2, 0], Survives::Nothing),
+        ([1, 1, 0], Survives::Nothing),
+        ([2, 1, 0], Survives::Node),
+        ([1, 2, 0], Survives::Node),
+        ([2, 2, 0], Survives::Node),
         ([1, 1, 1], Survives::Region),
         ([2, 1, 3], Survives::Region),
         ([2, 2, 2], Survives::Region),
@@ -244,7 +247,16 @@ fn with_the_topology_goal_a_node_can_leave_if_enough_regions_remain() {
     assert_eq!(lost(&world, 2), "", "the region is survived then");
     let mut two = World::new([3, 1, 0], 2, 3, SurvivalGoal::Topology);
     two.rest();
-    assert!(lost(&two, 2).contains("only 2 live nodes would be left"));
+    assert_eq!(
+        lost(&two, 2),
+        "",
+        "the other region supplies the third voter"
+    );
+    let mut last = World::new([2, 1, 0], 2, 1, SurvivalGoal::Topology);
+    last.rest();
+    for node in [2, 3] {
+        assert!(lost(&last, node).contains("only 2 live nodes would be left"));
+    }
     let mut one = World::new([1, 1, 1], 2, 1, SurvivalGoal::Topology);
     one.rest();
     assert!(lost(&one, 3).contains("Only 2 regions would be left"));
