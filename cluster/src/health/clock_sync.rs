@@ -10,7 +10,7 @@ use std::time::Duration;
 
 use folkmoot_consensus::{RaftShard, Sequencer};
 use folkmoot_crdt::hlc::{Hlc, RESERVE_MS};
-use folkmoot_crdt::steady::{Belief, SLEW_MS, SteadyClock};
+use folkmoot_crdt::steady::{Belief, SLEW_MS, STEP_LASTS_MS, SteadyClock};
 use folkmoot_ports::EdgePort;
 use folkmoot_wire::duration::rounded;
 use folkmoot_wire::proto::{ReadClock, node_reply, node_request};
@@ -35,7 +35,8 @@ const BACK_MS: u64 = 100;
 ///
 /// When the system clock is set, the node keeps its own time until the samples show that
 /// the new time is better, or that most system clocks have it. If both are wrong, the node takes
-/// the median of its peers. A node without at least two peers follows the system clock.
+/// the median of its peers. A node without at least two peers follows the system clock, but a large
+/// step forward only after it has lasted, or once its only peer confirms it.
 pub struct ClockSync {
     system: Arc<dyn Clock>,
     /// [`Clock::uptime`] at the start.
@@ -181,10 +182,18 @@ impl ClockSync {
     }
 
     /// Says for how long this node's time stays ahead, if the system clock was set back and no
-    /// peers contradict it. The node works meanwhile.
+    /// peers contradict it; or that it waits whether a step forward lasts. The node works meanwhile.
     #[must_use]
     pub fn warning(&self) -> Option<String> {
-        let ahead_ms = self.wall_ms().saturating_sub(self.system.wall_ms());
+        let (ours, system) = (self.wall_ms(), self.system.wall_ms());
+        if self.state.lock().steady.doubts_step() {
+            return Some(format!(
+                "the system clock has stepped {} ahead. This node keeps its own time until the step has lasted {}. If the new time is wrong, correct it now, and do not restart the node before",
+                rounded(Duration::from_millis(system.saturating_sub(ours))),
+                rounded(Duration::from_millis(STEP_LASTS_MS))
+            ));
+        }
+        let ahead_ms = ours.saturating_sub(system);
         let is_alone = self.others.load(Ordering::Relaxed) < 2;
         (ahead_ms > NOTICEABLE_MS && (is_alone || self.is_confirmed())).then(|| {
             let ahead = Duration::from_millis(ahead_ms);
@@ -292,7 +301,7 @@ impl Clock for ClockSync {
         if is_far(began_ms.wrapping_sub(std::mem::replace(&mut state.system_began_ms, began_ms))) {
             state.stepped_at_ms = mono_ms;
         }
-        let held = belief == Belief::Steady && now != system;
+        let held = (belief == Belief::Steady && now != system) || state.steady.doubts_step();
         if std::mem::replace(&mut state.held, held) != held && held {
             self.set.notify_one();
         }

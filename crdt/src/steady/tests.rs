@@ -1,6 +1,6 @@
 use proptest::prelude::{any, prop, prop_assert, proptest};
 
-use super::{Belief, SLEW_MS, SteadyClock};
+use super::{Belief, SLEW_MS, STEP_LASTS_MS, SteadyClock};
 
 const NOW: u64 = 1_800_000_000_000;
 const MINUTE: u64 = 60_000;
@@ -47,6 +47,23 @@ fn without_other_nodes_it_follows_steps_back_at_half_speed() {
     }
     let at = 2 * MINUTE;
     assert_eq!(clock.read(NOW + at, at, Belief::System), NOW + at);
+}
+
+#[test]
+fn without_other_nodes_it_follows_a_large_step_forward_only_after_it_has_lasted() {
+    const DAY: u64 = 1_440 * MINUTE;
+    let mut clock = SteadyClock::new(NOW, 0);
+    let mut ahead = |off: u64, at: u64| clock.read(NOW + at + off, at, Belief::System) - NOW - at;
+    assert_eq!(ahead(DAY, 0), 0);
+    assert_eq!(ahead(DAY, STEP_LASTS_MS - 1), 0);
+    assert_eq!(ahead(0, STEP_LASTS_MS), 0, "it was corrected in time");
+    assert_eq!(ahead(DAY, 2 * STEP_LASTS_MS), 0, "the wait begins again");
+    assert_eq!(
+        ahead(2 * DAY, 3 * STEP_LASTS_MS),
+        0,
+        "also for another step"
+    );
+    assert_eq!(ahead(2 * DAY, 4 * STEP_LASTS_MS), 2 * DAY);
 }
 
 proptest! {

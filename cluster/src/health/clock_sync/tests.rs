@@ -3,6 +3,7 @@ use std::sync::atomic::{AtomicI64, AtomicU64, Ordering};
 use std::time::Duration;
 
 use folkmoot_crdt::hlc::Hlc;
+use folkmoot_crdt::steady::STEP_LASTS_MS;
 use folkmoot_storage::{MemStore, Store};
 use folkmoot_wire::{NodeId, limits};
 use tokio::time::{Instant, advance};
@@ -222,7 +223,34 @@ async fn alone_a_node_goes_by_the_systems_clock_and_never_stamps_far_ahead_of_it
     let now = NOW + 600_000;
     assert_eq!(node.clocks.civil_ms(), now, "tokens go by the system's");
     node.set(7_200_000);
+    assert_eq!(node.ahead(), 3_600_000 - 300_000);
+    advance(Duration::from_millis(STEP_LASTS_MS)).await;
     assert_eq!(node.ahead(), 7_200_000);
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_brief_step_forward_leaves_no_trace_on_a_lone_node() {
+    let node = stepped(0, STEP).await;
+    node.stamps.tick().expect("a stamp");
+    advance(Duration::from_secs(10)).await;
+    assert_eq!((node.clocks.settle(), node.ahead()), (None, 0));
+    assert_eq!(node.clocks.trouble(&node.stamps), None, "it stays ready");
+    let warning = node.clocks.warning().expect("a warning");
+    assert!(warning.contains("stepped 2 h ahead"), "{warning}");
+    assert_eq!(node.clocks.latest_ms(), node.system.wall_ms(), "tokens end");
+    node.set(0);
+    let stamp = node.stamps.tick().expect("a stamp");
+    assert_eq!(stamp.millis(), node.system.right_ms());
+    assert_eq!(node.clocks.warning(), None);
+}
+
+#[tokio::test(start_paused = true)]
+async fn the_only_peer_can_confirm_a_step_forward() {
+    let node = stepped(1, STEP).await;
+    node.hear(&[0]);
+    assert_eq!((node.clocks.settle(), node.ahead()), (None, 0));
+    node.hear_both(&[(0, STEP)]);
+    assert_eq!((node.clocks.settle(), node.ahead()), (Some(STEP), STEP));
 }
 
 #[tokio::test(start_paused = true)]
