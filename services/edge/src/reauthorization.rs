@@ -14,7 +14,9 @@ use folkmoot_actions::consent::{Consent, consent_of, contact_in, is_friend};
 use folkmoot_actions::watching::watching;
 use folkmoot_actions::{kinds, team};
 use folkmoot_ports::member_of;
-use folkmoot_wire::proto::{Head, MemberValue, PersonValue, Rights, SessionsValue, row};
+use folkmoot_wire::proto::{
+    GroupValue, Head, MemberValue, PersonValue, Rights, SessionsValue, row,
+};
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, Fault, GroupId, UserId};
 use futures_util::stream::{self, StreamExt};
@@ -285,10 +287,10 @@ impl Core {
         let Ok(Some(head)) = self.cluster_port.head(group).await else {
             return self.fanout.check_later(group);
         };
-        let Ok(members) = self.member_count(group).await else {
+        let Ok(value) = self.group_row(group).await else {
             return self.fanout.check_later(group);
         };
-        let check = |recipient: Arc<Recipient>| self.check(group, recipient, &head, members);
+        let check = |recipient: Arc<Recipient>| self.check(group, recipient, &head, &value);
         let checks = recipients.into_iter().map(check);
         let mut checks = stream::iter(checks).buffer_unordered(AT_ONCE);
         let mut all_done = true;
@@ -300,10 +302,10 @@ impl Core {
         }
     }
 
-    async fn member_count(&self, group: GroupId) -> Result<u32, Fault> {
+    async fn group_row(&self, group: GroupId) -> Result<GroupValue, Fault> {
         let row = self.cluster_port.row(group, RowKey::Group).await?;
         match row.and_then(|row| row.value) {
-            Some(row::Value::Group(value)) => Ok(value.member_count),
+            Some(row::Value::Group(value)) => Ok(value),
             _ => Err(Code::NotFound.into()),
         }
     }
@@ -314,7 +316,7 @@ impl Core {
         group: GroupId,
         recipient: Arc<Recipient>,
         head: &Head,
-        members: u32,
+        value: &GroupValue,
     ) -> bool {
         if self.fanout.watched_from(&recipient, &group).is_some() {
             return self.check_watcher(group, &recipient, head).await;
@@ -330,7 +332,8 @@ impl Core {
                     head: head.clone(),
                     visible_from: authority.visible_from.max(1),
                     member_version: MemberVersion::of(&authority),
-                    members,
+                    members: value.member_count,
+                    admits_watchers: value.admits_watchers(),
                     ..GroupInfo::default()
                 };
                 self.fanout.resume(&recipient, group, &info);

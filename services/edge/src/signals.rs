@@ -259,6 +259,8 @@ impl Ticks {
         let must_reroute =
             is_round && std::mem::replace(&mut self.routes_version, version) != version;
         let viewers = core.fanout.take_changed_viewers();
+        // A group that has begun to show its viewers may get no new sum from the hub.
+        self.untold.extend(viewers.iter().map(|(group, _)| *group));
         let find_hub = |group: &GroupId| hub_of(core, group);
         let mut due = change(core, |exchange, now| {
             if must_reroute {

@@ -78,10 +78,15 @@ fn signals_and_viewers_reach_all_regions_and_outlast_the_home() {
         for (device, node) in (1..).zip(&cluster.nodes) {
             viewers.push(viewer(node, group, device).await);
         }
+        let app = &App::new(&cluster.nodes[0], "stage", "groups,messages").at(&cluster.nodes[3]);
+        until("a room that shows its viewers", || async {
+            let live = json!({ "open": true, "watchable": true });
+            (app.patch(&format!("/v1/groups/{id}"), live).await.0 < 300).then_some(())
+        })
+        .await;
         for client in &mut viewers {
             wait_for_viewers(client, 4).await;
         }
-        let app = &App::new(&cluster.nodes[0], "stage", "messages").at(&cluster.nodes[3]);
         let count = &format!("/v1/groups/{id}/viewers");
         until("the key and the viewers in another region", || async {
             (app.get(count).await == (200, json!({ "viewers": 4 }))).then_some(())

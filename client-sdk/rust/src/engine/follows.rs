@@ -7,7 +7,7 @@ use bytes::Bytes;
 use folkmoot_wire::entry::holds;
 use folkmoot_wire::proto::client_frame::Request;
 use folkmoot_wire::proto::{
-    Activate, Activated, Contacts, Deactivate, Deliver, GetOpening, Head, History, LogSlice,
+    Activate, Activated, Bump, Contacts, Deactivate, Deliver, GetOpening, Head, History, LogSlice,
     Resume, SealedEntry,
 };
 use folkmoot_wire::{Code, Fault, GroupId, limits};
@@ -237,6 +237,19 @@ impl Engine {
         self.emit(Event::AccessLost { group, fault });
     }
 
+    /// Only members get bumps, so a watcher who gets one was added, or has joined elsewhere.
+    pub(super) fn bumped(&mut self, group: GroupId, bump: Bump) {
+        if self.rooms.is_watching(group) {
+            self.joined(group);
+        }
+        self.emit(Event::Bump {
+            group,
+            head: bump.head.unwrap_or_default(),
+            unread: bump.unread,
+            mentioned: bump.mentioned,
+        });
+    }
+
     /// Activates a watched group again, because the user has become a member. An activation that is
     /// under way may still be that of a watcher.
     pub(super) fn joined(&mut self, group: GroupId) {
@@ -322,7 +335,7 @@ impl Engine {
         // The bump for its last entries no longer comes.
         self.report_change(group);
         let floor = answer.head.as_ref().map_or(0, Head::floor_seq);
-        let keep_ms = answer.keep_ms;
+        let (floor, keep_ms) = (floor.max(answer.expired_seq), answer.keep_ms);
         self.note_kept(group, Kept { floor, keep_ms });
     }
 

@@ -148,12 +148,7 @@ impl Engine {
                 self.activated_by_hello(id, &activated, now);
                 self.deactivate_unwanted(std::slice::from_ref(&activated), now);
             }
-            Body::Bump(bump) => self.emit(Event::Bump {
-                group: group(&bump.group)?,
-                head: bump.head.unwrap_or_default(),
-                unread: bump.unread,
-                mentioned: bump.mentioned,
-            }),
+            Body::Bump(bump) => self.bumped(group(&bump.group)?, bump),
             Body::Bumps(list) => {
                 for bump in list.bumps {
                     self.push(Body::Bump(bump), now)?;

@@ -204,6 +204,27 @@ async fn a_visitor_outlasts_its_sessions_and_sends_only_what_it_may() {
 }
 
 #[tokio::test(start_paused = true)]
+async fn a_watcher_whom_somebody_adds_becomes_a_member() {
+    let edge = Edge::start(LATENCY);
+    edge.state().live.is_outsider = true;
+    let room = connect(&edge).await.watch_group(group());
+    let _view = room.view().await.expect("a view");
+    assert!(room.is_watching());
+    edge.state().live.is_outsider = false;
+    take_requests(&edge, is_piece);
+    for _ in 0..2 {
+        edge.tell(Body::Bump(proto::Bump {
+            group: group().to_bytes(),
+            ..proto::Bump::default()
+        }));
+    }
+    sleep(IDLE).await;
+    assert!(!room.is_watching());
+    let activations = take_requests(&edge, |it| matches!(it, Request::Activate(_)));
+    assert_eq!(activations, 1);
+}
+
+#[tokio::test(start_paused = true)]
 async fn a_watcher_who_joins_keeps_its_view_and_becomes_a_member() {
     let edge = Edge::start(LATENCY);
     edge.state().live.is_outsider = true;

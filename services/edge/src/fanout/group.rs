@@ -47,7 +47,8 @@ pub(super) struct PushEffects {
 }
 
 /// A session that has the group in its list, but not active. Once a second it receives the
-/// number of unread entries, and mentions of its user arrive at once.
+/// number of unread entries, and mentions of its user arrive at once. A watcher whose list gains the
+/// group is passive too: a bump tells its client to activate the group again, as a member.
 pub(super) struct Passive {
     pub(super) recipient: Arc<Recipient>,
     /// The `count` of the user's cursor, as last known. An outdated value makes the unread
@@ -133,6 +134,7 @@ pub(super) struct GroupState {
     /// Keeps `head` up to date, from the first passive session on that gets bumps.
     pub(super) head_subscription: Option<HeadSubscription>,
     pub(super) members: u32,
+    admits_watchers: bool,
     /// Whether a watcher may be among the active sessions.
     pub(super) has_watchers: bool,
     /// Rows that the active sessions get once a second: the row of the group after members
@@ -158,6 +160,7 @@ impl GroupState {
 
     pub(super) fn update(&mut self, info: &GroupInfo) {
         self.members = info.members;
+        self.admits_watchers = info.admits_watchers;
         self.entries_to = self.entries_to.max(info.head.seq);
         self.update_head(&info.head);
     }
@@ -233,6 +236,7 @@ impl GroupState {
         for row in rows {
             if let Some(row::Value::Group(value)) = &row.value {
                 self.members = value.member_count;
+                self.admits_watchers = value.admits_watchers();
                 self.delayed.remove(&row.key);
                 if value.quiet > 0 && (!self.has_watchers || value.admits_watchers()) {
                     self.delayed.insert(row.key.clone(), row.clone());
@@ -274,6 +278,11 @@ impl GroupState {
         self.window.open(now).add(&[], &rows, &head, small);
         self.flush(group, now, options, &Revocations::default(), &mut effects);
         effects
+    }
+
+    /// Whether the sessions get the number of viewers. It must not point to a single member.
+    pub(super) fn shows_viewers(&self) -> bool {
+        self.admits_watchers || self.members > limits::live::TINY_GROUP
     }
 
     pub(super) fn is_small(&self) -> bool {

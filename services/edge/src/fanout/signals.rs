@@ -59,14 +59,13 @@ impl Fanout {
         let Some(state) = stripe.groups.get_mut(&group) else {
             return pushed;
         };
-        // In a direct chat, the number would show the presence of a user who hides it.
         if let Some(sum) = signals.viewers
-            && group.is_group()
             && state.viewers.is_none_or(|shown| is_news(shown, sum))
         {
             state.viewers = Some(sum);
         }
-        let (viewers, sessions) = (state.viewers, state.active.len());
+        let viewers = state.viewers.filter(|_| state.shows_viewers());
+        let sessions = state.active.len();
         let pieces_before = |seq: u64| signals.pieces.partition_point(|piece| piece.seq < seq);
         // Nearly all sessions get the same frame.
         let mut frames = BTreeMap::new();

@@ -40,6 +40,7 @@ pub(crate) struct GroupInfo {
     pub(crate) member_version: MemberVersion,
     /// The number of members.
     pub(crate) members: u32,
+    pub(crate) admits_watchers: bool,
     /// Only for a watcher: the version of the group's row.
     pub(crate) group_version: MemberVersion,
 }
@@ -51,6 +52,7 @@ impl GroupInfo {
             visible_from,
             member_version: MemberVersion::of(&found.authority),
             members: found.group.member_count,
+            admits_watchers: true,
             group_version: MemberVersion::of_group(&found.group),
         }
     }

@@ -13,6 +13,7 @@ use tokio::time::Instant;
 
 use super::group::{GroupState, Passive};
 use super::head_subscription::HeadSubscription;
+use super::subscriber::Subscriber;
 use super::{Fanout, Lookups};
 use crate::outbound::recipient::{Recipient, SessionId};
 use crate::outbound::turns::Turn;
@@ -40,7 +41,8 @@ impl Fanout {
             groups.passive.insert(group);
         }
         let state = stripe.groups.entry(group).or_default();
-        if !state.active.contains_key(&recipient.id) {
+        let active = state.active.get(&recipient.id);
+        if active.is_none_or(Subscriber::is_watcher) {
             let passive = Passive::new(Arc::clone(recipient), cursor_count);
             state.passive.insert(recipient.id, passive);
         }
@@ -64,7 +66,10 @@ impl Fanout {
         recipient.groups.lock().passive.remove(group);
         let stripe = &mut *self.stripe(group).lock();
         if let Some(state) = stripe.groups.get_mut(group) {
-            if state.passive.remove(&recipient.id).is_some() {
+            // A watcher keeps its access.
+            let active = state.active.get(&recipient.id);
+            let is_watcher = active.is_some_and(Subscriber::is_watcher);
+            if state.passive.remove(&recipient.id).is_some() && !is_watcher {
                 recipient.outbound.lose(*group, Code::NotFound);
             }
             if state.is_idle() {

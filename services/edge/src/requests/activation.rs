@@ -267,6 +267,7 @@ async fn read_state(
             visible_from: member.visible_from.max(1),
             member_version: MemberVersion::of(&member),
             members: value.member_count,
+            admits_watchers: value.admits_watchers(),
             ..GroupInfo::default()
         };
         (info, value, session.own_cursor(group).await?)
@@ -281,6 +282,9 @@ async fn read_state(
         visible_from: info.visible_from,
         error: None,
         keep_ms: session.period(group, &value, &info.head).keep_ms(),
+        // The newest entry stays, as it does in a cut.
+        expired_seq: (value.expired)
+            .map_or(0, |mark| mark.seq.min(info.head.seq.saturating_sub(1))),
         opening: None,
         watching: is_watcher,
     };

@@ -10,7 +10,7 @@ use folkmoot_ports::EdgePort;
 use folkmoot_ports::moderation::ModerationService;
 use folkmoot_wire::limits::live::{
     SIGNAL_BACKLOG, SIGNAL_COUNT_MAX, SIGNAL_INTERVAL, SIGNAL_NAME_MAX, SIGNAL_VALUE_MAX,
-    SIGNALS_PER_SECOND,
+    SIGNALS_PER_SECOND, TINY_GROUP,
 };
 use folkmoot_wire::proto::client_frame::Request;
 use folkmoot_wire::proto::command::Op;
@@ -29,6 +29,8 @@ use tokio::time::{Instant, sleep, timeout_at};
 use super::client::{Client, error, hello};
 use super::encrypted::with_group;
 use super::receipts::raise_apply_version;
+use super::settings::set;
+use super::watching::watchable;
 use super::world::World;
 use crate::EdgeOptions;
 use crate::signals::{publish_piece, text_so_far};
@@ -54,6 +56,15 @@ async fn room(world: &Arc<World>) -> (GroupId, Client, Client) {
     let group = ann.create("tea", |_| {}).await;
     ann.activate(group, 0, Bytes::new()).await;
     (group, ann, enter(world, group, "bob").await)
+}
+
+/// The same in a group that admits watchers, and therefore shows its viewers.
+async fn live_room(world: &Arc<World>) -> (GroupId, Client, Client) {
+    let (group, mut ann, bob) = room(world).await;
+    raise_apply_version(world, &ann).await;
+    let sent = set(&mut ann, group, watchable(true)).await;
+    assert!(matches!(sent, Body::Sent(_)), "{sent:?}");
+    (group, ann, bob)
 }
 
 async fn send(client: &mut Client, group: GroupId, name: &str, signal: Signal) -> Result<(), Code> {
@@ -172,7 +183,7 @@ async fn a_signal_with_id_0_gets_no_answer_and_keeps_the_limits() {
 #[tokio::test(start_paused = true)]
 async fn viewers_learn_their_number_and_its_changes_and_a_released_client_only_counts() {
     let world = World::new();
-    let (group, mut ann, mut bob) = room(&world).await;
+    let (group, mut ann, mut bob) = live_room(&world).await;
     assert_eq!(viewers(&frames(&mut bob, 1).await).last(), Some(&2));
     let mut released = Client::connect(&world, "cid").await;
     released.join(group, "cid").await;
@@ -187,9 +198,21 @@ async fn viewers_learn_their_number_and_its_changes_and_a_released_client_only_c
 }
 
 #[tokio::test(start_paused = true)]
+async fn a_tiny_group_shows_no_viewers_until_it_grows() {
+    let world = World::new();
+    let (group, mut ann, _bob) = room(&world).await;
+    for members in 3..=TINY_GROUP + 1 {
+        assert!(viewers(&frames(&mut ann, 3).await).is_empty());
+        let name = format!("fan{members}");
+        connect(&world, &name).await.join(group, &name).await;
+    }
+    assert_eq!(viewers(&frames(&mut ann, 3).await), [2]);
+}
+
+#[tokio::test(start_paused = true)]
 async fn small_changes_of_a_large_audience_cost_no_frames_until_they_add_up() {
     let world = World::new();
-    let (group, _ann, mut bob) = room(&world).await;
+    let (group, _ann, mut bob) = live_room(&world).await;
     frames(&mut bob, 1).await;
     for (sum, told) in [
         (10_000_u64, Some(10_000_u64)),
@@ -218,7 +241,7 @@ async fn small_changes_of_a_large_audience_cost_no_frames_until_they_add_up() {
 #[tokio::test(start_paused = true)]
 async fn neither_an_outsider_nor_a_banned_user_sends_or_gets_a_signal() {
     let world = World::new();
-    let (group, mut ann, mut bob) = room(&world).await;
+    let (group, mut ann, mut bob) = live_room(&world).await;
     let mut outsider = connect(&world, "cid").await;
     outsider.activate(group, 0, Bytes::new()).await;
     // This one is on its way during the ban.
@@ -235,7 +258,7 @@ async fn neither_an_outsider_nor_a_banned_user_sends_or_gets_a_signal() {
 #[tokio::test(start_paused = true)]
 async fn a_suspended_session_gets_nothing_until_its_access_is_checked() {
     let world = World::new();
-    let (group, mut ann, mut bob) = room(&world).await;
+    let (group, mut ann, mut bob) = live_room(&world).await;
     world.hold_pushes.store(true, Ordering::SeqCst);
     ann.ban(group, bob.user()).await;
     assert_eq!(tap(&mut bob, group).await, Err(Code::Banned));

@@ -149,6 +149,27 @@ async fn a_watcher_reads_and_gets_deliveries_without_a_row() {
 }
 
 #[tokio::test(start_paused = true)]
+async fn a_bump_tells_a_watcher_that_its_user_has_joined_elsewhere() {
+    let (world, mut ann, group) = room(|_| {}).await;
+    let mut eve = watcher(&world, "eve", group).await;
+    let is_bumped = async |client: &mut Client| {
+        sleep(Duration::from_secs(2)).await;
+        let pushes = pushes(client).await;
+        (pushes.iter()).any(|push| matches!(push, Body::Bump(_) | Body::Bumps(_)))
+    };
+    ann.say(group, "before").await;
+    assert!(!is_bumped(&mut eve).await);
+    let mut greeting = hello("eve");
+    greeting.device = 2;
+    let (mut phone, _) = Client::hello(&world, greeting).await;
+    phone.join(group, "eve").await;
+    assert!(is_bumped(&mut eve).await);
+    assert!(!watch(&mut eve, group).await.watching);
+    ann.say(group, "after").await;
+    assert!(!is_bumped(&mut eve).await);
+}
+
+#[tokio::test(start_paused = true)]
 async fn a_new_member_is_no_watcher_although_the_copy_here_lacks_the_row() {
     let (world, _ann, group) = room(|_| {}).await;
     let mut eve = watcher(&world, "eve", group).await;
