@@ -46,6 +46,8 @@ fn member() -> impl Strategy<Value = Member> {
                 banned_until_ms,
                 removed_from_call,
                 banned_as_member: banned_until_ms == 1,
+                added_by_team: posted_ms == 1,
+                removed_by_team: cursor_base == 1,
             }
         });
     let own = (0u64..3, 0u32..3, "[ab]{0,2}", any::<[bool; 3]>(), 0..4i32).prop_map(

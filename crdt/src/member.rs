@@ -70,6 +70,7 @@ impl Role {
 /// **Merge law**: the maximum in the order of the fields, beginning with `seq` and
 /// `quiet`. Two correct values with the same `(seq, quiet)` differ at most in `removed_from_call`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Default)]
+#[allow(clippy::struct_excessive_bools, reason = "the fields of a stored row")]
 pub struct Authority {
     /// The entry that wrote the value, or the last entry before the value was written; 0
     /// if it was never written.
@@ -102,6 +103,10 @@ pub struct Authority {
     pub removed_from_call: u64,
     /// Whether a ban has ended the membership, and the user has not joined since.
     pub banned_as_member: bool,
+    /// Whether the team has added the user when it last joined.
+    pub added_by_team: bool,
+    /// Whether the team has ended the membership, and the user has not joined since.
+    pub removed_by_team: bool,
 }
 
 impl Authority {

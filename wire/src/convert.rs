@@ -183,6 +183,8 @@ impl TryFrom<&proto::MemberAuthority> for Authority {
             only_added: value.only_added,
             banned_until_ms: value.banned_until_ms,
             banned_as_member: value.banned_as_member,
+            added_by_team: value.added_by_team,
+            removed_by_team: value.removed_by_team,
             removed_from_call: value.removed_from_call,
         })
     }
@@ -203,6 +205,8 @@ impl From<&Authority> for proto::MemberAuthority {
             only_added: authority.only_added,
             banned_until_ms: authority.banned_until_ms,
             banned_as_member: authority.banned_as_member,
+            added_by_team: authority.added_by_team,
+            removed_by_team: authority.removed_by_team,
             removed_from_call: authority.removed_from_call,
         }
     }

@@ -40,6 +40,7 @@ pub(crate) fn check(group: &Group, asked: ForApplication) -> Checked<(Append, So
                 true => asked.webhook_by,
                 false => Bytes::new(),
             },
+            is_team: asked.by_team && group.supports(version::APPLY_SAFE_DEFAULTS),
         },
         false => Writer::default(),
     };

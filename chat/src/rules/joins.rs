@@ -121,6 +121,8 @@ fn admit(
             .map_or(before.authority.cursor_base, |cursor| cursor.seq),
         only_added: request.only_adds(user) && !applicants::has_asked(group, user)?,
         banned_as_member: false,
+        added_by_team: request.writer.is_team,
+        removed_by_team: false,
         // A mute and the time of the last message outlast a departure.
         ..before.authority
     };

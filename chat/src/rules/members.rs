@@ -19,7 +19,7 @@ use crate::state::sequence::committed;
 /// entry.
 pub(crate) fn leave(group: &mut Group, request: &Request) -> Answer {
     let user = request.subject();
-    let before = group.member(user)?;
+    let mut before = group.member(user)?;
     let actor = if user == request.sender {
         if matches!(before.status(), MemberStatus::Left | MemberStatus::Banned) {
             return done();
@@ -49,6 +49,7 @@ pub(crate) fn leave(group: &mut Group, request: &Request) -> Answer {
     if !before.is_member() {
         return done();
     }
+    before.authority.removed_by_team = request.writer.is_team;
     let header = group.commit(request, actor.nick())?;
     depart(group, user, &before, Age::of(&header), MemberStatus::Left)?;
     committed(&header)

@@ -29,6 +29,8 @@ pub(crate) struct Writer {
     pub(crate) webhook_name: String,
     /// The user who created the webhook.
     pub(crate) webhook_by: Bytes,
+    /// The team adds or removes a colleague.
+    pub(crate) is_team: bool,
 }
 
 /// An append with a valid form.

@@ -6,11 +6,13 @@ use folkmoot_ports::{ClusterPort, LogRange};
 pub use folkmoot_replication::meta::{NEARBY, PACKETS};
 use folkmoot_wire::entry::SALT_LEN;
 use folkmoot_wire::proto::{
-    Append, CollectRows, ForApplication, JoinBody, Kind, MemberStatus, MetaState, PersonValue, Row,
-    Team, TeamInfo, command, row,
+    Append, CollectRows, ForApplication, JoinBody, Kind, MemberAuthority, MemberStatus, MetaState,
+    PersonValue, Row, Team, TeamInfo, command, row,
 };
 use folkmoot_wire::row::RowKey;
-use folkmoot_wire::{ClientMsgId, Code, Fault, GroupId, MessageId, UserId, bans, limits, text};
+use folkmoot_wire::{
+    ClientMsgId, Code, Fault, GroupId, MessageId, UserId, bans, limits, text, version,
+};
 use prost::Message;
 
 use crate::access::person_of;
@@ -52,8 +54,8 @@ pub fn is_colleague(state: &MetaState, person: &PersonValue) -> bool {
 }
 
 /// Adds a colleague to those groups of the team in which they have never been, or which they have left
-/// only by a ban that has ended. `provider_groups`: the groups in which a provider has just named them.
-/// `nick`: for a user without a name.
+/// only by a ban that has ended or by [`leave_groups`]. `provider_groups`: the groups in which a
+/// provider has just named them. `nick`: for a user without a name.
 ///
 /// # Errors
 /// The first failure. The other groups are still tried, and the next call repeats the rest.
@@ -100,7 +102,7 @@ async fn join(
             })) if held.listed => return Ok(()),
             Ok(Some(_)) => {
                 let member = cluster_port.row(group, RowKey::Member(user)).await;
-                match member.is_ok_and(|member| is_back_from_ban(cluster_port, member.as_ref())) {
+                match member.is_ok_and(|member| may_return(cluster_port, member.as_ref())) {
                     true => break,
                     false => return Ok(()),
                 }
@@ -125,7 +127,7 @@ async fn join(
         _ => false,
     };
     let member = member?;
-    let is_back = is_back_from_ban(cluster_port, member.as_ref());
+    let is_back = may_return(cluster_port, member.as_ref());
     if (member.is_some() && !is_back)
         || !has_room
         || !is_colleague(cluster_port.placement().state(), &person)
@@ -147,18 +149,120 @@ async fn join(
         body: JoinBody { nick, role: 0 }.encode_to_vec().into(),
         ..Append::default()
     };
-    let op = as_application(cluster_port, text::cut(&team.name, limits::NICK_MAX), join)?;
-    cluster_port.propose(group, op).await.map(drop)
+    propose_as_team(cluster_port, team, group, join).await
 }
 
-/// Whether this row of a member says that only a ban has kept the user out, and that it has ended.
-fn is_back_from_ban(cluster_port: &dyn ClusterPort, member: Option<&Row>) -> bool {
-    let Some(row::Value::Member(member)) = member.and_then(|row| row.value.as_ref()) else {
-        return false;
-    };
-    let authority = member.authority.unwrap_or_default();
-    authority.banned_as_member
+/// Whether this row of a member says that the team itself has removed the user, or only a ban that
+/// has ended.
+fn may_return(cluster_port: &dyn ClusterPort, member: Option<&Row>) -> bool {
+    let authority = authority_of(member);
+    (authority.banned_as_member || authority.removed_by_team)
         && bans::status_at(&authority, cluster_port.wall_ms()) == MemberStatus::Left
+}
+
+fn authority_of(member: Option<&Row>) -> MemberAuthority {
+    match member.and_then(|row| row.value.as_ref()) {
+        Some(row::Value::Member(member)) => member.authority.unwrap_or_default(),
+        _ => MemberAuthority::default(),
+    }
+}
+
+/// Removes a user from each group to which the team has added them for a group of a provider that is
+/// not among `provider_groups`. Members who came in another way stay, and so does the group's owner.
+///
+/// # Errors
+/// The first failure. The other groups are still tried, and the next call repeats the rest.
+pub async fn leave_groups(
+    cluster_port: &dyn ClusterPort,
+    user: UserId,
+    provider_groups: &[String],
+) -> Result<(), Fault> {
+    let placement = cluster_port.placement();
+    let state = placement.state();
+    // Before this version, a group would not note that the user may return.
+    let Some(team) = of(state).filter(|_| state.apply_version >= version::APPLY_SAFE_DEFAULTS)
+    else {
+        return Ok(());
+    };
+    let mut left = Ok(());
+    for held in &team.groups {
+        let is_lost =
+            !held.provider_group.is_empty() && !provider_groups.contains(&held.provider_group);
+        if let Ok(group) = GroupId::from_slice(&held.group)
+            && is_lost
+        {
+            left = left.and(leave(cluster_port, team, group, user).await);
+        }
+    }
+    left
+}
+
+async fn leave(
+    cluster_port: &dyn ClusterPort,
+    team: &Team,
+    group: GroupId,
+    user: UserId,
+) -> Result<(), Fault> {
+    // Most people were never in the group. Their own list says so without a call to another region.
+    let listed = cluster_port.row_at_home(user.self_group(), RowKey::Listed(group));
+    let joined_seq = match listed.await?.and_then(|row| row.value) {
+        Some(row::Value::Listed(held)) if held.listed => held.joined_seq,
+        _ => return Ok(()),
+    };
+    let member = cluster_port.row_at_home(group, RowKey::Member(user));
+    let authority = authority_of(member.await?.as_ref());
+    if authority.status() != MemberStatus::Member
+        || !(authority.added_by_team
+            || log_shows_team(cluster_port, team, (group, user), joined_seq).await?)
+    {
+        return Ok(());
+    }
+    let leave = Append {
+        kind: Kind::Leave as i32,
+        subject: user.to_bytes(),
+        ..Append::default()
+    };
+    propose_as_team(cluster_port, team, group, leave).await
+}
+
+/// Whether the entry `seq` is one with which the team has added the user. Before apply version 18,
+/// the row of a member did not say so.
+async fn log_shows_team(
+    cluster_port: &dyn ClusterPort,
+    team: &Team,
+    (group, user): (GroupId, UserId),
+    seq: u64,
+) -> Result<bool, Fault> {
+    let range = LogRange {
+        after: seq.saturating_sub(1),
+        before: seq + 1,
+        limit: 1,
+        max_bytes: limits::PAGE_BYTES,
+        backward: false,
+        reader: None,
+    };
+    let page = cluster_port.stored_log(group, range).await?;
+    let header = page.entries().find_map(|entry| entry.decode_header().ok());
+    Ok(header.is_some_and(|header| {
+        header.kind() == Kind::Join
+            && header.subject == user.to_bytes()
+            && header.sender.is_empty()
+            && header.key_name == text::cut(&team.name, limits::NICK_MAX)
+    }))
+}
+
+async fn propose_as_team(
+    cluster_port: &dyn ClusterPort,
+    team: &Team,
+    group: GroupId,
+    append: Append,
+) -> Result<(), Fault> {
+    let name = text::cut(&team.name, limits::NICK_MAX);
+    let mut op = as_application(cluster_port, name, append)?;
+    if let command::Op::ForApplication(asked) = &mut op {
+        asked.by_team = true;
+    }
+    cluster_port.propose(group, op).await.map(drop)
 }
 
 /// Makes a group remember the members who left before apply version 16, whom only its log names.

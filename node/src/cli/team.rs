@@ -73,7 +73,7 @@ pub(super) fn command() -> Command {
             Arg::new("provider_group")
                 .long("provider-group")
                 .value_name("NAME")
-                .help("Only those who sign in with this group of a provider"),
+                .help("Only the members of this group of a provider; whoever leaves it there is removed here"),
         )
         .arg(
             Arg::new("yes")

@@ -46,9 +46,9 @@ pub fn tombstone_of(row: &Row) -> Tombstone {
 
 /// The tombstone of a row, if the row can be collected once the log of the group has
 /// reached the timestamp `log`. `None` if the row contains other information: a ban, also a
-/// lifted one of a member, a read-only role, a mute that has not ended at that time, a recent
-/// message in slow mode, or settings with a timestamp ahead of the log, which could override
-/// those of a member who returns.
+/// lifted one of a member, a removal by the team, a read-only role, a mute that has not ended at
+/// that time, a recent message in slow mode, or settings with a timestamp ahead of the log, which
+/// could override those of a member who returns.
 #[must_use]
 pub fn tombstone(row: &Row, log: Hlc) -> Option<Tombstone> {
     let gone = match row.value.as_ref()? {
@@ -57,6 +57,7 @@ pub fn tombstone(row: &Row, log: Hlc) -> Option<Tombstone> {
             let own = member.self_.as_ref().map_or(0, |own| own.hlc);
             authority.status() == MemberStatus::Left
                 && !authority.banned_as_member
+                && !authority.removed_by_team
                 && authority.role() != Role::ReadOnly
                 && authority.muted_until_ms <= log.millis()
                 && !spoke_lately(authority.posted_ms, log)

@@ -132,7 +132,7 @@ pub struct TeamDetails {
 pub struct GroupOfTeam {
     #[serde(flatten)]
     pub group: GroupName,
-    /// Only those join who sign in with this group of a provider.
+    /// Only the members of this group of a provider join. Whoever leaves it there is removed here.
     #[schema(required)]
     pub provider_group: Option<String>,
 }
@@ -159,7 +159,7 @@ pub struct TeamChange {
 #[serde(deny_unknown_fields)]
 pub struct NewTeamGroup {
     pub group: String,
-    /// Only those join who sign in with this group of a provider.
+    /// Only the members of this group of a provider join. Whoever leaves it there is removed here.
     #[serde(default)]
     pub provider_group: String,
     /// Also if former members of a closed group may return.

@@ -16,12 +16,12 @@ use folkmoot_wire::proto::{
     SetCard, SetPerson, Team, TeamGroup, UpdateContact, UserKind, UserKinds, command,
 };
 use folkmoot_wire::row::RowKey;
-use folkmoot_wire::{Code, GroupId};
+use folkmoot_wire::{Code, GroupId, limits, version};
 use prost::Message;
 use tokio::time::sleep;
 
 use super::client::{Client, error, hello};
-use super::receipts::raise_apply_version;
+use super::receipts::{raise_apply_version, set_apply_version};
 use super::world::World;
 
 /// Longer than a small directory is kept.
@@ -274,7 +274,7 @@ async fn a_link_ends_with_the_right_of_its_maker_and_a_missing_row_gives_no_righ
     let (world, mut ann, _) = cluster().await;
     turn_on(&world, &[]);
     let group = ann.create("staff", |new| new.open = false).await.to_bytes();
-    let secret = Bytes::from_static(&[7; folkmoot_wire::limits::SECRET_LEN]);
+    let secret = Bytes::from_static(&[7; limits::SECRET_LEN]);
     let link = Request::ChangeInvite(ChangeInvite {
         group: group.clone(),
         secret: secret.clone(),
@@ -407,12 +407,59 @@ async fn who_was_banned_as_a_member_returns_after_the_ban() {
     }
 }
 
+#[tokio::test(start_paused = true)]
+async fn a_group_follows_the_group_of_a_provider_for_those_whom_the_team_has_added() {
+    // A large group has no entry for a join, and the previous release no mark in the row.
+    for (member_cap, joined_at) in [
+        (limits::LARGE_GROUP + 1, version::APPLY_SAFE_DEFAULTS),
+        (0, version::APPLY_RECOVERY),
+    ] {
+        let world = World::new();
+        let mut ann = Client::connect(&world, "ann").await;
+        set_apply_version(&world, &ann, joined_at).await;
+        let ops = ann
+            .create("ops", |new| {
+                (new.open, new.member_cap) = (false, member_cap)
+            })
+            .await;
+        turn_on(&world, &[ops]);
+        change_state(&world, |state| {
+            state.apply_version = version::APPLY_SAFE_DEFAULTS;
+            state.team.as_mut().unwrap().groups[0].provider_group = "sre".into();
+        });
+        let mut bob = Client::connect(&world, "bob").await;
+        let mut cat = Client::connect(&world, "cat").await;
+        let added = add(&mut ann, ops, &cat);
+        assert!(matches!(ann.call(added).await, Body::Sent(_)));
+        let groups_with = async |client: &mut Client, group: &str| {
+            let (user, groups) = (client.user.unwrap(), [group.to_owned()]);
+            team::leave_groups(&*world, user, &groups).await.unwrap();
+            team::join_groups(&*world, user, "", &groups).await.unwrap();
+            own_groups(client).await
+        };
+        assert_eq!(groups_with(&mut bob, "sre").await, 1);
+        raise_apply_version(&world, &ann).await;
+        assert_eq!(groups_with(&mut bob, "sre").await, 1);
+        assert_eq!(groups_with(&mut cat, "sales").await, 1, "Ann has added her");
+        assert_eq!(groups_with(&mut bob, "sales").await, 0);
+        let row = [RowKey::Member(bob.user.unwrap())];
+        let collectable = folkmoot_chat::tombstones(&*world.store, &ops, &row).unwrap();
+        assert!(collectable.rows.is_empty());
+        assert_eq!(groups_with(&mut bob, "sre").await, 1);
+
+        let mut removal = ann.entry(ops, Kind::Leave, Bytes::new());
+        removal.subject = bob.user();
+        ann.send(removal).await;
+        assert_eq!(groups_with(&mut bob, "sre").await, 0, "Ann has removed him");
+    }
+}
+
 /// Ann, the applicant Bob, an open group, and the group that he has asked to join.
 async fn with_applicant() -> (Arc<World>, Client, Client, GroupId, GroupId) {
     let (world, mut ann, general) = cluster().await;
     turn_on(&world, &[]);
     let staff = ann.create("staff", |new| new.open = false).await;
-    let secret = Bytes::from_static(&[7; folkmoot_wire::limits::SECRET_LEN]);
+    let secret = Bytes::from_static(&[7; limits::SECRET_LEN]);
     let link = Request::ChangeInvite(ChangeInvite {
         group: staff.to_bytes(),
         secret: secret.clone(),
