@@ -74,7 +74,8 @@ impl LocalReads {
         Ok(ScannedGroups { groups, next: end })
     }
 
-    /// Whether the user has the session at a provider that the scan asks for, if it asks for one.
+    /// Whether the user has the session at a provider that the scan asks for, if it asks for one. A
+    /// provider also decides about the sessions that began with the password of one of its people.
     fn has_session(&self, place: &Place, scan: &ScanGroups) -> Result<bool, Fault> {
         if scan.provider.is_empty() {
             return Ok(true);
@@ -82,7 +83,15 @@ impl LocalReads {
         let all = sessions_of(self.row(place, &RowKey::Sessions)?).sessions;
         let mut there = all.iter().filter(|held| held.provider == scan.provider);
         let wanted = &scan.provider_session;
-        Ok(there.any(|held| wanted.is_empty() || held.provider_session == *wanted))
+        if there.any(|held| wanted.is_empty() || held.provider_session == *wanted) {
+            return Ok(true);
+        }
+        let has_password_session = all.iter().any(|held| held.provider.is_empty());
+        Ok(
+            wanted.is_empty()
+                && has_password_session
+                && !self.account(place)?.identities.is_empty(),
+        )
     }
 
     /// The group or the user, if its name, `sub`, id or account contains `search`, which is a `search_form`.

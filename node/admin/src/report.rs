@@ -34,6 +34,8 @@ use day::{Day, STEP_MS, Step};
 const SAMPLE_EVERY: Duration = Duration::from_secs(20);
 /// Number of groups in the lists of the busiest and the largest ones.
 pub(crate) const TOP_GROUPS: usize = 10;
+/// Most unconfirmed people of one provider whom a node names.
+const UNCONFIRMED_LISTED: usize = 10;
 /// A report waits this long for a new list of the largest groups, and then takes the last one.
 const SURVEY_WAIT: Duration = Duration::from_secs(1);
 /// The next such survey waits this many times as long as the last one took.
@@ -266,6 +268,15 @@ pub(crate) fn brief(running: &Running) -> NodeReport {
             turned_away: last.turned_away,
         };
         report.provider_groups.insert(provider, arrived);
+    }
+    for (provider, people) in running.oidc.unconfirmed.people(cluster.wall_ms()) {
+        let people = people
+            .iter()
+            .take(UNCONFIRMED_LISTED)
+            .map(UserId::to_string);
+        report
+            .provider_unconfirmed
+            .insert(provider, people.collect());
     }
     if let Some(push) = &running.node.push {
         report.push_services = push.services().into_iter().map(str::to_owned).collect();

@@ -1,17 +1,18 @@
-//! Keeps sessions and roles in step with what OpenID Connect providers say about their people, and
-//! completes each end of access that an outage has delayed.
+//! Keeps sessions, roles and the team's groups in step with what OpenID Connect providers say about
+//! their people, and completes each end of access that an outage has delayed.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::future::ready;
 use std::sync::Arc;
 use std::time::Duration;
 
 use folkmoot_actions::access::{mark_sessions_ended, mark_signed_out, sign_out_at_home};
-use folkmoot_actions::provider_people;
+use folkmoot_actions::{provider_people, team};
 use folkmoot_ports::{ClusterPort, restored};
-use folkmoot_replication::meta::{role_record, supports, upgraded_ms, upholds_keys};
+use folkmoot_replication::meta::{role_record, supports, upgraded_ms};
 use folkmoot_replication::placement::Shard;
 use folkmoot_sign_in::oidc::{Logout, Oidc, OidcError};
-use folkmoot_sign_in::{Ending, Refusal, SignIn, round_ms};
+use folkmoot_sign_in::{Ending, Refusal, Round, SignIn, round_ms};
 use folkmoot_storage::keys;
 use folkmoot_wire::proto::change_sign_in::Change;
 use folkmoot_wire::proto::{ClaimRole, EndSessions, Provider, ScanGroups, meta_command::Op};
@@ -24,6 +25,7 @@ use tokio::time::{sleep, sleep_until, timeout};
 
 use crate::audit::{AuditLog, Entry, Way};
 use crate::node::Node;
+use crate::questions;
 
 /// Time between two looks at the settings and at the shards that this node leads.
 const LOOK: Duration = Duration::from_secs(1);
@@ -33,6 +35,9 @@ const AT_ONCE: usize = 4;
 const COPY_WAIT: Duration = Duration::from_secs(2);
 /// Pause before each attempt at an end of access that waits.
 const ENDING_PAUSE: Duration = Duration::from_secs(5);
+/// The topic whose question is the name of a provider. A node answers when that provider last
+/// confirmed a person to it, in milliseconds since 1970.
+const LAST_CONFIRMATION: &str = "last confirmation by a provider";
 
 /// The work of one node for the people of providers.
 pub struct Providers {
@@ -66,7 +71,31 @@ fn id(user: &str) -> Result<UserId, Fault> {
     user.parse().map_err(|_| Fault::from(Code::Invalid))
 }
 
+fn last_confirmation_ms(oidc: &Oidc, provider: &str) -> u64 {
+    let mut all = oidc.log.last_calls().into_iter();
+    let found = all.find(|(name, _)| name == provider);
+    found.map_or(0, |(_, calls)| calls.success_ms)
+}
+
 impl Providers {
+    /// Removes a person from the team's groups that follow a group which is not among these. After a
+    /// failure, the next sign-in or recheck tries again.
+    pub async fn leave_team_groups(&self, user: UserId, groups: &[String]) {
+        let port = &*self.node.cluster.cluster_port;
+        if let Err(fault) = team::leave_groups(port, user, groups).await {
+            tracing::warn!(%fault, %user, "a person stays in a group of the team although they have left its group at the provider");
+        }
+    }
+
+    /// Adds a person to the team's groups that follow one of these. After a failure, the next sign-in
+    /// or recheck tries again.
+    pub async fn join_team_groups(&self, user: UserId, groups: &[String]) {
+        let port = &*self.node.cluster.cluster_port;
+        if let Err(fault) = team::join_groups(port, user, "", groups).await {
+            tracing::info!(%fault, %user, "a colleague joins a group of the team only later");
+        }
+    }
+
     /// Retries the revocation until it succeeds or fails permanently.
     pub(crate) async fn complete(self: Arc<Self>, ending: Ending) {
         let (what, searched) = (ending.what(), Searched::default());
@@ -259,6 +288,7 @@ impl Providers {
             let ended = self.sign_in.end_sessions_at(user, &provider).await?;
             self.record_ended("provider.refuse", user, name, ended)
                 .await;
+            self.leave_team_groups(user, &[]).await;
         }
         match stored {
             // The role has a retry of its own, which ends no later sessions.
@@ -366,6 +396,11 @@ impl Providers {
     /// moves, splits, restores or changes of settings.
     pub(crate) async fn recheck(self: Arc<Self>) {
         let cluster = &self.node.cluster;
+        self.sign_in.revoke_tokens_with(Arc::clone(&self.oidc));
+        let oidc = Arc::clone(&self.oidc);
+        questions::serve(cluster, LAST_CONFIRMATION, move |provider: String| {
+            ready(Ok(last_confirmation_ms(&oidc, &provider)))
+        });
         let mut rounds = JoinSet::new();
         // For each provider and shard: the task of the last round, and when it began.
         let mut last = BTreeMap::<(String, ShardId), (tokio::task::AbortHandle, u64)>::new();
@@ -413,12 +448,28 @@ impl Providers {
         users.sort_unstable();
         users.dedup();
         let (this, name) = (&self, name.as_str());
+        let round = Round {
+            upgraded_ms: upgraded_ms(self.node.cluster.view.placement().state()).unwrap_or(0),
+            confirmed_ms: self.confirmed_ms(name).await,
+        };
         let each = stream::iter(users).for_each_concurrent(AT_ONCE, |user| async move {
-            if let Err(fault) = this.recheck_person(name, user).await {
+            if let Err(fault) = this.recheck_person(name, user, round).await {
                 tracing::warn!(%fault, %user, "cannot ask a provider about a person: trying again later");
             }
         });
         each.await;
+    }
+
+    /// When the provider last confirmed anybody. This matters only while somebody is unconfirmed, who
+    /// may be the only person in the shards of this node.
+    async fn confirmed_ms(&self, provider: &str) -> u64 {
+        let cluster = &self.node.cluster;
+        let unconfirmed = self.oidc.unconfirmed.people(cluster.wall_ms());
+        if !unconfirmed.contains_key(provider) {
+            return 0;
+        }
+        let answers = questions::ask_all::<u64>(cluster, LAST_CONFIRMATION, &provider).await;
+        answers.into_values().flatten().max().unwrap_or(0)
     }
 
     /// The people of a shard who have a role from a provider. They may have signed out.
@@ -436,35 +487,40 @@ impl Providers {
         users.filter(is_here).collect()
     }
 
-    async fn recheck_person(self: &Arc<Self>, name: &str, user: UserId) -> Result<(), Fault> {
+    async fn recheck_person(
+        self: &Arc<Self>,
+        name: &str,
+        user: UserId,
+        round: Round,
+    ) -> Result<(), Fault> {
         // The settings may change during a long round.
         let placement = self.node.cluster.view.placement();
         let provider = providers::named(placement.state(), name);
         let Some(provider) = provider.filter(|held| providers::recheck_seconds(held) > 0) else {
             return Ok(());
         };
-        let since_ms = upgraded_ms(placement.state()).unwrap_or(0);
         let found = self
             .sign_in
-            .recheck(&self.oidc, provider, user, since_ms)
+            .recheck(&self.oidc, provider, user, round)
             .await?;
         self.record_ended("provider.recheck", user, name, found.ended)
             .await;
-        // An upgrade must not stop scripts only because a session of their maker has run out.
-        let keeps_role = provider.recheck_by_default
-            && found.is_unasked
-            && upholds_keys(placement.state(), user.as_bytes());
-        match found.groups.filter(|_| !keeps_role) {
+        let stored = match found.groups {
             Some(groups) => self.store_groups(user, name, groups).await,
             None => Ok(()),
+        };
+        if let Some(groups) = &found.all_groups {
+            self.leave_team_groups(user, groups).await;
+            if !groups.is_empty() {
+                self.join_team_groups(user, groups).await;
+            }
         }
+        stored
     }
 }
 
 #[cfg(test)]
 mod tests {
-    use std::future::ready;
-
     use super::*;
 
     #[tokio::test]

@@ -87,7 +87,7 @@ pub(super) fn commands(provider: Command) -> Command {
     let accept_loss = Arg::new("accept_loss")
         .long("accept-loss")
         .action(ArgAction::SetTrue)
-        .help("Revoke the keys with a role whose makers stop being owners");
+        .help("Pause the keys, hooks and bots whose creators lose the necessary role");
     let set = Command::new("set")
         .about("Add a provider, or change the settings that you name")
         .arg(name.clone())
@@ -105,13 +105,13 @@ pub(super) fn commands(provider: Command) -> Command {
             "Members of this group have this role in the console; can be repeated; \"\" for none",
         ))
         .arg(several("allow", "allow", "GROUP").help(
-            "Only members of this group may sign in; can be repeated; \"\" for everybody. Without it, everybody whom the provider knows gets an account: at a public provider, that is anybody [default: everybody]",
+            "Only members of this group may sign in; can be repeated; \"\" for no such limit. With '*', everybody whom the provider knows gets an account: at a public provider, that is anybody [default: people who have an account, an invitation or a group of --role]",
         ))
         .args(further_settings())
         .arg(accept_loss.clone());
     let remove = Command::new("rm")
         .alias("remove")
-        .about("Remove a provider, and so end its sessions and the roles from its groups. The accounts stay")
+        .about("Remove a provider, and so end its sessions and the roles from its groups. The accounts stay, and need another provider or a password link")
         .args([name.clone(), accept_loss]);
     let sub = Arg::new("sub")
         .required(true)
@@ -122,10 +122,10 @@ pub(super) fn commands(provider: Command) -> Command {
         .action(ArgAction::SetTrue)
         .help("Take it from the account that has it, which keeps its messages");
     let attach = Command::new("attach")
-        .about("Let a person of a provider sign in to an existing account")
+        .about("Let a person of a provider sign in to an existing account. Its password then stops working, unless it belongs to an owner")
         .args([name.clone(), person(), sub, take]);
     let detach = Command::new("detach")
-        .about("Take a provider from an account. The next sign-in there makes a new account")
+        .about("Take a provider from an account, whose password then works again. At the provider, the person counts as a newcomer")
         .args([name, person()]);
     let who = Arg::new("for")
         .required(true)

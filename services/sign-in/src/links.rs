@@ -137,7 +137,7 @@ impl SignIn {
     /// # Errors
     /// Without `url`; if the user has no account with a name; or when its home is unreachable.
     pub async fn password_link(&self, user: UserId, by: Option<Maker>) -> Result<Link, Fault> {
-        self.check_may_use_password(user).await?;
+        self.check_may_get_password(user).await?;
         let secret = Secret::new(&*self.cluster_port);
         let link = self.new_link(&format!("password={user}.{secret}"))?;
         let make = Change::MakeLink(PasswordLink {

@@ -7,10 +7,12 @@
 mod claim_path;
 mod claims;
 mod discovery;
+pub(crate) mod keycloak;
 mod recheck;
 #[cfg(test)]
 mod tests;
 mod token;
+mod unconfirmed;
 
 use std::collections::HashMap;
 use std::sync::Arc;
@@ -20,7 +22,7 @@ use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use bytes::Bytes;
 use folkmoot_outgoing::reqwest::header::CONTENT_TYPE;
-use folkmoot_outgoing::reqwest::{self, Method, Url};
+use folkmoot_outgoing::reqwest::{self, Method, RequestBuilder, Url};
 use folkmoot_outgoing::{Caller, Networks, Reach};
 use folkmoot_ports::call_log::ProviderLog;
 use folkmoot_wire::proto::{Provider, ProviderGrant};
@@ -30,16 +32,20 @@ use ring::digest::{SHA256, digest};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-pub use claims::{Groups, Outsider, Person};
+pub use claims::{EVERYBODY, Groups, Outsider, Person};
 use discovery::{Discovered, Issuer, ask};
 pub use recheck::{Rechecked, Standing, client_of};
 pub use token::Logout;
 pub(crate) use token::is_subject;
+pub use unconfirmed::Unconfirmed;
 
 /// With this in place of an address, signing out leaves the session at the provider alone.
 pub const NO_SIGN_OUT: &str = "off";
 /// How long a person may take at the provider, in milliseconds.
 const PENDING_LIFE_MS: u64 = 30 * 60_000;
+/// How long before a sign-in to the console the provider may have checked the person, in seconds.
+/// With 0, GitLab asks for the password again whenever its own redirect takes a second.
+const CONSOLE_MAX_AGE: &str = "60";
 /// Length of the longest ID token that goes into the address for signing out, in bytes. Servers
 /// refuse long addresses.
 const HINT_MAX: usize = 6_000;
@@ -164,6 +170,8 @@ pub struct Finished {
 pub struct Oidc {
     /// How the last calls have ended.
     pub log: ProviderLog,
+    /// The people about whom the last rechecks of this node have failed.
+    pub unconfirmed: Unconfirmed,
     caller: Caller,
     /// For addresses that a person can choose.
     public_caller: Caller,
@@ -179,6 +187,7 @@ impl Oidc {
     pub fn new(networks: Networks, public: Networks, wait: Duration) -> reqwest::Result<Self> {
         Ok(Self {
             log: ProviderLog::default(),
+            unconfirmed: Unconfirmed::default(),
             caller: Caller::new(Reach::PublicOrProxy(networks), wait)?,
             public_caller: Caller::new(Reach::Public(public), wait)?,
             issuers: Mutex::default(),
@@ -217,7 +226,7 @@ impl Oidc {
         let allowed = person.check_allowed(provider);
         let groups = match &person.groups {
             Groups::Listed(groups) => Some(&groups[..]),
-            Groups::TooMany | Groups::Missing => None,
+            Groups::TooMany | Groups::Missing | Groups::Unanswered => None,
         };
         (self.log).vouched(&provider.name, now_ms, groups, allowed.is_ok());
         allowed
@@ -254,7 +263,7 @@ impl Oidc {
         // with any other.
         let asks =
             provider.recheck_seconds > 0 || (provider.recheck_by_default && discovered.is_entra);
-        if asks && !pending.is_to_attach {
+        if asks {
             if !discovered.has_offline_scope {
                 url.query_pairs_mut().append_pair("access_type", "offline");
             } else if !scopes.iter().any(|scope| scope == "offline_access") {
@@ -279,7 +288,8 @@ impl Oidc {
                 .append_pair("prompt", &prompts.join(" "));
         }
         if pending.is_for_console {
-            url.query_pairs_mut().append_pair("max_age", "0");
+            url.query_pairs_mut()
+                .append_pair("max_age", CONSOLE_MAX_AGE);
         }
         Ok(url.into())
     }
@@ -312,10 +322,12 @@ impl Oidc {
             };
             let mut claims = issuer.signed_claims(&self.caller, id_token).await?;
             token::check_id_token(&claims, provider, pending, now_ms)?;
-            if claims::is_incomplete(&claims, provider) {
+            let person = if claims::is_incomplete(&claims, provider) {
                 self.complete(provider, &discovered, &tokens, &mut claims)
-                    .await?;
-            }
+                    .await?
+            } else {
+                Person::of(&claims, provider)
+            };
             if token::subject_of(&claims, provider).is_none() {
                 let claim = providers::subject_claim(provider);
                 let why = format!("the provider did not send the claim `{claim}` with your id");
@@ -329,13 +341,13 @@ impl Oidc {
                 .is_some_and(|seconds| seconds > 0);
             let token =
                 refresh_token_of(&tokens).filter(|_| !(provider.recheck_by_default && is_brief));
-            Ok((claims, sign_out_url, token))
+            Ok((claims, person, sign_out_url, token))
         };
-        let (claims, sign_out_url, refresh_token) = self.noted(provider, now_ms, asked.await)?;
-        let person = Person::of(&claims, provider);
+        let (claims, person, sign_out_url, refresh_token) =
+            self.noted(provider, now_ms, asked.await)?;
         self.admit(provider, &person, now_ms)?;
         token::check_fresh(&claims, pending)?;
-        let wants_token = providers::recheck_seconds(provider) > 0 && !pending.is_to_attach;
+        let wants_token = providers::recheck_seconds(provider) > 0;
         if wants_token && !provider.recheck_by_default && refresh_token.is_none() {
             let why = "it sends no refresh token, so people must sign in again at each recheck: \
                        allow refresh tokens and the scope offline_access for this client";
@@ -353,20 +365,29 @@ impl Oidc {
         })
     }
 
-    /// Adds the claims that only the provider's `userinfo_endpoint` has.
+    /// Adds the claims that only the provider's `userinfo_endpoint` has, and describes the person.
     async fn complete(
         &self,
         provider: &Provider,
         discovered: &Discovered,
         tokens: &Value,
         claims: &mut Value,
-    ) -> Result<(), OidcError> {
+    ) -> Result<Person, OidcError> {
         match self.userinfo(discovered, tokens).await {
-            Ok(Some(more)) => claims::complete(claims, more),
-            // Without the groups, the node would wrongly say that the person has no rights.
-            Err(error) if claims::lacks_groups(claims, provider) => Err(error),
-            Ok(None) | Err(_) => Ok(()),
+            Ok(Some(more)) => claims::complete(claims, more)?,
+            Err(error) if claims::lacks_groups(claims, provider) => {
+                // Without the groups, the node would wrongly say that the person has no rights.
+                if claims::needs_groups(provider) {
+                    return Err(error);
+                }
+                return Ok(Person {
+                    groups: Groups::Unanswered,
+                    ..Person::of(claims, provider)
+                });
+            }
+            Ok(None) | Err(_) => {}
         }
+        Ok(Person::of(claims, provider))
     }
 
     /// `None`: the provider has no such endpoint, or gave no token for it.
@@ -381,7 +402,7 @@ impl Oidc {
         };
         let request = self.caller.request(Method::GET, url).bearer_auth(access);
         match ask(&self.caller, request).await {
-            // The token is new, so this is a fault of the settings.
+            // The token is new, so the settings may be at fault and not the person.
             Err(OidcError::Ended(why) | OidcError::Refused(why)) => {
                 Err(OidcError::Refused(without_description(&why).to_owned()))
             }
@@ -396,9 +417,34 @@ impl Oidc {
         discovered: &Discovered,
         fields: &[(&str, &str)],
     ) -> Result<Value, OidcError> {
+        let request = self.form(provider, discovered, discovered.token.clone(), fields);
+        ask(&self.caller, request).await
+    }
+
+    /// Tells the provider that a refresh token is no longer needed (RFC 7009), if it takes such news.
+    pub(crate) async fn revoke(&self, provider: &Provider, token: &str) -> Result<(), OidcError> {
+        let discovered = self.issuer(provider).current(&self.caller).await?;
+        let Some(url) = discovered.revocation.clone() else {
+            return Ok(());
+        };
+        let fields = [("token", token), ("token_type_hint", "refresh_token")];
+        let request = self.form(provider, &discovered, url, &fields);
+        let status = self.caller.send(request).await?.status();
+        let failure = || OidcError::Unavailable(format!("it answers {status}"));
+        status.is_success().then_some(()).ok_or_else(failure)
+    }
+
+    /// A request that posts a form as the client of this cluster.
+    fn form(
+        &self,
+        provider: &Provider,
+        discovered: &Discovered,
+        url: Url,
+        fields: &[(&str, &str)],
+    ) -> RequestBuilder {
         let (id, secret) = (&*provider.client_id, &*provider.client_secret);
         let mut fields = fields.to_vec();
-        let mut request = self.caller.request(Method::POST, discovered.token.clone());
+        let mut request = self.caller.request(Method::POST, url);
         if secret.is_empty() {
             fields.push(("client_id", id));
         } else if discovered.takes_basic && !provider.secret_in_form {
@@ -414,7 +460,7 @@ impl Oidc {
             .extend_pairs(fields)
             .finish();
         let request = request.header(CONTENT_TYPE, "application/x-www-form-urlencoded");
-        ask(&self.caller, request.body(body)).await
+        request.body(body)
     }
 
     /// Reads the token with which a provider ends sessions.
@@ -537,6 +583,12 @@ fn refusal(error: &str, description: Option<&str>) -> OidcError {
             ". An owner must check the client id and secret"
         }
         "invalid_grant" => ". Sign in again",
+        "invalid_scope" => {
+            ". Its administrator must allow all scopes for this client, also offline_access"
+        }
+        "not_allowed" => {
+            ". At Keycloak, its administrator must give you the realm role offline_access"
+        }
         _ => "",
     };
     let what = match error {

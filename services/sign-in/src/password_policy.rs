@@ -5,6 +5,7 @@ use folkmoot_wire::proto::{AccountSession, CredentialsValue, MetaState};
 use folkmoot_wire::{Code, Fault, UserId, providers};
 
 use crate::accounts::Proof;
+use crate::provider_identities::{identity_at, is_named_owner, needs_provider};
 use crate::provider_recheck::checked_ms;
 use crate::refusal::Refusal;
 use crate::state::{SignIn, Source};
@@ -26,6 +27,7 @@ pub(crate) fn stands_alone(
     };
     let mut all = credentials.passkeys.iter();
     !credentials.password.is_empty()
+        && !needs_provider(state, user, credentials)
         && all.any(|held| held.id[..] == *passkey_id && had_password(held.created_ms))
 }
 
@@ -38,16 +40,40 @@ impl SignIn {
 
     /// Refuses a user who may not sign in with a password or a passkey now.
     pub(crate) async fn check_may_use_password(&self, user: UserId) -> Result<(), Refusal> {
-        if self.check_admits_password(user).is_ok() {
-            return Ok(());
-        }
-        let person = self.newest_account(user).await?.person;
+        let account = self.newest_account(user).await?;
         let placement = self.cluster_port.placement();
-        let admits = admits_password(placement.state(), (user, &person), u64::MAX);
-        admits.then_some(()).ok_or(Refusal::PasswordsClosed)
+        if !admits_password(placement.state(), (user, &account.person), u64::MAX) {
+            return Err(Refusal::PasswordsClosed);
+        }
+        let detail = "your account has a provider, which replaces its password: sign in there. \
+                      If you cannot, ask an owner";
+        match needs_provider(placement.state(), user, &account.credentials) {
+            true => Err(Refusal::OtherWay(detail)),
+            false => Ok(()),
+        }
     }
 
-    /// The same without the exception for guests, which never opens the console.
+    /// Refuses a password link that would take an account away from its provider. After the removal of
+    /// a provider, such a link is the way back to a password.
+    pub(crate) async fn check_may_get_password(&self, user: UserId) -> Result<(), Refusal> {
+        let account = self.newest_account(user).await?;
+        let placement = self.cluster_port.placement();
+        let state = placement.state();
+        if !admits_password(state, (user, &account.person), u64::MAX) {
+            return Err(Refusal::PasswordsClosed);
+        }
+        let mut all = state.providers.iter();
+        let is_attached = all.any(|held| identity_at(&account.credentials, held).is_some());
+        let detail = "this person signs in at a provider: to give them a password, an owner \
+                      first runs `folkmoot provider detach`";
+        match is_attached && !account.credentials.name.is_empty() && !is_named_owner(state, user) {
+            true => Err(Refusal::OtherWay(detail)),
+            false => Ok(()),
+        }
+    }
+
+    /// Refuses all but owners while passwords are closed. The exception for guests never opens the
+    /// console.
     pub(crate) fn check_admits_password(&self, user: UserId) -> Result<(), Refusal> {
         let placement = self.cluster_port.placement();
         let admits = providers::admits_password(placement.state(), user, u64::MAX);
@@ -97,14 +123,16 @@ impl SignIn {
     /// `forbidden` without such a sign-in, or when no copy of the account answers.
     pub async fn for_console(&self, user: UserId, proof: Proof) -> Result<Proof, Fault> {
         let source = self.source_of_role(user);
-        let needs_provider = match &proof {
-            Proof::Password(_) => self
-                .check_admits_password(user)
-                .map(|()| source.is_some())?,
+        let needs_session = match &proof {
+            Proof::Password(_) => {
+                self.check_admits_password(user)?;
+                self.check_may_use_password(user).await?;
+                source.is_some()
+            }
             Proof::Passkey(id) => self.depends_on_provider(user, id).await?,
             Proof::Provider { .. } | Proof::Beside(_) => false,
         };
-        if !needs_provider {
+        if !needs_session {
             return Ok(proof);
         }
         let account = self.account(user, Source::Home).await?;
@@ -126,10 +154,45 @@ impl SignIn {
 
 #[cfg(test)]
 mod tests {
-    use folkmoot_wire::proto::{Passkey, RoleRecord, Setting};
+    use folkmoot_wire::proto::{ClaimedRole, Passkey, ProviderIdentity, RoleRecord, Setting};
     use folkmoot_wire::{RegionId, Slot};
 
     use super::*;
+
+    #[test]
+    fn a_provider_replaces_the_password_and_passkeys_of_all_but_named_owners() {
+        let user = UserId::new(RegionId(1), Slot(1), [1; 11]);
+        for (role, by_group, paused, keeps_password) in [
+            ("operator", false, false, false),
+            ("owner", true, false, false),
+            ("owner", false, false, true),
+            ("operator", false, true, true),
+        ] {
+            let state = MetaState {
+                roles: vec![RoleRecord {
+                    user: user.to_bytes(),
+                    role: role.into(),
+                    claimed: by_group.then(ClaimedRole::default),
+                    ..RoleRecord::default()
+                }],
+                ..MetaState::default()
+            };
+            let credentials = CredentialsValue {
+                password: "hash".into(),
+                passkeys: vec![Passkey::default()],
+                identities: vec![ProviderIdentity {
+                    paused,
+                    ..ProviderIdentity::default()
+                }],
+                ..CredentialsValue::default()
+            };
+            assert_eq!(needs_provider(&state, user, &credentials), !keeps_password);
+            assert_eq!(
+                stands_alone(&state, user, &credentials, &[]),
+                keeps_password
+            );
+        }
+    }
 
     #[test]
     fn a_passkey_from_a_time_of_closed_passwords_never_stands_alone() {

@@ -8,6 +8,7 @@ use folkmoot_wire::proto::{CredentialsValue, DetachIdentity, Provider, ProviderI
 use folkmoot_wire::{Code, Fault, UserId, limits, providers, text, version};
 
 use crate::oidc::{OidcError, Person};
+use crate::provider_identities::{identity_at, realms};
 use crate::provider_newcomers::{Joined, waits_for_owner};
 use crate::refusal::Refusal;
 use crate::state::{SignIn, Source};
@@ -29,12 +30,6 @@ fn nameless(provider: &Provider, sub: &str) -> ProviderIdentity {
         provider: provider.name.clone(),
         ..ProviderIdentity::default()
     }
-}
-
-/// The realms in which a provider finds accounts.
-fn realms(provider: &Provider) -> impl Iterator<Item = &str> {
-    let both = [providers::realm(provider), provider.subs_realm.as_str()];
-    both.into_iter().filter(|realm| !realm.is_empty())
 }
 
 fn taken() -> Fault {
@@ -117,7 +112,8 @@ impl SignIn {
         let identity = identity_of(provider, person);
         self.adopt_by_sub(provider, person).await?;
         self.check_former_accounts(provider, person).await?;
-        let (user, account, joined) = self.find_or_admit(&identity, link).await?;
+        let found = self.find_or_admit(&identity, link, person.needs_invitation(provider));
+        let (user, account, joined) = found.await?;
         let now_ms = self.cluster_port.wall_ms();
         // That refusal comes last, because the owner must see who waits.
         let waits = waits_for_owner(&account.person, now_ms);
@@ -244,7 +240,15 @@ impl SignIn {
         if !crate::oidc::is_subject(sub) {
             return Err(Fault::new(Code::Invalid, "sub: must have 1 to 255 bytes"));
         }
+        let held = identity_at(
+            &self.account(user, Source::Home).await?.credentials,
+            provider,
+        );
         self.link(user, nameless(provider, sub)).await?;
+        // The session that attached the former person has their refresh token.
+        if held.is_some_and(|held| held.sub != sub) {
+            self.end_sessions_at(user, provider).await?;
+        }
         if provider.subs_realm.is_empty() {
             return Ok(());
         }
@@ -276,7 +280,7 @@ impl SignIn {
         Ok(())
     }
 
-    /// Takes a provider from an account, and ends the sessions that began there.
+    /// Takes a provider from an account, and ends the sessions about which it has decided.
     ///
     /// # Errors
     /// `target_not_found` if the account does not have it, or when its home is unreachable.
@@ -286,6 +290,7 @@ impl SignIn {
             let detail = format!("this person does not sign in at {}", provider.name);
             return Err(Fault::new(Code::TargetNotFound, detail));
         }
+        self.end_sessions_at(user, provider).await?;
         let detach = Change::DetachIdentity(DetachIdentity {
             realms: realms(provider).map(str::to_owned).collect(),
             provider: provider.name.clone(),
@@ -296,14 +301,4 @@ impl SignIn {
 
 fn is_attached(credentials: &CredentialsValue, provider: &Provider) -> bool {
     realms(provider).any(|realm| providers::identity(credentials, realm).is_some())
-}
-
-/// Who the person of an account is at a provider, if they can sign in there.
-#[must_use]
-pub fn identity_at(
-    credentials: &CredentialsValue,
-    provider: &Provider,
-) -> Option<ProviderIdentity> {
-    let mut all = realms(provider).filter_map(|realm| providers::identity(credentials, realm));
-    all.find(|held| !held.paused)
 }

@@ -1,7 +1,7 @@
 //! The first sign-in of a person at a provider. Their account has no more rights than the link that
 //! has led them here, and deleting an account is no way out of its kind, its end or its bans.
 
-use folkmoot_actions::access::{Credential, judge, return_after_loss};
+use folkmoot_actions::access::{Credential, is_lost, judge, return_after_loss};
 use folkmoot_actions::kinds;
 use folkmoot_actions::provider_people::holder;
 use folkmoot_wire::proto::change_sign_in::Change;
@@ -9,6 +9,7 @@ use folkmoot_wire::proto::{CredentialsValue, PersonValue, ProviderIdentity, SetK
 use folkmoot_wire::{Code, Fault, GroupId, UserId, providers};
 
 use crate::invitations::Invitation;
+use crate::oidc::OidcError;
 use crate::refusal::Refusal;
 use crate::state::{Account, SignIn, Source};
 
@@ -29,11 +30,12 @@ pub(crate) fn waits_for_owner(person: &PersonValue, now_ms: u64) -> bool {
 
 impl SignIn {
     /// Finds or creates the account of an identity. Returns it without the credentials that it has
-    /// just got. `link` counts only for a new account.
+    /// just got. `link` and `needs_invitation` count only for a new account.
     pub(crate) async fn find_or_admit(
         &self,
         identity: &ProviderIdentity,
         link: Option<&str>,
+        mut needs_invitation: bool,
     ) -> Result<(UserId, Account, Option<Joined>), Refusal> {
         let (realm, sub) = (identity.realm.as_str(), identity.sub.as_str());
         let entry = holder(&*self.cluster_port, realm, sub).await?;
@@ -43,11 +45,23 @@ impl SignIn {
                 return Ok((user, account, None));
             }
             return_after_loss(&*self.cluster_port, user, account.person).await?;
+            // This person had an account until its home was lost.
+            needs_invitation &= !is_lost(self.cluster_port.placement().state(), user);
         }
         let invitation = match link {
-            Some(link) => self.restricting_link(link, entry.user.is_some()).await?,
+            Some(link) => self.link_for_account(link, entry.user.is_some()).await?,
             None => None,
         };
+        // Somebody whom the provider admits uses a link only if it gives less than the provider does.
+        let invitation = invitation.filter(|link| {
+            needs_invitation || !link.kind.is_empty() || link.until_ms > 0 || link.approval
+        });
+        if needs_invitation && invitation.is_none() {
+            let why = "you have no account here: ask for an invitation, open it, and sign in from \
+                       its page. If you have an account with a password, sign in with that, and \
+                       attach the provider in the settings";
+            return Err(OidcError::NotAllowed(why.to_owned()).into());
+        }
         let user = self.new_user(realm, &entry.subject).await?;
         let mut account = self.account(user, Source::Home).await?;
         if account.exists() {
@@ -85,9 +99,9 @@ impl SignIn {
         self.change(user, create).await
     }
 
-    /// The link, if it gives less than the provider does. One that has ended is refused, because it
+    /// The link, if it can create an account. One that has ended is refused, because it
     /// may have been for guests. `has_tried`: an earlier attempt may have taken its last use.
-    async fn restricting_link(
+    async fn link_for_account(
         &self,
         link: &str,
         has_tried: bool,
@@ -96,12 +110,10 @@ impl SignIn {
             true => self.invitation(link).await,
             false => self.check_invitation(link).await,
         };
-        let link = match read {
-            Err(Refusal::LinkForAccounts) => return Ok(None),
-            read => read?,
-        };
-        let restricts = !link.kind.is_empty() || link.until_ms > 0 || link.approval;
-        Ok(restricts.then_some(link))
+        match read {
+            Err(Refusal::LinkForAccounts) => Ok(None),
+            read => read.map(Some),
+        }
     }
 
     /// Finds or creates the user of an entry in the directory. An erasure keeps too little to tell who

@@ -1,22 +1,21 @@
-//! Ends the sessions of people whom their provider no longer knows. A provider that does not answer
-//! ends nothing.
+//! Ends the sessions of people whom their provider no longer knows. A provider that answers for
+//! nobody ends nothing for a week.
 
 use std::time::Duration;
 
-use folkmoot_actions::access::sessions_of;
 use folkmoot_wire::proto::change_sign_in::Change;
 use folkmoot_wire::proto::{AccountSession, ClaimGrant, Provider, ProviderGrant, ReturnGrant};
-use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, Fault, UserId, limits, providers};
 use tokio::time::sleep;
 
-use crate::oidc::{Oidc, Standing, client_of};
-use crate::state::SignIn;
+use crate::oidc::{Oidc, OidcError, Standing, client_of};
+use crate::provider_identities::{identity_at, is_named_owner};
+use crate::state::{SignIn, Source};
 
 /// Pauses between the attempts to store a new refresh token, in seconds. Its loss signs the person out.
 const RETURN_PAUSES: [u64; 5] = [1, 2, 5, 10, 20];
-/// How long a session without a token lasts at a provider that no owner has prepared for rechecks.
-/// It may never give a token, and then everybody signs in this often.
+/// How long a person stays signed in without the word of their provider, if it fails for everybody,
+/// or if no owner has prepared it for rechecks and it gives no token.
 const UNCHECKED_MS: u64 = 7 * 24 * 3600 * 1000;
 
 /// What asking again about a person has brought.
@@ -26,8 +25,32 @@ pub struct Recheck {
     pub ended: usize,
     /// The groups with a role that the person has now; `None`: nothing new is known.
     pub groups: Option<Vec<String>>,
-    /// The provider has said nothing, because there was no token to ask it with.
-    pub is_unasked: bool,
+    /// All groups that the person has now; `None`: the provider has not said.
+    pub all_groups: Option<Vec<String>>,
+}
+
+/// What all rechecks of one round go by. Times are in milliseconds since 1970.
+#[derive(Debug, Clone, Copy)]
+pub struct Round {
+    /// When an upgrade turned rechecks on by default.
+    pub upgraded_ms: u64,
+    /// When the provider last confirmed anybody, at any node.
+    pub confirmed_ms: u64,
+}
+
+/// What the tokens of one person have shown.
+#[derive(Default)]
+struct Answers {
+    /// The provider has recently confirmed a session, or another node is asking it.
+    is_confirmed: bool,
+    /// The provider has refused the person or one of their tokens.
+    is_refused: bool,
+    has_failed: bool,
+    /// The sessions that the provider has ended.
+    ended: Vec<u64>,
+    /// As in [`Recheck`].
+    groups: Option<Vec<String>>,
+    all_groups: Option<Vec<String>>,
 }
 
 /// How often a node must call [`SignIn::recheck`] for everybody, in milliseconds. A session is due
@@ -49,7 +72,7 @@ fn is_due(session: &AccountSession, provider: &Provider, now_ms: u64) -> bool {
 
 /// The sessions that end when none of a person has a token, and whether the role from their groups
 /// ends too: nothing could tell any longer that they have lost a group. `is_refused`: the provider
-/// has just refused the person or their last token. `upgraded_ms`: as for [`SignIn::recheck`].
+/// has just refused the person or their last token. `upgraded_ms`: as in [`Round`].
 fn ending_without_token(
     sessions: &[AccountSession],
     provider: &Provider,
@@ -71,6 +94,14 @@ fn ending_without_token(
     (ended, ends_role)
 }
 
+/// Whether a provider has confirmed none of these sessions for too long, whatever the reason.
+fn is_overdue(sessions: &[AccountSession], provider: &Provider, now_ms: u64) -> bool {
+    let limit_ms = UNCHECKED_MS.max(4 * round_ms(provider));
+    sessions
+        .iter()
+        .all(|held| checked_ms(held) + limit_ms <= now_ms)
+}
+
 /// The token of a session, if the provider can still take it.
 fn usable<'a>(
     session: &'a AccountSession,
@@ -84,19 +115,25 @@ fn usable<'a>(
 }
 
 impl SignIn {
-    /// The sessions of a user that began at a provider.
+    /// The sessions of a user about which a provider decides: those that began there, and once the
+    /// account has that provider, those that began with a password or a passkey.
     pub(crate) async fn sessions_at(
         &self,
         user: UserId,
         provider: &Provider,
     ) -> Result<Vec<AccountSession>, Fault> {
-        let row = (self.cluster_port).row_at_home(user.self_group(), RowKey::Sessions);
-        let mut all = sessions_of(row.await?).sessions;
-        all.retain(|held| held.provider == provider.name && held.created_ms >= provider.since_ms);
+        let account = self.account(user, Source::Home).await?;
+        let decides = identity_at(&account.credentials, provider).is_some()
+            && !is_named_owner(self.cluster_port.placement().state(), user);
+        let mut all = account.sessions.sessions;
+        all.retain(|held| match held.provider.as_str() {
+            "" => decides,
+            name => name == provider.name && held.created_ms >= provider.since_ms,
+        });
         Ok(all)
     }
 
-    /// Ends all sessions of a user that began at a provider. Returns their number.
+    /// Ends all sessions of a user about which a provider decides. Returns their number.
     ///
     /// # Errors
     /// When the home of the user is unreachable.
@@ -109,8 +146,7 @@ impl SignIn {
         Ok(sessions.len())
     }
 
-    /// Asks a provider again about those sessions of a user that are due. `upgraded_ms`: when an
-    /// upgrade turned rechecks on by default, in milliseconds since 1970.
+    /// Asks a provider again about those sessions of a user that are due.
     ///
     /// # Errors
     /// When the home of the user is unreachable. Errors of the provider are in [`Oidc::log`].
@@ -119,12 +155,51 @@ impl SignIn {
         oidc: &Oidc,
         provider: &Provider,
         user: UserId,
-        upgraded_ms: u64,
+        round: Round,
     ) -> Result<Recheck, Fault> {
         let now_ms = self.cluster_port.wall_ms();
         let sessions = self.sessions_at(user, provider).await?;
-        let (mut ended, mut groups, mut has_token) = (Vec::new(), None, false);
-        for session in &sessions {
+        let answers = self.ask_all(oidc, provider, user, &sessions).await?;
+        let (mut ended, mut groups) = (answers.ended, answers.groups);
+        let is_in_doubt = answers.has_failed && !answers.is_confirmed;
+        let may_stay = if is_in_doubt {
+            let (person, expires_ms) = ((&*provider.name, user), now_ms + 4 * round_ms(provider));
+            let fails_alone =
+                (oidc.unconfirmed).note_failure(person, round.confirmed_ms, now_ms, expires_ms);
+            !fails_alone && !is_overdue(&sessions, provider, now_ms)
+        } else {
+            answers.is_confirmed
+        };
+        // Sessions without a working token, such as those of laptops, last while one with a token does.
+        if !may_stay {
+            let is_refused = answers.is_refused || is_in_doubt;
+            let (all, ends_role) =
+                ending_without_token(&sessions, provider, is_refused, round.upgraded_ms, now_ms);
+            (ended, groups) = (all, ends_role.then(Vec::new));
+        }
+        let count = ended.len();
+        if count > 0 {
+            self.end_sessions(user, ended).await?;
+        }
+        if !(is_in_doubt && may_stay) {
+            oidc.unconfirmed.forget(&provider.name, user);
+        }
+        Ok(Recheck {
+            ended: count,
+            groups,
+            all_groups: answers.all_groups,
+        })
+    }
+
+    async fn ask_all(
+        &self,
+        oidc: &Oidc,
+        provider: &Provider,
+        user: UserId,
+        sessions: &[AccountSession],
+    ) -> Result<Answers, Fault> {
+        let (now_ms, mut answers) = (self.cluster_port.wall_ms(), Answers::default());
+        for session in sessions {
             let Some(grant) = usable(session, provider, now_ms) else {
                 continue;
             };
@@ -133,42 +208,40 @@ impl SignIn {
                 false => None,
             };
             match standing {
-                Some(Standing::Confirmed(now)) => (groups, has_token) = (Some(now), true),
-                Some(Standing::TokenEnded) => ended.push(session.id),
-                Some(Standing::NotAllowed) => {
-                    ended.push(session.id);
-                    has_token = false;
-                    break;
+                None => answers.is_confirmed = true,
+                Some(Ok(Standing::Confirmed(all))) => {
+                    let with_role = provider.roles.iter().map(|role| &role.group);
+                    let own =
+                        with_role.filter(|group| all.iter().flatten().any(|one| one == *group));
+                    answers.groups = Some(own.cloned().collect());
+                    (answers.is_confirmed, answers.all_groups) = (true, all);
                 }
-                None => has_token = true,
+                Some(Ok(Standing::TokenEnded)) => {
+                    answers.is_refused = true;
+                    answers.ended.push(session.id);
+                }
+                Some(Ok(Standing::TokenRefused)) => answers.is_refused = true,
+                Some(Ok(Standing::NotAllowed)) => {
+                    return Ok(Answers {
+                        is_refused: true,
+                        all_groups: Some(Vec::new()),
+                        ..Answers::default()
+                    });
+                }
+                Some(Err(_)) => answers.has_failed = true,
             }
         }
-        let is_unasked = !has_token && ended.is_empty();
-        // Sessions without a token, such as those of laptops, last while one with a token does.
-        if !has_token {
-            let (all, ends_role) =
-                ending_without_token(&sessions, provider, !ended.is_empty(), upgraded_ms, now_ms);
-            (ended, groups) = (all, ends_role.then(Vec::new));
-        }
-        let count = ended.len();
-        if count > 0 {
-            self.end_sessions(user, ended).await?;
-        }
-        Ok(Recheck {
-            ended: count,
-            groups,
-            is_unasked,
-        })
+        Ok(answers)
     }
 
-    /// `None`: the provider has not said, or another node asks it.
+    /// `None`: another node asks the provider.
     async fn ask(
         &self,
         oidc: &Oidc,
         provider: &Provider,
         (user, session): (UserId, u64),
         grant: &ProviderGrant,
-    ) -> Result<Option<Standing>, Fault> {
+    ) -> Result<Option<Result<Standing, OidcError>>, Fault> {
         let (claim, turn) = (u64::from_be_bytes(self.random()).max(1), grant.turn);
         let wish = Change::ClaimGrant(ClaimGrant {
             session,
@@ -181,12 +254,12 @@ impl SignIn {
         }
         let now_ms = self.cluster_port.wall_ms();
         let answer = oidc.recheck(provider, &grant.refresh_token, now_ms).await;
-        let standing = answer.standing.ok();
+        let standing = answer.standing;
         let back = Change::ReturnGrant(ReturnGrant {
             session,
             claim,
             refresh_token: answer.refresh_token.unwrap_or_default(),
-            confirmed: matches!(standing, Some(Standing::Confirmed(_))),
+            confirmed: matches!(standing, Ok(Standing::Confirmed(_))),
         });
         let mut pauses = RETURN_PAUSES.into_iter();
         loop {
@@ -194,7 +267,7 @@ impl SignIn {
                 (Err(fault), Some(seconds)) if fault.code.temporary() => {
                     sleep(Duration::from_secs(seconds)).await;
                 }
-                (returned, _) => return returned.map(|()| standing),
+                (returned, _) => return returned.map(|()| Some(standing)),
             }
         }
     }
@@ -202,7 +275,24 @@ impl SignIn {
 
 #[cfg(test)]
 mod tests {
-    use super::{AccountSession, Provider, UNCHECKED_MS, ending_without_token};
+    use super::{AccountSession, Provider, UNCHECKED_MS, ending_without_token, is_overdue};
+
+    #[test]
+    fn a_provider_that_fails_for_everybody_has_a_week_from_its_last_word() {
+        let sessions = [0, 9].map(|created_ms| AccountSession {
+            created_ms,
+            ..AccountSession::default()
+        });
+        let after = |recheck_seconds, now_ms| {
+            let provider = Provider {
+                recheck_seconds,
+                ..Provider::default()
+            };
+            is_overdue(&sessions, &provider, now_ms)
+        };
+        assert!(!after(3600, UNCHECKED_MS + 8) && after(3600, UNCHECKED_MS + 9));
+        assert!(!after(14 * 24 * 3600, UNCHECKED_MS + 9));
+    }
 
     #[test]
     fn at_first_a_recheck_that_nobody_chose_ends_access_only_after_a_refusal() {

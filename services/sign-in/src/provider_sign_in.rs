@@ -3,13 +3,19 @@
 use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use folkmoot_actions::provider_people;
-use folkmoot_wire::proto::{CredentialsValue, Provider, ProviderGrant};
+use folkmoot_wire::proto::change_sign_in::Change;
+use folkmoot_wire::proto::{
+    AccountSession, BeginSession, CredentialsValue, Provider, ProviderGrant,
+};
 use folkmoot_wire::{Code, Fault, UserId, providers};
 use serde::{Deserialize, Serialize};
 
 use crate::accounts::Proof;
-use crate::oidc::{Addresses, Callback, Finished, Logout, Oidc, OidcError, Pending, Person};
-use crate::provider_accounts::{identity_at, identity_of};
+use crate::oidc::{
+    Addresses, Callback, Finished, Logout, Oidc, OidcError, Pending, Person, keycloak,
+};
+use crate::provider_accounts::identity_of;
+use crate::provider_identities::{identity_at, is_named_owner};
 use crate::provider_newcomers::Joined;
 use crate::refusal::Refusal;
 use crate::sessions::Signed;
@@ -19,6 +25,8 @@ use crate::state::{SignIn, Source};
 /// must not get a lasting way in.
 const RECENT_MS: u64 = 10 * 60_000;
 const PURPOSE: &str = "provider";
+/// The purpose of a `state` that contains the address of the second step of a sign-in.
+const SECOND_STEP: &str = "second step at a provider";
 
 /// The purpose of a sign-in at a provider that this session wants to attach.
 fn for_attaching(signed: &Signed) -> String {
@@ -152,10 +160,24 @@ impl SignIn {
     ) -> Result<Departure, Refusal> {
         let (provider, addresses) = self.provider(&pending.provider)?;
         let json = serde_json::json!(pending).to_string();
+        let mut url = oidc.sign_in_url(&provider, &addresses, pending).await?;
+        if let Some((mut first, second)) = keycloak::steps(&url) {
+            let state = self.seal(SECOND_STEP, second.as_str().as_bytes())?;
+            first.query_pairs_mut().append_pair("state", &state);
+            url = first.into();
+        }
         Ok(Departure {
             pending: self.seal(purpose, json.as_bytes())?,
-            url: oidc.sign_in_url(&provider, &addresses, pending).await?,
+            url,
         })
+    }
+
+    /// The page of the provider to which the browser returns, if this answer ends only the first of
+    /// two steps. Otherwise `callback` is for the page that began the sign-in.
+    #[must_use]
+    pub fn second_step(&self, callback: &mut Callback) -> Option<String> {
+        let second = String::from_utf8(self.unseal(SECOND_STEP, &callback.state)?).ok()?;
+        keycloak::after_first_step(callback, second.parse().ok()?).map(String::from)
     }
 
     /// Asks the provider who has returned.
@@ -235,7 +257,33 @@ impl SignIn {
         }
         self.link(signed.user, identity_of(&provider, person))
             .await?;
+        if let Some(grant) = finished.grant
+            && let Err(fault) = self.give_token(signed, grant).await
+        {
+            tracing::info!(%fault, user = %signed.user, "a person who has attached a provider must soon sign in there");
+        }
         Ok(provider.name)
+    }
+
+    /// From now on the provider decides about the session in which it was attached. With the refresh
+    /// token, that session lasts as long as one that began there.
+    async fn give_token(&self, signed: &Signed, grant: ProviderGrant) -> Result<(), Fault> {
+        let is_owner = is_named_owner(self.cluster_port.placement().state(), signed.user);
+        if is_owner || !signed.session.provider.is_empty() {
+            return Ok(());
+        }
+        // Beginning a session that exists only adds the token.
+        let begin = BeginSession {
+            session: Some(AccountSession {
+                id: signed.session.id,
+                hash: signed.session.hash.clone(),
+                ..AccountSession::default()
+            }),
+            parent: signed.session.id,
+            grant: Some(grant),
+            ..BeginSession::default()
+        };
+        self.change(signed.user, Change::BeginSession(begin)).await
     }
 
     /// Reads the logout token of the provider with this name.

@@ -1,7 +1,7 @@
 //! What all parts of the sign-in share, and how they read and change an account.
 
 use std::collections::HashMap;
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
 use folkmoot_actions::access::{Credential, End, SessionClaim, judge, with_mark};
@@ -11,12 +11,13 @@ use folkmoot_wire::proto::{
     ChangeSignIn, CredentialsValue, MetaState, PersonValue, SessionsValue, command, row,
 };
 use folkmoot_wire::row::RowKey;
-use folkmoot_wire::{Code, Fault, UserId};
+use folkmoot_wire::{Code, Fault, UserId, providers};
 use parking_lot::Mutex;
 use tokio::time::sleep;
 
 use crate::endings::Endings;
 use crate::guesses::Guesses;
+use crate::oidc::Oidc;
 use crate::passwords::{Hasher, SALT_LEN};
 use crate::tally::Tally;
 use crate::url::PublicUrl;
@@ -48,6 +49,8 @@ pub struct SignIn {
     pub endings: Arc<dyn Endings>,
     /// Lets people sign in while the directory is unreachable. Only an erasure frees a name.
     pub(crate) known_names: Mutex<HashMap<String, UserId>>,
+    /// Revokes the refresh tokens of sessions that end.
+    pub(crate) revoker: OnceLock<Arc<Oidc>>,
 }
 
 /// Which copy of an account answers.
@@ -87,6 +90,7 @@ impl SignIn {
             tally: Tally::default(),
             endings,
             known_names: Mutex::default(),
+            revoker: OnceLock::new(),
         }
     }
 
@@ -131,11 +135,7 @@ impl SignIn {
         if let Some(claim) = session {
             return Ok(self.judge_session(user, &account, claim));
         }
-        if !folkmoot_wire::providers::admits_password(
-            self.cluster_port.placement().state(),
-            user,
-            made_ms,
-        ) {
+        if !providers::admits_password(self.cluster_port.placement().state(), user, made_ms) {
             return Ok(Err(End::Outlived));
         }
         let placement = self.cluster_port.placement();

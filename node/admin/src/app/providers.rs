@@ -9,12 +9,11 @@ use axum::extract::{ConnectInfo, DefaultBodyLimit, Path, Query, State};
 use axum::http::{HeaderMap, StatusCode, header};
 use axum::response::{Html, IntoResponse, Redirect, Response};
 use axum::{Form, Json, Router};
-use folkmoot_actions::team;
 use folkmoot_node_core::audit::Entry;
 use folkmoot_node_core::boot::Running;
 use folkmoot_ports::ClusterPort;
 use folkmoot_ports::media::{MediaService, NewFile, picture_id};
-use folkmoot_sign_in::oidc::{Callback, Groups, Pending};
+use folkmoot_sign_in::oidc::{Callback, Pending};
 use folkmoot_sign_in::{Arrival, Vouched, identity_at};
 use folkmoot_wire::proto::{SetDetails, command, row};
 use folkmoot_wire::row::RowKey;
@@ -110,13 +109,16 @@ async fn callback(
     let invalid = |rejection: QueryRejection| Fault::new(Code::Invalid, rejection.body_text());
     let Query(mut callback) = callback.map_err(invalid)?;
     callback.provider = name;
+    let headers = [NO_STORE, (header::REFERRER_POLICY, "no-referrer")];
+    if let Some(url) = running.sign_in.second_step(&mut callback) {
+        return Ok((headers, Redirect::to(&url)).into_response());
+    }
     let page = if callback.state.starts_with(Pending::CONSOLE_STATE) {
         format!("{}/console/", running.console_origin)
     } else {
         "/".to_owned()
     };
     let onward = format!("{page}#provider_answer={}", Arrival::answer_of(&callback));
-    let headers = [NO_STORE, (header::REFERRER_POLICY, "no-referrer")];
     if onward.len() <= LOCATION_MAX {
         return Ok((headers, Redirect::to(&onward)).into_response());
     }
@@ -195,6 +197,10 @@ async fn finish(
         }
         Ok(()) => {}
     }
+    // Before the session, which would otherwise read the messages of these groups for a moment.
+    if let Some(groups) = vouched.person.groups.known() {
+        running.providers.leave_team_groups(user, groups).await;
+    }
     let mut extra = json!({ "signOutUrl": vouched.sign_out_url });
     if let Some(joined) = vouched.joined {
         extra["group"] = joined.group.to_string().into();
@@ -202,11 +208,8 @@ async fn finish(
     }
     let answer = begin(&running, &headers, user, vouched.proof(), extra).await?;
     tokio::spawn(async move {
-        if let Groups::Listed(groups) = &vouched.person.groups
-            && let cluster_port = &*running.node.cluster.cluster_port
-            && let Err(fault) = team::join_groups(cluster_port, user, "", groups).await
-        {
-            tracing::info!(%fault, %user, "a colleague joins a group of the team only at the next sign-in");
+        if let Some(groups) = vouched.person.groups.known().filter(|all| !all.is_empty()) {
+            running.providers.join_team_groups(user, groups).await;
         }
         if let Err(error) = copy_picture(&running, &vouched).await {
             let (user, why) = (vouched.user, format!("{error:#}"));

@@ -64,6 +64,8 @@ pub(crate) struct NodeReport {
     pub key_calls: CallsByName,
     pub provider_calls: CallsByName,
     pub provider_groups: BTreeMap<String, ArrivedGroups>,
+    /// For each provider, the people who are still signed in although their last recheck has failed.
+    pub provider_unconfirmed: BTreeMap<String, Vec<String>>,
     pub backup: BackupPart,
     pub archive_failures: Vec<String>,
     /// Names the objects of the archive that the bucket lacks.
@@ -86,6 +88,7 @@ impl NodeReport {
         let mut calls = kinds.into_iter().flat_map(BTreeMap::values);
         calls.any(|calls| calls.failure().is_some())
             || (self.provider_groups.values()).any(ArrivedGroups::suggest_mistake)
+            || !self.provider_unconfirmed.is_empty()
     }
 
     pub(crate) fn only_calls(self) -> Self {
@@ -96,6 +99,7 @@ impl NodeReport {
             check_calls: self.check_calls,
             provider_calls: self.provider_calls,
             provider_groups: self.provider_groups,
+            provider_unconfirmed: self.provider_unconfirmed,
             ..Self::default()
         }
     }

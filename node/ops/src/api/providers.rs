@@ -39,7 +39,8 @@ pub struct ProviderSettings {
     pub roles_claim: String,
     /// The role of each group.
     pub roles: BTreeMap<String, String>,
-    /// The groups that may sign in. Empty: everybody.
+    /// The groups that may sign in; `*`: everybody. Empty: people who have an account, an invitation
+    /// or a group with a role.
     pub allow: Vec<String>,
     pub redirect_uri: String,
     pub post_logout_redirect_uri: String,
@@ -92,7 +93,7 @@ pub struct ProviderChange {
     pub people: Option<ProviderPeople>,
     /// In place of `people`: the realm of a present or former provider.
     pub realm: Option<String>,
-    /// Agrees that the keys with a role of those who stop being owners are revoked.
+    /// Agrees that the keys, hooks and bots of those who lose a role are paused.
     #[serde(default)]
     pub accept_loss: bool,
 }
@@ -100,7 +101,7 @@ pub struct ProviderChange {
 /// How to remove a provider.
 #[derive(Debug, Clone, Default, Serialize, Deserialize, ToSchema)]
 pub struct ProviderRemoval {
-    /// Agrees that the keys with a role of those who stop being owners are revoked.
+    /// Agrees that the keys, hooks and bots of those who lose a role are paused.
     pub accept_loss: Option<bool>,
 }
 

@@ -12,6 +12,8 @@ use super::{OidcError, token};
 const OTHER_NAMES: [&str; 3] = ["name", "nickname", "given_name"];
 /// The claims with the name under which a person signs in at the provider.
 const USER_NAMES: [&str; 4] = ["preferred_username", "cognito:username", "upn", "nickname"];
+/// In the list of allowed groups, this admits everybody whom the provider knows.
+pub const EVERYBODY: &str = "*";
 /// Length of the longest user name and address that an account keeps, in bytes.
 const NAME_BYTES_MAX: usize = 254;
 
@@ -41,6 +43,20 @@ pub enum Groups {
     TooMany,
     /// The claim is missing.
     Missing,
+    /// The ID token lacks the claim, and the provider's `userinfo_endpoint` has failed.
+    Unanswered,
+}
+
+impl Groups {
+    /// All groups of the person; `None`: they are unknown. Most providers leave out an empty list.
+    #[must_use]
+    pub fn known(&self) -> Option<&[String]> {
+        match self {
+            Self::Listed(groups) => Some(groups),
+            Self::Missing => Some(&[]),
+            Self::TooMany | Self::Unanswered => None,
+        }
+    }
 }
 
 /// A person whom a provider has checked, and whom its settings do not let in.
@@ -118,7 +134,7 @@ impl Person {
                  can send only the groups that are assigned to this application"
                     .to_owned(),
             ),
-            Groups::Missing => Some(format!(
+            Groups::Missing | Groups::Unanswered => Some(format!(
                 "the provider did not send the claim `{}` with your groups. An owner can check \
                  the scopes and the claims of this provider",
                 provider.roles_claim
@@ -126,8 +142,15 @@ impl Person {
         }
     }
 
+    /// Whether this person gets a new account only with an invitation, because no owner has said
+    /// who of the provider's people is welcome. A group with a role says so too.
+    #[must_use]
+    pub fn needs_invitation(&self, provider: &Provider) -> bool {
+        provider.allow.is_empty() && self.roles(provider).next().is_none()
+    }
+
     pub(super) fn check_allowed(&self, provider: &Provider) -> Result<(), OidcError> {
-        if provider.allow.is_empty() || provider.allow.iter().any(|group| self.is_in(group)) {
+        if !restricts_by_group(provider) || provider.allow.iter().any(|group| self.is_in(group)) {
             return Ok(());
         }
         let outside = || "you are in none of the groups that may sign in here".to_owned();
@@ -162,14 +185,18 @@ fn groups(claims: &Value, name: &str) -> Groups {
     }
 }
 
-/// Whether the settings of the provider depend on groups.
-pub(super) fn needs_groups(provider: &Provider) -> bool {
-    !(provider.roles.is_empty() && provider.allow.is_empty())
+fn restricts_by_group(provider: &Provider) -> bool {
+    !provider.allow.is_empty() && provider.allow.iter().all(|group| group != EVERYBODY)
 }
 
-/// Whether the settings of the provider depend on groups that the claims lack.
+/// Whether the settings of the provider depend on groups.
+pub(super) fn needs_groups(provider: &Provider) -> bool {
+    !provider.roles.is_empty() || restricts_by_group(provider)
+}
+
+/// Whether the claims lack the groups, which the groups of the team may follow.
 pub(super) fn lacks_groups(claims: &Value, provider: &Provider) -> bool {
-    needs_groups(provider) && groups(claims, &provider.roles_claim) == Groups::Missing
+    groups(claims, &provider.roles_claim) == Groups::Missing
 }
 
 /// Whether to ask the provider for more. Some put only `sub` into the ID token.

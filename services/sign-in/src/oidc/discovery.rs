@@ -32,6 +32,7 @@ pub(super) struct Discovered {
     pub(super) token: Url,
     pub(super) userinfo: Option<Url>,
     pub(super) end_session: Option<Url>,
+    pub(super) revocation: Option<Url>,
     /// Whether the client's secret may go into the header `Authorization`.
     pub(super) takes_basic: bool,
     /// Whether it knows the scope `offline_access`. Google refuses it, and has a parameter instead.
@@ -172,6 +173,7 @@ pub(super) async fn discover(caller: &Caller, issuer: &str) -> Result<Discovered
         token: required("token_endpoint")?,
         userinfo: optional("userinfo_endpoint")?,
         end_session: optional("end_session_endpoint")?,
+        revocation: optional("revocation_endpoint").unwrap_or_default(),
         takes_basic: methods.is_none_or(|all| all.iter().any(|way| way == "client_secret_basic")),
         has_offline_scope: scopes.is_none_or(|all| all.iter().any(|one| one == "offline_access")),
         is_entra: document["msgraph_host"].is_string(),

@@ -7,15 +7,18 @@ use serde_json::Value;
 
 use super::claims::{self, Person};
 use super::discovery::{Discovered, Issuer};
-use super::{Oidc, OidcError, refresh_token_of, token, without_description};
+use super::{Oidc, OidcError, refresh_token_of, refusal, token, without_description};
 
 /// What a provider says about a person who signed in earlier.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Standing {
-    /// The person may stay. These of their groups have a role.
-    Confirmed(Vec<String>),
+    /// The person may stay. These are their groups, if they are known.
+    Confirmed(Option<Vec<String>>),
     /// The token has ended, with the person or only with this session.
     TokenEnded,
+    /// The provider does not take the token, which may only have been replaced: Dex keeps one for
+    /// each person, so a sign-in on another device deletes it.
+    TokenRefused,
     /// The person is no longer in a group that may sign in.
     NotAllowed,
 }
@@ -46,6 +49,9 @@ impl Oidc {
                 Err(OidcError::Ended(_)) => return Ok(Standing::TokenEnded),
                 Err(OidcError::Refused(why)) => {
                     let why = without_description(&why);
+                    if why == refusal("invalid_request", None).to_string() {
+                        return Ok(Standing::TokenRefused);
+                    }
                     let why = format!("{why}, when asked again about a person");
                     return Err(OidcError::Refused(why));
                 }
@@ -72,32 +78,28 @@ impl Oidc {
         if !tokens["access_token"].is_string() {
             return Err(OidcError::Unavailable("its answer has no token".into()));
         }
-        if !claims::needs_groups(provider) {
-            self.log.vouched(&provider.name, now_ms, None, true);
-            return Ok(Standing::Confirmed(Vec::new()));
-        }
         // An ID token is optional in this answer (OpenID Connect Core, 12.2).
-        let claims = match tokens["id_token"].as_str() {
-            Some(id_token) => {
-                let mut claims = issuer.signed_claims(&self.caller, id_token).await?;
-                token::check_renewed(&claims, provider, now_ms)?;
-                if claims::lacks_groups(&claims, provider) {
-                    self.complete(provider, discovered, tokens, &mut claims)
-                        .await?;
-                }
-                claims
-            }
-            None => {
-                let silent = || OidcError::Unavailable("it names no groups after a refresh".into());
-                self.userinfo(discovered, tokens)
+        let person = if let Some(id_token) = tokens["id_token"].as_str() {
+            let mut claims = issuer.signed_claims(&self.caller, id_token).await?;
+            token::check_renewed(&claims, provider, now_ms)?;
+            if claims::lacks_groups(&claims, provider) {
+                self.complete(provider, discovered, tokens, &mut claims)
                     .await?
-                    .ok_or_else(silent)?
+            } else {
+                Person::of(&claims, provider)
             }
+        } else if let Some(claims) = self.userinfo(discovered, tokens).await? {
+            // GitLab renews the token of a blocked user too, and refuses them only here.
+            Person::of(&claims, provider)
+        } else if claims::needs_groups(provider) {
+            let why = "it names no groups after a refresh";
+            return Err(OidcError::Unavailable(why.into()));
+        } else {
+            self.log.vouched(&provider.name, now_ms, None, true);
+            return Ok(Standing::Confirmed(None));
         };
-        // Most providers leave out an empty list, so a missing claim is no error.
-        let person = Person::of(&claims, provider);
         Ok(match self.admit(provider, &person, now_ms) {
-            Ok(()) => Standing::Confirmed(person.groups_with_roles(provider)),
+            Ok(()) => Standing::Confirmed(person.groups.known().map(<[String]>::to_vec)),
             Err(_) => Standing::NotAllowed,
         })
     }

@@ -27,7 +27,7 @@ struct Script {
     key: u8,
     /// The status and the body of the token endpoint.
     tokens: (u16, String),
-    /// `null`: the endpoint fails.
+    /// `null`: the endpoint fails. A number: it answers with this status, and nothing else.
     userinfo: Value,
     /// The last request to the token endpoint, and its header `Authorization`.
     redeemed: (HashMap<String, String>, String),
@@ -77,8 +77,9 @@ fn routes(script: Shared) -> Router {
     };
     let userinfo = async |State(script): State<Shared>| {
         let claims = script.lock().userinfo.clone();
+        let status = u16::try_from(claims.as_u64().unwrap_or(502)).unwrap();
         let answer = claims.is_object().then_some(Json(claims));
-        answer.ok_or(StatusCode::BAD_GATEWAY)
+        answer.ok_or(StatusCode::from_u16(status).unwrap())
     };
     Router::new()
         .route("/.well-known/openid-configuration", get(document))
@@ -282,6 +283,8 @@ async fn an_answer_counts_only_for_the_sign_in_that_asked_for_it() {
 async fn the_console_needs_a_person_whom_the_provider_has_just_checked() {
     let mut world = World::new(PATIENCE).await;
     world.pending.is_for_console = true;
+    let url = (world.oidc).sign_in_url(&world.provider, &world.addresses, &world.pending);
+    assert!(url.await.unwrap().ends_with("&prompt=login&max_age=60"));
     for changes in [json!({}), json!({ "auth_time": NOW - 3600 })] {
         assert_fails(world.with_claims(&changes).await, "auth_time");
     }
@@ -579,7 +582,10 @@ async fn only_an_answer_about_the_person_ends_a_session() {
         json!({ "access_token": "a", "refresh_token": "new", "id_token": signed(0, "EdDSA", &claims) })
     };
     let confirmed = recheck(200, tokens(json!(["staff"]))).await;
-    assert_eq!(confirmed.standing, Ok(Standing::Confirmed(Vec::new())));
+    assert_eq!(
+        confirmed.standing,
+        Ok(Standing::Confirmed(Some(vec!["staff".into()])))
+    );
     assert_eq!(
         world.script.lock().redeemed.0["refresh_token"],
         "old-secret"
@@ -619,5 +625,56 @@ async fn operators_learn_of_broken_settings_but_not_of_wrong_codes() {
         world.script.lock().tokens = (400, json!({ "error": error }).to_string());
         assert_fails(world.finish(&world.callback()).await, error);
         assert_eq!(world.oidc.log.last_calls().len(), noted);
+    }
+}
+
+#[tokio::test]
+async fn dex_and_gitlab_never_confirm_a_leaver() {
+    let world = World::new(PATIENCE).await;
+    let recheck = async |status: u16, body: &Value| {
+        world.script.lock().tokens = (status, body.to_string());
+        let rechecked = world.oidc.recheck(&world.provider, "old", NOW_MS).await;
+        rechecked.standing
+    };
+    let of_dex = json!({ "error": "invalid_request", "error_description": "Token (old) is gone" });
+    assert_eq!(recheck(400, &of_dex).await, Ok(Standing::TokenRefused));
+    assert!(world.oidc.log.last_calls().is_empty());
+    assert_fails(recheck(500, &of_dex).await, "answers 500");
+
+    let of_gitlab = json!({ "access_token": "a" });
+    world.script.lock().userinfo = json!(401);
+    assert_fails(recheck(200, &of_gitlab).await, "answers 401");
+    world.script.lock().userinfo = json!({ "sub": "17" });
+    let confirmed = Standing::Confirmed(Some(Vec::new()));
+    assert_eq!(recheck(200, &of_gitlab).await, Ok(confirmed));
+}
+
+#[tokio::test]
+async fn a_failure_of_userinfo_is_not_the_loss_of_all_groups() {
+    let world = World::new(PATIENCE).await;
+    let person = world.with_claims(&json!({})).await.unwrap().person;
+    assert_eq!(person.groups.known(), None);
+    world.script.lock().userinfo = json!({ "sub": "17" });
+    let person = world.with_claims(&json!({})).await.unwrap().person;
+    assert_eq!(person.groups.known(), Some(&[][..]));
+}
+
+#[tokio::test]
+async fn a_newcomer_needs_an_invitation_unless_the_settings_name_them() {
+    let mut world = World::new(PATIENCE).await;
+    world.provider.roles = vec![ProviderRole {
+        group: "admins".into(),
+        role: "operator".into(),
+    }];
+    for (allow, group, needs_invitation) in [
+        (None, "staff", true),
+        (None, "admins", false),
+        (Some("staff"), "staff", false),
+        (Some(EVERYBODY), "others", false),
+    ] {
+        world.provider.allow = allow.into_iter().map(str::to_owned).collect();
+        let finished = world.with_claims(&json!({ "groups": [group] })).await;
+        let person = finished.unwrap().person;
+        assert_eq!(person.needs_invitation(&world.provider), needs_invitation);
     }
 }

@@ -22,7 +22,7 @@ export const roles = {
   ruleSaved: text("The rule is saved. It applies at once.", "规则已保存，立即生效。"),
   allowPasskey: text("Allow another passkey", "允许另一个通行密钥"),
   passkeyAllowed: text("This passkey opens the console too.", "此通行密钥现在也能打开控制台。"),
-  revokeKeys: text("Revoke the keys with a role that this person has made", "吊销此人创建的带角色密钥"),
+  pauseCredentials: text("Pause the keys, hooks and bots that this person could no longer create", "暂停此人不再有权创建的密钥、钩子和机器人"),
   noRole: text("No role", "无角色"),
   saved: text("The role is saved. It applies at once.", "角色已保存，立即生效。"),
   returns: text(
@@ -50,7 +50,7 @@ export const providers = {
   secret: text("Client secret", "客户端密钥"),
   keepSecret: text("Leave it empty to keep the present one.", "留空则保留现有密钥。"),
   allow: text("Groups that may sign in", "允许登录的组"),
-  allowHelp: text("One in each line. Empty: everybody whom the provider knows.", "每行一个。留空表示该提供方的所有用户。"),
+  allowHelp: text("One in each line; * for everybody whom the provider knows. Empty: people who have an account, an invitation or a group with a role.", "每行一个；* 表示该提供方的所有用户。留空表示已有账号、持有邀请或所在群组带有角色的人。"),
   everybody: text("Everybody", "所有人"),
   advanced: text("Roles and claims", "角色与声明"),
   groupsOf: text((role: string) => `Groups with the role ${role}`, (role) => `拥有“${role}”角色的组`),
@@ -73,7 +73,7 @@ export const providers = {
   otherPeopleHelp: text("Everybody gets a new account, also people who are disabled. The provider’s sessions end.", "所有人都会获得新账号，包括已停用的用户。该提供方的会话将结束。"),
   attach: text("Attach", "关联"),
   attachTitle: text((label: string) => `Attach ${label} to an account`, (label) => `将 ${label} 关联到账号`),
-  attachHelp: text("This person of the provider then signs in to the account. People can also do it themselves, in the app’s settings.", "提供方的这位用户此后将登录到该账号。用户也可以在应用设置中自行关联。"),
+  attachHelp: text("This person of the provider then signs in to the account, and only an owner keeps their password. People can also do it themselves, in the app’s settings.", "提供方的这位用户此后将登录到该账号，只有所有者仍可使用密码。用户也可以在应用设置中自行关联。"),
   idThere: text((claim: string) => `Their id at the provider (${claim})`, (claim) => `其在提供方的 ID（${claim}）`),
   take: text("Take it from the account that has it", "从已关联的账号转移"),
   takeHelp: text("That account keeps its messages, and loses the provider.", "该账号会保留消息，但失去此提供方。"),
@@ -82,7 +82,7 @@ export const providers = {
   closePasswords: text("Leave passwords to owners", "仅允许所有者使用密码"),
   closePasswordsHelp: text("All others who used a password or a passkey are signed out. First let them attach a provider: otherwise they get a second, empty account.", "其他使用密码或通行密钥的人将被退出登录。请先让他们关联提供方，否则他们会得到另一个空账号。"),
   openPasswords: text("Allow passwords", "允许使用密码"),
-  openPasswordsHelp: text("Everybody with a password can sign in with it, also after leaving the provider. Invitations create such accounts again.", "所有设有密码的人都可以用密码登录，即使已被提供方移除。邀请链接将再次可以创建此类账号。"),
+  openPasswordsHelp: text("People whose account has no provider can sign in with their password. Invitations create such accounts again.", "账号未关联提供方的人可以用密码登录。邀请链接将再次可以创建此类账号。"),
   register: text("Saved. Enter these addresses at the provider:", "已保存。请在提供方处填写以下地址："),
   redirect: text("Redirect after sign-in", "登录后的回调地址"),
   afterSignOut: text("Redirect after sign-out", "退出后的跳转地址"),
@@ -90,6 +90,17 @@ export const providers = {
   removeTitle: text((label: string) => `Remove ${label}?`, (label) => `移除 ${label}？`),
   removeHelp: text("Nobody can sign in through it any more. The accounts stay.", "将无法再通过它登录，账号会保留。"),
   removed: text("The provider is removed.", "提供方已移除。"),
+};
+
+export const adoption = {
+  paused: text("Paused", "已暂停"),
+  pausedHelp: text("Its creator could no longer create it. An owner can adopt it.", "其创建者已无权创建它。所有者可以接管。"),
+  adopt: text("Adopt", "接管"),
+  title: text((name: string) => `Adopt ${name}?`, (name) => `接管 ${name}？`),
+  help: text("It works again at once, with you as its creator. Its secret and its address stay the same, so replace it if the former creator may still know or control them.", "它会立即恢复工作，并以你为创建者。其机密和地址不变；如果原创建者可能仍然知道或控制它们，请更换。"),
+  adopted: text("It works again.", "已恢复工作。"),
+  instead: text("Adopt their keys, hooks and bots, so that they go on working", "接管其密钥、钩子和机器人，使其继续工作"),
+  insteadHelp: text("The person may still know the secrets, or control the addresses.", "该用户可能仍然知道相关机密，或控制相关地址。"),
 };
 
 export const keys = {
@@ -111,7 +122,7 @@ export const keys = {
   expired: text("Expired", "已过期"),
   revoke: text("Revoke", "吊销"),
   revokeTitle: text((name: string) => `Revoke ${name}?`, (name) => `吊销 ${name}？`),
-  revokeHelp: text("Every program that uses this key loses its access at once.", "所有使用此密钥的程序都会立即失去访问权限。"),
+  revokeHelp: text("Every program that uses this key loses its access at once. The keys, hooks and bots that it has created pause.", "所有使用此密钥的程序都会立即失去访问权限。用它创建的密钥、钩子和机器人将暂停。"),
   revoked: text("The key is revoked.", "密钥已吊销。"),
   scopes: {
     users: text("Create and disable users", "创建和停用用户"),

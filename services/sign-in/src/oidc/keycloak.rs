@@ -1,0 +1,89 @@
+//! Signs in at Keycloak in two steps.
+//!
+//! From version 26.1 on, Keycloak deletes the browser's session if its first request asks for the
+//! scope `offline_access`. The person would then need their password again at the next application.
+//! So a first request only signs the person in, and a second one asks for the refresh token.
+
+use folkmoot_outgoing::reqwest::Url;
+
+use super::Callback;
+
+/// Only Keycloak's authorization endpoint ends like this.
+const ENDPOINT: &str = "/protocol/openid-connect/auth";
+
+/// Splits the address of a sign-in into the first step, which still needs a `state`, and the second.
+/// `None`: one step is enough.
+pub(crate) fn steps(url: &str) -> Option<(Url, Url)> {
+    let url: Url = url.parse().ok()?;
+    let is_offline = |scope: &str| scope == "offline_access";
+    if !url.path().ends_with(ENDPOINT) || !parameter(&url, "scope")?.split(' ').any(is_offline) {
+        return None;
+    }
+    let (mut first, mut second) = (url.clone(), url.clone());
+    first.set_query(None);
+    second.set_query(None);
+    for (name, value) in url.query_pairs() {
+        let (in_first, in_second) = match &*name {
+            "state" => (String::new(), value.to_string()),
+            "scope" => (without(&value, "offline_access"), value.to_string()),
+            "prompt" => (without(&value, "consent"), without(&value, "login")),
+            _ => (value.to_string(), value.to_string()),
+        };
+        for (step, value) in [(&mut first, in_first), (&mut second, in_second)] {
+            if !value.is_empty() {
+                step.query_pairs_mut().append_pair(&name, &value);
+            }
+        }
+    }
+    Some((first, second))
+}
+
+/// Takes the answer to the first step, and returns the address of the second. After a refusal, it
+/// instead makes `callback` an answer to the whole sign-in, so that the page shows the reason.
+pub(crate) fn after_first_step(callback: &mut Callback, second: Url) -> Option<Url> {
+    if callback.error.is_none() {
+        return Some(second);
+    }
+    callback.state = parameter(&second, "state")?;
+    None
+}
+
+fn parameter(url: &Url, name: &str) -> Option<String> {
+    let found = url.query_pairs().find(|(key, _)| key == name);
+    found.map(|(_, value)| value.into_owned())
+}
+
+fn without(words: &str, unwanted: &str) -> String {
+    let kept: Vec<&str> = words.split(' ').filter(|word| *word != unwanted).collect();
+    kept.join(" ")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const BASE: &str = "https://id.test/realms/acme/protocol/openid-connect/auth";
+
+    #[test]
+    fn only_the_first_step_asks_for_the_password_and_only_the_second_for_a_token() {
+        let query = "scope=openid+offline_access&state=s&prompt=login+consent&max_age=60";
+        let (first, second) = steps(&format!("{BASE}?{query}")).unwrap();
+        assert_eq!(first.query(), Some("scope=openid&prompt=login&max_age=60"));
+        assert_eq!(
+            second.query(),
+            Some("scope=openid+offline_access&state=s&prompt=consent&max_age=60")
+        );
+        assert!(steps(&format!("{BASE}?scope=openid&state=s")).is_none());
+        assert!(steps(&format!("https://id.test/authorize?{query}")).is_none());
+    }
+
+    #[test]
+    fn a_refusal_in_the_first_step_answers_the_sign_in() {
+        let second: Url = format!("{BASE}?state=s").parse().unwrap();
+        let mut callback = Callback::default();
+        assert!(after_first_step(&mut callback, second.clone()).is_some());
+        callback.error = Some("access_denied".into());
+        assert!(after_first_step(&mut callback, second).is_none());
+        assert_eq!(callback.state, "s");
+    }
+}

@@ -1,0 +1,94 @@
+//! Tells a person whom a provider no longer knows from an outage of that provider.
+//!
+//! Some providers answer alike in both cases: Dex with 500 when LDAP lacks the person, and GitLab with
+//! 401 at its `userinfo_endpoint` when they are blocked. Only in an outage does everybody fail.
+
+use std::collections::BTreeMap;
+
+use folkmoot_wire::UserId;
+use parking_lot::Mutex;
+
+/// How often a person may fail again although the provider has confirmed somebody else in between.
+/// A provider that has just come back often fails once more.
+const FAILURES_TOLERATED: u32 = 1;
+
+/// The people whose last recheck at this node has failed, by provider. There is at most one entry for
+/// each person in the shards that the node leads. After a restart, the counts begin again.
+#[derive(Default)]
+pub struct Unconfirmed(Mutex<BTreeMap<(String, UserId), Failures>>);
+
+/// Times are in milliseconds since 1970.
+struct Failures {
+    /// The time of the first failure, or of the last confirmation that has been counted.
+    counted_ms: u64,
+    /// The failures that followed a confirmation of somebody else.
+    count: u32,
+    expires_ms: u64,
+}
+
+impl Unconfirmed {
+    /// Notes a failed recheck until `expires_ms`, and returns whether the person counts as refused.
+    /// `confirmed_ms`: when the provider last confirmed anybody.
+    pub(crate) fn note_failure(
+        &self,
+        (provider, user): (&str, UserId),
+        confirmed_ms: u64,
+        now_ms: u64,
+        expires_ms: u64,
+    ) -> bool {
+        let mut all = self.0.lock();
+        let failures = all.entry((provider.to_owned(), user)).or_insert(Failures {
+            counted_ms: now_ms.max(confirmed_ms),
+            count: 0,
+            expires_ms,
+        });
+        failures.expires_ms = expires_ms;
+        if confirmed_ms > failures.counted_ms {
+            failures.counted_ms = confirmed_ms;
+            failures.count += 1;
+        }
+        failures.count > FAILURES_TOLERATED
+    }
+
+    pub(crate) fn forget(&self, provider: &str, user: UserId) {
+        self.0.lock().remove(&(provider.to_owned(), user));
+    }
+
+    /// The people by the name of their provider. Forgets those about whom this node no longer asks.
+    #[must_use]
+    pub fn people(&self, now_ms: u64) -> BTreeMap<String, Vec<UserId>> {
+        let mut all = self.0.lock();
+        all.retain(|_, failures| failures.expires_ms > now_ms);
+        let mut people = BTreeMap::<String, Vec<UserId>>::new();
+        for (provider, user) in all.keys() {
+            people.entry(provider.clone()).or_default().push(*user);
+        }
+        people
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use folkmoot_wire::{RegionId, Slot};
+
+    use super::*;
+
+    #[test]
+    fn failures_count_only_while_the_provider_confirms_others() {
+        let (all, user) = (
+            Unconfirmed::default(),
+            UserId::new(RegionId(1), Slot(1), [1; 11]),
+        );
+        let fail = |confirmed_ms, now_ms| {
+            all.note_failure(("dex", user), confirmed_ms, now_ms, now_ms + 5)
+        };
+        assert!((10..100).all(|now_ms| !fail(9, now_ms)), "an outage");
+        assert!(!fail(100, 101) && !fail(100, 102));
+        assert_eq!(all.people(102)["dex"], [user]);
+        assert!(fail(103, 104));
+
+        all.forget("dex", user);
+        assert!(!fail(105, 106) && !fail(107, 108));
+        assert!(all.people(113).is_empty());
+    }
+}

@@ -1,0 +1,110 @@
+//! Revokes the refresh tokens of sessions that end. They would otherwise stay usable at the provider,
+//! and backups have them.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use folkmoot_actions::access::sessions_of;
+use folkmoot_ports::restored;
+use folkmoot_wire::UserId;
+use folkmoot_wire::proto::AccountSession;
+use folkmoot_wire::row::RowKey;
+use tokio::time::timeout;
+
+use crate::oidc::{Oidc, client_of};
+use crate::state::SignIn;
+
+/// How long a sign-out waits to learn its tokens. It must not be slow because a home is unreachable.
+const READ_WAIT: Duration = Duration::from_secs(1);
+
+/// The refresh token of a session, and the hash that names its issuer and client.
+pub(crate) struct SpareToken {
+    token: String,
+    client: bytes::Bytes,
+}
+
+/// The tokens that nobody needs once the sessions `ids` have ended. A provider may revoke more than
+/// one token: Keycloak all of one browser, and Google, which names no browser, all of the person.
+fn spare(sessions: &[AccountSession], ids: &[u64]) -> Vec<SpareToken> {
+    let (ending, staying): (Vec<_>, Vec<_>) =
+        sessions.iter().partition(|held| ids.contains(&held.id));
+    let spare = ending.into_iter().filter_map(|ends| {
+        let grant = ends.grant.as_ref()?;
+        let is_related = |stays: &&AccountSession| {
+            let (one, other) = (&ends.provider_session, &stays.provider_session);
+            (stays.grant.as_ref()).is_some_and(|held| held.client == grant.client)
+                && (one == other || one.is_empty() || other.is_empty())
+        };
+        (!staying.iter().any(is_related)).then(|| SpareToken {
+            token: grant.refresh_token.clone(),
+            client: grant.client.clone(),
+        })
+    });
+    spare.collect()
+}
+
+impl SignIn {
+    /// From now on, the end of a session revokes its refresh token through `oidc`.
+    pub fn revoke_tokens_with(&self, oidc: Arc<Oidc>) {
+        self.revoker.get_or_init(|| oidc);
+    }
+
+    /// The tokens to revoke after the end of these sessions.
+    pub(crate) async fn spare_tokens(&self, user: UserId, ids: &[u64]) -> Vec<SpareToken> {
+        let placement = self.cluster_port.placement();
+        // A trial restore has the tokens of the cluster that still runs.
+        if placement.state().providers.is_empty() || restored::is_paused(placement.state()) {
+            return Vec::new();
+        }
+        let row = (self.cluster_port).row_at_home(user.self_group(), RowKey::Sessions);
+        match timeout(READ_WAIT, row).await {
+            Ok(Ok(row)) => spare(&sessions_of(row).sessions, ids),
+            _ => Vec::new(),
+        }
+    }
+
+    /// Makes one attempt for each token, in the background.
+    pub(crate) fn revoke(&self, tokens: Vec<SpareToken>) {
+        let placement = self.cluster_port.placement();
+        for SpareToken { token, client } in tokens {
+            let mut all = placement.state().providers.iter();
+            let provider = all.find(|held| client_of(held) == client).cloned();
+            let Some((provider, oidc)) = provider.zip(self.revoker.get().cloned()) else {
+                continue;
+            };
+            tokio::spawn(async move {
+                if let Err(error) = oidc.revoke(&provider, &token).await {
+                    tracing::info!(%error, provider = provider.name, "the refresh token of an ended session stays valid until it expires");
+                }
+            });
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use folkmoot_wire::proto::ProviderGrant;
+
+    use super::*;
+
+    #[test]
+    fn a_revocation_never_reaches_a_session_that_stays() {
+        let revoked = |browsers: [&str; 3], ids: &[u64]| {
+            let sessions = (1..).zip(browsers).map(|(id, browser)| AccountSession {
+                id,
+                provider_session: browser.into(),
+                grant: Some(ProviderGrant {
+                    refresh_token: id.to_string(),
+                    ..ProviderGrant::default()
+                }),
+                ..AccountSession::default()
+            });
+            let tokens = spare(&sessions.collect::<Vec<_>>(), ids).into_iter();
+            tokens.map(|spare| spare.token).collect::<String>()
+        };
+        assert_eq!(revoked(["desk", "desk", "phone"], &[1, 3]), "3");
+        assert_eq!(revoked(["desk", "desk", "phone"], &[1, 2]), "12");
+        assert_eq!(revoked([""; 3], &[1, 2]), "");
+        assert_eq!(revoked([""; 3], &[1, 2, 3]), "123");
+    }
+}
