@@ -233,6 +233,11 @@ pub trait ClusterPort: Send + Sync + 'static {
     /// The nodes and shards of the cluster.
     fn placement(&self) -> Arc<Placement>;
 
+    /// Whether it is worth calling this node: gossip does not report it as dead.
+    fn is_alive(&self, _: NodeId) -> bool {
+        true
+    }
+
     /// Waits until the state in the placement has a higher version. Without a cluster, it never has.
     async fn placement_newer_than(&self, _version: u64) {
         std::future::pending().await

@@ -21,12 +21,20 @@ pub const RECORD: &str = ".about";
 /// folder. The backup thus tells a deleted file from a lost one, and removes the note later.
 pub const DELETION_NOTES: &str = "deleted";
 
-/// The name of a file in its store. It begins with the owner, and few objects share a folder.
+/// The name of a file in its store. It begins with the node that took the upload, and few
+/// objects share a folder.
 #[must_use]
 pub fn object_name(file: &ObjectId) -> String {
     let text = file.to_string();
     let (_, end) = text.split_at(text.len() - 2);
     format!("{}/{end}/{text}", file.node())
+}
+
+/// The file to which the object with this name belongs, be it the file itself or its record.
+#[must_use]
+pub fn file_of_object(name: &str) -> Option<ObjectId> {
+    let last = name.rsplit('/').next()?;
+    last.trim_end_matches(RECORD).parse().ok()
 }
 
 /// The bytes of a file, piece by piece.
@@ -48,8 +56,8 @@ pub trait MediaService: Debug + Send + Sync + 'static {
     /// Checks that the attachments of a message describe files of this group.
     ///
     /// # Errors
-    /// `invalid` for a file that is missing or different. A temporary code when its owner
-    /// cannot be reached.
+    /// `invalid` for a file that is missing or different. A temporary code when no replica
+    /// can be reached.
     async fn check(&self, group: GroupId, attachments: &[Attachment]) -> Result<(), Fault>;
 
     /// Stores a file of an application for this group. Returns the attachment for its messages.
@@ -61,7 +69,7 @@ pub trait MediaService: Debug + Send + Sync + 'static {
     /// The attachment for a file of this group.
     ///
     /// # Errors
-    /// `not_found` if the group has no such file. A temporary code when its owner cannot be reached.
+    /// `not_found` if the group has no such file. A temporary code when no replica can be reached.
     async fn describe(&self, group: GroupId, file: ObjectId) -> Result<Attachment, Fault>;
 
     /// Reads a file of this group. The caller checks who may read it.
@@ -78,7 +86,7 @@ pub trait MediaService: Debug + Send + Sync + 'static {
     /// the id of the copy, which an entry of the record must name within a day.
     ///
     /// # Errors
-    /// As [`MediaService::describe`]; `not_found` also for a file that has left with its node.
+    /// As [`MediaService::describe`].
     async fn copy_into(
         &self,
         group: GroupId,
@@ -97,7 +105,7 @@ pub trait MediaService: Debug + Send + Sync + 'static {
     /// one from which it was made. One that a message has stays.
     ///
     /// # Errors
-    /// When its owner or the home of its group does not answer, or the store fails.
+    /// When no replica or the home of its group answers, or the store fails.
     async fn end_picture(&self, picture: ObjectId) -> Result<(), Fault>;
 
     /// Answers another node about a file of this node.
@@ -107,15 +115,20 @@ pub trait MediaService: Debug + Send + Sync + 'static {
     async fn answer(&self, request: MediaRequest) -> Result<media_reply::What, Fault>;
 }
 
-/// How long the owner of a file may take to answer this request.
+/// How long a node may take to answer this request.
 #[must_use]
 pub fn deadline(request: &MediaRequest) -> Duration {
     use media_request::What;
     match request.what {
-        Some(What::Describe(_) | What::Name(_) | What::Unname(_)) | None => limits::MEDIA_DEADLINE,
+        Some(What::Describe(_) | What::Name(_) | What::Unname(_) | What::Started(_)) | None => {
+            limits::MEDIA_DEADLINE
+        }
+        Some(What::Compare(ref compare)) if !compare.verify => limits::MEDIA_DEADLINE,
         Some(
             What::Read(_)
             | What::Copy(_)
+            | What::Compare(_)
+            | What::Store(_)
             | What::ReadUpload(_)
             | What::ContinueUpload(_)
             | What::FinishUpload(_)

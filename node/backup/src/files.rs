@@ -15,8 +15,8 @@ use std::path::Path;
 use anyhow::Context;
 use bytes::Bytes;
 use folkmoot_object_store::{Listed, ObjectError, Objects};
-use folkmoot_ports::media::{DELETION_NOTES, RECORD};
-use folkmoot_wire::{safeguard, without};
+use folkmoot_ports::media::{DELETION_NOTES, RECORD, file_of_object};
+use folkmoot_wire::{ObjectId, safeguard, without};
 use futures_util::stream::{self, StreamExt, TryStreamExt};
 use tokio::io::AsyncWriteExt;
 use tokio::time::Instant;
@@ -32,6 +32,29 @@ const PART_BYTES: u64 = 4 * 1024 * 1024;
 
 /// After this many failed files the repository is the likely cause, and the round ends.
 const FAILURES_MAX: usize = 10;
+
+/// What a node knows about the replicas on other nodes. All nodes save into the same backup.
+pub trait OtherNodes: Sync {
+    /// Whether another node is going to save this file, which this one has too.
+    fn will_save(&self, file: &ObjectId) -> bool;
+
+    /// Those of these files that are not lost, although this node lacks them.
+    fn keep(&self, files: Vec<ObjectId>) -> impl Future<Output = BTreeSet<ObjectId>> + Send;
+}
+
+/// For a cluster of one node.
+#[derive(Debug, Clone, Copy)]
+pub struct NoOtherNodes;
+
+impl OtherNodes for NoOtherNodes {
+    fn will_save(&self, _: &ObjectId) -> bool {
+        false
+    }
+
+    fn keep(&self, _: Vec<ObjectId>) -> impl Future<Output = BTreeSet<ObjectId>> + Send {
+        std::future::ready(BTreeSet::new())
+    }
+}
 
 /// What the backup has of one object.
 #[derive(Default)]
@@ -109,13 +132,14 @@ pub(crate) fn copies(objects: Vec<Listed>) -> BTreeMap<String, FileCopy> {
 }
 
 /// Brings the copies of the objects in one folder of `media` up to date. Returns the number of
-/// files that `media` has lost, and that the backup keeps.
+/// files that `media` and the `others` have lost, and that the backup keeps.
 ///
 /// # Errors
 /// When either side fails. A repetition continues.
 pub async fn save(
     repository: &Repository,
     media: &Objects,
+    others: &impl OtherNodes,
     folder: &str,
     now_ms: u64,
 ) -> anyhow::Result<usize> {
@@ -132,7 +156,8 @@ pub async fn save(
         for marker in deleted.into_iter().chain(&copy.given_up) {
             storage.delete(marker).await?;
         }
-        if !copy.is_complete() {
+        let file = file_of_object(&original.name);
+        if !copy.is_complete() && !file.is_some_and(|file| others.will_save(&file)) {
             // One unreadable file must not keep the others out.
             let saved = save_parts(repository, media, original, &copy).await;
             failures += usize::from(saved.is_err());
@@ -142,6 +167,7 @@ pub async fn save(
             }
         }
     }
+    leave_to_others(media, others, folder, &mut copies).await?;
     let lost = lost_files(media, folder, &originals, &copies).await?;
     for (original, copy) in copies {
         let is_lost = safeguard!(
@@ -154,9 +180,33 @@ pub async fn save(
             mark_deleted(repository, &original, listed_ms).await?;
         }
     }
-    // Not at once: with a shared bucket, another node may still be copying the file.
+    // Not at once: another node may still be saving the file, or offer its replica to this one.
     remove_deletion_notes(media, folder, now_ms.saturating_sub(DAY_MS)).await?;
     result.map(|()| lost.len())
+}
+
+/// Takes those copies out of `gone` whose files this node has not deleted, and other nodes keep.
+async fn leave_to_others(
+    media: &Objects,
+    others: &impl OtherNodes,
+    folder: &str,
+    gone: &mut BTreeMap<String, FileCopy>,
+) -> anyhow::Result<()> {
+    let unmarked = gone.iter().filter(|(_, copy)| copy.is_unmarked());
+    let mut files: BTreeSet<ObjectId> = unmarked
+        .filter_map(|(name, _)| file_of_object(name))
+        .collect();
+    if files.is_empty() {
+        return Ok(());
+    }
+    for note in list(media, &format!("{DELETION_NOTES}/{folder}")).await? {
+        if let Some(deleted) = file_of_object(&note.name) {
+            files.remove(&deleted);
+        }
+    }
+    let kept = others.keep(Vec::from_iter(files)).await;
+    gone.retain(|name, _| file_of_object(name).is_none_or(|file| !kept.contains(&file)));
+    Ok(())
 }
 
 async fn mark_deleted(repository: &Repository, original: &str, ms: u64) -> anyhow::Result<()> {

@@ -18,6 +18,8 @@ const POLL: Duration = Duration::from_millis(500);
 const STOPPED_POLLS: u32 = 40;
 /// After this many polls without progress, the command says what it may wait for.
 const SLOW_POLLS: u32 = 30;
+/// After this many polls in which no file has left the node, the command stops waiting for them.
+const STALLED_POLLS: u32 = 240;
 
 pub(super) const ACCEPT_LOSS: &str = "accept-loss";
 
@@ -56,7 +58,7 @@ pub(super) fn commands(node: Command) -> Command {
         Command::new("decommission")
             .about("Move all shards away from a node, and remove the node from the cluster for ever")
             .arg(name())
-            .arg(accept_loss("Give up the uploaded files that only this node has").alias("yes"))
+            .arg(accept_loss("Give up the uploaded files that the node cannot hand over").alias("yes"))
             .arg(dry_run::flag()),
     )
 }
@@ -155,7 +157,7 @@ async fn wait(api: &AdminClient, number: u32) -> anyhow::Result<()> {
         // A node that is no longer listed has no replicas either.
         let left = found.map_or(0, |node| node.replicas);
         if left == 0 {
-            return Ok(());
+            return wait_for_files(api, number).await;
         }
         let stopped = found.and_then(|node| node.replicas_without_majority);
         let stopped = stopped.unwrap_or(0);
@@ -179,6 +181,28 @@ async fn wait(api: &AdminClient, number: u32) -> anyhow::Result<()> {
         }
         tokio::time::sleep(POLL).await;
     }
+}
+
+/// Waits while the node hands over its uploaded files. A removal refuses to give up the rest.
+async fn wait_for_files(api: &AdminClient, number: u32) -> anyhow::Result<()> {
+    let (mut fewest, mut same_polls) = (usize::MAX, 0);
+    while let Some(left @ 1..) = listed(api, number)
+        .await?
+        .and_then(|node| node.files_to_hand_over)
+    {
+        same_polls += 1;
+        if left < fewest {
+            note!("node {number}: {left} uploaded files left");
+            (fewest, same_polls) = (left, 0);
+        } else if same_polls > STALLED_POLLS {
+            note!(
+                "The other nodes do not take these files. One may be down, or its disk may be full."
+            );
+            break;
+        }
+        tokio::time::sleep(POLL).await;
+    }
+    Ok(())
 }
 
 fn tell(api: &AdminClient, json: &Value, node: u32, what: &str) -> anyhow::Result<()> {

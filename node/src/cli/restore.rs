@@ -219,14 +219,6 @@ async fn restore_files(
         "the original cluster may still use this place for files: repeat the command after `folkmoot restore --go-live`, or run it on a node of the original"
     );
     let (config, reader) = open_for_node(args, folder).await?;
-    // No recall would ever reach the files of another node in this node's folder.
-    let me = folder.identity()?.node;
-    let serves_others =
-        config.optional("s3_bucket").is_some() || folder.path().join(CONFIGURATION).exists();
-    ensure!(
-        serves_others || owners == [me],
-        "this is node {me}: run the command on the node that reports the files. Only a node with `s3_bucket`, or a restored one with {CONFIGURATION} in its folder, has those of others"
-    );
     let place = PlaceForFiles::open(&config, folder).await?;
     let at_ms = args.get_one::<u64>("at").copied().unwrap_or(u64::MAX);
     let files = place
@@ -374,7 +366,7 @@ async fn restore_from_node(
     let others = node.other_nodes();
     ensure!(
         args.get_flag("accept_loss"),
-        "this gives up the nodes {others:?} for ever: what they committed without this node is lost, and so are the files in their folders, unless a backup has them. If one of them can still start, start it instead. Otherwise repeat the command with --accept-loss"
+        "this gives up the nodes {others:?} for ever: the messages and uploaded files that this node lacks are lost, unless a backup has them. If one of them can still start, start it instead. Otherwise repeat the command with --accept-loss"
     );
     let began_ms = restored_folder::begin(folder)?;
     let (config, place) = configure(args, folder, &node.kit.configuration).await?;

@@ -130,7 +130,7 @@ impl Media {
         }
         let mut hashing = Vec::new();
         for number in (from / PART..size.div_ceil(PART)).take(limits::MEDIA_PARTS_AHEAD) {
-            let hash = Box::pin(self.hash_part(file, number, size));
+            let hash = Box::pin(self.hash_part(file, number));
             hashing.push(cdn.hashes.optionally_get_with((file, number), hash));
         }
         let found = timeout(limits::CDN_OFFER_TIME, join_all(hashing)).await;
@@ -149,8 +149,8 @@ impl Media {
     }
 
     /// `None` if the part cannot be read. The download that follows reports why.
-    async fn hash_part(&self, file: ObjectId, number: u64, size: u64) -> Option<Digest> {
-        let bytes = self.part(file, number, size).await.ok()?;
+    async fn hash_part(&self, file: ObjectId, number: u64) -> Option<Digest> {
+        let bytes = self.part(file, number).await.ok()?;
         let hash = tokio::task::spawn_blocking(move || digest(&SHA256, &bytes));
         hash.await.ok()
     }

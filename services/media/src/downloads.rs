@@ -254,9 +254,9 @@ async fn send(
     let body = match method == Method::HEAD {
         true => Body::empty(),
         false if is_user_picture && status == StatusCode::OK && size <= PICTURE_BYTES => {
-            Body::from(media.user_picture(file, size).await?)
+            Body::from(media.user_picture(file).await?)
         }
-        false => Body::from_stream(media.read(file, size, from, end).await?),
+        false => Body::from_stream(media.read(file, from, end).await?),
     };
     Ok((status, headers, body).into_response())
 }
@@ -266,7 +266,7 @@ impl Media {
     /// checks who may read it.
     ///
     /// # Errors
-    /// `not_found` if the group has no such file. A temporary code when its owner cannot be reached.
+    /// `not_found` if the group has no such file. A temporary code when no replica can be reached.
     pub async fn response(&self, group: GroupId, file: ObjectId) -> Result<Response, Fault> {
         let (about, bytes) = self.download(group, file).await?;
         let mut headers = headers_of(file, &about);
@@ -315,7 +315,6 @@ impl Media {
     pub(crate) async fn read(
         self: &Arc<Self>,
         file: ObjectId,
-        size: u64,
         from: u64,
         end: u64,
     ) -> Result<FileBytes, Fault> {
@@ -325,7 +324,7 @@ impl Media {
         let mut read = stream::iter(parts).map(move |number| {
             let media = Arc::clone(&media);
             async move {
-                let bytes = media.part(file, number, size).await?;
+                let bytes = media.part(file, number).await?;
                 let start = number * length;
                 let have = bytes.len() as u64;
                 let cut = |at: u64| at.saturating_sub(start).min(have) as usize;

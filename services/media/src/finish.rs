@@ -11,18 +11,15 @@ use tokio::io::AsyncReadExt;
 use tokio::task::spawn_blocking;
 
 use crate::Media;
+use crate::checksums;
 use crate::content::kind;
 use crate::content::metadata::{self, Cleaned};
 use crate::content::picture::{self, Picture, Preview};
-use crate::objects::failed;
+use crate::objects::{disk, failed};
 use crate::uploads::{Open, has_room};
 
 /// The longest end of a name that counts as its extension, in bytes.
 const EXTENSION_MAX: usize = 32;
-
-fn disk(error: io::Error) -> Fault {
-    failed(&error.into())
-}
 
 /// A name that is safe to show and to store: without control characters and without folders.
 pub(crate) fn clean_name(name: &str) -> String {
@@ -93,11 +90,7 @@ impl Media {
             Ok(open) => open,
             // An earlier request may have finished it.
             Err(fault) => {
-                return match self.records.read(&file).await {
-                    Ok(record) if record.user == user.to_bytes() => Ok((*record).clone()),
-                    Err(unreadable) if unreadable.code != Code::NotFound => Err(unreadable),
-                    _ => Err(fault),
-                };
+                return self.finished_upload(file, user, fault).await;
             }
         };
         let media = Arc::clone(self);
@@ -108,20 +101,53 @@ impl Media {
             .unwrap_or_else(|_| Err(Code::Internal.into()))
     }
 
+    /// The record of an upload that this user has finished before; otherwise `fault`.
+    pub(crate) async fn finished_upload(
+        &self,
+        file: ObjectId,
+        user: UserId,
+        fault: Fault,
+    ) -> Result<StoredObject, Fault> {
+        match self.record(&file, None).await {
+            Ok(record) if record.user == user.to_bytes() => Ok((*record).clone()),
+            Err(unreadable) if unreadable.code != Code::NotFound && self.is_owner(&file) => {
+                Err(unreadable)
+            }
+            _ => Err(fault),
+        }
+    }
+
+    /// Stores the file and its preview, and waits for their second replicas.
     async fn finish(&self, file: ObjectId, open: Open) -> Result<StoredObject, Fault> {
+        let record = self.store_upload(file, &open).await?;
+        let preview = async {
+            let preview = record
+                .attachment
+                .as_ref()
+                .map(|it| ObjectId::from_slice(&it.thumbnail));
+            if let Some(Ok(preview)) = preview {
+                self.replicate_new(preview, &record).await;
+            }
+        };
+        tokio::join!(self.replicate_new(file, &record), preview);
+        open.delete().await?;
+        Ok(record)
+    }
+
+    async fn store_upload(&self, file: ObjectId, open: &Open) -> Result<StoredObject, Fault> {
+        // After a crash, an upload can outlast its end. A message may name the file by now.
+        match self.records.read(&file).await {
+            Ok(record) => return Ok((*record).clone()),
+            Err(fault) if fault.code == Code::Unavailable => return Err(fault),
+            Err(_) => {}
+        }
         let state = open.state().await?;
         if state.offset != state.size {
             let detail = format!("{} of {} bytes have arrived", state.offset, state.size);
             return Err(Fault::new(Code::Invalid, detail));
         }
-        // After a crash, an upload can outlast its end. A message may name the file by now.
-        match self.records.read(&file).await {
-            Ok(record) => return open.delete().await.map(|()| (*record).clone()),
-            Err(fault) if fault.code == Code::Unavailable => return Err(fault),
-            Err(_) => {}
-        }
         let upload = &open.record;
-        let (kind, ready) = prepare(&open).await?;
+        let (kind, ready) = prepare(open).await?;
         let picture = self.picture(&ready, &kind).await?.unwrap_or_default();
         let mut attachment = Attachment {
             object: file.to_bytes(),
@@ -133,6 +159,7 @@ impl Media {
             thumbhash: picture.thumbhash.into(),
             ..Attachment::default()
         };
+        let checksums = checksums::of_file(&ready).await.map_err(disk)?;
         let name = object_name(&file);
         self.records.check_writable()?;
         let stored = self.records.objects.put_file(&name, &ready).await;
@@ -141,9 +168,11 @@ impl Media {
         if let Some(preview) = picture.preview {
             attachment.thumbnail = self.store_preview(file, upload, preview).await?.to_bytes();
         }
-        let record = self.record_of(upload, attachment).await;
+        let record = StoredObject {
+            checksums,
+            ..self.record_of(upload, attachment).await
+        };
         self.records.write(&file, record.clone()).await?;
-        open.delete().await?;
         Ok(record)
     }
 
@@ -191,11 +220,16 @@ impl Media {
             height: preview.height,
             ..Attachment::default()
         };
+        let checksums = bytes
+            .chunks(limits::MEDIA_PART)
+            .map(crc32fast::hash)
+            .collect();
         let name = object_name(&id);
         let stored = self.records.objects.put(&name, bytes).await;
         stored.map_err(|error| failed(&error))?;
         let record = StoredObject {
             original: original.to_bytes(),
+            checksums,
             ..self.record_of(upload, attachment).await
         };
         self.records.write(&id, record).await?;

@@ -1,23 +1,33 @@
 //! Files that users send: resumable uploads, previews, and downloads.
 //!
-//! Each file has one owner, the node that took the upload. Its id names the owner. The objects are
-//! in a folder of the owner or in S3. Other nodes ask the owner, and keep parts of its files in a
-//! cache. With S3, they act in place of an owner that is down or has left the cluster.
+//! Files are in a bucket, or in the folders of the voters of their group's shard. Each replica has
+//! its own record, and its node asks the log when the file ends. Other nodes read from any replica,
+//! and keep parts in a cache.
+//!
+//! The *owner* of a file is the node that took the upload, which its id names. It has the upload until
+//! it is finished. With a bucket it also changes the record, unless it is down or has left.
 
 mod answer;
 mod archived;
 mod cdn;
+mod checksums;
 mod content;
+mod counts;
 mod daily_quota;
 mod downloads;
 mod ended_entries;
 mod erased;
 mod finish;
+mod inventory;
 mod kept_by_rows;
 mod log_check;
+mod lookup;
 mod naming_entries;
 mod objects;
 mod parts;
+mod placement;
+mod repair;
+mod replicas;
 mod routes;
 mod search;
 mod service;
@@ -29,21 +39,25 @@ mod withdrawal;
 
 pub use answer::Refusal;
 pub use cdn::{Cdn, CdnSecrets};
+pub use counts::FilesAtRisk;
 pub use folkmoot_object_store::Objects;
 
 use std::collections::BTreeSet;
 use std::fmt;
 use std::path::PathBuf;
-use std::sync::{Arc, Weak};
+use std::sync::{Arc, OnceLock, Weak};
 use std::time::Duration;
 
-use folkmoot_ports::{ClusterPort, restored};
+use folkmoot_ports::ClusterPort;
 use folkmoot_wire::{Code, Fault, GroupId, NodeId, ObjectId, UserId};
+use moka::future::Cache;
 use tokio::sync::Semaphore;
 use tokio_util::task::AbortOnDropHandle;
 
 use daily_quota::DailyQuota;
+use inventory::Inventory;
 use log_check::LogAnswers;
+use lookup::Locations;
 use objects::Records;
 use parts::Parts;
 use uploads::Uploads;
@@ -55,6 +69,11 @@ const SEARCH_INTERVAL: Duration = Duration::from_secs(3600);
 const NEWS_MAX: usize = 1_000;
 /// Logs that are searched for files at the same time. Further searches wait.
 const LOG_SEARCHES_MAX: usize = 4;
+/// Files that other nodes are asked to store at the same time. Further ones wait, so that these
+/// requests leave room for the reads that they cause.
+const SENDING_MAX: usize = 64;
+/// Files that this node fetches at the same time, each with a few parts in memory. Further ones wait.
+const RECEIVING_MAX: usize = 32;
 
 /// Settings of the media service.
 #[derive(Debug, Clone)]
@@ -62,8 +81,10 @@ pub struct MediaOptions {
     /// Where finished uploads are.
     pub objects: Objects,
     /// A folder for unfinished uploads and for the cache. If the objects are in a folder, it must
-    /// be the same.
+    /// be the same. Otherwise its finished files move into the bucket.
     pub folder: PathBuf,
+    /// A file outside `folder`, in which the node lists what `folder` should have.
+    pub inventory: PathBuf,
     /// Another folder for the cache, if another node may use `folder`.
     pub cache_in: Option<PathBuf>,
     /// Where the node notes that a file is withdrawn, while `objects` takes no change.
@@ -85,7 +106,19 @@ pub struct Media {
     /// For work that continues after a call.
     me: Weak<Media>,
     cluster_port: Arc<dyn ClusterPort>,
+    /// The files in the bucket, or else those in `folder`.
     records: Records,
+    /// With a bucket: the files that are still in `folder`.
+    before_bucket: Option<Records>,
+    folder: PathBuf,
+    inventory: Arc<Inventory>,
+    /// Set once the inventory has all files of `folder`.
+    scanned: OnceLock<()>,
+    locations: Locations,
+    /// The files that are arriving, or moving into the bucket.
+    transfers: Cache<ObjectId, ()>,
+    sending: Semaphore,
+    receiving: Semaphore,
     uploads: Uploads,
     parts: Parts,
     user_pictures: UserPictures,
@@ -126,14 +159,32 @@ impl Media {
                 options.cache,
             )?,
         );
+        let inventory = Arc::new(Inventory::open(options.inventory)?);
+        let records_in = |objects: Objects| {
+            let listed = (!objects.is_shared()).then(|| Arc::clone(&inventory));
+            Records::new(objects, options.withdrawals.clone())
+                .of_cluster(Arc::clone(&cluster_port), listed)
+        };
+        let before_bucket = (options.objects.is_shared())
+            .then(|| Objects::in_folder(&options.folder).map(records_in))
+            .transpose()
+            .map_err(std::io::Error::other)?;
+        let records = records_in(options.objects);
         Ok(Arc::new_cyclic(|me| Self {
             me: Weak::clone(me),
             uploads,
             parts,
             user_pictures: UserPictures::new(),
             cdn: options.cdn,
-            records: Records::new(options.objects, options.withdrawals)
-                .of_cluster(Arc::clone(&cluster_port)),
+            records,
+            before_bucket,
+            folder: options.folder,
+            inventory,
+            scanned: OnceLock::new(),
+            locations: lookup::locations(),
+            transfers: Cache::builder().build(),
+            sending: Semaphore::new(SENDING_MAX),
+            receiving: Semaphore::new(RECEIVING_MAX),
             cluster_port,
             quota: DailyQuota::new(options.daily),
             largest: options.largest,
@@ -158,25 +209,31 @@ impl Media {
         keeps_all.store(keeps, std::sync::atomic::Ordering::Relaxed);
     }
 
-    /// Deletes files that nobody needs any longer, until the handle is dropped. Searches every
-    /// hour, or more often if `every` is shorter. Leaves a bucket alone unless `owns_bucket`,
-    /// because it may have the files of a restored cluster.
+    /// Keeps the replicas of files right, and deletes files that nobody needs any longer, until the
+    /// handle is dropped. Searches for those every hour, or more often if `every` is shorter. Leaves
+    /// a bucket alone unless `owns_bucket`, because it may have the files of a restored cluster.
     pub fn keep_clean(
         self: &Arc<Self>,
         every: Duration,
-        owns_bucket: impl Fn() -> bool + Send + 'static,
+        owns_bucket: impl Fn() -> bool + Send + Sync + 'static,
     ) -> AbortOnDropHandle<()> {
         let media = Arc::clone(self);
         AbortOnDropHandle::new(tokio::spawn(async move {
-            loop {
-                tokio::time::sleep(every.min(SEARCH_INTERVAL)).await;
-                let now_ms = media.cluster_port.wall_ms();
-                if media.records.objects.is_shared() && !owns_bucket() {
-                    media.delete_abandoned_uploads(now_ms);
-                } else {
-                    media.delete_unused(now_ms).await;
+            let searches = async {
+                loop {
+                    tokio::time::sleep(every.min(SEARCH_INTERVAL)).await;
+                    let now_ms = media.cluster_port.wall_ms();
+                    if media.records.objects.is_shared() && !owns_bucket() {
+                        media.delete_abandoned_uploads(now_ms);
+                    } else {
+                        media.delete_unused(now_ms).await;
+                    }
                 }
-            }
+            };
+            tokio::join!(
+                Box::pin(searches),
+                Box::pin(media.repair_forever(&owns_bucket))
+            );
         }))
     }
 
@@ -192,12 +249,15 @@ impl Media {
         self.records.take_changed_folders()
     }
 
-    fn owner(&self, file: &ObjectId) -> NodeId {
-        restored::owner_of_files(self.cluster_port.placement().state(), file.node())
+    /// The files in this node's folder, with or without a bucket.
+    fn folder_records(&self) -> &Records {
+        self.before_bucket.as_ref().unwrap_or(&self.records)
     }
 
-    fn is_owner(&self, file: &ObjectId) -> bool {
-        self.owner(file) == self.cluster_port.node()
+    /// All nodes that can have taken an upload. Each has a folder among the objects.
+    fn all_uploaders(&self) -> BTreeSet<NodeId> {
+        let admitted = (1..self.cluster_port.placement().state().next_node).map(NodeId);
+        admitted.chain([self.cluster_port.node()]).collect()
     }
 
     /// Checks that the user is a member of the group.

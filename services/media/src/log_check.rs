@@ -1,5 +1,5 @@
-//! Asks the log whether a file may still be read. Its record can be out of date for an hour: the
-//! owner was down during the recall, or the store did not take the change.
+//! Asks the log whether a file may still be read. Its record can be out of date for an hour: its
+//! node was down during the recall, or the store did not take the change.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;

@@ -17,12 +17,15 @@ use prost::Message;
 use tokio::sync::Mutex;
 use tokio::time::Instant;
 
+use crate::checksums;
+use crate::inventory::{Condition, Entry, Inventory};
+
 /// Records in memory. When full, the least recently used one is dropped.
 pub(crate) const RECORDS: u64 = 10_000;
 /// How long a node uses the record of another node's file.
 pub(crate) const FRESH: Duration = Duration::from_secs(30);
 /// The same while the store does not answer, so that messages can still name files.
-const STALE: Duration = Duration::from_secs(3600);
+pub(crate) const STALE: Duration = Duration::from_secs(3600);
 /// The time of a withdrawal for which there was only room for an empty file. The next search dates it.
 pub(crate) const UNDATED: u64 = u64::MAX;
 
@@ -43,6 +46,20 @@ pub(crate) fn failed(error: &ObjectError) -> Fault {
     }
 }
 
+/// The same for an error of this node's disk.
+pub(crate) fn disk(error: std::io::Error) -> Fault {
+    failed(&error.into())
+}
+
+/// What a folder or bucket has of a file.
+pub(crate) enum Replica {
+    /// Its record, and bytes of the right size in which no read has found damage.
+    Stored(Arc<StoredObject>),
+    /// It is withdrawn, or was deleted recently.
+    Ended,
+    Missing,
+}
+
 pub(crate) struct Records {
     pub(crate) objects: Objects,
     known: Cache<ObjectId, (Arc<StoredObject>, Instant)>,
@@ -51,11 +68,13 @@ pub(crate) struct Records {
     withdrawals: Objects,
     /// Says whether `objects` may be changed; `None`: always.
     cluster_port: Option<Arc<dyn ClusterPort>>,
+    /// Lists the files of a folder; `None` for a bucket.
+    inventory: Option<Arc<Inventory>>,
     /// Whether a copy of the cluster may need any file.
     pub(crate) keeps_all: AtomicBool,
     /// Held while a record changes.
     changing: Mutex<()>,
-    /// The folders in which this node has written or deleted objects. An owner has few folders.
+    /// The folders in which this node has written or deleted objects.
     changed_folders: std::sync::Mutex<BTreeSet<String>>,
 }
 
@@ -69,6 +88,7 @@ impl Records {
                 .build(),
             withdrawals,
             cluster_port: None,
+            inventory: None,
             keeps_all: AtomicBool::new(false),
             changing: Mutex::default(),
             changed_folders: std::sync::Mutex::default(),
@@ -76,10 +96,15 @@ impl Records {
     }
 
     /// These records, unchangeable while they may belong to the original of a restored cluster.
-    pub(crate) fn of_cluster(self, cluster_port: Arc<dyn ClusterPort>) -> Self {
+    pub(crate) fn of_cluster(
+        self,
+        cluster_port: Arc<dyn ClusterPort>,
+        inventory: Option<Arc<Inventory>>,
+    ) -> Self {
         let cluster_port = Some(cluster_port);
         Self {
             cluster_port,
+            inventory,
             ..self
         }
     }
@@ -112,6 +137,10 @@ impl Records {
 
     fn record_name(file: &ObjectId) -> String {
         object_name(file) + RECORD
+    }
+
+    fn note_name(file: &ObjectId) -> String {
+        format!("{DELETION_NOTES}/{}", object_name(file))
     }
 
     fn note_change(&self, file: &ObjectId) {
@@ -204,8 +233,105 @@ impl Records {
         let stored = self.objects.put(&name, record.encode_to_vec()).await;
         stored.map_err(|error| failed(&error))?;
         self.note_change(file);
+        if let Some(inventory) = &self.inventory {
+            inventory.add(*file);
+            inventory.update(file, |entry| match record.withdrawn_ms {
+                _ if entry.is_broken() => {}
+                0 => entry.condition = Condition::Stored,
+                _ => entry.condition = Condition::Withdrawn,
+            });
+        }
         self.remember(*file, Arc::new(record)).await;
         Ok(())
+    }
+
+    /// Writes the record of a file whose bytes have just come from another replica. A record that is
+    /// already here stays, and a file that was deleted meanwhile does not come back.
+    pub(crate) async fn adopt(&self, file: &ObjectId, record: StoredObject) -> Result<(), Fault> {
+        match self.read_from_store(file).await {
+            Ok(_) => Ok(()),
+            Err(fault) if fault.code == Code::Unavailable => Err(fault),
+            Err(_) if self.was_deleted(file).await => self.delete(file).await,
+            Err(_) => self.write(file, record).await,
+        }
+    }
+
+    /// Deletes a replica of a file that lives on elsewhere.
+    pub(crate) async fn discard(&self, file: &ObjectId) -> Result<(), Fault> {
+        let _turn = self.changing.lock().await;
+        self.delete(file).await
+    }
+
+    /// Whether there is a deletion note. It stays for at least a day.
+    pub(crate) async fn was_deleted(&self, file: &ObjectId) -> bool {
+        self.objects.size(&Self::note_name(file)).await.is_ok()
+    }
+
+    /// Looks at a file without reading its bytes.
+    pub(crate) async fn replica(&self, file: &ObjectId) -> Result<Replica, Fault> {
+        let record = match self.read_from_store(file).await {
+            Ok(record) if record.withdrawn_ms > 0 => return Ok(Replica::Ended),
+            Ok(record) => record,
+            Err(fault) if fault.code == Code::Unavailable => return Err(fault),
+            Err(_) if self.was_deleted(file).await => return Ok(Replica::Ended),
+            Err(_) => return Ok(Replica::Missing),
+        };
+        let entry = self.inventory.as_ref().and_then(|all| all.get(file));
+        let is_damaged = entry.as_ref().is_some_and(Entry::is_broken);
+        match self.objects.size(&object_name(file)).await {
+            Ok(size) if size == checksums::size_of(&record) && !is_damaged => {
+                Ok(Replica::Stored(record))
+            }
+            Ok(_) | Err(ObjectError::NotFound) => Ok(Replica::Missing),
+            Err(error) => Err(failed(&error)),
+        }
+    }
+
+    /// Reads a part of a file, and checks it. In a folder, a failure starts the repair of the file,
+    /// and counts as `not_found`.
+    pub(crate) async fn part(&self, file: &ObjectId, number: u64) -> Result<Bytes, Fault> {
+        let record = self.read(file).await?;
+        let (name, range) = (object_name(file), checksums::range(&record, number)?);
+        let bytes = match checksums::parts_of(&record).end {
+            // Some servers do not support ranges well.
+            1 => self.objects.get(&name).await,
+            _ => self.objects.read(&name, range).await,
+        };
+        match (bytes, &self.inventory) {
+            (Ok(bytes), _) if checksums::fits(&record, number, &bytes) => Ok(bytes),
+            (_, Some(inventory)) => {
+                inventory.mark_broken(file);
+                Err(missing())
+            }
+            (Ok(_), None) => Err(failed(&ObjectError::Failed(format!("{name} is damaged")))),
+            (Err(error), None) => Err(failed(&error)),
+        }
+    }
+
+    /// Reads and checks a whole file. Returns its record, which has checksums from then on.
+    pub(crate) async fn verify(&self, file: &ObjectId) -> Result<StoredObject, Fault> {
+        let mut record = StoredObject::clone(&*self.read_from_store(file).await?);
+        let size = self.objects.size(&object_name(file)).await;
+        if size.map_err(|error| failed(&error))? != checksums::size_of(&record) {
+            if let Some(inventory) = &self.inventory {
+                inventory.mark_broken(file);
+            }
+            return Err(missing());
+        }
+        let mut sums = Vec::new();
+        for number in checksums::parts_of(&record) {
+            sums.push(crc32fast::hash(&self.part(file, number).await?));
+        }
+        if record.checksums != sums {
+            record.checksums.clone_from(&sums);
+            let add = |record: &mut StoredObject| {
+                record.checksums = sums;
+                true
+            };
+            // A full disk must not keep the file from getting a replica.
+            let _ = self.change(file, add).await;
+        }
+        Ok(record)
     }
 
     /// Changes a record. `change` returns false if nobody needs the file any longer.
@@ -296,7 +422,7 @@ impl Records {
     /// Deletes a file that nobody needs, and lets the backup drop its copy.
     async fn delete_with_note(&self, file: &ObjectId) -> Result<(), Fault> {
         self.check_deletable()?;
-        let note = format!("{DELETION_NOTES}/{}", object_name(file));
+        let note = Self::note_name(file);
         let noted = self.objects.put(&note, "").await;
         self.delete(file).await?;
         // A full store has room only now.
@@ -316,7 +442,11 @@ impl Records {
             let deleted = self.objects.delete(&name).await;
             deleted.map_err(|error| failed(&error))?;
         }
+        self.forget(file).await;
         self.note_change(file);
+        if let Some(inventory) = &self.inventory {
+            inventory.remove(file);
+        }
         self.drop_withdrawal(file).await
     }
 }

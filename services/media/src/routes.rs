@@ -27,6 +27,7 @@ use crate::Media;
 use crate::answer::{Refusal, refuse, with_json_error};
 use crate::downloads::{download, download_for_cdn};
 use crate::finish::{clean_name, is_encrypted};
+use crate::lookup::Reply;
 use crate::objects::missing;
 use crate::uploads::{self, SILENCE};
 
@@ -258,7 +259,7 @@ async fn state(
         false => {
             let user = user.to_bytes();
             let what = media_request::What::ReadUpload(ReadUpload { user });
-            upload_of(media.ask_owner(&file, what).await?)?
+            upload_of(media.ask_about_upload(&file, what).await?)?
         }
     };
     Ok(progress(StatusCode::OK, &state))
@@ -308,6 +309,15 @@ async fn append(
 }
 
 impl Media {
+    /// Asks the node where an upload began. If that node is down, the client begins again here.
+    async fn ask_about_upload(&self, file: &ObjectId, what: media_request::What) -> Reply {
+        let (owner, port) = (self.owner(file), &self.cluster_port);
+        if !port.is_alive(owner) || port.placement().has_left(owner) {
+            return Err(uploads::missing());
+        }
+        self.ask_owner(file, what).await
+    }
+
     /// Passes the data of an upload on to the node where it began.
     async fn pass_on(
         &self,
@@ -332,7 +342,7 @@ impl Media {
                 offset,
                 bytes: part.split().freeze(),
             });
-            let state = upload_of(self.ask_owner(&file, what).await?)?;
+            let state = upload_of(self.ask_about_upload(&file, what).await?)?;
             if is_last {
                 return Ok(state);
             }
@@ -352,7 +362,7 @@ async fn end(
         false => {
             let user = user.to_bytes();
             let what = media_request::What::EndUpload(EndUpload { user });
-            media.ask_owner(&file, what).await?;
+            media.ask_about_upload(&file, what).await?;
         }
     }
     Ok(StatusCode::NO_CONTENT.into_response())
@@ -367,11 +377,17 @@ async fn finish(
     let record = match media.is_owner(&file) {
         true => media.finish_upload(file, user).await?,
         false => {
-            let user = user.to_bytes();
-            let what = media_request::What::FinishUpload(FinishUpload { user });
-            match media.ask_owner(&file, what).await? {
-                media_reply::What::Object(record) => record,
-                _ => return Err(Fault::from(Code::Internal).into()),
+            let what = media_request::What::FinishUpload(FinishUpload {
+                user: user.to_bytes(),
+            });
+            match media.ask_about_upload(&file, what).await {
+                Ok(media_reply::What::Object(record)) => record,
+                // The node may have died after it had made the second replica.
+                Err(fault) if fault.code == Code::TargetNotFound => {
+                    media.finished_upload(file, user, fault).await?
+                }
+                Err(fault) => return Err(fault.into()),
+                Ok(_) => return Err(Fault::from(Code::Internal).into()),
             }
         }
     };
@@ -429,7 +445,7 @@ async fn copy(
         let record = media.record_in(from, &file).await?;
         let size = record.attachment.as_ref().map_or(0, |file| file.size);
         media.quota.take(user, size, Instant::now())?;
-        copies.push(media.copy(file, to, user).await?.to_string());
+        copies.push(media.copy(file, &record, to, user).await?.to_string());
     }
     Ok(Json(copies))
 }

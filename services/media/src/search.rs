@@ -1,6 +1,6 @@
 //! Deletes files that nobody needs any longer: those that no message has named for a day, and those
-//! whose messages were recalled or deleted. Usually the owner of a file learns of its messages at once.
-//! This search also finds what the owner missed. Whatever cannot be read stays.
+//! whose messages were recalled or deleted. Usually each replica learns of its messages at once.
+//! This search also finds what this node has missed. Whatever cannot be read stays.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -67,19 +67,28 @@ impl Media {
         for owner in self.searched_owners(state, now_ms) {
             self.search_owner(owner, unused_before(now_ms)).await;
         }
-        if let Err(fault) = self.records.drop_orphaned_withdrawals().await {
+        if let Err(fault) = self.drop_orphaned_withdrawals().await {
             tracing::warn!(%fault, "cannot check the records of withdrawn files");
         }
     }
 
-    /// The nodes whose files this node searches now.
+    /// Waits while files are outside the bucket, because their withdrawals look orphaned.
+    pub(crate) async fn drop_orphaned_withdrawals(&self) -> Result<(), Fault> {
+        if self.before_bucket.is_some() && !self.inventory.is_empty() {
+            return Ok(());
+        }
+        self.records.drop_orphaned_withdrawals().await
+    }
+
+    /// The nodes whose uploads this node searches now: in its folder all, and in a bucket its own.
     pub(crate) fn searched_owners(&self, state: &MetaState, now_ms: u64) -> BTreeSet<NodeId> {
         let me = self.cluster_port.node();
+        if !self.records.objects.is_shared() {
+            return self.all_uploaders();
+        }
         let mut owners = BTreeSet::from([me]);
         owners.extend(restored::inherited_files(state, me));
-        if self.records.objects.is_shared() {
-            owners.extend(adopted_nodes(&state.nodes, state.next_node, me, now_ms));
-        }
+        owners.extend(adopted_nodes(&state.nodes, state.next_node, me, now_ms));
         owners
     }
 

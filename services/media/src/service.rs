@@ -1,34 +1,33 @@
 //! What the edge and other nodes ask of this service.
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use async_trait::async_trait;
 use bytes::Bytes;
+use folkmoot_object_store::ObjectError;
 use folkmoot_ports::MediaService;
 use folkmoot_ports::media::{FileBytes, NewFile, object_name};
 use folkmoot_wire::proto::{
-    Attachment, CopyObject, DescribeObject, Done, MediaRequest, NameObject, ReadObject,
+    Attachment, CopyObject, Done, MediaRequest, MediaStarted, NameObject, ReplicaStates,
     StoredObject, UnnameObject, media_reply, media_request,
 };
-use folkmoot_wire::{Code, Fault, GroupId, ObjectId, UserId, limits};
-use futures_util::future::try_join_all;
+use folkmoot_wire::{Code, Fault, GroupId, NodeId, ObjectId, UserId};
+use futures_util::future::{join_all, try_join_all};
 use futures_util::stream;
 
 use crate::Media;
+use crate::checksums::{PART, size_of};
+use crate::lookup::{Reply, group_of};
 use crate::objects::{failed, missing};
+use crate::replicas::COMPARED_MAX;
 use crate::search::REMOVED_PICTURE;
 
 /// Messages that can name the same file, unless it is a sticker.
 const MESSAGES_MAX: usize = 1_000;
 
-type Reply = Result<media_reply::What, Fault>;
-
 fn invalid(detail: impl Into<String>) -> Fault {
     Fault::new(Code::Invalid, detail)
-}
-
-fn unexpected<T>(_: media_reply::What) -> Result<T, Fault> {
-    Err(Fault::new(Code::Internal, "unexpected answer about a file"))
 }
 
 #[async_trait]
@@ -63,7 +62,7 @@ impl MediaService for Media {
         let record = Box::pin(self.unless_ended(group, file, &record)).await?;
         let record = record.ok_or_else(missing)?;
         let about = record.attachment.clone().unwrap_or_default();
-        let bytes = media.read(file, about.size, 0, about.size).await?;
+        let bytes = media.read(file, 0, about.size).await?;
         Ok((about, bytes))
     }
 
@@ -73,16 +72,12 @@ impl MediaService for Media {
         file: ObjectId,
         record: GroupId,
     ) -> Result<ObjectId, Fault> {
-        let has_left = self.cluster_port.placement().has_left(self.owner(&file));
-        if has_left && !self.records.objects.is_shared() {
-            return Err(missing());
-        }
-        let original = self.record(&file).await?;
+        let original = self.record(&file, Some(group)).await?;
         if original.group != group.to_bytes() {
             return Err(missing());
         }
         let uploader = UserId::from_slice(&original.user).map_err(|e| invalid(e.to_string()))?;
-        self.copy(file, record, uploader).await
+        self.copy(file, &original, record, uploader).await
     }
 
     fn named(&self, seq: u64, files: Vec<ObjectId>) {
@@ -99,9 +94,7 @@ impl MediaService for Media {
 
     async fn end_picture(&self, picture: ObjectId) -> Result<(), Fault> {
         let media = self.me.upgrade().ok_or(Code::Unavailable)?;
-        let has_left = self.cluster_port.placement().has_left(self.owner(&picture));
-        let record = match self.record(&picture).await {
-            Err(_) if has_left && !self.records.objects.is_shared() => return Ok(()),
+        let record = match self.record(&picture, None).await {
             Err(fault) if fault.code == Code::NotFound => return Ok(()),
             record => record?,
         };
@@ -110,19 +103,41 @@ impl MediaService for Media {
             let what = media_request::What::Unname(UnnameObject {
                 seqs: vec![REMOVED_PICTURE],
             });
-            match media.tell_owner(file, what).await {
+            match media.tell_replicas(file, what).await {
                 Err(fault) if fault.code != Code::NotFound => return Err(fault),
                 _ => self.records.forget(&file).await,
             }
+            self.locations.invalidate(&file).await;
         }
         Ok(())
     }
 
     async fn answer(&self, request: MediaRequest) -> Reply {
-        let file = ObjectId::from_slice(&request.object).map_err(|e| invalid(e.to_string()))?;
-        let this = self.me.upgrade().ok_or(Code::Unavailable)?;
-        this.answer_here(file, request.what.ok_or(Code::UnknownRequest)?)
-            .await
+        let id = |bytes: &[u8]| ObjectId::from_slice(bytes).map_err(|e| invalid(e.to_string()));
+        match request.what.ok_or(Code::UnknownRequest)? {
+            media_request::What::Compare(wanted) if wanted.objects.len() > COMPARED_MAX => {
+                Err(Code::TooLarge.into())
+            }
+            media_request::What::Compare(wanted) => {
+                let mut answer = ReplicaStates::default();
+                for file in &wanted.objects {
+                    answer.push_states(self.state_here(&id(file)?, wanted.verify).await?);
+                }
+                Ok(media_reply::What::Replicas(answer))
+            }
+            media_request::What::Started(MediaStarted { node }) => {
+                tracing::debug!(
+                    node,
+                    "a node has started: comparing the replicas of all files"
+                );
+                self.inventory.doubt_all();
+                Ok(media_reply::What::Done(Done {}))
+            }
+            what => {
+                let this = self.me.upgrade().ok_or(Code::Unavailable)?;
+                this.answer_here(id(&request.object)?, what).await
+            }
+        }
     }
 }
 
@@ -179,7 +194,7 @@ impl Media {
         group: GroupId,
         file: &ObjectId,
     ) -> Result<Arc<StoredObject>, Fault> {
-        let record = self.record(file).await?;
+        let record = self.record(file, Some(group)).await?;
         let is_listed = record.group == group.to_bytes() && record.withdrawn_ms == 0;
         is_listed.then_some(record).ok_or_else(missing)
     }
@@ -218,75 +233,11 @@ impl Media {
         Ok(())
     }
 
-    async fn record(&self, file: &ObjectId) -> Result<Arc<StoredObject>, Fault> {
-        if self.is_owner(file) {
-            return self.records.read(file).await;
-        }
-        if let Some(known) = self.records.known(file).await {
-            return Ok(known);
-        }
-        if self.records.objects.is_shared() {
-            return match self.withdrawal_at_owner(file).await {
-                Some(record) => Ok(record),
-                None => self.records.read(file).await,
-            };
-        }
-        let what = media_request::What::Describe(DescribeObject {});
-        match self.ask_owner(file, what).await {
-            Ok(media_reply::What::Object(record)) => {
-                let record = Arc::new(record);
-                self.records.remember(*file, Arc::clone(&record)).await;
-                Ok(record)
-            }
-            Ok(other) => unexpected(other),
-            Err(fault) if fault.code.temporary() => self.records.old(file, fault).await,
-            Err(fault) => {
-                self.records.forget(file).await;
-                Err(fault)
-            }
-        }
-    }
-
-    /// Reads the part `number` of a file with `size` bytes.
-    pub(crate) async fn part(
-        &self,
-        file: ObjectId,
-        number: u64,
-        size: u64,
-    ) -> Result<Bytes, Fault> {
-        let from = number * limits::MEDIA_PART as u64;
-        let to = size.min(from + limits::MEDIA_PART as u64);
-        let objects = &self.records.objects;
-        let read = || async {
-            let name = object_name(&file);
-            let bytes = match to - from == size {
-                // Some servers do not support ranges well.
-                true => objects.get(&name).await,
-                false => objects.read(&name, from..to).await,
-            };
-            bytes.map_err(|error| failed(&error))
-        };
-        if objects.is_shared() {
-            return self.parts.get((file, number), read).await;
-        }
-        if self.is_owner(&file) {
-            return read().await;
-        }
-        let ask = || async {
-            let length = (to - from) as u32;
-            let what = media_request::What::Read(ReadObject { from, length });
-            match self.ask_owner(&file, what).await? {
-                media_reply::What::Bytes(bytes) => Ok(bytes),
-                other => unexpected(other),
-            }
-        };
-        self.parts.get((file, number), ask).await
-    }
-
     /// Copies a file for a message in another group. Returns the id of the copy.
     pub(crate) async fn copy(
         &self,
         file: ObjectId,
+        original: &StoredObject,
         group: GroupId,
         user: UserId,
     ) -> Result<ObjectId, Fault> {
@@ -295,29 +246,20 @@ impl Media {
             user: user.to_bytes(),
             head: self.head_of(group).await?,
         };
-        let copy = match self.is_owner(&file) || self.records.objects.is_shared() {
-            true => self.copy_here(file, wanted).await?,
-            false => match self
-                .ask_owner(&file, media_request::What::Copy(wanted))
-                .await?
-            {
-                media_reply::What::Object(copy) => copy,
-                other => return unexpected(other),
-            },
-        };
+        let copy = Box::pin(self.copy_here(file, original, wanted)).await?;
         let copy = copy.attachment.unwrap_or_default();
         ObjectId::from_slice(&copy.object).map_err(|e| invalid(e.to_string()))
     }
 
-    async fn copy_here(&self, file: ObjectId, wanted: CopyObject) -> Result<StoredObject, Fault> {
+    async fn copy_here(
+        &self,
+        file: ObjectId,
+        original: &StoredObject,
+        wanted: CopyObject,
+    ) -> Result<StoredObject, Fault> {
         let group = GroupId::from_slice(&wanted.group).map_err(|e| invalid(e.to_string()))?;
-        let before = self.records.read(&file).await?;
         let id = self.new_id();
-        let (from, to) = (object_name(&file), object_name(&id));
-        let attachment = before.attachment.clone().unwrap_or_default();
-        self.records.check_writable()?;
-        let copied = self.records.objects.copy(&from, &to, attachment.size);
-        copied.await.map_err(|error| failed(&error))?;
+        let checksums = self.copy_bytes(&file, original, &id).await?;
         let start = self.new_record(group).await;
         let record = StoredObject {
             group: wanted.group,
@@ -325,13 +267,41 @@ impl Media {
             made_ms: self.cluster_port.wall_ms(),
             attachment: Some(Attachment {
                 object: id.to_bytes(),
-                ..attachment
+                ..original.attachment.clone().unwrap_or_default()
             }),
             searched: wanted.head.max(start.searched),
+            checksums,
             ..start
         };
         self.records.write(&id, record.clone()).await?;
+        self.replicate_new(id, &record).await;
         Ok(record)
+    }
+
+    /// Stores the bytes of a file under another id. Returns their checksums.
+    async fn copy_bytes(
+        &self,
+        file: &ObjectId,
+        original: &StoredObject,
+        id: &ObjectId,
+    ) -> Result<Vec<u32>, Fault> {
+        self.records.check_writable()?;
+        let (objects, to) = (&self.records.objects, object_name(id));
+        // In a folder the copy is a link, which would share any damage.
+        if objects.is_shared() || self.records.verify(file).await.is_ok() {
+            match objects
+                .copy(&object_name(file), &to, size_of(original))
+                .await
+            {
+                Ok(()) => return Ok(original.checksums.clone()),
+                Err(ObjectError::NotFound) => {}
+                Err(error) => return Err(failed(&error)),
+            }
+        }
+        let source = self.locations.get(file).await.map(|found| found.node);
+        let (scratch, checksums) = self.fetch_file(file, original, source, id).await?;
+        let stored = objects.put_file(&to, &scratch.0).await;
+        stored.map(|()| checksums).map_err(|error| failed(&error))
     }
 
     /// The newest entry of a group: only later ones can name a new file.
@@ -340,16 +310,8 @@ impl Media {
         Ok(head.map_or(0, |head| head.seq))
     }
 
-    pub(crate) async fn ask_owner(&self, file: &ObjectId, what: media_request::What) -> Reply {
-        let request = MediaRequest {
-            object: file.to_bytes(),
-            what: Some(what),
-        };
-        self.cluster_port.media(self.owner(file), request).await
-    }
-
-    /// Tells the owners of files something. If an owner cannot be reached, or too many are being
-    /// told, the search finds out later.
+    /// Tells the replicas of files something. If one cannot be reached, or too many are being told,
+    /// its search finds out later.
     fn tell(&self, files: Vec<ObjectId>, what: impl Fn() -> media_request::What + Send + 'static) {
         let Some(media) = self.me.upgrade() else {
             return;
@@ -360,24 +322,54 @@ impl Media {
         tokio::spawn(async move {
             let _turn = turn;
             for file in files {
-                if let Err(fault) = media.tell_owner(file, what()).await {
-                    tracing::debug!(%file, %fault, "the owner of a file did not learn of a message");
+                if let Err(fault) = media.tell_replicas(file, what()).await {
+                    tracing::debug!(%file, %fault, "no replica of a file has learnt of a message");
                 }
             }
         });
     }
 
+    /// Succeeds if one replica has taken the news.
+    async fn tell_replicas(self: &Arc<Self>, file: ObjectId, what: media_request::What) -> Reply {
+        if self.records.objects.is_shared() {
+            match Box::pin(self.tell_owner(file, what.clone())).await {
+                // It may still be in the folders of some nodes.
+                Err(fault) if fault.code == Code::NotFound => {}
+                reply => return reply,
+            }
+        }
+        let record = self.record(&file, None).await?;
+        let mut nodes = BTreeSet::from_iter(self.possible_holders(&file, group_of(&record)).0);
+        nodes.extend(self.locations.get(&file).await.map(|found| found.node));
+        nodes.extend(self.inventory.get(&file).unwrap_or_default().holders);
+        let mut calls = Vec::new();
+        for node in nodes {
+            calls.push(self.ask(node, Some(&file), what.clone()));
+        }
+        let here = Box::pin(self.answer_here(file, what));
+        let (mut best, others) = tokio::join!(here, join_all(calls));
+        for reply in others {
+            if reply.is_ok()
+                || best
+                    .as_ref()
+                    .is_err_and(|fault| fault.code == Code::NotFound)
+            {
+                best = reply;
+            }
+        }
+        best
+    }
+
     /// With S3, this node changes the record itself if the owner cannot.
     async fn tell_owner(self: &Arc<Self>, file: ObjectId, what: media_request::What) -> Reply {
-        let is_shared = self.records.objects.is_shared();
         let has_left = self.cluster_port.placement().has_left(self.owner(&file));
-        if !(self.is_owner(&file) || (is_shared && has_left)) {
+        if !(self.is_owner(&file) || has_left) {
             // Beside a copy, this node would keep the withdrawal, and miss a message that undoes it.
             // The log refuses a recalled file meanwhile.
             let needs_owner = self.records.is_keeping_all()
                 && matches!(&what, media_request::What::Unname(it) if it.seqs != [REMOVED_PICTURE]);
             match self.ask_owner(&file, what.clone()).await {
-                Err(fault) if is_shared && !needs_owner && fault.code.temporary() => {}
+                Err(fault) if !needs_owner && fault.code.temporary() => {}
                 reply => return reply,
             }
         }
@@ -388,25 +380,31 @@ impl Media {
         let user = |bytes: &Bytes| UserId::from_slice(bytes).map_err(|e| invalid(e.to_string()));
         match what {
             media_request::What::Read(wanted) => {
-                let (from, length) = (wanted.from, u64::from(wanted.length));
-                if length > limits::MEDIA_PART as u64 {
-                    return Err(Code::TooLarge.into());
+                if !wanted.from.is_multiple_of(PART) {
+                    return Err(invalid("a read must begin where a part begins"));
                 }
-                let objects = &self.records.objects;
-                let (name, to) = (object_name(&file), from.saturating_add(length));
-                let bytes = objects.read(&name, from..to).await;
-                let bytes = bytes.map_err(|error| failed(&error))?;
+                let bytes = self.part_here(&file, wanted.from / PART).await?;
                 Ok(media_reply::What::Bytes(bytes))
             }
             media_request::What::Describe(_) => {
-                let record = self.records.read(&file).await?;
-                Ok(media_reply::What::Object((*record).clone()))
+                let record = match self.record_here(&file).await {
+                    Ok(record) => (*record).clone(),
+                    // So that the other node does not wait for a replica that is down.
+                    Err(_) if self.records.was_deleted(&file).await => StoredObject {
+                        withdrawn_ms: self.cluster_port.wall_ms(),
+                        ..StoredObject::default()
+                    },
+                    Err(fault) => return Err(fault),
+                };
+                Ok(media_reply::What::Object(record))
             }
             media_request::What::Name(NameObject { seqs }) => {
+                self.move_into_bucket(file).await?;
                 self.add_entries(file, seqs).await?;
                 Ok(media_reply::What::Done(Done {}))
             }
             media_request::What::Unname(UnnameObject { seqs }) => {
+                self.move_into_bucket(file).await?;
                 let record = self.records.read(&file).await?;
                 let group = GroupId::from_slice(&record.group).map_err(|_| missing())?;
                 if record.withdrawn_ms > 0 {
@@ -419,8 +417,16 @@ impl Media {
                 Ok(media_reply::What::Done(Done {}))
             }
             media_request::What::Copy(wanted) => {
-                let copy = self.copy_here(file, wanted).await?;
+                let original = self.record(&file, None).await?;
+                let copy = Box::pin(self.copy_here(file, &original, wanted)).await?;
                 Ok(media_reply::What::Object(copy))
+            }
+            media_request::What::Store(wanted) => {
+                self.receive_replica(file, NodeId(wanted.source)).await?;
+                Ok(media_reply::What::Done(Done {}))
+            }
+            media_request::What::Compare(_) | media_request::What::Started(_) => {
+                Err(invalid("this request is not about one file"))
             }
             media_request::What::ReadUpload(wanted) => {
                 let open = self.uploads.take(&file, user(&wanted.user)?).await?;

@@ -3,6 +3,7 @@ mod bucket;
 mod cluster;
 mod ending;
 mod node;
+mod replicas;
 mod user_pictures;
 mod watchers;
 

@@ -55,6 +55,16 @@ pub(crate) struct Open {
     _turn: OwnedMutexGuard<()>,
 }
 
+/// A temporary file, which is deleted with this value.
+pub(crate) struct Scratch(pub(crate) PathBuf);
+
+impl Drop for Scratch {
+    fn drop(&mut self) {
+        // Usually it has been renamed.
+        let _ = std::fs::remove_file(&self.0);
+    }
+}
+
 pub(crate) fn missing() -> Fault {
     Fault::new(Code::TargetNotFound, "there is no such upload: begin again")
 }
@@ -88,13 +98,23 @@ impl Uploads {
         self.folder.join(file.to_string())
     }
 
+    /// A path for temporary data about a file. What a crash leaves there goes after a day.
+    pub(crate) fn scratch_path(&self, file: &ObjectId, extension: &str) -> PathBuf {
+        self.path(file).with_extension(extension)
+    }
+
+    /// Checks that so many more bytes leave the store its reserve.
+    pub(crate) fn check_room(&self, bytes: u64) -> Result<(), Fault> {
+        let needed = bytes.saturating_add(self.reserve.load(Ordering::Relaxed));
+        let fits = has_room(&self.folder, needed).map_err(io_fault)?;
+        fits.then_some(()).ok_or_else(|| failed(&ObjectError::Full))
+    }
+
     /// Begins an upload.
     pub(crate) fn create(&self, file: &ObjectId, record: &StoredUpload) -> Result<(), Fault> {
-        let needed = record.size + self.reserve.load(Ordering::Relaxed);
-        if !has_room(&self.folder, needed).map_err(io_fault)? {
+        self.check_room(record.size).inspect_err(|_| {
             tracing::warn!("the disk is almost full: this node takes no uploads");
-            return Err(failed(&ObjectError::Full));
-        }
+        })?;
         let path = self.path(file);
         let about = path.with_extension(RECORD);
         let written = std::fs::write(&about, record.encode_to_vec());

@@ -70,8 +70,8 @@ impl Media {
     }
 
     /// The whole of a picture of at most [`PICTURE_BYTES`]. The caller checks who may read it.
-    pub(crate) async fn user_picture(&self, file: ObjectId, size: u64) -> Result<Bytes, Fault> {
-        let read = Box::pin(self.part(file, 0, size));
+    pub(crate) async fn user_picture(&self, file: ObjectId) -> Result<Bytes, Fault> {
+        let read = Box::pin(self.part(file, 0));
         let bytes = self.user_pictures.contents.try_get_with(file, read).await;
         bytes.map_err(|fault| Fault::clone(&fault))
     }

@@ -337,6 +337,14 @@ impl Objects {
         Ok(self.store.get(&Name::from(name)).await?.bytes().await?)
     }
 
+    /// The size of an object, in bytes.
+    ///
+    /// # Errors
+    /// As [`Objects::get`].
+    pub async fn size(&self, name: &str) -> Result<u64> {
+        Ok(self.store.head(&Name::from(name)).await?.size)
+    }
+
     /// Whether a small object has a version, as in a bucket that keeps deleted objects.
     ///
     /// # Errors

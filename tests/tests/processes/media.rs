@@ -1,5 +1,7 @@
 //! Files in messages: uploads, downloads in other regions, and files that lie.
 
+mod replicas;
+
 use std::collections::BTreeMap;
 use std::io::Cursor;
 use std::path::{Path, PathBuf};

@@ -110,7 +110,7 @@ fn count_regions(node: &Node) -> usize {
 }
 
 #[test]
-fn a_closed_region_hands_its_groups_over_and_loses_no_file_unasked() {
+fn a_closed_region_hands_its_groups_and_their_files_over() {
     let mut cluster = Cluster::start(&["eu", "us"], &["--shards=1"]);
     let (eu, us) = (&cluster.nodes[0], &cluster.nodes[1]);
     let (lounge, lounge_id) = make_group(eu, "lounge", "us");
@@ -121,22 +121,19 @@ fn a_closed_region_hands_its_groups_over_and_loses_no_file_unasked() {
 
     let path = us.data.with_extension("txt");
     fs::write(&path, "minutes").expect("written");
-    runtime().block_on(async {
+    let file = runtime().block_on(async {
         let ann = connect(us, "ann", Carrier::Quic).await;
         let group = ann.group(lounge);
         let mut upload = Upload::open(&path).await.expect("a file");
         let file = group.upload(&mut upload).await.expect("uploaded");
-        let posted = group.post(Post::text("").attach(file)).await;
+        let posted = group.post(Post::text("").attach(file.clone())).await;
         posted.expect("committed");
+        file
     });
-    assert!(refusal(&eu.ask(&without_loss)).contains("1 uploaded file"));
-    let dry_run = eu.ask(&["node", "decommission", "2", "--dry-run"]);
-    let shown = String::from_utf8_lossy(&dry_run.stdout).into_owned() + &refusal(&dry_run);
-    assert!(shown.contains("1 uploaded file"), "{shown}");
     assert_eq!(count_regions(eu), 2);
 
-    let removed = eu.json(&with_loss);
-    assert_eq!(removed["lost"].as_array().map(Vec::len), Some(1));
+    let removed = eu.json(&without_loss);
+    assert_eq!(removed["lost"].as_array().map(Vec::len), Some(0));
     assert_eq!(cluster.nodes[1].ended().code(), Some(3));
     let eu = &cluster.nodes[0];
     // A repetition finds nothing left to do.
@@ -148,6 +145,11 @@ fn a_closed_region_hands_its_groups_over_and_loses_no_file_unasked() {
     assert!(refusal(&eu.ask(&rehome)).contains("region us was removed"));
     say(eu, lounge, "after the removal");
     wait_for_text(eu, &lounge_id, "before the removal");
+    runtime().block_on(async {
+        let group = connect(eu, "ann", Carrier::Quic).await.group(lounge);
+        let download = group.download(&file.object).await.expect("a member");
+        assert_eq!(download.bytes().await.expect("all of it"), "minutes");
+    });
 }
 
 #[test]

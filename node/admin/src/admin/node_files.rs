@@ -1,91 +1,126 @@
-//! The uploaded files that only one node has, and that would leave the cluster with it.
+//! Asks the nodes about their uploaded files: which would not survive a loss, and which would leave
+//! the cluster with a node.
 
 use std::sync::Arc;
 
+use folkmoot_media::{FilesAtRisk, Media};
 use folkmoot_node_core::boot::Running;
 use folkmoot_node_core::questions;
-use folkmoot_ports::media::RECORD;
 use folkmoot_wire::{Code, Fault, NodeId};
-use futures_util::stream::StreamExt;
 
 use crate::words::counted;
 
-const TOPIC: &str = "own_files";
+const OWN_FILES: &str = "own_files";
+const AT_RISK: &str = "files_at_risk";
 /// The first words of a [`removal_warning`].
 pub(super) const GIVES_UP: &str = "The removal gives up";
-/// Counting ends here, so that the answer comes in time.
-const COUNTED_MAX: usize = 1_000;
 
-/// Tells other nodes from now on how many files only this one has.
+fn media(running: &Running) -> Option<&Media> {
+    running.node.media.as_ref().map(|(media, _)| &**media)
+}
+
+/// Answers the questions of other nodes from now on.
 pub(super) fn serve(running: &Arc<Running>) {
     let weak = Arc::downgrade(running);
-    questions::serve(&running.node.cluster, TOPIC, move |(): ()| {
-        let running = weak.upgrade();
-        async move {
-            let running = running.ok_or(Code::Unavailable)?;
-            count(&running).await
-        }
+    questions::serve(&running.node.cluster, OWN_FILES, move |(): ()| {
+        let count =
+            |running: Arc<Running>| media(&running).map_or(Some(0), Media::files_to_hand_over);
+        let count = weak.upgrade().and_then(count);
+        std::future::ready(count.ok_or_else(|| Fault::from(Code::Unavailable)))
+    });
+    let weak = Arc::downgrade(running);
+    questions::serve(&running.node.cluster, AT_RISK, move |(): ()| {
+        let files = weak.upgrade().map(|running| at_risk_here(&running));
+        std::future::ready(files.ok_or_else(|| Fault::from(Code::Unavailable)))
     });
 }
 
-async fn count(running: &Running) -> Result<usize, Fault> {
-    let media = running.node.media.as_ref();
-    let objects = media.map(|(media, _)| media.objects());
-    let Some(objects) = objects.filter(|objects| !objects.is_shared()) else {
-        return Ok(0);
-    };
-    let (mut all, mut files) = (objects.list(""), 0);
-    while files < COUNTED_MAX
-        && let Some(listed) = all.next().await
-    {
-        let listed = listed.map_err(|error| Fault::new(Code::Internal, error.to_string()))?;
-        files += usize::from(listed.name.ends_with(RECORD));
+/// The files of this node that a loss would take away.
+pub(super) fn at_risk_here(running: &Running) -> FilesAtRisk {
+    media(running).map(Media::files_at_risk).unwrap_or_default()
+}
+
+/// The same for all nodes that answer.
+pub(super) async fn at_risk(running: &Running) -> FilesAtRisk {
+    let answers = questions::ask_all::<FilesAtRisk>(&running.node.cluster, AT_RISK, &()).await;
+    let mut all = FilesAtRisk::default();
+    for files in answers.into_values().flatten() {
+        for (region, count) in files.on_one_node {
+            *all.on_one_node.entry(region).or_default() += count;
+        }
+        for (region, count) in files.in_one_region {
+            *all.in_one_region.entry(region).or_default() += count;
+        }
     }
-    Ok(files)
+    all
 }
 
-/// Asks a node how many files only it has.
+/// Asks a node how many files still depend on it.
 pub(super) async fn ask(running: &Running, node: NodeId) -> Result<usize, Fault> {
-    questions::ask(&running.node.cluster, node, TOPIC, &(), questions::WAIT).await
+    questions::ask(&running.node.cluster, node, OWN_FILES, &(), questions::WAIT).await
 }
 
-/// Names the files that would leave with a node, by its answer. `None`: no file would.
-pub(super) fn loss(
+/// Whether a drained node hands its files over. Nodes of the release before do not.
+pub(super) fn follow_shards(running: &Running) -> bool {
+    media(running).is_none_or(Media::is_upgrade_complete)
+}
+
+/// Names the files that would leave with a node now, by its answer. `None`: no file would.
+fn loss(running: &Running, node: NodeId, answer: &Result<usize, Fault>) -> Option<String> {
+    let cluster = &running.node.cluster;
+    let placement = cluster.view.placement();
+    // A silent node is taken to keep its files as this one does. One without votes needs a bucket.
+    let has_bucket = placement.node(node).is_some_and(|record| record.no_votes)
+        || media(running).is_none_or(|media| media.objects().is_shared());
+    let files = match answer {
+        Ok(0) => return None,
+        Ok(count) => counted(*count, "uploaded file"),
+        // The other voters have the files of a node that is down.
+        Err(_) if has_bucket || (follow_shards(running) && !cluster.reaches(node)) => return None,
+        Err(_) => "any uploaded files (it does not say how many)".to_owned(),
+    };
+    Some(format!(
+        "{files} that node {node} has not handed over to other nodes"
+    ))
+}
+
+/// The part of a [`loss`] that a drain does not prevent.
+pub(super) fn loss_after_drain(
     running: &Running,
     node: NodeId,
     answer: &Result<usize, Fault>,
 ) -> Option<String> {
-    let files = match answer {
-        Ok(0) => return None,
-        Ok(COUNTED_MAX..) => format!("{COUNTED_MAX} or more uploaded files"),
-        Ok(count) => counted(*count, "uploaded file"),
-        Err(_) if has_bucket(running, node) => return None,
-        Err(_) => "any uploaded files (it does not say how many)".to_owned(),
-    };
-    Some(format!(
-        "{files} in the folder of node {node}: without `s3_bucket`, only a backup has a copy"
-    ))
+    loss(running, node, answer).filter(|_| !follow_shards(running))
 }
 
-/// A silent node is taken to keep its files as this one does. One without votes needs a bucket.
-fn has_bucket(running: &Running, node: NodeId) -> bool {
-    let placement = running.node.cluster.view.placement();
-    let media = running.node.media.as_ref();
-    placement.node(node).is_some_and(|record| record.no_votes)
-        || media.is_none_or(|(media, _)| media.objects().is_shared())
-}
-
-/// The warning that the removal of a node gives up files. `None`: it gives up none.
+/// The warning that the removal of a node gives up files now. `None`: it gives up none.
 pub(super) async fn removal_warning(running: &Running, node: NodeId) -> Option<String> {
     let loss = loss(running, node, &ask(running, node).await)?;
     Some(format!("{GIVES_UP} {loss}."))
 }
 
-/// Refuses a removal that would give up files.
+/// The same for a removal after a drain.
+pub(super) async fn drain_warning(running: &Running, node: NodeId) -> Option<String> {
+    match follow_shards(running) {
+        true => None,
+        false => removal_warning(running, node).await,
+    }
+}
+
+/// Refuses a drain after which the removal would give up files.
 pub(super) async fn check_none(running: &Running, node: NodeId) -> Result<(), Fault> {
-    let Some(warning) = removal_warning(running, node).await else {
-        return Ok(());
-    };
-    let detail = format!("{warning} Move them into a bucket first, or add --accept-loss");
-    Err(Fault::new(Code::Invalid, detail))
+    let advice = "Finish the upgrade of all nodes first";
+    refuse(drain_warning(running, node).await, advice)
+}
+
+/// Refuses a removal that would give up files.
+pub(super) async fn check_handed_over(running: &Running, node: NodeId) -> Result<(), Fault> {
+    let advice =
+        "Check that the other nodes are up and have free disk space, and repeat the command";
+    refuse(removal_warning(running, node).await, advice)
+}
+
+fn refuse(warning: Option<String>, advice: &str) -> Result<(), Fault> {
+    let detail = warning.map(|warning| format!("{warning} {advice}, or add --accept-loss"));
+    detail.map_or(Ok(()), |detail| Err(Fault::new(Code::Invalid, detail)))
 }

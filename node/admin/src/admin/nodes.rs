@@ -1,5 +1,6 @@
 //! Lists, drains and removes nodes.
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -15,6 +16,7 @@ use folkmoot_ops::api::nodes::{
 use folkmoot_wire::duration::rounded;
 use folkmoot_wire::proto::{DrainNode, RemoveNode, meta_command::Op};
 use folkmoot_wire::{Code, Fault, NodeId};
+use futures_util::future::join_all;
 
 use super::node_files;
 use super::state::{Admin, Refusal};
@@ -66,6 +68,14 @@ pub(super) async fn list(State(admin): State<Arc<Admin>>) -> Json<NodeList> {
         own.filter(|shard| outage.stopped_shards().contains(&shard.id))
             .count()
     };
+    let mut questions = Vec::new();
+    for (id, record) in placement.nodes() {
+        if record.draining && node_files::follow_shards(&admin.running) {
+            let running = &admin.running;
+            questions.push(async move { (id, node_files::ask(running, id).await.ok()) });
+        }
+    }
+    let files = BTreeMap::from_iter(join_all(questions).await);
     let nodes = placement
         .nodes()
         .map(|(id, record)| {
@@ -89,6 +99,7 @@ pub(super) async fn list(State(admin): State<Arc<Admin>>) -> Json<NodeList> {
                 has_ca: holders.contains(&id),
                 replicas: replicas(&admin, id),
                 replicas_without_majority: Some(stopped(id)),
+                files_to_hand_over: files.get(&id).copied().flatten(),
                 incarnation: member.map_or(0, |member| member.incarnation),
                 started: member.map(|member| ago(now_ms.saturating_sub(member.incarnation))),
                 joined_ms: record.joined_ms,
@@ -132,7 +143,7 @@ pub(super) async fn drain(
     if request.keep_files {
         node_files::check_none(&admin.running, node).await?;
     }
-    let removal_warning = node_files::removal_warning(&admin.running, node).await;
+    let removal_warning = node_files::drain_warning(&admin.running, node).await;
     let node = node.0;
     run(&admin, Op::DrainNode(DrainNode { node, draining })).await?;
     Ok(Json(NodeDrain {
@@ -164,7 +175,7 @@ pub(super) async fn remove(
     let handed_over = ending_copies::hand_over(&admin.running.node.cluster, node).await;
     if !accept_loss {
         handed_over?;
-        node_files::check_none(&admin.running, node).await?;
+        node_files::check_handed_over(&admin.running, node).await?;
     }
     let op = Op::RemoveNode(RemoveNode { node: node.0 });
     match node.0 == admin.running.identity.node {

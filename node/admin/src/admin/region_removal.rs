@@ -121,7 +121,7 @@ async fn losses(
     }
     let (mut lost, mut answered) = (Vec::new(), BTreeSet::new());
     for (node, answer) in nodes.iter().zip(join_all(questions).await) {
-        lost.extend(node_files::loss(running, *node, &answer));
+        lost.extend(node_files::loss_after_drain(running, *node, &answer));
         if answer.is_ok() {
             answered.insert(*node);
         }
@@ -145,7 +145,7 @@ async fn losses(
     if !shards.is_empty() {
         let numbers: Vec<String> = shards.iter().map(u32::to_string).collect();
         lost.push(format!(
-            "{} without a majority ({}): the groups that were created there or moved there, the region's reports, \
+            "{} without a majority ({}): the groups that were created there or moved there with their files, the region's reports, \
              held copies and audit log, and the accounts, profiles and lists of its users. Nobody then knows who was disabled, so these users are refused until `folkmoot user enable` or `folkmoot region admit`",
             counted(shards.len(), "shard"),
             listed(&numbers)

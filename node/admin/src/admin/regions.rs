@@ -6,6 +6,8 @@ use std::sync::Arc;
 use axum::Json;
 use axum::extract::{Path, State};
 use folkmoot_cluster::Cluster;
+use folkmoot_media::FilesAtRisk;
+use folkmoot_node_core::boot::Running;
 use folkmoot_node_core::survival;
 use folkmoot_ops::api::nodes::{
     GoalAnswer, GoalRequest, ListedRegion, RegionList, RegionState, RegionWithGoal,
@@ -16,8 +18,10 @@ use folkmoot_replication::placement::{Placement, Shard};
 use folkmoot_wire::proto::{RegionRecord, SetGoal, meta_command::Op};
 use folkmoot_wire::{Code, Fault, ShardId};
 
+use super::node_files;
 use super::nodes::run;
 use super::state::{Admin, Refusal};
+use crate::words::counted;
 
 fn shards_of<'a>(
     placement: &'a Placement,
@@ -37,8 +41,45 @@ fn of_region(cluster: &Cluster, placement: &Placement, region: &RegionRecord) ->
     shards_of(placement, region).map(of_shard).min()
 }
 
-/// Describes the losses that the cluster does not survive now.
-pub(super) fn not_survived(cluster: &Cluster) -> Vec<String> {
+/// The further loss that the uploaded files of a region survive.
+fn of_files(files: &FilesAtRisk, region: &RegionRecord) -> Survives {
+    if files.on_one_node.contains_key(&region.name) {
+        Survives::Nothing
+    } else if files.in_one_region.contains_key(&region.name) {
+        Survives::Node
+    } else {
+        Survives::Region
+    }
+}
+
+/// Describes the losses that the cluster does not survive now. Counts the files of all nodes, or
+/// only those of this one.
+pub(super) async fn not_survived(running: &Running, all_nodes: bool) -> Vec<String> {
+    let files = match all_nodes {
+        true => node_files::at_risk(running).await,
+        false => node_files::at_risk_here(running),
+    };
+    let cluster: &Cluster = &running.node.cluster;
+    let (placement, mut losses) = (cluster.view.placement(), not_survived_by_shards(cluster));
+    for region in placement.regions() {
+        let (name, shards) = (&region.name, of_region(cluster, &placement, region));
+        let kinds = [
+            (Survives::Node, &files.on_one_node, "a node"),
+            (Survives::Region, &files.in_one_region, "a region"),
+        ];
+        for (survived, counts, what) in kinds {
+            if let Some(count) = counts.get(name).filter(|_| shards >= Some(survived)) {
+                let files = counted(*count, "uploaded file");
+                losses.push(format!(
+                    "region {name}: the loss of {what} can lose {files}, which not all voters have copied yet"
+                ));
+            }
+        }
+    }
+    losses
+}
+
+fn not_survived_by_shards(cluster: &Cluster) -> Vec<String> {
     let placement = &cluster.view.placement();
     let outage = cluster.outage();
     let meta = placement.shard(ShardId::META).map(|meta| &meta.voters[..]);
@@ -69,9 +110,14 @@ pub(super) fn not_survived(cluster: &Cluster) -> Vec<String> {
             Some(Survives::Nothing) => Some(format!(
                 "region {name}: the loss of a node stops its shards until the node is back"
             )),
-            Some(Survives::Node) if over => Some(format!(
-                "region {name}: the loss of the region stops its shards until the region is back"
-            )),
+            Some(Survives::Node) if over => Some(match majority_elsewhere(placement, region) {
+                Some(other) => format!(
+                    "region {name}: the loss of region {other} stops its shards until that region is back"
+                ),
+                None => format!(
+                    "region {name}: the loss of the region stops its shards until the region is back"
+                ),
+            }),
             Some(_) => None,
         }
     });
@@ -97,6 +143,16 @@ pub(super) fn not_survived(cluster: &Cluster) -> Vec<String> {
     losses
 }
 
+/// Another region that has the majority of the voters of one of this region's shards.
+fn majority_elsewhere<'a>(placement: &'a Placement, region: &RegionRecord) -> Option<&'a str> {
+    shards_of(placement, region).find_map(|shard| {
+        let regions = || (shard.voters.iter()).filter_map(|node| placement.region_of_node(*node));
+        let has_majority =
+            |name: &str| regions().filter(|of| *of == name).count() >= shard.majority();
+        regions().find(|name| *name != region.name && has_majority(name))
+    })
+}
+
 fn stopped_shards(outage: &Outage, placement: &Placement, region: &RegionRecord) -> usize {
     let is_stopped = |shard: &&Shard| outage.stopped_shards().contains(&shard.id);
     shards_of(placement, region).filter(is_stopped).count()
@@ -106,6 +162,7 @@ fn view(
     cluster: &Cluster,
     placement: &Placement,
     outage: &Outage,
+    files: &FilesAtRisk,
     region: &RegionRecord,
 ) -> ListedRegion {
     let here = || placement.nodes().filter(|(_, n)| n.region == region.name);
@@ -124,6 +181,7 @@ fn view(
         voters: region.voters,
         survives: of_region(cluster, placement, region)
             .unwrap_or(Survives::Nothing)
+            .min(of_files(files, region))
             .into(),
         made: region.made,
     }
@@ -131,9 +189,10 @@ fn view(
 
 pub(super) async fn list(State(admin): State<Arc<Admin>>) -> Json<RegionList> {
     let cluster = &admin.running.node.cluster;
+    let files = node_files::at_risk(&admin.running).await;
     let (placement, outage) = (cluster.view.placement(), cluster.outage());
     let regions = placement.regions();
-    let regions = regions.map(|region| view(cluster, &placement, &outage, region));
+    let regions = regions.map(|region| view(cluster, &placement, &outage, &files, region));
     Json(RegionList {
         regions: regions.collect(),
     })
@@ -171,8 +230,9 @@ pub(super) async fn set_goal(
         voters: request.voters,
     };
     run(&admin, Op::SetGoal(set)).await?;
+    let files = node_files::at_risk(&admin.running).await;
     Ok(Json(GoalAnswer(wanted.map(|region| RegionWithGoal {
-        region: view(cluster, &placement, &cluster.outage(), &region),
+        region: view(cluster, &placement, &cluster.outage(), &files, &region),
         will_survive: survives_with_goal(&placement, &region).into(),
     }))))
 }

@@ -23,12 +23,6 @@ pub(super) fn check(running: &Running, config: &Config, has_login: bool) -> Vec<
         let check = check.so("whoever reaches this node signs in as anybody");
         checks.push(check.next("remove `sign_in_by_name`, and set `url` or `login_url`"));
     }
-    let nodes = running.node.cluster.view.placement().nodes().count();
-    if nodes > 1 && config.optional("s3_bucket").is_none() {
-        let check = Check::warning(NAME, "each uploaded file has one copy");
-        let check = check.so("the files of a node are lost with its disk");
-        checks.push(check.next("set `s3_bucket` on all nodes"));
-    }
     if running.calls.is_some() && has_only_local_calls(config, running.at.advertise.addr) {
         let check = Check::warning(NAME, "this node offers calls at a loopback address");
         let check = check.so("calls from other machines ring, and then do not connect");

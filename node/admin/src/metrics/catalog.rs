@@ -56,7 +56,7 @@ catalog! {
         ARCHIVE_OBJECTS = Counter "folkmoot_archive_objects_total", "objects of the archive that this node has transferred, by `what`: `write` or `read`";
         ARCHIVE_FAILURES = Counter "folkmoot_archive_failures_total", "failed transfers of the archive, by `what`: `write` or `read`. A reader for whom the bucket is too slow, or before whom too many wait, counts too";
         ARCHIVE_LOST = Gauge "folkmoot_archive_lost_objects", "objects of the archive that the bucket lacks, of the shards that this node leads. It compares every hour";
-        FILES_LOST = Gauge "folkmoot_lost_files", "uploaded files that this node has lost, and that the backup has. It compares every day; 0 without a backup";
+        FILES_LOST = Gauge "folkmoot_lost_files", "uploaded files that this node misses, and that no other node has. It compares its folder every hour, and the backup every day";
     }
     "Shards" {
         SHARD_LEADS = Gauge "folkmoot_shard_leads", "1 if this node leads a shard on which it votes, by `shard`";

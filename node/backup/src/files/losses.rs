@@ -3,7 +3,7 @@
 use folkmoot_object_store::Objects;
 use folkmoot_ports::media::RECORD;
 
-use super::{FileCopy, copies, erase, list, lost_files, mark_deleted};
+use super::{FileCopy, OtherNodes, copies, erase, leave_to_others, list, lost_files, mark_deleted};
 use crate::calendar::DAY_MS;
 use crate::cleanup::KEPT_MS;
 use crate::named_files::NamedFiles;
@@ -23,6 +23,7 @@ async fn mark_given_up(repository: &Repository, original: &str, ms: u64) -> anyh
 pub async fn accept_lost_originals(
     repository: &Repository,
     media: &Objects,
+    others: &impl OtherNodes,
     folder: &str,
     now_ms: u64,
 ) -> anyhow::Result<usize> {
@@ -32,6 +33,7 @@ pub async fn accept_lost_originals(
     for original in &originals {
         gone.remove(&original.name);
     }
+    leave_to_others(media, others, folder, &mut gone).await?;
     let lost = lost_files(media, folder, &originals, &gone).await?;
     gone.retain(|name, copy| copy.is_unmarked() && lost.contains(name.trim_end_matches(RECORD)));
     for (name, copy) in &gone {

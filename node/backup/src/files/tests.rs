@@ -43,9 +43,15 @@ impl Saved {
     }
 
     async fn save_on(&self, day: u64) -> usize {
-        save(&self.reader.repository, &self.media, "1", day * DAY_MS)
-            .await
-            .unwrap()
+        save(
+            &self.reader.repository,
+            &self.media,
+            &NoOtherNodes,
+            "1",
+            day * DAY_MS,
+        )
+        .await
+        .unwrap()
     }
 
     async fn restore_to(&self, day: u64, named: &NamedFiles) -> RestoredFiles {
@@ -62,6 +68,47 @@ impl Saved {
         self.media.delete(&self.record).await.unwrap();
         self.media.delete(&self.photo).await.unwrap();
     }
+}
+
+/// Other nodes that have all files.
+struct Voters;
+
+impl OtherNodes for Voters {
+    fn will_save(&self, _: &ObjectId) -> bool {
+        true
+    }
+
+    async fn keep(&self, files: Vec<ObjectId>) -> BTreeSet<ObjectId> {
+        BTreeSet::from_iter(files)
+    }
+}
+
+#[tokio::test]
+async fn a_file_that_other_nodes_keep_is_neither_saved_twice_nor_lost_nor_marked_as_deleted() {
+    let saved = Saved::new().await;
+    let (repository, media) = (&saved.reader.repository, &saved.media);
+    let states = async || {
+        let copies = copies(repository.storage.list(FILES).await.unwrap());
+        Vec::from_iter(copies.values().map(FileCopy::is_unmarked))
+    };
+    media
+        .put(&object_name(&file(2)), "a replica")
+        .await
+        .unwrap();
+    for name in [&saved.photo, &saved.record] {
+        media.delete(name).await.unwrap();
+    }
+    assert_eq!(
+        save(repository, media, &Voters, "1", DAY_MS).await.unwrap(),
+        0
+    );
+    let accepted = losses::accept_lost_originals(repository, media, &Voters, "1", DAY_MS).await;
+    assert_eq!((accepted.unwrap(), states().await), (0, vec![true; 2]));
+
+    // This node's own deletion counts, although another replica still waits for its own.
+    saved.delete_photo().await;
+    save(repository, media, &Voters, "1", DAY_MS).await.unwrap();
+    assert_eq!(states().await, [false; 2]);
 }
 
 /// A message with these files, or an edit of the message `target`.
@@ -224,7 +271,9 @@ async fn an_accepted_loss_is_no_problem_until_the_file_returns() {
     let problems = async |day: u64| compare(repository, &named, day * DAY_MS).await.unwrap();
     saved.media.delete(&saved.photo).await.unwrap();
     assert_eq!(saved.save_on(2).await, 1);
-    let accepted = losses::accept_lost_originals(repository, &saved.media, "1", 2 * DAY_MS).await;
+    let accepted =
+        losses::accept_lost_originals(repository, &saved.media, &NoOtherNodes, "1", 2 * DAY_MS)
+            .await;
     assert_eq!((accepted.unwrap(), saved.save_on(3).await), (1, 0));
     assert!(problems(4).await.is_empty());
 

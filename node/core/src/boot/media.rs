@@ -26,6 +26,8 @@ const GRACE: (Duration, Duration) = (Duration::from_secs(10), Duration::from_min
 pub(super) const WAITING_FILES: &str = "waiting-files";
 /// Such a node's cache, which must not replace that of the original.
 const SEPARATE_CACHE: &str = "media-cache";
+/// Lists the files that the folder for uploaded files should have.
+const INVENTORY: &str = "media.list";
 
 /// The settings of the media service, and the secrets of the keys in the addresses of files.
 pub(super) fn parts(
@@ -38,6 +40,7 @@ pub(super) fn parts(
     let withdrawals = folder.path().join("withdrawn");
     let withdrawals = Objects::in_folder(&withdrawals)
         .with_context(|| format!("cannot use {}", withdrawals.display()))?;
+    let inventory = folder.path().join(INVENTORY);
     let is_shared = folder.path().join(WAITING_FILES).exists();
     let cache = folder.path().join(SEPARATE_CACHE);
     if !is_shared {
@@ -51,6 +54,7 @@ pub(super) fn parts(
     let options = MediaOptions {
         objects,
         folder,
+        inventory,
         cache_in: is_shared.then_some(cache),
         withdrawals,
         largest: megabytes("media_file_mb")?,

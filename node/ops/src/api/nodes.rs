@@ -36,6 +36,9 @@ pub struct ListedNode {
     pub replicas: usize,
     #[schema(required, nullable = false)]
     pub replicas_without_majority: Option<usize>,
+    /// Of a draining node that answers: the uploaded files that other nodes still have to copy.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub files_to_hand_over: Option<usize>,
     /// Grows with each start; 0: unknown.
     pub incarnation: u64,
     /// How long ago, in words.

@@ -26,6 +26,7 @@ async fn the_search_for_unused_files_asks_the_bucket_only_once_the_cluster_owns_
     let folder = tempfile::tempdir().unwrap();
     let options = MediaOptions {
         cache_in: None,
+        inventory: folder.path().join("media.list"),
         objects: Objects::in_bucket(&bucket).unwrap(),
         folder: folder.path().to_owned(),
         withdrawals: Objects::in_folder(&folder.path().join("withdrawn")).unwrap(),

@@ -2,24 +2,29 @@
 //! which log does not answer.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::Arc;
+use std::sync::{Arc, Weak};
 
 use async_trait::async_trait;
 use bytes::Bytes;
 use folkmoot_crdt::hlc::Hlc;
 use folkmoot_ports::presence::{Answer, PresenceUpdate};
 use folkmoot_ports::{
-    ClusterPort, FoundMembers, LogRange, MembersWanted, Progress, ReadState, Readers, ReadersWanted,
+    ClusterPort, FoundMembers, LogRange, MediaService, MembersWanted, Progress, ReadState, Readers,
+    ReadersWanted,
 };
 use folkmoot_replication::placement::{Placement, Shard};
 use folkmoot_wire::page::LogPage;
 use folkmoot_wire::proto::{
-    Epoch, Floor, GetMessages, Head, LogSlice, Messages, MetaState, Outcome, RegionRecord, Row,
-    SealedEntry, ShardRecord, Threads, command,
+    Epoch, Floor, GetMessages, Head, LogSlice, MediaRequest, Messages, MetaState, NodeRecord,
+    Outcome, RegionRecord, Row, SealedEntry, ShardRecord, Threads, command, media_reply,
+    media_request,
 };
 use folkmoot_wire::row::{RowKey, RowKind};
 use folkmoot_wire::{Code, Fault, GroupId, NodeId, ShardId, UserId, version};
 use parking_lot::Mutex;
+use ring::rand::{SecureRandom, SystemRandom};
+
+use crate::Media;
 
 #[derive(Default)]
 pub(super) struct State {
@@ -49,6 +54,15 @@ pub(super) struct State {
     pub(super) fails_archive: bool,
     /// Whether each answer ends after one entry.
     pub(super) has_short_pages: bool,
+    /// The nodes that call each other, by number. Those from 10 on are in the second region.
+    pub(super) nodes: BTreeMap<u32, Weak<Media>>,
+    pub(super) voters: Vec<u32>,
+    pub(super) down: BTreeSet<u32>,
+    /// This node goes down when it has sent so many further parts of files.
+    pub(super) dies_after: Option<(u32, usize)>,
+    /// Whether some node still runs the release before.
+    pub(super) is_upgrading: bool,
+    pub(super) requests: Vec<media_request::What>,
 }
 
 impl State {
@@ -68,8 +82,14 @@ impl State {
     }
 }
 
-#[derive(Default)]
-pub(super) struct Cluster(pub(super) Mutex<State>);
+/// The cluster, as the node with this number sees it.
+pub(super) struct Cluster(pub(super) Arc<Mutex<State>>, pub(super) u32);
+
+impl Default for Cluster {
+    fn default() -> Self {
+        Self(Arc::default(), 1)
+    }
+}
 
 fn head_of(log: &[SealedEntry]) -> Head {
     Head {
@@ -81,7 +101,35 @@ fn head_of(log: &[SealedEntry]) -> Head {
 #[async_trait]
 impl ClusterPort for Cluster {
     fn node(&self) -> NodeId {
-        NodeId(1)
+        NodeId(self.1)
+    }
+
+    fn is_alive(&self, node: NodeId) -> bool {
+        !self.0.lock().down.contains(&node.0)
+    }
+
+    fn random(&self, bytes: &mut [u8]) {
+        SystemRandom::new().fill(bytes).unwrap();
+    }
+
+    async fn media(&self, to: NodeId, request: MediaRequest) -> Result<media_reply::What, Fault> {
+        let node = {
+            let state = &mut *self.0.lock();
+            state.requests.extend(request.what.clone());
+            let is_read = matches!(request.what, Some(media_request::What::Read(_)));
+            match &mut state.dies_after {
+                Some((node, 0)) => state.down.extend([*node]),
+                Some((node, parts)) if is_read && *node == to.0 => *parts -= 1,
+                _ => {}
+            }
+            let node = state.nodes.get(&to.0).and_then(Weak::upgrade);
+            node.filter(|_| !state.down.contains(&to.0) && !state.down.contains(&self.1))
+        };
+        let node = node.ok_or(Code::Unavailable)?;
+        // In its own task, as on a real node.
+        tokio::spawn(async move { node.answer(request).await })
+            .await
+            .unwrap()
     }
 
     fn wall_ms(&self) -> u64 {
@@ -91,17 +139,33 @@ impl ClusterPort for Cluster {
     fn placement(&self) -> Arc<Placement> {
         let region = |id| RegionRecord {
             id,
+            name: format!("r{id}"),
             ..RegionRecord::default()
         };
+        let node = |id: &u32| NodeRecord {
+            id: *id,
+            region: format!("r{}", 1 + id / 10),
+            ..NodeRecord::default()
+        };
+        let state = self.0.lock();
         Arc::new(Placement::new(Arc::new(MetaState {
-            apply_version: version::APPLY,
+            apply_version: match state.is_upgrading {
+                true => version::APPLY_SAFE_DEFAULTS - 1,
+                false => version::APPLY,
+            },
+            nodes: state.nodes.keys().map(node).collect(),
+            next_node: state.nodes.keys().last().map_or(0, |last| last + 1),
             regions: vec![region(1), region(2)],
             ..MetaState::default()
         })))
     }
 
     fn home_of(&self, _: &GroupId) -> Option<Shard> {
-        Some(Shard::from(&ShardRecord::default()))
+        Some(Shard::from(&ShardRecord {
+            region: 1,
+            voters: self.0.lock().voters.clone(),
+            ..ShardRecord::default()
+        }))
     }
 
     fn tentative(&self, _: &GroupId) -> Vec<SealedEntry> {
@@ -207,10 +271,6 @@ impl ClusterPort for Cluster {
     }
 
     fn stamp(&self) -> Result<Hlc, Fault> {
-        unreachable!()
-    }
-
-    fn random(&self, _: &mut [u8]) {
         unreachable!()
     }
 

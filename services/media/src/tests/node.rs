@@ -55,6 +55,14 @@ impl Node {
         Self::open(folder, store, cluster, grace_ms)
     }
 
+    /// Another node of this one's cluster, with an empty disk.
+    pub(super) fn add_node(&self, number: u32) -> Self {
+        let cluster = Arc::new(Cluster(Arc::clone(&self.cluster.0), number));
+        let folder = tempfile::tempdir().unwrap();
+        let store = folder.path().join("media");
+        Self::open(folder, store, cluster, 0)
+    }
+
     pub(super) fn restart(self) -> Self {
         Self::open(self.folder, self.store, self.cluster, self.media.grace_ms)
     }
@@ -82,16 +90,22 @@ impl Node {
     ) -> Self {
         let options = MediaOptions {
             cache_in: None,
+            inventory: folder.path().join("media.list"),
             objects: Objects::in_folder(&store).unwrap(),
-            folder: folder.path().to_owned(),
+            folder: folder.path().join("media"),
             withdrawals: Objects::in_folder(&folder.path().join("withdrawn")).unwrap(),
-            largest: 1_000,
+            largest: 100_000_000,
             daily: 1_000,
             cache: 1_000,
             grace: Duration::from_millis(grace_ms),
             cdn: None,
         };
         let media = Media::open(Arc::<Cluster>::clone(&cluster), options).unwrap();
+        cluster
+            .0
+            .lock()
+            .nodes
+            .insert(cluster.1, Arc::downgrade(&media));
         Self {
             folder,
             store,

@@ -178,12 +178,12 @@ async fn save_with_losses(
         }
     }
     let owner = OWNER.to_string();
-    files::save(repository, &media, &owner, DAY_MS).await?;
+    files::save(repository, &media, &files::NoOtherNodes, &owner, DAY_MS).await?;
     for name in Fate::NodeLosesItLater.objects() {
         media.delete(&name).await?;
     }
     for now_ms in [2 * DAY_MS, LAST_DAY_MS] {
-        files::save(repository, &media, &owner, now_ms).await?;
+        files::save(repository, &media, &files::NoOtherNodes, &owner, now_ms).await?;
     }
     let [bytes, _] = Fate::BackupLosesIt.objects();
     let [_, record] = Fate::BackupLosesItsRecord.objects();

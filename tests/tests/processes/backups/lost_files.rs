@@ -38,7 +38,6 @@ fn a_running_node_gets_its_lost_files_back() {
     assert_fails(&node.ask(&["backup", "now"]), "--files-of 1");
     assert_eq!(node.at.metric("folkmoot_lost_files", &[]), Some(1.0));
     assert_fails(&node.ask(&["backup", "check"]), "--files-of 1");
-    assert_fails(&backup.restore("node", &["--files-of=2"]), "this is node 1");
     json(&backup.restore("node", &["--files-of=1"]));
     node.json(&["backup", "now"]);
     assert_eq!(node.at.metric("folkmoot_lost_files", &[]), Some(0.0));

@@ -44,11 +44,10 @@ fn a_cluster_replaces_its_destroyed_founder_and_its_backup_restores() {
     });
     cluster.join("eu", &flags);
     let (node, new) = (&cluster.nodes[0], &cluster.nodes[3]);
-    let removed = until("the removal of node 1", || {
-        let removed = node.ask(&["node", "decommission", "1", "--accept-loss"]);
-        removed.status.success().then_some(removed)
+    until("the removal of node 1", || {
+        let removed = node.ask(&["node", "decommission", "1"]);
+        removed.status.success().then_some(())
     });
-    assert!(String::from_utf8_lossy(&removed.stderr).contains("uploaded files"));
     until("the key on the new node", || {
         (holders_of_ca(node)? == [2, 3, 4]).then_some(())
     });

@@ -1,0 +1,46 @@
+//! Divides the saving of uploaded files among the nodes that have their replicas.
+
+use std::collections::BTreeSet;
+use std::sync::atomic::{AtomicBool, Ordering};
+
+use folkmoot_backup::files::OtherNodes;
+use folkmoot_media::Media;
+use folkmoot_wire::ObjectId;
+
+/// The other nodes, while this one saves one folder of files.
+pub(super) struct Replicas<'a> {
+    media: &'a Media,
+    /// Only one node reports the lost files of a folder.
+    reports_losses: bool,
+    has_left_work: AtomicBool,
+}
+
+impl<'a> Replicas<'a> {
+    pub(super) fn new(media: &'a Media, reports_losses: bool) -> Self {
+        Self {
+            media,
+            reports_losses,
+            has_left_work: AtomicBool::new(false),
+        }
+    }
+
+    /// Whether the backup lacks a file that was left to another node.
+    pub(super) fn has_left_work(&self) -> bool {
+        self.has_left_work.load(Ordering::Relaxed)
+    }
+}
+
+impl OtherNodes for Replicas<'_> {
+    fn will_save(&self, file: &ObjectId) -> bool {
+        let will_save = self.media.is_saved_by_other(file);
+        self.has_left_work.fetch_or(will_save, Ordering::Relaxed);
+        will_save
+    }
+
+    async fn keep(&self, files: Vec<ObjectId>) -> BTreeSet<ObjectId> {
+        match self.reports_losses {
+            true => self.media.kept_elsewhere(&files).await,
+            false => BTreeSet::from_iter(files),
+        }
+    }
+}

@@ -1,0 +1,100 @@
+//! Counts the files of this node that are less safe than their messages, for operators.
+
+use std::collections::{BTreeMap, HashMap};
+
+use folkmoot_wire::NodeId;
+use serde::{Deserialize, Serialize};
+
+use crate::Media;
+use crate::inventory::Condition;
+
+/// The files that a loss would take away, by the name of the region that is their home. The counts
+/// of all nodes add up.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct FilesAtRisk {
+    /// Files that only one live node has.
+    pub on_one_node: BTreeMap<String, usize>,
+    /// Files that several live nodes have, all in the same region.
+    pub in_one_region: BTreeMap<String, usize>,
+}
+
+impl Media {
+    /// Which of this node's files would not survive the loss of a node or of a region.
+    #[must_use]
+    pub fn files_at_risk(&self) -> FilesAtRisk {
+        let port = &self.cluster_port;
+        let (placement, me) = (port.placement(), port.node());
+        let is_near =
+            |node: &NodeId| placement.region_of_node(*node) == placement.region_of_node(me);
+        let exposed = self.inventory.select(|_, entry| {
+            let group = entry
+                .group
+                .filter(|_| entry.condition == Condition::Stored)?;
+            let holders = entry.holders.iter();
+            let mut live =
+                holders.filter(|node| port.is_alive(**node) && !placement.has_left(**node));
+            let is_alone = live.clone().next().is_none();
+            // Only the holder with the lowest number counts a file.
+            live.all(|node| is_near(node) && *node > me)
+                .then_some((group, is_alone))
+        });
+        let (mut at_risk, mut homes) = (FilesAtRisk::default(), HashMap::new());
+        for (group, is_alone) in exposed {
+            let home = homes.entry(group).or_insert_with(|| port.home_of(&group));
+            let region = home
+                .as_ref()
+                .and_then(|home| placement.region_name(home.region));
+            let counts = if is_alone {
+                &mut at_risk.on_one_node
+            } else {
+                &mut at_risk.in_one_region
+            };
+            *counts
+                .entry(region.unwrap_or_default().to_owned())
+                .or_default() += 1;
+        }
+        at_risk
+    }
+
+    /// How many files still depend on this node: fewer than two nodes that stay have them, or none if
+    /// their shard has one voter. `None` until the node has listed its folder.
+    #[must_use]
+    pub fn files_to_hand_over(&self) -> Option<usize> {
+        self.scanned.get()?;
+        let (port, mut needed) = (&self.cluster_port, HashMap::new());
+        let placement = port.placement();
+        let stays = |node: &&NodeId| {
+            let record = placement.node(**node);
+            record.is_some_and(|record| !record.left && !record.draining) && port.is_alive(**node)
+        };
+        let files = self.inventory.select(|_, entry| {
+            let is_safe = entry.group.is_some_and(|group| {
+                let voters = || self.storage_nodes(group).len().clamp(1, 2);
+                entry.holders.iter().filter(stays).count()
+                    >= *needed.entry(group).or_insert_with(voters)
+            });
+            (entry.condition == Condition::Stored && !is_safe).then_some(())
+        });
+        Some(files.len())
+    }
+
+    /// How many files this node has lost, and found on no other node.
+    #[must_use]
+    pub fn lost_files(&self) -> u64 {
+        let lost = self
+            .inventory
+            .select(|_, it| matches!(it.condition, Condition::Lost(_)).then_some(()));
+        lost.len() as u64
+    }
+
+    /// Stops reporting the files that are lost now.
+    pub fn accept_losses(&self) {
+        let lost = self
+            .inventory
+            .select(|file, it| matches!(it.condition, Condition::Lost(_)).then_some(file));
+        for file in lost {
+            self.inventory.remove(&file);
+        }
+    }
+}

@@ -1,0 +1,175 @@
+//! The list of the files that this node should have in its folder, and what it knows about their
+//! other replicas.
+//!
+//! The ids are also in a journal outside that folder, so the node notices missing files after a
+//! restart. The journal is not synced: a scan of the folder adds what it lacks.
+
+use std::collections::{BTreeSet, HashMap};
+use std::fs::OpenOptions;
+use std::io::{self, Write};
+use std::path::PathBuf;
+
+use folkmoot_wire::{GroupId, NodeId, ObjectId};
+use parking_lot::Mutex;
+use tokio::time::Instant;
+
+/// The state of this node's replica.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub(crate) enum Condition {
+    #[default]
+    Stored,
+    /// It waits for its deletion, and gets no further replicas.
+    Withdrawn,
+    /// It is missing or damaged, and another node may have the file.
+    Broken,
+    /// No node has had the file since this time, in milliseconds since 1970.
+    Lost(u64),
+}
+
+#[derive(Debug, Clone, Default)]
+pub(crate) struct Entry {
+    /// `None` until the first comparison with other nodes.
+    pub(crate) group: Option<GroupId>,
+    pub(crate) condition: Condition,
+    /// The other nodes that are known to have the file.
+    pub(crate) holders: BTreeSet<NodeId>,
+    /// False if `holders` must be confirmed.
+    pub(crate) is_compared: bool,
+    /// The earliest time of the next attempt to repair it.
+    pub(crate) retry_at: Option<Instant>,
+}
+
+impl Entry {
+    pub(crate) fn is_broken(&self) -> bool {
+        matches!(self.condition, Condition::Broken | Condition::Lost(_))
+    }
+
+    /// Its line in the journal. The last line of a file counts.
+    fn line(&self, file: &ObjectId) -> String {
+        match self.condition {
+            Condition::Lost(since_ms) => format!("{file} {since_ms}\n"),
+            _ => format!("{file} stored\n"),
+        }
+    }
+}
+
+pub(crate) struct Inventory {
+    journal: PathBuf,
+    /// Each node walks it in another order, so that two seldom copy the same file at the same time.
+    entries: Mutex<HashMap<ObjectId, Entry>>,
+}
+
+impl Inventory {
+    pub(crate) fn open(journal: PathBuf) -> io::Result<Self> {
+        let lines = match std::fs::read(&journal) {
+            Err(error) if error.kind() == io::ErrorKind::NotFound => Vec::new(),
+            lines => lines?,
+        };
+        let mut entries = HashMap::<ObjectId, Entry>::new();
+        for line in String::from_utf8_lossy(&lines).lines() {
+            // A crash or a full disk can cut a line off.
+            let (file, state) = line.split_once(' ').unwrap_or_default();
+            let Ok(file) = file.parse() else { continue };
+            match (state, state.parse()) {
+                ("stored", _) => drop(entries.insert(file, Entry::default())),
+                (_, Ok(ms)) => entries.entry(file).or_default().condition = Condition::Lost(ms),
+                _ => drop(entries.remove(&file)),
+            }
+        }
+        let entries = Mutex::new(entries);
+        Ok(Self { journal, entries })
+    }
+
+    fn append(&self, line: &str) {
+        let journal = OpenOptions::new()
+            .create(true)
+            .append(true)
+            .open(&self.journal);
+        if let Err(error) = journal.and_then(|mut journal| journal.write_all(line.as_bytes())) {
+            tracing::debug!(%error, "cannot add to the list of files: the next scan rewrites it");
+        }
+    }
+
+    /// Adds a file, unless the list has it.
+    pub(crate) fn add(&self, file: ObjectId) {
+        let mut entries = self.entries.lock();
+        entries.entry(file).or_insert_with(|| {
+            let entry = Entry::default();
+            self.append(&entry.line(&file));
+            entry
+        });
+    }
+
+    pub(crate) fn remove(&self, file: &ObjectId) {
+        let mut entries = self.entries.lock();
+        if entries.remove(file).is_some() {
+            self.append(&format!("{file} deleted\n"));
+        }
+    }
+
+    /// Adds the files that a scan has found, and rewrites the journal without its outdated lines.
+    pub(crate) fn add_all(&self, files: Vec<ObjectId>) -> io::Result<()> {
+        let mut entries = self.entries.lock();
+        for file in files {
+            entries.entry(file).or_default();
+        }
+        if entries.is_empty() && !self.journal.exists() {
+            return Ok(());
+        }
+        let lines: String = entries
+            .iter()
+            .map(|(file, entry)| entry.line(file))
+            .collect();
+        let new = self.journal.with_extension("new");
+        std::fs::write(&new, lines)?;
+        std::fs::rename(new, &self.journal)
+    }
+
+    pub(crate) fn is_empty(&self) -> bool {
+        self.entries.lock().is_empty()
+    }
+
+    pub(crate) fn get(&self, file: &ObjectId) -> Option<Entry> {
+        self.entries.lock().get(file).cloned()
+    }
+
+    /// Changes the entry of a file, if there is one.
+    pub(crate) fn update(&self, file: &ObjectId, change: impl FnOnce(&mut Entry)) {
+        let mut entries = self.entries.lock();
+        let Some(entry) = entries.get_mut(file) else {
+            return;
+        };
+        let before = entry.condition;
+        change(entry);
+        let is_lost = |condition| matches!(condition, Condition::Lost(_));
+        if is_lost(before) != is_lost(entry.condition) {
+            self.append(&entry.line(file));
+        }
+    }
+
+    /// Notes that this node's replica is missing or damaged.
+    pub(crate) fn mark_broken(&self, file: &ObjectId) {
+        self.update(file, |entry| {
+            if !entry.is_broken() {
+                tracing::warn!(%file, "the replica of a file is missing or damaged: looking for another one");
+                (entry.condition, entry.retry_at) = (Condition::Broken, None);
+            }
+        });
+    }
+
+    /// Makes the next repair compare all files with the other nodes.
+    pub(crate) fn doubt_all(&self) {
+        for entry in self.entries.lock().values_mut() {
+            (entry.is_compared, entry.retry_at) = (false, None);
+        }
+    }
+
+    /// Calls `pick` for each file, and collects what it returns. It must not use the inventory.
+    pub(crate) fn select<T>(&self, mut pick: impl FnMut(ObjectId, &Entry) -> Option<T>) -> Vec<T> {
+        let entries = self.entries.lock();
+        entries
+            .iter()
+            .filter_map(|(file, entry)| pick(*file, entry))
+            .collect()
+    }
+}

@@ -1,0 +1,83 @@
+//! Which nodes should store a file, and which may have it.
+
+use folkmoot_ports::restored;
+use folkmoot_wire::{GroupId, NodeId, ObjectId, version};
+
+use crate::Media;
+
+/// Nodes that are asked to stand in for voters that do not take a file.
+const STAND_INS_MAX: usize = 3;
+
+impl Media {
+    /// The nodes that store the files of a group without a bucket: the voters of its home. A user's
+    /// picture is in the user's own group. Empty if this node knows no home.
+    pub(crate) fn storage_nodes(&self, group: GroupId) -> Vec<NodeId> {
+        let home = self.cluster_port.home_of(&group);
+        home.map(|home| home.voters).unwrap_or_default()
+    }
+
+    /// The live nodes that can keep the second replica of a file until its `storage_nodes` have it,
+    /// nearest first. None if the file belongs on this node alone.
+    pub(crate) fn stand_ins(&self, file: &ObjectId, storage_nodes: &[NodeId]) -> Vec<NodeId> {
+        if storage_nodes
+            .iter()
+            .all(|node| *node == self.cluster_port.node())
+        {
+            return Vec::new();
+        }
+        let placement = self.cluster_port.placement();
+        let nodes = placement.nodes_with_votes().filter(|(id, node)| {
+            !node.draining && !storage_nodes.contains(id) && self.cluster_port.is_alive(*id)
+        });
+        let mut nodes = self.nearest_first(file, nodes.map(|(id, _)| id).collect());
+        nodes.truncate(STAND_INS_MAX);
+        nodes
+    }
+
+    /// The other nodes that probably have a file, and all the rest, each nearest first. Any node can
+    /// have it for a while after a move, a change of voters or an outage.
+    pub(crate) fn possible_holders(
+        &self,
+        file: &ObjectId,
+        group: Option<GroupId>,
+    ) -> (Vec<NodeId>, Vec<NodeId>) {
+        let mut likely = group
+            .map(|group| self.storage_nodes(group))
+            .unwrap_or_default();
+        likely.push(self.owner(file));
+        let placement = self.cluster_port.placement();
+        // A node without votes has a bucket, and so no files of its own.
+        let nodes = placement.nodes_with_votes().map(|(id, _)| id).collect();
+        let nodes = self.nearest_first(file, nodes).into_iter();
+        nodes.partition(|node| likely.contains(node))
+    }
+
+    /// These nodes without this one, those of its region first. Among equals the order depends on the
+    /// file, which spreads the load.
+    pub(crate) fn nearest_first(&self, file: &ObjectId, mut nodes: Vec<NodeId>) -> Vec<NodeId> {
+        let (placement, me) = (self.cluster_port.placement(), self.cluster_port.node());
+        nodes.retain(|node| *node != me);
+        nodes.sort_by_cached_key(|node| {
+            let is_far = placement.region_of_node(*node) != placement.region_of_node(me);
+            let order = [&node.0.to_be_bytes()[..], &file.to_bytes()].concat();
+            (is_far, crc32fast::hash(&order))
+        });
+        nodes
+    }
+
+    /// The node that took the upload. It has the upload until it is finished, and with a bucket it
+    /// changes the file's record.
+    pub(crate) fn owner(&self, file: &ObjectId) -> NodeId {
+        restored::owner_of_files(self.cluster_port.placement().state(), file.node())
+    }
+
+    pub(crate) fn is_owner(&self, file: &ObjectId) -> bool {
+        self.owner(file) == self.cluster_port.node()
+    }
+
+    /// Whether all nodes know replicas. An older one looks for a file only where it was uploaded.
+    #[must_use]
+    pub fn is_upgrade_complete(&self) -> bool {
+        self.cluster_port.placement().state().apply_version >= version::APPLY_SAFE_DEFAULTS
+    }
+}

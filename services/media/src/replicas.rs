@@ -1,0 +1,292 @@
+//! Moves single files between nodes, and from the folder into the bucket.
+//!
+//! A node that has a file asks another one to store it. That one reads the file part by part, as for
+//! a download, and answers when it is on its disk.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use folkmoot_ports::media::object_name;
+use folkmoot_wire::proto::{
+    CompareReplicas, ReplicaState, StoreReplica, StoredObject, media_reply, media_request,
+};
+use folkmoot_wire::{Code, Fault, NodeId, ObjectId, limits};
+use futures_util::future::join_all;
+use futures_util::stream::{self, StreamExt};
+use tokio::io::AsyncWriteExt;
+
+use crate::Media;
+use crate::checksums::{parts_of, size_of};
+use crate::inventory::Condition;
+use crate::lookup::{group_of, unexpected};
+use crate::objects::{Replica, disk, failed, missing};
+use crate::uploads::Scratch;
+
+/// Files in one comparison with another node. A request with more is refused.
+pub(crate) const COMPARED_MAX: usize = 256;
+/// Extension of a file that is still arriving.
+const ARRIVING: &str = "replica";
+/// Extension of the mark that this node is about to delete its surplus replica.
+const LEAVING: &str = "leaving";
+
+impl Media {
+    /// Gives a new file its second replica, and starts to make the others. If no other node takes
+    /// it, the file stays on this one until a repair copies it.
+    pub(crate) async fn replicate_new(&self, file: ObjectId, record: &StoredObject) {
+        let (Some(group), Some(entry)) = (group_of(record), self.inventory.get(&file)) else {
+            return;
+        };
+        if !entry.holders.is_empty() || self.records.objects.is_shared() {
+            return;
+        }
+        let storage_nodes = self.storage_nodes(group);
+        let stand_ins = self.stand_ins(&file, &storage_nodes);
+        let mut voters = self.nearest_first(&file, storage_nodes).into_iter();
+        for node in voters.by_ref().chain(stand_ins) {
+            if self.send_replica(node, file).await.is_ok() {
+                break;
+            }
+        }
+        self.inventory.update(&file, |entry| {
+            (entry.group, entry.is_compared) = (Some(group), true);
+        });
+        // Without a permit, the next repair does this.
+        let turn = Arc::clone(&self.telling).try_acquire_owned();
+        if let (Some(media), Ok(turn)) = (self.me.upgrade(), turn) {
+            tokio::spawn(async move {
+                let _turn = turn;
+                join_all(voters.map(|node| media.send_replica(node, file))).await;
+            });
+        }
+    }
+
+    /// Returns when the node has the file on its disk.
+    pub(crate) async fn send_replica(&self, node: NodeId, file: ObjectId) -> Result<(), Fault> {
+        // The semaphore is never closed.
+        let _turn = self.sending.acquire().await;
+        let source = self.cluster_port.node().0;
+        let what = media_request::What::Store(StoreReplica { source });
+        if let Err(fault) = self.ask(node, Some(&file), what).await {
+            tracing::debug!(%file, %node, %fault, "a node has not stored a file");
+            return Err(fault);
+        }
+        self.inventory.update(&file, |entry| {
+            entry.holders.insert(node);
+        });
+        Ok(())
+    }
+
+    /// Runs one transfer of a file at a time. Callers that arrive meanwhile share its result.
+    async fn once(
+        &self,
+        file: ObjectId,
+        transfer: impl Future<Output = Result<(), Fault>> + Send,
+    ) -> Result<(), Fault> {
+        let done = self.transfers.try_get_with(file, Box::pin(transfer)).await;
+        self.transfers.invalidate(&file).await;
+        done.map_err(|fault| Fault::clone(&fault))
+    }
+
+    /// Stores a file that `source` has, unless this node has it intact, or has ended it.
+    pub(crate) async fn receive_replica(
+        &self,
+        file: ObjectId,
+        source: NodeId,
+    ) -> Result<(), Fault> {
+        self.once(file, async {
+            self.records.check_writable()?;
+            if !matches!(self.records.replica(&file).await?, Replica::Missing) {
+                return Ok(());
+            }
+            let record = self.describe_at(source, &file).await?;
+            if record.withdrawn_ms > 0 {
+                return Err(missing());
+            }
+            let (scratch, checksums) = self.fetch_file(&file, &record, Some(source), &file).await?;
+            let stored = self
+                .records
+                .objects
+                .put_file(&object_name(&file), &scratch.0)
+                .await;
+            stored.map_err(|error| failed(&error))?;
+            // The news of a message or a recall has passed this node by during the transfer.
+            let newer = self
+                .describe_at(source, &file)
+                .await
+                .unwrap_or_else(|_| Arc::clone(&record));
+            if newer.attachment.is_none() {
+                return self.records.discard(&file).await;
+            }
+            let record = StoredObject {
+                checksums,
+                ..StoredObject::clone(&newer)
+            };
+            self.records.adopt(&file, record).await?;
+            self.locations.invalidate(&file).await;
+            self.inventory.update(&file, |entry| {
+                (entry.condition, entry.is_compared) = (Condition::Stored, false);
+                entry.holders.insert(source);
+            });
+            Ok(())
+        })
+        .await
+    }
+
+    /// Reads a file from any intact replicas into a scratch file for the id `target`. Also returns
+    /// its checksums.
+    pub(crate) async fn fetch_file(
+        &self,
+        file: &ObjectId,
+        record: &StoredObject,
+        source: Option<NodeId>,
+        target: &ObjectId,
+    ) -> Result<(Scratch, Vec<u32>), Fault> {
+        // The semaphore is never closed.
+        let _turn = self.receiving.acquire().await;
+        self.uploads.check_room(size_of(record))?;
+        let scratch = Scratch(self.uploads.scratch_path(target, ARRIVING));
+        let mut output = tokio::fs::File::create(&scratch.0).await.map_err(disk)?;
+        let parts = stream::iter(parts_of(record))
+            .map(|number| self.fetch_part(file, record, number, source));
+        let mut parts = parts.buffered(limits::MEDIA_PARTS_AHEAD).boxed();
+        let mut checksums = Vec::new();
+        while let Some(bytes) = parts.next().await {
+            let bytes = bytes?;
+            // Others use the same disk, so the check at the beginning is not enough.
+            self.uploads.check_room(bytes.len() as u64)?;
+            checksums.push(crc32fast::hash(&bytes));
+            output.write_all(&bytes).await.map_err(disk)?;
+        }
+        output.flush().await.map_err(disk)?;
+        Ok((scratch, checksums))
+    }
+
+    /// Asks a node which of up to [`COMPARED_MAX`] files it has.
+    pub(crate) async fn states_at(
+        &self,
+        node: NodeId,
+        files: &[ObjectId],
+        verify: bool,
+    ) -> Result<Vec<ReplicaState>, Fault> {
+        let objects = files.iter().map(ObjectId::to_bytes).collect();
+        let what = media_request::What::Compare(CompareReplicas { objects, verify });
+        match self.ask(node, None, what).await? {
+            media_reply::What::Replicas(answer) if answer.states.len() == files.len() => {
+                Ok(answer.states().collect())
+            }
+            other => unexpected(other),
+        }
+    }
+
+    /// What this node says about a file in a comparison.
+    pub(crate) async fn state_here(
+        &self,
+        file: &ObjectId,
+        verify: bool,
+    ) -> Result<ReplicaState, Fault> {
+        let mut replica = self.records.replica(file).await?;
+        if let (Replica::Missing, Some(folder), false) = (&replica, &self.before_bucket, verify) {
+            replica = folder.replica(file).await?;
+        }
+        let is_leaving = || self.uploads.scratch_path(file, LEAVING).exists();
+        Ok(match replica {
+            Replica::Stored(_) if !verify => ReplicaState::Stored,
+            Replica::Stored(_) if !is_leaving() && self.records.verify(file).await.is_ok() => {
+                ReplicaState::Stored
+            }
+            Replica::Ended => ReplicaState::Ended,
+            _ => ReplicaState::Missing,
+        })
+    }
+
+    /// Deletes this node's replica if each of the `storage_nodes` has just read its own.
+    ///
+    /// A mark on disk makes this node deny the file meanwhile. So two nodes that disagree about the
+    /// placement, or share a folder, cannot each rely on the other.
+    pub(crate) async fn delete_surplus(
+        &self,
+        file: ObjectId,
+        storage_nodes: &[NodeId],
+    ) -> Result<(), Fault> {
+        self.records.check_deletable()?;
+        let mark = self.uploads.scratch_path(&file, LEAVING);
+        tokio::fs::File::create_new(&mark).await.map_err(disk)?;
+        let _mark = Scratch(mark);
+        for node in storage_nodes {
+            if self.states_at(*node, &[file], true).await? != [ReplicaState::Stored] {
+                return Ok(());
+            }
+        }
+        self.records.discard(&file).await
+    }
+
+    /// Puts a file of this node's folder into the bucket, unless the bucket has it or has deleted it.
+    /// Then deletes it from the folder. Does nothing without a bucket, or without the file.
+    pub(crate) async fn move_into_bucket(&self, file: ObjectId) -> Result<(), Fault> {
+        let (Some(folder), Some(_)) = (&self.before_bucket, self.inventory.get(&file)) else {
+            return Ok(());
+        };
+        self.once(file, async {
+            self.records.check_writable()?;
+            if matches!(self.records.replica(&file).await?, Replica::Missing) {
+                let (record, name) = (folder.verify(&file).await?, object_name(&file));
+                let stored = self
+                    .records
+                    .objects
+                    .put_file(&name, &self.folder.join(&name))
+                    .await;
+                stored.map_err(|error| failed(&error))?;
+                self.records.adopt(&file, record).await?;
+            }
+            if self.records.is_keeping_all() {
+                return Ok(());
+            }
+            folder.discard(&file).await
+        })
+        .await
+    }
+
+    /// Those of these files that are not lost although [`objects`](Self::objects) lacks them: a node
+    /// has them, has deleted them, or may have them and does not answer.
+    pub async fn kept_elsewhere(&self, files: &[ObjectId]) -> BTreeSet<ObjectId> {
+        let mut kept = BTreeSet::new();
+        let is_shared = self.records.objects.is_shared();
+        for files in files.chunks(COMPARED_MAX) {
+            let is_in_folder = |file: &&ObjectId| {
+                self.inventory
+                    .get(file)
+                    .is_some_and(|entry| !entry.is_broken())
+            };
+            kept.extend(files.iter().filter(|_| is_shared).filter(is_in_folder));
+            let (likely, others) = self.possible_holders(&files[0], None);
+            for node in likely.into_iter().chain(others) {
+                match self.states_at(node, files, false).await {
+                    Ok(states) => {
+                        let answers = files.iter().zip(states);
+                        let found = answers.filter(|(_, state)| *state != ReplicaState::Missing);
+                        kept.extend(found.map(|(file, _)| *file));
+                    }
+                    // A node that is down must not hide a loss in the bucket. An older node
+                    // refuses the question, and has no replicas.
+                    Err(fault) if is_shared || fault.code == Code::Invalid => {}
+                    Err(_) => kept.extend(files),
+                }
+            }
+        }
+        kept
+    }
+
+    /// Whether another live node has this file, and should be the one that saves it in the backup:
+    /// the node that took the upload, or else that with the lowest number.
+    #[must_use]
+    pub fn is_saved_by_other(&self, file: &ObjectId) -> bool {
+        let (me, owner) = (self.cluster_port.node(), self.owner(file));
+        let holders = self.inventory.get(file).unwrap_or_default().holders;
+        let comes_first = |node: &NodeId| *node == owner || *node < me;
+        let is_alive = |node: &NodeId| self.cluster_port.is_alive(*node);
+        owner != me
+            && holders
+                .iter()
+                .any(|node| comes_first(node) && is_alive(node))
+    }
+}

@@ -1,0 +1,353 @@
+//! Several nodes keep the files of one group, while nodes, disks and voters come and go.
+
+use std::collections::BTreeSet;
+
+use bytes::Bytes;
+use folkmoot_ports::MediaService;
+use folkmoot_ports::media::{NewFile, RECORD};
+use folkmoot_wire::proto::{StoredObject, media_request};
+use folkmoot_wire::{Code, NodeId, ObjectId, limits};
+use futures_util::stream::{self, StreamExt, TryStreamExt};
+
+use super::node::{DAY_MS, Node, group, uploader};
+use crate::replicas::COMPARED_MAX;
+
+/// Nodes with the numbers from 1 on.
+fn cluster<const N: usize>(voters: &[u32]) -> [Node; N] {
+    let first = Node::start();
+    first.state().voters = voters.to_vec();
+    let mut nodes: Vec<Node> = (2..).take(N - 1).map(|n| first.add_node(n)).collect();
+    nodes.insert(0, first);
+    nodes.try_into().ok().unwrap()
+}
+
+/// Three parts that differ.
+fn content() -> Vec<u8> {
+    (0..=250).cycle().take(2 * limits::MEDIA_PART + 5).collect()
+}
+
+async fn upload(node: &Node, bytes: &[u8]) -> ObjectId {
+    let file = NewFile {
+        name: "contract".into(),
+        media_type: String::new(),
+        size: bytes.len() as u64,
+        bytes: stream::iter([Ok(Bytes::copy_from_slice(bytes))]).boxed(),
+    };
+    let attachment = node.media.store(group(), file).await.unwrap();
+    ObjectId::from_slice(&attachment.object).unwrap()
+}
+
+/// Uploads and posts a file, and lets all nodes finish their work. Returns the file and its seq.
+async fn send(node: &Node, all: &[&Node]) -> (ObjectId, u64) {
+    let file = upload(node, &content()).await;
+    node.wait_for_news().await;
+    let seq = node.post_unnoticed(file);
+    node.media.named(seq, vec![file]);
+    node.wait_for_news().await;
+    node.state().now_ms += DAY_MS / 24;
+    repair(all).await;
+    (file, seq)
+}
+
+/// As after a start of each node.
+async fn repair(nodes: &[&Node]) {
+    for node in nodes {
+        node.media.scan().await.unwrap();
+        node.media.repair().await;
+        node.wait_for_news().await;
+    }
+}
+
+async fn download(node: &Node, file: ObjectId) -> Result<Vec<u8>, Code> {
+    node.media.locations.invalidate_all();
+    node.media.parts.clear().await.unwrap();
+    let found = node.media.download(group(), file).await;
+    let parts = found
+        .map_err(|fault| fault.code)?
+        .1
+        .try_collect::<Vec<Bytes>>()
+        .await;
+    Ok(parts.map_err(|fault| fault.code)?.concat())
+}
+
+/// Which of these nodes have exactly the bytes of [`content`] on their disks.
+fn stored<const N: usize>(nodes: [&Node; N], file: ObjectId) -> [bool; N] {
+    nodes.map(|node| std::fs::read(node.path(file)).is_ok_and(|bytes| bytes == content()))
+}
+
+fn damage(node: &Node, file: ObjectId) {
+    let mut bytes = content();
+    bytes[limits::MEDIA_PART + 7] ^= 1;
+    std::fs::write(node.path(file), bytes).unwrap();
+}
+
+fn on_one_node(node: &Node) -> usize {
+    node.media.files_at_risk().on_one_node.values().sum()
+}
+
+#[tokio::test]
+async fn a_finished_upload_outlives_its_node_at_once() {
+    let [a, b, c] = cluster(&[1, 2, 3]);
+    let file = upload(&a, &content()).await;
+    a.state().down.insert(1);
+    for node in [&b, &c] {
+        assert!(download(node, file).await == Ok(content()));
+        let attachment = node.media.describe(group(), file).await.unwrap();
+        node.media.check(group(), &[attachment]).await.unwrap();
+    }
+    let copy = b.media.copy_into(group(), file, group()).await.unwrap();
+    assert_eq!(stored([&b, &c], copy), [true; 2]);
+}
+
+#[tokio::test]
+async fn an_upload_without_a_second_node_is_counted_and_copied_later() {
+    let [a, b, c] = cluster(&[1, 2, 3]);
+    a.state().down.extend([2, 3]);
+    let (file, _) = send(&a, &[&a]).await;
+    assert_eq!(
+        (on_one_node(&a), a.media.files_to_hand_over()),
+        (1, Some(1))
+    );
+    a.state().down = BTreeSet::from([1]);
+    assert_eq!(download(&b, file).await, Err(Code::Unavailable));
+    a.state().down.clear();
+    a.media.repair().await;
+    assert_eq!(stored([&a, &b, &c], file), [true; 3]);
+    assert_eq!(
+        (on_one_node(&a), a.media.files_to_hand_over()),
+        (0, Some(0))
+    );
+    assert_eq!(a.media.files_at_risk().in_one_region["r1"], 1);
+}
+
+#[tokio::test]
+async fn a_region_that_is_cut_off_from_the_voters_keeps_two_replicas_until_they_have_theirs() {
+    let [a, b] = cluster(&[1, 2]);
+    let (far, neighbour) = (a.add_node(10), a.add_node(11));
+    let all = [&a, &b, &far, &neighbour];
+    a.state().down.extend([1, 2]);
+    let (file, _) = send(&far, &[&far, &neighbour]).await;
+    assert_eq!(stored(all, file), [false, false, true, true]);
+    a.state().down.remove(&1);
+    repair(&[&far, &neighbour, &far]).await;
+    assert_eq!(stored(all, file), [true, false, true, true]);
+    a.state().down.clear();
+    repair(&[&far, &neighbour, &far]).await;
+    assert_eq!(stored(all, file), [true, true, false, false]);
+    assert!(download(&far, file).await == Ok(content()));
+    assert_eq!(far.media.lost_files(), 0);
+}
+
+#[tokio::test]
+async fn files_follow_the_voters_and_a_surplus_replica_waits_for_intact_ones() {
+    let [a, b, c, d] = cluster(&[1, 2]);
+    let all = [&a, &b, &c, &d];
+    let (file, _) = send(&a, &all).await;
+    a.state().voters = vec![3, 4];
+    a.state().down.insert(1);
+    assert!(
+        download(&c, file).await == Ok(content()),
+        "from a former voter"
+    );
+    b.media.repair().await;
+    damage(&c, file);
+    repair(&[&b]).await;
+    assert_eq!(stored(all, file), [true, true, false, true]);
+    a.state().down.clear();
+    repair(&[&c, &a, &b]).await;
+    assert_eq!(stored(all, file), [false, false, true, true]);
+}
+
+#[tokio::test]
+async fn a_node_that_is_deleting_its_replica_does_not_count_as_having_it() {
+    let [a, b] = cluster(&[1, 2]);
+    let (file, _) = send(&a, &[&a, &b]).await;
+    let [first, second] = [1, 2].map(|node| [NodeId(node)]);
+    let _ = tokio::join!(
+        a.media.delete_surplus(file, &second),
+        b.media.delete_surplus(file, &first)
+    );
+    assert!(stored([&a, &b], file).contains(&true));
+}
+
+#[tokio::test]
+async fn a_full_disk_is_passed_over_and_gets_its_replica_later() {
+    let [a, b, c] = cluster(&[1, 2, 3]);
+    b.media.leave_free(u64::MAX / 2);
+    let (file, _) = send(&a, &[&a, &b, &c]).await;
+    assert_eq!(stored([&a, &b, &c], file), [true, false, true]);
+    b.media.leave_free(0);
+    repair(&[&c]).await;
+    assert_eq!(stored([&b], file), [true]);
+}
+
+#[tokio::test]
+async fn a_damaged_replica_is_never_served_and_is_replaced() {
+    let [a, b] = cluster(&[1, 2]);
+    let (file, _) = send(&a, &[&a, &b]).await;
+    damage(&a, file);
+    assert!(download(&a, file).await == Ok(content()));
+    a.media.repair().await;
+    assert_eq!(stored([&a], file), [true]);
+
+    // Nobody reads this one.
+    damage(&b, file);
+    for hour in 0..30 * 24 {
+        b.media.scrub(hour).await;
+    }
+    b.media.repair().await;
+    assert_eq!(stored([&b], file), [true]);
+
+    std::fs::write(format!("{}{RECORD}", b.path(file).display()), [0xff]).unwrap();
+    repair(&[&b]).await;
+    a.state().down.insert(1);
+    assert!(download(&b, file).await == Ok(content()));
+}
+
+#[tokio::test]
+async fn a_transfer_continues_from_another_replica_when_its_source_dies() {
+    let [a, b, c] = cluster(&[1, 2]);
+    let (file, _) = send(&a, &[&a, &b]).await;
+    a.state().voters = vec![1, 2, 3];
+    a.state().down.insert(2);
+    a.state().dies_after = Some((1, 1));
+    a.media.repair().await;
+    assert!(!c.path(file).exists() && c.media.inventory.is_empty());
+    let uploads = std::fs::read_dir(c.folder.path().join("media/uploads"));
+    assert_eq!(uploads.unwrap().count(), 0);
+
+    a.state().down.clear();
+    a.state().dies_after = Some((1, 1));
+    repair(&[&a]).await;
+    assert_eq!(stored([&c], file), [true]);
+}
+
+#[tokio::test]
+async fn a_node_with_an_empty_disk_gets_its_files_again() {
+    let [a, b] = cluster(&[1, 2]);
+    let (file, _) = send(&a, &[&a, &b]).await;
+    let a = b.add_node(1);
+    assert!(download(&a, file).await == Ok(content()));
+    let others = vec![NodeId(2)];
+    assert_eq!(a.media.announce_start(others).await, []);
+    b.media.repair().await;
+    assert_eq!(stored([&a], file), [true]);
+}
+
+#[tokio::test]
+async fn a_file_is_lost_only_when_all_nodes_have_denied_it() {
+    let [a, b] = cluster(&[1, 2]);
+    let (file, _) = send(&a, &[&a, &b]).await;
+    for node in [&a, &b] {
+        std::fs::rename(
+            node.folder.path().join("media/1"),
+            node.folder.path().join("unmounted"),
+        )
+        .unwrap();
+    }
+    let (a, b) = (a.restart(), b.restart());
+    a.state().down.insert(2);
+    repair(&[&a]).await;
+    assert_eq!(a.media.lost_files(), 0);
+    a.state().down.clear();
+    repair(&[&a]).await;
+    let a = a.restart();
+    assert_eq!(a.media.lost_files(), 1);
+
+    std::fs::rename(
+        b.folder.path().join("unmounted"),
+        b.folder.path().join("media/1"),
+    )
+    .unwrap();
+    repair(&[&b, &a]).await;
+    assert_eq!((a.media.lost_files(), stored([&a], file)), (0, [true]));
+}
+
+#[tokio::test]
+async fn a_recall_removes_all_replicas_also_one_that_was_away() {
+    let [a, b, c, d] = cluster(&[1, 2, 3]);
+    let all = [&a, &b, &c, &d];
+    let (file, seq) = send(&a, &all).await;
+    a.state().down.insert(3);
+    a.recall(seq);
+    d.media.recalled(vec![seq], vec![file]);
+    d.wait_for_news().await;
+    // The edge of the recall has not read the file, so it has found the voters through one of them.
+    assert_eq!(stored(all, file), [false, false, true, false]);
+    assert_eq!(download(&d, file).await, Err(Code::NotFound));
+
+    a.state().down.clear();
+    a.state().voters = vec![1, 3, 4];
+    let c = c.restart();
+    repair(&[&c]).await;
+    assert_eq!(stored([&a, &b, &c, &d], file), [false; 4]);
+    assert!(c.media.inventory.is_empty());
+}
+
+#[tokio::test]
+async fn a_recalled_file_is_not_copied_although_no_node_remembers_its_deletion() {
+    let [a, b] = cluster(&[1]);
+    let (file, seq) = send(&a, &[&a]).await;
+    a.recall(seq);
+    a.state().voters = vec![1, 2];
+    repair(&[&a]).await;
+    assert_eq!(stored([&a, &b], file), [false; 2]);
+}
+
+#[tokio::test]
+async fn an_erasure_deletes_the_replicas_of_uploads_from_other_nodes() {
+    let [a, b] = cluster(&[1, 2]);
+    let (file, seq) = send(&a, &[&a, &b]).await;
+    let of_person = |record: &mut StoredObject| {
+        record.user = uploader().to_bytes();
+        true
+    };
+    b.media.records.change(&file, of_person).await.unwrap();
+    a.recall(seq);
+    b.media
+        .delete_uploads_of(&BTreeSet::from([uploader()]))
+        .await
+        .unwrap();
+    assert_eq!(stored([&b], file), [false]);
+}
+
+#[tokio::test]
+async fn older_files_get_replicas_in_batches_and_stay_at_their_node_until_the_upgrade_ends() {
+    let [a, b] = cluster(&[1]);
+    let mut files = Vec::new();
+    for _ in 0..=COMPARED_MAX {
+        let file = upload(&a, b"minutes").await;
+        let without_checksums = |record: &mut StoredObject| {
+            record.checksums.clear();
+            true
+        };
+        a.media
+            .records
+            .change(&file, without_checksums)
+            .await
+            .unwrap();
+        files.push(file);
+    }
+    std::fs::remove_file(a.folder.path().join("media.list")).unwrap();
+    let a = a.restart();
+    a.state().now_ms += DAY_MS / 24;
+    a.state().voters = vec![2];
+    a.state().is_upgrading = true;
+    repair(&[&a]).await;
+    let requests = std::mem::take(&mut a.state().requests);
+    let is_comparison =
+        |what: &&media_request::What| matches!(what, media_request::What::Compare(_));
+    assert_eq!(requests.iter().filter(is_comparison).count(), 2);
+    // For each file: the request to store it, its record before and after, and its one part.
+    assert_eq!(requests.len(), 2 + 4 * files.len());
+    for file in &files {
+        assert!(a.path(*file).exists());
+        assert_eq!(b.media.records.read(file).await.unwrap().checksums.len(), 1);
+    }
+    a.media.repair().await;
+    assert_eq!(a.state().requests.len(), 0, "nothing is left to do");
+
+    a.state().is_upgrading = false;
+    a.media.repair().await;
+    assert!(files.iter().all(|file| !a.path(*file).exists()));
+}
