@@ -399,6 +399,7 @@ async fn open(
         search: Some(search),
         push: Some(push::options(config, &at)?),
         listeners: vec![repeated.clone()],
+        is_unconfirmed: empty_folder::is_unconfirmed(folder),
         auth,
         edge: EdgeOptions {
             sessions,
@@ -422,7 +423,6 @@ async fn open(
         },
     })
     .await?;
-    node.set_unconfirmed(empty_folder::is_unconfirmed(folder));
     let runs = Runs::of(&node, folder);
     let copies = Arc::new(CopyWatch::default());
     let renewals = media::has_outside_place(config).then(|| {

@@ -18,7 +18,7 @@ use folkmoot_ports::{ClusterPort, MediaService};
 use folkmoot_push::{Push, PushOptions};
 use folkmoot_storage::StoreError;
 use folkmoot_transport::{Listener, PeerKind};
-use folkmoot_wire::NodeId;
+use folkmoot_wire::{Code, NodeId};
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::{AbortOnDropHandle, TaskTracker};
 
@@ -33,6 +33,8 @@ pub struct NodeParts {
     pub joining: Joining,
     /// Accept connections of nodes and of native clients.
     pub listeners: Vec<Arc<dyn Listener>>,
+    /// No operator has confirmed the new cluster yet, so the listeners refuse clients.
+    pub is_unconfirmed: bool,
     /// Checks clients' tokens.
     pub auth: Auth,
     pub edge: EdgeOptions,
@@ -60,15 +62,6 @@ pub const AWAITS_BACKUP: &str = "this node cannot read the backup, which shows w
 /// How long an answer of the backup proves that no restored cluster has replaced this one.
 const PROOF_MS: u64 = 60_000;
 
-/// What decides how long the edge serves.
-#[derive(Default)]
-struct Lease {
-    /// Until when the backup allows it, in milliseconds since 1970.
-    end_ms: u64,
-    /// No operator has confirmed the new cluster yet, so the edge does not serve at all.
-    is_unconfirmed: bool,
-}
-
 /// A running node.
 pub struct Node {
     /// Works with the other nodes.
@@ -89,7 +82,7 @@ pub struct Node {
     removed: CancellationToken,
     replaced: CancellationToken,
     awaits_backup: AtomicBool,
-    lease: parking_lot::Mutex<Lease>,
+    is_unconfirmed: Arc<AtomicBool>,
     /// When the backup last showed that this cluster is not replaced.
     confirmed_ms: Arc<AtomicU64>,
     stop: CancellationToken,
@@ -163,14 +156,15 @@ impl Node {
             removed: CancellationToken::new(),
             replaced: CancellationToken::new(),
             awaits_backup: AtomicBool::new(false),
-            lease: parking_lot::Mutex::default(),
+            is_unconfirmed: Arc::new(AtomicBool::new(parts.is_unconfirmed)),
             confirmed_ms,
             stop: CancellationToken::new(),
             tasks: TaskTracker::new(),
         });
         for listener in &node.listeners {
             let (edge, server) = (Arc::clone(&node.edge), Arc::clone(&server));
-            let accept = accept(Arc::clone(listener), edge, server);
+            let is_unconfirmed = Arc::clone(&node.is_unconfirmed);
+            let accept = accept(Arc::clone(listener), edge, server, is_unconfirmed);
             node.spawn(accept);
         }
         let (cluster, edge) = (Arc::clone(&node.cluster), Arc::clone(&node.edge));
@@ -219,27 +213,16 @@ impl Node {
         self.confirmed_ms.store(at_ms, Ordering::Relaxed);
     }
 
+    pub(crate) fn is_unconfirmed(&self) -> bool {
+        self.is_unconfirmed.load(Ordering::Relaxed)
+    }
+
+    pub(crate) fn admit_clients(&self) {
+        self.is_unconfirmed.store(false, Ordering::Relaxed);
+    }
+
     /// Lets the edge serve until `end_ms`. With 0, it does not serve, and pushes wait too.
     pub(crate) fn set_lease(&self, end_ms: u64) {
-        self.change_lease(|lease| lease.end_ms = end_ms);
-    }
-
-    pub(crate) fn is_unconfirmed(&self) -> bool {
-        self.lease.lock().is_unconfirmed
-    }
-
-    pub(crate) fn set_unconfirmed(&self, is_unconfirmed: bool) {
-        self.change_lease(|lease| lease.is_unconfirmed = is_unconfirmed);
-    }
-
-    fn change_lease(&self, change: impl FnOnce(&mut Lease)) {
-        let mut lease = self.lease.lock();
-        change(&mut lease);
-        let end_ms = if lease.is_unconfirmed {
-            0
-        } else {
-            lease.end_ms
-        };
         self.edge.set_lease(end_ms);
         if let Some(push) = &self.push {
             push.set_paused(end_ms == 0);
@@ -301,9 +284,17 @@ impl Node {
     }
 }
 
-async fn accept(listener: Arc<dyn Listener>, edge: Arc<Edge>, server: Arc<RpcServer>) {
+async fn accept(
+    listener: Arc<dyn Listener>,
+    edge: Arc<Edge>,
+    server: Arc<RpcServer>,
+    is_unconfirmed: Arc<AtomicBool>,
+) {
     while let Some(connection) = listener.accept().await {
         match connection.peer() {
+            PeerKind::Client if is_unconfirmed.load(Ordering::Relaxed) => {
+                connection.close(Code::Unavailable as u32, Code::Unavailable.name());
+            }
             PeerKind::Client => edge.serve(connection),
             PeerKind::Node { .. } | PeerKind::Joiner => server.accept(connection),
             PeerKind::Edge => {}

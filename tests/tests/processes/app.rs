@@ -208,7 +208,10 @@ fn a_server_with_an_empty_folder_serves_nobody_until_its_operator_confirms() {
     runtime().block_on(async {
         let ann = builder(&node, "ann", Carrier::Quic).connect();
         let early = tokio::time::timeout(Duration::from_secs(1), ann).await;
-        assert!(!matches!(early, Ok(Ok(_))), "QUIC does not wait");
+        assert!(
+            !matches!(early, Ok(Ok(_))),
+            "a client was admitted over QUIC"
+        );
         until("the owner's link", || {
             node.ask(&["owner"]).status.success().then_some(())
         });

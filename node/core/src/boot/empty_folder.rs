@@ -80,7 +80,7 @@ impl Running {
         };
         removed
             .context("cannot confirm the new cluster: check that the data folder is writable")?;
-        self.node.set_unconfirmed(false);
+        self.node.admit_clients();
         Ok(())
     }
 }

@@ -172,6 +172,7 @@ impl Nodes {
                 clock: self.clock.clone(),
             },
             listeners: vec![listener],
+            is_unconfirmed: false,
             auth: Auth::new(TOKEN_NAME, TOKEN_NAME).with_hs256(TOKEN_NAME, &TOKEN_SECRET),
             edge: edge_without_limits(),
             media: None,
