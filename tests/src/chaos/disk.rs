@@ -10,8 +10,10 @@ use anyhow::{Context, bail};
 use super::shell;
 use crate::sim::draw::Draw;
 
-/// Size of a disk, in bytes.
-const SIZE: u64 = 512 * 1024 * 1024;
+/// Size of a disk, in bytes. Nodes take uploads only while 1 GiB more than their reserve is free.
+const SIZE: u64 = 4 * 1024 * 1024 * 1024;
+/// A disk shrinks to this size while it is full, because its content takes memory.
+const SIZE_WHEN_FULL: u64 = 512 * 1024 * 1024;
 /// The file that fills the disk.
 const BALLAST: &str = "ballast";
 const BLOCK: usize = 64 * 1024;
@@ -43,11 +45,17 @@ impl Disk {
         self.at.join("data")
     }
 
+    fn resize(&self, bytes: u64) -> anyhow::Result<()> {
+        let options = format!("remount,size={bytes}");
+        shell::run("mount", &["-o", &options, &self.at.to_string_lossy()]).map(drop)
+    }
+
     /// Fills the disk completely.
     ///
     /// # Errors
     /// If writing fails for another reason than a full disk.
     pub fn fill(&self) -> anyhow::Result<()> {
+        self.resize(SIZE_WHEN_FULL)?;
         let ballast = self.at.join(BALLAST);
         let mut file = File::options().create(true).append(true).open(ballast)?;
         let block = [0; BLOCK];
@@ -78,7 +86,8 @@ impl Disk {
     /// # Errors
     /// If the file cannot be removed.
     pub fn empty(&self) -> anyhow::Result<()> {
-        fs::remove_file(self.at.join(BALLAST)).context("the ballast")
+        fs::remove_file(self.at.join(BALLAST)).context("the ballast")?;
+        self.resize(SIZE)
     }
 
     /// Makes the disk read-only for files that are opened from now on. Open files stay

@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use anyhow::bail;
 
-use super::lab::{PER_REGION, REGIONS};
+use super::layout::Layout;
 use crate::sim::draw::Draw;
 
 /// A kind of fault.
@@ -42,6 +42,8 @@ pub enum Kind {
     DiskFull,
     /// Makes the disk of a node read-only.
     DiskReadOnly,
+    /// Kills a node and destroys its disk. A new node joins in its place.
+    DiskLoss,
     /// Changes bytes in the data of a stopped node.
     Flip,
     /// Restarts all nodes in turn, with another version of the binary.
@@ -49,7 +51,7 @@ pub enum Kind {
 }
 
 /// All kinds with their names.
-pub const KINDS: [(Kind, &str); 17] = [
+pub const KINDS: [(Kind, &str); 18] = [
     (Kind::Kill, "kill"),
     (Kind::Pause, "pause"),
     (Kind::Isolate, "isolate"),
@@ -65,9 +67,21 @@ pub const KINDS: [(Kind, &str); 17] = [
     (Kind::ClockFar, "clock-far"),
     (Kind::DiskFull, "disk-full"),
     (Kind::DiskReadOnly, "disk-read-only"),
+    (Kind::DiskLoss, "disk-loss"),
     (Kind::Flip, "flip"),
     (Kind::Upgrade, "upgrade"),
 ];
+
+impl Kind {
+    /// Whether the fault lies between regions.
+    #[must_use]
+    pub fn needs_regions(self) -> bool {
+        matches!(
+            self,
+            Self::RegionCut | Self::RegionDeaf | Self::RegionLoss | Self::NoRoutes
+        )
+    }
+}
 
 impl fmt::Display for Kind {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
@@ -112,21 +126,25 @@ pub struct Fault {
 /// The endless list of faults of a seed: each kind once in random order, then all again
 /// in another order. One at a time, so that no shard misses two voters.
 pub struct Schedule {
+    layout: Layout,
     kinds: Vec<Kind>,
     left: Vec<Kind>,
     draw: Draw,
     given: usize,
+    lost_disks: usize,
 }
 
 impl Schedule {
     /// The schedule of a seed, with these kinds.
     #[must_use]
-    pub fn of(seed: u64, kinds: Vec<Kind>) -> Self {
+    pub fn of(seed: u64, kinds: Vec<Kind>, layout: Layout) -> Self {
         Self {
+            layout,
             kinds,
             left: Vec::new(),
             draw: Draw::of(seed, "chaos"),
             given: 0,
+            lost_disks: 0,
         }
     }
 
@@ -149,18 +167,27 @@ impl Iterator for Schedule {
         let kind = self.kind();
         self.given += 1;
         let draw = &mut self.draw;
-        let region = draw.below(REGIONS);
-        let mut machine = region * PER_REGION + draw.below(PER_REGION);
-        if kind == Kind::Flip && machine == 0 {
-            // The founder is never damaged: without its store it could not come back.
-            machine = 1;
+        let Layout {
+            regions,
+            per_region,
+            ..
+        } = self.layout;
+        let region = draw.below(regions);
+        let mut machine = region * per_region + draw.below(per_region);
+        // The founder keeps its data, because new nodes join through it.
+        if kind == Kind::DiskLoss {
+            // The others take turns, so a later loss tests the replicas that replaced an earlier one.
+            machine = 1 + self.lost_disks % (self.layout.nodes() - 1);
+            self.lost_disks += 1;
+        } else if kind == Kind::Flip {
+            machine = machine.max(1);
         }
         Some(Fault {
             number: self.given,
             kind,
             machine,
             region,
-            other: (region + 1 + draw.below(REGIONS - 1)) % REGIONS,
+            other: (region + 1 + draw.below(regions.max(2) - 1)) % regions,
             hold: draw.between(2_500, 7_000),
             back: draw.one_in(2),
         })

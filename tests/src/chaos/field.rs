@@ -1,4 +1,4 @@
-//! All machines: the nine nodes of one cluster in three regions.
+//! All machines: the nodes of one cluster.
 
 use std::path::{Path, PathBuf};
 use std::time::Duration;
@@ -12,7 +12,8 @@ use rustix::process::Signal;
 use serde_json::Value;
 use tokio::time::{Instant, sleep};
 
-use super::lab::{self, PER_REGION, REGIONS, Space};
+use super::lab::{self, REGIONS, Space};
+use super::layout::Layout;
 use super::machine::Machine;
 use super::options::Options;
 use super::rules::Rules;
@@ -25,6 +26,8 @@ pub const PATIENCE: Duration = Duration::from_secs(90);
 pub struct Field {
     /// By region, then by number.
     pub machines: Vec<Machine>,
+    /// Their number and their regions.
+    pub layout: Layout,
     /// The current binary, and the one for the next rolling restart.
     binaries: Mutex<[PathBuf; 2]>,
     /// Whether an older build cannot run again after the first rolling restart.
@@ -42,17 +45,19 @@ impl Field {
         options: &Options,
     ) -> anyhow::Result<Self> {
         lab::build()?;
-        let wan = Wan::new(REGIONS, options.wan);
+        let layout = options.layout();
+        let wan = Wan::new(layout.regions, options.wan);
         let mut machines = Vec::new();
-        for region in 0..REGIONS {
-            for number in 1..=PER_REGION {
+        for region in 0..layout.regions {
+            for number in 1..=layout.per_region {
                 let name = format!("{}-{number}", regions::NAMES[region]);
                 let space = Space::make(&name, region, number)?;
-                machines.push(Machine::make(space, folder, &wan, options.events)?);
+                machines.push(Machine::make(space, folder, &wan, options)?);
             }
         }
         let field = Self {
             machines,
+            layout,
             binaries: Mutex::new(binaries),
             upgrades: options.next.is_some(),
         };
@@ -122,7 +127,7 @@ impl Field {
         for machine in &self.machines {
             members.push(Member::of(machine.place()?).await?);
         }
-        Cluster::of(REGIONS, members).await
+        Cluster::of(self.layout.regions, members).await
     }
 
     /// Waits until every node is ready and sees all others, and every shard has its
@@ -171,7 +176,7 @@ impl Field {
             if let Err(why) = machine.ready().await {
                 return Some(format!("{name} is not ready: {why}"));
             }
-            match lacks(machine).await {
+            match lacks(machine, self.layout).await {
                 Ok(None) => {}
                 Ok(Some(why)) => return Some(format!("{name} {why}")),
                 Err(error) => return Some(format!("{name}: {error:#}")),
@@ -181,17 +186,17 @@ impl Field {
     }
 }
 
-async fn lacks(machine: &Machine) -> anyhow::Result<Option<String>> {
+async fn lacks(machine: &Machine, layout: Layout) -> anyhow::Result<Option<String>> {
     let api = machine.place()?.api;
     let list = |answer: &Value, key: &str| answer[key].as_array().cloned().unwrap_or_default();
     let nodes = list(&api.get("/v1/nodes").await?, "nodes");
     let alive = nodes.iter().filter(|node| node["state"] == "alive").count();
-    if alive != REGIONS * PER_REGION {
+    if alive != layout.nodes() {
         return Ok(Some(format!("sees {alive} nodes alive")));
     }
     let shards = list(&api.get("/v1/shards").await?, "shards");
     // At least one shard in each region, and the meta shard.
-    if shards.len() <= REGIONS {
+    if shards.len() <= layout.regions {
         return Ok(Some(format!("sees {} shards", shards.len())));
     }
     let changing = |shard: &Value| {

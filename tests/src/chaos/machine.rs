@@ -21,6 +21,7 @@ use tokio::time::{Instant, sleep};
 use super::clock::Clock;
 use super::disk::Disk;
 use super::lab::Space;
+use super::options::Options;
 use super::targets::NETWORK;
 use super::wide::Front;
 
@@ -30,6 +31,16 @@ const GOSSIP: u16 = 7444;
 const ADMIN: u16 = 7445;
 const LOOK: Duration = Duration::from_millis(50);
 const ENDS: Duration = Duration::from_secs(30);
+/// Settings with which a run covers more in its time.
+const TUNED: [&str; 7] = [
+    "--swim=lan",
+    "--follow=full",
+    "--shards=2",
+    "--voters=3",
+    "--replace-after=10",
+    "--sends-per-second=2000",
+    "--sends-burst=4000",
+];
 
 /// A machine.
 pub struct Machine {
@@ -49,6 +60,8 @@ pub struct Machine {
     damaged: AtomicBool,
     /// Whether its node may call the systems that receive events.
     hooks: bool,
+    /// Whether its node gets only its name and its addresses.
+    default_settings: bool,
 }
 
 impl Machine {
@@ -56,7 +69,7 @@ impl Machine {
     ///
     /// # Errors
     /// If the system refuses.
-    pub fn make(space: Space, folder: &Path, wan: &Arc<Wan>, hooks: bool) -> anyhow::Result<Self> {
+    pub fn make(space: Space, folder: &Path, wan: &Arc<Wan>, options: &Options) -> anyhow::Result<Self> {
         let own = folder.join(&space.name);
         fs::create_dir_all(&own)?;
         let at = |port| SocketAddr::from((space.ip, port));
@@ -70,7 +83,8 @@ impl Machine {
             certificate: [own.join("edge.crt"), own.join("edge.key")],
             process: Mutex::default(),
             damaged: AtomicBool::new(false),
-            hooks,
+            hooks: options.events,
+            default_settings: options.layout().default_settings,
             space,
         })
     }
@@ -127,14 +141,12 @@ impl Machine {
             format!("--region={}", regions::NAMES[self.space.region]),
             format!("--advertise={}", self.front.quic),
             format!("--advertise-gossip={}", self.front.gossip),
-            "--swim=lan".to_owned(),
-            "--follow=full".to_owned(),
-            "--shards=2".to_owned(),
-            "--voters=3".to_owned(),
-            "--replace-after=10".to_owned(),
-            "--sends-per-second=2000".to_owned(),
-            "--sends-burst=4000".to_owned(),
+            // The test calls nothing outside this machine.
+            "--link-previews=off".to_owned(),
         ];
+        if !self.default_settings {
+            flags.extend(TUNED.map(str::to_owned));
+        }
         if self.hooks {
             flags.push(format!("--outgoing-networks={NETWORK}"));
         }

@@ -7,6 +7,7 @@ use anyhow::{Context, bail};
 use clap::Parser;
 
 use super::faults::{KINDS, Kind};
+use super::layout::Layout;
 
 /// The usual number of messages in a second.
 const RATE: u32 = 36;
@@ -45,6 +46,10 @@ pub struct Options {
     /// off too. Replays no logs
     #[arg(long)]
     pub events: bool,
+    /// Run three nodes with default settings instead, in this many regions: 1 or 3. Replays no
+    /// logs, because the default rate limits would hold them up
+    #[arg(long, value_name = "REGIONS")]
+    pub defaults: Option<usize>,
     /// Messages that all publishers together send in a second
     #[arg(long, default_value_t = RATE)]
     pub rate: u32,
@@ -68,7 +73,19 @@ impl Options {
         if !(1..=86_400).contains(&self.seconds) {
             bail!("--seconds must be between 1 and 86400");
         }
+        if self.defaults.is_some_and(|regions| regions != 1 && regions != 3) {
+            bail!("--defaults must be 1 or 3");
+        }
+        if self.kinds().is_empty() {
+            bail!("these faults need several regions");
+        }
         Ok(())
+    }
+
+    /// The nodes of the run.
+    #[must_use]
+    pub fn layout(&self) -> Layout {
+        self.defaults.map_or(Layout::NINE_NODES, Layout::three_nodes)
     }
 
     /// The time during which faults are injected.
@@ -86,6 +103,9 @@ impl Options {
         );
         if self.events {
             words.push_str(" --events");
+        }
+        if let Some(regions) = self.defaults {
+            words.push_str(&format!(" --defaults {regions}"));
         }
         if self.rate != RATE {
             words.push_str(&format!(" --rate {}", self.rate));
@@ -107,13 +127,15 @@ impl Options {
         format!("make chaos CHAOS='{words}'")
     }
 
-    /// The kinds of faults.
+    /// The kinds of faults that were chosen, and that the layout allows.
     #[must_use]
     pub fn kinds(&self) -> Vec<Kind> {
-        match self.faults.is_empty() {
+        let mut kinds = match self.faults.is_empty() {
             true => KINDS.iter().map(|(kind, _)| *kind).collect(),
             false => self.faults.clone(),
-        }
+        };
+        kinds.retain(|kind| self.layout().regions > 1 || !kind.needs_regions());
+        kinds
     }
 
     /// The binary of the node.
@@ -166,6 +188,7 @@ mod tests {
             "--wan=1.5",
             "--faults=kill,deaf",
             "--events",
+            "--defaults=3",
             "--rate=200",
             "--logs=some/logs",
             "--next=other/folkmoot",

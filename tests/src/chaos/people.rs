@@ -17,7 +17,6 @@ use tokio::sync::watch;
 use tokio::task::{JoinHandle, JoinSet};
 use tokio::time::{Instant, MissedTickBehavior, interval, sleep, timeout};
 
-use super::lab::REGIONS;
 use super::ledger::{Lane, Ledger, Outcome};
 use super::listeners::Listeners;
 
@@ -58,8 +57,8 @@ impl People {
         listeners: &Arc<Listeners>,
         rate: u32,
     ) -> anyhow::Result<Self> {
-        let groups = make_groups(cluster).await?;
-        let lanes = REGIONS * CARRIERS.len() * groups.len();
+        let groups = make_groups(cluster, "publishers").await?;
+        let lanes = cluster.regions * CARRIERS.len() * groups.len();
         let dialers = Dialers::new(cluster)?;
         let (stop, stopped) = watch::channel(false);
         let mut people = Self {
@@ -71,7 +70,7 @@ impl People {
             speaking: Vec::new(),
             reading: JoinSet::new(),
         };
-        for region in 0..REGIONS {
+        for region in 0..cluster.regions {
             for (first, carrier) in CARRIERS.into_iter().enumerate() {
                 let client = connect(cluster, &dialers, region, first, carrier).await?;
                 people.begin(client, ledger, listeners, &stopped).await?;
@@ -132,15 +131,16 @@ impl People {
     }
 }
 
-async fn make_groups(cluster: &Cluster) -> anyhow::Result<Vec<GroupId>> {
+/// Creates an open group in each region. Their names begin with `prefix`.
+pub(super) async fn make_groups(cluster: &Cluster, prefix: &str) -> anyhow::Result<Vec<GroupId>> {
     let first = cluster
         .members
         .first()
         .context("every cluster has a node")?;
     let mut groups = Vec::new();
-    for name in regions::NAMES.iter().take(REGIONS) {
+    for name in regions::NAMES.iter().take(cluster.regions) {
         let request = json!({
-            "name": format!("publishers-{name}"),
+            "name": format!("{prefix}-{name}"),
             "region": name,
             "owner": "warden",
             "nick": "warden",
@@ -161,7 +161,7 @@ async fn connect(
     carrier: Carrier,
 ) -> anyhow::Result<Client> {
     // The publishers of a region use different nodes.
-    let (late, early) = cluster.of_region(region).split_at(first);
+    let (late, early) = cluster.of_region(region).split_at(first % cluster.per_region);
     let edges = || early.iter().chain(late);
     let first = early.first().context("every region has a node")?;
     let subject = format!("publisher-{}-{carrier:?}", regions::NAMES[region]);
@@ -176,7 +176,7 @@ async fn connect(
 }
 
 /// Joins a group. A new group, or a new member, may reach an edge a moment later.
-async fn come_in(group: &Group, nick: &str) -> anyhow::Result<Entries> {
+pub(super) async fn come_in(group: &Group, nick: &str) -> anyhow::Result<Entries> {
     let end = Instant::now() + KNOWN;
     loop {
         let joined = match group.join(nick).await {

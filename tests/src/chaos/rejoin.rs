@@ -1,5 +1,5 @@
-//! Nodes with damaged data: the node refuses to run or repairs itself, and the operator
-//! replaces a node that refuses.
+//! Nodes with damaged or lost data: the node refuses to run or repairs itself, and the operator
+//! replaces a node that cannot run.
 
 use std::time::Duration;
 
@@ -41,6 +41,32 @@ pub async fn after_damage(
     Ok(format!(
         "{damaged}: refused ({why}), replaced by a new node"
     ))
+}
+
+/// Kills a node and destroys its disk, at a moment when the cluster says that it survives this.
+/// A new node joins in its place.
+///
+/// # Errors
+/// If the cluster never says so, or the new node cannot join.
+pub async fn after_disk_loss(field: &Field, machine: &Machine) -> anyhow::Result<String> {
+    let end = Instant::now() + PATIENCE;
+    while let Some(region) = fragile_region(machine).await? {
+        if Instant::now() > end {
+            bail!("the cluster does not promise to survive a lost disk: {region}");
+        }
+        sleep(LOOK).await;
+    }
+    machine.kill().await?;
+    anew(field, machine).await?;
+    Ok("replaced by a new node".to_owned())
+}
+
+/// A region that would not survive the loss of a node, as `region ls` shows it on this machine.
+async fn fragile_region(machine: &Machine) -> anyhow::Result<Option<Value>> {
+    let answer = machine.place()?.api.get("/v1/regions").await?;
+    let regions = answer["regions"].as_array().context("no list of regions")?;
+    let survives = |region: &Value| region["survives"] == "node" || region["survives"] == "region";
+    Ok(regions.iter().find(|region| !survives(region)).cloned())
 }
 
 /// Replaces nodes that found changed bytes later, while reading them.

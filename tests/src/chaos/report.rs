@@ -24,8 +24,10 @@ pub struct Report {
     pub wall_seconds: f64,
     /// The version of the node, and the one after the rolling restart.
     pub versions: [String; 2],
-    /// Number of nodes and regions.
+    /// Number of nodes.
     pub nodes: usize,
+    /// Number of regions.
+    pub regions: usize,
     /// Multiplier for the delays between regions.
     pub wan: f64,
     /// The faults by kind.
@@ -36,6 +38,8 @@ pub struct Report {
     pub histogram: Vec<Step>,
     /// The publishers' messages.
     pub messages: Messages,
+    /// Number of acknowledged uploads. Each was downloaded from each node.
+    pub files: usize,
     /// The replayed logs.
     pub replay: Replayed,
     /// Number of clients that read.

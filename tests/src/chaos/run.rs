@@ -21,6 +21,7 @@ use super::progress::Progress;
 use super::recovery::{Past, Recovery};
 use super::report::{Messages, Replayed, Report, by_kind, events, steps};
 use super::targets::Targets;
+use super::uploads::Uploads;
 use super::{judge, rejoin, strike, upgrade};
 
 /// If the cluster has not recovered after this time, the progress display says so.
@@ -60,7 +61,7 @@ pub async fn run(options: &Options, seed: u64, folder: &Path) -> anyhow::Result<
     };
     let versions = [upgrade::version(&binary)?, upgrade::version(&next)?];
     let progress = Progress::show(options.time(), options.json);
-    progress.says("starting nine nodes");
+    progress.says("starting the nodes");
     let old = binary.clone();
     let field = Field::start(folder, [binary, next], options).await?;
     let cluster = field.cluster().await?;
@@ -79,6 +80,7 @@ pub async fn run(options: &Options, seed: u64, folder: &Path) -> anyhow::Result<
         true => Some(Targets::start(&run.field, folder).await?),
         false => None,
     };
+    let uploads = Uploads::start(&cluster, folder, seed).await?;
     let people = People::start(&cluster, &run.ledger, &run.listeners, options.rate).await?;
     let old_clients = match options.next {
         Some(_) => Some(OldClients::start(&old, &cluster, &run.field.machines).await?),
@@ -105,6 +107,9 @@ pub async fn run(options: &Options, seed: u64, folder: &Path) -> anyhow::Result<
     if let Some(old_clients) = old_clients {
         violations.extend(old_clients.end().await?);
     }
+    run.progress.says("downloading each file from each node");
+    let (files, missing) = uploads.judge().await;
+    violations.extend(missing);
     violations.extend(run.end(people, &replays, targets.as_ref(), folder).await?);
     violations.extend(run.listeners.wrong());
     let (listeners, entries_read) = run.listeners.counts();
@@ -116,11 +121,13 @@ pub async fn run(options: &Options, seed: u64, folder: &Path) -> anyhow::Result<
         wall_seconds: start.elapsed().as_secs_f64(),
         versions,
         nodes: run.field.machines.len(),
+        regions: run.field.layout.regions,
         wan: options.wan,
         faults: by_kind(&pasts),
         events: events(&pasts),
         histogram: steps(&pasts),
         messages: Messages::of(&run.ledger),
+        files,
         replay: replayed(&replays),
         listeners,
         entries_read,
@@ -150,7 +157,7 @@ impl Run<'_> {
     async fn strike_all(&self, people: &People) -> (Vec<Past>, Vec<String>) {
         let (mut pasts, mut violations) = (Vec::new(), Vec::new());
         let start = Instant::now();
-        for fault in Schedule::of(self.seed, self.options.kinds()) {
+        for fault in Schedule::of(self.seed, self.options.kinds(), self.field.layout) {
             self.progress.at(start.elapsed());
             if start.elapsed() >= self.options.time() {
                 break;
@@ -257,7 +264,8 @@ impl Run<'_> {
     async fn play_all(&self, library: &mut Library) -> (Vec<Arc<Replay>>, Vec<String>) {
         let (mut replays, mut violations) = (Vec::new(), Vec::new());
         let end = Instant::now() + self.options.time();
-        while Instant::now() < end && violations.is_empty() && !self.options.events {
+        let has_replays = !self.options.events && !self.field.layout.default_settings;
+        while has_replays && Instant::now() < end && violations.is_empty() {
             let prepared = {
                 let _calm = self.calm.lock().await;
                 Act::prepare(&self.field, library, &self.listeners).await

@@ -62,6 +62,7 @@ pub async fn strike(field: &Field, fault: &Fault, seed: u64) -> anyhow::Result<S
         Kind::ClockNear | Kind::ClockFar => clock(machine, fault).await?,
         Kind::DiskFull => full(field, machine, fault).await?,
         Kind::DiskReadOnly => read_only(field, machine, fault).await?,
+        Kind::DiskLoss => rejoin::after_disk_loss(field, machine).await?,
         Kind::Flip => {
             let mut draw = Draw::of(seed, &format!("flip {}", fault.number));
             machine.kill().await?;

@@ -10,9 +10,10 @@ impl fmt::Display for Report {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         writeln!(
             f,
-            "chaos, seed {}: {} nodes in 3 regions, delays times {}, {} and {}, {:.0} s of faults, {:.0} s in all\n",
+            "chaos, seed {}: {} nodes in {} regions, delays times {}, {} and {}, {:.0} s of faults, {:.0} s in all\n",
             self.seed,
             self.nodes,
+            self.regions,
             self.wan,
             self.versions[0],
             self.versions[1],
@@ -112,6 +113,7 @@ impl Report {
         for (why, count) in messages.refused.iter().chain(&messages.unknown) {
             writeln!(f, "  {count} times: {why}")?;
         }
+        writeln!(f, "files {}, each downloaded from each node", self.files)?;
         let replay = &self.replay;
         writeln!(
             f,
