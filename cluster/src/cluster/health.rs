@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use folkmoot_replication::placement::outage::{Outage, shard_list};
+use folkmoot_replication::placement::outage::{Outage, shard_list, voter_without_space};
 use folkmoot_wire::NodeId;
 
 use super::Cluster;
@@ -19,6 +19,20 @@ impl Cluster {
     #[must_use]
     pub fn outage(&self) -> Outage {
         Outage::of(&self.view.placement(), |node| self.reaches(node))
+    }
+
+    /// Names the shards that refuse new messages because their voters are short of disk space.
+    #[must_use]
+    pub fn shards_without_space(&self) -> Option<String> {
+        let (placement, short) = (self.view.placement(), self.view.short_of_disk());
+        let is_alive = |node| self.view.alive(node);
+        let shards = placement.shards();
+        let full = shards.filter(|shard| voter_without_space(shard, &short, is_alive).is_some());
+        let full: BTreeSet<_> = full.map(|shard| shard.id).collect();
+        (!full.is_empty()).then(|| {
+            let shards = shard_list(&full);
+            format!("no majority with free disk space for {shards}: the groups there refuse new messages")
+        })
     }
 
     /// How far the system clock is from those of the other nodes, in milliseconds; `None`: too few

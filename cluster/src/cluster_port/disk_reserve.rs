@@ -1,6 +1,7 @@
-//! Refuses new messages and groups while a node that would store them is short of disk space. A
-//! full disk stops a node, and the voters of a shard fill their disks at the same pace.
+//! Refuses new messages and groups while their shard lacks a majority of voters with disk space. A
+//! full disk stops a node, and the reserve keeps the shard able to read, recall and moderate.
 
+use folkmoot_replication::placement::outage::voter_without_space;
 use folkmoot_wire::entry::{APPEND_CALL, APPEND_PACKET, APPEND_POLL};
 use folkmoot_wire::proto::{Kind, Streaming, command};
 use folkmoot_wire::{Code, Fault, GroupId, limits};
@@ -15,19 +16,12 @@ impl NodePort {
         group: &GroupId,
         ops: &[command::Op],
     ) -> Option<(usize, Fault)> {
-        let me = self.read_router.peers.me();
-        let stores = |node| {
-            node == me
-                || self
-                    .view
-                    .home_of(group)
-                    .is_some_and(|home| home.voters.contains(&node))
-        };
-        let node = self
-            .view
-            .short_of_disk()
-            .into_iter()
-            .find(|node| stores(*node))?;
+        let short = self.view.short_of_disk();
+        if short.is_empty() {
+            return None;
+        }
+        let home = self.view.home_of(group)?;
+        let node = voter_without_space(&home, &short, |node| self.view.alive(node))?;
         let position = ops.iter().position(needs_space)?;
         let detail = format!("the server is short of disk space on node {node}");
         let fault = Fault::new(Code::Busy, detail).retry_after(limits::DISK_RETRY_MS);

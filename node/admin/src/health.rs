@@ -1,13 +1,14 @@
-//! The verdict on which exit codes and load balancers rely: whether this node is ready, and reaches
-//! all others. All else that can be wrong is in `findings`.
+//! The verdict on which exit codes and load balancers rely: whether this node is ready and reaches
+//! all others, and all shards take messages. All else that can be wrong is in `findings`.
 
-use folkmoot_node_core::boot::Running;
+use folkmoot_node_core::boot::{AWAITS_OWNER, Running};
 
 /// What is wrong, in words.
 pub struct Health {
     /// Why this node should receive no new clients.
     pub unready: Vec<String>,
-    /// The nodes, regions and majorities that this node does not reach.
+    /// The nodes, regions and majorities that this node does not reach, and the shards that refuse
+    /// messages.
     pub outage: Vec<String>,
 }
 
@@ -18,10 +19,11 @@ impl Health {
         let node = &running.node;
         let mut unready = Vec::from_iter(running.store_failure());
         unready.extend(node.unready());
-        Self {
-            unready,
-            outage: node.cluster.outage().problems(),
-        }
+        let mut outage = node.cluster.outage().problems();
+        outage.extend(node.cluster.shards_without_space());
+        // The node is ready all the same: scripts wait for that before they run `folkmoot owner`.
+        outage.extend(running.awaits_owner().then(|| AWAITS_OWNER.to_owned()));
+        Self { unready, outage }
     }
 
     /// Whether this node can serve clients.
@@ -30,7 +32,7 @@ impl Health {
         self.unready.is_empty()
     }
 
-    /// Whether this node is ready and reaches all others.
+    /// Whether this node is ready and reaches all others, and all shards take messages.
     #[must_use]
     pub fn is_healthy(&self) -> bool {
         self.is_ready() && self.outage.is_empty()

@@ -1,5 +1,5 @@
 //! Watches the free space on the disk with the data folder, and tells the other nodes by gossip when
-//! it is below the reserve. They then refuse what would fill the disk.
+//! it is below the reserve. A shard refuses new content unless most of its voters have room.
 
 use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
@@ -96,7 +96,7 @@ impl DiskReserve {
             tracing::error!(
                 free_mb,
                 reserve_mb,
-                "this node is short of disk space: its shards refuse new messages and groups. Free some space, or drain the node"
+                "this node is short of disk space, and stops when the disk is full. A shard refuses new messages unless most of its voters have room. Free some space, or drain the node"
             );
         } else {
             tracing::info!(free_mb, reserve_mb, "this node has enough disk space again");

@@ -50,7 +50,7 @@ pub(super) async fn run(api: &AdminClient) -> anyhow::Result<()> {
 
 fn reserve_reached(node: &NodeStorage) -> String {
     match node.free_bytes < node.reserve_bytes {
-        true => "now: new messages wait".to_owned(),
+        true => "now".to_owned(),
         false => node.full_ms.map(second).unwrap_or_default(),
     }
 }

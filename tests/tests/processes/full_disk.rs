@@ -185,6 +185,8 @@ fn below_the_reserve_users_can_read_and_recall_but_not_write() {
     );
     wait_for_warning(eu, true);
     wait_for_warning(us, true);
+    let problems = super::node::json(&us.ask(&["status"]))["problems"].to_string();
+    assert!(problems.contains("refuse new messages"), "{problems}");
     let refused = us.ask(&["group", "create", "more", "--region", "eu"]);
     assert!(has(&refused.stderr, "short of disk space"), "{refused:?}");
     runtime.block_on(async {
@@ -246,7 +248,7 @@ fn a_disk_that_fills_stops_new_messages_until_there_is_room_again() {
         .args(["--at-admin", &node.at.admin, "disk"])
         .output();
     let shown = shown.expect("the command runs").stdout;
-    assert!(has(&shown, "new messages wait") && has(&shown, &id));
+    assert!(has(&shown, " now") && has(&shown, &id));
 
     // Another program takes the reserve too, while the node is down.
     node.kill();

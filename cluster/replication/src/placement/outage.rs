@@ -8,7 +8,7 @@ use std::fmt::Display;
 
 use folkmoot_wire::{NodeId, ShardId};
 
-use super::Placement;
+use super::{Placement, Shard};
 
 /// Most numbers in one list; the rest is only counted.
 const LISTED: usize = 8;
@@ -135,6 +135,21 @@ impl Outage {
             format!("the loss of one more voter stops {shards}")
         })
     }
+}
+
+/// A voter in `short` whose lack of disk space makes the shard refuse new content. `None` while a
+/// majority of the voters is alive and has room: the shard then survives a full disk as it does the
+/// loss of that node.
+#[must_use]
+pub fn voter_without_space(
+    shard: &Shard,
+    short: &[NodeId],
+    is_alive: impl Fn(NodeId) -> bool,
+) -> Option<NodeId> {
+    let voters = || shard.voters.iter().copied();
+    let voter = voters().find(|node| short.contains(node))?;
+    let with_room = voters().filter(|node| is_alive(*node) && !short.contains(node));
+    (with_room.count() < shard.majority()).then_some(voter)
 }
 
 fn region_lost(region: &str) -> String {

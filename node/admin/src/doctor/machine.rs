@@ -41,7 +41,7 @@ fn space(running: &Running) -> Check {
     if disk.f_bavail < disk.f_blocks / 100 * FREE_PERCENT_MIN {
         let check = Check::warning("disk", finding);
         check
-            .so("below `reserve_mb`, the node's shards refuse new messages")
+            .so("a shard refuses new messages unless most of its voters have more than `reserve_mb` free")
             .next(next)
     } else {
         Check::good("disk", finding)

@@ -87,9 +87,9 @@ fn of_disk(survey: &Survey, id: NodeId) -> Option<Finding> {
     let disk = survey.disk(id);
     let is_short = survey.short_of_disk.contains(&id) || disk.is_some_and(|disk| disk.room() == 0);
     let mut finding = if is_short {
-        let meaning = "Its shards refuse new messages and groups. Free some space, or take the node out of service.";
+        let meaning = "It stops when its disk is full. A shard refuses new messages unless most of its voters have room. Free some space, or take the node out of service.";
         let line = format!(
-            "short of disk space: node {id}. Its shards refuse new messages and groups until more than `reserve_mb` is free"
+            "short of disk space: node {id}. Less than `reserve_mb` is free. A shard refuses new messages unless most of its voters have room"
         );
         let finding = Finding::new(Area::Disk, "disk_short", "is short of disk space", meaning);
         finding.at_node(survey, id).critical().in_readyz(&line)
@@ -97,7 +97,7 @@ fn of_disk(survey: &Survey, id: NodeId) -> Option<Finding> {
         let ms = disk?.full_in_ms().filter(|ms| *ms < FULL_SOON_MS)?;
         let days = counted(ms.div_ceil(DAY_MS) as usize, "day");
         let text = format!("has a full disk within {days}");
-        let meaning = "Its shards will then refuse new messages. Enlarge the disk, or add a node.";
+        let meaning = "A shard refuses new messages unless most of its voters have room. Enlarge the disk, or add a node.";
         let finding = Finding::new(Area::Disk, "disk_full_soon", &text, meaning);
         let finding = finding.at_node(survey, id);
         finding.on_page(ConsolePage::Storage, "", "the storage")

@@ -3,7 +3,7 @@ use std::sync::Arc;
 use folkmoot_wire::proto::{MetaState, NodeRecord, RegionRecord, ShardRecord, SurvivalGoal};
 use folkmoot_wire::{NodeId, ShardId};
 
-use super::{Change, Outage, shard_list};
+use super::{Change, Outage, shard_list, voter_without_space};
 use crate::placement::Placement;
 use crate::placement::plan::{Survives, survives, survives_with_goal};
 
@@ -116,4 +116,21 @@ fn a_long_list_of_shards_is_counted() {
         shard_list(&shards),
         "shards 1, 2, 3, 4, 5, 6, 7, 8 and 492 more"
     );
+}
+
+#[test]
+fn a_shard_refuses_content_only_without_a_majority_that_has_room() {
+    let refuses = |voters: usize, short: &[u32], dead: &[u32]| {
+        let placement = cluster(&vec!["eu"; voters]);
+        let short: Vec<NodeId> = short.iter().copied().map(NodeId).collect();
+        let shard = placement.shard(ShardId(1)).unwrap();
+        voter_without_space(shard, &short, |node| !dead.contains(&node.0)).map(|node| node.0)
+    };
+    assert_eq!(refuses(1, &[1], &[]), Some(1));
+    assert_eq!(refuses(1, &[2], &[]), None, "it is no voter");
+    assert_eq!(refuses(3, &[3], &[]), None);
+    assert_eq!(refuses(3, &[2, 3], &[]), Some(2));
+    assert_eq!(refuses(3, &[3], &[1]), Some(3), "the shard needs that disk");
+    assert_eq!(refuses(3, &[], &[1, 2]), None, "messages become tentative");
+    assert_eq!(refuses(5, &[4, 5], &[]), None);
 }

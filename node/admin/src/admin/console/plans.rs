@@ -117,7 +117,7 @@ impl Plan {
             let gains_bytes = gain.unwrap_or(0);
             match (has_room, disk) {
                 (Some(false), Some(disk)) => self.warnings.push(format!(
-                    "{name} has no room for {}: {} are left above its reserve. Its shards would refuse new messages.",
+                    "{name} has no room for {}: {} are left above its reserve. Its disk could fill up.",
                     size(gains_bytes),
                     size(disk.room())
                 )),
