@@ -118,7 +118,7 @@ impl<'a> Planner<'a> {
             head,
             period: match group.is_reports() {
                 true => Period::of_reports(),
-                false => Period::of(&group, &value, head, &limits),
+                false => Period::of(&group, &value, head, &limits).for_deletion(head),
             },
             value,
             limits,
@@ -314,7 +314,7 @@ impl<'a> Planner<'a> {
 
     /// When the oldest message expires that was imported behind newer entries.
     fn late_import_expires_at(&self) -> Result<Option<u64>, StoreError> {
-        if self.period.keep_ms() == 0 {
+        if !self.period.limits_age() {
             return Ok(None);
         }
         Ok(match self.first_key(RowKind::LateImport)? {

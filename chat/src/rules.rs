@@ -24,6 +24,7 @@ pub(crate) mod devices;
 pub(crate) mod encrypted;
 pub(crate) mod encrypted_proposals;
 pub(crate) mod erasure;
+mod expired_marks;
 pub(crate) mod features;
 pub(crate) mod freeze;
 mod grants;

@@ -40,7 +40,7 @@ use crate::leader::auto_rehome::AutoRehome;
 use crate::leader::placement_driver::PlacementDriver;
 use crate::leader::rehome_request::RehomeRequests;
 use crate::leader::split::SplitRequests;
-use crate::leader::{held_copies, reports};
+use crate::leader::{held_copies, list_completion, reports};
 use crate::opaque::Opaque;
 use crate::peers::name_resolver::NameResolver;
 use crate::peers::rpc_client::RpcClient;
@@ -243,6 +243,9 @@ impl Cluster {
         let files = reports::copy_awaited_files(shared, port);
         self.tasks
             .spawn(self.stop.clone().run_until_cancelled_owned(files));
+        let lists = list_completion::run(Arc::clone(&self.shared), Arc::clone(&self.cluster_port));
+        self.tasks
+            .spawn(self.stop.clone().run_until_cancelled_owned(lists));
         let renewal = LeaseRenewal {
             shared: Arc::clone(&self.shared),
             edge_port: Weak::clone(edge_port),

@@ -7,6 +7,7 @@ pub mod cuts;
 pub mod event_stream;
 pub(crate) mod held_copies;
 pub(crate) mod ledger_tasks;
+pub(crate) mod list_completion;
 pub(crate) mod outbox;
 pub mod placement_driver;
 pub(crate) mod rehome;

@@ -38,11 +38,21 @@ pub fn part_and_recalls(
     let Some(part) = part_with(read, group, seq)? else {
         return Ok(None);
     };
-    let row = log::read_row(read, group, &RowKey::StalePart(part.last))?;
-    Ok(Some(match row.and_then(|row| row.value) {
-        Some(row::Value::StalePart(stale)) => (part, stale),
-        _ => (part, StalePartValue::default()),
-    }))
+    let stale = recalls_of(read, group, part.last)?;
+    Ok(Some((part, stale)))
+}
+
+/// What the object of the part that ends with the entry `last` has to lose.
+pub(crate) fn recalls_of(
+    read: &dyn Read,
+    group: &GroupId,
+    last: u64,
+) -> Result<StalePartValue, StoreError> {
+    let row = log::read_row(read, group, &RowKey::StalePart(last))?;
+    Ok(match row.and_then(|row| row.value) {
+        Some(row::Value::StalePart(stale)) => stale,
+        _ => StalePartValue::default(),
+    })
 }
 
 /// The header of a stored entry, or the [`Part::position`] of an archived one. `None` also for a

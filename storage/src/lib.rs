@@ -34,9 +34,10 @@ pub use batch::{Batch, Op};
 pub use commit::{Commit, CommitOptions, Done, TaskCommit, ThreadCommit};
 pub use error::StoreError;
 pub use index::{
-    DeletedRange, Indexed, ROLES, ReadersOf, Recalled, Sorted, check_index, deleted_ranges,
-    find_readers, find_tombstones, inbox, member_counts, members, mentions, messages,
-    messages_from, readers, recalled_entries, recalls, threads, without_recalled,
+    ArchivedUnread, DeletedRange, Indexed, ROLES, ReadersOf, Recalled, Sorted, archived_unread,
+    check_index, deleted_ranges, find_readers, find_tombstones, inbox, member_counts, members,
+    mentions, messages, messages_from, readers, recalled_entries, recalls, threads,
+    without_recalled,
 };
 pub use journal::Journal;
 pub use keyspace::Keyspace;

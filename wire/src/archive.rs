@@ -5,13 +5,15 @@ use std::collections::BTreeMap;
 use folkmoot_crdt::hlc::Hlc;
 use prost::Message;
 
+use crate::MentionHeader;
 use crate::ObjectId;
 use crate::entry::EntryError;
 use crate::entry::files::named_by;
+use crate::limits::retention::PART_MENTIONS;
 use crate::limits::threads::REPLIERS;
 use crate::proto::{
-    AddPart, EntryFiles, EntryHeader, Floor, Head, Kind, LinksValue, PartValue, Replier,
-    SealedEntry, StalePartValue,
+    AddPart, ArchivedMention, EntryFiles, EntryHeader, Floor, Head, Kind, LinksValue, PartValue,
+    Replier, SealedEntry, StalePartValue,
 };
 
 /// The detail with which apply asks for `HoldCheck.archived_headers`.
@@ -126,8 +128,41 @@ impl Part {
         entries
     }
 
-    /// Forgets the positions and files up to this entry.
+    /// Adds the messages that the next object loses to `PartValue.recalled`.
+    pub fn note_recalls(&mut self, stale: &StalePartValue) {
+        let seqs = self.after() + 1..=self.last;
+        let lost = stale.recalled.iter().chain(&stale.forgotten);
+        let recalled = &mut self.value.recalled;
+        recalled.extend(lost.filter(|seq| seqs.contains(*seq)));
+        recalled.sort_unstable();
+        recalled.dedup();
+    }
+
+    /// The seq and the running counts of each recalled entry, the newest first.
+    pub fn recalled_entries(&self) -> impl Iterator<Item = MentionHeader> {
+        let (mut count, mut at_all) = (self.value.count, self.value.at_all);
+        let newest_first = (1..=self.last).rev().zip(self.value.steps.iter().rev());
+        newest_first.filter_map(move |(seq, step)| {
+            let (countable, mentions_all) = (step & COUNTABLE != 0, step & MENTIONS_ALL != 0);
+            let is_recalled = self.value.recalled.binary_search(&seq).is_ok();
+            let header = is_recalled.then(|| MentionHeader {
+                seq,
+                countable,
+                count,
+                at_all,
+                mentions_all,
+                ..MentionHeader::default()
+            });
+            count = count.saturating_sub(u64::from(countable));
+            at_all = at_all.saturating_sub(u64::from(mentions_all));
+            header
+        })
+    }
+
+    /// Forgets what the row says about the entries up to this one.
     pub fn begin_after(&mut self, seq: u64) {
+        self.value.recalled.retain(|recalled| *recalled > seq);
+        self.value.mentions.retain(|mention| mention.seq > seq);
         self.value.files.retain(|files| files.message > seq);
         let length = seq.min(self.last).saturating_sub(self.after()) as usize;
         let dropped: Vec<u64> = self.value.steps.drain(..length).collect();
@@ -158,6 +193,21 @@ fn steps_of(headers: &[EntryHeader]) -> Vec<u64> {
     headers.iter().map(step).collect()
 }
 
+/// `PartValue.mentions` for consecutive entries.
+fn mentions_of(headers: &[EntryHeader]) -> Vec<ArchivedMention> {
+    let mut mentions: Vec<ArchivedMention> = Vec::new();
+    for header in headers {
+        if header.countable {
+            let (seq, users) = (header.seq, header.named().cloned());
+            mentions.extend(users.map(|user| ArchivedMention { seq, user }));
+        } else if !header.removed_mentions.is_empty() {
+            let removed = &header.removed_mentions;
+            mentions.retain(|one| one.seq != header.target || !removed.contains(&one.user));
+        }
+    }
+    mentions.split_off(mentions.len().saturating_sub(PART_MENTIONS))
+}
+
 impl AddPart {
     /// The rows for consecutive entries, without their object.
     ///
@@ -167,8 +217,9 @@ impl AddPart {
         let headers = entries.iter().map(SealedEntry::decode_header);
         let headers = headers.collect::<Result<Vec<_>, _>>()?;
         let mut links = BTreeMap::<u64, LinksValue>::new();
-        let mut files = Vec::new();
+        let (mut files, mut recalled) = (Vec::new(), Vec::new());
         for (header, entry) in headers.iter().zip(entries) {
+            recalled.extend((header.countable && entry.is_erased()).then_some(header.seq));
             files.extend(EntryFiles::of(header, entry));
             match (header.kind(), header.thread_root()) {
                 (Kind::Edit, _) => links.entry(header.target).or_default().edit = header.seq,
@@ -190,6 +241,8 @@ impl AddPart {
                 steps: steps_of(&headers),
                 targets: links.keys().copied().collect(),
                 files,
+                recalled,
+                mentions: mentions_of(&headers),
                 ..PartValue::default()
             }),
             links: links.into_values().collect(),

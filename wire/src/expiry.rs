@@ -6,8 +6,8 @@ use prost::Message;
 use crate::entry::{APPEND_EXPIRING, APPEND_LIVE_SETTINGS, APPEND_NEW_SETTINGS, APPEND_SETTINGS};
 use crate::limits::retention::KEEP_MS;
 use crate::proto::{
-    EntryHeader, Floor, GroupValue, Head, Kind, Retention, RetentionLimits, SealedEntry,
-    SettingsChange,
+    EntryHeader, Floor, FormerLimits, GroupValue, Head, Kind, Retention, RetentionLimits,
+    SealedEntry, SettingsChange,
 };
 use crate::{Code, Fault, GroupId, without};
 
@@ -24,26 +24,84 @@ pub struct Period {
     at_least_ms: u64,
     /// When the whole group expires, in milliseconds since 1970.
     ends_ms: Option<u64>,
+    /// What earlier periods and limits have hidden.
+    past: Past,
+    /// Nothing expires below this age, in milliseconds, not even what is in `past`.
+    stored_ms: u64,
+}
+
+/// The entries that stay expired, whatever the period is now. Times are in milliseconds since 1970.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+struct Past {
+    /// The entries up to this one, unless a cut has deleted them all.
+    seq: Option<u64>,
+    /// The entries up to this time.
+    until_ms: Option<u64>,
+    /// The imported messages that were said up to this time.
+    said_ms: Option<u64>,
+    /// The entries up to this time expire by their number without the operator's minimum.
+    minimum_until_ms: Option<u64>,
+}
+
+impl Past {
+    fn of(value: &GroupValue, head: &Head, former: &FormerLimits) -> Self {
+        let mark = value.expired.unwrap_or_default();
+        let above = |number: u64, known: u64| (number > known).then_some(number);
+        let minimum_until_ms = above(former.minimum_until_ms, mark.minimum_until_ms);
+        let by_group = minimum_until_ms.filter(|_| value.keep_ms > 0);
+        let by_group = by_group.map(|ms| ms.min(former.changed_ms.saturating_sub(value.keep_ms)));
+        let until_ms = above(former.expired_until_ms, mark.expired_until_ms).max(by_group);
+        Self {
+            seq: above(mark.seq, head.floor_seq()),
+            until_ms,
+            said_ms: until_ms.max(above(mark.said_ms, 0)),
+            minimum_until_ms,
+        }
+    }
+}
+
+fn is_up_to(number: u64, last: Option<u64>) -> bool {
+    last.is_some_and(|last| number <= last)
 }
 
 impl Period {
-    /// The period of a group with this row and this head.
+    /// The period of a group with this row and this head, as readers see it.
     #[must_use]
     pub fn of(group: &GroupId, value: &GroupValue, head: &Head, limits: &RetentionLimits) -> Self {
         if !can_expire(group) {
             return Self::default();
         }
-        let at_least_ms = at_least_ms(limits);
+        let (at_least_ms, former) = (at_least_ms(limits), limits.former.unwrap_or_default());
         let keep_ms = [value.keep_ms, limits.keep_ms].into_iter();
         let keep_ms = keep_ms.filter(|ms| *ms > 0).min();
         let count = head.count.checked_sub(value.keep_messages);
-        let ends = value.dissolved && limits.dissolved_ms > 0;
-        let stays_ms = limits.dissolved_ms.max(at_least_ms);
+        let last_ms = Hlc::from_u64(head.hlc).millis();
+        let stays_ms = if (1..=former.dissolved_until_ms).contains(&last_ms) {
+            Some(0)
+        } else {
+            (limits.dissolved_ms > 0).then_some(limits.dissolved_ms.max(at_least_ms))
+        };
+        let stays_ms = stays_ms.filter(|_| value.dissolved);
         Self {
             keep_ms: keep_ms.map(|ms| ms.max(at_least_ms)),
             count: count.filter(|_| value.keep_messages > 0),
             at_least_ms,
-            ends_ms: ends.then(|| Hlc::from_u64(head.hlc).millis().saturating_add(stays_ms)),
+            ends_ms: stays_ms.map(|ms| last_ms.saturating_add(ms)),
+            past: Past::of(value, head, &former),
+            stored_ms: 0,
+        }
+    }
+
+    /// The same period for deletions. They obey the operator's minimum also for the entries that
+    /// were hidden before it was set.
+    #[must_use]
+    pub fn for_deletion(self, head: &Head) -> Self {
+        let last_ms = Hlc::from_u64(head.hlc).millis();
+        let earliest_end_ms = last_ms.saturating_add(self.at_least_ms);
+        Self {
+            ends_ms: self.ends_ms.map(|ms| ms.max(earliest_end_ms)),
+            stored_ms: self.at_least_ms,
+            ..self
         }
     }
 
@@ -59,7 +117,23 @@ impl Period {
     /// Whether entries of the group can expire as it is now.
     #[must_use]
     pub fn is_limited(&self) -> bool {
-        self.keep_ms.is_some() || self.count.is_some() || self.ends_ms.is_some()
+        self.limits_age()
+            || self.count.is_some()
+            || self.ends_ms.is_some()
+            || self.past.seq.is_some()
+    }
+
+    /// Whether messages can expire by the time at which they were said.
+    #[must_use]
+    pub fn limits_age(&self) -> bool {
+        self.keep_ms.is_some() || self.past.said_ms.is_some()
+    }
+
+    /// The messages that were said up to the returned time have expired at `now_ms`; 0: none has.
+    #[must_use]
+    pub fn said_expired_until(&self, now_ms: u64) -> u64 {
+        let by_age = self.keep_ms.map(|ms| now_ms.saturating_sub(ms));
+        by_age.max(self.past.said_ms).unwrap_or(0)
     }
 
     /// The age at which entries expire, in milliseconds; 0: at none.
@@ -81,8 +155,13 @@ impl Period {
         without!(PeriodKept => { return self.is_limited().then_some(made_ms); });
         let by_age = self.keep_ms.map(|ms| made_ms.saturating_add(ms));
         let by_count = self.count.filter(|count| header.count <= *count);
+        let is_past = is_up_to(header.seq, self.past.seq)
+            || is_up_to(made_ms, self.past.until_ms)
+            || (by_count.is_some() && is_up_to(made_ms, self.past.minimum_until_ms));
+        let by_past = is_past.then_some(made_ms.saturating_add(self.stored_ms));
         let by_count = by_count.map(|_| made_ms.saturating_add(self.at_least_ms));
-        [by_age, by_count, self.ends_ms].into_iter().flatten().min()
+        let times = [by_age, by_count, by_past, self.ends_ms];
+        times.into_iter().flatten().min()
     }
 
     /// Whether an entry has expired at this time.
@@ -94,7 +173,10 @@ impl Period {
     /// When a message expires that was said at this time; both in milliseconds since 1970.
     #[must_use]
     pub fn said_expires_at(&self, said_ms: u64) -> Option<u64> {
-        self.keep_ms.map(|ms| said_ms.saturating_add(ms))
+        let by_past = is_up_to(said_ms, self.past.said_ms).then_some(self.stored_ms);
+        by_past
+            .or(self.keep_ms)
+            .map(|ms| said_ms.saturating_add(ms))
     }
 
     /// When the text of a message expires, in milliseconds since 1970. That of an imported message
@@ -200,6 +282,25 @@ impl SettingsChange {
             | bit(self.sets_period(), APPEND_EXPIRING)
             | bit(is_new, APPEND_NEW_SETTINGS)
             | bit(self.has_live_settings(), APPEND_LIVE_SETTINGS)
+    }
+}
+
+impl RetentionLimits {
+    /// What these limits and all earlier ones have hidden if they are replaced at `now_ms`.
+    #[must_use]
+    pub fn ending_at(&self, now_ms: u64) -> FormerLimits {
+        let former = self.former.unwrap_or_default();
+        let until = |limit_ms: u64| match limit_ms {
+            0 => 0,
+            _ => now_ms.saturating_sub(limit_ms.max(self.at_least_ms)),
+        };
+        let minimum_until_ms = now_ms.saturating_sub(self.at_least_ms);
+        FormerLimits {
+            changed_ms: former.changed_ms.max(now_ms),
+            expired_until_ms: former.expired_until_ms.max(until(self.keep_ms)),
+            minimum_until_ms: former.minimum_until_ms.max(minimum_until_ms),
+            dissolved_until_ms: former.dissolved_until_ms.max(until(self.dissolved_ms)),
+        }
     }
 }
 

@@ -11,6 +11,7 @@
 //! | sweep, erasure | `chat/src/rules/made.rs` |
 //! | export | `node/packs/src/export/person.rs` |
 
+use crate::limits::NOTE_WRITERS;
 use crate::proto::{EntryHeader, NoteValue, Sticker};
 
 /// Writes the enum with the list of its values, so that the list cannot lack one.
@@ -91,5 +92,11 @@ impl NoteValue {
     #[must_use]
     pub fn is_also_by(&self, user: &[u8]) -> bool {
         self.creator == user || self.writers.iter().any(|writer| writer.user == user)
+    }
+
+    /// The same, or the note may have had more writers than it names.
+    #[must_use]
+    pub fn may_be_also_by(&self, user: &[u8]) -> bool {
+        self.is_also_by(user) || self.writers.len() >= NOTE_WRITERS
     }
 }

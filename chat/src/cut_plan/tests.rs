@@ -28,6 +28,7 @@ const fn limits(keep_ms: u64, at_least_ms: u64, dissolved_ms: u64) -> RetentionL
         keep_ms,
         at_least_ms,
         dissolved_ms,
+        former: None,
     }
 }
 

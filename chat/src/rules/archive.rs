@@ -17,10 +17,14 @@ pub(crate) fn add_part(group: &mut Group, add: AddPart) -> Answer {
     cut::require_staying(group)?;
     let head = group.head()?.ok_or(Code::NotFound)?;
     let (last, changed) = (add.last, group.proposed().as_u64());
-    let value = PartValue {
+    let mut value = PartValue {
         changed,
         ..add.part.unwrap_or_default()
     };
+    if !group.supports(version::APPLY_SAFE_DEFAULTS) {
+        // Older replicas do not know these fields.
+        (value.recalled, value.mentions) = (Vec::new(), Vec::new());
+    }
     let part = Part { last, value };
     if !expiry::can_expire(&group.id())
         || last >= head.seq
@@ -84,6 +88,7 @@ pub(crate) fn replace_part(group: &mut Group, replace: ReplacePart) -> Answer {
     // Its files get deleted, so the backup must neither miss them nor bring them back.
     if group.supports(version::APPLY_RECOVERY) && replace.floor_chain == part.value.chain {
         part.value.files.clear();
+        part.value.mentions.clear();
     }
     if let Some(cut) = replace.cut {
         let floor = cut::cut_within(group, &part, cut, replace.floor_chain)?;
@@ -91,6 +96,9 @@ pub(crate) fn replace_part(group: &mut Group, replace: ReplacePart) -> Answer {
     }
     let stale: StalePartValue = group.row_or_default(RowKey::StalePart(part.last))?;
     stale.drop_files(&mut part.value.files);
+    if group.supports(version::APPLY_SAFE_DEFAULTS) {
+        part.note_recalls(&stale);
+    }
     if stale.changed == replace.stale_changed {
         group.delete(RowKey::StalePart(part.last))?;
     }

@@ -95,7 +95,11 @@ pub(super) fn require_staying(group: &mut Group) -> Checked<()> {
 
 fn period_of(group: &mut Group, cut: &CutLog) -> Checked<(Head, GroupValue, Period)> {
     let (head, value) = group.head()?.zip(group.value()?).ok_or(Code::NotFound)?;
-    let period = Period::of(&group.id(), &value, &head, &cut.limits.unwrap_or_default());
+    let mut limits = cut.limits.unwrap_or_default();
+    if !group.supports(version::APPLY_SAFE_DEFAULTS) {
+        limits.former = None;
+    }
+    let period = Period::of(&group.id(), &value, &head, &limits).for_deletion(&head);
     Ok((head, value, period))
 }
 

@@ -4,12 +4,15 @@
 use folkmoot_wire::id::Class;
 use folkmoot_wire::proto::{
     AddHistory, CursorValue, GroupValue, Kind, MemberAuthority, MemberStatus, PastEntry,
-    PastMember, PastResponse, Reaction, Role,
+    PastMember, PastResponse, Reaction, RetentionLimits, Role,
 };
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, UserId, limits, version};
 
-use super::{create, encrypted, group_list, joins, late_imports, polls, reactions, settings, slow};
+use super::{
+    create, encrypted, expired_marks, group_list, joins, late_imports, polls, reactions, settings,
+    slow,
+};
 use crate::answer::{Answer, ApplyError, Checked, done, invalid, refuse};
 use crate::state::group::Group;
 use crate::state::order::Age;
@@ -42,7 +45,7 @@ pub(crate) fn add(group: &mut Group, history: AddHistory) -> Answer {
     if let [first] = &entries[..]
         && !is_message(first.request.kind)
     {
-        return change_group(group, first);
+        return change_group(group, first, history.limits);
     }
     if !entries.iter().all(|past| is_message(past.request.kind)) {
         return refuse(Code::Invalid, "a change of the group must come alone");
@@ -51,6 +54,9 @@ pub(crate) fn add(group: &mut Group, history: AddHistory) -> Answer {
     for member in &history.members {
         UserId::from_slice(&member.user).map_err(invalid)?;
         joins::check_nick(group, &member.nick)?;
+    }
+    if !entries.is_empty() {
+        expired_marks::before_import(group, &mut value, history.limits)?;
     }
     for past in &entries {
         append(group, past)?;
@@ -104,13 +110,14 @@ fn require_importable(group: &mut Group) -> Checked<GroupValue> {
     Ok(value)
 }
 
-fn change_group(group: &mut Group, past: &Past) -> Answer {
+fn change_group(group: &mut Group, past: &Past, limits: Option<RetentionLimits>) -> Answer {
     group.said_ms = Some(past.said_ms);
     let request = &past.request;
     if request.kind == Kind::Create {
         let outcome = create::create(group, request)?;
         let mut value = group.value()?.unwrap_or_default();
         value.imported = true;
+        value.expired = (value.expired).or(expired_marks::of_new_import(group, limits));
         group.put(RowKey::Group, value)?;
         return Ok(outcome);
     }

@@ -52,6 +52,9 @@ pub(crate) fn collect(group: &mut Group, collect: CollectRows) -> Answer {
     if !collect.former_members.is_empty() {
         return remember(group, &collect.former_members);
     }
+    if !collect.authors.is_empty() {
+        return tell_authors(group, &collect.authors);
+    }
     holds::require_known_holds(group, collect.meta_version)?;
     if group.is_leaving()? {
         return done();
@@ -100,6 +103,26 @@ fn remember(group: &mut Group, users: &[Bytes]) -> Answer {
             && group.raw_row(RowKey::Followed(user))?.is_none()
         {
             leave_trace(group, user)?;
+        }
+    }
+    done()
+}
+
+/// Lets erasures and exports find this group for people who left it before their lists noted that.
+/// An erasure that has missed the group runs again.
+fn tell_authors(group: &mut Group, users: &[Bytes]) -> Answer {
+    if !group.supports(version::APPLY_SAFE_DEFAULTS) {
+        return refuse(
+            Code::Busy,
+            "the shard has not finished its upgrade: try again",
+        );
+    }
+    for id in users.iter().take(limits::COLLECT_ROWS) {
+        if let Ok(user) = UserId::from_slice(id)
+            && !group.member(user)?.is_member()
+            && !group.has_forgotten(user)?
+        {
+            group.send_trace(user, user);
         }
     }
     done()

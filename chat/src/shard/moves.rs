@@ -54,6 +54,7 @@ pub(crate) fn begin(state: &mut State, group: GroupId, begin: BeginMove) -> Answ
         phase: HomePhase::Leaving as i32,
         peer: to.0,
         leaves_as: 0,
+        answers_from: None,
         ..home
     };
     state.put_home(group, leaving);

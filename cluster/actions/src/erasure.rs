@@ -4,7 +4,8 @@
 use std::time::Duration;
 
 use folkmoot_ports::ClusterPort;
-use folkmoot_replication::meta::{check_mark, role_record, supports};
+use folkmoot_replication::meta::{check_mark, group_lists, role_record, supports};
+use folkmoot_wire::limits::erasure::TRACE_ROWS;
 use folkmoot_wire::proto::command::Op;
 use folkmoot_wire::proto::{BeginSweep, EraseUser, MarkPerson, SweepValue, SweepWait, row};
 use folkmoot_wire::row::RowKey;
@@ -31,16 +32,11 @@ pub async fn begin_sweep(port: &dyn ClusterPort, user: UserId, since_ms: u64) ->
 /// # Errors
 /// `invalid` for the last owner; `forbidden` if an application names a person with a role; otherwise as
 /// [`begin_sweep`].
-pub async fn erase(
-    port: &dyn ClusterPort,
-    user: UserId,
-    by: By,
-    all_groups: bool,
-) -> Result<(), Fault> {
+pub async fn erase(port: &dyn ClusterPort, user: UserId, by: By) -> Result<(), Fault> {
     if role_record(port.placement().state(), &user.to_bytes()).is_some() {
         disable_role(port, user, by).await?;
     }
-    let erase = Op::EraseUser(EraseUser { all_groups });
+    let erase = Op::EraseUser(EraseUser::default());
     match port.propose(user.self_group(), erase).await {
         Err(fault) if fault.code.temporary() => {
             let detail = format!(
@@ -84,6 +80,16 @@ pub fn check_not_last_owner(port: &dyn ClusterPort, user: UserId) -> Result<(), 
         ..MarkPerson::default()
     };
     check_mark(port.placement().state(), &mark)
+}
+
+/// Whether the self group of a person names all groups that have something of theirs. It does not
+/// while an upgrade still completes the lists, nor if it has too many rows to take further ones.
+///
+/// # Errors
+/// When neither their home nor a replica answers.
+pub async fn names_all_groups(port: &dyn ClusterPort, user: UserId) -> Result<bool, Fault> {
+    let head = port.head(user.self_group()).await?.unwrap_or_default();
+    Ok(head.rows_count < TRACE_ROWS && group_lists::are_complete(port.placement().state()))
 }
 
 /// The latest sweep of a person.

@@ -39,8 +39,8 @@ pub trait ModerationService: Debug + Send + Sync + 'static {
     /// For how long people count as new, in milliseconds; 0: not at all.
     fn new_user_ms(&self) -> u64;
 
-    /// Whether the operator has removed all rules that have made this report. `false` while this node
-    /// may not know them yet.
+    /// Whether the operator has set all lists that have made this report to `count`. `false` while
+    /// this node may not know them yet.
     fn has_dropped_rules_of(&self, report: &RuleReport) -> bool;
 
     /// Judges a text that others get without its author, by the word lists alone. A list that would

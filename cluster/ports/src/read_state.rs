@@ -20,6 +20,9 @@ pub trait HeadCounters: Message + Default + Clone + From<Head> {
     /// The same two numbers for the deleted entries.
     fn deleted(&self) -> DeletedCounts;
 
+    /// Whether entries of the group have ever moved into the archive.
+    fn was_archived(&self) -> bool;
+
     /// Removes the fields that only concern the copy from which the head was read.
     #[must_use]
     fn for_others(self) -> Self {
@@ -48,6 +51,10 @@ impl HeadCounters for Head {
         }
     }
 
+    fn was_archived(&self) -> bool {
+        self.archived.is_some()
+    }
+
     fn for_others(self) -> Self {
         Head::for_others(self)
     }
@@ -64,6 +71,8 @@ pub struct Counts {
     pub at_all: u64,
     #[prost(message, optional, tag = "7")]
     pub deleted: Option<DeletedCounts>,
+    #[prost(message, optional, tag = "220")]
+    pub archived: Option<()>,
 }
 
 /// The counters of a `Floor`, without its other fields.
@@ -84,6 +93,10 @@ impl HeadCounters for Counts {
         self.deleted.unwrap_or_default()
     }
 
+    fn was_archived(&self) -> bool {
+        self.archived.is_some()
+    }
+
     fn count(&self) -> u64 {
         self.count
     }
@@ -100,6 +113,7 @@ impl From<Head> for Counts {
             count: head.count,
             at_all: head.at_all,
             deleted: head.floor.is_some().then(|| head.deleted()),
+            archived: head.was_archived().then_some(()),
         }
     }
 }

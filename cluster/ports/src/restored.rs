@@ -1,11 +1,10 @@
 //! What the services must know about a cluster that was restored from a backup.
 
+pub use folkmoot_replication::meta::PAUSED;
 use folkmoot_replication::placement::FOUNDER;
 use folkmoot_wire::proto::MetaState;
 use folkmoot_wire::{Code, Fault, NodeId};
 
-/// This setting has a value from a restore until `folkmoot restore --go-live`.
-pub const PAUSED: &str = "restored";
 /// This setting has the first node number that was free at the last restore.
 pub const FIRST_NEW_NODE: &str = "restored_nodes";
 

@@ -62,9 +62,10 @@ pub struct Rehoming {
     to: ShardId,
     /// The last answer of the target shard.
     target_state: Option<HomeState>,
-    dedup: DedupRecords,
-    /// What `dedup` becomes when the target confirms the last proposal.
-    dedup_in_flight: Option<DedupRecords>,
+    /// The passes before the fence and after it.
+    dedup: [DedupRecords; 2],
+    /// A pass, and what it becomes when the target confirms the last proposal.
+    dedup_in_flight: Option<(usize, DedupRecords)>,
     rows: Rows,
     /// The outbox numbers that were assigned when the rows were complete:
     /// before the fence and after it.
@@ -87,7 +88,7 @@ impl Rehoming {
             epoch: record.home.epoch,
             to: ShardId(record.home.peer),
             target_state: None,
-            dedup: DedupRecords::default(),
+            dedup: [DedupRecords::default(), DedupRecords::default()],
             dedup_in_flight: None,
             rows: Rows::default(),
             outbox: [None; 2],
@@ -151,24 +152,18 @@ impl Rehoming {
         let Some(there) = self.target_state else {
             return Ok(self.import(&head, ImportGroup::default()));
         };
-        // The target has these records before the fence, so a new leader does not repeat them after it.
-        if !fenced
-            && let Some((dedup, progress)) =
-                self.dedup
-                    .next(read, &self.group, head.seq_before_stored())?
+        let (pass, last) = (usize::from(fenced), head.seq_before_stored());
+        while let Some((records, progress)) =
+            self.dedup[pass].next(read, &self.group, home, last)?
         {
-            if dedup.is_empty() {
-                self.dedup = progress;
+            if records != ImportGroup::default() {
+                self.dedup_in_flight = Some((pass, progress));
+                return Ok(self.import(&head, records));
+            }
+            self.dedup[pass] = progress;
+            if matches!(self.dedup[pass], DedupRecords::From(_)) {
                 return Ok(Next::Again);
             }
-            self.dedup_in_flight = Some(progress);
-            return Ok(self.import(
-                &head,
-                ImportGroup {
-                    dedup,
-                    ..ImportGroup::default()
-                },
-            ));
         }
         let left = head.seq.saturating_sub(there.held);
         if left > if fenced { 0 } else { NEAR } {
@@ -226,8 +221,8 @@ impl Rehoming {
                     there.set_phase(HomePhase::Here);
                 }
                 self.target_state = Some(there);
-                if let Some(progress) = self.dedup_in_flight.take() {
-                    self.dedup = progress;
+                if let Some((pass, progress)) = self.dedup_in_flight.take() {
+                    self.dedup[pass] = progress;
                 } else if is_import(proposed) {
                     self.rows.arrived();
                 }

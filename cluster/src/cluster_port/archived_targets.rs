@@ -28,7 +28,7 @@ fn targets(op: &Op) -> [u64; 2] {
     }
 }
 
-fn append_of(op: &mut Op) -> Option<&mut Append> {
+pub(super) fn append_of(op: &mut Op) -> Option<&mut Append> {
     match op {
         Op::Append(append) => Some(append),
         Op::ForApplication(asked) => asked.append.as_mut(),

@@ -209,7 +209,11 @@ impl Cuts {
         let soonest = soonest.filter(|ms| *ms > 0).min();
         if let Some(ms) = soonest {
             schedule.scan_at(round.now_ms + ms.min(SCAN_EVERY_MS));
-        } else if !applied(&*self.store, round.shard.id)?.is_some_and(|it| it.has_deadlines) {
+        } else if limits
+            .former
+            .is_none_or(|it| it.expired_until_ms == 0 && it.dissolved_until_ms == 0)
+            && !applied(&*self.store, round.shard.id)?.is_some_and(|it| it.has_deadlines)
+        {
             return Ok(false);
         }
         let (region, slots) = (round.shard.region, self.voter.extent.slots());

@@ -16,8 +16,8 @@ use super::tasks::Work;
 use crate::cluster_port::NodePort;
 use crate::shared::Shared;
 
-/// A report that has waited this long ends with its rule. Otherwise a list that was far too broad
-/// would fill the queue again and again.
+/// A report that has waited this long ends once its lists only count. Otherwise a list that was far
+/// too broad would fill the queue again and again.
 const BACKLOG_MS: u64 = 60_000;
 /// How long a report is repeated after a lasting error: its person may be about to be created.
 const REFUSED_MS: u64 = 3_600_000;

@@ -123,7 +123,7 @@ impl LocalReads {
         })?;
         let mut hidden = Hidden {
             is_limited: true,
-            imports: (takes_imports && period.keep_ms() > 0).then_some((period, check.now_ms)),
+            imports: (takes_imports && period.limits_age()).then_some((period, check.now_ms)),
             ..Hidden::default()
         };
         if last == head.seq && last > begins {

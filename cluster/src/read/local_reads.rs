@@ -14,8 +14,9 @@ use folkmoot_replication::placement::{Placement, Shard};
 use folkmoot_replication::reconcile::{self, RowSums, SHAPE};
 use folkmoot_storage::keys::slots::has_slot;
 use folkmoot_storage::{
-    Direction, Keyspace, Place, Read, ReadersOf, Sorted, Store, StoreError, Table, find_readers,
-    inbox, keys, log, member_counts, members, mentions, readers, recalls, value,
+    ArchivedUnread, Direction, Keyspace, Place, Read, ReadersOf, Sorted, Store, StoreError, Table,
+    archived_unread, find_readers, inbox, keys, log, member_counts, members, mentions, readers,
+    recalls, value,
 };
 use folkmoot_wire::proto::find_members::By;
 use folkmoot_wire::proto::{
@@ -513,12 +514,37 @@ impl LocalReads {
         self.add_recalls(shard, groups, &mut standings);
         if !with_inbox {
             self.count_mentions(shard, user, groups, &mut standings);
-            return standings;
         }
-        let states = standings.into_iter().zip(groups);
-        let states =
-            states.map(|(state, group)| self.add_inbox(&shard.place(*group), user, state?));
+        let states = standings.into_iter().zip(groups).map(|(state, group)| {
+            let (place, mut state) = (shard.place(*group), state?);
+            let archived = self.add_archived(&place, user, &mut state)?;
+            match with_inbox {
+                true => self.add_inbox(&place, user, state, &archived),
+                false => Ok(state),
+            }
+        });
         states.collect()
+    }
+
+    /// Adds the recalls and mentions among the unread entries that are in the archive.
+    fn add_archived<H: HeadCounters>(
+        &self,
+        place: &Place,
+        user: &UserId,
+        state: &mut ReadState<H>,
+    ) -> Result<ArchivedUnread, Fault> {
+        if !state.head.as_ref().is_some_and(H::was_archived) {
+            return Ok(ArchivedUnread::default());
+        }
+        let head = self.full_head(place)?.unwrap_or_default();
+        let reader = (user, state.cursor.map_or(0, |cursor| cursor.seq));
+        let found = archived_unread(&*self.store, place, head, reader, &mut state.recalls);
+        let found = found.map_err(storage)?;
+        let mentions = state.mentions + found.mentions.len() as u64;
+        state.mentions = mentions
+            .min(limits::MENTIONS_KEPT as u64)
+            .min(state.unread());
+        Ok(found)
     }
 
     fn add_recalls<H: HeadCounters>(
@@ -544,9 +570,10 @@ impl LocalReads {
         place: &Place,
         user: &UserId,
         mut state: ReadState<H>,
+        archived: &ArchivedUnread,
     ) -> Result<ReadState<H>, Fault> {
         let read_to = state.cursor.map_or(0, |cursor| cursor.seq);
-        let found = inbox(&*self.store, place, *user, read_to).map_err(storage)?;
+        let found = inbox(&*self.store, place, *user, read_to, archived).map_err(storage)?;
         let mentions = found.as_ref().map_or(0, |inbox| inbox.unread_mentions);
         state.mentions = u64::from(mentions).min(state.unread());
         state.inbox = found.map(Box::new);

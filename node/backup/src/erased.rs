@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 use crate::repository::Repository;
 
 const ERASED: &str = "erased";
-/// Follows the id if the erasure has searched all groups.
+/// Follows the id in some notes of earlier releases.
 const ALL_GROUPS: &str = "-all";
 
 /// An erasure, as a restore repeats it.
@@ -15,16 +15,14 @@ const ALL_GROUPS: &str = "-all";
 pub struct Erased {
     /// The id of the person.
     pub user: String,
-    pub all_groups: bool,
 }
 
 /// Notes an erasure. A repetition writes the same object.
 ///
 /// # Errors
 /// When the repository fails.
-pub async fn note(repository: &Repository, user: UserId, all_groups: bool) -> anyhow::Result<()> {
-    let end = if all_groups { ALL_GROUPS } else { "" };
-    let label = format!("{ERASED}/{user}{end}");
+pub async fn note(repository: &Repository, user: UserId) -> anyhow::Result<()> {
+    let label = format!("{ERASED}/{user}");
     repository.put(&label, Vec::new()).await.map(drop)
 }
 
@@ -38,10 +36,8 @@ pub async fn list(repository: &Repository) -> anyhow::Result<Vec<Erased>> {
     let noted = objects.iter().filter_map(|object| {
         let (label, hash) = object.name.rsplit_once('.')?;
         let (_, name) = label.split_once('/')?;
-        let of_all = name.strip_suffix(ALL_GROUPS);
         (repository.key.hash(label, &[]) == hash).then(|| Erased {
-            user: of_all.unwrap_or(name).to_owned(),
-            all_groups: of_all.is_some(),
+            user: name.strip_suffix(ALL_GROUPS).unwrap_or(name).to_owned(),
         })
     });
     Ok(noted.collect())
@@ -61,7 +57,7 @@ mod tests {
         let [ann, bob] = [1, 2].map(|n| UserId::new(RegionId(1), Slot(1), [n; 11]));
         assert_eq!(list(&repository).await.unwrap(), []);
         for _ in 0..2 {
-            note(&repository, ann, true).await.unwrap();
+            note(&repository, ann).await.unwrap();
         }
         let storage = &repository.storage;
         let name = storage.list(ERASED).await.unwrap().remove(0).name;
@@ -71,7 +67,6 @@ mod tests {
         }
         let expected = Erased {
             user: ann.to_string(),
-            all_groups: true,
         };
         assert_eq!(list(&repository).await.unwrap(), [expected]);
     }

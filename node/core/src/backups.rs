@@ -6,6 +6,7 @@ pub(crate) mod absence;
 mod archive;
 mod cleanup;
 mod copies;
+mod file_replicas;
 mod kept_logs;
 mod last_round;
 mod lease;
@@ -25,7 +26,7 @@ use folkmoot_backup::names::Series;
 use folkmoot_backup::repository::Repository;
 use folkmoot_backup::shard_writer::{Diverged, ShardWriter};
 use folkmoot_consensus::Sequencer;
-use folkmoot_object_store::Objects;
+use folkmoot_media::Media;
 use folkmoot_ops::Folder;
 use folkmoot_ports::restored::{is_paused, setting};
 use folkmoot_replication::placement::FOUNDER;
@@ -43,6 +44,7 @@ use crate::folder_copies::Runs;
 use crate::node::Node;
 use crate::questions;
 use absence::Served;
+use file_replicas::Replicas;
 use settings::Settings;
 
 /// The topic that asks a node for its [`Progress`], with an optional [`Request`].
@@ -218,12 +220,7 @@ impl Backups {
 
     /// Notes an erasure, so that a restore repeats it. Returns whether a backup has the note. One that
     /// is turned off gets it if possible: it can still be restored, but its place may be gone.
-    pub(crate) async fn note_erasure(
-        &self,
-        user: UserId,
-        all_groups: bool,
-        wait: Duration,
-    ) -> anyhow::Result<bool> {
+    pub(crate) async fn note_erasure(&self, user: UserId, wait: Duration) -> anyhow::Result<bool> {
         let placement = self.node.cluster.view.placement();
         let Some(settings) = Settings::of(placement.state()) else {
             return Ok(false);
@@ -232,7 +229,7 @@ impl Backups {
         folkmoot_ports::restored::check_live(placement.state())?;
         let note = async {
             let repository = self.open(&settings).await?;
-            folkmoot_backup::erased::note(&repository, user, all_groups).await
+            folkmoot_backup::erased::note(&repository, user).await
         };
         let late = |_| Err(anyhow::anyhow!("the backup does not answer"));
         match timeout(wait, note).await.unwrap_or_else(late) {
@@ -420,23 +417,27 @@ impl Backups {
                     (compared_ms, answered) = (self.now_ms(), round.requests.comparing);
                     compared.clear();
                 }
-                let owners = BTreeSet::from_iter(self.owners_of_files());
+                let owners = BTreeSet::from_iter(self.folders_of_files(media));
                 waiting_folders::follow_owners(&mut waiting, &compared, &owners);
                 compared = owners;
                 if accepts_loss {
-                    result = self.accept_losses(repository, media.objects()).await;
+                    result = self.accept_losses(repository, media).await;
                 }
-                let saved = self.save_folders(repository, media.objects(), &mut waiting);
+                let saved = self.save_folders(repository, media, &mut waiting);
                 result = result.and(saved.await);
             }
             self.finish(Task::Files, round.requests, result);
         }
     }
 
-    async fn accept_losses(&self, repository: &Repository, media: &Objects) -> anyhow::Result<()> {
+    async fn accept_losses(&self, repository: &Repository, media: &Media) -> anyhow::Result<()> {
+        media.accept_losses();
+        let (objects, others) = (media.objects(), Replicas::new(media, true));
         for owner in self.owners_of_files() {
             let (folder, now_ms) = (owner.to_string(), self.now_ms());
-            let count = losses::accept_lost_originals(repository, media, &folder, now_ms).await?;
+            let count =
+                losses::accept_lost_originals(repository, objects, &others, &folder, now_ms)
+                    .await?;
             if count > 0 {
                 tracing::warn!(%owner, count, "an operator has accepted the loss of uploaded files");
             }
@@ -448,17 +449,25 @@ impl Backups {
     async fn save_folders(
         &self,
         repository: &Repository,
-        media: &Objects,
+        media: &Media,
         waiting: &mut BTreeSet<String>,
     ) -> anyhow::Result<()> {
         let (mut result, mut lost, mut owners) = (Ok(()), 0, BTreeSet::new());
         let folders = std::mem::take(waiting);
+        let own: BTreeSet<String> = self
+            .owners_of_files()
+            .iter()
+            .map(NodeId::to_string)
+            .collect();
         for folder in &folders {
             let owner = folder.split('/').next().unwrap_or_default();
             if owner != folder && folders.contains(owner) {
                 continue;
             }
-            match files::save(repository, media, folder, self.now_ms()).await {
+            let others = Replicas::new(media, own.contains(owner));
+            match files::save(repository, media.objects(), &others, folder, self.now_ms()).await {
+                // The node that should save a new file may die first.
+                Ok(0) if others.has_left_work() && owner != folder => {}
                 Ok(0) => continue,
                 Ok(count) => {
                     lost += count;
@@ -486,9 +495,9 @@ impl Backups {
                 continue;
             };
             let may_continue = Settings::of(self.node.cluster.view.placement().state()).is_some();
-            let wait_ms = if may_continue { NOTES_WAIT_MS } else { 0 };
+            let wait_ms = if may_continue { NOTES_WAIT_MS } else { DAY_MS };
             let before_ms = self.now_ms().saturating_sub(wait_ms);
-            for owner in self.owners_of_files() {
+            for owner in self.folders_of_files(media) {
                 let folder = owner.to_string();
                 let removed = files::remove_deletion_notes(media.objects(), &folder, before_ms);
                 if let Err(error) = removed.await {
@@ -498,9 +507,17 @@ impl Backups {
         }
     }
 
-    /// The nodes whose files this node has. With a shared bucket, the first live node has those of
-    /// removed nodes, and of dead temporary ones. Otherwise their copies in the backup are the last
-    /// ones, and nobody may drop them.
+    /// The nodes whose uploads this node saves. Without a bucket, it can have replicas from all.
+    fn folders_of_files(&self, media: &Media) -> Vec<NodeId> {
+        if media.objects().is_shared() {
+            return self.owners_of_files();
+        }
+        let next_node = self.node.cluster.view.placement().state().next_node;
+        (FOUNDER.0..next_node).map(NodeId).collect()
+    }
+
+    /// The nodes among whose uploads this node looks for lost ones. With a bucket, the first live
+    /// node does so for removed nodes, and for dead temporary ones.
     fn owners_of_files(&self) -> Vec<NodeId> {
         let (placement, me) = (self.node.cluster.view.placement(), self.node.cluster.me());
         let nodes = (FOUNDER.0..placement.state().next_node).map(NodeId);
@@ -607,7 +624,8 @@ impl Backups {
                 .min()
                 .map_or(0, |ms| self.now_ms().saturating_sub(ms)),
             checked_age_ms: self.now_ms().saturating_sub(checked_ms),
-            lost_files: self.lost_files.load(Ordering::Relaxed),
+            lost_files: (self.node.media.iter().map(|(media, _)| media.lost_files()))
+                .fold(self.lost_files.load(Ordering::Relaxed), u64::max),
         }
     }
 }

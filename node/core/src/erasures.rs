@@ -125,10 +125,8 @@ impl Erasures {
     }
 
     /// Returns whether a backup has the note.
-    async fn write_note(&self, user: UserId, sweep: &SweepValue) -> Result<bool, Fault> {
-        let written = self
-            .backups
-            .note_erasure(user, sweep.all_groups, BACKUP_WAIT);
+    async fn write_note(&self, user: UserId) -> Result<bool, Fault> {
+        let written = self.backups.note_erasure(user, BACKUP_WAIT);
         let written = written.await;
         let mut noted = self.noted.lock();
         if noted.len() >= NOTED_MAX {
@@ -184,7 +182,7 @@ impl ErasureProof for Erasures {
         if sweep.ended_ms == 0 && holds.is_some_and(|holds| holds.holds_user(&user)) {
             return Err(Fault::new(Code::Busy, "a hold names this person"));
         }
-        self.write_note(user, &sweep).await.map(drop)
+        self.write_note(user).await.map(drop)
     }
 
     async fn certify(&self, user: UserId) -> Result<Option<u64>, Fault> {
@@ -198,7 +196,7 @@ impl ErasureProof for Erasures {
             return Ok(None);
         };
         // Again, because the backup may have begun or moved since.
-        let is_noted = self.write_note(user, &sweep).await?;
+        let is_noted = self.write_note(user).await?;
         let mut stays = STAYS.to_vec();
         if setting_of(self.node.cluster.view.placement().state()).is_some() {
             stays.push(STAYS_IN_ARCHIVE);

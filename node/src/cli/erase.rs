@@ -56,7 +56,6 @@ pub(super) fn sweep_command() -> Command {
 }
 
 pub(super) fn erase_command() -> Command {
-    let all_groups = "Also read every other group, for those that they left long ago";
     command(
         "erase",
         "Delete a person with their messages and their name, for ever",
@@ -67,7 +66,7 @@ pub(super) fn erase_command() -> Command {
             "Do it. Without this, the command only shows who it is",
         )
         .conflicts_with("status"),
-        flag("all-groups", all_groups).conflicts_with("status"),
+        flag("all-groups", "Has no effect").hide(true),
     ])
 }
 
@@ -99,9 +98,7 @@ pub(super) async fn erase(api: &AdminClient, args: &ArgMatches) -> anyhow::Resul
         );
     }
     let body = WithReason {
-        request: NewErasure {
-            all_groups: args.get_flag("all-groups"),
-        },
+        request: NewErasure::default(),
         reason: text(args, "reason"),
     };
     let answer = api

@@ -41,10 +41,7 @@ pub(super) fn user_command() -> Command {
             "conversations",
             "Add what others wrote and the person can read",
         ))
-        .arg(flag(
-            "all-groups",
-            "Read every group, to find those that the person left before the upgrade",
-        ));
+        .arg(flag("all-groups", "Has no effect").hide(true));
     with_file(export)
 }
 
@@ -59,7 +56,6 @@ pub(super) async fn user(api: &AdminClient, args: &ArgMatches) -> anyhow::Result
     let query = [
         ("reason", text(args, "reason")),
         ("conversations", flag("conversations")),
-        ("all_groups", flag("all-groups")),
     ];
     save(api, &format!("{}/export", person_path(args)), &query, args).await
 }

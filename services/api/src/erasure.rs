@@ -69,7 +69,7 @@ async fn erase_user(
         None => None,
     };
     let user = present.unwrap_or(named);
-    in_new_cluster(|| erasure::erase(port, user, By::Application, false)).await?;
+    in_new_cluster(|| erasure::erase(port, user, By::Application)).await?;
     Ok(Erasure::new(user, &erasure::just_begun(port, user).await))
 }
 

@@ -9,6 +9,7 @@ use folkmoot_wire::proto::command::Op;
 use folkmoot_wire::proto::{Append, Content, Kind, Reported, RuleReport};
 use folkmoot_wire::{GroupId, ObjectId, UserId, text};
 
+use crate::settings::Action;
 use crate::texts;
 use crate::verdict::Reason;
 
@@ -25,6 +26,16 @@ pub(crate) fn of_reasons(reasons: &BTreeSet<Reason>, meta_version: u64) -> RuleR
         meta_version,
         ..RuleReport::default()
     }
+}
+
+/// Whether the operator has set all lists that have made this report to `count`, as after a list
+/// that was far too broad. A removed list or check keeps its reports.
+pub(crate) fn is_withdrawn(
+    report: &RuleReport,
+    action_of: impl Fn(&str) -> Option<Action>,
+) -> bool {
+    let only_counts = |name: &String| action_of(name) == Some(Action::Count);
+    !report.by_check && !report.lists.is_empty() && report.lists.iter().all(only_counts)
 }
 
 /// The command that reports a text which makes no entry.
@@ -70,5 +81,33 @@ fn with_quote(report: RuleReport, about: GroupId, written: &str) -> RuleReport {
         text: text::cut(&text, REPORT_TEXT_MAX).to_owned(),
         about: about.to_bytes(),
         ..report
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_lists_that_now_count_withdraw_a_waiting_report() {
+        let action_of = |name: &str| match name {
+            "counts" => Some(Action::Count),
+            "reports" => Some(Action::Report),
+            _ => None,
+        };
+        for (lists, by_check, expected) in [
+            (&["counts"][..], false, true),
+            (&["removed"], false, false),
+            (&["counts", "reports"], false, false),
+            (&["counts"], true, false),
+            (&[], true, false),
+        ] {
+            let report = RuleReport {
+                lists: lists.iter().map(ToString::to_string).collect(),
+                by_check,
+                ..RuleReport::default()
+            };
+            assert_eq!(is_withdrawn(&report, action_of), expected, "{lists:?}");
+        }
     }
 }

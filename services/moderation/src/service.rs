@@ -369,17 +369,13 @@ impl ModerationService for Moderation {
     }
 
     fn has_dropped_rules_of(&self, report: &RuleReport) -> bool {
-        let still_reports = |rules: &Arc<Rules>| {
-            let mut lists = report
-                .lists
-                .iter()
-                .filter_map(|name| rules.words.list(name));
-            lists.any(|list| list.action != Action::Count)
-                || (report.by_check && rules.check.is_some())
-        };
         self.refresh() >= report.meta_version
             && !self.is_outdated.load(Ordering::Acquire)
-            && !self.rules.load().as_ref().is_some_and(still_reports)
+            && self.rules.load().as_ref().is_some_and(|rules| {
+                reports::is_withdrawn(report, |name| {
+                    rules.words.list(name).map(|list| list.action)
+                })
+            })
     }
 
     fn admit_anonymous(&self, group: GroupId, text: &str) -> Result<(), Fault> {

@@ -1,5 +1,6 @@
 //! What concerns one member of a group: mentions, and the replies in the threads that they follow.
-//! Nothing is kept for it: each question counts in the indexes, which lack what was recalled or cut.
+//! Nothing is kept for it: each question counts in the indexes, which lack what was recalled or cut,
+//! and in the rows of the archive.
 
 use folkmoot_wire::UserId;
 use folkmoot_wire::limits::MENTIONS_KEPT;
@@ -9,9 +10,10 @@ use folkmoot_wire::proto::{
 };
 use folkmoot_wire::row::RowKey;
 
+use super::mentions::ArchivedUnread;
 use super::{mentions, related};
 use crate::keys::related::Related;
-use crate::{Direction, Place, Read, StoreError, Table, keys, log};
+use crate::{Direction, Place, Read, StoreError, Table, archive, keys, log};
 
 /// The inbox of a user whose cursor is at `read_to`. `None`: it is empty, or the user is no member.
 ///
@@ -22,6 +24,7 @@ pub fn inbox(
     place: &Place,
     user: UserId,
     read_to: u64,
+    archived: &ArchivedUnread,
 ) -> Result<Option<GroupInbox>, StoreError> {
     let keyspace = place.keyspace(read);
     let value = |key| log::read_row(&keyspace, &place.group, &key).map(|row| row?.value);
@@ -30,6 +33,7 @@ pub fn inbox(
         _ => FollowedValue::default(),
     };
     let mut mentions = mentions::seqs(read, place, &user)?;
+    mentions.extend(&archived.mentions);
     if mentions.is_empty() && followed == FollowedValue::default() {
         return Ok(None);
     }
@@ -57,7 +61,7 @@ pub fn inbox(
     mentions.drain(..mentions.len().saturating_sub(MENTIONS_KEPT));
     unread_edits.retain(|seq| mentions.contains(seq));
     let threads = followed.threads.iter();
-    let threads = threads.map(|thread| thread_state(read, place, thread, &member));
+    let threads = threads.map(|thread| thread_state(read, place, thread, &member, archived));
     Ok(Some(GroupInbox {
         group: place.group.to_bytes(),
         unread_mentions: mentions.iter().filter(|seq| **seq > read_to).count() as u32,
@@ -72,6 +76,7 @@ fn thread_state(
     place: &Place,
     thread: &FollowedThread,
     member: &MemberAuthority,
+    archived: &ArchivedUnread,
 ) -> Result<ThreadState, StoreError> {
     let (at, root) = (place.key(), thread.root);
     let reply = |seq| Related::Reply { root, seq }.key(&at);
@@ -82,8 +87,15 @@ fn thread_state(
         .max(member.cursor_base);
     let position = thread.read.max(start);
     let (latest, _) = related::replies(read, place, root, 0, 1)?;
-    let last = latest.into_iter().find(|seq| *seq >= member.visible_from);
-    let last = last.unwrap_or(0);
+    let mut in_archive = Vec::new();
+    if let Some(head) = (archived.head.as_ref()).filter(|head| position < head.seq_before_stored())
+    {
+        let links = archive::links(&place.keyspace(read), &place.group, head, root..=root)?;
+        in_archive.extend(links.into_iter().flat_map(|(_, links)| links.replies));
+        in_archive.retain(|seq| *seq > position);
+    }
+    let last = latest.iter().chain(&in_archive).copied().max();
+    let last = last.filter(|seq| *seq >= member.visible_from).unwrap_or(0);
     let mut unread = 0;
     if last > position && !thread.off {
         let (from, (_, to)) = (reply(position + 1), keys::related::replies(&at, root));
@@ -94,10 +106,11 @@ fn thread_state(
             UNREAD_REPLIES,
             Direction::Forward,
         )?;
-        unread = found.len() as u32;
+        unread = (found.len() + in_archive.len()).min(UNREAD_REPLIES) as u32;
     }
     let is_named = thread.named >= member.visible_from.max(1)
-        && read.get(Table::Related, &reply(thread.named))?.is_some();
+        && (in_archive.contains(&thread.named)
+            || read.get(Table::Related, &reply(thread.named))?.is_some());
     Ok(ThreadState {
         root,
         read: position,

@@ -2,6 +2,7 @@
 //! write of an entry updates them, so a count of mentions is a single read, however long the
 //! log is. The same holds for the recalled messages, which unread counts leave out.
 
+mod archived;
 mod check;
 mod record;
 mod runs;
@@ -14,6 +15,7 @@ use bytes::Bytes;
 use folkmoot_wire::proto::{Kind, Recalls};
 use folkmoot_wire::{MentionHeader, UserId};
 
+pub use archived::{ArchivedUnread, archived_unread};
 pub(super) use check::check;
 use record::Record;
 pub use runs::recalls;

@@ -69,6 +69,7 @@ impl Expiring {
             keep_ms: 0,
             at_least_ms: AT_LEAST_MS,
             dissolved_ms: DISSOLVED_MS,
+            former: None,
         };
         let held = groups
             .iter()

@@ -43,6 +43,12 @@ pub const ENTRIES_SINCE_COPY: u64 = 10_000;
 pub const DROPPED_COPIES: u32 = 128;
 /// Most rows of links that one read or command looks at. A thread has one for each part with replies.
 pub const LINK_ROWS: usize = 20_000;
+/// Most mentions that the row of one part of the archive lists. Earlier ones of the part are not
+/// counted as unread mentions.
+pub const PART_MENTIONS: usize = 2_000;
+/// Most parts of the archive that an unread count reads. In older parts, it counts no mentions, and
+/// includes recalled messages.
+pub const UNREAD_PARTS: usize = 64;
 /// How long a reply, an edit or the end of a poll waits for the header of an archived message, in
 /// milliseconds. Beyond it, the reply does not notify the author, and the others are refused.
 pub const HEADERS_WAIT_MS: u64 = 2_000;

@@ -1,21 +1,23 @@
 use bytes::Bytes;
-use folkmoot_storage::{archive, log};
+use folkmoot_storage::{Place, archive, archived_unread, inbox, log};
 use folkmoot_wire::proto::command::Op;
 use folkmoot_wire::proto::cut_log::Step;
 use folkmoot_wire::proto::{
     AddPart, Append, CursorBatch, CursorChange, CutLog, EntryFiles, HoldCheck, Kind, RecallAll,
-    ReplacePart, RetentionLimits, SealedEntry, StalePartValue, row,
+    Recalls, ReplacePart, RetentionLimits, SealedEntry, SettingsChange, StalePartValue, row,
 };
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, version};
 
 use crate::cut_plan::{Plan, Planner};
+use crate::rules::settings::tests::set;
 use crate::testing::{Got, Home, check_laws, got, group, user};
 
 const LIMITS: RetentionLimits = RetentionLimits {
     keep_ms: 60_000,
     at_least_ms: 0,
     dissolved_ms: 0,
+    former: None,
 };
 
 struct Chat {
@@ -352,4 +354,82 @@ fn the_next_part_has_nothing_young_owed_or_expired() {
     assert_eq!(end(&chat, 1, Some(6)), None);
     chat.expire(1);
     assert_eq!(end(&chat, 1, None), None);
+}
+
+#[test]
+fn unread_counts_know_the_mentions_and_recalls_in_the_archive() {
+    let mut home = Home::new();
+    home.raise(version::APPLY_SAFE_DEFAULTS);
+    home.open_group(group(1), user(1), &[user(2), user(3)]);
+    // The entries 4 to 8 mention user 3.
+    for _ in 4..=8 {
+        let append = Append {
+            mentions: vec![user(3).to_bytes()],
+            ..home.fresh(user(2), Kind::Message)
+        };
+        home.one(group(1), append);
+    }
+    home.on(group(1), Kind::Recall, user(2), 5);
+    home.say(group(1), user(2));
+    let entry = |seq| log::read_entry(&*home.store, &group(1), seq).unwrap();
+    let mut entries: Vec<SealedEntry> = (1..=10).filter_map(entry).collect();
+    entries[4] = entries[4].erased();
+    let mut chat = Chat { home, entries };
+    for (after, last) in [(0, 6), (6, 9)] {
+        chat.accepts(Op::AddPart(AddPart {
+            read_to: 10,
+            ..chat.part(after, last)
+        }));
+    }
+    let unread = |chat: &Chat, who: u8, read_to: u64| {
+        let (place, head) = (Place::of_origin(group(1)), chat.home.head(group(1)));
+        let (store, mut recalls) = (&*chat.home.store, Recalls::default());
+        let found =
+            archived_unread(store, &place, head, (&user(who), read_to), &mut recalls).unwrap();
+        let listed = inbox(store, &place, user(who), read_to, &found).unwrap();
+        let recalled: u64 = recalls
+            .messages
+            .iter()
+            .map(|run| run.last - run.before)
+            .sum();
+        (listed.unwrap_or_default().mentions, recalled)
+    };
+    assert_eq!(unread(&chat, 3, 0), (vec![4, 6, 7, 8], 1));
+    assert_eq!(unread(&chat, 1, 0), (vec![], 1));
+    assert_eq!(chat.recall(2, 7, chat.with_header(7)), Got::Seq(11));
+    assert_eq!(unread(&chat, 3, 0), (vec![4, 6, 8], 2));
+    let changed = chat.stale(9).changed;
+    chat.accepts(Op::ReplacePart(replace(9, ("old", "new"), changed)));
+    assert_eq!(chat.stale(9), StalePartValue::default());
+    assert_eq!(unread(&chat, 3, 5), (vec![6, 8], 1));
+    assert_eq!(unread(&chat, 3, 9), (vec![], 0));
+}
+
+#[test]
+fn a_followed_thread_counts_its_archived_replies() {
+    let mut chat = Chat::new();
+    let apart = SettingsChange {
+        threads_apart: true,
+        ..SettingsChange::default()
+    };
+    assert_eq!(set(&mut chat.home, 1, apart), Got::Seq(13));
+    let reply = Append {
+        thread: 5,
+        ..chat.home.fresh(user(3), Kind::Message)
+    };
+    assert_eq!(chat.home.one(group(1), reply), Got::Seq(14));
+    let entry = |seq| log::read_entry(&*chat.home.store, &group(1), seq).unwrap();
+    chat.entries = (1..=14).filter_map(entry).collect();
+    chat.home.say(group(1), user(1));
+    chat.accepts(Op::AddPart(AddPart {
+        read_to: 15,
+        ..chat.part(0, 14)
+    }));
+    let (place, head) = (Place::of_origin(group(1)), chat.home.head(group(1)));
+    let store = &*chat.home.store;
+    let found = archived_unread(store, &place, head, (&user(2), 15), &mut Recalls::default());
+    let listed = inbox(store, &place, user(2), 15, &found.unwrap()).unwrap();
+    let threads = listed.unwrap().threads;
+    let thread = threads.iter().find(|thread| thread.root == 5).unwrap();
+    assert_eq!((thread.unread, thread.last), (1, 14));
 }

@@ -646,3 +646,30 @@ fn two_sweeps_spare_the_time_between_them() {
     assert_eq!(run(&mut home, own, begin(later)), Got::Done);
     assert_eq!(sweep(&home).since_ms, later);
 }
+
+#[test]
+fn an_erasure_learns_of_a_group_that_was_left_before_lists_noted_it() {
+    let mut home = Home::new();
+    home.open_group(group(1), user(2), &[ann()]);
+    home.say(group(1), ann());
+    home.on(group(1), Kind::Leave, ann(), 0);
+    deliver(&mut home);
+    let tell = Op::Collect(folkmoot_wire::proto::CollectRows {
+        authors: vec![ann().to_bytes(), user(2).to_bytes()],
+        ..Default::default()
+    });
+    assert_eq!(run(&mut home, group(1), tell.clone()), Got::No(Code::Busy));
+    home.raise(version::APPLY_SAFE_DEFAULTS);
+    erase(&mut home);
+    for runs in [2, 2] {
+        assert_eq!(run(&mut home, group(1), tell.clone()), Got::Done);
+        deliver(&mut home);
+        assert_eq!(sweep(&home).run, runs);
+        forget(&mut home, group(1), None);
+    }
+    let has_trace = |who: UserId| {
+        home.row(who.self_group(), RowKey::Trace(group(1), who))
+            .is_some()
+    };
+    assert_eq!([ann(), user(2)].map(has_trace), [true, false]);
+}

@@ -25,6 +25,7 @@ fn holding(person: u8, copied_to: u64) -> HoldCheck {
         whole_group: false,
         users: vec![user(person).to_bytes()],
         copied_to,
+        limits: None,
     }
 }
 

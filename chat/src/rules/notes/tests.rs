@@ -180,6 +180,8 @@ fn a_thousand_writers_take_turns_and_the_group_stays_responsive() {
     assert_eq!(send(&mut home, *writer, write), Got::Done);
     assert_eq!(text(&home, 7).len(), accepted + 2);
     assert_eq!(value(&home, 7).writers.len(), limits::NOTE_WRITERS);
+    // The export of a writer whom the note no longer names must have it too.
+    assert!(value(&home, 7).may_be_also_by(&user(200).to_bytes()));
 }
 
 /// User 2 replaces the whole text, a second after the last command.

@@ -52,7 +52,7 @@ pub(crate) fn refuse_once(group: &mut Group, op: Refuse) -> Answer {
             code,
             ..StoredDedup::default()
         };
-        group.put_record(&request, &record);
+        group.put_answer(&request, &record)?;
     }
     refuse(Code::Forbidden, op.detail)
 }

@@ -5,11 +5,15 @@ use folkmoot_wire::limits::retention::{
 };
 use folkmoot_wire::proto::change_retention::Change;
 use folkmoot_wire::proto::{
-    ArchiveSetting, ChangeRetention, MetaState, Retention, RetentionHold, RetentionLimits,
+    ArchiveSetting, ChangeRetention, FormerLimits, MetaState, Retention, RetentionHold,
+    RetentionLimits,
 };
 use folkmoot_wire::{Code, Fault, GroupId, UserId, expiry, version};
 
 use super::checks::supports;
+
+/// This setting has a value from a restore until `folkmoot restore --go-live`.
+pub const PAUSED: &str = "restored";
 
 /// Applies a change. Repeating it changes nothing.
 pub(super) fn change(
@@ -18,14 +22,20 @@ pub(super) fn change(
     change: ChangeRetention,
 ) -> Result<u32, Fault> {
     let mut retention = state.retention.clone().unwrap_or_default();
-    let enforced = retention.enforced.unwrap_or_default();
+    let before = retention.enforced.unwrap_or_default();
+    let enforced = RetentionLimits {
+        former: None,
+        ..before
+    };
     match change.change {
         Some(Change::Propose(limits)) => {
             check(&limits)?;
             retention.proposed = Some(limits).filter(|limits| *limits != enforced);
         }
         Some(Change::Enforce(limits)) if retention.proposed == Some(limits) => {
-            retention.enforced = retention.proposed.take();
+            let former = former_limits(state, &before, now);
+            retention.enforced = Some(RetentionLimits { former, ..limits });
+            retention.proposed = None;
         }
         Some(Change::Enforce(limits)) if limits == enforced => {}
         Some(Change::Enforce(_)) => {
@@ -47,6 +57,16 @@ pub(super) fn change(
     }
     state.retention = Some(retention);
     Ok(0)
+}
+
+/// What stays expired when these limits are replaced. A restored cluster notes nothing until it
+/// goes live: its operator may be changing the limits to save messages.
+fn former_limits(state: &MetaState, limits: &RetentionLimits, now: u64) -> Option<FormerLimits> {
+    let is_paused = (state.settings.iter()).any(|it| it.key == PAUSED && !it.value.is_empty());
+    match supports(state, version::APPLY_SAFE_DEFAULTS) && !is_paused {
+        true => Some(limits.ending_at(now)),
+        false => limits.former,
+    }
 }
 
 /// The first marker stays for ever: its bucket may have parts.

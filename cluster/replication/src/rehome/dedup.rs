@@ -1,15 +1,20 @@
-//! Transfers the dedup records of deleted and archived entries. The other records travel with
-//! their entries. No entry leaves the store during a move, so one pass is enough.
+//! Transfers the dedup records that do not travel with an entry: those of deleted and archived
+//! entries, and those of commands that made none, such as refused messages.
+//!
+//! One pass reads all records before the fence. No entry leaves the store during a move, but the
+//! group still refuses commands. So a second, short pass after the fence finds these refusals.
 
 use bytes::Bytes;
 use folkmoot_storage::{Direction, Read, StoreError, Table, keys, value};
 use folkmoot_wire::GroupId;
-use folkmoot_wire::proto::{ImportDedup, StoredDedup};
+use folkmoot_wire::proto::{
+    HomePhase, ImportAnswer, ImportDedup, ImportGroup, StoredDedup, StoredHome,
+};
 
 /// Records that one step reads.
 const PAGE: usize = 1_024;
 
-/// The progress of the transfer.
+/// The progress of one pass.
 #[derive(Default)]
 pub(super) enum DedupRecords {
     #[default]
@@ -20,30 +25,39 @@ pub(super) enum DedupRecords {
 }
 
 impl DedupRecords {
-    /// The next records of the entries up to `last`, and the progress once the target has them.
-    /// `None`: it has all.
+    /// The next records, and the progress once the target has them. `None`: it has all. `last` is
+    /// the last entry that has left the store.
     pub(super) fn next(
         &self,
         read: &dyn Read,
         group: &GroupId,
+        home: &StoredHome,
         last: u64,
-    ) -> Result<Option<(Vec<ImportDedup>, Self)>, StoreError> {
+    ) -> Result<Option<(ImportGroup, Self)>, StoreError> {
         let (first, to) = keys::dedup::group_range(group);
-        let from = match self {
-            Self::Start if last > 0 => &first,
-            Self::From(key) => key,
-            Self::Start | Self::All => return Ok(None),
+        let from = match (self, home.answers_from) {
+            (Self::From(key), _) => key.clone(),
+            (Self::Start, _) if home.phase() == HomePhase::Leaving => first,
+            (Self::Start, Some(stamp)) => keys::dedup::stamped_before(group, stamp).1,
+            (Self::Start | Self::All, _) => return Ok(None),
         };
-        let page = read.scan(Table::Dedup, from, &to, PAGE, Direction::Forward)?;
+        let page = read.scan(Table::Dedup, &from, &to, PAGE, Direction::Forward)?;
         let progress = match page.get(PAGE - 1) {
             Some((key, _)) => Self::From(keys::successor(key)),
             None => Self::All,
         };
-        let mut records = Vec::new();
+        let mut records = ImportGroup::default();
         for (key, bytes) in page {
-            let StoredDedup { seq, hlc, id, .. } = value::decode_value(bytes)?;
-            if (1..=last).contains(&seq) {
-                records.push(ImportDedup { key, seq, hlc, id });
+            let record: StoredDedup = value::decode_value(bytes)?;
+            if record.seq == 0 {
+                records.answers.push(ImportAnswer {
+                    key,
+                    content_hash: record.content_hash,
+                    code: record.code,
+                });
+            } else if record.seq <= last {
+                let StoredDedup { seq, hlc, id, .. } = record;
+                records.dedup.push(ImportDedup { key, seq, hlc, id });
             }
         }
         Ok(Some((records, progress)))

@@ -10,7 +10,7 @@ use folkmoot_actions::erasure;
 use folkmoot_chat::{Due, SWEEPS_MS};
 use folkmoot_ports::media::files_of_row;
 use folkmoot_ports::{ClusterPort, GroupsWanted};
-use folkmoot_replication::meta::role_record;
+use folkmoot_replication::meta::{group_lists, role_record};
 use folkmoot_wire::holds::KEEPS_ITEMS;
 use folkmoot_wire::proto::advance_sweep::Step;
 use folkmoot_wire::proto::command::Op;
@@ -209,10 +209,12 @@ impl<'a> Run<'a> {
             recalled: sweep.progress.as_ref().map_or(0, |before| before.recalled),
             ..SweepProgress::default()
         });
+        let may_miss_groups =
+            sweep.all_groups || !group_lists::are_complete(node.port.placement().state());
         let left = Left {
             known: places.keys().copied().collect(),
             places,
-            search: (erases && sweep.all_groups).then(Bytes::new),
+            search: (erases && may_miss_groups).then(Bytes::new),
             has_subjects: erases,
             has_role: sweep.erases,
             has_requests: !sweep.erases,

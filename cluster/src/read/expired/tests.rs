@@ -18,6 +18,7 @@ const CHECK: ExpiryCheck = ExpiryCheck {
         keep_ms: 1_000,
         at_least_ms: 0,
         dissolved_ms: 0,
+        former: None,
     }),
 };
 

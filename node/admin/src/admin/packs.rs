@@ -54,7 +54,6 @@ pub(super) async fn export_person(
     }
     let options = PersonOptions {
         conversations: query.conversations,
-        all_groups: query.all_groups,
     };
     let zip = admin.running.packs.export_person(user, options)?;
     Ok(Download(zip_response(&user.to_string(), zip)))

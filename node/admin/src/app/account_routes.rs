@@ -194,7 +194,7 @@ async fn delete_account(
     // The page may close as soon as the person is disabled.
     let erased = tokio::spawn(async move {
         let port = &*running.node.cluster.cluster_port;
-        erasure::erase(port, own.user, By::Admin(None), false).await?;
+        erasure::erase(port, own.user, By::Admin(None)).await?;
         // Without the address, which the audit log would keep for ever.
         let entry = Entry::by_person(own.user, "account.delete");
         record(&running, entry.target(own.user.to_string())).await;

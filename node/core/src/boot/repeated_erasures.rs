@@ -44,8 +44,7 @@ pub(super) async fn leave(repository: &Repository, folder: &Folder) -> anyhow::R
 /// The erasures that a node must repeat. As a listener, it turns clients away until then.
 pub(super) struct RepeatedErasures {
     file: PathBuf,
-    /// Each with whether to search all groups.
-    people: Vec<(UserId, bool)>,
+    people: Vec<UserId>,
     is_done: AtomicBool,
     listener: Arc<dyn Listener>,
 }
@@ -61,8 +60,8 @@ impl RepeatedErasures {
             }
         };
         let mut people = Vec::new();
-        for Erased { user, all_groups } in noted {
-            people.push((user.parse::<UserId>().with_context(unreadable)?, all_groups));
+        for Erased { user } in noted {
+            people.push(user.parse::<UserId>().with_context(unreadable)?);
         }
         Ok(Arc::new(Self {
             is_done: people.is_empty().into(),
@@ -99,12 +98,12 @@ impl RepeatedErasures {
         while !left.is_empty() {
             sleep(LOOK_EVERY).await;
             let mut why = String::new();
-            for (user, all_groups) in std::mem::take(&mut left) {
-                match check_erased(port, user, all_groups).await {
+            for user in std::mem::take(&mut left) {
+                match check_erased(port, user).await {
                     Ok(ended_ms) => ended.extend(ended_ms.map(|ms| (user, ms))),
                     Err(fault) => {
                         why = format!("{user}: {fault}");
-                        left.push((user, all_groups));
+                        left.push(user);
                     }
                 }
             }
@@ -124,11 +123,7 @@ impl RepeatedErasures {
 
 /// Begins the erasure if necessary. Fails until the sweep has done what it can do now. Returns the time
 /// of its end, if it has ended.
-async fn check_erased(
-    port: &dyn ClusterPort,
-    user: UserId,
-    all_groups: bool,
-) -> Result<Option<u64>, Fault> {
+async fn check_erased(port: &dyn ClusterPort, user: UserId) -> Result<Option<u64>, Fault> {
     // The person, or even their region, may be younger than the restored time.
     let home = user.self_group();
     let has_home = (port.placement().shard_of_slot(home.region(), home.slot())).is_some();
@@ -136,9 +131,9 @@ async fn check_erased(
         return Ok(None);
     }
     let sweep = progress(port, user).await?;
-    let sweep = sweep.filter(|sweep| sweep.erases && (sweep.all_groups || !all_groups));
+    let sweep = sweep.filter(|sweep| sweep.erases);
     let Some(sweep) = sweep else {
-        return match erase(port, user, all_groups).await {
+        return match erase(port, user).await {
             Err(fault) if fault.code == Code::NotFound => Ok(None),
             begun => begun.and(Err(Code::Busy.into())),
         };
@@ -161,11 +156,11 @@ async fn check_erased(
 }
 
 /// Also erases somebody who was the last owner at the restored time: the machine can make a new one.
-async fn erase(port: &dyn ClusterPort, user: UserId, all_groups: bool) -> Result<(), Fault> {
+async fn erase(port: &dyn ClusterPort, user: UserId) -> Result<(), Fault> {
     if role_record(port.placement().state(), &user.to_bytes()).is_some() {
         access::change(port, user, Change::Disable, By::Machine).await?;
     }
-    let erase = command::Op::EraseUser(EraseUser { all_groups });
+    let erase = command::Op::EraseUser(EraseUser::default());
     port.propose(user.self_group(), erase).await.map(drop)
 }
 

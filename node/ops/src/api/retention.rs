@@ -31,6 +31,7 @@ impl From<AgeLimits> for RetentionLimits {
             keep_ms: limits.keep_seconds.saturating_mul(1_000),
             at_least_ms: limits.at_least_seconds.saturating_mul(1_000),
             dissolved_ms: limits.dissolved_seconds.saturating_mul(1_000),
+            former: None,
         }
     }
 }

@@ -5,6 +5,7 @@ use std::fs::File;
 use std::io::{BufWriter, Write};
 
 use bytes::Bytes;
+use folkmoot_actions::erasure::names_all_groups;
 use folkmoot_crdt::hlc::Hlc;
 use folkmoot_crdt::note::Note;
 use folkmoot_ports::member_of;
@@ -20,7 +21,7 @@ use super::messages::{Exporter, response};
 use super::page;
 use crate::format::Message;
 use crate::json::list;
-use crate::services::{Lost, Services};
+use crate::services::{Lost, Services, patiently, wait};
 use crate::zip_output::ZipOutput;
 
 /// What an operator can add to the export of a person.
@@ -28,8 +29,6 @@ use crate::zip_output::ZipOutput;
 pub struct PersonOptions {
     /// What others wrote and the person can read.
     pub conversations: bool,
-    /// Reads every group of the cluster, to find those that the person left before nodes noted it.
-    pub all_groups: bool,
 }
 
 /// What the person's own rows say about a group.
@@ -77,7 +76,9 @@ pub(crate) fn write(
         writer.group(*group, Some(known))?;
     }
     writer.group(user.self_group(), None)?;
-    if options.all_groups {
+    if !wait(patiently(|| {
+        names_all_groups(&*services.cluster_port, user)
+    }))? {
         services.each_group(false, |group| match known.contains_key(&group) {
             true => Ok(()),
             false => writer.group(group, None),
@@ -97,6 +98,7 @@ fn known_groups(services: &Services, user: UserId) -> anyhow::Result<BTreeMap<Gr
     for row in rows(RowKind::Listed)
         .chain(rows(RowKind::Departure))
         .chain(rows(RowKind::Own))
+        .chain(rows(RowKind::Trace))
     {
         match row? {
             (RowKey::Listed(group), row::Value::Listed(listed)) => {
@@ -105,6 +107,9 @@ fn known_groups(services: &Services, user: UserId) -> anyhow::Result<BTreeMap<Gr
             (RowKey::Departure(group), row::Value::Departure(departure)) => {
                 let known = groups.entry(group).or_default();
                 (known.name, known.left_ms) = (departure.name, Some(departure.left_ms));
+            }
+            (RowKey::Trace(group, holder), _) if holder == user => {
+                groups.entry(group).or_default();
             }
             (RowKey::Own(group), row::Value::Own(own)) => {
                 let known = groups.entry(group).or_default();
@@ -213,7 +218,12 @@ impl Writer<'_, '_> {
         let name = match (id.class(), known) {
             (Class::Direct | Class::EncryptedDirect, _) => self.peer_name(id)?,
             (Class::SelfGroup, _) => "Only for yourself".to_owned(),
-            (_, Some(known)) if member.is_none() => known.name.clone(),
+            _ if member.is_none() => {
+                let name = known
+                    .map(|known| known.name.as_str())
+                    .filter(|it| !it.is_empty());
+                name.unwrap_or("A former group").to_owned()
+            }
             _ => value.name,
         };
         let is_member = member.is_some();
@@ -297,7 +307,8 @@ impl Writer<'_, '_> {
         Ok(has_items)
     }
 
-    /// The notes in which the person has written. A former member gets no text of others.
+    /// The notes in which the person has written. A note names only its last writers, so a member also
+    /// gets each one that has had more. A former member gets no text of others.
     fn notes(&mut self, id: GroupId, is_member: bool) -> anyhow::Result<Vec<Value>> {
         let (services, own) = (self.exporter.services, self.user.to_bytes());
         let mut notes = Vec::new();
@@ -305,7 +316,7 @@ impl Writer<'_, '_> {
             let (_, row::Value::Note(note)) = row? else {
                 continue;
             };
-            if note.is_only_by(&own) || (is_member && note.is_also_by(&own)) {
+            if note.is_only_by(&own) || (is_member && note.may_be_also_by(&own)) {
                 let text = Note::load(&note.changes)?.text();
                 notes.push(json!({ "text": text, "changed_ms": note.changed_ms }));
             } else if note.is_also_by(&own) {

@@ -29,9 +29,13 @@ pub(super) fn decode(stored: Option<Bytes>) -> Result<Recalls, StoreError> {
 /// Adds a recalled message. One from before apply version 16, which lacks `hlc_in_event_id`, keeps
 /// counting: an upgrade changes no count.
 pub(super) fn add_message(recalls: &mut Recalls, message: &MentionHeader) {
-    if !message.hlc_in_event_id {
-        return;
+    if message.hlc_in_event_id {
+        add_counts(recalls, message);
     }
+}
+
+/// Adds a recalled message of any apply version.
+pub(super) fn add_counts(recalls: &mut Recalls, message: &MentionHeader) {
     if message.countable {
         add(&mut recalls.messages, message.count, message.seq);
     }

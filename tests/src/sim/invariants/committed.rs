@@ -1,20 +1,15 @@
 //! An acknowledged command is in the log once, where the answer said; a permanently
 //! refused one is not; one without an answer is there at most once.
-//!
-//! Refusals do not move with a group, so its next home may commit a late attempt once.
 
 use std::collections::BTreeMap;
 
 use folkmoot_client::{Code, UserId};
-use folkmoot_crdt::hlc::Hlc;
 use folkmoot_wire::entry::holds;
-use folkmoot_wire::proto::{EntryHeader, Kind};
+use folkmoot_wire::proto::Kind;
 
 use super::End;
 use super::members::{self, Standing};
 use crate::sim::book::{Act, MessageNo, Outcome, PersonId, has_poll};
-use crate::sim::clock::EPOCH_MS;
-use crate::sim::quiet;
 
 type Users = BTreeMap<PersonId, UserId>;
 
@@ -54,9 +49,7 @@ fn judge(
     match act.outcome {
         Outcome::Unknown if places.len() > 1 => Err(format!("it is at {places:?}")),
         // Of a raw device's repetitions, one may be refused and another not.
-        Outcome::Refused(_)
-            if !places.is_empty() && !act.raw && !crossed_move(end, act, places) =>
-        {
+        Outcome::Refused(_) if !places.is_empty() && !act.raw => {
             Err(format!("it is at {places:?}"))
         }
         Outcome::Refused(code) => fair(end, users, act, code),
@@ -81,27 +74,6 @@ fn judge(
             }
         }
     }
-}
-
-/// Whether a message has one entry, from a home that made its first entry after it was sent.
-/// That entry's timestamp stands for the time of the move, which no log has.
-fn crossed_move(end: &End<'_>, act: &Act, places: &[(folkmoot_client::GroupId, u64)]) -> bool {
-    let &[(group, seq)] = places else {
-        return false;
-    };
-    let sent_ms = EPOCH_MS + (act.invoked - end.world.start).as_millis() as u64;
-    // A split also begins a generation, but keeps the refusals.
-    group == act.group
-        && quiet::rehomed(end.world).contains(&group)
-        && has_new_generation(&end.logs[&group].headers[..seq as usize], sent_ms)
-}
-
-fn has_new_generation(headers: &[EntryHeader], since_ms: u64) -> bool {
-    let generation = |header: &EntryHeader| header.epoch.unwrap_or_default().generation;
-    headers.windows(2).any(|pair| {
-        generation(&pair[0]) < generation(&pair[1])
-            && Hlc::from_u64(pair[1].hlc).millis() >= since_ms
-    })
 }
 
 /// Whether the home may have asked the sender to wait.
@@ -173,25 +145,5 @@ fn fair(end: &End<'_>, users: &Users, act: &Act, code: Code) -> Result<(), Strin
     match fair {
         true => Ok(()),
         false => Err("the log shows no reason".into()),
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use folkmoot_wire::proto::Epoch;
-
-    use super::*;
-
-    #[test]
-    fn neither_a_new_term_nor_an_earlier_generation_counts_as_a_move() {
-        let header = |generation, term, ms| EntryHeader {
-            epoch: Some(Epoch { generation, term }),
-            hlc: Hlc::from_parts(ms, 0).as_u64(),
-            ..EntryHeader::default()
-        };
-        let log = [header(1, 1, 10), header(2, 1, 20), header(2, 2, 30)];
-        assert!(has_new_generation(&log, 15));
-        assert!(!has_new_generation(&log, 25));
-        assert!(!has_new_generation(&log[..1], 5));
     }
 }

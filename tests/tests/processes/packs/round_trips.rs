@@ -209,14 +209,7 @@ fn a_group_moves_to_another_cluster_and_a_person_gets_their_data() {
         assert_eq!(answer(unreadable).await.0, 401);
 
         for (sub, sees_others) in [("sub:ann", true), ("sub:cy", false), ("sub:bob", false)] {
-            old.json(&[
-                "user",
-                "export",
-                sub,
-                path(&export),
-                "--conversations",
-                "--all-groups",
-            ]);
+            old.json(&["user", "export", sub, path(&export), "--conversations"]);
             let data = unzip(&fs::read(&export).expect("an export")).remove("data.json");
             let data = String::from_utf8(data.expect("data")).expect("UTF-8");
             assert_eq!(

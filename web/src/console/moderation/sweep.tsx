@@ -41,7 +41,6 @@ export function SweepButton({ person }: { person: PersonName }) {
 export function EraseButton({ person }: { person: PersonName }) {
   const begin = async (form: FormData) => {
     await change(path`/people/${person.id}/erase`, {
-      all_groups: form.has("all_groups"),
       reason: textOf(form, "reason") || undefined,
     } satisfies Body<NewErasure>);
     return words.erasureBegun;
@@ -55,7 +54,6 @@ export function EraseButton({ person }: { person: PersonName }) {
       submit={begin}
     >
       {REASON}
-      <Choice type="checkbox" name="all_groups" label={words.searchAll} help={words.searchAllHelp} />
       <Choice type="checkbox" name="understood" label={words.understood} required />
     </FormButton>
   );

@@ -45,11 +45,6 @@ export const erasure = {
     "账号、名称和所有消息将被永久删除。其群组会转给其他成员。此人可以作为新用户重新注册；如要禁止其使用，请改为停用。",
   ),
   allGroups: text("All groups", "全部群组"),
-  searchAll: text("Search all groups of the cluster", "搜索集群中的全部群组"),
-  searchAllHelp: text(
-    "Slow. Also finds groups that the person left under an older version.",
-    "较慢。也能找到该用户在旧版本时退出的群组。",
-  ),
   understood: text("I know that this cannot be undone", "我知道此操作无法撤销"),
   erasureBegun: text("The erasure has begun.", "已开始抹除。"),
   deletedAccount: text("Deleted account", "已删除的账号"),

@@ -69,3 +69,31 @@ fn the_archive_waits_for_the_upgrade_and_keeps_its_first_marker() {
     assert_eq!(set(&mut state, 2_000, 8), Err(Code::Conflict));
     assert_eq!(set(&mut state, 2_000, 7), Ok(Some((2_000, 7))));
 }
+
+#[test]
+fn replaced_limits_are_remembered_unless_the_cluster_is_restored_and_not_live() {
+    let enforce = |state: &mut MetaState, now, keep_ms| {
+        let limits = RetentionLimits {
+            keep_ms,
+            ..RetentionLimits::default()
+        };
+        for step in [Change::Propose, Change::Enforce, Change::Enforce] {
+            let command = ChangeRetention {
+                change: Some(step(limits)),
+            };
+            assert_eq!(change(state, now, command), Ok(0));
+        }
+        let enforced = state.retention.as_ref().and_then(|all| all.enforced);
+        enforced?.former.map(|former| former.expired_until_ms)
+    };
+    let mut state = MetaState::default();
+    assert_eq!(enforce(&mut state, 10_000, 1_000), None);
+    state.apply_version = version::APPLY_SAFE_DEFAULTS;
+    assert_eq!(enforce(&mut state, 20_000, 15_000), Some(19_000));
+    assert_eq!(enforce(&mut state, 30_000, 2_000), Some(19_000));
+    state.settings.push(folkmoot_wire::proto::Setting {
+        key: PAUSED.into(),
+        value: "1".into(),
+    });
+    assert_eq!(enforce(&mut state, 40_000, 0), Some(19_000));
+}

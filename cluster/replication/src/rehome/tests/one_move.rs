@@ -401,3 +401,37 @@ fn later_homes_recognise_a_retry_of_an_entry_that_has_left_the_store() {
     assert_eq!(world.say(3, 1, last + 1), Got::Seq(last + 1));
     world.check_replicas();
 }
+
+#[test]
+fn later_homes_repeat_the_refusals_from_before_and_during_a_move() {
+    let mut world = World::new();
+    for n in 1..=3 {
+        let version = version::APPLY_SAFE_DEFAULTS;
+        let raise = Command {
+            group: Bytes::new(),
+            op: Some(command::Op::SetApplyVersion(SetApplyVersion { version })),
+        };
+        world.run(n, vec![raise]);
+    }
+    // User 2 is no member yet.
+    let refusal = world.say(1, 2, 100);
+    assert!(matches!(refusal, Got::No(_)));
+    world.begin(1, 1, 2).expect("begins");
+    let (mut driver, mut first) = (world.driver(1).expect("is under way"), 100);
+    while world.phase(1) == HomePhase::Leaving {
+        // Each id lies before those that the move has copied.
+        first -= 1;
+        assert_eq!(world.say(1, 2, first), refusal);
+        world.drive(1, &mut driver, false);
+    }
+    // With another leader.
+    world.drive_to_the_end(1);
+    assert_eq!(world.join(2, 2, 200), Got::Seq(2));
+    world.begin(2, 2, 3).expect("begins");
+    world.drive_to_the_end(2);
+    for number in first..=100 {
+        assert_eq!(world.say(3, 2, number), refusal);
+    }
+    assert_eq!(world.say(3, 2, 101), Got::Seq(3));
+    world.check_replicas();
+}

@@ -196,7 +196,15 @@ impl ClusterPort for World {
         let mut states = self.read_states(user, groups).await;
         for (state, group) in states.iter_mut().flatten().zip(groups) {
             let read = state.cursor.as_ref().map_or(0, |cursor| cursor.seq);
-            let found = inbox(&*self.store, &Place::of_origin(*group), user, read).unwrap();
+            let archived = folkmoot_storage::ArchivedUnread::default();
+            let found = inbox(
+                &*self.store,
+                &Place::of_origin(*group),
+                user,
+                read,
+                &archived,
+            )
+            .unwrap();
             state.mentions = found
                 .as_ref()
                 .map_or(0, |inbox| inbox.unread_mentions.into());

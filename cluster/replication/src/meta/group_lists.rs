@@ -1,0 +1,21 @@
+//! Whether the self group of each user names all groups that have something of theirs. Before apply
+//! version 16, it forgot some of the groups that the user had left.
+
+use folkmoot_wire::proto::{MetaState, Setting};
+
+const COMPLETE: &str = "group_lists_complete";
+
+/// The setting of a cluster whose lists are complete.
+#[must_use]
+pub fn completion() -> Setting {
+    Setting {
+        key: COMPLETE.to_owned(),
+        value: "true".to_owned(),
+    }
+}
+
+/// Whether the cluster was created with complete lists, or has completed them since.
+#[must_use]
+pub fn are_complete(state: &MetaState) -> bool {
+    state.settings.iter().any(|setting| setting.key == COMPLETE)
+}

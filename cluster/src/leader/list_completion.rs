@@ -1,0 +1,164 @@
+//! Completes the users' lists of groups once, after an upgrade. The leader of the meta shard finds
+//! who has left something in each old group, and the group tells their self groups.
+//!
+//! Each step can be repeated, so a new leader simply begins again. Until the end, erasures and exports
+//! read all groups.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+use std::time::Duration;
+
+use bytes::Bytes;
+use folkmoot_ports::{ClusterPort, GroupsWanted, LogRange};
+use folkmoot_replication::meta::{group_lists, supports};
+use folkmoot_wire::proto::command::Op;
+use folkmoot_wire::proto::{CollectRows, Kind, SetSetting, meta_command, row};
+use folkmoot_wire::row::{RowKey, RowKind};
+use folkmoot_wire::{Code, Fault, GroupId, UserId, limits, version};
+use tokio::time::sleep_until;
+
+use crate::cluster_port::NodePort;
+use crate::shared::Shared;
+
+/// Time between two attempts.
+const TRY_EVERY: Duration = Duration::from_secs(5);
+/// The rows that name a user who may have no entry in the log.
+const ROWS_OF_USERS: [RowKind; 4] = [
+    RowKind::Member,
+    RowKind::Applicant,
+    RowKind::Reaction,
+    RowKind::Scheduled,
+];
+
+/// Runs until the lists are complete.
+pub(crate) async fn run(shared: Arc<Shared>, port: Arc<NodePort>) {
+    let mut wanted = GroupsWanted {
+        users: false,
+        search: String::new(),
+        from: Bytes::new(),
+        limit: limits::PAGE_ROWS,
+    };
+    while !group_lists::are_complete(port.placement().state()) {
+        if supports(port.placement().state(), version::APPLY_SAFE_DEFAULTS)
+            && shared.meta.leads()
+            && let Err(fault) = Box::pin(complete(&*port, &mut wanted)).await
+        {
+            tracing::info!(%fault, "cannot complete the users' lists of groups now: trying again");
+        }
+        sleep_until(shared.view.next_beat(TRY_EVERY)).await;
+    }
+}
+
+/// After an error, `wanted` says where to continue.
+async fn complete(port: &dyn ClusterPort, wanted: &mut GroupsWanted) -> Result<(), Fault> {
+    loop {
+        let page = port.scan_groups(wanted).await?;
+        let groups = page.groups.iter();
+        let groups: Vec<GroupId> = groups
+            .flat_map(|it| GroupId::from_slice(&it.group))
+            .collect();
+        // Nobody leaves a direct chat.
+        for group in groups.into_iter().filter(|group| !group.is_direct()) {
+            tell_authors(port, group).await.map_err(|fault| Fault {
+                detail: format!("group {group}: {}", fault.detail),
+                ..fault
+            })?;
+        }
+        if page.next.is_empty() {
+            break;
+        }
+        wanted.from = page.next;
+    }
+    let setting = Some(group_lists::completion());
+    port.change_cluster(meta_command::Op::SetSetting(SetSetting { setting }))
+        .await?;
+    tracing::info!("the users' lists of groups are complete");
+    Ok(())
+}
+
+async fn tell_authors(port: &dyn ClusterPort, group: GroupId) -> Result<(), Fault> {
+    let Some(mut users) = authors_of_old_entries(port, group).await? else {
+        return Ok(());
+    };
+    for kind in ROWS_OF_USERS {
+        users.extend(users_of_rows(port, group, kind).await?);
+    }
+    // An effect for a user without a home would wait for ever.
+    let placement = port.placement();
+    users.retain(|user| placement.birth_shard(&user.self_group()).is_some());
+    for users in Vec::from_iter(users).chunks(limits::COLLECT_ROWS) {
+        let tell = CollectRows {
+            authors: users.iter().map(UserId::to_bytes).collect(),
+            ..CollectRows::default()
+        };
+        port.propose(group, Op::Collect(tell)).await?;
+    }
+    Ok(())
+}
+
+/// Who has written or joined before apply version 16. `None`: the group is younger than that.
+async fn authors_of_old_entries(
+    port: &dyn ClusterPort,
+    group: GroupId,
+) -> Result<Option<BTreeSet<UserId>>, Fault> {
+    let (mut users, mut after) = (BTreeSet::new(), 0);
+    loop {
+        let range = LogRange {
+            after,
+            before: 0,
+            // In a young group, the first entry decides.
+            limit: if after == 0 { 1 } else { limits::PAGE_ENTRIES },
+            max_bytes: limits::PAGE_BYTES,
+            backward: false,
+            reader: None,
+        };
+        let (page, before) = (port.stored_log(group, range).await?, after);
+        for entry in page.entries() {
+            let header = entry.decode_header().map_err(|_| Code::Internal)?;
+            // Only entries from apply version 16 on have this flag.
+            if header.hlc_in_event_id {
+                return Ok((header.seq > 1).then_some(users));
+            }
+            users.extend(UserId::from_slice(&header.sender));
+            if matches!(header.kind(), Kind::Create | Kind::Join) {
+                users.extend(UserId::from_slice(&header.subject));
+            }
+            after = header.seq;
+        }
+        if after == before {
+            return Ok(Some(users));
+        }
+        // A local read waits for nothing, and must let the messages of the node pass.
+        tokio::task::yield_now().await;
+    }
+}
+
+async fn users_of_rows(
+    port: &dyn ClusterPort,
+    group: GroupId,
+    kind: RowKind,
+) -> Result<BTreeSet<UserId>, Fault> {
+    let (mut users, mut after) = (BTreeSet::new(), Bytes::new());
+    loop {
+        let (rows, next) = port
+            .rows(group, Some(kind), after, limits::PAGE_ROWS)
+            .await?;
+        for found in rows {
+            // An admin can ban an id that nobody has. Such a row has no nick.
+            let has_nick = matches!(&found.value, Some(row::Value::Member(member))
+                if member.self_.as_ref().is_some_and(|own| !own.nick.is_empty()));
+            users.extend(match RowKey::from_slice(&found.key) {
+                Ok(RowKey::Member(user)) => has_nick.then_some(user),
+                Ok(
+                    RowKey::Applicant(user) | RowKey::Reaction(_, user) | RowKey::Scheduled(user),
+                ) => Some(user),
+                _ => None,
+            });
+        }
+        if next.is_empty() {
+            return Ok(users);
+        }
+        after = next;
+        tokio::task::yield_now().await;
+    }
+}
