@@ -453,8 +453,8 @@ export class Folkmoot extends ClientRequests {
 
   /**
    * Sends what waits for up to 10 seconds, ends this device's push notifications, closes the client in all tabs, and deletes
-   * its store and its keys. It rejects and deletes nothing while `isRecoveryKeyUnsaved`, or if it cannot tell whose the store
-   * is. The store of another user stays.
+   * its store and its keys. It rejects and deletes nothing while `isRecoveryKeyUnsaved`, or if it cannot tell who owns the
+   * store. The store of another user stays.
    */
   async signOut(): Promise<void> {
     await atMost(SIGN_OUT_FLUSH_MS, this.flush());
@@ -592,7 +592,7 @@ export class Folkmoot extends ClientRequests {
       try {
         const earlier = failures++;
         const token = this.#owner.isAwaited ? await this.#unlockStore(earlier) : undefined;
-        if (this.#owner.isAwaited) continue;
+        if (this.#owner.isAwaited || this.#owner.isForeign) continue;
         if (token !== undefined) await this.#storeOpened;
         const session = await this.#open(this.#edges.first, await this.#carriers(earlier), token);
         if (session === undefined) continue;
@@ -635,7 +635,7 @@ export class Folkmoot extends ClientRequests {
 
   /** The store is another user's. Shows nothing more of it, and takes back what the owner's next client would send in their name. */
   async #leaveStore(error: FolkmootError): Promise<void> {
-    this.#owner.stop();
+    if (this.#owner.isAwaited) this.store?.abandon();
     this.#kept.leaveStore();
     await this.#outbox.abandon(error);
     await this.store?.close();
@@ -750,6 +750,7 @@ export class Folkmoot extends ClientRequests {
     if (this.#state === state) return;
     this.#state = state;
     if (state === "closed" || state === "refused") {
+      if (this.#owner.isAwaited) this.#kept.leaveStore();
       this.#owner.stop();
       this.#gate?.tell((engine) => engine.close());
     }

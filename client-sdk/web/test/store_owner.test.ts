@@ -128,3 +128,48 @@ for (const kind of ["browser", "phone"]) {
     await bob.ready;
   });
 }
+
+test("a client that is closed at once, as in React's strict mode, leaves its store to the next one", async (t) => {
+  const { connect, end, hasOnlyAnnsWork } = await afterAnn(t, () => new BrowserStore());
+  const store = new BrowserStore();
+  connect({ token: jwt("ann"), store }).close();
+  const ann = connect({ token: jwt("ann"), store });
+  t.after(() => end(ann));
+  await eventually(() => texts(ann).length === 1, "the stored message");
+  assert.equal(store.problem, undefined);
+  await end(ann);
+  await hasOnlyAnnsWork();
+});
+
+test("a closed client does not unlock its store for another user's client", async (t) => {
+  const { connect, end } = await afterAnn(t, () => new BrowserStore());
+  const store = new BrowserStore();
+  connect({ token: jwt("ann"), store }).close();
+  const bob = connect({ token: jwt("bob"), store, random: () => 0.01 });
+  t.after(() => end(bob));
+  let failures = 0;
+  bob.on("error", () => failures++);
+  assertEmpty(bob);
+  await eventually(() => failures >= 2, "two attempts");
+  assertEmpty(bob);
+  assert.ok(store.isLocked);
+});
+
+test("another user's client on the same store object does not drop the owner's last writes", async (t) => {
+  const { connect, network, end } = await afterAnn(t, () => new BrowserStore());
+  const store = new BrowserStore();
+  const ann = connect({ token: jwt("ann"), store });
+  await eventually(() => texts(ann).length === 1, "the stored message");
+  ann.group(GROUP).send("last of ann");
+  ann.close();
+  network.down.clear();
+  const bob = connect({ token: jwt("bob"), store });
+  await assert.rejects(bob.ready, { name: "wrong_store" });
+  await end(bob);
+  const again = new BrowserStore();
+  t.after(() => again.close());
+  assert.deepEqual((await again.unsent()).map((record) => "text" in record && record.text).sort(), [
+    "last of ann",
+    "of ann",
+  ]);
+});

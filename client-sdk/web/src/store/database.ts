@@ -34,8 +34,8 @@ export class Database {
   #retry: ReturnType<typeof setTimeout> | undefined;
   /** When deleting entries last made no room. */
   #fullAt = -Infinity;
-  /** While it is set, reads and writes wait. */
-  #lock: { readonly opened: Promise<void>; open(): void } | undefined;
+  /** While it is set, reads and writes wait. `earlier` resolves when the writes from before it have ended. */
+  #lock: { readonly opened: Promise<void>; open(): void; readonly earlier: Promise<void>; hasWrites: boolean } | undefined;
 
   /** `check` runs for each new connection, and may throw `Unusable`. */
   constructor(driver: Driver, check: (db: Tables) => Promise<void>) {
@@ -57,10 +57,15 @@ export class Database {
     return this.#lock !== undefined;
   }
 
-  /** Lets all reads and writes wait for `unlock` or `end`. */
-  lock(): void {
+  get hasLockedWrites(): boolean {
+    return this.#lock?.hasWrites === true;
+  }
+
+  /** Lets all further reads and writes wait for `unlock` or `end`. Resolves when the earlier writes have ended. */
+  lock(): Promise<void> {
     let open!: () => void;
-    this.#lock ??= { opened: new Promise((resolve) => (open = resolve)), open };
+    this.#lock ??= { opened: new Promise((resolve) => (open = resolve)), open, earlier: this.#queue, hasWrites: false };
+    return this.#lock.earlier;
   }
 
   unlock(): void {
@@ -85,8 +90,10 @@ export class Database {
 
   /** Resolves when the write has succeeded or failed. */
   write(write: Write): Promise<void> {
+    const lock = this.#lock;
+    if (lock !== undefined) lock.hasWrites = true;
     return this.#enqueue(async () => {
-      if (this.#lock !== undefined) await this.#lock.opened;
+      if (lock !== undefined) await lock.opened;
       if (write.name !== undefined) {
         this.#missing.set(write.name, write);
         if (write.deletes === true) this.#latest.delete(write.name);
@@ -145,7 +152,7 @@ export class Database {
   /** Connects and writes what the database lacks, without waiting for the next write: the app may end before it. */
   recover(): void {
     void this.#enqueue(async () => {
-      if (await this.read(async () => true, false)) await this.#catchUp();
+      if (await this.readDespiteLock(async () => true, false)) await this.#catchUp();
     });
   }
 

@@ -17,16 +17,17 @@ export class StoreOwner {
   readonly restored: Promise<void>;
   readonly #store: Store | undefined;
   #known: Owner | undefined;
+  #hasLock: boolean;
 
   constructor(store: Store | undefined) {
     this.#store = store;
-    if (store?.isShared) store.lock();
+    this.#hasLock = store?.isShared === true;
     this.restored = this.#restore();
   }
 
   /** Whether the store waits to learn who the client's user is. */
   get isAwaited(): boolean {
-    return this.#store?.isLocked === true;
+    return this.#hasLock && this.#store?.isLocked === true;
   }
 
   /** Id of the user, from the store or the first session. */
@@ -35,25 +36,33 @@ export class StoreOwner {
   }
 
   async #restore(): Promise<void> {
+    if (this.#hasLock) await this.#store?.lock(); // an earlier client may still be writing
     this.#known = await this.#store?.owner();
+  }
+
+  #unlock(): void {
+    if (!this.isAwaited || this.isForeign) return; // the next client may have the same store
+    this.#hasLock = false;
+    this.#store?.unlock();
   }
 
   /** Unlocks the store if this token names its owner. That needs no connection. */
   async recognize(token: string): Promise<void> {
     await this.restored;
     const subject = subjectOf(token);
-    if (subject !== undefined && subject === this.#known?.subject) this.#store?.unlock();
+    if (subject !== undefined && subject === this.#known?.subject) this.#unlock();
   }
 
-  /** The client has stopped. A store that is still locked must not take what it has written. */
+  /** The client has stopped. A store that is still locked must not take what it has written; otherwise it can serve the next client. */
   stop(): void {
     if (!this.isAwaited) return;
     this.isForeign = true;
-    this.#store?.abandon();
+    if (this.#store?.hasLockedWrites) void this.#store.close();
   }
 
   /** Ends the session and throws if the store belongs to another user. */
   check(session: Session): void {
+    if (this.isForeign) return; // the client has stopped during the handshake
     const { cluster, user, visitor } = session.welcome;
     // A visitor has another id in each session.
     const id = user.length === 0 || visitor ? "" : userIdText(user);
@@ -69,7 +78,7 @@ export class StoreOwner {
       const subject = this.isAwaited ? subjectOf(session.token) : undefined;
       this.#known = { cluster, user: id, ...(subject !== undefined && { subject }) };
       void store?.rememberOwner(this.#known);
-      store?.unlock();
+      this.#unlock();
     }
     this.isConfirmed = true;
   }

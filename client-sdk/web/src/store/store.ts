@@ -118,8 +118,12 @@ export abstract class Store {
     return this.#database.isLocked;
   }
   /** @internal */
-  lock(): void {
-    this.#database.lock();
+  get hasLockedWrites(): boolean {
+    return this.#database.hasLockedWrites;
+  }
+  /** @internal Resolves when the earlier writes have ended. */
+  lock(): Promise<void> {
+    return this.#database.lock();
   }
   /** @internal */
   unlock(): void {
@@ -461,7 +465,7 @@ export abstract class Store {
 
   /** Finishes the writes and closes the database. Close the client first. When it resolves, you can delete the database. */
   async close(): Promise<void> {
-    if (this.isLocked) return this.abandon(); // the writes may be those of another user
+    if (this.isLocked) return this.lock().then(() => this.abandon()); // the later writes may be those of another user
     this.#database.beginClosing();
     await this.written;
     await this.written; // the latest text of a draft waits for the write before it
