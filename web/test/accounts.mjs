@@ -258,7 +258,20 @@ test("a team signs in", { timeout: 600_000 }, async (t) => {
     await bob.sees(`document.querySelector(".composer textarea")?.value.includes("need oil") === false`, "a draft without the edit");
     await bob.say("too late");
     await bob.sees(`document.querySelector(".ticks.is-waiting")`, "the waiting message");
+    await bob.browser.value(`{
+      const [input, files] = [document.querySelector(".composer input[type=file]"), new DataTransfer()];
+      files.items.add(new File(["oil"], "order.txt", { type: "text/plain" }));
+      input.files = files.files;
+      input.dispatchEvent(new Event("change", { bubbles: true }));
+    }`);
+    await bob.reads("order.txt", ".composer");
+    await bob.say("the order");
+    await bob.reads("order.txt", ".message.is-pending");
     await bob.write("half a thought");
+    const tab = await bob.browser.value(`sessionStorage.getItem("folkmoot account")`);
+    const keyOf = async ({ browser }) => /[0-9a-f]{64}/.exec(await browser.value("JSON.stringify(localStorage)"))[0];
+    const key = await keyOf(bob);
+    assert.notEqual(key, await keyOf(ada), "each user has their own key for what is unsent");
     const { link } = await node.post(`/v1/people/${bobId}/password-link`, {});
     server.cut = false;
     await bob.browser.value(`void dispatchEvent(new Event("online"))`);
@@ -268,12 +281,19 @@ test("a team signs in", { timeout: 600_000 }, async (t) => {
       window.rows = String(await Promise.all(["entries", "outbox"].map((table) => (${count})(db, table))));
       db.close();
     })`, "a store with only the unsent message");
-    const notes = await bob.browser.value(`new Promise((resolve) => (indexedDB.open("folkmoot of ${bobId}").onsuccess = ({ target: { result: db } }) => {
-      db.transaction("state").objectStore("state").getAll(IDBKeyRange.bound("note ", "note!")).onsuccess = ({ target }) =>
-        resolve(target.result.map((bytes) => new TextDecoder().decode(bytes)));
+    await bob.sees(`localStorage.getItem("folkmoot encrypted unsent in folkmoot of ${bobId}") === "{}"`, "the end of the encryption");
+    const fieldsIn = (table, range) => bob.browser.value(`new Promise((resolve) => (indexedDB.open("folkmoot of ${bobId}").onsuccess = ({ target: { result: db } }) => {
+      db.transaction("${table}").objectStore("${table}").getAll(${range}).onsuccess = ({ target }) => resolve(target.result.map((row) => Object.keys(row).join()));
       db.close();
     }))`);
-    assert.deepEqual(notes, ["need oil"]);
+    for (const [table, range] of [["outbox", ""], ["state", `IDBKeyRange.bound("note ", "note!")`], ["state", `IDBKeyRange.bound("draft ", "draft!")`]]) {
+      assert.deepEqual(await fieldsIn(table, range), ["id,encrypted"], `${table} ${range}`);
+    }
+    assert.ok(!(await bob.browser.value("JSON.stringify([localStorage, sessionStorage])")).includes(key), "the key is gone");
+    // A tab that the browser had unloaded still names the user.
+    await bob.browser.value(`sessionStorage.setItem("folkmoot account", ${JSON.stringify(tab)})`);
+    await bob.browser.reload();
+    await bob.reads("Cannot sign in?", PAGE);
     await open(bob, link);
     await bob.reads("You sign in as “bob”", PAGE);
     await inspect(bob, "password-link");
@@ -282,8 +302,8 @@ test("a team signs in", { timeout: 600_000 }, async (t) => {
     await bob.reads("Welcome", ".timeline");
     await bob.sees(`document.querySelector(".composer textarea").value.endsWith("half a thought\\nneed oil")`, "the draft, with the text of the note");
     await bob.reads("It is now in the draft of that chat");
-    await ada.reads("too late", ".sidebar");
-    await bob.reads("too late", ".message:not(.is-pending)");
+    await ada.reads("the order", ".sidebar");
+    for (const text of ["too late", "order.txt"]) await bob.reads(text, ".message:not(.is-pending)");
   });
 
   await step("the open page of a disabled person ends", async () => {

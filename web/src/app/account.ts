@@ -23,6 +23,8 @@ export interface Account {
   generation?: number | undefined;
   /** The id of the cluster at which an account of the server has signed in. */
   cluster?: string | undefined;
+  /** It comes with each token of such an account: see `accounts/unsent.ts`. */
+  unsentKey?: string | undefined;
 }
 
 const ACCOUNT = "folkmoot account";
@@ -81,9 +83,9 @@ function accountOf(token: string): Account | undefined {
   return { subject: sub, token, expiresAt: typeof exp === "number" ? exp * 1_000 : undefined };
 }
 
-export function accountFrom({ user, token, expiresAt, name, role, mayInviteAccounts, hasPassword, passwordLinkAt }: SignedIn): Account {
+export function accountFrom({ user, token, expiresAt, name, role, mayInviteAccounts, hasPassword, passwordLinkAt, unsentKey }: SignedIn): Account {
   const profile = { name, role, mayInviteAccounts, hasPassword, passwordLinkAt };
-  return { subject: user, token, expiresAt, profile, cluster: rememberedConfig()?.cluster };
+  return { subject: user, token, expiresAt, profile, cluster: rememberedConfig()?.cluster, unsentKey: unsentKey ?? undefined };
 }
 
 /** A link that makes somebody an owner, or lets them choose a password. */
@@ -168,7 +170,7 @@ export const rememberStore = ({ subject, generation }: Account, isKept: boolean)
 export const withKeptStore = (account: Account): Account => ({ ...account, generation: account.generation ?? read(KEPT_STORE + account.subject) });
 
 /** A cookie that scripts cannot read stands for an account of the server, so the browser stores none of its tokens. */
-export const storable = (account: Account): Account => (account.profile === undefined ? account : { ...account, token: undefined });
+export const storable = (account: Account): Account => (account.profile === undefined ? account : { ...account, token: undefined, unsentKey: undefined });
 
 /** The name of the database with this user's messages and keys. */
 export const storeName = ({ subject, generation = 0 }: Account): string => `folkmoot of ${subject}${generation === 0 ? "" : ` ${generation}`}`;

@@ -2,13 +2,14 @@
 import { Suspense, useEffect, useState } from "react";
 import { createRoot } from "react-dom/client";
 import {
-  chooseAccount, isUnasked, linkIn, namesAccount, readConfig, remember, remembered, rememberedConfig, takeFromAddress, withKeptStore,
+  chooseAccount, isUnasked, linkIn, namesAccount, readConfig, remember, remembered, rememberedConfig, storeName, takeFromAddress, withKeptStore,
   type Account, type Config, type Ending,
 } from "./account.ts";
 import type { SignedIn } from "./accounts/api.ts";
 import { leaveConsole } from "./accounts/console_cookie.ts";
 import { accountOfCookie, beginSession, endSession, finishSignOut } from "./accounts/cookie.ts";
 import { hasAnswerToAttach, hasProviderAnswer, takeProviderAnswer } from "./accounts/providers.ts";
+import { decryptUnsent, hasEncryptedUnsent, resumeEncryption } from "./accounts/unsent.ts";
 import { App } from "./app.tsx";
 import { followPreferences } from "./appearance.ts";
 import { ChatProvider } from "./chat.ts";
@@ -29,9 +30,20 @@ const StillSignedIn = lazyPart(() => import("./accounts/still_signed_in.ts"), "S
 
 const NO_CONFIG: Config = { title: "Folkmoot", signIn: null };
 
+/** The remembered user, unless their unsent messages are encrypted: only a node can say that they are signed in again. */
+function returningAccount(): Account | undefined {
+  const account = remembered();
+  return account && hasEncryptedUnsent(storeName(account)) ? undefined : account;
+}
+
+async function tellOfLostUnsent(): Promise<void> {
+  tell((await import("./accounts/texts.ts")).words().lostUnsent, undefined, t.close);
+}
+
 /** Signs in, and connects with the rights of this account. */
-function connect(signedIn: Account, config: Config, onEnded: (ending: Ending) => void): Session {
+async function connect(signedIn: Account, config: Config, onEnded: (ending: Ending) => void): Promise<Session> {
   const account = withKeptStore(signedIn);
+  await decryptUnsent(storeName(account), account.unsentKey).then((isComplete) => (isComplete ? undefined : tellOfLostUnsent())).catch(reportError);
   remember(account);
   // Firefox asks the user about it, so it waits until there is something to keep.
   void navigator.storage?.persist?.();
@@ -62,13 +74,13 @@ function Start() {
     session.leaveKeys = async () => !session.chat.keys.isHeld || new Promise<boolean>((resolve) => setOnLeft(() => resolve)).finally(() => setOnLeft(undefined));
     return () => setOnLeft(undefined);
   }, [session]);
-  const enter = (account: Account, known = config): void => setSession(connect(account, known ?? NO_CONFIG, (why) => {
+  const enter = async (account: Account, known = config): Promise<void> => setSession(await connect(account, known ?? NO_CONFIG, (why) => {
     clearNotes(); // the next user must not see them
     setEnding(why);
     setSession(undefined);
   }));
   const begin = async (): Promise<void> => {
-    const [current, offer] = [remembered(), takeFromAddress()];
+    const [current, offer] = [returningAccount(), takeFromAddress()];
     readAddress();
     const answer = readConfig();
     const { account, question } = chooseAccount(current, offer, current === undefined && isUnasked(offer) ? (await answer)?.signIn : undefined);
@@ -82,7 +94,7 @@ function Start() {
     setOldAnswer(hasAnswer && found !== undefined && proof === undefined);
     if (proof !== undefined && isToAttach) void import("./accounts/attach.ts").then(({ finishAttaching }) => finishAttaching(proof));
     else setArrival(proof);
-    if (found !== undefined) enter(found, known);
+    if (found !== undefined) await enter(found, known);
     setReady(true);
   };
   useEffect(() => void begin(), []);
@@ -156,6 +168,7 @@ function Start() {
   );
 }
 
+resumeEncryption().catch(reportError);
 await followPreferences();
 const place = document.getElementById("root");
 if (place !== null) createRoot(place).render(<HostProvider value={wholePage}><Boundary><Start /></Boundary></HostProvider>);

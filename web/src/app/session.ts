@@ -3,6 +3,7 @@ import { createContext, useContext } from "react";
 import { forgetInTab, LOST_UNSENT, read, remember, rememberStore, renewed, SessionEnded, SignInNeeded, storeName, write, type Account, type Config, type Ending } from "./account.ts";
 import { call, deletedUser } from "./accounts/api.ts";
 import { endSession } from "./accounts/cookie.ts";
+import { encryptUnsent, forgetUnsentKey, keepUnsentKey } from "./accounts/unsent.ts";
 import { Chat } from "./chat.ts";
 import { forgetEmoji } from "./composer/emoji_store.ts";
 import { deviceName } from "./encryption/device_name.ts";
@@ -35,6 +36,7 @@ export class Session {
   readonly store: BrowserStore;
   readonly chat: Chat;
   #account: Account;
+  #unsentKey: string | undefined;
   #isSignedOut = false;
   /** What became of the user's last request to delete the account; undefined if it was refused. */
   #deletion: Promise<Ending | undefined> | undefined;
@@ -54,6 +56,7 @@ export class Session {
     const { subject, profile } = account;
     this.store = new BrowserStore({ name: storeName(account) });
     write(STARTED + this.store.name, Date.now());
+    this.#unsentKey = keepUnsentKey(this.store.name, account.unsentKey);
     this.#tabs = new BroadcastChannel(`sign-out of ${this.store.name}`);
     this.#tabs.onmessage = ({ data }: MessageEvent<Farewell>) =>
       // A frozen tab hears of it late, when the store may belong to a newer session of the user.
@@ -111,7 +114,10 @@ export class Session {
     this.signInNeeded = false;
     this.chat.mayInviteAccounts = this.#account.profile?.mayInviteAccounts === true;
     this.chat.moderates = ["owner", "moderator"].includes(this.#account.profile?.role ?? "");
-    if (!this.#isSignedOut) remember(this.#account);
+    if (!this.#isSignedOut) {
+      remember(this.#account);
+      this.#unsentKey = keepUnsentKey(this.store.name, this.#account.unsentKey);
+    }
     return this.#account.token ?? "";
   }
 
@@ -131,7 +137,7 @@ export class Session {
     const hasUnsent = client.conversations.list.some(({ group, unsent }) => unsent ?? uploads.waiting({ id: group })[0]);
     if (hasUnsent && !keepsUnsent && ending !== "deleted" && this.#deletion === undefined) write(LOST_UNSENT, true);
     // Somebody may have ended the session because the device is lost.
-    const forgotten = farewell === undefined ? this.forget(ending, ending !== "deleted", keepsUnsent) : this.#follow(keepsUnsent);
+    const forgotten = farewell === undefined ? this.forget(ending, ending !== "deleted", keepsUnsent) : this.#follow(ending, keepsUnsent);
     void forgotten.then(() => ending === "replaced" && location.reload());
     const why = ending === "disabled" && until !== undefined ? "expired" : ending;
     if (this.#deletion === undefined) return this.#onEnded(why);
@@ -168,6 +174,8 @@ export class Session {
     remember(undefined);
     write(STARTED + this.store.name, undefined);
     rememberStore(this.#account, keepsKeys || keepsUnsent);
+    const key = this.#keyAfter(ending, keepsUnsent);
+    forgetUnsentKey(this.store.name, key);
     await endNotifications(this.chat.client); // first: another tab may have the connection
     this.#tabs.postMessage({ ending, at: Date.now(), keepsUnsent } satisfies Farewell);
     const clear = async (): Promise<void> => {
@@ -175,6 +183,12 @@ export class Session {
       if (!keepsKeys && !hasUnsent) await this.#deleteStore();
     };
     await Promise.all([this.#close(keepsUnsent), clear()]);
+    if (key !== undefined) await encryptUnsent(this.store.name, key).catch(reportError);
+  }
+
+  /** The key for what stays unsent. A new server has not ended the session, and a restore there would replace the key. */
+  #keyAfter(ending: Ending, keepsUnsent: boolean): string | undefined {
+    return keepsUnsent && ending === "new password" ? this.#unsentKey : undefined;
   }
 
   /** Closes the store, and deletes the conversations in it. Resolves with whether something unsent remains. */
@@ -189,10 +203,12 @@ export class Session {
   }
 
   /** Deletes what this tab has written since another one forgot the user. Never keys: a frozen tab hears of it late. */
-  async #follow(keepsUnsent: boolean): Promise<void> {
+  async #follow(ending: Ending, keepsUnsent: boolean): Promise<void> {
     this.#isSignedOut = true;
     forgetInTab(this.#account);
     await Promise.all([this.#close(keepsUnsent), this.#clearStore(keepsUnsent)]);
+    const key = this.#keyAfter(ending, keepsUnsent);
+    if (key !== undefined) await encryptUnsent(this.store.name, key).catch(reportError);
   }
 
   #close(keepsUnsent = false): Promise<void> {
@@ -220,6 +236,7 @@ export class Session {
   async startAfresh(): Promise<void> {
     const account = this.#account;
     this.#isSignedOut = true;
+    forgetUnsentKey(this.store.name, undefined);
     // Each tab learns it from the server, and keeps its user.
     await endNotifications(this.chat.client);
     await Promise.all([this.#close(), this.#deleteStore()]);

@@ -12,7 +12,7 @@ use folkmoot_node_core::roles::{Role, role_of};
 use folkmoot_outgoing::Networks;
 use folkmoot_ports::ClusterPort;
 use folkmoot_sign_in::{Proof, Refusal, SignIn, Signed, device_name};
-use folkmoot_wire::{Code, Fault, UserId, limits};
+use folkmoot_wire::{Code, Fault, UserId, limits, version};
 use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
 
@@ -244,12 +244,29 @@ pub(super) fn signed_in(
         "mayInviteAccounts": sign_in.may_invite_accounts(session.user),
         "hasPassword": session.has_password,
         "passwordLinkAt": is_recent.then_some(session.link_made_ms),
+        "unsentKey": unsent_key(running, session.user),
     });
     if let (Value::Object(answer), Value::Object(extra)) = (&mut answer, extra) {
         answer.extend(extra);
     }
     let cookie = [(header::SET_COOKIE, sign_in.set_cookie(Some(session)))];
     Ok((cookie, [NO_STORE], Json(answer)).into_response())
+}
+
+/// The key with which a browser encrypts what this user has not sent, when a new password ends its
+/// session. Their next sign-in, at any node, brings the key back. `None`: during an upgrade, that
+/// sign-in may reach a node which does not hand it out.
+fn unsent_key(running: &Running, user: UserId) -> Option<String> {
+    let placement = running.node.cluster.cluster_port.placement();
+    let is_upgraded = placement.state().apply_version >= version::APPLY_SAFE_DEFAULTS;
+    let (_, gossip_key) = running.identity.gossip_key().ok()?;
+    is_upgraded.then(|| derive_unsent_key(&gossip_key, user))
+}
+
+fn derive_unsent_key(gossip_key: &[u8; 32], user: UserId) -> String {
+    let secret = blake3::derive_key("folkmoot v1 unsent messages in browsers", gossip_key);
+    let key = blake3::keyed_hash(&secret, user.to_string().as_bytes());
+    key.to_hex().to_string()
 }
 
 #[cfg(test)]

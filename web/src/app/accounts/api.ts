@@ -37,6 +37,8 @@ export interface SignedIn extends Profile {
   readonly user: string;
   readonly token: string;
   readonly expiresAt: number;
+  /** Encrypts what the user has not sent when a new password ends the session. Nodes send none during an upgrade. */
+  readonly unsentKey?: string | null;
   /** The group that this sign-in has created or joined. */
   readonly group?: string | null;
   /** The group's admins still have to let the person in. */

@@ -1,0 +1,163 @@
+/**
+ * Encrypts a user's unsent messages, files and drafts when a new password has ended their session. The node gives the key
+ * only to a browser that is signed in, so their next sign-in brings it back. Each record is replaced where it is.
+ */
+import { decode, encode } from "../../../../client-sdk/web/src/outbox_records.ts";
+import { UNSENT_VALUES } from "../../../../client-sdk/web/src/store/store.ts";
+import { read, write } from "../account.ts";
+
+/** The key, while the user is signed in. The name of their store follows. */
+const KEY = "folkmoot unsent key of ";
+/** Set while records may be encrypted. The name of the store follows. */
+const ENCRYPTED = "folkmoot encrypted unsent in ";
+const IV_BYTES = 12;
+
+/** The value under `ENCRYPTED`. It has the key until all records are encrypted, because the page may be closed meanwhile. */
+type Progress = { key?: string };
+type Bytes = Uint8Array<ArrayBuffer>;
+/** The first part is the record as JSON, and the others are its files. Some tables take their keys from `id`. */
+type Encrypted = { id?: unknown; encrypted: Bytes[] };
+/** Stands for a file in that JSON. */
+type FilePart = { filePart: number; type: string; name?: string; lastModified: number };
+/** Returns the record that replaces this one, or undefined to delete it. */
+type Change = (record: unknown) => Promise<unknown>;
+
+const isEncrypted = (record: unknown): record is Encrypted => (record as Encrypted).encrypted !== undefined;
+
+function importKey(hex: string): Promise<CryptoKey> {
+  const bytes = Uint8Array.from(hex.match(/../g) ?? [], (pair) => parseInt(pair, 16));
+  return crypto.subtle.importKey("raw", bytes, "AES-GCM", false, ["encrypt", "decrypt"]);
+}
+
+async function encrypt(key: CryptoKey, record: unknown): Promise<Encrypted> {
+  const files: Blob[] = [];
+  const json = JSON.stringify(record, (_, field: unknown) => {
+    if (field instanceof Uint8Array) return { byteValues: [...field] };
+    if (!(field instanceof Blob)) return field;
+    const { type, name, lastModified } = field as File;
+    return { filePart: files.push(field), type, name, lastModified } satisfies FilePart;
+  });
+  const encrypted: Bytes[] = [];
+  for (const part of [new Blob([json]), ...files]) {
+    const iv = crypto.getRandomValues(new Uint8Array(IV_BYTES));
+    const cipher = await crypto.subtle.encrypt({ name: "AES-GCM", iv }, key, await part.arrayBuffer());
+    const bytes = new Uint8Array(IV_BYTES + cipher.byteLength);
+    bytes.set(iv);
+    bytes.set(new Uint8Array(cipher), IV_BYTES);
+    encrypted.push(bytes);
+  }
+  return { id: (record as Encrypted).id, encrypted };
+}
+
+async function decrypt(key: CryptoKey, { encrypted }: Encrypted): Promise<unknown> {
+  const open = (bytes: Bytes) =>
+    crypto.subtle.decrypt({ name: "AES-GCM", iv: bytes.slice(0, IV_BYTES) }, key, bytes.subarray(IV_BYTES));
+  const parts = await Promise.all(encrypted.map(open));
+  return JSON.parse(new TextDecoder().decode(parts[0]), (_, field) => {
+    if (Array.isArray(field?.byteValues)) return Uint8Array.from(field.byteValues);
+    if (field?.filePart === undefined) return field;
+    const { filePart, name, ...options } = field as FilePart;
+    const content = parts.slice(filePart, filePart + 1);
+    return name === undefined ? new Blob(content, options) : new File(content, name, options);
+  });
+}
+
+/** Runs one request in a transaction of its own, and waits for the commit. */
+function run<T>(db: IDBDatabase, table: string, request: (table: IDBObjectStore) => IDBRequest<T>): Promise<T> {
+  return new Promise((resolve, reject) => {
+    const transaction = db.transaction(table, "readwrite");
+    const made = request(transaction.objectStore(table));
+    transaction.oncomplete = () => resolve(made.result);
+    transaction.onabort = () => reject(transaction.error);
+  });
+}
+
+async function changeTables(database: string, tables: readonly string[], change: Change): Promise<void> {
+  const db = await new Promise<IDBDatabase | undefined>((resolve, reject) => {
+    const request = indexedDB.open(database);
+    request.onupgradeneeded = () => request.transaction?.abort(); // a deleted database must not come back
+    request.onsuccess = () => resolve(request.result);
+    request.onerror = () => (request.error?.name === "AbortError" ? resolve(undefined) : reject(request.error));
+  });
+  if (db === undefined) return;
+  try {
+    for (const name of tables) {
+      for (const id of await run(db, name, (table) => table.getAllKeys())) {
+        if (name === "state" && !UNSENT_VALUES.some((start) => String(id).startsWith(start))) continue;
+        const record: unknown = await run(db, name, (table) => table.get(id));
+        const changed = record && (await change(record));
+        if (changed === record) continue;
+        if (changed === undefined) await run(db, name, (table) => table.delete(id));
+        else await run(db, name, (table) => table.put(changed, table.keyPath === null ? id : undefined));
+      }
+    }
+  } finally {
+    db.close();
+  }
+}
+
+/** Changes the app's own drafts, the SDK's outbox and drafts, and the messages that wait for an upload. */
+async function changeUnsent(store: string, change: Change): Promise<void> {
+  const place = `drafts in ${store}`;
+  const drafts = decode<[string, unknown][]>(localStorage.getItem(place) ?? "[]");
+  const changed = await Promise.all(drafts.map(async ([id, draft]) => [id, await change(draft)]));
+  if (drafts.length > 0) localStorage.setItem(place, encode(changed.filter(([, draft]) => draft !== undefined)));
+  await changeTables(store, ["outbox", "state"], change);
+  await changeTables(`${store} files`, ["messages", "files"], change);
+}
+
+/** Keeps the key that a node has just sent, if any, for a session that ends at a later visit. Returns the latest key. */
+export function keepUnsentKey(store: string, key: string | undefined): string | undefined {
+  if (key !== undefined) write(KEY + store, key);
+  return key ?? read(KEY + store);
+}
+
+/** Deletes the key at the end of a session. With `keyInUse`, that one stays until `encryptUnsent` has finished. */
+export function forgetUnsentKey(store: string, keyInUse: string | undefined): void {
+  write(ENCRYPTED + store, keyInUse && ({ key: keyInUse } satisfies Progress));
+  write(KEY + store, undefined);
+}
+
+export const hasEncryptedUnsent = (store: string): boolean => read(ENCRYPTED + store) !== undefined;
+
+/** Each tab calls it after its last write. If it fails, the next start of the app tries again. */
+export async function encryptUnsent(store: string, key: string): Promise<void> {
+  await navigator.locks.request(ENCRYPTED + store, async () => {
+    if (read(KEY + store) !== undefined) return; // the user has signed in again
+    write(ENCRYPTED + store, { key } satisfies Progress);
+    const imported = await importKey(key);
+    let hasRecords = false;
+    await changeUnsent(store, async (record) => {
+      hasRecords = true;
+      return isEncrypted(record) ? record : encrypt(imported, record);
+    });
+    write(ENCRYPTED + store, hasRecords ? {} : undefined);
+  });
+}
+
+/** Finishes what a page that was closed too early has begun. */
+export async function resumeEncryption(): Promise<void> {
+  for (const name of Object.keys(localStorage).filter((name) => name.startsWith(ENCRYPTED))) {
+    const { key } = read<Progress>(name) ?? {};
+    if (key !== undefined) await encryptUnsent(name.slice(ENCRYPTED.length), key);
+  }
+}
+
+/** Call it before a session opens the store. Returns false if it has deleted records, because the node has another key now. */
+export async function decryptUnsent(store: string, key: string | undefined): Promise<boolean> {
+  if (key === undefined || !hasEncryptedUnsent(store)) return true;
+  let isComplete = true;
+  await navigator.locks.request(ENCRYPTED + store, async () => {
+    const imported = await importKey(key);
+    const ifWrongKey = (error: Error): undefined => {
+      if (error.name !== "OperationError") throw error;
+      isComplete = false;
+    };
+    await changeUnsent(store, async (record) =>
+      isEncrypted(record) ? decrypt(imported, record).catch(ifWrongKey) : record,
+    );
+    write(KEY + store, key);
+    write(ENCRYPTED + store, undefined);
+  });
+  return isComplete;
+}
