@@ -44,6 +44,8 @@ pub struct Zone {
     name: Name,
     /// Where the operator publishes the proofs for certificates.
     acme_alias: Option<Name>,
+    /// The console's own host name, which leads to the same nodes as the name of the zone.
+    console: Option<Name>,
 }
 
 /// The text is not the name of a zone.
@@ -58,12 +60,13 @@ impl std::str::FromStr for Zone {
         Ok(Self {
             name: domain_name(text)?,
             acme_alias: None,
+            console: None,
         })
     }
 }
 
 impl Zone {
-    /// Leads certificate authorities to `alias`, for the zone and for the names of its nodes.
+    /// Leads certificate authorities to `alias`, for the zone and for every host name in it.
     ///
     /// # Errors
     /// When the text is no domain name, or one in this zone, which has no TXT records.
@@ -74,6 +77,13 @@ impl Zone {
         }
         self.acme_alias = Some(name);
         Ok(self)
+    }
+
+    /// Also answers for the host name of the console, if it has one in this zone.
+    #[must_use]
+    pub fn with_console(mut self, host: Option<&str>) -> Self {
+        self.console = host.and_then(|host| domain_name(host).ok());
+        self
     }
 }
 
@@ -107,6 +117,7 @@ pub fn answer(
     let mut responder = Responder {
         zone: &zone.name,
         acme_alias: zone.acme_alias.as_ref(),
+        console: zone.console.as_ref(),
         steering,
         client: from,
         seed,
@@ -175,6 +186,7 @@ fn unreadable(packet: &[u8]) -> Option<Vec<u8>> {
 struct Responder<'a> {
     zone: &'a Name,
     acme_alias: Option<&'a Name>,
+    console: Option<&'a Name>,
     steering: &'a Steering,
     /// The address of the client, or that of its resolver.
     client: IpAddr,
@@ -256,13 +268,25 @@ impl Responder<'_> {
             return ResponseCode::NoError;
         }
         if name != *self.zone {
-            let Some(host) = node(&directory, self.zone, &name) else {
-                return ResponseCode::NXDomain;
-            };
+            let hosts = nodes(&directory, self.zone, &name);
+            let is_console = self.console == Some(&name);
             for kind in kinds {
-                self.reply.add_answers(addresses(&name, [host], kind));
+                if is_console {
+                    self.edges(&name, kind);
+                } else {
+                    let records = addresses(&name, hosts.iter().copied(), kind);
+                    self.reply.add_answers(records);
+                }
             }
-            return ResponseCode::NoError;
+            // NXDOMAIN would also deny every name below this one (RFC 8020).
+            let advertised = directory.hosts.iter().filter_map(advertised_name);
+            let mut known = advertised.chain(self.console.cloned());
+            let exists = !hosts.is_empty() || known.any(|known| name.zone_of(&known));
+            return if exists {
+                ResponseCode::NoError
+            } else {
+                ResponseCode::NXDomain
+            };
         }
         match question.query_type() {
             RecordType::SOA => {
@@ -280,14 +304,16 @@ impl Responder<'_> {
         ResponseCode::NoError
     }
 
-    /// Where a name leads, if it is that of the proof for the zone or for one of its nodes.
+    /// Where a name leads, if it is that of the proof for the zone, the console or a node.
     fn acme_alias_of(&self, name: &Name, directory: &Directory) -> Option<Name> {
         let alias = self.acme_alias?;
         if !name.iter().next()?.eq_ignore_ascii_case(ACME_LABEL) {
             return None;
         }
         let proved = name.base_name();
-        let exists = proved == *self.zone || node(directory, self.zone, &proved).is_some();
+        let exists = proved == *self.zone
+            || self.console == Some(&proved)
+            || !nodes(directory, self.zone, &proved).is_empty();
         exists.then(|| alias.clone())
     }
 
@@ -359,11 +385,19 @@ fn node_name(node: NodeId, zone: &Name) -> Option<Name> {
     zone.prepend_label(format!("n{node}")).ok()
 }
 
-/// The node with this name.
-fn node<'a>(directory: &'a Directory, zone: &Name, name: &Name) -> Option<&'a Host> {
-    let mut nodes = directory.edges.iter().zip(&directory.hosts);
-    let found = nodes.find(|(edge, _)| node_name(edge.node, zone).as_ref() == Some(name));
-    found.map(|(_, host)| host)
+/// The host name in a node's `advertise`.
+fn advertised_name(host: &Host) -> Option<Name> {
+    domain_name(&host.name).ok()
+}
+
+/// The nodes with this name: the one with that number, or those that advertise it.
+fn nodes<'a>(directory: &'a Directory, zone: &Name, name: &Name) -> Vec<&'a Host> {
+    let nodes = directory.edges.iter().zip(&directory.hosts);
+    let named = nodes.filter(|(edge, host)| {
+        node_name(edge.node, zone).as_ref() == Some(name)
+            || advertised_name(host).as_ref() == Some(name)
+    });
+    named.map(|(_, host)| host).take(EDGES_MAX).collect()
 }
 
 /// The nodes that serve the zone, from different regions first.

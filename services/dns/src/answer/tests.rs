@@ -400,3 +400,34 @@ fn the_answer_to_use_tcp_has_edns_if_the_query_has() {
     query.set_edns(Edns::new());
     assert!(has_edns(&query));
 }
+
+#[test]
+fn the_console_and_advertised_names_in_the_zone_resolve_and_get_certificates() {
+    // The nodes advertise `node1.example.org` and so on.
+    let zone: Zone = "example.org".parse().unwrap();
+    let zone = zone.with_console(Some("Console.staff.example.org"));
+    let zone = zone.with_acme_alias("proof.example.net").unwrap();
+    let ask = |name: &str, kind| {
+        let reply = ask_in(&zone, &steering(), IN_FRANKFURT, &question(name, kind));
+        (
+            reply.metadata.response_code,
+            texts(&reply.answers).join(" "),
+        )
+    };
+    for (name, addresses) in [
+        ("console.staff.example.org.", "192.0.2.1 192.0.2.2"),
+        ("NODE3.example.org.", "192.0.2.3"),
+    ] {
+        let found = |text: &str| (ResponseCode::NoError, text.to_owned());
+        assert_eq!(ask(name, RecordType::A), found(addresses));
+        let proof = ask(&format!("_acme-challenge.{name}"), RecordType::TXT);
+        assert_eq!(proof, found("proof.example.net."));
+    }
+    for (name, code) in [
+        ("staff.example.org.", ResponseCode::NoError),
+        ("other.staff.example.org.", ResponseCode::NXDomain),
+        ("node4.example.org.", ResponseCode::NXDomain),
+    ] {
+        assert_eq!(ask(name, RecordType::A), (code, String::new()), "{name}");
+    }
+}
