@@ -61,6 +61,24 @@ pub(crate) fn wanted(
         .collect()
 }
 
+/// The messages that may have notified a member, who may have chosen otherwise since, or whom an
+/// edit may have mentioned. The user's home knows which texts the devices really show.
+pub(crate) fn possibly_shown(
+    group: &GroupValue,
+    user: &UserId,
+    (member, followed): (&MemberValue, Option<&FollowedValue>),
+    messages: &[Message],
+) -> Vec<usize> {
+    let wants_all = MemberValue {
+        authority: member.authority.clone(),
+        self_: Some(MemberSelf {
+            notify: NotifyAbout::All as i32,
+            ..MemberSelf::default()
+        }),
+    };
+    wanted(group, user, (&wants_all, followed), messages)
+}
+
 /// As in the app: a muted conversation still notifies about mentions by name.
 fn wants(own: &MemberSelf, needs_mention: bool, user: &UserId, message: &Message) -> bool {
     if message.mentions.contains(user) {

@@ -18,7 +18,7 @@ use tokio::task::yield_now;
 use tokio::time::sleep;
 
 use crate::Push;
-use crate::audience::{needs_mention, wanted};
+use crate::audience::{needs_mention, possibly_shown, wanted};
 use crate::gathered::Message;
 use crate::unseen::KEEP;
 
@@ -256,7 +256,9 @@ impl Push {
     }
 
     fn add(&self, news: &mut News, user: UserId, member: (&MemberValue, Option<&FollowedValue>)) {
-        let wanted = wanted(&news.value, &user, member, &news.messages);
+        let is_recall = news.contents.is_empty();
+        let choose = if is_recall { possibly_shown } else { wanted };
+        let wanted = choose(&news.value, &user, member, &news.messages);
         let placement = self.cluster_port.placement();
         let home = placement.shard_of_slot(user.region(), user.slot());
         if let Some(home) = home

@@ -383,10 +383,12 @@ impl Explained {
 
 /// Judges an answer that does not end the device. `wait`: what it says about the next attempt.
 fn judged(service: &str, status: StatusCode, wait: Option<Duration>, reason: Option<&str>) -> Sent {
-    let is_for_now = matches!(
-        status,
-        StatusCode::REQUEST_TIMEOUT | StatusCode::TOO_MANY_REQUESTS
-    );
+    let is_for_now = match status {
+        StatusCode::REQUEST_TIMEOUT | StatusCode::TOO_MANY_REQUESTS => true,
+        // Microsoft's service, which Edge uses on Windows, throttles with this status.
+        StatusCode::NOT_ACCEPTABLE => service.ends_with(".notify.windows.com"),
+        _ => false,
+    };
     if is_for_now || status.is_server_error() {
         tracing::info!(service, %status, ?wait, "a push service is busy: trying again later");
         return Sent::Later(wait);

@@ -40,6 +40,27 @@ fn wanted_with(members: u32, who: u8, own: MemberSelf, visible_from: u64) -> Vec
 }
 
 #[test]
+fn a_recall_reaches_a_member_who_has_silenced_the_group_since() {
+    let silent = MemberValue {
+        authority: None,
+        self_: Some(MemberSelf {
+            muted: true,
+            notify: NotifyAbout::Nothing as i32,
+            ..MemberSelf::default()
+        }),
+    };
+    let told = |member_count| {
+        let group = GroupValue {
+            member_count,
+            ..GroupValue::default()
+        };
+        possibly_shown(&group, &user(3), (&silent, None), &messages())
+    };
+    assert_eq!(told(limits::LARGE_GROUP), [0, 1, 2]);
+    assert_eq!(told(limits::LARGE_GROUP + 1), [2]);
+}
+
+#[test]
 fn a_new_member_learns_nothing_of_earlier_messages() {
     assert_eq!(wanted_with(3, 3, MemberSelf::default(), 0), [0, 1, 2]);
     assert_eq!(wanted_with(3, 3, MemberSelf::default(), 7), [2]);

@@ -100,3 +100,14 @@ fn a_replaced_service_of_apple_also_replaces_the_sandbox() {
     assert_eq!(sandbox(proxy, None), "proxy.example");
     assert_eq!(sandbox(apple, Some(proxy)), "proxy.example");
 }
+
+#[test]
+fn only_the_service_of_microsoft_throttles_with_406() {
+    let wait = Some(Duration::from_secs(30));
+    let sent = |service| without_reason(judged(service, StatusCode::NOT_ACCEPTABLE, wait, None));
+    assert_eq!(
+        sent("https://wns2-par02p.notify.windows.com"),
+        Sent::Later(wait)
+    );
+    assert_eq!(sent("https://updates.push.services.mozilla.com"), REFUSED);
+}
