@@ -7,7 +7,7 @@ pub use folkmoot_replication::meta::{NEARBY, PACKETS};
 use folkmoot_wire::entry::SALT_LEN;
 use folkmoot_wire::proto::{
     Append, CollectRows, ForApplication, JoinBody, Kind, MemberAuthority, MemberStatus, MetaState,
-    PersonValue, Row, Team, TeamInfo, command, row,
+    PersonValue, Role, Row, Team, TeamInfo, command, row,
 };
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{
@@ -17,6 +17,9 @@ use prost::Message;
 
 use crate::access::person_of;
 use crate::kinds::{self, UserRight};
+
+/// The name under which members see what an operator did in the console.
+pub const OPERATOR: &str = "Operator";
 
 /// The team, if it is on.
 #[must_use]
@@ -167,8 +170,9 @@ fn authority_of(member: Option<&Row>) -> MemberAuthority {
     }
 }
 
-/// Removes a user from each group to which the team has added them for a group of a provider that is
-/// not among `provider_groups`. Members who came in another way stay, and so does the group's owner.
+/// Removes a user from each group of the team that follows a group of a provider which is not among
+/// `provider_groups`. The group's owner stays, and so do members who are known to have come in without
+/// the team. Returns whether it has removed the user from any group.
 ///
 /// # Errors
 /// The first failure. The other groups are still tried, and the next call repeats the rest.
@@ -176,25 +180,26 @@ pub async fn leave_groups(
     cluster_port: &dyn ClusterPort,
     user: UserId,
     provider_groups: &[String],
-) -> Result<(), Fault> {
+) -> Result<bool, Fault> {
     let placement = cluster_port.placement();
     let state = placement.state();
     // Before this version, a group would not note that the user may return.
     let Some(team) = of(state).filter(|_| state.apply_version >= version::APPLY_SAFE_DEFAULTS)
     else {
-        return Ok(());
+        return Ok(false);
     };
-    let mut left = Ok(());
+    let mut left_any = Ok(false);
     for held in &team.groups {
         let is_lost =
             !held.provider_group.is_empty() && !provider_groups.contains(&held.provider_group);
         if let Ok(group) = GroupId::from_slice(&held.group)
             && is_lost
         {
-            left = left.and(leave(cluster_port, team, group, user).await);
+            let left = leave(cluster_port, team, group, user).await;
+            left_any = left_any.and_then(|before| Ok(left? || before));
         }
     }
-    left
+    left_any
 }
 
 async fn leave(
@@ -202,35 +207,43 @@ async fn leave(
     team: &Team,
     group: GroupId,
     user: UserId,
-) -> Result<(), Fault> {
+) -> Result<bool, Fault> {
     // Most people were never in the group. Their own list says so without a call to another region.
     let listed = cluster_port.row_at_home(user.self_group(), RowKey::Listed(group));
     let joined_seq = match listed.await?.and_then(|row| row.value) {
-        Some(row::Value::Listed(held)) if held.listed => held.joined_seq,
-        _ => return Ok(()),
+        Some(row::Value::Listed(held)) if held.listed => held.joined().unwrap_or(0),
+        _ => return Ok(false),
     };
     let member = cluster_port.row_at_home(group, RowKey::Member(user));
     let authority = authority_of(member.await?.as_ref());
+    // Only another user's addition sets `only_added`.
     if authority.status() != MemberStatus::Member
-        || !(authority.added_by_team
-            || log_shows_team(cluster_port, team, (group, user), joined_seq).await?)
+        || authority.role() == Role::Owner
+        || authority.only_added
     {
-        return Ok(());
+        return Ok(false);
+    }
+    // A row from before apply version 18 lacks the mark. If the log cannot tell either, the member may
+    // be a leaver, and must not go on reading.
+    if !authority.added_by_team
+        && joined_without_team(cluster_port, group, user, joined_seq).await?
+    {
+        return Ok(false);
     }
     let leave = Append {
         kind: Kind::Leave as i32,
         subject: user.to_bytes(),
         ..Append::default()
     };
-    propose_as_team(cluster_port, team, group, leave).await
+    propose_as_team(cluster_port, team, group, leave).await?;
+    Ok(true)
 }
 
-/// Whether the entry `seq` is one with which the team has added the user. Before apply version 18,
-/// the row of a member did not say so.
-async fn log_shows_team(
+/// Whether the entry `seq` shows that the user has come in through a person or an application.
+async fn joined_without_team(
     cluster_port: &dyn ClusterPort,
-    team: &Team,
-    (group, user): (GroupId, UserId),
+    group: GroupId,
+    user: UserId,
     seq: u64,
 ) -> Result<bool, Fault> {
     let range = LogRange {
@@ -242,13 +255,24 @@ async fn log_shows_team(
         reader: None,
     };
     let page = cluster_port.stored_log(group, range).await?;
-    let header = page.entries().find_map(|entry| entry.decode_header().ok());
-    Ok(header.is_some_and(|header| {
-        header.kind() == Kind::Join
-            && header.subject == user.to_bytes()
-            && header.sender.is_empty()
-            && header.key_name == text::cut(&team.name, limits::NICK_MAX)
-    }))
+    if page.slice.head.as_ref().is_some_and(|head| head.seq < seq) {
+        let detail = "the replica that has answered does not have the join yet";
+        return Err(Fault::new(Code::Unavailable, detail));
+    }
+    let Some(header) = page.entries().find_map(|entry| entry.decode_header().ok()) else {
+        return Ok(false);
+    };
+    let joiner = match header.subject.is_empty() {
+        true => &header.sender,
+        false => &header.subject,
+    };
+    // The team may have had another name. Unlike the applications of the HTTP API, it has no device.
+    let is_by_team = header.sender.is_empty()
+        && header.device == 0
+        && !["", OPERATOR].contains(&header.key_name.as_str());
+    Ok(matches!(header.kind(), Kind::Create | Kind::Join)
+        && *joiner == user.to_bytes()
+        && !is_by_team)
 }
 
 async fn propose_as_team(

@@ -412,6 +412,7 @@ async fn a_group_follows_the_group_of_a_provider_for_those_whom_the_team_has_add
     // A large group has no entry for a join, and the previous release no mark in the row.
     for (member_cap, joined_at) in [
         (limits::LARGE_GROUP + 1, version::APPLY_SAFE_DEFAULTS),
+        (limits::LARGE_GROUP + 1, version::APPLY_RECOVERY),
         (0, version::APPLY_RECOVERY),
     ] {
         let world = World::new();
@@ -439,7 +440,27 @@ async fn a_group_follows_the_group_of_a_provider_for_those_whom_the_team_has_add
         };
         assert_eq!(groups_with(&mut bob, "sre").await, 1);
         raise_apply_version(&world, &ann).await;
+        change_state(&world, |state| {
+            state.team.as_mut().unwrap().name = "Renamed".into();
+        });
         assert_eq!(groups_with(&mut bob, "sre").await, 1);
+        assert_eq!(groups_with(&mut ann, "sales").await, 1, "she is the owner");
+        if member_cap == 0 {
+            // After her first message, only the log says who has added her.
+            cat.say(ops, "hello").await;
+            for (name, device) in [(team::OPERATOR, 0), ("script", 7)] {
+                let mut dan = Client::connect(&world, name).await;
+                let join = folkmoot_wire::proto::Append {
+                    kind: Kind::Join as i32,
+                    subject: dan.user(),
+                    device,
+                    ..Default::default()
+                };
+                let op = team::as_application(&*world, name, join).unwrap();
+                world.propose(ops, op).await.unwrap();
+                assert_eq!(groups_with(&mut dan, "sales").await, 1, "added by {name}");
+            }
+        }
         assert_eq!(groups_with(&mut cat, "sales").await, 1, "Ann has added her");
         assert_eq!(groups_with(&mut bob, "sales").await, 0);
         let row = [RowKey::Member(bob.user.unwrap())];

@@ -30,9 +30,6 @@ use crate::admin::state::{Admin, Refusal};
 use crate::report::answers::{self, GroupReport};
 use crate::words::rounded;
 
-/// The name under which members see what an operator did.
-const OPERATOR: &str = "Operator";
-
 pub(in crate::admin) async fn search(
     State(admin): State<Arc<Admin>>,
     Query(query): Query<NameSearch>,
@@ -309,7 +306,7 @@ pub(in crate::admin) async fn freeze(
 
 /// Appends an entry with the rights of an application, which are those of an owner.
 pub(super) async fn act(lookup: &Lookup<'_>, group: GroupId, append: Append) -> Result<(), Fault> {
-    let op = team::as_application(&*lookup.cluster.cluster_port, OPERATOR, append)?;
+    let op = team::as_application(&*lookup.cluster.cluster_port, team::OPERATOR, append)?;
     lookup.change(group, op).await
 }
 
