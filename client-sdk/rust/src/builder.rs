@@ -27,6 +27,7 @@ use crate::file_requests::FileRequests;
 #[cfg(feature = "encryption")]
 use crate::keyring::{Keyring, Parts};
 use crate::keys::Keys;
+use crate::notes::send_stored;
 use crate::open_groups::OpenGroups;
 use crate::own_state::Own;
 use crate::rooms::Rooms;
@@ -546,7 +547,7 @@ impl ClientBuilder {
                 None => return Err(last_failure(&mut failures)),
             },
         };
-        Ok(Client::new(Inner {
+        let client = Client::new(Inner {
             commands: tx,
             events: weak_events,
             wakers,
@@ -554,6 +555,7 @@ impl ClientBuilder {
             changed,
             responses,
             notes,
+            note_claims: Arc::default(),
             called,
             contacts,
             own,
@@ -571,7 +573,13 @@ impl ClientBuilder {
             room: self.room,
             stream_calls: Semaphore::new(STREAM_CALLS),
             ended,
-        }))
+        });
+        if client.archive().is_some() && !self.is_visit {
+            // This reader has the events since the start, with the first connection.
+            let (claims, events) = (Arc::clone(client.note_claims()), Events::new(failures));
+            tokio::spawn(send_stored(client.downgrade(), claims, events));
+        }
+        Ok(client)
     }
 
     fn dialers(&mut self) -> Result<Dialers> {

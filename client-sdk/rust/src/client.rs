@@ -1,7 +1,7 @@
 //! The client.
 
 use std::fmt;
-use std::sync::{Arc, OnceLock};
+use std::sync::{Arc, OnceLock, Weak};
 
 use bytes::Bytes;
 use folkmoot_wire::proto::Notes;
@@ -21,6 +21,7 @@ use crate::file_requests::FileRequests;
 #[cfg(feature = "encryption")]
 use crate::keyring::Keyring;
 use crate::keys::Keys;
+use crate::note_claims::NoteClaims;
 use crate::open_groups::{OpenGroups, ResponseNews, RowChange};
 use crate::own_state::Own;
 use crate::rooms::Rooms;
@@ -48,6 +49,7 @@ pub(crate) struct Inner {
     pub(crate) responses: broadcast::Sender<ResponseNews>,
     /// Changed notes in active groups.
     pub(crate) notes: broadcast::Sender<Notes>,
+    pub(crate) note_claims: Arc<NoteClaims>,
     /// Active groups with a call that mentions this user.
     pub(crate) called: broadcast::Sender<GroupId>,
     /// Changed contacts; empty if some changes were missed.
@@ -87,6 +89,15 @@ impl Client {
         Self {
             inner: Arc::new(inner),
         }
+    }
+
+    /// A handle for a background task, which must not keep the client alive.
+    pub(crate) fn downgrade(&self) -> Weak<Inner> {
+        Arc::downgrade(&self.inner)
+    }
+
+    pub(crate) fn upgrade(inner: &Weak<Inner>) -> Option<Self> {
+        inner.upgrade().map(|inner| Self { inner })
     }
 
     /// The user of this client.
@@ -203,6 +214,10 @@ impl Client {
 
     pub(crate) fn changed_notes(&self) -> &broadcast::Sender<Notes> {
         &self.inner.notes
+    }
+
+    pub(crate) fn note_claims(&self) -> &Arc<NoteClaims> {
+        &self.inner.note_claims
     }
 
     pub(crate) fn called_groups(&self) -> &broadcast::Sender<GroupId> {

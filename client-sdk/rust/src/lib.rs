@@ -73,6 +73,7 @@ mod meetings;
 mod message;
 mod moderation;
 mod moderator_notices;
+mod note_claims;
 mod notes;
 mod open_groups;
 mod opening;

@@ -1,5 +1,7 @@
 //! Pages that the members of a group write together.
 
+mod unsent;
+
 use std::time::Duration;
 
 use folkmoot_crdt::note::NoteError;
@@ -13,6 +15,8 @@ use tokio::time::timeout;
 use crate::core::note_draft::NoteDraft;
 use crate::error::{ClientError, Result, unexpected_answer};
 use crate::group::Group;
+use unsent::Claim;
+pub(crate) use unsent::send_stored;
 
 /// Pushes get lost with a session, so a waiting reader also asks this often.
 const ASK_AGAIN: Duration = Duration::from_secs(15);
@@ -43,12 +47,13 @@ pub struct NoteVersion {
     pub replaced_ms: u64,
 }
 
-/// An open note. Edits need no connection, and stay in memory until [`Note::sync`] has sent them.
+/// An open note. Edits need no connection, and stay in memory until you call [`Note::sync`].
 #[derive(Debug)]
 pub struct Note {
     group: Group,
     id: u64,
     draft: NoteDraft,
+    claim: Claim,
     /// The number of the newest change of the note that was read.
     change: u64,
     pushes: broadcast::Receiver<Notes>,
@@ -76,11 +81,16 @@ impl Group {
         self.unread_note(rand::random())
     }
 
-    /// Opens a note.
+    /// Opens a note. If the local store has unsent edits of it, this needs no connection: the note
+    /// has these edits, and gets those of others with [`Note::sync`].
     ///
     /// # Errors
     /// `target_not_found` if the group has no such note. Otherwise as [`Group::notes`].
     pub async fn note(&self, id: u64) -> Result<Note> {
+        let is_this = |_, group, note| (group, note) == (self.id, id);
+        if let Some(note) = unsent::restore(&self.client, is_this).await {
+            return Ok(note);
+        }
         let mut note = self.unread_note(id);
         note.read().await?;
         Ok(note)
@@ -97,10 +107,16 @@ impl Group {
     }
 
     fn unread_note(&self, id: u64) -> Note {
+        let seed = rand::random();
+        self.note_of(id, NoteDraft::new(seed), Claim::new(&self.client, seed))
+    }
+
+    fn note_of(&self, id: u64, draft: NoteDraft, claim: Claim) -> Note {
         Note {
             group: self.clone(),
             id,
-            draft: NoteDraft::new(rand::random()),
+            draft,
+            claim,
             change: 0,
             pushes: self.client.changed_notes().subscribe(),
         }
@@ -152,16 +168,39 @@ impl Note {
 
     /// Sends the edits, and merges those of other members into the text.
     ///
+    /// A store with an [archive](crate::Archive), such as `SqliteStore`, keeps the edits until the
+    /// home has them or refuses them. If the note is dropped or the application ends before that,
+    /// the client sends them as soon as it can.
+    ///
     /// # Errors
     /// When the home of the group is unreachable, this user may not write, the text has more than
     /// 16 KiB, or the note was deleted. The edits stay: call this again later.
     pub async fn sync(&mut self) -> Result<()> {
+        let synced = self.exchange().await;
+        if synced.as_ref().is_err_and(|error| self.is_refusal(error)) {
+            // The application knows of the refusal, so the edits must not leave without it.
+            self.delete_stored().await;
+        }
+        synced
+    }
+
+    /// Whether the home has refused the edits, so that a repetition does not help.
+    fn is_refusal(&self, error: &ClientError) -> bool {
+        let may_pass = error.is_temporary() || error.is_about_the_token();
+        let is_final = error.code().is_some_and(|code| code != Code::Conflict);
+        is_final && !may_pass && !self.group.client.has_ended()
+    }
+
+    async fn exchange(&mut self) -> Result<()> {
         let mut conflicts = 0;
         loop {
-            let Some(write) = self.draft.next_write().map_err(damaged)? else {
+            let write = self.draft.next_write().map_err(damaged)?;
+            // Before the write leaves, so that a later client repeats exactly this one.
+            self.store().await;
+            let Some(write) = write else {
                 self.read().await?;
                 match self.draft.is_saved() {
-                    true => return Ok(()),
+                    true => break,
                     false => continue,
                 }
             };
@@ -184,6 +223,8 @@ impl Note {
                 }
             }
         }
+        self.delete_stored().await;
+        Ok(())
     }
 
     /// Syncs, and waits until the text differs from the current one. Changes arrive at once while the

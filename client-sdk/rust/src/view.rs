@@ -1,6 +1,7 @@
 //! A group's messages, kept up to date.
 
 mod growing;
+mod missed_recalls;
 mod reopening;
 
 use std::collections::VecDeque;
@@ -12,6 +13,7 @@ use folkmoot_wire::paging::Pager;
 use folkmoot_wire::proto::{Kind, LogSlice, Responses};
 use folkmoot_wire::{GroupId, limits};
 use tokio::sync::watch;
+use tokio::task::JoinSet;
 
 use crate::core::messages::{Change, Message, Messages, count_page};
 use crate::core::responses::Asked;
@@ -74,6 +76,8 @@ pub struct View {
     changes: VecDeque<Change>,
     /// Only in an encrypted conversation.
     reopening: Option<Reopening>,
+    /// Looks for recalls in the gaps of the local store.
+    recall_check: JoinSet<()>,
     /// For [`Showing::InView`].
     token: Arc<()>,
 }
@@ -168,6 +172,7 @@ impl Group {
             entries: self.entries_after(end, wait).await?,
             messages,
             complete: false,
+            recall_check: missed_recalls::check(self),
             token: Arc::default(),
         })
     }
@@ -316,11 +321,14 @@ impl View {
             }
             if let Some(archive) = self.group.client.archive() {
                 // The skipped entries may have recalled any stored message. But this copy of
-                // an encrypted one may be the last that the user can read.
+                // an encrypted one may be the last that the user can read, so it is checked instead.
                 if !entry.follows && !self.group.id.is_encrypted() {
                     archive.forget(self.group.id);
                 }
                 archive.keep(vec![entry.clone()]);
+                if !entry.follows {
+                    self.recall_check = missed_recalls::check(&self.group);
+                }
             }
             let can_expire = self.next_expiry_ms.is_some()
                 || entry.disappears_at_ms().is_some()

@@ -539,3 +539,37 @@ async fn unsent_messages_survive_a_file_that_is_locked_or_deleted_in_a_pause() {
     store.edges().await;
     assert_eq!(unsent().await, 1);
 }
+
+#[tokio::test]
+async fn each_message_before_a_gap_is_checked_once_also_across_a_restart() {
+    let folder = Folder::new();
+    let mut store = folder.store();
+    let archive = open(&mut store).await;
+    let edit = entry(group(1), 3, Kind::Edit, 2, "my secret is 42");
+    archive.keep(vec![
+        said(1, "one"),
+        said(2, "my secret"),
+        edit,
+        said(4, "four"),
+    ]);
+    assert!(archive.unchecked(group(1), 2).await.is_empty());
+    archive.keep(vec![said(9, "nine")]);
+    assert_eq!(archive.unchecked(group(1), 2).await, [4, 2]);
+    archive.checked(group(1), vec![4, 2], vec![said(2, "")]);
+    assert_eq!(archive.search("secret", None, 9).await, []);
+    let page = archive.page(group(1), Some(5), 9).await;
+    let erased = Vec::from_iter(page.iter().map(|entry| entry.erased));
+    assert_eq!(erased, [false, true, true, false]);
+
+    drop(store);
+    let mut store = folder.store();
+    let archive = open(&mut store).await;
+    assert_eq!(archive.unchecked(group(1), 2).await, [1]);
+    // Another gap arises before the answer.
+    archive.keep(vec![said(20, "twenty")]);
+    assert_eq!(archive.unchecked(group(1), 9).await, [9, 4, 2, 1]);
+    archive.checked(group(1), vec![1], Vec::new());
+    assert_eq!(archive.unchecked(group(1), 9).await, [9, 4, 2, 1]);
+    archive.checked(group(1), vec![9, 4, 2, 1], Vec::new());
+    assert!(archive.unchecked(group(1), 9).await.is_empty());
+}

@@ -1,12 +1,12 @@
-//! Notes and scheduled messages, with the Rust SDK.
+//! Notes, scheduled messages and recalls, with the Rust SDK.
 
-use std::time::UNIX_EPOCH;
+use std::time::{Duration, UNIX_EPOCH};
 
-use folkmoot_client::{Carrier, Code, Post};
+use folkmoot_client::{Carrier, Code, LocalStore, Post, SqliteStore};
 
 use super::api::App;
 use super::node::{Cluster, json};
-use super::people::{connect, make_group, runtime};
+use super::people::{builder, connect, make_group, runtime, until};
 
 #[test]
 fn notes_merge_and_a_scheduled_message_follows_its_group_without_its_author() {
@@ -115,5 +115,62 @@ fn a_single_node_posts_no_scheduled_message_of_a_disabled_user() {
             }
         }
         bob.close().await;
+    });
+}
+
+#[test]
+fn a_restarted_client_sends_its_edits_of_notes_and_deletes_a_text_recalled_in_a_gap() {
+    let cluster = Cluster::start(&["eu"], &["--shards", "1"]);
+    let node = &cluster.nodes[0];
+    let (id, _) = make_group(node, "lounge", "eu");
+    let folder = tempfile::tempdir().expect("a folder");
+    let store = || SqliteStore::new(folder.path().join("store"));
+    runtime().block_on(async {
+        let start = |store| builder(node, "ann", Carrier::Quic).store(store).connect();
+        let first = store();
+        let archive = first.archive().expect("it has one");
+        let ann = start(first).await.expect("a session");
+        let group = ann.group(id);
+        let mut old = group.new_note();
+        old.set_text("Shopping\n").expect("edited");
+        // A new cluster needs a moment to agree on its rules.
+        while let Err(error) = old.sync().await {
+            assert_eq!(error.code(), Some(Code::UnknownRequest), "{error}");
+        }
+        let secret = group.send("secret").await.expect("committed").seq;
+        let last = group.send("stays").await.expect("committed").seq;
+        drop(group.view().await.expect("a view"));
+        group.recall(secret).await.expect("recalled");
+        let after = group.send("after the gap").await.expect("committed").seq;
+        let after = group.message(after).await.expect("an answer");
+        archive.keep(vec![after.expect("the message").entry]);
+        assert_eq!(archive.search("secret", None, 9).await.len(), 1);
+
+        ann.pause().await;
+        let (mut new, mut discarded) = (group.new_note(), group.new_note());
+        old.set_text("Shopping\nmilk\n").expect("edited");
+        new.set_text("Guests\n").expect("edited");
+        discarded.set_text("Never synced\n").expect("edited");
+        let offline = async { tokio::join!(old.sync(), new.sync()) };
+        let offline = tokio::time::timeout(Duration::from_millis(100), offline).await;
+        assert!(offline.is_err());
+        assert_eq!(archive.note_edits().await.len(), 2);
+        ann.close().await;
+
+        let second = store();
+        let archive = second.archive().expect("it has one");
+        let ann = start(second).await.expect("the same store");
+        let group = ann.group(id);
+        let _view = group.view().await.expect("a view");
+        until("both notes are sent, and the text is deleted", || async {
+            let is_deleted = archive.search("secret", None, 9).await.is_empty();
+            (is_deleted && archive.note_edits().await.is_empty()).then_some(())
+        })
+        .await;
+        assert_eq!(archive.search("stays", None, 9).await[0].seq(), last);
+        assert_eq!(group.notes().await.expect("a list").len(), 2);
+        for (note, text) in [(old.id(), "Shopping\nmilk\n"), (new.id(), "Guests\n")] {
+            assert_eq!(group.note(note).await.expect("a note").text(), text);
+        }
     });
 }

@@ -18,6 +18,8 @@ pub(crate) struct NoteDraft {
     /// Number of changes that were read from the list of this generation.
     known: u32,
     confirmed: Note,
+    /// The changes that make `confirmed`.
+    history: Vec<Bytes>,
     /// With the unconfirmed changes.
     local: Note,
     /// The write whose answer is open.
@@ -25,6 +27,31 @@ pub(crate) struct NoteDraft {
     previous: u64,
     unsent: Vec<Bytes>,
     /// The unsent changes must be made again, on the whole note as the home has it.
+    must_reload: bool,
+}
+
+/// A draft in the local store. The fields are those of [`NoteDraft`].
+#[derive(Clone, PartialEq, prost::Message)]
+pub(crate) struct StoredDraft {
+    #[prost(fixed64, tag = "1")]
+    seed: u64,
+    #[prost(uint64, tag = "2")]
+    drawn: u64,
+    #[prost(bytes = "vec", tag = "3")]
+    actor: Vec<u8>,
+    #[prost(uint64, tag = "4")]
+    generation: u64,
+    #[prost(uint32, tag = "5")]
+    known: u32,
+    #[prost(bytes = "bytes", repeated, tag = "6")]
+    history: Vec<Bytes>,
+    #[prost(message, optional, tag = "7")]
+    sent: Option<WriteNote>,
+    #[prost(fixed64, tag = "8")]
+    previous: u64,
+    #[prost(bytes = "bytes", repeated, tag = "9")]
+    unsent: Vec<Bytes>,
+    #[prost(bool, tag = "10")]
     must_reload: bool,
 }
 
@@ -36,6 +63,56 @@ impl NoteDraft {
         };
         draft.actor = draft.new_actor();
         draft
+    }
+
+    pub(crate) fn to_stored(&self) -> StoredDraft {
+        StoredDraft {
+            seed: self.seed,
+            drawn: self.drawn,
+            actor: self.actor.clone(),
+            generation: self.generation,
+            known: self.known,
+            history: self.history.clone(),
+            sent: self.sent.clone(),
+            previous: self.previous,
+            unsent: self.unsent.clone(),
+            must_reload: self.must_reload,
+        }
+    }
+
+    /// Continues a stored draft. It repeats its open write unchanged, so the home recognizes it.
+    pub(crate) fn from_stored(stored: StoredDraft) -> Result<Self, NoteError> {
+        let confirmed = Note::load(&stored.history)?;
+        let mut local = confirmed.clone();
+        // One by one, because together they can be larger than a note may load at once.
+        let sent = stored.sent.iter().flat_map(|write| &write.changes);
+        for change in sent.chain(&stored.unsent) {
+            local.apply(&[change])?;
+        }
+        Ok(Self {
+            seed: stored.seed,
+            drawn: stored.drawn,
+            actor: stored.actor,
+            generation: stored.generation,
+            known: stored.known,
+            confirmed,
+            history: stored.history,
+            local,
+            sent: stored.sent,
+            previous: stored.previous,
+            unsent: stored.unsent,
+            must_reload: stored.must_reload,
+        })
+    }
+
+    fn confirm(&mut self, changes: &[Bytes]) -> Result<(), NoteError> {
+        self.confirmed.apply(changes)?;
+        for change in changes {
+            if !self.history.contains(change) {
+                self.history.push(change.clone());
+            }
+        }
+        Ok(())
     }
 
     fn new_actor(&mut self) -> Vec<u8> {
@@ -66,7 +143,7 @@ impl NoteDraft {
     /// The next write, without its group and id. `None`: read the note instead.
     pub(crate) fn next_write(&mut self) -> Result<Option<WriteNote>, NoteError> {
         if self.sent.is_none() && self.must_reload && self.generation == 0 {
-            self.rebase(Note::default())?;
+            self.rebase(&[])?;
         }
         if self.sent.is_none() && !self.unsent.is_empty() && !self.must_reload {
             self.drawn += 1;
@@ -86,7 +163,7 @@ impl NoteDraft {
         if let Some(sent) = self.sent.take() {
             self.previous = sent.write;
             self.generation = self.generation.max(1);
-            self.confirmed.apply(&sent.changes)?;
+            self.confirm(&sent.changes)?;
         }
         Ok(())
     }
@@ -112,10 +189,10 @@ impl NoteDraft {
     pub(crate) fn read(&mut self, state: &NoteState, value: &NoteValue) -> Result<(), NoteError> {
         let count = state.skipped + value.changes.len() as u32;
         if self.must_reload || value.generation > self.generation {
-            self.rebase(Note::load(&value.changes)?)?;
+            self.rebase(&value.changes)?;
             (self.generation, self.known) = (value.generation, count);
         } else if value.generation == self.generation {
-            self.confirmed.apply(&value.changes)?;
+            self.confirm(&value.changes)?;
             self.local.apply(&value.changes)?;
             self.known = self.known.max(count);
         }
@@ -124,7 +201,8 @@ impl NoteDraft {
 
     /// Continues on another history. What the others have written meanwhile becomes a change of the
     /// old one, where automerge merges it with the unsent edits. The result is one new edit.
-    fn rebase(&mut self, theirs: Note) -> Result<(), NoteError> {
+    fn rebase(&mut self, history: &[Bytes]) -> Result<(), NoteError> {
+        let theirs = Note::load(history)?;
         let mut local = theirs.clone();
         let actor = self.new_actor();
         if !self.unsent.is_empty() {
@@ -137,6 +215,7 @@ impl NoteDraft {
             self.unsent = change.map(Bytes::from).into_iter().collect();
         }
         (self.confirmed, self.local, self.actor) = (theirs, local, actor);
+        self.history = history.to_vec();
         self.must_reload = false;
         Ok(())
     }

@@ -1,6 +1,9 @@
 //! What the user has seen, to read it without a connection.
 
+use std::collections::BTreeMap;
+
 use async_trait::async_trait;
+use bytes::Bytes;
 use folkmoot_wire::GroupId;
 use folkmoot_wire::proto::{Contacts, GroupSummary, OwnStates, Responses};
 
@@ -29,6 +32,17 @@ pub trait Archive: Send + Sync {
     /// Returns at once. By default, deletes nothing.
     fn expire(&self, _group: GroupId, _floor: u64, _keep_ms: u64) {}
 
+    /// The seqs of up to `limit` stored messages, the newest first, that lie before a gap and were
+    /// not [checked](Archive::checked) since it arose. An entry in the gap may have recalled them.
+    /// By default, there are none.
+    async fn unchecked(&self, _group: GroupId, _limit: usize) -> Vec<u64> {
+        Vec::new()
+    }
+
+    /// Notes that the client has asked the edge about the messages that [`Archive::unchecked`]
+    /// returned, and deletes the texts of the `recalled` ones. Returns at once.
+    fn checked(&self, _group: GroupId, _seqs: Vec<u64>, _recalled: Vec<Entry>) {}
+
     /// The last entries before `before`, or the newest ones. They are in order,
     /// and none is missing between them or before `before`.
     async fn page(&self, group: GroupId, before: Option<u64>, limit: usize) -> Vec<Entry>;
@@ -54,6 +68,15 @@ pub trait Archive: Send + Sync {
     /// These drafts.
     async fn drafts(&self) -> Vec<(GroupId, String)> {
         Vec::new()
+    }
+
+    /// Keeps unsent edits of a note under a key, or deletes them with `None`. They are on disk
+    /// when this returns. By default, keeps none.
+    async fn keep_note_edits(&self, _key: u64, _edits: Option<Bytes>) {}
+
+    /// These edits by their keys.
+    async fn note_edits(&self) -> BTreeMap<u64, Bytes> {
+        BTreeMap::new()
     }
 
     /// Keeps what the user keeps about groups on all devices. Returns at once.

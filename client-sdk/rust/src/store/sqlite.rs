@@ -3,6 +3,7 @@
 
 mod database;
 mod expiry;
+mod gaps;
 mod log;
 mod seal;
 mod search;
@@ -318,6 +319,21 @@ impl Archive for Shelf {
         }));
     }
 
+    async fn unchecked(&self, group: GroupId, limit: usize) -> Vec<u64> {
+        self.read(move |database| database.unchecked(&group, limit))
+            .await
+    }
+
+    fn checked(&self, group: GroupId, seqs: Vec<u64>, recalled: Vec<Entry>) {
+        self.post(Box::new(move |database| {
+            if let Some(database) = database
+                && let Err(error) = database.checked(&group, &seqs, &recalled)
+            {
+                warn!(%error, "the local store cannot delete recalled texts");
+            }
+        }));
+    }
+
     async fn page(&self, group: GroupId, before: Option<u64>, limit: usize) -> Vec<Entry> {
         self.read(move |database| database.page(group, before, limit))
             .await
@@ -352,6 +368,23 @@ impl Archive for Shelf {
 
     async fn drafts(&self) -> Vec<(GroupId, String)> {
         self.read(Database::drafts).await
+    }
+
+    async fn keep_note_edits(&self, key: u64, edits: Option<Bytes>) {
+        let problem = self.problem.clone();
+        let write = move |database: &mut Option<Database>| {
+            if let Some(database) = database
+                && let Err(error) = database.keep_note_edits(key, edits)
+            {
+                warn!(%error, "the local store cannot write: edits of a note are only in memory");
+                set(&problem, Some(database.failed("write to it", &error)));
+            }
+        };
+        self.run(write).await;
+    }
+
+    async fn note_edits(&self) -> BTreeMap<u64, Bytes> {
+        self.read(Database::note_edits).await
     }
 
     fn keep_own(&self, own: OwnStates) {

@@ -53,7 +53,7 @@ fn replace(draft: &mut NoteDraft, from: &str, to: &str) {
 }
 
 #[test]
-fn edits_survive_a_lost_answer_and_many_generations_exactly_once() {
+fn edits_survive_a_lost_answer_a_restart_and_many_generations_exactly_once() {
     let mut home = NoteValue::default();
     let (mut ann, mut bob) = (NoteDraft::new(1 << 32), NoteDraft::new(2 << 32));
     replace(&mut ann, "", "milk\nsalt\nrice\n");
@@ -63,6 +63,9 @@ fn edits_survive_a_lost_answer_and_many_generations_exactly_once() {
     replace(&mut bob, "milk", "oat milk");
     assert!(write(&mut home, &bob.next_write().unwrap().unwrap()));
     replace(&mut bob, "salt\n", "茶\n");
+    // Bob's application ends and starts again.
+    let mut bob = NoteDraft::from_stored(bob.to_stored()).unwrap();
+    assert_eq!(bob.text(), "oat milk\n茶\nrice\n");
     for _ in 0..20 {
         replace(&mut ann, "rice", "rice!");
         sync(&mut ann, &mut home);

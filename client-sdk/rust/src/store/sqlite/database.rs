@@ -4,12 +4,15 @@ mod keys;
 mod pause;
 
 use std::cell::Cell;
+use std::collections::BTreeMap;
 use std::fs::OpenOptions;
 use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
+use std::str::FromStr;
 use std::sync::{Mutex, PoisonError};
 use std::time::Duration;
 
+use bytes::Bytes;
 use folkmoot_wire::entry::chain_from;
 use folkmoot_wire::proto::{Contacts, GroupSummary, Groups, OwnStates, Responses, Send};
 use folkmoot_wire::{ClientMsgId, DeviceId, GroupId, UserId};
@@ -39,6 +42,8 @@ const CONTACTS: &[u8] = b"contacts";
 const OWN: &[u8] = b"own";
 /// The start of the names of drafts. The group's id follows.
 const DRAFT: &str = "draft ";
+/// The same for unsent edits of notes. Their key follows.
+const NOTE_EDITS: &str = "note edits ";
 
 /// `entries` has the log, `words` the index for searches: its rows have the ids
 /// of entries, and what searches compare of them.
@@ -267,13 +272,13 @@ impl Database {
         failed(&self.settings.path, what, error)
     }
 
-    fn value(&self, name: &str) -> Option<Vec<u8>> {
+    pub(super) fn value(&self, name: &str) -> Option<Vec<u8>> {
         let sql = "SELECT value FROM state WHERE name = ?1";
         let value = self.db.query_row(sql, [name], |row| row.get(0));
         value.optional().ok().flatten()
     }
 
-    fn set(&self, name: &str, value: &[u8]) -> rusqlite::Result<()> {
+    pub(super) fn set(&self, name: &str, value: &[u8]) -> rusqlite::Result<()> {
         let sql = "INSERT OR REPLACE INTO state (name, value) VALUES (?1, ?2)";
         self.db.execute(sql, params![name, value]).map(drop)
     }
@@ -310,33 +315,53 @@ impl Database {
         list.unwrap_or_default().groups
     }
 
-    pub(super) fn keep_draft(&self, group: GroupId, text: Option<String>) {
-        let name = format!("{DRAFT}{group}");
-        let _ = match text {
-            None => {
-                let sql = "DELETE FROM state WHERE name = ?1";
-                self.db.execute(sql, [name]).map(drop)
-            }
-            Some(text) => match self.seal.seal(name.as_bytes(), text.into()) {
-                Some(sealed) => self.set(&name, &sealed),
-                None => Ok(()),
-            },
+    /// Seals a value and stores it, or deletes it with `None`.
+    pub(super) fn set_sealed(&self, name: &str, value: Option<Vec<u8>>) -> rusqlite::Result<()> {
+        let Some(value) = value else {
+            let sql = "DELETE FROM state WHERE name = ?1";
+            return self.db.execute(sql, [name]).map(drop);
         };
+        let sealed = self.seal.seal(name.as_bytes(), value);
+        self.set(name, &sealed.ok_or(rusqlite::Error::InvalidQuery)?)
+    }
+
+    /// The sealed values whose names begin with `prefix`, by the rest of their names. Leaves
+    /// damaged ones out.
+    fn sealed_values<K: FromStr + Ord>(
+        &self,
+        prefix: &str,
+    ) -> rusqlite::Result<BTreeMap<K, Bytes>> {
+        let sql = "SELECT name, value FROM state WHERE name LIKE ?1 || '%'";
+        let mut select = self.db.prepare_cached(sql)?;
+        let rows = select.query_map([prefix], |row| Ok((row.get(0)?, row.get(1)?)))?;
+        let mut values = BTreeMap::new();
+        for row in rows {
+            let (name, sealed): (String, Vec<u8>) = row?;
+            let key = name.strip_prefix(prefix).and_then(|key| key.parse().ok());
+            let value = self.seal.open(name.as_bytes(), sealed).map(Bytes::from);
+            values.extend(key.zip(value));
+        }
+        Ok(values)
+    }
+
+    pub(super) fn keep_draft(&self, group: GroupId, text: Option<String>) {
+        let _ = self.set_sealed(&format!("{DRAFT}{group}"), text.map(String::into_bytes));
     }
 
     pub(super) fn drafts(&self) -> rusqlite::Result<Vec<(GroupId, String)>> {
-        let sql = "SELECT name, value FROM state WHERE name LIKE ?1 || '%'";
-        let mut select = self.db.prepare_cached(sql)?;
-        let rows = select.query_map([DRAFT], |row| Ok((row.get(0)?, row.get(1)?)))?;
-        let mut drafts = Vec::new();
-        for row in rows {
-            let (name, sealed): (String, Vec<u8>) = row?;
-            let group = name.strip_prefix(DRAFT).and_then(|id| id.parse().ok());
-            let text = self.seal.open(name.as_bytes(), sealed);
-            let text = text.and_then(|text| String::from_utf8(text).ok());
-            drafts.extend(group.zip(text));
-        }
-        Ok(drafts)
+        let drafts = self.sealed_values::<GroupId>(DRAFT)?.into_iter();
+        let drafts =
+            drafts.filter_map(|(group, text)| Some((group, String::from_utf8(text.into()).ok()?)));
+        Ok(drafts.collect())
+    }
+
+    pub(super) fn keep_note_edits(&self, key: u64, edits: Option<Bytes>) -> rusqlite::Result<()> {
+        self.sync_writes(true)?;
+        self.set_sealed(&format!("{NOTE_EDITS}{key}"), edits.map(Vec::from))
+    }
+
+    pub(super) fn note_edits(&self) -> rusqlite::Result<BTreeMap<u64, Bytes>> {
+        self.sealed_values(NOTE_EDITS)
     }
 
     /// The next client asks the edge for it, so errors do not matter.

@@ -181,6 +181,21 @@ impl Database {
         self.index(&self.message(entry)?)
     }
 
+    /// Deletes all versions of the text of a message whose recall this store has not seen.
+    pub(super) fn delete_text(&self, recalled: &Entry) -> rusqlite::Result<()> {
+        let (group, seq) = (&recalled.group, recalled.seq());
+        let known = self.entry(group, seq)?;
+        let Some(known) = known.filter(|known| known.chain == recalled.chain) else {
+            return Ok(());
+        };
+        if recalled.header.blank {
+            return self.blank(group, seq);
+        }
+        self.unindex(group, seq)?;
+        let mut versions = self.changes(group, seq)?.into_iter().chain([known]);
+        versions.try_for_each(|version| self.erase(version))
+    }
+
     /// Removes text and nick from an entry and its edits.
     fn blank(&self, group: &GroupId, seq: u64) -> rusqlite::Result<()> {
         self.unindex(group, seq)?;
@@ -258,6 +273,7 @@ impl Database {
     /// The same within a transaction.
     fn forget(&self, group: &GroupId) -> rusqlite::Result<()> {
         self.forget_responses(group)?;
+        self.forget_gaps(group)?;
         let group = &group.as_bytes()[..];
         let words = "DELETE FROM words WHERE rowid IN (SELECT id FROM entries WHERE group_id = ?1)";
         self.db.execute(words, [group])?;

@@ -13,16 +13,7 @@ const KEYS: &str = "keys ";
 impl Database {
     /// Leaves damaged values out: the client replaces them.
     pub(in super::super) fn keys(&self) -> rusqlite::Result<BTreeMap<String, Bytes>> {
-        let sql = "SELECT name, value FROM state WHERE name LIKE ?1 || '%'";
-        let mut select = self.db.prepare(sql)?;
-        let rows = select.query_map([KEYS], |row| Ok((row.get(0)?, row.get(1)?)))?;
-        let mut values = BTreeMap::new();
-        for row in rows {
-            let (name, sealed): (String, Vec<u8>) = row?;
-            let value = self.seal.open(name.as_bytes(), sealed).map(Bytes::from);
-            values.extend(name.strip_prefix(KEYS).map(str::to_owned).zip(value));
-        }
-        Ok(values)
+        self.sealed_values(KEYS)
     }
 
     /// Unlike the outbox, keys never live in memory alone: others would encrypt for a device that
@@ -42,13 +33,7 @@ impl Database {
             self.sync_writes(true)?;
             let write = self.db.unchecked_transaction()?;
             for (name, value) in changes {
-                let name = format!("{KEYS}{name}");
-                let Some(value) = value else {
-                    write.execute("DELETE FROM state WHERE name = ?1", [name])?;
-                    continue;
-                };
-                let sealed = self.seal.seal(name.as_bytes(), value.to_vec());
-                self.set(&name, &sealed.ok_or(rusqlite::Error::InvalidQuery)?)?;
+                self.set_sealed(&format!("{KEYS}{name}"), value.map(Vec::from))?;
             }
             write.commit()
         };

@@ -1,0 +1,33 @@
+//! Which drafts of notes are in use by an open note.
+
+use std::collections::BTreeSet;
+use std::sync::{Mutex, PoisonError};
+
+use tokio::sync::Notify;
+
+#[derive(Debug, Default)]
+pub(crate) struct NoteClaims {
+    keys: Mutex<BTreeSet<u64>>,
+    abandoned: Notify,
+}
+
+impl NoteClaims {
+    /// Returns whether the draft with this key was free.
+    pub(crate) fn claim(&self, key: u64) -> bool {
+        let mut keys = self.keys.lock().unwrap_or_else(PoisonError::into_inner);
+        keys.insert(key)
+    }
+
+    pub(crate) fn release(&self, key: u64, has_stored_edits: bool) {
+        let mut keys = self.keys.lock().unwrap_or_else(PoisonError::into_inner);
+        keys.remove(&key);
+        if has_stored_edits {
+            self.abandoned.notify_one();
+        }
+    }
+
+    /// Waits until a draft is released whose edits are still in the store.
+    pub(crate) async fn abandoned(&self) {
+        self.abandoned.notified().await;
+    }
+}

@@ -1,0 +1,69 @@
+//! Deletes the stored texts that were recalled by entries that this device has skipped.
+
+use std::time::Duration;
+
+use folkmoot_wire::limits;
+use folkmoot_wire::proto::{GetMessages, Kind};
+use tokio::task::JoinSet;
+use tokio::time::sleep;
+
+use crate::entry::Entry;
+use crate::error::Result;
+use crate::group::Group;
+
+/// The pause between two requests, which leaves the user's rate limit to the application.
+const PAUSE: Duration = Duration::from_millis(500);
+/// The pause after a temporary failure.
+const RETRY: Duration = Duration::from_secs(30);
+
+/// Checks the stored messages before a gap, until the result is dropped. The next check of the
+/// group continues there.
+pub(super) fn check(group: &Group) -> JoinSet<()> {
+    let mut task = JoinSet::new();
+    let Some(archive) = group.client.archive().cloned() else {
+        return task;
+    };
+    let group = group.clone();
+    task.spawn(async move {
+        loop {
+            let seqs = archive.unchecked(group.id, limits::MESSAGES).await;
+            if seqs.is_empty() {
+                return;
+            }
+            match recalled_among(&group, seqs.clone()).await {
+                Ok(recalled) => archive.checked(group.id, seqs, recalled),
+                Err(error) if error.is_temporary() => sleep(RETRY).await,
+                Err(_) => return,
+            }
+            sleep(PAUSE).await;
+        }
+    });
+    task
+}
+
+async fn recalled_among(group: &Group, mut seqs: Vec<u64>) -> Result<Vec<Entry>> {
+    let mut recalled = Vec::new();
+    while !seqs.is_empty() {
+        let wanted = GetMessages {
+            seqs: seqs.clone(),
+            ..GetMessages::default()
+        };
+        let found = group.look_up_unopened(wanted).await?;
+        // A full answer has the newest messages, so the next request asks for those before them.
+        let oldest = found.entries.first().filter(|_| found.more).map(Entry::seq);
+        let oldest = oldest.filter(|seq| seqs.contains(seq)).unwrap_or(0);
+        seqs.retain(|seq| *seq < oldest);
+        for mut entry in found.entries {
+            let mut changes = found.changes.iter();
+            let seq = entry.seq();
+            let recall = changes.find(|by| by.header.target == seq && by.kind() == Kind::Recall);
+            if recall.is_some_and(|recall| recall.header.forgets) {
+                entry.blank();
+            }
+            if entry.erased || recall.is_some() {
+                recalled.push(entry);
+            }
+        }
+    }
+    Ok(recalled)
+}
