@@ -91,12 +91,12 @@ test("the console answers an operator's questions", { timeout: 600_000 }, async 
     await inspect(ada, "person");
   });
 
-  const giveBob = async (role, { revokedKey } = {}) => {
+  const giveBob = async (role, { pausedKey } = {}) => {
     await ada.click(".page-head .button");
     await ada.click(`dialog [value=${role}]`);
     await ada.press("Save", "dialog");
-    if (revokedKey !== undefined) {
-      await ada.reads(`These end: ${revokedKey}`, "dialog");
+    if (pausedKey !== undefined) {
+      await ada.reads(`would pause: key ${pausedKey}`, "dialog");
       await ada.click("dialog [name=accept_loss]");
       await ada.press("Save", "dialog");
     }
@@ -143,7 +143,7 @@ test("the console answers an operator's questions", { timeout: 600_000 }, async 
   await step("an open console follows a change of the role, and closes when the role is taken away", async () => {
     await open(bob, "#/nodes/2");
     await bob.reads("Take out of service");
-    await giveBob("auditor", { revokedKey: "backup" });
+    await giveBob("auditor", { pausedKey: "backup" });
     await bob.lacks("main .button");
     assert.deepEqual(await navigation(bob), ["Now", "Map", "Groups", "Connections", "Storage", "Log"]);
     await giveBob("moderator");
@@ -179,6 +179,13 @@ test("the console answers an operator's questions", { timeout: 600_000 }, async 
     await ada.reads("Engine hall", ".facts");
     assert.ok(!(await ada.browser.value(`document.querySelector(".facts").innerText`)).includes("Red packets"));
     await inspect(ada, "team");
+  });
+
+  await step("an owner adopts the key that has paused with Bob's role", async () => {
+    await ada.reads("Its creator could no longer create it");
+    await ada.press("Adopt");
+    await ada.press("Adopt", "dialog");
+    await ada.reads("It works again", ".notes");
   });
 
   await step("which node is in trouble?", async () => {

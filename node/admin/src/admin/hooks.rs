@@ -283,6 +283,7 @@ fn stuck_view(caller: &Caller, stuck: &StuckEvent) -> Option<StuckDelivery> {
 
 #[cfg(test)]
 mod tests {
+    use folkmoot_node_core::audit::Way;
     use folkmoot_wire::RegionId;
     use folkmoot_wire::proto::Hooks;
 
