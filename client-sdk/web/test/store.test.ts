@@ -129,6 +129,18 @@ for (const [kind, prepare] of Object.entries(KINDS)) describe(`a store in ${kind
     assert.deepEqual([(await store.search("secret")).map(({ group }) => group), await texts(store)], [[groupOf(2)], ["newest"]]);
   });
 
+  test("deletes the texts before a gap that an earlier version left, when the group is opened", async (t) => {
+    const store = prepare(t)();
+    const log = logOf(["secret", "skipped", ...numbered(STORE_SCAN + 2)]);
+    await store.keep(GROUP, log.entries.slice(2));
+    await store.keep(GROUP, log.entries.slice(0, 1));
+    await store.change((db) => db.setValue(`gapless ${GROUP}`, undefined));
+    assert.equal((await store.search("secret")).length, 1);
+    await store.page(GROUP, undefined, 1);
+    await store.written;
+    assert.deepEqual([await store.search("secret"), await seqs(store, 5, 2)], [[], [3, 4]]);
+  });
+
   test("removes the nicks of an erased person, also from what was recalled before", async (t) => {
     const store = prepare(t)();
     const log = logOf(["secret", "stays"]);
