@@ -11,7 +11,7 @@ use folkmoot_actions::{provider_people, team};
 use folkmoot_ports::{ClusterPort, restored};
 use folkmoot_replication::meta::{role_record, supports, upgraded_ms};
 use folkmoot_replication::placement::Shard;
-use folkmoot_sign_in::oidc::{Logout, Oidc, OidcError};
+use folkmoot_sign_in::oidc::{Groups, Logout, Oidc, OidcError};
 use folkmoot_sign_in::{Ending, Refusal, Round, SignIn, round_ms};
 use folkmoot_storage::keys;
 use folkmoot_wire::proto::change_sign_in::Change;
@@ -78,13 +78,15 @@ fn last_confirmation_ms(oidc: &Oidc, provider: &str) -> u64 {
 }
 
 impl Providers {
-    /// Removes a person from the team's groups that follow a group which is not among these. After a
-    /// failure, the next sign-in or recheck tries again.
-    pub async fn leave_team_groups(&self, user: UserId, groups: &[String]) {
+    /// Removes a person from the team's groups that follow a group which is not among these, and
+    /// returns whether there was one. After a failure, the next sign-in or recheck tries again.
+    pub async fn leave_team_groups(&self, user: UserId, groups: &[String]) -> bool {
         let port = &*self.node.cluster.cluster_port;
-        if let Err(fault) = team::leave_groups(port, user, groups).await {
+        let left = team::leave_groups(port, user, groups).await;
+        left.unwrap_or_else(|fault| {
             tracing::warn!(%fault, %user, "a person stays in a group of the team although they have left its group at the provider");
-        }
+            false
+        })
     }
 
     /// Adds a person to the team's groups that follow one of these. After a failure, the next sign-in
@@ -509,8 +511,12 @@ impl Providers {
             Some(groups) => self.store_groups(user, name, groups).await,
             None => Ok(()),
         };
-        if let Some(groups) = &found.all_groups {
-            self.leave_team_groups(user, groups).await;
+        if let Some(all) = &found.all_groups
+            && let Some(groups) = self.oidc.omissions.believe(name, all)
+        {
+            if self.leave_team_groups(user, groups).await && *all == Groups::Missing {
+                self.oidc.omissions.note_removal(name);
+            }
             if !groups.is_empty() {
                 self.join_team_groups(user, groups).await;
             }

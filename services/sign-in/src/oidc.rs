@@ -8,6 +8,7 @@ mod claim_path;
 mod claims;
 mod discovery;
 pub(crate) mod keycloak;
+mod omissions;
 mod recheck;
 #[cfg(test)]
 mod tests;
@@ -34,6 +35,7 @@ use serde_json::Value;
 
 pub use claims::{EVERYBODY, Groups, Outsider, Person};
 use discovery::{Discovered, Issuer, ask};
+pub use omissions::Omissions;
 pub use recheck::{Rechecked, Standing, client_of};
 pub use token::Logout;
 pub(crate) use token::is_subject;
@@ -172,6 +174,8 @@ pub struct Oidc {
     pub log: ProviderLog,
     /// The people about whom the last rechecks of this node have failed.
     pub unconfirmed: Unconfirmed,
+    /// How often the last rechecks of this node have removed somebody for a missing claim.
+    pub omissions: Omissions,
     caller: Caller,
     /// For addresses that a person can choose.
     public_caller: Caller,
@@ -188,6 +192,7 @@ impl Oidc {
         Ok(Self {
             log: ProviderLog::default(),
             unconfirmed: Unconfirmed::default(),
+            omissions: Omissions::default(),
             caller: Caller::new(Reach::PublicOrProxy(networks), wait)?,
             public_caller: Caller::new(Reach::Public(public), wait)?,
             issuers: Mutex::default(),

@@ -8,7 +8,7 @@ use folkmoot_wire::proto::{AccountSession, ClaimGrant, Provider, ProviderGrant, 
 use folkmoot_wire::{Code, Fault, UserId, limits, providers};
 use tokio::time::sleep;
 
-use crate::oidc::{Oidc, OidcError, Standing, client_of};
+use crate::oidc::{Groups, Oidc, OidcError, Standing, client_of};
 use crate::provider_identities::{identity_at, is_named_owner};
 use crate::state::{SignIn, Source};
 
@@ -25,8 +25,8 @@ pub struct Recheck {
     pub ended: usize,
     /// The groups with a role that the person has now; `None`: nothing new is known.
     pub groups: Option<Vec<String>>,
-    /// All groups that the person has now; `None`: the provider has not said.
-    pub all_groups: Option<Vec<String>>,
+    /// What the provider has said about all groups of the person; `None`: it has not answered.
+    pub all_groups: Option<Groups>,
 }
 
 /// What all rechecks of one round go by. Times are in milliseconds since 1970.
@@ -50,7 +50,7 @@ struct Answers {
     ended: Vec<u64>,
     /// As in [`Recheck`].
     groups: Option<Vec<String>>,
-    all_groups: Option<Vec<String>>,
+    all_groups: Option<Groups>,
 }
 
 /// How often a node must call [`SignIn::recheck`] for everybody, in milliseconds. A session is due
@@ -211,20 +211,25 @@ impl SignIn {
                 None => answers.is_confirmed = true,
                 Some(Ok(Standing::Confirmed(all))) => {
                     let with_role = provider.roles.iter().map(|role| &role.group);
-                    let own =
-                        with_role.filter(|group| all.iter().flatten().any(|one| one == *group));
+                    let known = all.known().unwrap_or_default();
+                    let own = with_role.filter(|group| known.contains(group));
                     answers.groups = Some(own.cloned().collect());
-                    (answers.is_confirmed, answers.all_groups) = (true, all);
+                    (answers.is_confirmed, answers.all_groups) = (true, Some(all));
                 }
                 Some(Ok(Standing::TokenEnded)) => {
                     answers.is_refused = true;
                     answers.ended.push(session.id);
                 }
                 Some(Ok(Standing::TokenRefused)) => answers.is_refused = true,
-                Some(Ok(Standing::NotAllowed)) => {
+                Some(Ok(Standing::NotAllowed(all))) => {
+                    // Somebody who may not sign in keeps no group, whichever the provider lists.
+                    let all = match all {
+                        Groups::Listed(_) => Groups::Listed(Vec::new()),
+                        unlisted => unlisted,
+                    };
                     return Ok(Answers {
                         is_refused: true,
-                        all_groups: Some(Vec::new()),
+                        all_groups: Some(all),
                         ..Answers::default()
                     });
                 }

@@ -43,7 +43,7 @@ pub enum Groups {
     TooMany,
     /// The claim is missing.
     Missing,
-    /// The ID token lacks the claim, and the provider's `userinfo_endpoint` has failed.
+    /// No ID token has the claim, and no `userinfo_endpoint` has answered.
     Unanswered,
 }
 

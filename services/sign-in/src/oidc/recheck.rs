@@ -5,22 +5,22 @@ use folkmoot_wire::proto::Provider;
 use ring::digest::{SHA256, digest};
 use serde_json::Value;
 
-use super::claims::{self, Person};
+use super::claims::{self, Groups, Person};
 use super::discovery::{Discovered, Issuer};
 use super::{Oidc, OidcError, refresh_token_of, refusal, token, without_description};
 
 /// What a provider says about a person who signed in earlier.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Standing {
-    /// The person may stay. These are their groups, if they are known.
-    Confirmed(Option<Vec<String>>),
+    /// The person may stay, and has these groups.
+    Confirmed(Groups),
     /// The token has ended, with the person or only with this session.
     TokenEnded,
     /// The provider does not take the token, which may only have been replaced: Dex keeps one for
     /// each person, so a sign-in on another device deletes it.
     TokenRefused,
-    /// The person is no longer in a group that may sign in.
-    NotAllowed,
+    /// None of the person's groups may sign in.
+    NotAllowed(Groups),
 }
 
 /// The end of one use of a refresh token.
@@ -96,11 +96,11 @@ impl Oidc {
             return Err(OidcError::Unavailable(why.into()));
         } else {
             self.log.vouched(&provider.name, now_ms, None, true);
-            return Ok(Standing::Confirmed(None));
+            return Ok(Standing::Confirmed(Groups::Unanswered));
         };
         Ok(match self.admit(provider, &person, now_ms) {
-            Ok(()) => Standing::Confirmed(person.groups.known().map(<[String]>::to_vec)),
-            Err(_) => Standing::NotAllowed,
+            Ok(()) => Standing::Confirmed(person.groups),
+            Err(_) => Standing::NotAllowed(person.groups),
         })
     }
 }

@@ -584,16 +584,19 @@ async fn only_an_answer_about_the_person_ends_a_session() {
     let confirmed = recheck(200, tokens(json!(["staff"]))).await;
     assert_eq!(
         confirmed.standing,
-        Ok(Standing::Confirmed(Some(vec!["staff".into()])))
+        Ok(Standing::Confirmed(Groups::Listed(vec!["staff".into()])))
     );
     assert_eq!(
         world.script.lock().redeemed.0["refresh_token"],
         "old-secret"
     );
-    for groups in [json!(["alumni"]), Value::Null] {
+    for (claim, groups) in [
+        (json!(["alumni"]), Groups::Listed(vec!["alumni".into()])),
+        (Value::Null, Groups::Missing),
+    ] {
         assert_eq!(
-            recheck(200, tokens(groups)).await.standing,
-            Ok(Standing::NotAllowed)
+            recheck(200, tokens(claim)).await.standing,
+            Ok(Standing::NotAllowed(groups))
         );
     }
     for status in [400, 403] {
@@ -645,7 +648,7 @@ async fn dex_and_gitlab_never_confirm_a_leaver() {
     world.script.lock().userinfo = json!(401);
     assert_fails(recheck(200, &of_gitlab).await, "answers 401");
     world.script.lock().userinfo = json!({ "sub": "17" });
-    let confirmed = Standing::Confirmed(Some(Vec::new()));
+    let confirmed = Standing::Confirmed(Groups::Missing);
     assert_eq!(recheck(200, &of_gitlab).await, Ok(confirmed));
 }
 

@@ -134,7 +134,7 @@ export function Providers() {
         {({ providers }) => (
           <Table rows={providers} keyOf={(provider) => provider.name} empty={words.none} columns={[
             { title: t.name, cell: (provider) => <>{provider.label || provider.name}<small>{provider.issuer}</small></> },
-            { title: words.allow, cell: (provider) => list(provider.allow) || words.everybody },
+            { title: words.allow, cell: (provider) => list(provider.allow) || words.invitedOnly },
             { title: t.actions, kind: "buttons", cell: buttons },
           ]} />
         )}

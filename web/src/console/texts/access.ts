@@ -51,7 +51,7 @@ export const providers = {
   keepSecret: text("Leave it empty to keep the present one.", "留空则保留现有密钥。"),
   allow: text("Groups that may sign in", "允许登录的组"),
   allowHelp: text("One in each line; * for everybody whom the provider knows. Empty: people who have an account, an invitation or a group with a role.", "每行一个；* 表示该提供方的所有用户。留空表示已有账号、持有邀请或所在群组带有角色的人。"),
-  everybody: text("Everybody", "所有人"),
+  invitedOnly: text("People with an account, an invitation or a role", "已有账号、持有邀请或拥有角色的人"),
   advanced: text("Roles and claims", "角色与声明"),
   groupsOf: text((role: string) => `Groups with the role ${role}`, (role) => `拥有“${role}”角色的组`),
   rolesClaim: text("Claim with the groups", "包含组的声明"),

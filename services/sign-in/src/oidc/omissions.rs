@@ -1,0 +1,68 @@
+//! Keeps a provider that has stopped sending groups from emptying the groups of the team.
+//!
+//! Most providers omit the claim for a person without groups, so an omission must count. But a deleted
+//! mapper looks the same, and so does a provider that sends groups only at a sign-in. Only then does
+//! one person after another lose their last group, and no recheck lists any.
+
+use std::collections::BTreeMap;
+
+use parking_lot::Mutex;
+
+use super::Groups;
+
+/// How many people in a row the rechecks of one node remove because the claim is missing.
+const REMOVALS_MAX: u32 = 3;
+
+/// For each provider, the number of people whom this node has removed for a missing claim since a
+/// recheck last listed somebody's groups. After a restart, the counts begin again.
+#[derive(Default)]
+pub struct Omissions(Mutex<BTreeMap<String, u32>>);
+
+impl Omissions {
+    /// Takes the groups from a recheck, and returns those that the team's groups should follow.
+    /// `None`: the person's memberships stay as they are.
+    #[must_use]
+    pub fn believe<'a>(&self, provider: &str, groups: &'a Groups) -> Option<&'a [String]> {
+        let mut removals = self.0.lock();
+        if matches!(groups, Groups::Listed(_)) {
+            removals.remove(provider);
+        }
+        let is_trusted = removals.get(provider).copied().unwrap_or(0) < REMOVALS_MAX;
+        groups.known().filter(|_| is_trusted)
+    }
+
+    /// Notes that a missing claim has removed a person from a group of the team.
+    pub fn note_removal(&self, provider: &str) {
+        let mut removals = self.0.lock();
+        let count = removals.entry(provider.to_owned()).or_default();
+        *count += 1;
+        if *count == REMOVALS_MAX {
+            tracing::warn!(
+                provider,
+                "the provider no longer sends groups, so rechecks have stopped removing people \
+                 from the team's groups: check its scopes and claims"
+            );
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_missing_claim_removes_only_a_few_people_until_a_list_arrives() {
+        let omissions = Omissions::default();
+        let removes = |provider| omissions.believe(provider, &Groups::Missing).is_some();
+        for _ in 0..REMOVALS_MAX {
+            assert!(removes("company"));
+            omissions.note_removal("company");
+        }
+        assert!(omissions.believe("company", &Groups::Unanswered).is_none());
+        assert!(!removes("company") && removes("other"));
+
+        let listed = Groups::Listed(vec!["sre".into()]);
+        assert_eq!(omissions.believe("company", &listed).unwrap(), ["sre"]);
+        assert!(removes("company"));
+    }
+}
