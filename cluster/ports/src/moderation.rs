@@ -4,11 +4,22 @@ use std::fmt::Debug;
 use std::sync::Arc;
 
 use async_trait::async_trait;
+use folkmoot_replication::meta::creators::Credential;
 use folkmoot_wire::proto::command::Op;
-use folkmoot_wire::proto::{Append, Outcome, RuleReport};
+use folkmoot_wire::proto::{Append, MetaState, Outcome, RuleReport};
 use folkmoot_wire::{Code, Fault, GroupId, UserId};
 
 use crate::ClusterPort;
+
+/// Decides whether this node may send messages to the URL of the check.
+///
+/// # Errors
+/// `unavailable` until a restored cluster goes live, and `forbidden` while the check is paused because
+/// its creator could no longer set it.
+pub fn may_call_check(state: &MetaState, now_ms: u64) -> Result<(), Fault> {
+    crate::restored::check_live(state)?;
+    Credential::Check(state.check_by.as_ref()).check(state, now_ms)
+}
 
 /// What may happen with a text that is still being written.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -450,7 +450,11 @@ fn replace_setting(
         let detail = "the cluster has changed meanwhile: try again";
         return Err(Fault::new(Code::Conflict, detail));
     }
-    set_setting(state, replace.setting)
+    let outcome = set_setting(state, replace.setting)?;
+    if replace.check_by.is_some() && supports(state, folkmoot_wire::version::APPLY_SAFE_DEFAULTS) {
+        state.check_by = replace.check_by;
+    }
+    Ok(outcome)
 }
 
 fn set_setting(

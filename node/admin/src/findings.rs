@@ -22,7 +22,7 @@ use crate::report::answers::Wanted;
 use crate::survey::Survey;
 pub(crate) use finding::{Area, Finding};
 pub(crate) use folkmoot_ops::api::status::Severity;
-pub(crate) use keys::{credential_names, paused_credentials};
+pub(crate) use keys::{all_credentials, credential_names, paused_credentials};
 
 /// All findings, the worst first.
 pub(crate) fn of_cluster(survey: &Survey) -> Vec<Finding> {

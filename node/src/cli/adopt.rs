@@ -15,7 +15,11 @@ pub(super) fn command() -> Command {
         .long("all-paused")
         .action(ArgAction::SetTrue)
         .help("Everything that is paused; `folkmoot doctor` lists it");
-    let wanted = ArgGroup::new("wanted").args(["key", "hook", "bot", "all_paused"]);
+    let check = Arg::new("check")
+        .long("check")
+        .action(ArgAction::SetTrue)
+        .help("The moderation check");
+    let wanted = ArgGroup::new("wanted").args(["key", "hook", "bot", "check", "all_paused"]);
     Command::new("adopt")
         .about("Become the creator of keys, hooks and bots, so that paused ones work again")
         .long_about(
@@ -28,6 +32,7 @@ pub(super) fn command() -> Command {
             several("key", "NAME", "A key; can be repeated"),
             several("hook", "NUMBER", "A hook; can be repeated").value_parser(value_parser!(u32)),
             several("bot", "NAME", "A bot; can be repeated"),
+            check,
             all_paused,
         ])
         .group(wanted.multiple(true).required(true))
@@ -48,6 +53,7 @@ pub(super) async fn run(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<
         keys: names("key").collect(),
         hooks: hooks.copied().collect(),
         bots: names("bot").collect(),
+        check: args.get_flag("check"),
         all_paused: args.get_flag("all_paused"),
     };
     let reply = api

@@ -10,7 +10,7 @@ use async_trait::async_trait;
 use folkmoot_actions::evidence::own_region;
 use folkmoot_outgoing::{Networks, reqwest};
 use folkmoot_ports::call_log::LastCalls;
-use folkmoot_ports::moderation::{ModerationService, Screened};
+use folkmoot_ports::moderation::{ModerationService, Screened, may_call_check};
 use folkmoot_ports::{ClusterPort, restored};
 use folkmoot_wire::proto::command::Op;
 use folkmoot_wire::proto::{Append, Cipher, Content, Kind, Outcome, Refuse, RuleReport};
@@ -173,7 +173,8 @@ impl Moderation {
     /// # Errors
     /// Why there is no valid answer.
     pub async fn test(&self, check: &Check) -> Result<(), String> {
-        restored::check_live(self.cluster_port.placement().state())
+        let now_ms = self.cluster_port.wall_ms();
+        may_call_check(self.cluster_port.placement().state(), now_ms)
             .map_err(|fault| fault.detail)?;
         let checker = self.checker.get().ok_or("the node is still starting")?;
         let content = Content {
@@ -185,7 +186,7 @@ impl Moderation {
             body: content.encode_to_vec().into(),
             ..Append::default()
         };
-        let (id, now_ms) = (&self.question_id(), self.cluster_port.wall_ms());
+        let id = &self.question_id();
         let question = Question {
             id,
             now_ms,
@@ -298,7 +299,7 @@ impl Moderation {
             return vec![Verdict::Wait; messages.len()];
         };
         let (id, now_ms) = (&self.question_id(), self.cluster_port.wall_ms());
-        if let Err(fault) = restored::check_live(self.cluster_port.placement().state()) {
+        if let Err(fault) = may_call_check(self.cluster_port.placement().state(), now_ms) {
             checker.calls.note((), now_ms, Some(&fault.detail));
             return checker.without_answer(check, messages.len());
         }

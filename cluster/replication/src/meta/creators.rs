@@ -1,4 +1,5 @@
-//! The rule for API keys, hooks and bots: a credential works only while its creator could create it.
+//! The rule for API keys, hooks, bots and the moderation check: a credential works only while its
+//! creator could create it.
 //!
 //! Otherwise it is paused. Nothing stores that: each use derives it from the roles and keys in the
 //! meta state. An owner can adopt a credential, and so become its creator.
@@ -26,6 +27,8 @@ pub enum Credential<'a> {
     Key(&'a ApiKey),
     Hook(&'a Hook),
     Bot(&'a BotRecord),
+    /// The moderation check, given by its creator, [`MetaState::check_by`].
+    Check(Option<&'a Maker>),
 }
 
 /// Why a credential is paused.
@@ -50,8 +53,8 @@ impl fmt::Display for Pause {
 }
 
 impl<'a> Credential<'a> {
-    /// All credentials of the cluster. The keys of laptops are sessions, and expired keys have ended,
-    /// so both are left out.
+    /// The keys, hooks and bots of the cluster. The keys of laptops are sessions, and expired keys have
+    /// ended, so both are left out. Only the moderation service knows whether there is a check.
     pub fn all(state: &'a MetaState, now_ms: u64) -> impl Iterator<Item = Self> {
         let keys = state.api_keys.iter();
         let keys = keys.filter(move |key| key.user.is_empty() && !is_expired(key, now_ms));
@@ -61,13 +64,14 @@ impl<'a> Credential<'a> {
             .chain(state.bots.iter().map(Self::Bot))
     }
 
-    /// `key`, `hook` or `bot`, and the name or number by which commands address it.
+    /// Its kind, and the name or number by which commands address it. The check has no name.
     #[must_use]
     pub fn kind_and_name(self) -> (&'static str, String) {
         match self {
             Self::Key(key) => ("key", key.name.clone()),
             Self::Hook(hook) => ("hook", hook.id.to_string()),
             Self::Bot(record) => ("bot", bot_name(record).to_owned()),
+            Self::Check(_) => ("check", String::new()),
         }
     }
 
@@ -78,6 +82,7 @@ impl<'a> Credential<'a> {
             Self::Key(key) => key.by.as_ref(),
             Self::Hook(hook) => hook.by.as_ref(),
             Self::Bot(record) => record.by.as_ref(),
+            Self::Check(by) => by,
         }
     }
 
@@ -107,8 +112,12 @@ impl<'a> Credential<'a> {
             return Ok(());
         };
         let (kind, name) = self.kind_and_name();
+        let (subject, option) = match self {
+            Self::Check(_) => (kind.to_owned(), kind.to_owned()),
+            _ => (format!("{kind} {name}"), format!("{kind} {name:?}")),
+        };
         let detail = format!(
-            "the {kind} {name} is paused, because {pause}. An owner can adopt it: `folkmoot adopt --{kind} {name:?}`"
+            "the {subject} is paused, because {pause}. An owner can adopt it: `folkmoot adopt --{option}`"
         );
         Err(Fault::new(Code::Forbidden, detail))
     }
@@ -133,7 +142,9 @@ impl<'a> Credential<'a> {
             Self::Key(key) if !key.user.is_empty() => return false,
             Self::Key(key) => Some(key.created_ms),
             Self::Hook(hook) => Some(hook.created_ms),
-            Self::Bot(_) => None,
+            // A paused check can hold back all messages, and nobody can adopt it during an upgrade.
+            Self::Check(_) if !supports(state, version::APPLY_SAFE_DEFAULTS) => return false,
+            Self::Bot(_) | Self::Check(_) => None,
         };
         let is_not_after = |time: Option<u64>| {
             time.is_some_and(|time| created_ms.is_none_or(|created| created <= time))
@@ -251,9 +262,13 @@ pub(super) fn adopt(
         let bot = after.bots.iter_mut().find(|bot| bot_name(bot) == name);
         bot.ok_or_else(|| missing("bot", name))?.by = Some(by.clone());
     }
+    if adopt.check {
+        after.check_by = Some(by.clone());
+    }
+    let check = adopt.check.then_some(Credential::Check(Some(&by)));
     let stays_paused =
         |one: Credential<'_>| one.creator() == Some(&by) && one.pause(&after, now).is_some();
-    if Credential::all(&after, now).any(stays_paused) {
+    if Credential::all(&after, now).chain(check).any(stays_paused) {
         let detail = "only an owner can adopt, and a key can adopt neither itself nor a key on which it depends";
         return Err(Fault::new(Code::Forbidden, detail));
     }

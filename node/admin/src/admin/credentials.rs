@@ -1,4 +1,4 @@
-//! Adopts keys, hooks and bots, and foresees which of them a change would pause.
+//! Adopts keys, hooks, bots and the check, and foresees which of them a change would pause.
 
 use std::sync::Arc;
 
@@ -17,7 +17,7 @@ use folkmoot_wire::{Code, Fault, UserId, version};
 use super::hooks::shown_url;
 use super::state::{Admin, Refusal};
 use crate::access::{self, Caller, Right};
-use crate::findings::{credential_names, paused_credentials};
+use crate::findings::{all_credentials, credential_names, paused_credentials};
 
 /// What a change of the meta state does to the credentials.
 pub(super) struct Effect {
@@ -40,7 +40,7 @@ impl Effect {
         };
         Self {
             revoked: revoked.map(|key| key.name.clone()).collect(),
-            paused: credential_names(Credential::all(state, now_ms).filter(stops)),
+            paused: credential_names(all_credentials(state, now_ms).filter(stops)),
             after,
         }
     }
@@ -60,7 +60,7 @@ impl Effect {
             (is_theirs || one.pause(state, now_ms).is_none())
                 && one.pause(&effect.after, now_ms).is_some()
         };
-        let paused = credential_names(Credential::all(state, now_ms).filter(stops));
+        let paused = credential_names(all_credentials(state, now_ms).filter(stops));
         Self { paused, ..effect }
     }
 }
@@ -91,8 +91,9 @@ pub(super) async fn adopt(
     names.keys.extend(wanted.keys);
     names.hooks.extend(wanted.hooks);
     names.bots.extend(wanted.bots);
+    names.check |= wanted.check;
     if names.is_empty() && !wanted.all_paused {
-        let detail = "name `keys`, `hooks` or `bots`, or set `all_paused`";
+        let detail = "name `keys`, `hooks` or `bots`, or set `check` or `all_paused`";
         return Err(Fault::new(Code::Invalid, detail).into());
     }
     notes.target(names.to_string());
@@ -113,12 +114,18 @@ pub(super) async fn adopt_as(
     cluster
         .check_meta_voters(version::APPLY_SAFE_DEFAULTS)
         .await?;
-    let CredentialNames { keys, hooks, bots } = names.clone();
+    let CredentialNames {
+        keys,
+        hooks,
+        bots,
+        check,
+    } = names.clone();
     let adopt = AdoptCredentials {
         by: caller.maker(running),
         keys,
         hooks,
         bots,
+        check,
     };
     access::change(running, Op::AdoptCredentials(adopt)).await
 }
@@ -146,6 +153,7 @@ pub(super) fn leaves_behind(
         revoked_keys: effect.revoked,
         keys: effect.paused.keys,
         bots: Some(effect.paused.bots),
+        check: Some(effect.paused.check),
     })
 }
 

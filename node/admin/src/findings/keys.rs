@@ -1,5 +1,6 @@
-//! The keys, hooks and bots that are paused.
+//! The credentials that are paused: keys, hooks, bots and the moderation check.
 
+use folkmoot_moderation::settings::Settings;
 use folkmoot_ops::api::keys::CredentialNames;
 use folkmoot_replication::meta::creators::Credential;
 use folkmoot_wire::proto::MetaState;
@@ -9,15 +10,25 @@ use crate::survey::Survey;
 
 pub(super) fn of(survey: &Survey) -> Option<Finding> {
     let paused = paused_credentials(survey.placement.state(), survey.now_ms);
-    let text = "Keys, hooks or bots are paused until an owner adopts them";
-    let meaning = "Their creators could no longer create them, so they do not work. The events of hooks wait. Adopt those that you still need and trust, and remove the others.";
+    let text = "Keys, hooks, bots or the check are paused until an owner adopts them";
+    let meaning = "Their creators could no longer create them, so they do not work. The events of hooks wait, and the check counts as down. Adopt those that you still need and trust, and remove the others.";
     let finding = Finding::new(Area::Connections, "credentials_paused", text, meaning);
     (!paused.is_empty()).then(|| finding.because(&paused.to_string()).next("folkmoot adopt"))
 }
 
+/// The keys, hooks and bots of the cluster, and its check if it has one.
+pub(crate) fn all_credentials(
+    state: &MetaState,
+    now_ms: u64,
+) -> impl Iterator<Item = Credential<'_>> {
+    let has_check = Settings::of(state).is_ok_and(|settings| settings.check.is_some());
+    let check = has_check.then_some(Credential::Check(state.check_by.as_ref()));
+    Credential::all(state, now_ms).chain(check)
+}
+
 /// The names of all paused credentials.
 pub(crate) fn paused_credentials(state: &MetaState, now_ms: u64) -> CredentialNames {
-    let all = Credential::all(state, now_ms);
+    let all = all_credentials(state, now_ms);
     credential_names(all.filter(|one| one.pause(state, now_ms).is_some()))
 }
 
@@ -29,6 +40,7 @@ pub(crate) fn credential_names<'a>(all: impl Iterator<Item = Credential<'a>>) ->
             Credential::Key(key) => names.keys.push(key.name.clone()),
             Credential::Hook(hook) => names.hooks.push(hook.id),
             Credential::Bot(_) => names.bots.push(one.kind_and_name().1),
+            Credential::Check(_) => names.check = true,
         }
     }
     names

@@ -83,19 +83,21 @@ pub struct RevokedKey {
     pub paused: Option<CredentialNames>,
 }
 
-/// Names keys, hooks and bots.
+/// Names keys, hooks, bots and the moderation check.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 pub struct CredentialNames {
     pub keys: Vec<String>,
     pub hooks: Vec<u32>,
     pub bots: Vec<String>,
+    /// Whether the moderation check is among them.
+    pub check: bool,
 }
 
 impl CredentialNames {
     /// Whether it names nothing.
     #[must_use]
     pub fn is_empty(&self) -> bool {
-        self.keys.is_empty() && self.hooks.is_empty() && self.bots.is_empty()
+        self.keys.is_empty() && self.hooks.is_empty() && self.bots.is_empty() && !self.check
     }
 }
 
@@ -104,7 +106,8 @@ impl fmt::Display for CredentialNames {
         let keys = self.keys.iter().map(|name| format!("key {name}"));
         let hooks = self.hooks.iter().map(|id| format!("hook {id}"));
         let bots = self.bots.iter().map(|name| format!("bot {name}"));
-        let all: Vec<String> = keys.chain(hooks).chain(bots).collect();
+        let check = self.check.then(|| "the check".to_owned());
+        let all: Vec<String> = keys.chain(hooks).chain(bots).chain(check).collect();
         f.write_str(&all.join(", "))
     }
 }
@@ -119,6 +122,9 @@ pub struct Adoption {
     pub hooks: Vec<u32>,
     #[serde(default)]
     pub bots: Vec<String>,
+    /// Also adopts the moderation check.
+    #[serde(default)]
+    pub check: bool,
     /// Also adopts everything that is paused.
     #[serde(default)]
     pub all_paused: bool,

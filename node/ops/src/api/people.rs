@@ -144,6 +144,9 @@ pub struct LeftBehind {
     pub hooks: Vec<LeftHook>,
     #[schema(required, nullable = false)]
     pub bots: Option<Vec<String>>,
+    /// Whether the moderation check pauses.
+    #[schema(required, nullable = false)]
+    pub check: Option<bool>,
     pub without_maker: WithoutMaker,
 }
 

@@ -398,7 +398,7 @@ fn credentials_pause_with_their_creator_and_a_hook_catches_up_after_its_adoption
     assert!(!events.lock().contains("the plan"));
 
     let adopted = &node.json(&["user", "disable", &bob, "--adopt"])["adopted"];
-    let all = json!({ "keys": ["shop"], "hooks": [1], "bots": ["dice"] });
+    let all = json!({ "keys": ["shop"], "hooks": [1], "bots": ["dice"], "check": false });
     assert_eq!(*adopted, all);
     assert_eq!(ok(shop.get("/v1/bots"))["bots"][0]["paused"], Value::Null);
     assert_eq!(alert().0, 200);

@@ -54,6 +54,7 @@ export const people = {
   withoutMaker: text("These keys, hooks and links depend on no person, so disabling does not end them. Replace those that the person may know", "以下密钥、钩子和链接不依赖于任何用户，停用不会使其失效。请更换该用户可能知道的那些"),
   hookNumber: text((hook: number) => `hook ${hook}`, (hook) => `钩子 ${hook}`),
   joinTokens: text((count: number) => `join tokens: ${count}`, (count) => `加入令牌：${count} 个`),
+  check: text("the check before delivery", "送达前审核"),
   ownerLink: text("the owner's link", "所有者链接"),
   maker: text("Who made it", "创建者"),
   isDisabled: text((name: string) => `${name} is disabled.`, (name) => `${name} 已停用。`),

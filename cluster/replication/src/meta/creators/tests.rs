@@ -1,6 +1,7 @@
 use folkmoot_wire::proto::meta_command::Op;
 use folkmoot_wire::proto::{
-    AddApiKey, Bot, BotCommand, ClaimedRole, MarkPerson, MetaCommand, RoleRecord, SetRole,
+    AddApiKey, Bot, BotCommand, ClaimedRole, MarkPerson, MetaCommand, ReplaceSetting, RoleRecord,
+    SetRole, Setting,
 };
 use folkmoot_wire::{RegionId, Slot, UserId};
 
@@ -204,6 +205,7 @@ fn adoption_revives_only_what_it_names() {
         keys: vec!["shop".into()],
         hooks: vec![1, 2],
         bots: vec!["dice".into()],
+        check: false,
     };
     must(state, Op::AdoptCredentials(rest));
     assert_eq!(paused(state), "");
@@ -258,6 +260,57 @@ fn credentials_of_unknown_creators_wait_for_adoption_once_an_owner_has_left() {
         must(state, adopt_keys(Maker::default(), &["old"]));
         assert_eq!(paused(state), "1 dice");
     }
+}
+
+fn set_check(state: &mut MetaState, check_by: Option<Maker>) {
+    let replace = ReplaceSetting {
+        setting: Some(Setting {
+            key: "moderation".into(),
+            value: "{}".into(),
+        }),
+        read_version: state.version,
+        check_by,
+    };
+    must(state, Op::ReplaceSetting(replace));
+}
+
+fn pause_of_check(state: &MetaState) -> Option<Pause> {
+    Credential::Check(state.check_by.as_ref()).pause(state, NOW)
+}
+
+#[test]
+fn the_check_pauses_until_an_owner_adopts_it_or_sets_its_url() {
+    let adopt_check = |user| {
+        Op::AdoptCredentials(AdoptCredentials {
+            by: Some(by(user, "")),
+            check: true,
+            ..AdoptCredentials::default()
+        })
+    };
+    let state = &mut cluster(version::APPLY_SAFE_DEFAULTS);
+    set_check(state, Some(by("bob", "")));
+    assert_eq!(pause_of_check(state), None);
+    must(state, disable("bob"));
+    // A change of a word list names no creator.
+    set_check(state, None);
+    assert_eq!(run(state, adopt_check("eve")), Some(Code::Forbidden));
+    assert_eq!(pause_of_check(state), Some(Pause::CreatorLeft));
+    let set_again = &mut state.clone();
+    set_check(set_again, Some(Maker::default()));
+    assert_eq!(pause_of_check(set_again), None);
+    must(state, adopt_check("ann"));
+    assert_eq!(pause_of_check(state), None);
+}
+
+#[test]
+fn the_check_of_an_earlier_release_pauses_only_after_the_upgrade() {
+    let state = &mut cluster(version::APPLY_RECOVERY);
+    set_check(state, Some(by("bob", "")));
+    assert_eq!(state.check_by, None);
+    must(state, disable("bob"));
+    assert_eq!(pause_of_check(state), None);
+    must(state, Op::RaiseApplyVersion(version::APPLY_SAFE_DEFAULTS));
+    assert_eq!(pause_of_check(state), Some(Pause::CreatorUnknown));
 }
 
 #[test]

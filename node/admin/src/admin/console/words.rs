@@ -16,7 +16,7 @@ use folkmoot_ops::api::words::{
 use folkmoot_outgoing::SigningKey;
 use folkmoot_ports::ClusterPort;
 use folkmoot_wire::limits::words as limits;
-use folkmoot_wire::proto::{ReplaceSetting, meta_command::Op};
+use folkmoot_wire::proto::{Maker, ReplaceSetting, meta_command::Op};
 use folkmoot_wire::{Code, Fault, GroupId, version};
 use serde_json::json;
 use tokio::time::timeout;
@@ -44,6 +44,15 @@ async fn change<T>(
     admin: &Admin,
     edit: impl Fn(&mut Settings) -> Result<T, Fault>,
 ) -> Result<T, Fault> {
+    change_with_creator(admin, None, edit).await
+}
+
+/// Like [`change`]. If `check_by` is given, it becomes the creator of the check in the same command.
+async fn change_with_creator<T>(
+    admin: &Admin,
+    check_by: Option<&Maker>,
+    edit: impl Fn(&mut Settings) -> Result<T, Fault>,
+) -> Result<T, Fault> {
     let node = &admin.running.node;
     // Older nodes would let everything pass.
     node.cluster
@@ -58,6 +67,7 @@ async fn change<T>(
         let replace = Op::ReplaceSetting(ReplaceSetting {
             setting,
             read_version,
+            check_by: check_by.cloned(),
         });
         match access::change(&admin.running, replace).await {
             Err(fault) if fault.code == Code::Conflict && retries.next().is_some() => {
@@ -305,7 +315,10 @@ pub(in crate::admin) async fn set_check(
             secret: (check.secret == secret).then(|| secret.clone()),
         })
     };
-    Ok(Json(change(&admin, edit).await?))
+    // Only naming the URL ends a pause: a new deadline must not resume calls to a former owner's server.
+    let creator = caller.maker(&admin.running).unwrap_or_default();
+    let check_by = wanted.url.is_some().then_some(&creator);
+    Ok(Json(change_with_creator(&admin, check_by, edit).await?))
 }
 
 pub(in crate::admin) async fn turn_check_off(
