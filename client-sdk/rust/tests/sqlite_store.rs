@@ -573,3 +573,18 @@ async fn each_message_before_a_gap_is_checked_once_also_across_a_restart() {
     archive.checked(group(1), vec![9, 4, 2, 1], Vec::new());
     assert!(archive.unchecked(group(1), 9).await.is_empty());
 }
+
+#[tokio::test]
+async fn an_edit_before_a_gap_loses_its_recalled_text_also_without_its_message() {
+    let folder = Folder::new();
+    let mut store = folder.store();
+    let archive = open(&mut store).await;
+    let edit = entry(group(1), 6, Kind::Edit, 2, "my secret is 42");
+    archive.keep(vec![edit, said(7, "seven"), said(9, "nine")]);
+    assert_eq!(archive.unchecked(group(1), 9).await, [7, 2]);
+    archive.checked(group(1), vec![7, 2], vec![said(2, "")]);
+    let page = archive.page(group(1), Some(8), 9).await;
+    let erased = Vec::from_iter(page.iter().map(|entry| entry.erased));
+    assert_eq!(erased, [true, false]);
+    assert!(archive.unchecked(group(1), 9).await.is_empty());
+}

@@ -43,8 +43,10 @@ impl Database {
         let ends = self.seqs(sql, params![id, progress.scanned_to])?;
         progress.scanned_to = ends.first().copied().unwrap_or(progress.scanned_to);
         progress.unchecked_to = ends.get(1).copied().unwrap_or(progress.unchecked_to);
+        // An edit has the whole text, also if its message is older than all stored entries.
         let sql = "SELECT seq FROM entries WHERE group_id = ?1 AND seq <= ?2 AND target = 0
-            ORDER BY seq DESC LIMIT ?3";
+            UNION SELECT target FROM entries WHERE group_id = ?1 AND target <= ?2 AND target > 0
+            ORDER BY 1 DESC LIMIT ?3";
         let limit = i64::try_from(limit).unwrap_or(i64::MAX);
         let seqs = self.seqs(sql, params![id, progress.unchecked_to, limit])?;
         progress.unchecked_to = seqs.first().copied().unwrap_or(0);

@@ -185,14 +185,14 @@ impl Database {
     pub(super) fn delete_text(&self, recalled: &Entry) -> rusqlite::Result<()> {
         let (group, seq) = (&recalled.group, recalled.seq());
         let known = self.entry(group, seq)?;
-        let Some(known) = known.filter(|known| known.chain == recalled.chain) else {
+        if (known.as_ref()).is_some_and(|known| known.chain != recalled.chain) {
             return Ok(());
-        };
+        }
         if recalled.header.blank {
             return self.blank(group, seq);
         }
         self.unindex(group, seq)?;
-        let mut versions = self.changes(group, seq)?.into_iter().chain([known]);
+        let mut versions = self.changes(group, seq)?.into_iter().chain(known);
         versions.try_for_each(|version| self.erase(version))
     }
 
