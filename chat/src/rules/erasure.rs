@@ -15,7 +15,8 @@ use folkmoot_wire::{Code, GroupId, UserId, version};
 use prost::Message;
 
 use super::{
-    applicants, contacts, cut, holds, made, members, packets, reactions, roles, scheduled, timers,
+    applicants, contacts, cut, expired_marks, holds, made, members, packets, reactions, roles,
+    scheduled, timers,
 };
 use crate::answer::{Answer, ApplyError, Checked, answer, invalid, refuse};
 use crate::state::group::Group;
@@ -74,6 +75,10 @@ pub(crate) fn recall_all(group: &mut Group, recall: RecallAll) -> Answer {
         let user = UserId::from_slice(&recall.user).map_err(invalid)?;
         let held = holds::HeldItems::of(group, recall.hold_check.as_ref())?;
         made::sweep(group, user, &(times.since_ms..=times.until_ms), &held)?;
+    }
+    if !messages.is_empty() || !names.is_empty() {
+        let limits = recall.hold_check.as_ref().and_then(|check| check.limits);
+        expired_marks::before_sweep(group, limits)?;
     }
     for (seqs, only_forgets) in [(&messages, false), (&names, true)] {
         for seq in seqs {

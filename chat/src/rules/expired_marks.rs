@@ -3,10 +3,10 @@
 
 use folkmoot_wire::expiry::{self, Period};
 use folkmoot_wire::proto::{ExpiredMark, GroupValue, RetentionLimits};
-use folkmoot_wire::row::RowKind;
-use folkmoot_wire::version;
+use folkmoot_wire::row::{RowKey, RowKind};
+use folkmoot_wire::{Code, version};
 
-use crate::answer::ApplyError;
+use crate::answer::{ApplyError, Checked, refuse};
 use crate::state::group::Group;
 
 /// The mark for what has expired until now in a group with the row `value`. `limits` come from the
@@ -25,12 +25,11 @@ pub(super) fn until_now(
         let header = group.position(seq)?;
         Ok::<_, ApplyError>(header.is_some_and(|header| period.has_expired(&header, now_ms)))
     })?;
-    let late_imports = group.row_keys(&[RowKind::LateImport as u8], 1)?;
     let mark = ExpiredMark {
         seq: if last > head.floor_seq() { last } else { 0 },
-        said_ms: match late_imports.is_empty() {
-            true => 0,
-            false => period.said_expired_until(now_ms),
+        said_ms: match oldest_late_import_ms(group)? {
+            None => 0,
+            Some(_) => period.said_expired_until(now_ms),
         },
         ..including_former(value, &limits)
     };
@@ -44,16 +43,71 @@ pub(super) fn of_new_import(group: &Group, limits: Option<RetentionLimits>) -> O
     (limits.former).map(|_| including_former(&GroupValue::default(), &limits))
 }
 
-/// The same for the messages that an import is about to add to a group.
+/// Keeps former periods and limits from hiding the messages that an import is about to add. They
+/// hide imported messages by their time alone, so the import waits until those are deleted.
 pub(super) fn before_import(
     group: &mut Group,
     value: &mut GroupValue,
     limits: Option<RetentionLimits>,
-) -> Result<(), ApplyError> {
+) -> Checked<()> {
     if value.expired.is_none() && limits.is_none_or(|limits| limits.former.is_none()) {
         return Ok(());
     }
-    let mark = until_now(group, value, limits)?.map(|mark| ExpiredMark { said_ms: 0, ..mark });
+    let mark = until_now(group, value, limits)?;
+    let hidden_until_ms = mark.map_or(0, |mark| mark.said_ms);
+    let mark = mark.map(|mark| ExpiredMark { said_ms: 0, ..mark });
+    let after = GroupValue {
+        expired: mark,
+        ..value.clone()
+    };
+    let head = group.head()?.unwrap_or_default();
+    let period = Period::of(&group.id(), &after, &head, &limits.unwrap_or_default());
+    if hidden_until_ms > period.said_expired_until(group.proposed().millis())
+        && oldest_late_import_ms(group)?.is_some_and(|said_ms| said_ms <= hidden_until_ms)
+    {
+        return refuse(
+            Code::Busy,
+            "this group still stores expired messages of an earlier import: import again once \
+             they are deleted, which a hold or the minimum retention can delay",
+        );
+    }
+    Ok(store(group, value, mark)?)
+}
+
+/// Keeps a dissolved group hidden that has expired. Its time counts from its last entry, and a
+/// sweep is about to add further ones.
+pub(super) fn before_sweep(
+    group: &mut Group,
+    limits: Option<RetentionLimits>,
+) -> Result<(), ApplyError> {
+    let Some(limits) = limits.filter(|_| group.supports(version::APPLY_SAFE_DEFAULTS)) else {
+        return Ok(());
+    };
+    let mut value = group.value()?.unwrap_or_default();
+    let head = group.head()?.unwrap_or_default();
+    let ends_ms = Period::of(&group.id(), &value, &head, &limits).ends_ms();
+    if ends_ms.is_none_or(|ms| ms > group.proposed().millis()) {
+        return Ok(());
+    }
+    let mark = until_now(group, &value, Some(limits))?;
+    store(group, &mut value, mark)
+}
+
+/// When the oldest message was said that an import has added behind newer entries.
+fn oldest_late_import_ms(group: &Group) -> Result<Option<u64>, ApplyError> {
+    let keys = group.row_keys(&[RowKind::LateImport as u8], 1)?;
+    Ok(match keys.first() {
+        Some(RowKey::LateImport(said_ms, _)) => Some(*said_ms),
+        _ => None,
+    })
+}
+
+/// Writes a new mark into the row of the group, without an entry.
+fn store(
+    group: &mut Group,
+    value: &mut GroupValue,
+    mark: Option<ExpiredMark>,
+) -> Result<(), ApplyError> {
     if mark == value.expired {
         return Ok(());
     }
@@ -62,7 +116,8 @@ pub(super) fn before_import(
     group.put_value(age, value.clone())
 }
 
-/// The proposer may know older limits than an earlier one did.
+/// A mark that includes the former limits. Its times never fall, although this proposer may know
+/// older limits than an earlier one did.
 fn including_former(value: &GroupValue, limits: &RetentionLimits) -> ExpiredMark {
     let mark = value.expired.unwrap_or_default();
     let former = limits.former.unwrap_or_default();

@@ -21,6 +21,13 @@ impl NodePort {
         for op in ops {
             if let Op::AddHistory(history) = op {
                 history.limits = Some(self.view.placement().retention_limits());
+            } else if let Op::RecallAll(recall) = op {
+                let placement = self.view.placement();
+                if let Some(check) = &mut recall.hold_check
+                    && !restored::is_paused(placement.state())
+                {
+                    check.limits = Some(placement.retention_limits());
+                }
             } else if let Some(append) = append_of(op).filter(|append| sets_period(append)) {
                 let placement = self.view.placement();
                 // In a restored cluster, somebody may be ending the period to save messages.

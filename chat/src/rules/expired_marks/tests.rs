@@ -4,11 +4,11 @@ use folkmoot_storage::log;
 use folkmoot_wire::expiry::Period;
 use folkmoot_wire::proto::command::Op;
 use folkmoot_wire::proto::{
-    AddHistory, Append, CutLog, HoldCheck, Kind, PastEntry, ProfileBody, RetentionLimits,
-    SettingsChange, row,
+    AddHistory, Append, CutLog, HoldCheck, Kind, PastEntry, ProfileBody, RecallAll,
+    RetentionLimits, SettingsChange, row,
 };
 use folkmoot_wire::row::RowKey;
-use folkmoot_wire::version;
+use folkmoot_wire::{Code, version};
 use prost::Message;
 
 use crate::cut_plan::{Plan, Planner};
@@ -76,6 +76,12 @@ impl Chat {
     }
 
     fn import(&mut self, kind: Kind, said_ms: u64) -> u64 {
+        let answer = self.try_import(kind, said_ms);
+        assert!(matches!(answer, Got::Seq(_) | Got::Done));
+        self.home.head(group(1)).seq
+    }
+
+    fn try_import(&mut self, kind: Kind, said_ms: u64) -> Got {
         let mut append = self.home.fresh(user(1), kind);
         if kind == Kind::Create {
             append.body = open_body().encode_to_vec().into();
@@ -91,9 +97,7 @@ impl Chat {
             limits: Some(self.limits),
             ..AddHistory::default()
         };
-        let outcome = self.home.quiet(Some(group(1)), Op::AddHistory(history));
-        assert!(matches!(got(&outcome), Got::Seq(_) | Got::Done));
-        self.home.head(group(1)).seq
+        got(&self.home.quiet(Some(group(1)), Op::AddHistory(history)))
     }
 
     /// The messages whose texts readers get now.
@@ -214,6 +218,33 @@ fn only_a_dissolved_group_that_had_expired_stays_so() {
 }
 
 #[test]
+fn a_sweep_does_not_show_an_expired_dissolved_group_again() {
+    for (hours, shown) in [(1, 1), (3, 0)] {
+        let mut chat = Chat::new();
+        chat.enforce(0, 0, 2);
+        let swept = chat.say(0);
+        chat.say(0);
+        chat.home.on(group(1), Kind::Dissolve, user(1), 0);
+        let dissolution = chat.home.head(group(1)).seq;
+        chat.home.ms += hours * HOUR_MS;
+        let check = HoldCheck {
+            limits: Some(chat.limits),
+            ..HoldCheck::default()
+        };
+        let recall = Op::RecallAll(RecallAll {
+            user: user(1).to_bytes(),
+            seqs: vec![swept],
+            hold_check: Some(check),
+            ..RecallAll::default()
+        });
+        chat.home.quiet(Some(group(1)), recall);
+        assert_eq!(chat.home.head(group(1)).seq, dissolution + 1);
+        assert_eq!(chat.shown().len(), shown);
+        check_laws(&*chat.home.store);
+    }
+}
+
+#[test]
 fn former_limits_and_periods_spare_later_imports() {
     let long_ago_ms = START_MS / 2;
     let mut chat = Chat::without_group(version::APPLY_SAFE_DEFAULTS);
@@ -229,6 +260,9 @@ fn former_limits_and_periods_spare_later_imports() {
     chat.keep(1, 0);
     chat.keep(0, 0);
     assert_eq!(chat.shown(), [young]);
+    // Before the cut, a further import would show the hidden message again.
+    let early = chat.try_import(Kind::Message, long_ago_ms + 3);
+    assert_eq!((early, chat.shown()), (Got::No(Code::Busy), vec![young]));
     assert_eq!(chat.cut(), first);
     let again = chat.import(Kind::Message, long_ago_ms + 3);
     chat.cut();
