@@ -310,7 +310,11 @@ async fn append(
 
 impl Media {
     /// Asks the node where an upload began. If that node is down, the client begins again here.
-    async fn ask_about_upload(&self, file: &ObjectId, what: media_request::What) -> Reply {
+    pub(crate) async fn ask_about_upload(
+        &self,
+        file: &ObjectId,
+        what: media_request::What,
+    ) -> Reply {
         let (owner, port) = (self.owner(file), &self.cluster_port);
         if !port.is_alive(owner) || port.placement().has_left(owner) {
             return Err(uploads::missing());

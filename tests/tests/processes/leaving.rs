@@ -187,11 +187,16 @@ fn a_decommission_says_why_it_cannot_go_on_and_succeeds_on_the_node_itself() {
         let listed = first.at.get("/v1/nodes")?;
         (listed["nodes"][1]["replicas_without_majority"] == 1).then_some(())
     });
+    let refusal = |args: &[&str]| {
+        let refused = first.ask(args);
+        assert!(!refused.status.success());
+        String::from_utf8_lossy(&refused.stderr).into_owned()
+    };
+    let said = refusal(&["node", "decommission", "2"]);
+    assert!(said.contains("any uploaded files"), "{said}");
     if crate::full_size() {
         // The command first gives the node the time for a restart.
-        let refused = first.ask(&["node", "decommission", "2"]);
-        assert!(!refused.status.success());
-        let said = String::from_utf8_lossy(&refused.stderr);
+        let said = refusal(&["node", "decommission", "2", "--accept-loss"]);
         assert!(said.contains("cannot leave node 2"), "{said}");
     }
 

@@ -67,30 +67,32 @@ pub(super) fn follow_shards(running: &Running) -> bool {
 
 /// Names the files that would leave with a node now, by its answer. `None`: no file would.
 fn loss(running: &Running, node: NodeId, answer: &Result<usize, Fault>) -> Option<String> {
-    let cluster = &running.node.cluster;
-    let placement = cluster.view.placement();
+    let placement = running.node.cluster.view.placement();
     // A silent node is taken to keep its files as this one does. One without votes needs a bucket.
     let has_bucket = placement.node(node).is_some_and(|record| record.no_votes)
         || media(running).is_none_or(|media| media.objects().is_shared());
-    let files = match answer {
-        Ok(0) => return None,
-        Ok(count) => counted(*count, "uploaded file"),
-        // The other voters have the files of a node that is down.
-        Err(_) if has_bucket || (follow_shards(running) && !cluster.reaches(node)) => return None,
-        Err(_) => "any uploaded files (it does not say how many)".to_owned(),
-    };
-    Some(format!(
-        "{files} that node {node} has not handed over to other nodes"
-    ))
+    match answer {
+        Ok(0) => None,
+        Ok(count) => Some(format!(
+            "{} that node {node} has not handed over to other nodes",
+            counted(*count, "uploaded file")
+        )),
+        Err(_) if has_bucket => None,
+        // Only the node itself knows of the files that it has had no chance to copy.
+        Err(_) => Some(format!(
+            "any uploaded files that only node {node} has (it does not answer, so the cluster cannot know whether there are any)"
+        )),
+    }
 }
 
-/// The part of a [`loss`] that a drain does not prevent.
+/// The part of a [`loss`] that a drain does not prevent. A node that is down hands nothing over.
 pub(super) fn loss_after_drain(
     running: &Running,
     node: NodeId,
     answer: &Result<usize, Fault>,
 ) -> Option<String> {
-    loss(running, node, answer).filter(|_| !follow_shards(running))
+    let is_down = answer.is_err() && !running.node.cluster.reaches(node);
+    loss(running, node, answer).filter(|_| is_down || !follow_shards(running))
 }
 
 /// The warning that the removal of a node gives up files now. `None`: it gives up none.
@@ -101,22 +103,22 @@ pub(super) async fn removal_warning(running: &Running, node: NodeId) -> Option<S
 
 /// The same for a removal after a drain.
 pub(super) async fn drain_warning(running: &Running, node: NodeId) -> Option<String> {
-    match follow_shards(running) {
-        true => None,
-        false => removal_warning(running, node).await,
-    }
+    let loss = loss_after_drain(running, node, &ask(running, node).await)?;
+    Some(format!("{GIVES_UP} {loss}."))
 }
 
 /// Refuses a drain after which the removal would give up files.
 pub(super) async fn check_none(running: &Running, node: NodeId) -> Result<(), Fault> {
-    let advice = "Finish the upgrade of all nodes first";
+    let advice = match running.node.cluster.reaches(node) {
+        true => "Finish the upgrade of all nodes first",
+        false => "Start the node so that it can hand them over",
+    };
     refuse(drain_warning(running, node).await, advice)
 }
 
 /// Refuses a removal that would give up files.
 pub(super) async fn check_handed_over(running: &Running, node: NodeId) -> Result<(), Fault> {
-    let advice =
-        "Check that the other nodes are up and have free disk space, and repeat the command";
+    let advice = "Check that all nodes are up and have free disk space, and repeat the command";
     refuse(removal_warning(running, node).await, advice)
 }
 

@@ -69,7 +69,7 @@ pub(super) async fn remove(
         lines.extend(ca_warnings);
         lines.push(match lost.is_empty() {
             true => "No data is lost. Add --yes to go on".to_owned(),
-            false => "Start the nodes and move their files into a bucket, or add --accept-loss"
+            false => "Start the nodes that are down and finish any upgrade, or add --accept-loss"
                 .to_owned(),
         });
         return Err(invalid(lines.join("\n  ")).into());

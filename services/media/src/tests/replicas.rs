@@ -5,7 +5,9 @@ use std::collections::BTreeSet;
 use bytes::Bytes;
 use folkmoot_ports::MediaService;
 use folkmoot_ports::media::{NewFile, RECORD};
-use folkmoot_wire::proto::{StoredObject, media_request};
+use folkmoot_wire::proto::{
+    ContinueUpload, FinishUpload, ReadUpload, StoredObject, StoredUpload, media_request,
+};
 use folkmoot_wire::{Code, NodeId, ObjectId, limits};
 use futures_util::stream::{self, StreamExt, TryStreamExt};
 
@@ -350,4 +352,86 @@ async fn older_files_get_replicas_in_batches_and_stay_at_their_node_until_the_up
     a.state().is_upgrading = false;
     a.media.repair().await;
     assert!(files.iter().all(|file| !a.path(*file).exists()));
+}
+
+#[tokio::test]
+async fn files_follow_a_group_that_moves_and_are_served_meanwhile() {
+    let [a, b] = cluster(&[1, 2]);
+    let (far, neighbour) = (a.add_node(10), a.add_node(11));
+    let all = [&a, &b, &far, &neighbour];
+    let (file, seq) = send(&a, &all).await;
+    a.state().voters = vec![10, 11];
+    a.state().generation += 1;
+    assert_eq!(stored(all, file), [true, true, false, false]);
+    assert!(download(&far, file).await == Ok(content()));
+
+    repair(&[&a, &b, &a]).await;
+    a.state().now_ms += 2 * DAY_MS;
+    far.search().await;
+    assert_eq!(stored(all, file), [false, false, true, true]);
+    assert!(download(&a, file).await == Ok(content()));
+
+    a.recall(seq);
+    far.media.recalled(vec![seq], vec![file]);
+    far.wait_for_news().await;
+    assert_eq!(stored(all, file), [false; 4]);
+}
+
+#[tokio::test]
+async fn replicas_that_have_missed_a_second_message_keep_the_file_after_the_recall_of_the_first() {
+    let [a, b] = cluster(&[1, 2]);
+    let (file, first) = send(&a, &[&a, &b]).await;
+    let second = a.post_unnoticed(file);
+    a.recall(first);
+    a.media.recalled(vec![first], vec![file]);
+    a.wait_for_news().await;
+    a.state().now_ms += 2 * DAY_MS;
+    for node in [&a, &b] {
+        node.search().await;
+        assert_eq!(node.media.records.read(&file).await.unwrap().seqs, [second]);
+    }
+    repair(&[&a, &b]).await;
+    assert_eq!(stored([&a, &b], file), [true; 2]);
+}
+
+#[tokio::test]
+async fn an_upload_resumes_at_another_node_and_begins_again_while_its_own_is_down() {
+    let [a, b] = cluster(&[1, 2]);
+    let (file, user) = (ObjectId::new(NodeId(1), [7; 16]), uploader().to_bytes());
+    let begun = StoredUpload {
+        group: group().to_bytes(),
+        user: user.clone(),
+        size: 7,
+        name: "minutes".into(),
+        ..StoredUpload::default()
+    };
+    a.media.uploads.create(&file, &begun).unwrap();
+    let append = |offset, bytes: &'static [u8]| {
+        media_request::What::ContinueUpload(ContinueUpload {
+            user: user.clone(),
+            offset,
+            bytes: Bytes::from_static(bytes),
+        })
+    };
+    let read = media_request::What::ReadUpload(ReadUpload { user: user.clone() });
+    let finish = media_request::What::FinishUpload(FinishUpload { user: user.clone() });
+    let ask = |what: media_request::What| b.media.ask_about_upload(&file, what);
+    ask(append(0, b"min")).await.unwrap();
+
+    a.state().down.insert(1);
+    for what in [read, append(3, b"utes"), finish.clone()] {
+        assert_eq!(ask(what).await.unwrap_err().code, Code::TargetNotFound);
+    }
+    let gone = crate::uploads::missing;
+    let unfinished = b.media.finished_upload(file, uploader(), gone()).await;
+    assert_eq!(unfinished.unwrap_err().code, Code::TargetNotFound);
+
+    a.state().down.clear();
+    ask(append(3, b"utes")).await.unwrap();
+    ask(finish).await.unwrap();
+    // The client has missed that answer, and repeats its request.
+    a.state().down.insert(1);
+    let finished = b.media.finished_upload(file, uploader(), gone()).await;
+    assert_eq!(finished.unwrap().attachment.unwrap().size, 7);
+    assert_eq!(download(&b, file).await, Ok(b"minutes".to_vec()));
 }

@@ -45,7 +45,7 @@ fn a_cluster_replaces_its_destroyed_founder_and_its_backup_restores() {
     cluster.join("eu", &flags);
     let (node, new) = (&cluster.nodes[0], &cluster.nodes[3]);
     until("the removal of node 1", || {
-        let removed = node.ask(&["node", "decommission", "1"]);
+        let removed = node.ask(&["node", "decommission", "1", "--accept-loss"]);
         removed.status.success().then_some(())
     });
     until("the key on the new node", || {

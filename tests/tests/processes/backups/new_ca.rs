@@ -78,7 +78,11 @@ fn a_running_cluster_changes_its_ca_and_refuses_the_old_one() {
     let old_copy = identity_of(&cluster.nodes[1]);
 
     let mut said = String::new();
-    for arguments in runbook() {
+    for mut arguments in runbook() {
+        // The runbook demands this of a cluster without a bucket.
+        if arguments.contains(&"decommission") && !arguments.contains(&"--accept-loss") {
+            arguments.push("--accept-loss");
+        }
         let done = until(&arguments.join(" "), || {
             let done = founder.ask(&arguments);
             done.status.success().then_some(done)

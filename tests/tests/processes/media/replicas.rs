@@ -73,8 +73,14 @@ fn files_outlive_the_disk_that_took_them_and_stay_in_the_backup() {
 
     cluster.join("eu", &["--shards=1"]);
     let (first, new) = (&cluster.nodes[0], &cluster.nodes[3]);
+    until("a refusal to give up files unasked", || {
+        let refused = first.ask(&["node", "decommission", "3"]);
+        assert!(!refused.status.success());
+        let said = String::from_utf8_lossy(&refused.stderr);
+        said.contains("the cluster cannot know").then_some(())
+    });
     until("the removal of the lost node", || {
-        let removed = first.ask(&["node", "decommission", "3"]);
+        let removed = first.ask(&["node", "decommission", "3", "--accept-loss"]);
         removed.status.success().then_some(())
     });
     until("a replica on the new voter", || {
