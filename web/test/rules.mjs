@@ -127,7 +127,7 @@ test("only the cluster that has begun a session ends it, and a node that waits e
   globalThis.localStorage = { getItem: () => null, setItem() {} };
   t.after(() => delete globalThis.localStorage);
   const endingAt = (cluster, status, name) => {
-    const answer = (url) => (url === "v1/app" ? Response.json({ cluster }) : Response.json({ error: { name } }, { status }));
+    const answer = (url) => (url === "v1/app" ? Response.json({ cluster }, { status: cluster ? 200 : 502 }) : Response.json({ error: { name } }, { status }));
     const { mock } = t.mock.method(globalThis, "fetch", async (url) => answer(url));
     const account = { subject: "u1", profile: {}, cluster: "ours" };
     return renewed(account, { by: "account" }).catch(({ ending }) => ending).finally(() => mock.restore());
@@ -135,6 +135,7 @@ test("only the cluster that has begun a session ends it, and a node that waits e
   assert.equal(await endingAt("ours", 401, "signed_out"), "signed out");
   assert.equal(await endingAt("another", 401, "signed_out"), "new server");
   assert.equal(await endingAt("another", 503, "unavailable"), undefined);
+  assert.equal(await endingAt(undefined, 401, "signed_out"), undefined, "the node does not say who it is");
 });
 
 test("the key in the link of a development node leaves the address, and goes with the request for a token", async (t) => {

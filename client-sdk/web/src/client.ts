@@ -40,7 +40,7 @@ import { Push } from "./push.ts";
 import { Reports } from "./reports.ts";
 import { Session, type PushBody, type Reply, type ReplyCase, type Request, type SocketConstructor } from "./session.ts";
 import type { SharedNews } from "./shared_news.ts";
-import { StoreOwner } from "./store/owner.ts";
+import { OtherClusterError, StoreOwner } from "./store/owner.ts";
 import type { Store } from "./store/store.ts";
 import { Tabs } from "./tabs.ts";
 import { ThreadMarks } from "./thread_marks.ts";
@@ -606,7 +606,9 @@ export class Folkmoot extends ClientRequests {
         const tokenFault = error.code >= 200 && error.code < 300 && typeof this.#options.token === "function";
         const local = error.code < 100 && error.code !== LocalCode.Closed;
         if (!canSucceedLater(error) && !local && !(tokenFault && ++refusals < TOKEN_TRIES)) {
-          if (error.name === "wrong_store" && !this.#owner.isConfirmed) await this.#leaveStore(error);
+          // What the store's own user has written waits there for their cluster.
+          const isOwn = error instanceof OtherClusterError && error.hasSameSubject;
+          if (error.name === "wrong_store" && !this.#owner.isConfirmed && !isOwn) await this.#leaveStore(error);
           if (this.#state as ClientState !== "closed") this.#refused(error);
           return;
         }

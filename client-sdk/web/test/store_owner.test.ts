@@ -84,6 +84,22 @@ for (const options of [{}, { name: "for everybody" }]) {
   });
 }
 
+test("what the owner writes before another cluster answers stays in the store", async (t) => {
+  const { edge, network, start, end } = await afterAnn(t, () => new BrowserStore({ name: "ann" }));
+  const ann = start(jwt("ann"));
+  await eventually(() => texts(ann).length === 1, "the stored message");
+  ann.group(GROUP).send("later");
+  ann.group(GROUP).setDraft("later draft");
+  edge.cluster = "another";
+  network.down.clear();
+  await assert.rejects(ann.ready, { name: "wrong_store", clusters: { ofStore: "test", ofNode: "another" } });
+  await end(ann);
+  const store = new BrowserStore({ name: "ann" });
+  const unsent = (await store.unsent()).map((record) => "text" in record && record.text);
+  assert.deepEqual([unsent.sort(), [...(await store.drafts()).values()]], [["later", "of ann"], ["later draft"]]);
+  await store.close();
+});
+
 test("another user's tab does not get the session of the owner's tab", async (t) => {
   const { network, start } = await afterAnn(t, () => new BrowserStore());
   network.down.clear();

@@ -19,7 +19,7 @@ export interface Account {
   token?: string | undefined;
   /** In milliseconds since 1970. */
   expiresAt?: number | undefined;
-  /** Grows when the server was set up anew: the old store does not fit then. */
+  /** Numbers the user's stores. Each cluster that has answered at this address gets its own: see `set_aside.ts`. */
   generation?: number | undefined;
   /** The id of the cluster at which an account of the server has signed in. */
   cluster?: string | undefined;
@@ -178,18 +178,16 @@ export const storeName = ({ subject, generation = 0 }: Account): string => `folk
 /** The last answer of `readConfig`. */
 export const rememberedConfig = (): Config | undefined => read<Config>(CONFIG);
 
-/** Asks how users sign in. Without a connection, the last answer counts. */
-export async function readConfig(): Promise<Config | undefined> {
-  try {
-    const response = await fetch("v1/app", { signal: AbortSignal.timeout(CONFIG_DEADLINE_MS), cache: "no-store" });
-    if (!response.ok) throw new Error(`the server answered ${response.status}`);
-    const config = (await response.json()) as Config;
-    write(CONFIG, config);
-    return config;
-  } catch {
-    return rememberedConfig();
-  }
+async function fetchConfig(): Promise<Config> {
+  const response = await fetch("v1/app", { signal: AbortSignal.timeout(CONFIG_DEADLINE_MS), cache: "no-store" });
+  if (!response.ok) throw new Error(`the server answered ${response.status}`);
+  const config = (await response.json()) as Config;
+  write(CONFIG, config);
+  return config;
 }
+
+/** Asks how users sign in. Without a connection, the last answer counts. */
+export const readConfig = (): Promise<Config | undefined> => fetchConfig().catch(rememberedConfig);
 
 /** Nobody can get a new token without the user: they have to sign in again. */
 export class SignInNeeded extends Error {}
@@ -209,7 +207,7 @@ export class SessionEnded extends Error {
 /** Only the cluster that has begun a session can end it. Another one may answer because the server has started without its disk. */
 async function whySignedOut({ cluster }: Account, refusal: Refusal): Promise<Ending> {
   if (refusal.passwordChanged) return "new password";
-  const answering = cluster && (await readConfig())?.cluster;
+  const answering = cluster && (await fetchConfig()).cluster; // without an answer, the client tries again
   return answering && answering !== cluster ? "new server" : "signed out";
 }
 

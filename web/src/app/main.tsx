@@ -51,7 +51,7 @@ async function connect(signedIn: Account, config: Config, onEnded: (ending: Endi
   const { client } = session.chat;
   client.on("state", (state) => {
     if (state !== "refused" || client.error?.name !== "wrong_store") return;
-    void session.startAfresh().then(() => location.reload());
+    void session.changeStore().then(() => location.reload());
   });
   return session;
 }

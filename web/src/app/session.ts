@@ -1,5 +1,6 @@
 /** The signed-in user of the app: their tokens, their store, and the chat that uses both. */
 import { createContext, useContext } from "react";
+import { OtherClusterError } from "../../../client-sdk/web/src/store/owner.ts";
 import { forgetInTab, LOST_UNSENT, read, remember, rememberStore, renewed, SessionEnded, SignInNeeded, storeName, write, type Account, type Config, type Ending } from "./account.ts";
 import { call, deletedUser } from "./accounts/api.ts";
 import { endSession } from "./accounts/cookie.ts";
@@ -9,6 +10,7 @@ import { forgetEmoji } from "./composer/emoji_store.ts";
 import { deviceName } from "./encryption/device_name.ts";
 import { endNotifications } from "./push_subscription.ts";
 import { BrowserStore, Code, Folkmoot } from "./sdk.ts";
+import { deleteSetAside, nextGeneration } from "./set_aside.ts";
 
 /** Time until the next attempt to tell others the name of this user. */
 const INTRODUCE_MS = 3_000;
@@ -182,7 +184,7 @@ export class Session {
       const hasUnsent = (keepsKeys || keepsUnsent) && (await this.#clearStore(keepsUnsent));
       if (!keepsKeys && !hasUnsent) await this.#deleteStore();
     };
-    await Promise.all([this.#close(keepsUnsent), clear()]);
+    await Promise.all([this.#close(keepsUnsent), clear(), keepsUnsent || deleteSetAside(this.#account).catch(reportError)]);
     if (key !== undefined) await encryptUnsent(this.store.name, key).catch(reportError);
   }
 
@@ -232,15 +234,20 @@ export class Session {
     return this.store.delete().catch(reportError);
   }
 
-  /** The server was set up anew, so what the store has belongs to nobody. */
-  async startAfresh(): Promise<void> {
-    const account = this.#account;
+  /**
+   * Chooses another store for the next start, because this one does not fit the server. If another cluster has answered, the
+   * keys and what is unsent stay for the return of the former one. Otherwise the store belongs to an erased account.
+   */
+  async changeStore(): Promise<void> {
+    const [account, { error }] = [this.#account, this.chat.client];
+    const clusters = error instanceof OtherClusterError ? error.clusters : undefined;
+    const generation = nextGeneration(account, clusters);
     this.#isSignedOut = true;
     forgetUnsentKey(this.store.name, undefined);
     // Each tab learns it from the server, and keeps its user.
     await endNotifications(this.chat.client);
-    await Promise.all([this.#close(), this.#deleteStore()]);
-    remember({ ...account, generation: (account.generation ?? 0) + 1 });
+    await Promise.all(clusters === undefined ? [this.#close(), this.#deleteStore()] : [this.#close(true), this.#clearStore(true)]);
+    remember({ ...account, generation });
   }
 }
 

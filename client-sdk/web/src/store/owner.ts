@@ -8,6 +8,21 @@ import type { Session } from "../session.ts";
 import { subjectOf } from "../token.ts";
 import type { Owner, Store } from "./store.ts";
 
+/** The refusal of a store that another cluster has filled. The server may only have started without its disk. */
+export class OtherClusterError extends FolkmootError {
+  /** The id of the cluster that has filled the store, and of the one that has answered. */
+  readonly clusters: { readonly ofStore: string; readonly ofNode: string };
+  /** Whether the token names the same user as the one that has filled the store. */
+  readonly hasSameSubject: boolean;
+
+  constructor(owner: Owner, cluster: string, subject: string | undefined) {
+    const help = "this store belongs to another cluster: check that the server has its data, or use another store";
+    super(LocalCode.Closed, "wrong_store", help, false);
+    this.clusters = { ofStore: owner.cluster, ofNode: cluster };
+    this.hasSameSubject = subject !== undefined && subject === owner.subject;
+  }
+}
+
 export class StoreOwner {
   /** Whether a server has confirmed that the client's user owns the store. */
   isConfirmed = false;
@@ -67,15 +82,16 @@ export class StoreOwner {
     // A visitor has another id in each session.
     const id = user.length === 0 || visitor ? "" : userIdText(user);
     const [known, store] = [this.#known, this.#store];
+    const subject = subjectOf(session.token);
     if (store !== undefined && known !== undefined && (known.user !== id || known.cluster !== cluster)) {
       session.goodbye();
       this.isForeign = !this.isConfirmed;
+      if (known.cluster !== cluster) throw new OtherClusterError(known, cluster, subject);
       const help =
         "this store belongs to another user: give each user a store with its own name or file, or call `signOut` before the next user signs in";
       throw new FolkmootError(LocalCode.Closed, "wrong_store", help, false);
     }
-    if (known === undefined || this.isAwaited) {
-      const subject = this.isAwaited ? subjectOf(session.token) : undefined;
+    if (known === undefined || this.isAwaited || (known.subject === undefined && subject !== undefined)) {
       this.#known = { cluster, user: id, ...(subject !== undefined && { subject }) };
       void store?.rememberOwner(this.#known);
       this.#unlock();

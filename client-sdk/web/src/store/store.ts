@@ -27,7 +27,7 @@ export interface StoreLimits {
 export interface Owner {
   readonly cluster: string;
   readonly user: string;
-  /** The issuer and subject of the user's token. Only a store that `isShared` keeps them. */
+  /** The issuer and subject of the user's token. Undefined if it names no user. */
   readonly subject?: string;
 }
 
