@@ -9,8 +9,7 @@ use crate::crowd::{FloorOptions, serve_floor};
 use crate::fanout::growth::{self, Many};
 use crate::{
     all, calls, costs, counts, cursors, download, expiry, failover, fanout, groups, idle,
-    local_store, members, path, process, push, room, scale, search_index, split, storm,
-};
+    local_store, members, path, process, push, room, scale, search_index, split, storm, upload};
 
 /// Measures Folkmoot, and other systems on the same machine
 #[derive(Debug, Parser)]
@@ -68,6 +67,8 @@ enum What {
     /// Read a large file through a node in another region, for the first time and from
     /// its cache; beside the speed of the link between the regions
     Download(download::Options),
+    /// Upload files to a lone node and to three nodes, which each keep a replica
+    Upload(upload::Options),
     /// Measure how long a user waits for conversations and a timeline from
     /// the client's local store
     LocalStore(local_store::Options),
@@ -117,6 +118,7 @@ pub(crate) fn main() -> ExitCode {
         What::Storm(options) => storm::run(&options),
         What::Connections(options) => idle::run(&options),
         What::Download(options) => download::run(&options),
+        What::Upload(options) => upload::run(&options),
         What::AsFloor(options) => serve_floor(&options),
         What::LocalStore(options) => local_store::run(&options),
         What::Costs(options) => costs::run(&options),

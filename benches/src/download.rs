@@ -20,7 +20,7 @@ use crate::peer::{Folkmoot, Peer};
 use crate::run;
 use crate::table::titled;
 
-const MB: u64 = 1_000_000;
+pub(crate) const MB: u64 = 1_000_000;
 
 /// Flags of `folkmoot-bench download`.
 #[derive(Debug, clap::Args)]
@@ -84,7 +84,7 @@ fn print(report: &Report) {
     println!("{table}");
 }
 
-async fn connect(cluster: &Cluster, member: &Member) -> anyhow::Result<Client> {
+pub(crate) async fn connect(cluster: &Cluster, member: &Member) -> anyhow::Result<Client> {
     let client = Client::builder()
         .edge(member.place.listen.to_string())
         .token(cluster.token(member, "ann").await?)
@@ -158,7 +158,7 @@ async fn read(group: &Group, file: &[u8], hash: blake3::Hash) -> anyhow::Result<
 }
 
 /// Writes a file of `size` bytes that do not compress, and returns its hash.
-fn make_file(path: &Path, size: u64) -> anyhow::Result<blake3::Hash> {
+pub(crate) fn make_file(path: &Path, size: u64) -> anyhow::Result<blake3::Hash> {
     let mut file = std::fs::File::create(path).context("the file to send")?;
     let (mut random, mut hasher) = (SmallRng::seed_from_u64(1), blake3::Hasher::new());
     let mut piece = vec![0; MB as usize];

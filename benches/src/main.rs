@@ -12,6 +12,7 @@
 //! | [`groups`] | the memory of nodes beside very many groups |
 //! | [`expiry`] | commits while gigabytes of messages expire |
 //! | [`download`] | a large file from another region |
+//! | [`upload`] | what the replicas of a file cost |
 //! | [`calls`] | the forwarder of calls, and commits beside it |
 //! | [`push`] | notifications to a large group |
 //! | [`storm`] | a real channel at high speed, over several regions |
@@ -57,6 +58,7 @@ mod split;
 mod stats;
 mod storm;
 mod table;
+mod upload;
 
 /// As in the node. It uses huge pages, without which a large crowd is slower than its server.
 #[global_allocator]

@@ -173,6 +173,14 @@ fn a_file_is_read_through_another_region() {
 }
 
 #[test]
+fn an_upload_is_measured_with_its_replicas() {
+    let report = report(&["upload", "--mb", "1", "--runs", "1"]);
+    let row = &report["rows"][1];
+    assert_eq!(row["nodes"], 3, "{report}");
+    assert!(row["replicated_ms"]["median"].as_f64() > Some(0.0), "{report}");
+}
+
+#[test]
 fn a_call_is_measured() {
     let report = report(&["calls", "--viewers", "2", "--runs", "1", "--seconds", "2"]);
     for figure in [&report["picture"]["delivered"], &report["commits"]["mbit"]] {

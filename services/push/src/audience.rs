@@ -70,7 +70,7 @@ pub(crate) fn possibly_shown(
     messages: &[Message],
 ) -> Vec<usize> {
     let wants_all = MemberValue {
-        authority: member.authority.clone(),
+        authority: member.authority,
         self_: Some(MemberSelf {
             notify: NotifyAbout::All as i32,
             ..MemberSelf::default()

@@ -233,6 +233,20 @@ fn data_of_80ed165_opens_and_shows_the_same_logs() {
             read_json(&nodes[0], &["group", "show", group]).filter(|now| *now == shown)
         });
     }
+
+    // Cy is a member of one group, and was banned from another before lists noted that.
+    until("the completion of the users' lists", || {
+        let has_ended = |node: &Node| node.log().contains("lists of groups are complete");
+        nodes.iter().any(has_ended).then_some(())
+    });
+    let cy = "u000wzavd0j825z8f4nw4tz4v";
+    nodes[0].json(&["user", "erase", cy, "--yes"]);
+    let web: Value = serde_json::from_str(&read(&release.join("web.group.json"))).expect("JSON");
+    until("a log without the erased name", || {
+        let log = log_of(&nodes[0], web["group"].as_str().expect("an id"));
+        let has_name = |entry: &Value| entry["sender"] == cy && entry["body"] == "cy";
+        (!log.iter().any(has_name)).then_some(())
+    });
 }
 
 #[test]

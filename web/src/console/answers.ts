@@ -13,6 +13,12 @@ export interface components {
             hook: number;
             secret: string | null;
         };
+        Adoption: {
+            all_paused?: boolean;
+            bots?: string[];
+            hooks?: number[];
+            keys?: string[];
+        };
         AgeLimits: {
             at_least_seconds: number;
             dissolved_seconds: number;
@@ -148,6 +154,7 @@ export interface components {
         BotConnection: components["schemas"]["RecentRequests"] & {
             commands: string[];
             name: string;
+            paused: string | null;
             url: string;
         };
         BusiestGroups: {
@@ -279,8 +286,10 @@ export interface components {
             id: string;
         };
         ChangedRole: {
+            adopted?: components["schemas"]["CredentialNames"];
             namesakes: string[] | null;
             old: components["schemas"]["Role"] | null;
+            paused: components["schemas"]["CredentialNames"];
             remaining_keys: string[];
             returns: components["schemas"]["ReturningRole"] | null;
             revoked_keys: string[];
@@ -356,6 +365,11 @@ export interface components {
         CreatedKey: components["schemas"]["KeyDetails"] & {
             key: string;
         };
+        CredentialNames: {
+            bots: string[];
+            hooks: number[];
+            keys: string[];
+        };
         CurrentAuthor: components["schemas"]["CaseAuthor"] & {
             disabled: boolean | null;
             erased: boolean | null;
@@ -379,9 +393,11 @@ export interface components {
             id: string;
         };
         DisabledChange: {
+            adopt?: boolean;
             disabled: boolean;
         };
         DisabledPerson: {
+            adopted?: components["schemas"]["CredentialNames"];
             disabled: boolean;
             id: string;
             leaves_behind?: components["schemas"]["LeftBehind"];
@@ -723,6 +739,7 @@ export interface components {
         KeyConnection: components["schemas"]["RecentRequests"] & {
             created_ms: number;
             name: string;
+            paused: string | null;
             scopes: string[];
         };
         KeyDetails: {
@@ -734,6 +751,7 @@ export interface components {
             groups: string[];
             made_by: string | null;
             name: string;
+            paused: string | null;
             role: components["schemas"]["Role"] | null;
             scopes: string[];
             user: string | null;
@@ -770,6 +788,7 @@ export interface components {
             turned_away: number;
         };
         LeftBehind: {
+            bots: string[];
             hooks: components["schemas"]["LeftHook"][];
             keys: string[];
             revoked_keys: string[];
@@ -785,6 +804,7 @@ export interface components {
             cpu_percent: number | null;
             disk_free_percent: number | null;
             draining: boolean;
+            files_to_hand_over?: number | null;
             gossip: string;
             has_ca: boolean;
             incarnation: number;
@@ -982,6 +1002,7 @@ export interface components {
         };
         NewRole: {
             accept_loss?: boolean;
+            adopt?: boolean;
             role: string;
             user: string;
         };
@@ -1390,6 +1411,7 @@ export interface components {
         };
         RevokedKey: {
             name: string;
+            paused?: components["schemas"]["CredentialNames"];
             revoked: boolean;
         };
         Right: "public" | "signed_in" | "see_cluster" | "see_groups" | "operate_cluster" | "manage_people" | "make_password_links" | "moderate" | "read_groups" | "read_whole_audit" | "manage_access";
@@ -1640,6 +1662,7 @@ export interface components {
 export type AccessWay = components['schemas']['AccessWay'];
 export type AddedHold = components['schemas']['AddedHold'];
 export type AddedHook = components['schemas']['AddedHook'];
+export type Adoption = components['schemas']['Adoption'];
 export type AgeLimits = components['schemas']['AgeLimits'];
 export type AgeProposal = components['schemas']['AgeProposal'];
 export type AllowedPasskey = components['schemas']['AllowedPasskey'];
@@ -1707,6 +1730,7 @@ export type ConsolePage = components['schemas']['ConsolePage'];
 export type CountedWordList = components['schemas']['CountedWordList'];
 export type CreatedGroup = components['schemas']['CreatedGroup'];
 export type CreatedKey = components['schemas']['CreatedKey'];
+export type CredentialNames = components['schemas']['CredentialNames'];
 export type CurrentAuthor = components['schemas']['CurrentAuthor'];
 export type DayFigures = components['schemas']['DayFigures'];
 export type DecidedCase = components['schemas']['DecidedCase'];

@@ -83,6 +83,12 @@ export declare class Folkmoot extends ClientRequests {
     reconnectNow(): void;
     /** As `group.flush`, for all that this client has to send. Without a connection, that can take long. */
     flush(): Promise<void>;
+    /**
+     * Sends what waits for up to 10 seconds, ends this device's push notifications, closes the client in all tabs, and deletes
+     * its store and its keys. It rejects and deletes nothing while `isRecoveryKeyUnsaved`, or if it cannot tell who owns the
+     * store. The store of another user stays.
+     */
+    signOut(): Promise<void>;
     /** Disconnects and closes all groups. The client cannot be used again. */
     close(): void;
 }

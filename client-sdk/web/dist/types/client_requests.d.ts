@@ -33,8 +33,11 @@ export declare abstract class ClientRequests extends Emitter<ClientEvents> {
      * of a group that is open, or into which somebody has invited this user. Rejects with `not_found` if the link has ended.
      */
     preview(link: string): Promise<GroupPreview>;
-    /** Returns a ZIP archive with the user's profile, contacts, messages and files. It can take minutes. */
-    exportData(): Promise<FileData>;
+    /**
+     * Returns a ZIP archive with the user's profile, contacts, messages and files. It can take minutes. With `encryption`, this
+     * device adds those of the user's encrypted conversations. `onSkipped` gets each one that it could not read completely.
+     */
+    exportData(onSkipped?: (group: string) => void): Promise<FileData>;
     /** As `group.findMembers`, for a group that need not be open. */
     findMembers(group: string, wanted?: MemberQuery): Promise<MemberPage>;
     /**
@@ -48,6 +51,7 @@ export declare abstract class ClientRequests extends Emitter<ClientEvents> {
      * Finds a page of messages that this user can read, on the server and in the store. `query` has at most 1,000 characters:
      * words that must all occur, and the filters `from:NAME`, `in:NAME`, `has:media`, `has:file`, `has:link`, `has:poll`,
      * `before:2026-01-31`, `after:2026-01-31` and `mentions:me`. Without a connection, the page has only the hits of the store.
+     * With `encryption`, so has a search in all groups, unless `onDevice` is false.
      */
     search(query: string, options?: SearchOptions): Promise<SearchPage>;
     /** Counts the unread messages in all groups of this user, without fetching them. */

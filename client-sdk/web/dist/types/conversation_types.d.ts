@@ -65,6 +65,8 @@ export interface LastLine {
     readonly text: string;
     readonly recalled: boolean;
     readonly unreadable?: Unreadable | undefined;
+    /** Instead of `text`, if the `signer` of an encrypted message is not `current`. Show it only with a warning. */
+    readonly doubtfulText?: string | undefined;
 }
 /** What the client knows of a group. The store keeps it as JSON, which browsers read much faster than Protobuf. */
 export interface Known {

@@ -72,7 +72,7 @@ export declare abstract class OutboxItems {
     covered(group: string): void;
     /** Fails the open calls, and all further ones. The store keeps what waits, for other tabs and the next client. */
     close(why: FolkmootError): void;
-    /** Closes the outbox, and deletes what this client has added: the store is another user's. */
+    /** Closes the outbox, deletes what this client has added, and hides the rest: the store is another user's. */
     abandon(why: FolkmootError): Promise<void>;
     protected nextOrder(): number;
     protected itemOf(record: Waiting, isOwn: boolean): Item;

@@ -19,8 +19,8 @@ export declare class Own {
     write(group: string, text: string): void;
     /** Adds a text to a draft. Resolves when the store has written it. */
     addToDraft(group: string, text: string): Promise<void>;
-    /** Gives the store of another user its drafts back, and writes no more to it. */
-    undoDrafts(): void;
+    /** Gives the store of another user its drafts back, writes no more to it, and forgets what it had. */
+    leaveStore(): void;
     /** Takes what the server has. */
     take({ groups }: OwnStates): void;
     /** Replaces everything with what the server has. Deleted seqs that it has lost would hide new messages. */

@@ -30,6 +30,8 @@ export interface PhonePushSettings extends PushSettings {
      * The device then gets one for each conversation, and the number for its icon. The app must show them itself: see `openPush`.
      */
     readonly key?: Uint8Array;
+    /** Instead of `key`: the system shows the notifications, and **the push service reads their names and texts**. */
+    readonly unencrypted?: boolean;
     /** The bundle id of the app, if the cluster serves several Apple apps. */
     readonly app?: string;
     /** The token belongs to Apple's service for development, as in an app that Xcode has started. */
@@ -60,11 +62,11 @@ export declare class Push {
      */
     subscribe(registration: PushRegistration, settings?: PushSettings): Promise<void>;
     /**
-     * Registers a device that gets notifications through APNs, FCM or the push service of your application. With `key`, `app`
-     * or `sandbox`, it fails with `unknown_request` until all nodes know them.
+     * Registers a device that gets notifications through APNs, FCM or the push service of your application. It needs `key` or
+     * `unencrypted`. With `key`, `app` or `sandbox`, it fails with `unknown_request` until all nodes know them.
      */
-    register(token: PushToken, settings?: PhonePushSettings): Promise<void>;
-    /** Ends the notifications of this device. Pass the registration in browsers: it then works without a connection too. */
-    remove(registration?: PushRegistration): Promise<void>;
+    register(token: PushToken, { unencrypted, ...settings }?: PhonePushSettings): Promise<void>;
+    /** Ends the notifications of this device. With a browser's registration, by default that of `subscribe`, it works without a connection too. */
+    remove(registration?: PushRegistration | undefined): Promise<void>;
 }
 export {};

@@ -14,7 +14,11 @@ export interface SearchOptions {
     readonly after?: number | undefined;
     /** Only messages that mention this user by name. */
     readonly mentionsMe?: boolean | undefined;
-    /** Asks no server, and searches only the store. A search in one encrypted `group` never sends its words anyway. */
+    /**
+     * Asks no server, and searches only the store. It is the default when a client with `encryption` looks for words in all
+     * groups: they may be from an encrypted one. Ask the user before you pass `false`. A search in one encrypted `group`
+     * never sends its words anyway.
+     */
     readonly onDevice?: boolean | undefined;
     /** Number of hits in a page, at most 100. Default: 50. */
     readonly limit?: number | undefined;

@@ -9,6 +9,8 @@ export interface StoreLimits {
 export interface Owner {
     readonly cluster: string;
     readonly user: string;
+    /** The issuer and subject of the user's token. Undefined if it names no user. */
+    readonly subject?: string;
 }
 /** Starts of the keys of what the user has written or decided, and no server has. Never a whole note: others write in it too. */
 export declare const UNSENT_VALUES: readonly string[];
@@ -43,4 +45,6 @@ export declare abstract class Store {
     close(): Promise<void>;
     /** Closes the database at once, and drops the queued writes: for data that you are about to delete. */
     abandon(): void;
+    /** Closes the store and deletes all in it, also unsent messages and keys. Close the client first, or use `client.signOut`. */
+    delete(): Promise<void>;
 }

@@ -13,7 +13,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file folkmoot/v1/archive.proto.
  */
 export const file_folkmoot_v1_archive: GenFile = /*@__PURE__*/
-  fileDesc("Chlmb2xrbW9vdC92MS9hcmNoaXZlLnByb3RvEgtmb2xrbW9vdC52MSK+AQoJUGFydFZhbHVlEg8KB2NoYW5nZWQYASABKAYSDgoGb2JqZWN0GAIgASgMEgwKBGhhc2gYAyABKAwSDAoEc2l6ZRgEIAEoDRINCgVjb3VudBgFIAEoBBIOCgZhdF9hbGwYBiABKAQSDQoFY2hhaW4YByABKAwSDQoFc3RlcHMYCCADKAQSDwoHdGFyZ2V0cxgJIAMoBBImCgVmaWxlcxgKIAMoCzIXLmZvbGttb290LnYxLkVudHJ5RmlsZXMiKgoKRW50cnlGaWxlcxIPCgdtZXNzYWdlGAEgASgEEgsKA2lkcxgCIAEoDCJ0CgpMaW5rc1ZhbHVlEg8KB2NoYW5nZWQYASABKAYSDwoHcmVwbGllcxgCIAMoBBImCghyZXBsaWVycxgDIAMoCzIULmZvbGttb290LnYxLlJlcGxpZXISDAoEZWRpdBgEIAEoBBIOCgZyZWNhbGwYBSABKAQiJAoHUmVwbGllchILCgNzZXEYASABKAQSDAoEdXNlchgCIAEoDCJGCg5TdGFsZVBhcnRWYWx1ZRIPCgdjaGFuZ2VkGAEgASgGEhAKCHJlY2FsbGVkGAIgAygEEhEKCWZvcmdvdHRlbhgDIAMoBGIGcHJvdG8z");
+  fileDesc("Chlmb2xrbW9vdC92MS9hcmNoaXZlLnByb3RvEgtmb2xrbW9vdC52MSKAAgoJUGFydFZhbHVlEg8KB2NoYW5nZWQYASABKAYSDgoGb2JqZWN0GAIgASgMEgwKBGhhc2gYAyABKAwSDAoEc2l6ZRgEIAEoDRINCgVjb3VudBgFIAEoBBIOCgZhdF9hbGwYBiABKAQSDQoFY2hhaW4YByABKAwSDQoFc3RlcHMYCCADKAQSDwoHdGFyZ2V0cxgJIAMoBBImCgVmaWxlcxgKIAMoCzIXLmZvbGttb290LnYxLkVudHJ5RmlsZXMSEAoIcmVjYWxsZWQYCyADKAQSLgoIbWVudGlvbnMYDCADKAsyHC5mb2xrbW9vdC52MS5BcmNoaXZlZE1lbnRpb24iLAoPQXJjaGl2ZWRNZW50aW9uEgsKA3NlcRgBIAEoBBIMCgR1c2VyGAIgASgMIioKCkVudHJ5RmlsZXMSDwoHbWVzc2FnZRgBIAEoBBILCgNpZHMYAiABKAwidAoKTGlua3NWYWx1ZRIPCgdjaGFuZ2VkGAEgASgGEg8KB3JlcGxpZXMYAiADKAQSJgoIcmVwbGllcnMYAyADKAsyFC5mb2xrbW9vdC52MS5SZXBsaWVyEgwKBGVkaXQYBCABKAQSDgoGcmVjYWxsGAUgASgEIiQKB1JlcGxpZXISCwoDc2VxGAEgASgEEgwKBHVzZXIYAiABKAwiRgoOU3RhbGVQYXJ0VmFsdWUSDwoHY2hhbmdlZBgBIAEoBhIQCghyZWNhbGxlZBgCIAMoBBIRCglmb3Jnb3R0ZW4YAyADKARiBnByb3RvMw");
 
 /**
  * Consecutive entries in one object. The key of the row has the seq of the last one.
@@ -87,6 +87,22 @@ export type PartValue = Message<"folkmoot.v1.PartValue"> & {
    * @generated from field: repeated folkmoot.v1.EntryFiles files = 10;
    */
   files: EntryFiles[];
+
+  /**
+   * These two: for unread counts, which do not read the object either. From apply version 18 on.
+   *
+   * the messages whose texts the object lacks, ascending
+   *
+   * @generated from field: repeated uint64 recalled = 11;
+   */
+  recalled: bigint[];
+
+  /**
+   * in the order of the entries
+   *
+   * @generated from field: repeated folkmoot.v1.ArchivedMention mentions = 12;
+   */
+  mentions: ArchivedMention[];
 };
 
 /**
@@ -95,6 +111,30 @@ export type PartValue = Message<"folkmoot.v1.PartValue"> & {
  */
 export const PartValueSchema: GenMessage<PartValue> = /*@__PURE__*/
   messageDesc(file_folkmoot_v1_archive, 0);
+
+/**
+ * An entry that mentions a user by name, or answers them.
+ *
+ * @generated from message folkmoot.v1.ArchivedMention
+ */
+export type ArchivedMention = Message<"folkmoot.v1.ArchivedMention"> & {
+  /**
+   * @generated from field: uint64 seq = 1;
+   */
+  seq: bigint;
+
+  /**
+   * @generated from field: bytes user = 2;
+   */
+  user: Uint8Array;
+};
+
+/**
+ * Describes the message folkmoot.v1.ArchivedMention.
+ * Use `create(ArchivedMentionSchema)` to create a new message.
+ */
+export const ArchivedMentionSchema: GenMessage<ArchivedMention> = /*@__PURE__*/
+  messageDesc(file_folkmoot_v1_archive, 1);
 
 /**
  * The uploaded files that one entry names.
@@ -122,7 +162,7 @@ export type EntryFiles = Message<"folkmoot.v1.EntryFiles"> & {
  * Use `create(EntryFilesSchema)` to create a new message.
  */
 export const EntryFilesSchema: GenMessage<EntryFiles> = /*@__PURE__*/
-  messageDesc(file_folkmoot_v1_archive, 1);
+  messageDesc(file_folkmoot_v1_archive, 2);
 
 /**
  * The entries of one part that refer to one message. The key of the row has both seqs.
@@ -169,7 +209,7 @@ export type LinksValue = Message<"folkmoot.v1.LinksValue"> & {
  * Use `create(LinksValueSchema)` to create a new message.
  */
 export const LinksValueSchema: GenMessage<LinksValue> = /*@__PURE__*/
-  messageDesc(file_folkmoot_v1_archive, 2);
+  messageDesc(file_folkmoot_v1_archive, 3);
 
 /**
  * @generated from message folkmoot.v1.Replier
@@ -191,7 +231,7 @@ export type Replier = Message<"folkmoot.v1.Replier"> & {
  * Use `create(ReplierSchema)` to create a new message.
  */
 export const ReplierSchema: GenMessage<Replier> = /*@__PURE__*/
-  messageDesc(file_folkmoot_v1_archive, 3);
+  messageDesc(file_folkmoot_v1_archive, 4);
 
 /**
  * What the object of a part still has, and readers must not get. The key is that of the part.
@@ -224,5 +264,5 @@ export type StalePartValue = Message<"folkmoot.v1.StalePartValue"> & {
  * Use `create(StalePartValueSchema)` to create a new message.
  */
 export const StalePartValueSchema: GenMessage<StalePartValue> = /*@__PURE__*/
-  messageDesc(file_folkmoot_v1_archive, 4);
+  messageDesc(file_folkmoot_v1_archive, 5);
 

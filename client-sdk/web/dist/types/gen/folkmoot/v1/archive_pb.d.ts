@@ -67,12 +67,46 @@ export type PartValue = Message<"folkmoot.v1.PartValue"> & {
      * @generated from field: repeated folkmoot.v1.EntryFiles files = 10;
      */
     files: EntryFiles[];
+    /**
+     * These two: for unread counts, which do not read the object either. From apply version 18 on.
+     *
+     * the messages whose texts the object lacks, ascending
+     *
+     * @generated from field: repeated uint64 recalled = 11;
+     */
+    recalled: bigint[];
+    /**
+     * in the order of the entries
+     *
+     * @generated from field: repeated folkmoot.v1.ArchivedMention mentions = 12;
+     */
+    mentions: ArchivedMention[];
 };
 /**
  * Describes the message folkmoot.v1.PartValue.
  * Use `create(PartValueSchema)` to create a new message.
  */
 export declare const PartValueSchema: GenMessage<PartValue>;
+/**
+ * An entry that mentions a user by name, or answers them.
+ *
+ * @generated from message folkmoot.v1.ArchivedMention
+ */
+export type ArchivedMention = Message<"folkmoot.v1.ArchivedMention"> & {
+    /**
+     * @generated from field: uint64 seq = 1;
+     */
+    seq: bigint;
+    /**
+     * @generated from field: bytes user = 2;
+     */
+    user: Uint8Array;
+};
+/**
+ * Describes the message folkmoot.v1.ArchivedMention.
+ * Use `create(ArchivedMentionSchema)` to create a new message.
+ */
+export declare const ArchivedMentionSchema: GenMessage<ArchivedMention>;
 /**
  * The uploaded files that one entry names.
  *

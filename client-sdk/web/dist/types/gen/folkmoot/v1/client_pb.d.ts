@@ -1854,6 +1854,12 @@ export type Activated = Message<"folkmoot.v1.Activated"> & {
      */
     keepMs: bigint;
     /**
+     * clients also delete the entries up to this one: an earlier period has ended them
+     *
+     * @generated from field: uint64 expired_seq = 540;
+     */
+    expiredSeq: bigint;
+    /**
      * missing: the client sends the single requests
      *
      * @generated from field: folkmoot.v1.Opening opening = 8;

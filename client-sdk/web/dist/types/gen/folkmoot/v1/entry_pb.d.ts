@@ -1325,6 +1325,19 @@ export type MemberAuthority = Message<"folkmoot.v1.MemberAuthority"> & {
      */
     bannedAsMember: boolean;
     /**
+     * The team has added the member, and removes it when it leaves the provider's group. These two:
+     * from apply version 18 on.
+     *
+     * @generated from field: bool added_by_team = 187;
+     */
+    addedByTeam: boolean;
+    /**
+     * The team has ended the membership, and adds the user again when it returns to that group.
+     *
+     * @generated from field: bool removed_by_team = 188;
+     */
+    removedByTeam: boolean;
+    /**
      * The seq of the last call from which an admin has removed the member; from apply version 16 on.
      *
      * @generated from field: uint64 removed_from_call = 190;
@@ -1564,12 +1577,52 @@ export type GroupValue = Message<"folkmoot.v1.GroupValue"> & {
      * @generated from field: bool members_send_values = 501;
      */
     membersSendValues: boolean;
+    /**
+     * from apply version 18 on
+     *
+     * @generated from field: folkmoot.v1.ExpiredMark expired = 540;
+     */
+    expired?: ExpiredMark;
 };
 /**
  * Describes the message folkmoot.v1.GroupValue.
  * Use `create(GroupValueSchema)` to create a new message.
  */
 export declare const GroupValueSchema: GenMessage<GroupValue>;
+/**
+ * What had expired in a group at the last change of its period, or at the last import. It stays expired.
+ *
+ * @generated from message folkmoot.v1.ExpiredMark
+ */
+export type ExpiredMark = Message<"folkmoot.v1.ExpiredMark"> & {
+    /**
+     * the entries up to this one
+     *
+     * @generated from field: uint64 seq = 1;
+     */
+    seq: bigint;
+    /**
+     * the imported messages behind newer entries that were said up to this time
+     *
+     * @generated from field: uint64 said_ms = 2;
+     */
+    saidMs: bigint;
+    /**
+     * These two: from the FormerLimits that this mark includes. Only later ones hide more.
+     *
+     * @generated from field: uint64 expired_until_ms = 3;
+     */
+    expiredUntilMs: bigint;
+    /**
+     * @generated from field: uint64 minimum_until_ms = 4;
+     */
+    minimumUntilMs: bigint;
+};
+/**
+ * Describes the message folkmoot.v1.ExpiredMark.
+ * Use `create(ExpiredMarkSchema)` to create a new message.
+ */
+export declare const ExpiredMarkSchema: GenMessage<ExpiredMark>;
 /**
  * The invitations into a group that may still be valid. The value with the higher `change` wins.
  *
@@ -1724,6 +1777,17 @@ export type IncomingWebhook = Message<"folkmoot.v1.IncomingWebhook"> & {
      * @generated from field: uint64 created_ms = 4;
      */
     createdMs: bigint;
+    /**
+     * From apply version 18 on: the name of the API key that created it, and the person who had created
+     * that key, if any.
+     *
+     * @generated from field: string key = 5;
+     */
+    key: string;
+    /**
+     * @generated from field: bytes key_creator = 6;
+     */
+    keyCreator: Uint8Array;
 };
 /**
  * Describes the message folkmoot.v1.IncomingWebhook.

@@ -1,1 +1,0 @@
-import{c as o,d as r,e as m}from"./part-NPDTYMZ5.js";import"./part-34HUAPQ5.js";import"./part-CMVIDLNG.js";import"./part-BPNOQW3B.js";import"./part-A3FFJOY2.js";export{r as beginStream,o as ending,m as streamInGroup};

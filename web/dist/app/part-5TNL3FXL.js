@@ -1,1 +1,0 @@
-import{g as o,h as r,i as m}from"./part-RHLGMZS3.js";import"./part-TTTYYLBB.js";import"./part-BPNOQW3B.js";import"./part-A3FFJOY2.js";export{r as setNotifications,o as showNotification,m as useNotifications};

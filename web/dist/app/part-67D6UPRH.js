@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m}from"./part-T3XUVM4V.js";import"./part-AESWPG63.js";import"./part-USNXY6RY.js";import"./part-SEELJKZX.js";import"./part-TTTYYLBB.js";import"./part-BPNOQW3B.js";import"./part-A3FFJOY2.js";export{o as NewNotices,m as Notices,r as NoticesSetting};

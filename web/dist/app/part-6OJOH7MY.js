@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m}from"./part-RJ2E7LUV.js";import"./part-U56FKMLM.js";import"./part-L6UPQRQO.js";import"./part-BPNOQW3B.js";import"./part-A3FFJOY2.js";export{o as NAMED_MOST,r as membersFor,m as search};

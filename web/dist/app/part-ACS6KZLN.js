@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-UUUYZPP3.js";import"./part-RAENXFHP.js";import"./part-RQYITVWP.js";import"./part-2XLQA453.js";import"./part-YPL5HYT5.js";import"./part-TTTYYLBB.js";import"./part-BPNOQW3B.js";import"./part-A3FFJOY2.js";export{r as EncryptionPanel,o as EncryptionSummary};

@@ -1,1 +1,0 @@
-import{a as i,b as e,c as f,d as x,e as a,f as b}from"./part-TTTYYLBB.js";import"./part-BPNOQW3B.js";import{de as o,ee as r,ge as m,he as p,je as t}from"./part-A3FFJOY2.js";export{b as Confirm,a as Dialog,f as Menu,e as Popover,o as anchorOf,t as copy,r as pointOf,p as retract,m as tell,i as useBackCloses,x as useModal};

@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-NZ5GMNHA.js";import"./part-AESWPG63.js";import"./part-USNXY6RY.js";import"./part-TTTYYLBB.js";import"./part-BPNOQW3B.js";import"./part-A3FFJOY2.js";export{o as Report,r as ReportMessage};

@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-QT57JE6Y.js";import"./part-CQMPRZ3A.js";import"./part-3MSYEVN2.js";import"./part-5JPSYIPA.js";import"./part-7FNHQM3K.js";import"./part-TTTYYLBB.js";import"./part-BPNOQW3B.js";import"./part-A3FFJOY2.js";export{r as ApproveLink,o as PasteLink};

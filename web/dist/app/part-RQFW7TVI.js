@@ -1,1 +1,0 @@
-import{a as o}from"./part-WT5BOFGU.js";import"./part-MYTCPREV.js";import"./part-5JPSYIPA.js";import"./part-7FNHQM3K.js";import"./part-TTTYYLBB.js";import"./part-BPNOQW3B.js";import"./part-A3FFJOY2.js";export{o as Devices};

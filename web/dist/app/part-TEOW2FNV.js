@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m,d as p}from"./part-34HUAPQ5.js";import"./part-CMVIDLNG.js";import"./part-BPNOQW3B.js";import"./part-A3FFJOY2.js";export{p as CountSender,o as refuseEncrypted,r as sendValue,m as stopStream};

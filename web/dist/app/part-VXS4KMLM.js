@@ -1,1 +1,0 @@
-import{a as o}from"./part-IEC43GBE.js";import"./part-Y6WDRC5I.js";import"./part-XCIYGGLS.js";import"./part-6AOMK6XV.js";import"./part-AWUAMX5J.js";import"./part-4JVIC4TT.js";import"./part-O2GIOJZD.js";import"./part-52MEBB2H.js";import"./part-4B7WLGPP.js";import"./part-INIDPLL5.js";import"./part-BPNOQW3B.js";import"./part-A3FFJOY2.js";export{o as notebookOf};

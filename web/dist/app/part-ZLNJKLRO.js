@@ -1,1 +1,0 @@
-import{c as o,d as r,e as m,f as p}from"./part-HFVCPN2Z.js";import"./part-TTTYYLBB.js";import"./part-BPNOQW3B.js";import"./part-A3FFJOY2.js";export{p as PacketCard,o as useEnded,m as useIsDirect,r as useStateOf};
