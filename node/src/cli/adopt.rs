@@ -69,7 +69,18 @@ pub(super) async fn run(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<
 }
 
 pub(super) fn print_adopted(names: Option<&CredentialNames>) -> anyhow::Result<()> {
-    print("adopted", names)
+    print("adopted", names)?;
+    match names.and_then(advice) {
+        Some(advice) => out!("{advice}"),
+        None => Ok(()),
+    }
+}
+
+/// What is left to do after the adoption of these credentials.
+fn advice(adopted: &CredentialNames) -> Option<&'static str> {
+    (!adopted.keys.is_empty()).then_some(
+        "The former creator may still know the secret of each adopted key. Replace these keys, and the incoming webhooks that they have created.",
+    )
 }
 
 pub(super) fn print_paused(names: Option<&CredentialNames>) -> anyhow::Result<()> {
@@ -80,5 +91,23 @@ fn print(title: &str, names: Option<&CredentialNames>) -> anyhow::Result<()> {
     match names.filter(|names| !names.is_empty()) {
         Some(names) => out!("{title}: {}", printable(&names.to_string())),
         None => Ok(()),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::{CredentialNames, advice};
+
+    #[test]
+    fn an_adopted_key_should_be_replaced() {
+        let mut adopted = CredentialNames {
+            keys: Vec::new(),
+            hooks: vec![1],
+            bots: Vec::new(),
+            check: false,
+        };
+        assert_eq!(advice(&adopted), None);
+        adopted.keys.push("shop".to_owned());
+        assert!(advice(&adopted).is_some_and(|text| text.contains("Replace")));
     }
 }

@@ -293,12 +293,14 @@ async fn create_webhook(
     let group = group_id(&group)?;
     let mut secret = [0; limits::SECRET_LEN];
     api.cluster_port.random(&mut secret);
+    let creator = api.creator(&application);
     let new = IncomingWebhook {
         hash: webhook_hash(&secret),
         name: clean_name(&new.name),
         by: Bytes::new(),
-        created_ms: api.cluster_port.wall_ms(),
-        key_creator: api.creator(&application).user,
+        // Never before the creation of its key, which would then count as another key.
+        created_ms: api.cluster_port.wall_ms().max(creator.at_ms),
+        key_creator: creator.user,
         key: application.name,
     };
     let add = Change::AddWebhook(new.clone());

@@ -158,12 +158,12 @@ impl<'a> Credential<'a> {
 }
 
 /// Whether a webhook that an application created is paused. Webhooks are stored in their groups, where
-/// no owner can list and adopt them. So a webhook follows the key with the name of its creating key.
-/// Without such a key it follows the person, and survives an ordinary rotation of keys.
+/// no owner can list and adopt them. So a webhook follows the key that created it. Once that key is
+/// revoked, it follows the person, and so survives an ordinary rotation of keys.
 #[must_use]
 pub fn is_webhook_paused(state: &MetaState, webhook: &IncomingWebhook, now_ms: u64) -> bool {
     let person = &webhook.key_creator;
-    match state.api_keys.iter().find(|key| key.name == webhook.key) {
+    match key_at(state, &webhook.key, webhook.created_ms) {
         Some(key) => Credential::Key(key).pause(state, now_ms).is_some(),
         None => !person.is_empty() && role_of_person(state, person) != OWNER,
     }
@@ -208,10 +208,14 @@ pub(super) fn creating_key<'a>(
     by: &Maker,
     now_ms: u64,
 ) -> Option<&'a ApiKey> {
-    // A later key with the same name is another key.
-    let is_same = |key: &&ApiKey| key.name == by.key && key.created_ms <= by.at_ms;
-    let key = state.api_keys.iter().find(is_same);
-    key.filter(|key| !is_expired(key, now_ms))
+    key_at(state, &by.key, by.at_ms).filter(|key| !is_expired(key, now_ms))
+}
+
+/// The key that had this name at this time, unless it is revoked. A later key with the same name is
+/// another key.
+fn key_at<'a>(state: &'a MetaState, name: &str, at_ms: u64) -> Option<&'a ApiKey> {
+    let mut keys = state.api_keys.iter();
+    keys.find(|key| key.name == name && key.created_ms <= at_ms)
 }
 
 /// Empty: the person has no role, or is disabled.

@@ -332,6 +332,7 @@ fn the_webhook_of_an_application_follows_its_key_and_survives_a_rotation() {
     let webhook = IncomingWebhook {
         key: "shop".into(),
         key_creator: "bob".into(),
+        created_ms: NOW,
         ..IncomingWebhook::default()
     };
     let is_paused = |state: &MetaState| is_webhook_paused(state, &webhook, NOW);
@@ -339,6 +340,12 @@ fn the_webhook_of_an_application_follows_its_key_and_survives_a_rotation() {
     let mut rotated = state.clone();
     rotated.api_keys.remove(1);
     assert!(!is_paused(state) && !is_paused(&rotated));
+    // A later key with the same name neither pauses the webhook nor revives it.
+    rotated.api_keys.push(ApiKey {
+        created_ms: NOW + 1,
+        ..key("shop", Some(by("ann", "")))
+    });
+    assert!(!is_paused(&rotated));
     must(state, disable("bob"));
     must(&mut rotated, disable("bob"));
     assert!(is_paused(state) && is_paused(&rotated));
