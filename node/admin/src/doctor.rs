@@ -79,7 +79,7 @@ pub(crate) fn of_finding(finding: &Finding, me: Option<u32>) -> Check {
         Severity::Warning => Check::warning(name, text),
         Severity::Advice | Severity::Good => Check::advice(name, text),
     };
-    match finding.command {
+    match finding.command.as_deref() {
         Some(command) => check.so(&finding.meaning).next(command),
         None => check.so(&finding.meaning),
     }

@@ -252,6 +252,7 @@ pub(crate) fn brief(running: &Running) -> NodeReport {
             .filter(|lost| lost.objects > 0)
             .map(|lost| lost.to_string()),
         lost_files: backup.lost_files,
+        uploaders_of_lost_files: backup.uploaders_of_lost_files,
         certificate: Some(Certificate {
             source: certificate.source.to_owned(),
             left_ms: certificate.ends.saturating_sub(now).as_millis() as u64,

@@ -101,6 +101,8 @@ pub struct Figures {
     pub checked_age_ms: u64,
     /// Uploaded files that this node has lost, and that the backup has.
     pub lost_files: u64,
+    /// The numbers of the nodes to which those files were uploaded.
+    pub uploaders_of_lost_files: BTreeSet<u32>,
 }
 
 /// Counts the requests.
@@ -153,6 +155,7 @@ pub struct Backups {
     writers: Mutex<BTreeMap<ShardId, (u64, Arc<ShardWriter>)>>,
     outcomes: Mutex<BTreeMap<Task, Outcome>>,
     lost_files: AtomicU64,
+    uploaders_of_lost_files: Mutex<BTreeSet<u32>>,
     served: Mutex<Served>,
     runs: Arc<Runs>,
 }
@@ -176,6 +179,7 @@ impl Backups {
             writers: Mutex::default(),
             outcomes: Mutex::default(),
             lost_files: AtomicU64::new(0),
+            uploaders_of_lost_files: Mutex::default(),
             runs,
         });
         let (cluster, weak) = (&backups.node.cluster, Arc::downgrade(&backups));
@@ -405,6 +409,7 @@ impl Backups {
         let mut accepted = self.requests.borrow().accepting_loss;
         let mut compared = BTreeSet::new();
         self.lost_files.store(0, Ordering::Relaxed);
+        self.uploaders_of_lost_files.lock().clear();
         while rounds.changed().await.is_ok() {
             let round = rounds.borrow_and_update().clone();
             // Only in this round: the operator has not seen later losses.
@@ -479,6 +484,8 @@ impl Backups {
         }
         result?;
         self.lost_files.store(lost as u64, Ordering::Relaxed);
+        let uploaders = owners.iter().filter_map(|owner| owner.parse::<u32>().ok());
+        *self.uploaders_of_lost_files.lock() = uploaders.collect();
         anyhow::ensure!(
             lost == 0,
             "uploaded files are missing ({lost}) that this node has not deleted. The backup keeps their copies. Check `media` and `s3_bucket`, or bring them back on this node with `folkmoot restore URL --key FILE --config FILE --files-of {}`. To give them up, run `folkmoot backup now --accept-loss`",
@@ -618,6 +625,11 @@ impl Backups {
             .chain(self.failure().map(|(_, since_ms)| since_ms))
             .chain(time_in(folkmoot_ports::restored::PAUSED));
         let checked_ms = time_in(settings::CHECKED).unwrap_or(0).max(series.began_ms);
+        let mut uploaders_of_lost_files = self.uploaders_of_lost_files.lock().clone();
+        if let Some((media, _)) = &self.node.media {
+            let uploaders = media.uploaders_of_lost_files();
+            uploaders_of_lost_files.extend(uploaders.iter().map(|node| node.0));
+        }
         Figures {
             is_on: true,
             age_ms: safe_ms
@@ -626,6 +638,7 @@ impl Backups {
             checked_age_ms: self.now_ms().saturating_sub(checked_ms),
             lost_files: (self.node.media.iter().map(|(media, _)| media.lost_files()))
                 .fold(self.lost_files.load(Ordering::Relaxed), u64::max),
+            uploaders_of_lost_files,
         }
     }
 }

@@ -229,7 +229,7 @@ async fn restore_files(
             json_lines(&json!({ "objects_of_files": files.count, "lost_files": files.problems }))?
         }
         false => out!(
-            "Brought {} objects back to {}. `folkmoot backup now` says whether more are missing",
+            "Brought {} objects back to {}. Run `folkmoot backup now`. In a few minutes, `folkmoot status` says whether more are missing",
             files.count,
             place.name
         )?,

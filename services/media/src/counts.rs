@@ -1,6 +1,6 @@
 //! Counts the files of this node that are less safe than their messages, for operators.
 
-use std::collections::{BTreeMap, HashMap};
+use std::collections::{BTreeMap, BTreeSet, HashMap};
 
 use folkmoot_wire::NodeId;
 use serde::{Deserialize, Serialize};
@@ -86,6 +86,15 @@ impl Media {
             .inventory
             .select(|_, it| matches!(it.condition, Condition::Lost(_)).then_some(()));
         lost.len() as u64
+    }
+
+    /// The nodes to which the [lost files](Self::lost_files) were uploaded. They may have left the cluster.
+    #[must_use]
+    pub fn uploaders_of_lost_files(&self) -> BTreeSet<NodeId> {
+        let uploaders = self
+            .inventory
+            .select(|file, it| matches!(it.condition, Condition::Lost(_)).then_some(file.node()));
+        BTreeSet::from_iter(uploaders)
     }
 
     /// Stops reporting the files that are lost now.

@@ -48,7 +48,8 @@ impl Entry {
     fn line(&self, file: &ObjectId) -> String {
         match self.condition {
             Condition::Lost(since_ms) => format!("{file} {since_ms}\n"),
-            _ => format!("{file} stored\n"),
+            Condition::Withdrawn => format!("{file} withdrawn\n"),
+            Condition::Stored | Condition::Broken => format!("{file} stored\n"),
         }
     }
 }
@@ -72,6 +73,9 @@ impl Inventory {
             let Ok(file) = file.parse() else { continue };
             match (state, state.parse()) {
                 ("stored", _) => drop(entries.insert(file, Entry::default())),
+                ("withdrawn", _) => {
+                    entries.entry(file).or_default().condition = Condition::Withdrawn
+                }
                 (_, Ok(ms)) => entries.entry(file).or_default().condition = Condition::Lost(ms),
                 _ => drop(entries.remove(&file)),
             }
@@ -141,16 +145,15 @@ impl Inventory {
         };
         let before = entry.condition;
         change(entry);
-        let is_lost = |condition| matches!(condition, Condition::Lost(_));
-        if is_lost(before) != is_lost(entry.condition) {
+        if before != entry.condition {
             self.append(&entry.line(file));
         }
     }
 
-    /// Notes that this node's replica is missing or damaged.
+    /// Notes that this node's replica is missing or damaged. A withdrawn file needs no repair.
     pub(crate) fn mark_broken(&self, file: &ObjectId) {
         self.update(file, |entry| {
-            if !entry.is_broken() {
+            if entry.condition == Condition::Stored {
                 tracing::warn!(%file, "the replica of a file is missing or damaged: looking for another one");
                 (entry.condition, entry.retry_at) = (Condition::Broken, None);
             }

@@ -279,9 +279,15 @@ impl Media {
     async fn inspect(&self, file: &ObjectId) -> Option<GroupId> {
         self.inventory
             .update(file, |entry| entry.is_compared = true);
+        let is_withdrawn = |entry: Entry| entry.condition == Condition::Withdrawn;
         let (condition, group) = match self.folder_records().replica(file).await {
             Ok(Replica::Stored(record)) => (Condition::Stored, group_of(&record)),
             Ok(Replica::Ended) => (Condition::Withdrawn, None),
+            // A file that was waiting for its deletion is no loss.
+            Ok(Replica::Missing) if self.inventory.get(file).is_some_and(is_withdrawn) => {
+                self.inventory.remove(file);
+                return None;
+            }
             Ok(Replica::Missing) | Err(_) => {
                 self.inventory.mark_broken(file);
                 return None;

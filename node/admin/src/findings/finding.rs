@@ -38,7 +38,7 @@ pub(crate) struct Finding {
     /// or an address, so only callers with a key get it.
     pub detail: Option<String>,
     /// The command that comes next.
-    pub command: Option<&'static str>,
+    pub command: Option<String>,
     pub action: ProblemAction,
     /// Its line in `/readyz`, if it has one.
     pub readyz: Option<String>,
@@ -54,7 +54,7 @@ impl From<&Finding> for Problem {
             text: finding.text.clone(),
             meaning: finding.meaning.clone(),
             detail: finding.detail.clone(),
-            command: finding.command.map(str::to_owned),
+            command: finding.command.clone(),
             action: finding.action.clone(),
         }
     }
@@ -126,8 +126,8 @@ impl Finding {
         self
     }
 
-    pub(super) fn next(mut self, command: &'static str) -> Self {
-        self.command = Some(command);
+    pub(super) fn next(mut self, command: &str) -> Self {
+        self.command = Some(command.to_owned());
         self
     }
 
@@ -147,7 +147,7 @@ impl Finding {
 
     /// One line without the detail, for `status`, which needs no key on the node's machine.
     pub(crate) fn line(&self) -> String {
-        match (&self.readyz, self.command) {
+        match (&self.readyz, &self.command) {
             (Some(line), _) if self.area == Area::Clock => format!("{}: {line}", self.phrase()),
             (Some(line), _) => line.clone(),
             (None, Some(command)) => format!("{}: `{command}`", self.phrase()),

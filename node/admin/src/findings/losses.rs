@@ -1,5 +1,7 @@
 //! Findings about objects that are gone, although no node has deleted them.
 
+use std::collections::BTreeSet;
+
 use super::finding::{Area, Finding};
 use crate::survey::Survey;
 
@@ -18,15 +20,25 @@ pub(super) fn of_archive(survey: &Survey) -> Option<Finding> {
 }
 
 pub(super) fn of_files(survey: &Survey) -> Option<Finding> {
-    let mut losses = Vec::new();
+    let (mut losses, mut uploaders) = (Vec::new(), BTreeSet::<u32>::new());
     for (id, report) in &survey.reports {
         if let count @ 1.. = report.lost_files {
+            uploaders.extend(&report.uploaders_of_lost_files);
             losses.push(format!("node {} misses {count}", survey.name(*id)));
         }
     }
     let text = "Uploaded files are lost";
-    let meaning = "Nobody can download them. Bring them back from the backup, or give them up.";
+    let meaning = "Nobody can download them. Bring them back from the backup on a node that misses them, or give them up with `folkmoot backup now --accept-loss`.";
     let lost = Finding::new(Area::Backup, "files_lost", text, meaning).critical();
-    let lost = lost.next("folkmoot backup ls");
+    let numbers: Vec<String> = uploaders.iter().map(u32::to_string).collect();
+    let command = match numbers.is_empty() {
+        // A node of an earlier release names the uploaders only in the error of this command.
+        true => "folkmoot backup now".to_owned(),
+        false => format!(
+            "folkmoot restore URL --key FILE --config FILE --files-of {}",
+            numbers.join(",")
+        ),
+    };
+    let lost = lost.next(&command);
     (!losses.is_empty()).then(|| lost.because(&losses.join("; ")))
 }

@@ -299,6 +299,19 @@ fn a_failing_archive_is_a_warning_but_not_in_readyz() {
 }
 
 #[test]
+fn the_command_for_lost_files_names_the_nodes_that_took_the_uploads() {
+    let report = NodeReport {
+        lost_files: 3,
+        uploaders_of_lost_files: [7, 9].into(),
+        ..NodeReport::default()
+    };
+    assert_eq!(
+        only_finding(report).unwrap().command.unwrap(),
+        "folkmoot restore URL --key FILE --config FILE --files-of 7,9"
+    );
+}
+
+#[test]
 fn lost_objects_are_critical_and_take_no_node_out_of_service() {
     let archive = NodeReport {
         archive_loss: Some("3".to_owned()),

@@ -1,7 +1,7 @@
 //! The topics about which nodes ask each other for the console, with their questions and answers.
 //! Ids are texts, and times are milliseconds since 1970.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use folkmoot_ports::call_log::LastCalls;
 use serde::{Deserialize, Serialize};
@@ -72,6 +72,8 @@ pub(crate) struct NodeReport {
     pub archive_loss: Option<String>,
     /// Uploaded files that only the backup still has.
     pub lost_files: u64,
+    /// The numbers of the nodes to which those files were uploaded.
+    pub uploaders_of_lost_files: BTreeSet<u32>,
     pub certificate: Option<Certificate>,
 }
 

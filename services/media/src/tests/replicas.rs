@@ -255,6 +255,10 @@ async fn a_file_is_lost_only_when_all_nodes_have_denied_it() {
     repair(&[&a]).await;
     let a = a.restart();
     assert_eq!(a.media.lost_files(), 1);
+    assert_eq!(
+        a.media.uploaders_of_lost_files(),
+        BTreeSet::from([NodeId(1)])
+    );
 
     std::fs::rename(
         b.folder.path().join("unmounted"),
@@ -263,6 +267,22 @@ async fn a_file_is_lost_only_when_all_nodes_have_denied_it() {
     .unwrap();
     repair(&[&b, &a]).await;
     assert_eq!((a.media.lost_files(), stored([&a], file)), (0, [true]));
+}
+
+#[tokio::test]
+async fn a_withdrawn_file_that_disappears_is_not_lost() {
+    let [a] = cluster(&[1]);
+    let (file, _) = send(&a, &[&a]).await;
+    let withdraw = |record: &mut StoredObject| {
+        record.withdrawn_ms = 1;
+        true
+    };
+    a.media.records.change(&file, withdraw).await.unwrap();
+    std::fs::remove_dir_all(a.folder.path().join("media/1")).unwrap();
+    let a = a.restart();
+    repair(&[&a]).await;
+    assert_eq!(a.media.lost_files(), 0);
+    assert!(a.media.inventory.is_empty());
 }
 
 #[tokio::test]
