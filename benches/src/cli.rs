@@ -9,7 +9,8 @@ use crate::crowd::{FloorOptions, serve_floor};
 use crate::fanout::growth::{self, Many};
 use crate::{
     all, calls, costs, counts, cursors, download, expiry, failover, fanout, groups, idle,
-    local_store, members, path, process, push, room, scale, search_index, split, storm, upload};
+    local_store, members, path, process, push, room, scale, search_index, split, storm, upload,
+};
 
 /// Measures Folkmoot, and other systems on the same machine
 #[derive(Debug, Parser)]

@@ -71,7 +71,11 @@ fn print(report: &Report) {
     for row in &report.rows {
         let times = [&row.answer_ms, &row.replicated_ms, &row.cpu_ms];
         let times = times.map(|spread| format!("{:.0}", spread.median));
-        table.add_row([row.mb.to_string(), row.nodes.to_string()].into_iter().chain(times));
+        table.add_row(
+            [row.mb.to_string(), row.nodes.to_string()]
+                .into_iter()
+                .chain(times),
+        );
     }
     println!("{table}");
 }

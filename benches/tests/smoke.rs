@@ -177,7 +177,10 @@ fn an_upload_is_measured_with_its_replicas() {
     let report = report(&["upload", "--mb", "1", "--runs", "1"]);
     let row = &report["rows"][1];
     assert_eq!(row["nodes"], 3, "{report}");
-    assert!(row["replicated_ms"]["median"].as_f64() > Some(0.0), "{report}");
+    assert!(
+        row["replicated_ms"]["median"].as_f64() > Some(0.0),
+        "{report}"
+    );
 }
 
 #[test]

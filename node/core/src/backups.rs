@@ -99,7 +99,7 @@ pub struct Figures {
     pub is_on: bool,
     pub age_ms: u64,
     pub checked_age_ms: u64,
-    /// Uploaded files that this node has lost, and that the backup has.
+    /// Uploaded files that this node has lost, and that no other node has.
     pub lost_files: u64,
     /// The numbers of the nodes to which those files were uploaded.
     pub uploaders_of_lost_files: BTreeSet<u32>,
@@ -615,8 +615,9 @@ impl Backups {
     pub fn figures(&self) -> Figures {
         let placement = self.node.cluster.view.placement();
         let state = placement.state();
+        let losses = self.losses();
         let Some(series) = Settings::of(state).and_then(|settings| settings.series) else {
-            return Figures::default();
+            return losses;
         };
         let time_in = |key: &str| setting(state, key).parse::<u64>().ok();
         let writers = self.writers().into_iter();
@@ -625,21 +626,29 @@ impl Backups {
             .chain(self.failure().map(|(_, since_ms)| since_ms))
             .chain(time_in(folkmoot_ports::restored::PAUSED));
         let checked_ms = time_in(settings::CHECKED).unwrap_or(0).max(series.began_ms);
-        let mut uploaders_of_lost_files = self.uploaders_of_lost_files.lock().clone();
-        if let Some((media, _)) = &self.node.media {
-            let uploaders = media.uploaders_of_lost_files();
-            uploaders_of_lost_files.extend(uploaders.iter().map(|node| node.0));
-        }
         Figures {
             is_on: true,
             age_ms: safe_ms
                 .min()
                 .map_or(0, |ms| self.now_ms().saturating_sub(ms)),
             checked_age_ms: self.now_ms().saturating_sub(checked_ms),
-            lost_files: (self.node.media.iter().map(|(media, _)| media.lost_files()))
-                .fold(self.lost_files.load(Ordering::Relaxed), u64::max),
-            uploaders_of_lost_files,
+            ..losses
         }
+    }
+
+    /// The figures about lost files. The nodes also notice such a loss without a backup.
+    fn losses(&self) -> Figures {
+        let mut figures = Figures {
+            lost_files: self.lost_files.load(Ordering::Relaxed),
+            uploaders_of_lost_files: self.uploaders_of_lost_files.lock().clone(),
+            ..Figures::default()
+        };
+        if let Some((media, _)) = &self.node.media {
+            figures.lost_files = figures.lost_files.max(media.lost_files());
+            let uploaders = media.uploaders_of_lost_files().into_iter();
+            (figures.uploaders_of_lost_files).extend(uploaders.map(|node| node.0));
+        }
+        figures
     }
 }
 

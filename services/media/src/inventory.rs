@@ -74,7 +74,7 @@ impl Inventory {
             match (state, state.parse()) {
                 ("stored", _) => drop(entries.insert(file, Entry::default())),
                 ("withdrawn", _) => {
-                    entries.entry(file).or_default().condition = Condition::Withdrawn
+                    entries.entry(file).or_default().condition = Condition::Withdrawn;
                 }
                 (_, Ok(ms)) => entries.entry(file).or_default().condition = Condition::Lost(ms),
                 _ => drop(entries.remove(&file)),

@@ -69,7 +69,12 @@ impl Machine {
     ///
     /// # Errors
     /// If the system refuses.
-    pub fn make(space: Space, folder: &Path, wan: &Arc<Wan>, options: &Options) -> anyhow::Result<Self> {
+    pub fn make(
+        space: Space,
+        folder: &Path,
+        wan: &Arc<Wan>,
+        options: &Options,
+    ) -> anyhow::Result<Self> {
         let own = folder.join(&space.name);
         fs::create_dir_all(&own)?;
         let at = |port| SocketAddr::from((space.ip, port));

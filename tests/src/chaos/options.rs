@@ -73,7 +73,10 @@ impl Options {
         if !(1..=86_400).contains(&self.seconds) {
             bail!("--seconds must be between 1 and 86400");
         }
-        if self.defaults.is_some_and(|regions| regions != 1 && regions != 3) {
+        if self
+            .defaults
+            .is_some_and(|regions| regions != 1 && regions != 3)
+        {
             bail!("--defaults must be 1 or 3");
         }
         if self.kinds().is_empty() {
@@ -85,7 +88,8 @@ impl Options {
     /// The nodes of the run.
     #[must_use]
     pub fn layout(&self) -> Layout {
-        self.defaults.map_or(Layout::NINE_NODES, Layout::three_nodes)
+        self.defaults
+            .map_or(Layout::NINE_NODES, Layout::three_nodes)
     }
 
     /// The time during which faults are injected.

@@ -161,7 +161,9 @@ async fn connect(
     carrier: Carrier,
 ) -> anyhow::Result<Client> {
     // The publishers of a region use different nodes.
-    let (late, early) = cluster.of_region(region).split_at(first % cluster.per_region);
+    let (late, early) = cluster
+        .of_region(region)
+        .split_at(first % cluster.per_region);
     let edges = || early.iter().chain(late);
     let first = early.first().context("every region has a node")?;
     let subject = format!("publisher-{}-{carrier:?}", regions::NAMES[region]);

@@ -172,6 +172,7 @@ fn every_message_of_the_schema_is_in_the_list() {
         include_str!("../../proto/folkmoot/v1/threads.proto"),
         include_str!("../../proto/folkmoot/v1/cases.proto"),
         include_str!("../../proto/folkmoot/v1/erasure.proto"),
+        include_str!("../../proto/folkmoot/v1/expiry.proto"),
         include_str!("../../proto/folkmoot/v1/evidence.proto"),
         include_str!("../../proto/folkmoot/v1/reports.proto"),
         include_str!("../../proto/folkmoot/v1/sweeps.proto"),

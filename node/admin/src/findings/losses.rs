@@ -28,7 +28,7 @@ pub(super) fn of_files(survey: &Survey) -> Option<Finding> {
         }
     }
     let text = "Uploaded files are lost";
-    let meaning = "Nobody can download them. Bring them back from the backup on a node that misses them, or give them up with `folkmoot backup now --accept-loss`.";
+    let meaning = "Nobody can download them. Bring them back from the backup on a node that misses them, or give them up with `folkmoot backup now --accept-loss`. Without a backup, this finding ends after 30 days.";
     let lost = Finding::new(Area::Backup, "files_lost", text, meaning).critical();
     let numbers: Vec<String> = uploaders.iter().map(u32::to_string).collect();
     let command = match numbers.is_empty() {

@@ -1,6 +1,5 @@
 use super::{
-    Finding, anchors, check, cores, docs, edges, modules, panics, places, size, unused,
-    words,
+    Finding, anchors, check, cores, docs, edges, modules, panics, places, size, unused, words,
 };
 use crate::repo::Repo;
 

@@ -214,7 +214,11 @@ impl Client {
         ClientMsgId::new(Hlc::from_u64(self.stamp), self.unique).to_bytes()
     }
 
-    pub(super) async fn create(&mut self, name: &str, change: impl FnOnce(&mut CreateGroup)) -> GroupId {
+    pub(super) async fn create(
+        &mut self,
+        name: &str,
+        change: impl FnOnce(&mut CreateGroup),
+    ) -> GroupId {
         let mut create = CreateGroup {
             client_msg_id: self.new_id(),
             name: name.into(),

@@ -19,7 +19,11 @@ fn names_of_faults_can_be_parsed_again() {
 
 #[test]
 fn a_seed_is_one_plan_and_each_round_has_every_kind_once() {
-    let plan = |seed| -> Vec<Fault> { Schedule::of(seed, all(), NINE).take(3 * KINDS.len()).collect() };
+    let plan = |seed| -> Vec<Fault> {
+        Schedule::of(seed, all(), NINE)
+            .take(3 * KINDS.len())
+            .collect()
+    };
     let text = |seed| format!("{:?}", plan(seed));
     assert_eq!(text(7), text(7));
     assert_ne!(text(7), text(8));

@@ -9,7 +9,7 @@ use folkmoot_client::{Carrier, Post, Upload};
 use super::Backup;
 use super::bad_input::assert_fails;
 use crate::http_server::serve;
-use crate::node::{Node, json};
+use crate::node::{Node, json, until};
 use crate::people::{connect, make_group, runtime};
 
 #[test]
@@ -60,6 +60,29 @@ fn a_running_node_gets_its_lost_files_back() {
     assert_fails(&node.ask(&check), "the backup lacks the file");
     node.json(&[&check[..], &["--accept-loss", "--prune"]].concat());
     node.json(&check);
+}
+
+#[test]
+fn a_lost_file_is_reported_without_a_backup() {
+    let (folder, runtime) = (tempfile::tempdir().expect("a folder"), runtime());
+    let data = folder.path().join("node");
+    let mut node = Node::start(&data, &["--shards=1"], &[]);
+    let (lounge, _) = make_group(&node, "lounge", "local");
+    let path = folder.path().join("contract");
+    fs::write(&path, "signed").expect("a file");
+    runtime.block_on(async {
+        let ann = connect(&node, "ann", Carrier::Quic).await;
+        let mut upload = Upload::open(&path).await.expect("a file");
+        let group = ann.group(lounge);
+        group.upload(&mut upload).await.expect("uploaded");
+        ann.close().await;
+    });
+    assert!(node.stop().success());
+    fs::remove_dir_all(data.join("media/1")).expect("deleted");
+    let node = Node::start(&data, &["--shards=1"], &[]);
+    until("the report of the loss", || {
+        (node.at.metric("folkmoot_lost_files", &[]) == Some(1.0)).then_some(())
+    });
 }
 
 #[test]
