@@ -121,7 +121,7 @@ pub fn text(value: &Value) -> String {
 }
 
 /// The part of a link that its page sends to the node.
-fn secret_of(link: &str) -> String {
+pub fn secret_of(link: &str) -> String {
     let fragment = link
         .strip_prefix(URL)
         .and_then(|rest| rest.strip_prefix("/#"));

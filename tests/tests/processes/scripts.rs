@@ -90,7 +90,7 @@ fn all_groups_are_listed_and_found_by_name() {
     let folder = tempfile::tempdir().expect("a folder");
     let node = node(&folder);
     for n in 0..GROUPS {
-        let body = format!("{{\"name\":\"group {n}\"}}");
+        let body = format!("{{\"name\":\"group {n}\",\"open\":true}}");
         let (status, why) = node.at.http("POST /v1/groups", &body).expect("it answers");
         assert_eq!(status, 200, "{why}");
     }

@@ -102,7 +102,10 @@ fn a_newcomer_finds_the_team_and_a_guest_finds_nobody_until_their_time_ends() {
 #[test]
 fn the_first_owner_of_a_cluster_in_use_turns_no_team_on() {
     let folder = tempfile::tempdir().expect("a folder");
-    let (node, link) = start(folder.path(), &[]);
+    let (node, _) = start(folder.path(), &[]);
+    // Until this command, a new cluster serves no application.
+    let link = node.json(&["owner"]);
+    let link = super::accounts::secret_of(link["link"].as_str().expect("a link"));
     runtime().block_on(async {
         let shop = super::api::App::new(&node, "shop", "users");
         shop.user("42", "A customer").await;

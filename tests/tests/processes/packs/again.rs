@@ -16,6 +16,7 @@ use crate::people::{connect, runtime, until};
 fn a_newer_export_takes_rights_away_and_an_older_one_gives_none() {
     let folder = tempfile::tempdir().expect("a folder");
     let (node, _) = accounts::start(folder.path(), &["--link-previews=off"]);
+    node.json(&["owner"]);
     let export = folder.path().join("export");
     let command = ["import", "slack", path(&export), "--guests=promote"];
     let save = |seconds: u64, users: &Value, channel: Value| {

@@ -358,6 +358,7 @@ fn an_import_continues_after_its_node_was_killed_and_leaves_out_what_retention_w
 fn later_imports_complete_the_files_and_threads_of_earlier_ones() {
     let folder = tempfile::tempdir().expect("a folder");
     let (node, _) = accounts::start(folder.path(), &["--outgoing-networks=127.0.0.0/8"]);
+    node.json(&["owner"]);
     let export = folder.path().join("export");
     runtime().block_on(async {
         let [is_later, was_limited] = [(); 2].map(|()| Arc::new(AtomicBool::new(false)));
