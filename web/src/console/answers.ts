@@ -16,6 +16,7 @@ export interface components {
         Adoption: {
             all_paused?: boolean;
             bots?: string[];
+            check?: boolean;
             hooks?: number[];
             keys?: string[];
         };
@@ -367,6 +368,7 @@ export interface components {
         };
         CredentialNames: {
             bots: string[];
+            check: boolean;
             hooks: number[];
             keys: string[];
         };
@@ -789,6 +791,7 @@ export interface components {
         };
         LeftBehind: {
             bots: string[];
+            check: boolean;
             hooks: components["schemas"]["LeftHook"][];
             keys: string[];
             revoked_keys: string[];

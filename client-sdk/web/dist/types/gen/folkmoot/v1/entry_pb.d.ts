@@ -3,6 +3,7 @@ import type { CredentialsValue, SessionsValue } from "./accounts_pb.js";
 import type { LinksValue, PartValue, StalePartValue } from "./archive_pb.js";
 import type { AccountValue, PaymentValue } from "./balances_pb.js";
 import type { ForgottenValue, SweepValue, TraceValue } from "./erasure_pb.js";
+import type { ExpiredMark, LateImportValue, SentFileValue, TimerValue } from "./expiry_pb.js";
 import type { DevicesValue, GroupKeysValue, KeyCopiesValue, KeyTreeValue, OwnKeysValue } from "./keys_pb.js";
 import type { Streaming } from "./live_pb.js";
 import type { PushValue } from "./push_pb.js";
@@ -1590,40 +1591,6 @@ export type GroupValue = Message<"folkmoot.v1.GroupValue"> & {
  */
 export declare const GroupValueSchema: GenMessage<GroupValue>;
 /**
- * What had expired in a group at the last change of its period, or at the last import. It stays expired.
- *
- * @generated from message folkmoot.v1.ExpiredMark
- */
-export type ExpiredMark = Message<"folkmoot.v1.ExpiredMark"> & {
-    /**
-     * the entries up to this one
-     *
-     * @generated from field: uint64 seq = 1;
-     */
-    seq: bigint;
-    /**
-     * the imported messages behind newer entries that were said up to this time
-     *
-     * @generated from field: uint64 said_ms = 2;
-     */
-    saidMs: bigint;
-    /**
-     * These two: from the FormerLimits that this mark includes. Only later ones hide more.
-     *
-     * @generated from field: uint64 expired_until_ms = 3;
-     */
-    expiredUntilMs: bigint;
-    /**
-     * @generated from field: uint64 minimum_until_ms = 4;
-     */
-    minimumUntilMs: bigint;
-};
-/**
- * Describes the message folkmoot.v1.ExpiredMark.
- * Use `create(ExpiredMarkSchema)` to create a new message.
- */
-export declare const ExpiredMarkSchema: GenMessage<ExpiredMark>;
-/**
  * The invitations into a group that may still be valid. The value with the higher `change` wins.
  *
  * @generated from message folkmoot.v1.InvitesValue
@@ -2218,45 +2185,6 @@ export type ContactHalf = Message<"folkmoot.v1.ContactHalf"> & {
  * Use `create(ContactHalfSchema)` to create a new message.
  */
 export declare const ContactHalfSchema: GenMessage<ContactHalf>;
-/**
- * A message with a timer. The key of the row has the time and the seq.
- *
- * @generated from message folkmoot.v1.TimerValue
- */
-export type TimerValue = Message<"folkmoot.v1.TimerValue"> & {};
-/**
- * Describes the message folkmoot.v1.TimerValue.
- * Use `create(TimerValueSchema)` to create a new message.
- */
-export declare const TimerValueSchema: GenMessage<TimerValue>;
-/**
- * An imported message behind newer entries. The key of the row has its time and its seq.
- *
- * @generated from message folkmoot.v1.LateImportValue
- */
-export type LateImportValue = Message<"folkmoot.v1.LateImportValue"> & {};
-/**
- * Describes the message folkmoot.v1.LateImportValue.
- * Use `create(LateImportValueSchema)` to create a new message.
- */
-export declare const LateImportValueSchema: GenMessage<LateImportValue>;
-/**
- * A file that an entry has named on one of the last days. The key of the row has the day and the
- * file. It outlasts a recall or a cut of the entry, and so tells a removed file from an unsent one.
- *
- * @generated from message folkmoot.v1.SentFileValue
- */
-export type SentFileValue = Message<"folkmoot.v1.SentFileValue"> & {
-    /**
-     * @generated from field: uint64 seq = 1;
-     */
-    seq: bigint;
-};
-/**
- * Describes the message folkmoot.v1.SentFileValue.
- * Use `create(SentFileValueSchema)` to create a new message.
- */
-export declare const SentFileValueSchema: GenMessage<SentFileValue>;
 /**
  * What a user keeps for themselves about a group. In the user's self group.
  *

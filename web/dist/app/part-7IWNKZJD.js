@@ -1,1 +1,0 @@
-import{c as o,d as r,e as m,f as p}from"./part-JUDSWZFO.js";import"./part-C6ICEGOF.js";import"./part-TXUSBOBV.js";import"./part-ZXIX572B.js";export{p as PacketCard,o as useEnded,m as useIsDirect,r as useStateOf};

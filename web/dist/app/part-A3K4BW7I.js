@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m,d as p}from"./part-NDETNZ37.js";import"./part-PDP7IWIA.js";import"./part-TXUSBOBV.js";import"./part-ZXIX572B.js";export{p as CountSender,o as refuseEncrypted,r as sendValue,m as stopStream};

@@ -1,1 +1,0 @@
-import{a as o}from"./part-J5GMUAAF.js";import"./part-T2MSARVR.js";import"./part-L5K7ZJ63.js";import"./part-INIDPLL5.js";import"./part-NG4GE47T.js";import"./part-2QUSLCHV.js";import"./part-X5L3ZAQK.js";import"./part-B6TPXUNU.js";import"./part-NJGJX5U6.js";import"./part-VGGR6RVZ.js";import"./part-TXUSBOBV.js";import"./part-ZXIX572B.js";export{o as notebookOf};

@@ -1,1 +1,0 @@
-import{a as o}from"./part-YG6C4RGN.js";import"./part-T4BHRCTU.js";import"./part-4YHDUHGB.js";import"./part-DYPD5FZQ.js";import"./part-2P64MKKO.js";import"./part-C6ICEGOF.js";import"./part-TXUSBOBV.js";import"./part-ZXIX572B.js";export{o as Devices};

@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-G4IT5TRV.js";import"./part-W3KGOW3A.js";import"./part-YVJJSYXH.js";import"./part-C6ICEGOF.js";import"./part-TXUSBOBV.js";import"./part-ZXIX572B.js";export{o as Report,r as ReportMessage};

@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-THKCVZIC.js";import"./part-6T5LY3S5.js";import"./part-GMWMYUFR.js";import"./part-WV3CJGU4.js";import"./part-ZTGMQRFQ.js";import"./part-C6ICEGOF.js";import"./part-TXUSBOBV.js";import"./part-ZXIX572B.js";export{r as EncryptionPanel,o as EncryptionSummary};

@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-H5YYVATY.js";import"./part-4RW26BUG.js";import"./part-3MSYEVN2.js";import"./part-4YHDUHGB.js";import"./part-DYPD5FZQ.js";import"./part-2P64MKKO.js";import"./part-C6ICEGOF.js";import"./part-TXUSBOBV.js";import"./part-ZXIX572B.js";export{r as ApproveLink,o as PasteLink};

@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m}from"./part-D67K2J3D.js";import"./part-W3KGOW3A.js";import"./part-YVJJSYXH.js";import"./part-5KFG3MW7.js";import"./part-C6ICEGOF.js";import"./part-TXUSBOBV.js";import"./part-ZXIX572B.js";export{o as NewNotices,m as Notices,r as NoticesSetting};

@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m}from"./part-2AJ7ZZ6D.js";import"./part-ADJ3AT4K.js";import"./part-OLPO3CEB.js";import"./part-TXUSBOBV.js";import"./part-ZXIX572B.js";export{o as NAMED_MOST,r as membersFor,m as search};

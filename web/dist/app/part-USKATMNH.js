@@ -1,1 +1,0 @@
-import{g as o,h as r,i as m}from"./part-76UAAC5L.js";import"./part-C6ICEGOF.js";import"./part-TXUSBOBV.js";import"./part-ZXIX572B.js";export{r as setNotifications,o as showNotification,m as useNotifications};

@@ -1,1 +1,0 @@
-import{c as o,d as r,e as m}from"./part-QSYQI7LG.js";import"./part-NDETNZ37.js";import"./part-PDP7IWIA.js";import"./part-TXUSBOBV.js";import"./part-ZXIX572B.js";export{r as beginStream,o as ending,m as streamInGroup};
