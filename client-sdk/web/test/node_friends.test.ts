@@ -37,7 +37,7 @@ test("a request makes two users friends, who see each other online", async () =>
   await eventually(() => phone.people.contacts.get(idOf(bob)).remark === "Bo", "the contact on another device");
   await bob.people.answer(idOf(ann), false);
   await eventually(() => relation(phone, idOf(bob)) === "none", "the end of the friendship");
-  assert.equal(ann.people.contacts.online.size, 0);
+  await eventually(() => ann.people.contacts.online.size === 0, "that the first device no longer sees bob online");
 });
 
 test("blocked users and strangers cannot write", async () => {
