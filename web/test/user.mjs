@@ -59,7 +59,9 @@ export class User {
 
   /** Replaces the text of a field. */
   async write(text, place = WRITE) {
-    await this.#act(`document.querySelector(${json(place)})`, "one.focus(), one.select()", place);
+    // A dialog is in the page a moment before it opens, and its fields cannot take the focus until then.
+    const field = `((one) => (one?.closest("dialog:not([open])") ? undefined : one))(document.querySelector(${json(place)}))`;
+    await this.#act(field, "one.focus(), one.select()", place);
     if (text === "") await this.browser.value(`void document.execCommand("delete")`);
     else await this.browser.insert(text);
   }
