@@ -22,7 +22,7 @@ SERVER = "10.9.0.1"
 ADMIN = "http://127.0.0.1:7444"
 GROUPS = 20
 WRITERS = ["ann", "bob", "cat", "dan", "eve"]
-LOG = Path(__file__).resolve().parent.parent / "node/demo/irc/2010-03-08.txt"
+LOG = Path(__file__).resolve().parent.parent / "demo/irc/2010-03-08.txt"
 TEXTS = [line.split("> ", 1)[1] for line in LOG.read_text().splitlines() if "] <" in line and "> " in line]
 # What a first sync shows: the last message of each group, and a page of one of them.
 LAST_TEXTS, OPEN_TEXTS, PAGE = TEXTS[: GROUPS - 1], TEXTS[100:300], 50

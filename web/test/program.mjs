@@ -14,7 +14,7 @@ export const SHORT_REPLAY_GROUP = "quokka";
 export function shortReplay(t, lines = 60) {
   const folder = mkdtempSync(join(tmpdir(), "folkmoot-log-"));
   t.after(() => rmSync(folder, { recursive: true }));
-  const log = readFileSync(new URL("../../node/demo/irc/2010-03-08.txt", import.meta.url), "utf8");
+  const log = readFileSync(new URL("../../demo/irc/2010-03-08.txt", import.meta.url), "utf8");
   const file = join(folder, `${SHORT_REPLAY_GROUP}.txt`);
   writeFileSync(file, log.split("\n").slice(0, lines).join("\n"));
   return ["--replay", file];

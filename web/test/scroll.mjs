@@ -40,7 +40,7 @@ function tell(what, tasks) {
   for (const { ms, parts } of tasks.slice(0, 3)) console.log(`  ${ms.toFixed(1)}: ${parts.join(", ")}`);
 }
 
-const log = readFileSync(new URL("../../node/demo/irc/2010-03-08.txt", import.meta.url), "utf8").trim();
+const log = readFileSync(new URL("../../demo/irc/2010-03-08.txt", import.meta.url), "utf8").trim();
 const lines = log.split("\n").filter((line) => line.startsWith("["));
 const demo = new FakeDemo(Array.from({ length: messages }, (_, at) => lines[at % lines.length]).join("\n"));
 demo.people(0, members, (n) => `member ${n}`);

@@ -9,7 +9,7 @@
 //! | report | `cluster/actions/src/cases/items.rs` |
 //! | word list | `services/edge/src/requests/screening.rs` |
 //! | sweep, erasure | `chat/src/rules/made.rs` |
-//! | export | `node/packs/src/export/person.rs` |
+//! | export | `services/import-export/src/export/person.rs` |
 
 use crate::limits::NOTE_WRITERS;
 use crate::proto::{EntryHeader, NoteValue, Sticker};

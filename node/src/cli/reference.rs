@@ -14,7 +14,7 @@ const SOURCES: &[&str] = &[
     "node/admin/src/api_keys.rs",
     "services/api/src/lib.rs",
     "node/core/src/config/shared.rs",
-    "node/demo/src/options.rs",
+    "demo/src/options.rs",
 ];
 
 #[test]

@@ -175,8 +175,8 @@ impl Options {
 /// folder. Not the folder of the build, because several checkouts may share one build.
 fn bundled() -> PathBuf {
     match std::env::var_os("CARGO_MANIFEST_DIR") {
-        Some(package) => PathBuf::from(package).join("../node/demo/irc"),
-        None => PathBuf::from("node/demo/irc"),
+        Some(package) => PathBuf::from(package).join("../demo/irc"),
+        None => PathBuf::from("demo/irc"),
     }
 }
 

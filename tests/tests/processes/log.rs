@@ -13,7 +13,7 @@ pub fn bundled() -> PathBuf {
     // The folder of the current checkout, not of the build: checkouts may share one
     // build.
     let package = std::env::var_os("CARGO_MANIFEST_DIR").expect("cargo runs this");
-    let folder = Path::new(&package).join("../node/demo/irc");
+    let folder = Path::new(&package).join("../demo/irc");
     let mut files: Vec<PathBuf> = fs::read_dir(folder)
         .expect("the bundled log")
         .map(|entry| entry.expect("an entry").path())
