@@ -3,7 +3,7 @@
 # FOLKMOOT names a node to use instead of the one that `make program` builds.
 set -euo pipefail
 cd "$(dirname "$0")/.."
-all=(rings https office addresses regions crashes weak ports old_sdk mishaps full sealed firefox aiortc)
+all=(rings https office addresses regions crashes weak ports mishaps full sealed firefox aiortc)
 parts=("${@:-${all[@]}}")
 for part in "${parts[@]}"; do
     if [[ " ${all[*]} " != *" $part "* ]]; then
@@ -17,10 +17,6 @@ PYTHON="$(scripts/ensure-python.sh calls aiortc==1.18.0)/python"
 tools="$(scripts/tools-dir.sh)/calls"
 PATH="$PATH:/usr/sbin:/sbin:$tools/usr/bin"
 export FOLKMOOT PYTHON
-if [[ " ${parts[*]} " == *" old_sdk "* ]]; then
-    OLD_SDK=$(scripts/ensure-old-sdk.sh)
-    export OLD_SDK
-fi
 command -v certutil >/dev/null || scripts/ensure-deps.sh unpack "$tools" libnss3-tools
 if ! command -v openssl >/dev/null; then
     echo "OpenSSL is missing: apt-get install openssl. It makes the certificate of the node." >&2

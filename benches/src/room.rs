@@ -25,7 +25,6 @@ use crate::machine::{Cores, Machine};
 use crate::peer::{self, Peer};
 use crate::progress::Progress;
 use crate::run::{self, Clean};
-use mix::Mix;
 use phases::{Room, Shape};
 use report::{Phase, Report, TARGET_VIEWERS};
 use venue::Venue;
@@ -37,15 +36,12 @@ pub(crate) struct Options {
     /// Viewers, one WebSocket each. Each number gets a new node
     #[arg(long, value_delimiter = ',', default_value = "1000,3000,10000")]
     viewers: Vec<usize>,
-    /// The client that the viewers imitate
-    #[arg(long, value_enum, default_value_t = Mix::App)]
-    mix: Mix,
     /// Only these phases, after the arrival and after those that they need [default: all]
     #[arg(long, value_enum, value_delimiter = ',')]
     phases: Vec<Phase>,
     /// Only what has a target, except the restart: arrivals of 1000, 3000 and 10000, and the chats
     /// and the return of 10000
-    #[arg(long, conflicts_with_all = ["viewers", "phases", "mix"])]
+    #[arg(long, conflicts_with_all = ["viewers", "phases"])]
     targets: bool,
     #[command(flatten)]
     shape: Shape,
@@ -125,7 +121,7 @@ async fn measure(options: &Options, cores: Cores) -> anyhow::Result<Report> {
     let version = product.prepare().await?;
     let folder = run::folder(options.common.data.as_deref())?;
     let setup = peer::Setup::of_one(folder.path().join("server"), cores.server);
-    let mut report = Report::new(Machine::here(&cores, folder.path()), version, options.mix);
+    let mut report = Report::new(Machine::here(&cores, folder.path()), version);
     let progress = Progress::show(runs.iter().map(|(_, phases)| phases.len()).sum());
     let all = async {
         for (viewers, phases) in runs {
@@ -133,7 +129,7 @@ async fn measure(options: &Options, cores: Cores) -> anyhow::Result<Report> {
             let _clean = Clean(&setup.folder);
             progress.says(&format!("{viewers} users join"));
             let venue = gathered(Venue::open(&product, &setup, viewers, 1)).await?;
-            let mut room = Room::new(options.shape, cores, venue, options.mix, viewers)?;
+            let mut room = Room::new(options.shape, cores, venue, viewers)?;
             for phase in phases {
                 let name = format!("{viewers} viewers, {}", phase.name());
                 progress.step(&name);

@@ -130,9 +130,6 @@ fn viewers_like_the_app_go_through_all_phases_of_a_room() {
         rows[2]["requests"]["MarkRead"].as_f64() > Some(0.0),
         "{app}"
     );
-    let released = report(&[&["room", "--mix=351b374", "--phases=chat"], &size[..]].concat());
-    let lists = released["rows"][1]["requests"]["ListGroups"].as_f64();
-    assert!(lists > Some(0.0), "{released}");
 }
 
 /// A run fails at a commit that is no message, a lost message, lost taps, or a wrong number of

@@ -5,7 +5,6 @@ use std::path::Path;
 use anyhow::Context;
 use serde::{Deserialize, Serialize};
 
-use super::mix::Mix;
 use super::phases::{Room, Shape};
 use super::report::Phase;
 use super::venue::Venue;
@@ -52,7 +51,7 @@ pub(crate) async fn measure(
     };
     let viewers = groups * each;
     let venue = gathered(Venue::open(&product, &setup, viewers, groups)).await?;
-    let mut room = Room::new(shape, cores, venue, Mix::App, viewers)?;
+    let mut room = Room::new(shape, cores, venue, viewers)?;
     let arrival = micros(&mut room, Phase::Arrive).await?;
     let listening = micros(&mut room, Phase::Listen).await?;
     let delivery = micros(&mut room, Phase::Chat).await?;

@@ -3,37 +3,9 @@
 use std::collections::BTreeMap;
 
 use anyhow::Context;
-use clap::ValueEnum;
 use folkmoot_wire::limits;
-use folkmoot_wire::version::{FACES, MARK_PAUSES, SIGNALS};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
-
-/// The features of the TypeScript SDK in the release 351b374.
-const RELEASED_FEATURES: [&str; 10] = [
-    "rows",
-    "bumps",
-    "bump_lists",
-    "tentative",
-    "chat",
-    "threads",
-    "blanks",
-    "edges",
-    "deflate",
-    "encrypted",
-];
-/// What its app asks for in each session.
-const RELEASED_REQUESTS: [Ask; 9] = [
-    Ask::ListGroups,
-    Ask::GetOwn,
-    Ask::GetOwnKeys,
-    Ask::GetContacts,
-    Ask::GetGroup,
-    Ask::GetSettings,
-    Ask::GetMembers,
-    Ask::GetCursors,
-    Ask::GetResponses,
-];
 
 /// A kind of request, with its name in the protocol.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
@@ -67,29 +39,6 @@ pub(super) enum Ask {
 /// Numbers of requests.
 pub(super) type Counts = BTreeMap<Ask, usize>;
 
-/// A client to imitate.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum, Serialize)]
-pub(super) enum Mix {
-    /// The web app
-    #[serde(rename = "app")]
-    App,
-    /// The web app of that release
-    #[value(name = "351b374")]
-    #[serde(rename = "351b374")]
-    Released,
-}
-
-impl Mix {
-    pub(super) fn features(self) -> Vec<String> {
-        let newer: &[&str] = match self {
-            Self::App => &[FACES, MARK_PAUSES, SIGNALS],
-            Self::Released => &[],
-        };
-        let all = RELEASED_FEATURES.iter().chain(newer);
-        all.map(|feature| (*feature).to_owned()).collect()
-    }
-}
-
 /// What the app's own tests allow it among about this many members: at its `arrival`, for 20
 /// `messages`, or at its `return`.
 pub(super) fn allowed(members: u32, step: &str) -> anyhow::Result<Counts> {
@@ -107,7 +56,6 @@ pub(super) fn allowed(members: u32, step: &str) -> anyhow::Result<Counts> {
 
 /// The requests of a new session, apart from those that follow from the frames of the node.
 pub(super) struct Script {
-    pub(super) mix: Mix,
     /// In a small group, the app reads all members, and asks for its row after each message.
     pub(super) is_small: bool,
     at_arrival: Vec<Ask>,
@@ -115,23 +63,11 @@ pub(super) struct Script {
 }
 
 impl Script {
-    pub(super) fn of(mix: Mix, members: u32) -> anyhow::Result<Self> {
-        let released = |more: &[Ask]| [&RELEASED_REQUESTS[..], more].concat();
-        let (at_arrival, at_return) = match mix {
-            Mix::App => (
-                scripted(allowed(members, "arrival")?),
-                scripted(allowed(members, "return")?),
-            ),
-            Mix::Released => (
-                released(&[Ask::Activate, Ask::GetScheduled]),
-                released(&[Ask::WatchPresence, Ask::WatchFriends]),
-            ),
-        };
+    pub(super) fn of(members: u32) -> anyhow::Result<Self> {
         Ok(Self {
-            mix,
             is_small: members <= limits::SMALL_GROUP,
-            at_arrival,
-            at_return,
+            at_arrival: scripted(allowed(members, "arrival")?),
+            at_return: scripted(allowed(members, "return")?),
         })
     }
 

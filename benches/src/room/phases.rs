@@ -9,7 +9,7 @@ use folkmoot_wire::proto::{ReactTo, TakeShare, VoteIn};
 use tokio::task::JoinSet;
 use tokio::time::{Instant, sleep, sleep_until, timeout};
 
-use super::mix::{Ask, Mix, Script};
+use super::mix::{Ask, Script};
 use super::report::{Phase, Row};
 use super::seat::Seat;
 use super::timeline::{FIRST_PAGE, numbered_text};
@@ -73,12 +73,11 @@ impl Room {
         shape: Shape,
         cores: Cores,
         venue: Venue,
-        mix: Mix,
         viewers: usize,
     ) -> anyhow::Result<Self> {
         // With the founder.
         let members = u32::try_from(viewers / venue.groups.len() + 1)?;
-        let script = Arc::new(Script::of(mix, members)?);
+        let script = Arc::new(Script::of(members)?);
         let (mut seats, mut tasks) = (Vec::new(), JoinSet::new());
         for number in 0..viewers {
             let token = venue.token(&subject(number))?;

@@ -6,7 +6,7 @@ use std::time::Duration;
 use clap::ValueEnum;
 use serde::Serialize;
 
-use super::mix::{Ask, Mix};
+use super::mix::Ask;
 use super::viewer::Tally;
 use crate::machine::{Limit, Machine, Usage};
 use crate::table::{NOISE, align, at_most, mib, thousands, titled};
@@ -86,7 +86,6 @@ impl Phase {
 pub(super) struct Report {
     machine: Machine,
     version: String,
-    mix: Mix,
     rows: Vec<Row>,
     /// Why the run ended early.
     pub(super) problem: Option<String>,
@@ -192,11 +191,10 @@ impl Row {
 }
 
 impl Report {
-    pub(super) fn new(machine: Machine, version: String, mix: Mix) -> Self {
+    pub(super) fn new(machine: Machine, version: String) -> Self {
         Self {
             machine,
             version,
-            mix,
             rows: Vec::new(),
             problem: None,
         }
@@ -286,9 +284,7 @@ pub(super) fn print(report: &Report) {
     println!("{table}");
     println!("Chats: for each delivery, with the ratio to listening.");
     println!("Other phases: for each viewer, with the ratio to the first number of viewers.");
-    if report.mix == Mix::App {
-        report.print_targets();
-    }
+    report.print_targets();
     if report.rows.iter().any(|row| row.usage.others > NOISE) {
         println!("Other programs used these cores: the figures are doubtful.");
     }

@@ -18,23 +18,19 @@ use folkmoot_wire::{ClientMsgId, UserId, limits};
 use tokio::time::Instant;
 
 use super::agenda::Agenda;
-use super::mix::{Ask, Counts, Mix, Script};
+use super::mix::{Ask, Counts, Script};
 use super::timeline::{Frame, Timeline};
 use super::writers::Writers;
 
 // The timers of the app and of the TypeScript SDK.
 const READ_AFTER: Duration = Duration::from_millis(400);
 const FACES_WAIT: Duration = Duration::from_secs(2);
-const NAMES_AFTER: Duration = Duration::from_millis(50);
-const PRESENCE_AFTER: Duration = Duration::from_millis(250);
 const LIST_PAUSE: Duration = Duration::from_secs(1);
 const BACKOFF: Duration = Duration::from_millis(250);
 const BACKOFF_MAX: Duration = Duration::from_secs(10);
 const RETRY_AFTER_MAX: Duration = Duration::from_mins(1);
 /// After a session of this length, the pauses between connections begin anew.
 const SETTLED: Duration = Duration::from_secs(5);
-/// The SDK of 351b374 reads up to 2,000 members.
-const MEMBER_PAGES: u32 = 4;
 
 /// What the phase wants of a viewer.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
@@ -74,8 +70,6 @@ struct Session {
     welcomed_at: Option<Instant>,
     is_active: bool,
     has_list: bool,
-    member_pages: u32,
-    next_members: Bytes,
     /// The seq in the open read mark.
     marking: u64,
     /// How long the node wants the viewer to stay away.
@@ -205,11 +199,7 @@ impl Viewer {
 
     /// Whether `Hello` asks for the answer to this request. Otherwise the script has the request.
     fn is_in_hello(&self, ask: Ask) -> bool {
-        self.script.mix == Mix::App && !self.script.requests(self.has_arrived).contains(&ask)
-    }
-
-    fn reads_all_members(&self) -> bool {
-        self.script.mix == Mix::Released || self.script.is_small
+        !self.script.requests(self.has_arrived).contains(&ask)
     }
 
     fn plan(&mut self, ask: Ask, at: Instant) {
@@ -246,14 +236,7 @@ impl Viewer {
                     self.session.agenda.cancel(Ask::GetDetails);
                 }
             }
-            Body::Members(page) if self.reads_all_members() => {
-                self.writers.add_members(&page.members);
-                self.session.member_pages += 1;
-                self.session.next_members = page.next.clone();
-                if !page.next.is_empty() && self.session.member_pages < MEMBER_PAGES {
-                    self.plan(Ask::GetMembers, now);
-                }
-            }
+            Body::Members(page) if self.script.is_small => self.writers.add_members(&page.members),
             Body::Responses(all) | Body::ResponsesChanged(all) => self.count(all),
             Body::ProfileChanged(profile) => self.profile_version = profile.version.clone(),
             Body::Closing(closing) => {
@@ -328,10 +311,7 @@ impl Viewer {
             part(Ask::GetContacts, welcome.contacts.is_none()),
             (Ask::GetDetails, welcome.me.is_none()),
         ];
-        match self.script.mix {
-            Mix::App => self.ask_for(&parts, now),
-            Mix::Released => self.writers.forget_names(),
-        }
+        self.ask_for(&parts, now);
         match welcome.active.first() {
             Some(activated) => self.activated(activated, now)?,
             None => self.plan(Ask::Activate, now),
@@ -356,9 +336,7 @@ impl Viewer {
             for ask in scripted.filter(|ask| **ask != Ask::Activate) {
                 self.session.agenda.add(*ask, now);
             }
-            if self.script.mix == Mix::App {
-                self.opened(activated.opening.as_deref(), now);
-            }
+            self.opened(activated.opening.as_deref(), now);
             self.plan_action(now);
         }
         (self.session.is_active, self.has_arrived) = (true, true);
@@ -389,24 +367,14 @@ impl Viewer {
         let before = self.timeline.last;
         self.timeline.take(frame, &mut self.writers)?;
         self.follow(now);
-        let has_new_writer = std::mem::take(&mut self.writers.has_new);
-        if self.stance == Stance::Listens {
-            return Ok(());
-        }
-        let is_released = self.script.mix == Mix::Released;
-        if self.timeline.last > before && (is_released || self.script.is_small) {
+        let is_reading = self.stance != Stance::Listens;
+        if is_reading && self.script.is_small && self.timeline.last > before {
             self.plan(Ask::ListGroups, now);
-        }
-        if has_new_writer && is_released {
-            for ask in [Ask::WatchPresence, Ask::WatchFriends] {
-                self.session.agenda.cancel(ask);
-                self.plan(ask, now + PRESENCE_AFTER);
-            }
         }
         Ok(())
     }
 
-    /// Plans what both mixes send after news of the log.
+    /// Plans what the app sends after news of the log.
     fn follow(&mut self, now: Instant) {
         if self.timeline.lacks() {
             self.plan(Ask::History, now);
@@ -418,11 +386,7 @@ impl Viewer {
             self.plan(Ask::MarkRead, now + READ_AFTER);
         }
         if !self.writers.nameless.is_empty() {
-            let wait = match self.script.mix {
-                Mix::App => FACES_WAIT,
-                Mix::Released => NAMES_AFTER,
-            };
-            self.plan(Ask::GetDetails, now + wait);
+            self.plan(Ask::GetDetails, now + FACES_WAIT);
         }
     }
 

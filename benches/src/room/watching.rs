@@ -43,7 +43,7 @@ const WARM_UP_SECONDS: u32 = 2;
 pub(super) struct Audience {
     /// Instead of viewers: this many visitors watch the group with the Rust SDK, and each taps a
     /// heart once a second. Each takes about 1 MB of memory
-    #[arg(long, conflicts_with_all = ["viewers", "mix", "phases", "targets", "rewrites", "slow", "patient"])]
+    #[arg(long, conflicts_with_all = ["viewers", "phases", "targets", "rewrites", "slow", "patient"])]
     pub(super) watchers: Option<usize>,
     /// Regions of the watchers, with one node each and wide-area delays between them
     #[arg(long, default_value_t = 1, requires = "watchers")]

@@ -8,7 +8,7 @@ use folkmoot_wire::proto::{Member, Person};
 
 /// Messages on the screen.
 const ON_SCREEN: usize = 20;
-/// People whose presence the app of 351b374 watches in a group, and as possible friends.
+/// People whose presence the app watches in a group, and as possible friends.
 pub(super) const WATCHED: usize = 100;
 pub(super) const WATCHED_FRIENDS: usize = 25;
 
@@ -16,8 +16,6 @@ pub(super) const WATCHED_FRIENDS: usize = 25;
 #[derive(Default)]
 pub(super) struct Writers {
     latest: VecDeque<UserId>,
-    /// Whether `latest` has changed.
-    pub(super) has_new: bool,
     /// Those on the screen whose names are missing.
     pub(super) nameless: VecDeque<UserId>,
     /// At most the senders of one run.
@@ -35,7 +33,6 @@ impl Writers {
         if !self.latest.contains(&user) {
             self.latest.truncate(WATCHED - 1);
             self.latest.push_front(user);
-            self.has_new = true;
         }
     }
 
@@ -43,11 +40,6 @@ impl Writers {
         let users = people.iter().map(|one| UserId::from_slice(&one.user));
         self.named.extend(users.flatten());
         self.nameless.retain(|user| !self.named.contains(user));
-    }
-
-    pub(super) fn forget_names(&mut self) {
-        self.named.clear();
-        self.nameless = self.latest.iter().take(ON_SCREEN).copied().collect();
     }
 
     pub(super) fn add_members(&mut self, members: &[Member]) {

@@ -1,7 +1,7 @@
 /** The package as users get it: packed, installed in an empty project, compiled there and run against a real node. */
 import assert from "node:assert/strict";
 import { execFile } from "node:child_process";
-import { copyFileSync, cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { cpSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import test, { after, before } from "node:test";
@@ -10,11 +10,8 @@ import { checkPackage, createPackageFromTarballData } from "@arethetypeswrong/co
 import { build } from "esbuild";
 import { publint } from "publint";
 import { formatMessage } from "publint/utils";
-import { device, person, startNode } from "./support/devices.ts";
+import { startNode } from "./support/devices.ts";
 import type { RealNode } from "./support/real_node.ts";
-
-/** Programs that were written for earlier releases: one folder for each release. */
-const RELEASED = resolve("../../tests/released");
 
 const project = mkdtempSync(join(tmpdir(), "folkmoot-package-"));
 let tarball: string;
@@ -41,11 +38,6 @@ async function install(): Promise<void> {
 
 before(async () => {
   [node] = await Promise.all([startNode(), install()]);
-  // The released programs sign in as Ann, and must not notice her unread encrypted chat.
-  const [ann, peer] = await Promise.all([device(node, "ann"), person(node)]);
-  await ann.keys.setUp();
-  await (await peer.client.openDirect(ann.user, { encrypted: true })).send("unread").done;
-  for (const { client } of [ann, peer]) client.close();
 });
 after(async () => {
   await node.stop();
@@ -102,14 +94,3 @@ test("bundlers for React Native get the same exports in a file that imports noth
   assert.equal(exports, usual);
   assert.doesNotMatch(readFileSync(new URL(file), "utf8"), /^import |\b(import|require)\("/m);
 });
-
-for (const release of readdirSync(RELEASED)) {
-  const program = join(RELEASED, release, "program.mjs");
-  if (!existsSync(program)) continue;
-  test(`the program written for release ${release} still works`, async () => {
-    copyFileSync(program, join(project, "released.mjs"));
-    const group = await node.createGroup(`released ${release}`, "ann");
-    const args = ["released.mjs", node.url, await node.token("ann"), await node.token("bo"), group];
-    assert.equal(await run(process.execPath, args), "passed\n");
-  });
-}

@@ -171,7 +171,7 @@ impl Machine {
     }
 
     /// A command that runs a program on this machine.
-    pub(super) fn command(&self, node: &Path) -> Command {
+    fn command(&self, node: &Path) -> Command {
         let mut command = clean_command("nsenter");
         command.arg(format!("--net={}", self.space.file().display()));
         command.arg("env").args(self.clock.environment()).arg(node);

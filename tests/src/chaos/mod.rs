@@ -19,7 +19,6 @@ pub mod layout;
 pub mod ledger;
 pub mod listeners;
 pub mod machine;
-pub mod old_clients;
 pub mod options;
 pub mod people;
 pub mod progress;

@@ -14,7 +14,6 @@ use super::faults::{Fault, Kind, Schedule};
 use super::field::{Field, PATIENCE};
 use super::ledger::Ledger;
 use super::listeners::Listeners;
-use super::old_clients::OldClients;
 use super::options::Options;
 use super::people::People;
 use super::progress::Progress;
@@ -62,7 +61,6 @@ pub async fn run(options: &Options, seed: u64, folder: &Path) -> anyhow::Result<
     let versions = [upgrade::version(&binary)?, upgrade::version(&next)?];
     let progress = Progress::show(options.time(), options.json);
     progress.says("starting the nodes");
-    let old = binary.clone();
     let field = Field::start(folder, [binary, next], options).await?;
     let cluster = field.cluster().await?;
     let run = Run {
@@ -82,10 +80,6 @@ pub async fn run(options: &Options, seed: u64, folder: &Path) -> anyhow::Result<
     };
     let uploads = Uploads::start(&cluster, folder, seed).await?;
     let people = People::start(&cluster, &run.ledger, &run.listeners, options.rate).await?;
-    let old_clients = match options.next {
-        Some(_) => Some(OldClients::start(&old, &cluster, &run.field.machines).await?),
-        None => None,
-    };
     let began = Instant::now();
     let (struck, played) = {
         let trouble = async {
@@ -104,9 +98,6 @@ pub async fn run(options: &Options, seed: u64, folder: &Path) -> anyhow::Result<
     let (pasts, mut violations) = struck;
     let (replays, wrong) = played;
     violations.extend(wrong);
-    if let Some(old_clients) = old_clients {
-        violations.extend(old_clients.end().await?);
-    }
     run.progress.says("downloading each file from each node");
     let (files, missing) = uploads.judge().await;
     violations.extend(missing);

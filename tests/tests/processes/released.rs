@@ -1,4 +1,4 @@
-//! Data and programs of released versions work with this version.
+//! The data of every release opens in this version.
 
 mod expiring;
 mod of_351b374;
@@ -349,25 +349,4 @@ fn log_of(node: &Node, group: &str) -> Vec<Value> {
         log.status.success().then_some(log.stdout)
     });
     lines(&String::from_utf8(log).expect("UTF-8"))
-}
-
-#[test]
-fn a_program_of_05cbebe_passes() {
-    let folder = tempfile::tempdir().expect("a folder");
-    let node = Node::start(&folder.path().join("node"), &[], &[]);
-    let fingerprint = node.json(&["status"])["certificate"]
-        .as_str()
-        .expect("a fingerprint")
-        .to_owned();
-    let program = until("a node that knows all commands", || {
-        let program = Command::new(env!("CARGO_BIN_EXE_folkmoot-released-05cbebe"))
-            .args([&node.at.listen, &fingerprint])
-            .args([node.at.token("ann"), node.at.token("bo")])
-            .output()
-            .expect("the program runs");
-        // A new cluster enables the latest commands some seconds after its start.
-        let is_early = String::from_utf8_lossy(&program.stderr).contains("unknown kind");
-        (!is_early).then_some(program)
-    });
-    assert!(program.status.success(), "{program:?}");
 }

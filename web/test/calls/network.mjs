@@ -139,11 +139,6 @@ class Computer {
     this.#drop("prerouting", `iifname ${this.#line} udp dport != ${port} @th,65,1 1`);
   }
 
-  /** Loses every tenth packet of UDP from this computer. */
-  loseUploads() {
-    this.#drop("prerouting", `iifname ${this.#line} meta l4proto udp numgen inc mod 10 == 0`);
-  }
-
   /** Stops all programs of this computer and cuts its line, while the clock goes on. Returns a function that wakes it. */
   sleep() {
     const own = networkOf(this.#pid);

@@ -7,12 +7,12 @@ use folkmoot_wire::proto::{
     GetOpening, GetOwn, GetOwnKeys, GetResponses, GetScheduled, GetSettings, Hello, History,
     ListGroups, MarkRead, MemberOrder, Ping, Resume, Role, WatchPresence,
 };
-use folkmoot_wire::{UserId, limits};
+use folkmoot_wire::{UserId, limits, version};
 use prost::Message;
 use tokio::time::Instant;
 
 use super::Viewer;
-use crate::room::mix::{Ask, Mix};
+use crate::room::mix::Ask;
 use crate::room::timeline::FIRST_PAGE;
 use crate::room::writers::{WATCHED, WATCHED_FRIENDS};
 
@@ -115,13 +115,15 @@ impl Viewer {
     }
 
     fn hello(&self) -> Hello {
-        let is_app = self.script.mix == Mix::App;
         let scripted = self.script.requests(self.has_arrived);
         let names_group = !scripted.contains(&Ask::Activate);
         Hello {
             version_min: 1,
             version_max: 1,
-            features: self.script.mix.features(),
+            features: (version::FEATURES.iter())
+                .filter(|feature| **feature != version::STREAMS)
+                .map(ToString::to_string)
+                .collect(),
             token: self.token.clone(),
             device: 1,
             client: "folkmoot-bench".into(),
@@ -131,7 +133,7 @@ impl Viewer {
             contacts: self
                 .is_in_hello(Ask::GetContacts)
                 .then(GetContacts::default),
-            me: is_app,
+            me: true,
             keys: self.is_in_hello(Ask::GetOwnKeys),
             ..Hello::default()
         }
@@ -152,7 +154,7 @@ impl Viewer {
             group: self.group.clone(),
             seq: self.timeline.last,
             chain: self.timeline.chain.clone(),
-            opening: (self.script.mix == Mix::App).then_some(opening),
+            opening: Some(opening),
             watch: false,
         }
     }
@@ -160,11 +162,10 @@ impl Viewer {
     fn members(&self) -> GetMembers {
         let all = GetMembers {
             group: self.group.clone(),
-            page: self.session.next_members.clone(),
             limit: limits::PAGE_ROWS,
             ..GetMembers::default()
         };
-        match self.reads_all_members() {
+        match self.script.is_small {
             false => GetMembers {
                 limit: limits::room::OPENING_ADMINS,
                 order: MemberOrder::Role as i32,

@@ -13,7 +13,7 @@ use prost::Message;
 use tokio::time::Instant;
 
 use super::{BACKOFF, Stance, Viewer};
-use crate::room::mix::{Ask, Counts, Mix, Script, allowed};
+use crate::room::mix::{Ask, Counts, Script, allowed};
 use crate::room::timeline::Frame;
 
 const STEP: Duration = Duration::from_millis(50);
@@ -55,8 +55,8 @@ fn people(users: impl Iterator<Item = Bytes>) -> People {
 }
 
 impl Pair {
-    fn new(mix: Mix, members: u32, is_new: bool) -> Self {
-        let script = Arc::new(Script::of(mix, members).unwrap());
+    fn new(members: u32, is_new: bool) -> Self {
+        let script = Arc::new(Script::of(members).unwrap());
         Self {
             viewer: Viewer::new(script, Bytes::from_static(b"group"), String::new()),
             now: Instant::now(),
@@ -169,7 +169,7 @@ impl Pair {
 
 #[test]
 fn the_mix_of_the_app_is_what_its_tests_allow() {
-    let mut pair = Pair::new(Mix::App, 2_500, true);
+    let mut pair = Pair::new(2_500, true);
     let allowed = |step| allowed(2_500, step).unwrap();
     assert_eq!(pair.connect(), allowed("arrival"));
     assert_eq!(pair.twenty_messages(), allowed("messages"));
@@ -179,7 +179,7 @@ fn the_mix_of_the_app_is_what_its_tests_allow() {
 /// These numbers have room for the timing of a browser.
 #[test]
 fn in_a_small_group_a_viewer_sends_each_kind_that_the_app_may_send() {
-    let mut pair = Pair::new(Mix::App, 10, true);
+    let mut pair = Pair::new(10, true);
     for (step, sent) in [
         ("arrival", pair.connect()),
         ("messages", pair.twenty_messages()),
@@ -194,7 +194,7 @@ fn in_a_small_group_a_viewer_sends_each_kind_that_the_app_may_send() {
 
 #[test]
 fn only_a_settled_session_shortens_the_pauses_between_connections() {
-    let mut pair = Pair::new(Mix::App, 2_500, true);
+    let mut pair = Pair::new(2_500, true);
     pair.viewer.stance = Stance::Reads;
     for _ in 0..3 {
         pair.viewer.connected(pair.now);
@@ -208,14 +208,14 @@ fn only_a_settled_session_shortens_the_pauses_between_connections() {
 
 #[test]
 fn a_viewer_sends_one_read_mark_for_each_pause() {
-    let mut pair = Pair::new(Mix::App, 10_000, true);
+    let mut pair = Pair::new(10_000, true);
     pair.connect();
     assert_eq!(pair.twenty_messages(), Counts::from([(Ask::MarkRead, 4)]));
 }
 
 #[test]
 fn a_viewer_asks_for_what_the_node_leaves_out() {
-    let mut pair = Pair::new(Mix::App, 2_500, false);
+    let mut pair = Pair::new(2_500, false);
     let arrival = pair.connect();
     for ask in [Ask::GetOwn, Ask::GetSettings, Ask::GetDetails] {
         assert!(arrival.contains_key(&ask), "{arrival:?}");
@@ -225,21 +225,8 @@ fn a_viewer_asks_for_what_the_node_leaves_out() {
 }
 
 #[test]
-fn a_released_viewer_answers_each_message_with_five_requests() {
-    let mut pair = Pair::new(Mix::Released, 2_500, false);
-    assert_eq!(pair.connect().values().sum::<usize>(), 18);
-    let expected = [
-        (Ask::MarkRead, 20),
-        (Ask::ListGroups, 20),
-        (Ask::GetDetails, 20),
-        (Ask::WatchPresence, 40),
-    ];
-    assert_eq!(pair.twenty_messages(), Counts::from(expected));
-}
-
-#[test]
 fn a_repeated_push_is_a_failure() {
-    let mut pair = Pair::new(Mix::App, 2_500, true);
+    let mut pair = Pair::new(2_500, true);
     pair.connect();
     pair.head += 1;
     pair.push_last_entry().unwrap();

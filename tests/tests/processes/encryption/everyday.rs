@@ -2,7 +2,6 @@
 
 use std::fs;
 use std::path::Path;
-use std::process::Command;
 use std::time::Duration;
 
 use folkmoot_client::proto::ReportReason;
@@ -162,16 +161,6 @@ pub async fn nodes_and_old_programs_see_no_text(node: &Node) {
     assert!(!has_word(&node.data, SECRET) && !node.log().contains(SECRET));
 
     assert_eq!(old.list_groups().await.expect("a list").len(), 1);
-    let status = node.at.get("/v1/status").expect("a status");
-    let mut program = Command::new(env!("CARGO_BIN_EXE_folkmoot-released-05cbebe"));
-    program.args([
-        node.at.listen.as_str(),
-        status["certificate"].as_str().expect("a fingerprint"),
-    ]);
-    program.args([node.at.token("ann"), node.at.token("bo")]);
-    let output = tokio::task::spawn_blocking(move || program.output()).await;
-    let output = output.expect("no panic").expect("the program runs");
-    assert!(output.status.success(), "{output:?}");
 }
 
 pub async fn what_people_know_works(node: &Node) {

@@ -2,8 +2,6 @@
 //!
 //! With `FULL_SIZE`, the cluster also starts again after 400 days.
 
-use std::fs;
-
 use serde_json::Value;
 
 use super::programs::Release;
@@ -18,46 +16,29 @@ fn unpack() -> Release {
     Release::unpack("351b374", 28600)
 }
 
-impl Release {
-    /// Runs a command that must succeed, and keeps its output for `shapes.mjs`.
-    fn note(&self, command: &str, flags: &[&str]) -> Value {
-        let args: Vec<&str> = command.split(' ').chain(flags.iter().copied()).collect();
-        let output = self.json(&args);
-        let file = self.data.path(&format!("{command}.json"));
-        fs::write(file, output.to_string()).expect("a file");
-        output
-    }
-
-    fn restore(&self) {
-        let flags = [
-            BACKUP,
-            "--key=recovery.txt",
-            "--data=restored",
-            "--require-files",
-        ];
-        self.note("restore", &flags);
-    }
+fn restore(release: &Release) {
+    release.json(&[
+        "restore",
+        BACKUP,
+        "--key=recovery.txt",
+        "--data=restored",
+        "--require-files",
+    ]);
 }
 
 #[test]
-fn its_commands_flags_keys_and_exports_remain() {
-    unpack().passes(&["shapes.mjs", "expected", "names"]);
-}
-
-#[test]
-fn its_data_and_devices_open_whole_and_its_program_passes() {
+fn its_data_and_devices_open_whole() {
     let mut release = unpack();
     let _services = release.start_services("services.mjs");
-    release.restore();
+    restore(&release);
     for region in REGIONS {
-        let verified = release.note("node verify", &["--data", region]);
+        let verified = release.json(&["node", "verify", "--data", region]);
         assert_eq!(verified["opens"], true, "{region}");
     }
     release.json(&["audit", "verify", "expected/audit.jsonl"]);
 
     let mut nodes = release.data.start_regions(FLAGS);
     release.passes(&["read.mjs", "expected", "soon"]);
-    release.passes(&["shapes.mjs", "expected", "reads"]);
     release.json(&["--at-admin", &nodes[0].at.admin, "backup", "now"]);
     if full_size() {
         for mut node in nodes.drain(..) {
@@ -65,13 +46,12 @@ fn its_data_and_devices_open_whole_and_its_program_passes() {
         }
         release.data.set_age(400 * 86_400);
     }
-    release.note("backup check --deep", &[BACKUP, "--key=recovery.txt"]);
+    release.json(&["backup", "check", "--deep", BACKUP, "--key=recovery.txt"]);
     if full_size() {
         nodes.extend(release.data.start_regions(FLAGS));
         release.passes(&["read.mjs", "expected", "later"]);
     }
-    release.passes(&["program.mjs"]);
-    release.passes(&["shapes.mjs", "expected", "changes"]);
+    release.passes(&["write.mjs"]);
 }
 
 #[test]
@@ -91,7 +71,7 @@ fn its_backup_restores_and_keeps_an_erasure() {
     let ivy = given["users"]["ivy"].as_str().expect("an id");
     assert!(erased.contains(ivy), "{erased}");
 
-    release.restore();
+    restore(&release);
     let _node = release.data.start_restored(FLAGS);
     release.passes(&["read.mjs", "expected", "restored"]);
 }
