@@ -2277,41 +2277,13 @@ data class Message @JvmOverloads constructor(
 
     /**
      * Answers a message from `incoming`, in its thread if it has one, and waits for the cluster. If the
-     * message comes again after a crash, the same answer is not sent again: the result is then null instead of
-     * the seq. Several answers are told apart by `key`, or else by their order. The seq is 0 if the cluster
-     * has accepted the answer while the home of the group is unreachable. It is also 0 if no node takes it for
-     * 15 seconds while `incoming` of all groups waits: the message then comes again later, and the same answer
-     * returns its seq.
+     * message comes again after a crash, the same answer is not sent again: the result is then `repeated`, and
+     * has the first seq. Several answers are told apart by `key`, or else by their order. The seq is 0 if the
+     * cluster has accepted the answer while the home of the group is unreachable. It is also 0 if no node
+     * takes it for 15 seconds while `incoming` of all groups waits: the message then comes again later, and
+     * the same answer returns its seq.
      */
     suspend fun answer(
-        text: String = "",
-        kind: String? = null,
-        data: String? = null,
-        replyTo: Long? = null,
-        mentions: List<String> = emptyList(),
-        files: List<File> = emptyList(),
-        key: String? = null
-    ): Long? {
-        val (calls, original) = origin.required()
-        val result = calls.call(
-            "Message.answer",
-            original,
-            Datum.Text(text),
-            kind?.let { Datum.Text(it) } ?: Datum.Absent,
-            data?.let { Datum.Text(it) } ?: Datum.Absent,
-            replyTo?.let { Datum.Whole(it.toULong()) } ?: Datum.Absent,
-            Datum.Items(mentions.map { Datum.Text(it) }),
-            Datum.Items(files.map { Datum.Text(it.absolutePath) }),
-            key?.let { Datum.Text(it) } ?: Datum.Absent
-        )
-        return result.unlessAbsent()?.let { it.asLong() }
-    }
-
-    /**
-     * Like `answer`, but also returns the seq of an answer that was sent before, so that you can edit it after
-     * a crash.
-     */
-    suspend fun answerOrEarlier(
         text: String = "",
         kind: String? = null,
         data: String? = null,
@@ -2322,7 +2294,7 @@ data class Message @JvmOverloads constructor(
     ): BotAnswer {
         val (calls, original) = origin.required()
         val result = calls.call(
-            "Message.answer_or_earlier",
+            "Message.answer",
             original,
             Datum.Text(text),
             kind?.let { Datum.Text(it) } ?: Datum.Absent,

@@ -121,9 +121,9 @@ private class Tests(val node: Node, val folder: File, val pushes: Channel<String
         ticket.send("my order?", wait = true)
         ticket.add(bot.connect())
         // `first` leaves the message unfinished, so it comes again.
-        val answer = bot.incoming(Start.HISTORY).first().answer("on its wy", kind = "shop.order")!!
+        val answer = bot.incoming(Start.HISTORY).first().answer("on its wy", kind = "shop.order").seq
         val again = bot.incoming(Start.HISTORY).first()
-        expect(again.answer("other words"), null)
+        expect(again.answer("other words").let { it.seq to it.repeated }, answer to true)
         expect(codeOf { again.copy().answer("hi") }, "invalid")
         bot.group(ticket.id).editText(answer, "on its way")
         expect(ticket.history().messages.map { it.text to it.kind }, listOf("my order?" to null, "on its way" to "shop.order"))

@@ -848,40 +848,15 @@ class Message(_data.Kept):
         mentions: Iterable[str] = (),
         files: Iterable[_data.Source] = (),
         key: str | None = None
-    ) -> int | None:
+    ) -> BotAnswer:
         """Answers a message from `incoming`, in its thread if it has one, and waits for the cluster. If the
-        message comes again after a crash, the same answer is not sent again: the result is then None instead of
-        the seq. Several answers are told apart by `key`, or else by their order. The seq is 0 if the cluster
-        has accepted the answer while the home of the group is unreachable. It is also 0 if no node takes it for
-        15 seconds while `incoming` of all groups waits: the message then comes again later, and the same answer
-        returns its seq."""
+        message comes again after a crash, the same answer is not sent again: the result is then `repeated`, and
+        has the first seq. Several answers are told apart by `key`, or else by their order. The seq is 0 if the
+        cluster has accepted the answer while the home of the group is unreachable. It is also 0 if no node
+        takes it for 15 seconds while `incoming` of all groups waits: the message then comes again later, and
+        the same answer returns its seq."""
         calls = _data.origin_of(self).calls
         result = await calls.call("Message.answer", [
-            _data.origin_of(self).datum,
-            Datum.TEXT(value=text),
-            Datum.ABSENT() if kind is None else Datum.TEXT(value=kind),
-            Datum.ABSENT() if data is None else _data.of_json(data),
-            Datum.ABSENT() if reply_to is None else Datum.WHOLE(value=reply_to),
-            Datum.ITEMS(value=[Datum.TEXT(value=item) for item in _data.items(mentions, "mentions")]),
-            Datum.ITEMS(value=[_data.of_source(item) for item in _data.items(files, "files")]),
-            Datum.ABSENT() if key is None else Datum.TEXT(value=key)
-        ])
-        return None if isinstance(result, Datum.ABSENT) else result.value
-
-    async def answer_or_earlier(
-        self,
-        text: str = "",
-        kind: str | None = None,
-        data: dict[str, Any] | None = None,
-        reply_to: int | None = None,
-        mentions: Iterable[str] = (),
-        files: Iterable[_data.Source] = (),
-        key: str | None = None
-    ) -> BotAnswer:
-        """Like `answer`, but also returns the seq of an answer that was sent before, so that you can edit it after
-        a crash."""
-        calls = _data.origin_of(self).calls
-        result = await calls.call("Message.answer_or_earlier", [
             _data.origin_of(self).datum,
             Datum.TEXT(value=text),
             Datum.ABSENT() if kind is None else Datum.TEXT(value=kind),

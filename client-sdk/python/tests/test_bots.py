@@ -143,10 +143,13 @@ async def test_a_bot_that_greets_and_reads_the_context_gets_each_question(client
 
         await ticket.send("number 7", thread=root)
         question = await anext(incoming)
-        assert await question.answer("a moment") < await question.answer("sent") < await question.answer("bye", key="z")
+        first, second = await question.answer("a moment"), await question.answer("sent")
+        last = await question.answer("bye", key="z")
+        assert first.seq < second.seq < last.seq and not last.repeated
         again = await anext(bot.incoming())
         assert (await error_of(anext(incoming))).code == "replaced"
-        assert [await again.answer("bye", key="z"), await again.answer("other words")] == [None, None]
+        repeated = [await again.answer("bye", key="z"), await again.answer("other words")]
+        assert [(one.seq, one.repeated) for one in repeated] == [(last.seq, True), (first.seq, True)]
         assert texts(await group.thread(root)) == ["number 7", "a moment", "sent", "bye"]
 
 

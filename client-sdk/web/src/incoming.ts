@@ -59,8 +59,6 @@ export async function* readIncoming(
   const tasks = new Set<Promise<void>>();
   /** The groups of these pages, and those whose message is postponed. */
   const taken = new Set<string>();
-  /** For each group with a postponed message: see `DeliveryOptions`. */
-  const unconfirmedIds = new Map<string, Set<string>>();
   /** The loop has the first one now, or gets it next. */
   const offers: Offer[] = [];
   let failure: { readonly error: unknown } | undefined;
@@ -79,17 +77,12 @@ export async function* readIncoming(
     if (gap !== undefined) await onGap({ group: group.id, reason: gap });
     for (const entry of turn.messages) {
       if (isOver()) return undefined;
-      const unconfirmed = unconfirmedIds.get(group.id) ?? new Set();
-      const delivery = new Delivery(host, group.id, entry, { ownIds, unconfirmed, signal, holdsUpOthers });
+      const delivery = new Delivery(host, group.id, entry, { ownIds, signal, holdsUpOthers });
       const isHandled = await new Promise((resolve) => {
         offers.push({ turn, message: delivery.message, resolve });
         wake();
       });
-      if (!isHandled || !(await delivery.isFinished())) {
-        if (unconfirmed.size > 0) unconfirmedIds.set(group.id, unconfirmed);
-        return delivery;
-      }
-      unconfirmedIds.delete(group.id);
+      if (!isHandled || !(await delivery.isFinished())) return delivery;
       await saved.save(group.id, advance(from, entry));
     }
     if (!group.isLost) await saved.save(group.id, end);

@@ -145,7 +145,7 @@ describe("incoming", { concurrency: 6 }, () => {
     await group.send("two").done;
     [isServerDown, token] = [false, () => node.token(name)];
     assert.deepEqual(await texts(stream, 1), ["two"]);
-    assert.ok((await answered)?.seq);
+    assert.ok((await answered).seq);
     assert.deepEqual(await answersIn(ann, group.id), ["late"]);
   });
 
@@ -154,8 +154,8 @@ describe("incoming", { concurrency: 6 }, () => {
     const group = await ticket("one");
     await group.moderation.setSlowMode(3_600_000);
     const question = await next(bot().incoming());
-    await question.answer("a moment", { key: "wait" });
-    assert.equal(await question.answer("one moment", { key: "wait" }), undefined);
+    const { seq } = await question.answer("a moment", { key: "wait" });
+    assert.deepEqual(await question.answer("one moment", { key: "wait" }), { seq, repeated: true });
     await assert.rejects(question.answer("it ships", { key: "news" }), { name: "slow_mode" });
     await group.moderation.setSlowMode(0);
     await assert.rejects(question.answer("it is on its way", { key: "news" }), { name: "slow_mode" });
@@ -220,15 +220,16 @@ describe("incoming", { concurrency: 6 }, () => {
     const receipts = await Promise.all([first.answer("a"), first.answer("b"), first.answer("c", { key: "c" })]);
     assert.deepEqual(
       receipts,
-      range(1, 3).map((after) => ({ seq: first.seq + after })),
+      range(1, 3).map((after) => ({ seq: first.seq + after, repeated: false })),
     );
     for (const again of [twin, await read({ device: 7n })]) {
       const repeated = [again.answer("c", { key: "c" }), again.answer("a"), again.answer("other words")];
-      assert.deepEqual(await Promise.all(repeated), [undefined, undefined, undefined]);
-      const earlier = ["c", "other words"].map((text) => again.answer(text, { key: "c", orEarlier: true }));
-      assert.deepEqual(await Promise.all(earlier), Array(2).fill({ seq: first.seq + 3, repeated: true }));
+      assert.deepEqual(
+        await Promise.all(repeated),
+        [3, 1, 2].map((after) => ({ seq: first.seq + after, repeated: true })),
+      );
     }
-    assert.deepEqual(await first.answer("d", { orEarlier: true }), { seq: first.seq + 4, repeated: false });
+    assert.deepEqual(await first.answer("d"), { seq: first.seq + 4, repeated: false });
     await group.moderation.dissolve();
     await assert.rejects(first.answer("bye"), { name: "dissolved" });
     assert.deepEqual(await answersIn(ann, group.id), ["a", "b", "c", "d"]);
@@ -276,7 +277,7 @@ describe("incoming", { concurrency: 6 }, () => {
     const [early, late] = [new AbortController(), new AbortController()];
     for await (const message of bot().incoming({ signal: early.signal })) {
       early.abort();
-      assert.ok(await message.answer("still sent"));
+      assert.ok((await message.answer("still sent")).seq);
     }
     const WebSocket = intercepting((request) => {
       if (request.case !== "send") return undefined;
@@ -505,7 +506,7 @@ for (const stuck of ["send", "getMessages"]) {
       if (handled.length === 0) healthy.send("elsewhere");
       await message.history();
       const receipts = [await message.answer(`${message.text} a`), await message.answer(`${message.text} b`)];
-      handled.push(`${message.text} ${message.postponed ? "postponed" : receipts.every((one) => one?.seq)}`);
+      handled.push(`${message.text} ${message.postponed ? "postponed" : receipts.every((one) => one.seq)}`);
       if (message.group === healthy.id) isAway = false;
       if (message.text === "two") break;
     }

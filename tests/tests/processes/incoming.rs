@@ -65,20 +65,16 @@ fn a_bot_in_another_region_gets_the_first_question_and_answers_it_once() {
         // No stream asks for a second message, as if its process were killed.
         let first = expect(&mut open(&bot).await, "where is it?").await;
         let second = expect(&mut open(&bot).await, "where is it?").await;
-        for text in ["wait", "in Oslo"] {
-            assert!(first.answer(text).await.expect("said").is_some());
-        }
-        for text in ["wait", "in Bergen"] {
-            assert_eq!(second.answer(text).await, Ok(None));
-        }
         // The home refuses other words, and names the entry of the earlier ones.
-        let made = first.answer_or_earlier(Some("#2"), "in Oslo").await;
-        let found = second.answer_or_earlier(Some("#2"), "in Bergen").await;
-        assert_eq!(found, made);
-        assert!(found.is_ok_and(|found| found.repeated && found.seq > 0));
+        for (text, again) in [("wait", "wait"), ("in Oslo", "in Bergen")] {
+            let made = first.answer(text).await.expect("said");
+            let found = second.answer(again).await.expect("found");
+            assert!(made.seq > 0 && !made.repeated);
+            assert_eq!((found.seq, found.repeated), (made.seq, true));
+        }
         let other_device = connect(&cluster.nodes[0], "bot", Carrier::Quic).await;
         let third = expect(&mut open(&other_device).await, "where is it?").await;
-        assert_eq!(third.answer("wait").await, Ok(None));
+        assert!(third.answer("wait").await.expect("found").repeated);
         assert_eq!(texts(&group, None, 3).await, ["hello", "wait", "in Oslo"]);
 
         let mut incoming = open(&bot).await;
@@ -225,7 +221,7 @@ fn a_lost_home_holds_up_neither_the_answer_nor_the_other_groups() {
     cluster.nodes[1].kill();
     runtime.block_on(async {
         let answer = timeout(PATIENCE, question.answer("later")).await;
-        assert_eq!(answer.expect("no wait").expect("kept").expect("new").seq, 0);
+        assert_eq!(answer.expect("no wait").expect("kept").seq, 0);
         ann.group(near).send("near").await.expect("said");
         expect(&mut incoming, "near").await;
     });

@@ -31,35 +31,23 @@ lines! { shared;
     }
 
     on incoming_message: Kept<IncomingMessage>, needs Client {
-        /// Answers a message from `incoming`, in its thread if it has one, and waits for the cluster.
-        /// If the message comes again after a crash, the same answer is not sent again: the result
-        /// is then absent instead of the seq. Several answers are told apart by `key`, or else by
-        /// their order. The seq is 0 if the cluster has accepted the answer while the home of the
-        /// group is unreachable. It is also 0 if no node takes it for 15 seconds while `incoming` of
-        /// all groups waits: the message then comes again later, and the same answer returns its seq.
+        /// Answers a message from `incoming`, in its thread if it has one, and waits for the cluster. If
+        /// the message comes again after a crash, the same answer is not sent again: the result is then
+        /// `repeated`, and has the first seq. Several answers are told apart by `key`, or else by their
+        /// order. The seq is 0 if the cluster has accepted the answer while the home of the group is
+        /// unreachable. It is also 0 if no node takes it for 15 seconds while `incoming` of all groups
+        /// waits: the message then comes again later, and the same answer returns its seq.
         answer(
-            #[swift = "_"] text: String = "", kind: Option<String> = None, data: Option<Json> = None,
-            reply_to: Option<u64> = None, mentions: Vec<UserId> = [], files: Vec<Source> = [],
-            key: Option<String> = None,
-        ) -> Option<u64> = {
-            let draft = Draft { text, kind, data, reply_to, mentions, files, ..Draft::default() };
-            let post = draft.into_post(&shared, incoming_message.group.id()).await?;
-            let sent = match key {
-                Some(key) => incoming_message.answer_with_key(&key, post).await?,
-                None => incoming_message.answer(post).await?,
-            };
-            sent.map(|sent| sent.seq)
-        };
-        /// Like `answer`, but also returns the seq of an answer that was sent before, so that you can
-        /// edit it after a crash.
-        answer_or_earlier(
             #[swift = "_"] text: String = "", kind: Option<String> = None, data: Option<Json> = None,
             reply_to: Option<u64> = None, mentions: Vec<UserId> = [], files: Vec<Source> = [],
             key: Option<String> = None,
         ) -> Answered = {
             let draft = Draft { text, kind, data, reply_to, mentions, files, ..Draft::default() };
             let post = draft.into_post(&shared, incoming_message.group.id()).await?;
-            incoming_message.answer_or_earlier(key.as_deref(), post).await?
+            match key {
+                Some(key) => incoming_message.answer_with_key(&key, post).await?,
+                None => incoming_message.answer(post).await?,
+            }
         };
     }
 

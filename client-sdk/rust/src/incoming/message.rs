@@ -38,15 +38,13 @@ pub struct IncomingMessage {
     pub(super) postponement: Arc<Postponement>,
 }
 
-/// The result of [`IncomingMessage::answer_or_earlier`].
+/// The result of [`IncomingMessage::answer`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Answered {
     /// The position of the answer in the log. 0 while it waits for the home of the group.
     pub seq: u64,
     /// Whether it was sent before, perhaps with other words. Nothing was added then.
     pub repeated: bool,
-    /// The result of [`IncomingMessage::answer`].
-    sent: Option<Sent>,
 }
 
 impl Answered {
@@ -54,7 +52,6 @@ impl Answered {
         Self {
             seq: sent.seq,
             repeated: sent.duplicate,
-            sent: (!sent.duplicate).then_some(sent),
         }
     }
 
@@ -62,16 +59,15 @@ impl Answered {
         Self {
             seq,
             repeated: true,
-            sent: None,
         }
     }
 }
 
 impl IncomingMessage {
     /// Sends a message to the group, in the thread of this one. If the stream gives this message again
-    /// after a restart, its first, second and further answers are each sent only once: the result is
-    /// `None` for one that was sent before. For that, keep the client's store, which has its device.
-    /// This holds for a week after the message.
+    /// after a restart, its first, second and further answers are each sent only once: one that was
+    /// sent before is `repeated`, and has its first seq. For that, keep the client's store, which has
+    /// its device. This holds for a week after the message.
     ///
     /// While the home of the group is unreachable, this returns once the region of the edge keeps the
     /// answer; the seq is 0 then. It is also 0 if the message is [postponed](Self::is_postponed). If you
@@ -80,8 +76,9 @@ impl IncomingMessage {
     ///
     /// # Errors
     /// As [`Group::send`].
-    pub async fn answer(&self, answer: impl Into<SendOptions>) -> Result<Option<Sent>> {
-        Ok(self.answer_or_earlier(None, answer).await?.sent)
+    pub async fn answer(&self, answer: impl Into<SendOptions>) -> Result<Answered> {
+        let send = answer.into().request(self.group.id);
+        self.send_answer(None, send).await
     }
 
     /// Like [`IncomingMessage::answer`], once for each key. Use it if the order of your answers can
@@ -93,22 +90,9 @@ impl IncomingMessage {
         &self,
         key: &str,
         answer: impl Into<SendOptions>,
-    ) -> Result<Option<Sent>> {
-        Ok(self.answer_or_earlier(Some(key), answer).await?.sent)
-    }
-
-    /// Like [`IncomingMessage::answer`], or with a key like [`IncomingMessage::answer_with_key`]. The
-    /// result also has the seq of an answer that was sent before, so that you can edit it after a restart.
-    ///
-    /// # Errors
-    /// As [`IncomingMessage::answer`].
-    pub async fn answer_or_earlier(
-        &self,
-        key: Option<&str>,
-        answer: impl Into<SendOptions>,
     ) -> Result<Answered> {
         let send = answer.into().request(self.group.id);
-        self.send_answer(key, send).await
+        self.send_answer(Some(key), send).await
     }
 
     /// Whether an answer has held up the stream of all groups for 15 seconds with a connection. The
@@ -125,12 +109,8 @@ impl IncomingMessage {
         let key = key.map_or_else(by_order, str::to_owned);
         let question = &self.message.entry;
         let id = answer_id(question.hlc(), &question.header.id, &key);
-        if let Some(mut sent) = self.postponement.late(id) {
-            sent.duplicate = false;
-            return Ok(Answered {
-                sent: Some(sent),
-                ..Answered::earlier(sent.seq)
-            });
+        if let Some(sent) = self.postponement.late(id) {
+            return Ok(Answered::earlier(sent.seq));
         }
         if let Some(seq) = self.own_ids.get(&id) {
             return Ok(Answered::earlier(*seq));
@@ -184,7 +164,7 @@ impl IncomingMessage {
     }
 }
 
-/// The seq of an earlier answer with other words. If that was refused, older nodes name no entry.
+/// The seq of an earlier answer with other words.
 fn earlier_seq(error: &ClientError) -> Option<u64> {
     match error {
         ClientError::Fault(fault) if fault.code == Code::Conflict => {

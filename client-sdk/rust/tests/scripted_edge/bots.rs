@@ -24,14 +24,14 @@ async fn expect(incoming: &mut Incoming, text: &str) -> IncomingMessage {
 }
 
 async fn answer(question: &IncomingMessage) -> (u64, bool) {
-    let answered = question.answer_or_earlier(None, "answer").await;
+    let answered = question.answer("answer").await;
     let answered = answered.expect("answered");
     (answered.seq, answered.repeated)
 }
 
-async fn seqs_of_two_answers(question: &IncomingMessage) -> [Option<u64>; 2] {
+async fn seqs_of_two_answers(question: &IncomingMessage) -> [u64; 2] {
     let answers = [question.answer("one").await, question.answer("two").await];
-    answers.map(|sent| sent.expect("no error").map(|sent| sent.seq))
+    answers.map(|answered| answered.expect("no error").seq)
 }
 
 #[tokio::test(start_paused = true)]
@@ -58,14 +58,14 @@ async fn a_question_whose_answer_no_node_takes_comes_again_when_one_has() {
     let mut incoming = open(&client, folder.path()).await;
     edge.state().fates = [Fate::Refuse(Code::Unavailable); 1_000].into();
     let question = expect(&mut incoming, "first").await;
-    assert_eq!(seqs_of_two_answers(&question).await, [Some(0), Some(0)]);
+    assert_eq!(seqs_of_two_answers(&question).await, [0, 0]);
     assert!(question.is_postponed());
     let next = timeout(LONG, incoming.next()).await;
     assert!(next.is_err(), "the group is set aside: {next:?}");
 
     edge.state().fates.clear();
     let question = expect(&mut incoming, "first").await;
-    assert_eq!(seqs_of_two_answers(&question).await, [Some(3), Some(4)]);
+    assert_eq!(seqs_of_two_answers(&question).await, [3, 4]);
     expect(&mut incoming, "second").await;
     assert_eq!(edge.texts(), ["first", "second", "one", "two"]);
 }

@@ -1335,11 +1335,11 @@ extension Folkmoot {
         }
 
         /// Answers a message from `incoming`, in its thread if it has one, and waits for the cluster. If the
-        /// message comes again after a crash, the same answer is not sent again: the result is then nil instead of
-        /// the seq. Several answers are told apart by `key`, or else by their order. The seq is 0 if the cluster
-        /// has accepted the answer while the home of the group is unreachable. It is also 0 if no node takes it for
-        /// 15 seconds while `incoming` of all groups waits: the message then comes again later, and the same answer
-        /// returns its seq.
+        /// message comes again after a crash, the same answer is not sent again: the result is then `repeated`, and
+        /// has the first seq. Several answers are told apart by `key`, or else by their order. The seq is 0 if the
+        /// cluster has accepted the answer while the home of the group is unreachable. It is also 0 if no node
+        /// takes it for 15 seconds while `incoming` of all groups waits: the message then comes again later, and
+        /// the same answer returns its seq.
         @discardableResult
         public func answer(
             _ text: String = "",
@@ -1349,35 +1349,9 @@ extension Folkmoot {
             mentions: [String] = [],
             files: [URL] = [],
             key: String? = nil
-        ) async throws -> UInt64? {
-            let calls = try Origin.required(origin).calls
-            let result = try await calls.call("Message.answer", [
-                Datum(origin: origin),
-                Datum.text(value: text),
-                Datum(optional: kind) { Datum.text(value: $0) },
-                Datum(optional: data) { Datum.text(value: $0) },
-                Datum(optional: replyTo) { Datum.whole(value: $0) },
-                Datum(list: mentions) { Datum.text(value: $0) },
-                Datum(list: files) { Datum.text(value: $0.path) },
-                Datum(optional: key) { Datum.text(value: $0) }
-            ])
-            return try result.asOptional { try $0.asWhole() }
-        }
-
-        /// Like `answer`, but also returns the seq of an answer that was sent before, so that you can edit it after
-        /// a crash.
-        @discardableResult
-        public func answerOrEarlier(
-            _ text: String = "",
-            kind: String? = nil,
-            data: String? = nil,
-            replyTo: UInt64? = nil,
-            mentions: [String] = [],
-            files: [URL] = [],
-            key: String? = nil
         ) async throws -> Folkmoot.BotAnswer {
             let calls = try Origin.required(origin).calls
-            let result = try await calls.call("Message.answer_or_earlier", [
+            let result = try await calls.call("Message.answer", [
                 Datum(origin: origin),
                 Datum.text(value: text),
                 Datum(optional: kind) { Datum.text(value: $0) },

@@ -116,8 +116,10 @@ final class ChatTests: XCTestCase {
         try await ticket.add(bot.connect())
         // `first` leaves the message unfinished, so it comes again.
         let answer = try await first(of: bot.incoming(start: .history)).answer("on its wy", kind: "shop.order")
-        try await expect(first(of: bot.incoming(start: .history)).answer("other words"), nil)
-        try await bot.group(ticket.id).editText(XCTUnwrap(answer), text: "on its way")
+        let again = try await first(of: bot.incoming(start: .history)).answer("other words")
+        expect(again.seq, answer.seq)
+        expect(again.repeated, true)
+        try await bot.group(ticket.id).editText(answer.seq, text: "on its way")
         let history = try await ticket.history().messages
         expect(history.map { $0.text }, ["my order?", "on its way"])
         expect(history.last?.kind, "shop.order")

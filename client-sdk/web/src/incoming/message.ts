@@ -19,14 +19,10 @@ import type { AnswerReceipt, HistoryPage, HistoryQuery, IncomingMessage, Incomin
 export interface DeliveryOptions {
   /** The seqs of this user's entries on the same page, by their client message ids in hex. */
   readonly ownIds: ReadonlyMap<string, number>;
-  /** The ids of the answers that were on their way when the message was postponed. The program has not learnt their seqs. */
-  readonly unconfirmed: Set<string>;
   readonly signal: IncomingOptions["signal"];
   /** Whether other groups may be waiting for the loop. */
   holdsUpOthers(): boolean;
 }
-
-type Receipt = AnswerReceipt & { readonly repeated: boolean };
 
 export class Delivery {
   readonly message: IncomingMessage;
@@ -49,8 +45,6 @@ export class Delivery {
     this.#group = groupIdBytes(group);
     this.#options = options;
     const isPostponed = (): boolean => this.postponement !== undefined;
-    const answer = (post: string | Post, options?: { key?: string; orEarlier?: boolean }) =>
-      this.#answer(typeof post === "string" ? { text: post } : post, options?.key, options?.orEarlier);
     this.message = {
       ...(endedMessages.get(entry) ?? messageOf(entry)),
       group,
@@ -61,7 +55,7 @@ export class Delivery {
         if (this.#isOver) throw new TypeError("call `waitUntil` before the loop asks for the next message");
         this.#work.push(ignorable(Promise.resolve(work)));
       },
-      answer: answer as IncomingMessage["answer"],
+      answer: (post, options) => this.#answer(typeof post === "string" ? { text: post } : post, options?.key),
       stream: (post = {}, options) => this.#stream(post, options?.key),
       history: (query = {}) => this.#orPostpone(() => this.#history(query), { messages: [], next: undefined }),
       readThread: (query = {}) =>
@@ -126,34 +120,23 @@ export class Delivery {
     return done;
   }
 
-  async #answer(
-    post: Post,
-    key = `#${++this.#answersWithoutKey}`,
-    orEarlier = false,
-  ): Promise<Receipt | AnswerReceipt | undefined> {
+  async #answer(post: Post, key = `#${++this.#answersWithoutKey}`): Promise<AnswerReceipt> {
     checkPost(post);
-    const { ownIds, unconfirmed } = this.#options;
     const clientMsgId = answerId(this.message.entry.header, key);
-    const id = hex(clientMsgId);
-    let receipt: Receipt = { seq: ownIds.get(id), repeated: true };
-    if (receipt.seq === undefined) {
-      const { text = "", action = false, mentions = [], replyTo, thread = this.message.thread } = post;
-      const send = sendOf(this.#group, { ...extrasOf(post), text, action, mentions, replyTo, thread, clientMsgId });
-      const waiting: Receipt = { seq: undefined, repeated: false };
-      receipt = await this.#inOrder(() => this.#send(send), waiting);
-      if (receipt === waiting) unconfirmed.add(id);
-    }
-    if (orEarlier) return receipt;
-    return receipt.repeated && !unconfirmed.has(id) ? undefined : { seq: receipt.seq };
+    const seq = this.#options.ownIds.get(hex(clientMsgId));
+    if (seq !== undefined) return { seq, repeated: true };
+    const { text = "", action = false, mentions = [], replyTo, thread = this.message.thread } = post;
+    const send = sendOf(this.#group, { ...extrasOf(post), text, action, mentions, replyTo, thread, clientMsgId });
+    return this.#inOrder(() => this.#send(send), { seq: undefined, repeated: false });
   }
 
-  async #send(value: Send, hasNewId = false): Promise<Receipt> {
+  async #send(value: Send, hasNewId = false): Promise<AnswerReceipt> {
     try {
       const sent = await this.#persist((session) => session.request({ case: "send", value }, "sent"));
       return { seq: Number(sent.seq) || undefined, repeated: sent.duplicate && !hasNewId };
     } catch (error) {
       const { code, message } = asError(error);
-      // The earlier answer had other words. If it was refused, older nodes name no entry.
+      // The earlier answer had other words.
       const earlier = code === Code.Conflict && /entry (\d+)/.exec(message);
       if (earlier) return { seq: Number(earlier[1]), repeated: true };
       if (code !== Code.Expired || hasNewId) throw error;

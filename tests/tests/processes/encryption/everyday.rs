@@ -199,14 +199,10 @@ pub async fn what_people_know_works(node: &Node) {
         panic!("no message")
     };
     assert_eq!(question.message.text.as_deref(), Some("lunch?"));
-    assert!(
-        question
-            .answer_with_key("once", "at noon")
-            .await
-            .expect("sent")
-            .is_some()
-    );
-    assert_eq!(question.answer_with_key("once", "at noon").await, Ok(None));
+    for is_repeated in [false, true] {
+        let answered = question.answer_with_key("once", "at noon").await;
+        assert_eq!(answered.expect("sent").repeated, is_repeated);
+    }
 
     for member in [&group, &there] {
         member.react(root, "👍", true).await.expect("reacted");
