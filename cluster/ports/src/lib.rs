@@ -78,10 +78,24 @@ pub async fn member(
     // The home may have accepted a new member a moment before the row arrives here.
     match member_of(local) {
         Ok(member) => Ok(member),
-        Err(_) => {
-            let latest = cluster_port.row_at_home(group, RowKey::Member(user));
-            Ok(member_of(latest.await?)?)
-        }
+        Err(_) => member_at_home(cluster_port, group, user).await,
+    }
+}
+
+/// The member row of a user at the home of the group.
+///
+/// # Errors
+/// As [`member`]. Clients take a refusal as final, so only a confirmed leader gives one: after a
+/// leader has failed, the other voters may not have applied the last join that it acknowledged.
+pub async fn member_at_home(
+    cluster_port: &dyn ClusterPort,
+    group: GroupId,
+    user: UserId,
+) -> Result<MemberValue, Fault> {
+    let key = RowKey::Member(user);
+    match member_of(cluster_port.row_at_home(group, key).await?) {
+        Ok(member) => Ok(member),
+        Err(_) => Ok(member_of(cluster_port.confirmed_row(group, key).await?)?),
     }
 }
 
@@ -443,6 +457,15 @@ pub trait ClusterPort: Send + Sync + 'static {
     /// # Errors
     /// When no node that has the group can be reached.
     async fn row_at_home(&self, group: GroupId, key: RowKey) -> Result<Option<Row>, Fault>;
+
+    /// Reads one row with everything that was committed before the call, as
+    /// [`ClusterPort::confirmed_head`] reads a head. The default suits a cluster with a single copy.
+    ///
+    /// # Errors
+    /// When the home has no leader with a majority, or the group is moving.
+    async fn confirmed_row(&self, group: GroupId, key: RowKey) -> Result<Option<Row>, Fault> {
+        self.row_at_home(group, key).await
+    }
 
     /// Reads rows of one kind, or of all kinds, after the row key `after` (empty: from the
     /// first row). Also returns the key after which the next page starts, empty at the end.

@@ -10,6 +10,7 @@ use folkmoot_wire::{Code, Fault, GroupId, limits};
 use super::NodePort;
 use super::catch_up::RecentChanges;
 use crate::replica::encoded_commands::EncodedCommands;
+use crate::replica::meta_shard::unknown_home;
 use crate::write::outcome::{effect_is_awaited, judged, may_be_tentative};
 
 /// Commands on their way. Only their bytes wait for the answer: decoded, they take many times the
@@ -98,7 +99,8 @@ impl NodePort {
         let (count, acceptable) = (proposal.commands.count(), proposal.acceptable);
         let placement = self.view.placement();
         let Some(shard) = self.view.home_in(&group, &placement) else {
-            return vec![Err(Code::NotFound.into()); count];
+            let fault = unknown_home(&self.read_router.peers, &self.view, &group);
+            return vec![Err(Box::pin(fault).await); count];
         };
         let mut last = None;
         if self.store_and_forward.may_propose(shard.id, &group).await {

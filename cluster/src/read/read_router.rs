@@ -19,6 +19,7 @@ use crate::read::local_reads::LocalReads;
 use crate::read::staleness::StalenessBound;
 use crate::replica::change_feed::ChangeFeeds;
 use crate::replica::local_replica::LocalReplicas;
+use crate::replica::meta_shard::unknown_home;
 use crate::replica::slot_ownership::OwnedSlots;
 use crate::view::ClusterView;
 
@@ -306,6 +307,16 @@ impl ReadRouter {
     }
 }
 
+fn row_request(shard: &Shard, group: &GroupId, key: &RowKey) -> node_request::Request {
+    node_request::Request::FetchRows(FetchRows {
+        group: group.to_bytes(),
+        key: key.to_bytes(),
+        shard: shard.id.0,
+        as_voter: true,
+        ..FetchRows::default()
+    })
+}
+
 /// Whether a copy is complete. Its entries arrive first, and its rows later.
 fn is_whole(head: Option<&Head>) -> bool {
     head.is_some_and(|head| head.version > 0)
@@ -412,18 +423,37 @@ impl ReadRouter {
         key: &RowKey,
     ) -> Result<Option<Row>, Fault> {
         let known = self.staleness_bound(shard, group, key)?;
-        let request = node_request::Request::FetchRows(FetchRows {
-            group: group.to_bytes(),
-            key: key.to_bytes(),
-            shard: shard.id.0,
-            as_voter: true,
-            ..FetchRows::default()
-        });
+        let request = row_request(shard, group, key);
         let enough = |reply: &node_reply::Reply| match reply {
             node_reply::Reply::Rows(page) => known.is_in(page),
             _ => true,
         };
         let reply = self.ask_until(shard, request, enough).await?;
+        self.row_in(shard, group, reply)
+    }
+
+    /// A row at this voter of its home, and at no other node.
+    pub(crate) async fn row_at_voter(
+        &self,
+        voter: NodeId,
+        shard: &Shard,
+        group: &GroupId,
+        key: &RowKey,
+    ) -> Result<Option<Row>, Fault> {
+        if voter == self.peers.me() {
+            return self.read_locally(shard, group, |place| self.reads.row(place, key));
+        }
+        let (peers, request) = (&self.peers, row_request(shard, group, key));
+        let reply = peers.call_living(voter, Class::Bulk, request, limits::RPC_DEADLINE);
+        self.row_in(shard, group, reply.await?)
+    }
+
+    fn row_in(
+        &self,
+        shard: &Shard,
+        group: &GroupId,
+        reply: node_reply::Reply,
+    ) -> Result<Option<Row>, Fault> {
         match self.check_moved(shard, group, reply)? {
             node_reply::Reply::Rows(page) => Ok(page.rows.into_iter().next()),
             _ => Err(Code::Internal.into()),
@@ -511,7 +541,9 @@ impl ReadRouter {
                 // The group is moving right now: other nodes learn the new home with a delay.
                 sleep(limits::HOME_HOP_PAUSE).await;
             }
-            let shard = self.view.home_of(group).ok_or(Code::NotFound)?;
+            let Some(shard) = self.view.home_of(group) else {
+                return Err(Box::pin(unknown_home(&self.peers, &self.view, group)).await);
+            };
             match work(shard).await {
                 Err(fault) if fault.code == Code::Moved => {}
                 done => return done,

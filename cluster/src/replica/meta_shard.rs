@@ -17,7 +17,8 @@ use folkmoot_storage::{Batch, Store, StoreError, Table, value};
 use folkmoot_wire::proto::{
     FetchMeta, MetaCommand, MetaOutcome, MetaState, node_reply, node_request,
 };
-use folkmoot_wire::{Code, Fault, NodeId, ShardId, limits};
+use folkmoot_wire::{Code, Fault, GroupId, NodeId, ShardId, limits};
+use futures_util::future::join_all;
 use parking_lot::RwLock;
 use prost::Message;
 use tokio::time::{sleep, sleep_until, timeout};
@@ -289,6 +290,35 @@ impl MetaShard {
         }
         Some(true)
     }
+}
+
+/// The error for a group for which this node knows no shard. Clients take `not_found` as final, and
+/// this node may not have heard of a new region yet. So a majority of the meta shard must confirm
+/// that it has no newer state.
+pub(crate) async fn unknown_home(peers: &RpcClient, view: &ClusterView, group: &GroupId) -> Fault {
+    let placement = view.placement();
+    let version = placement.state().version;
+    let voters = placement.shard(ShardId::META);
+    let voters = voters.map_or_else(|| vec![peers.me()], |shard| shard.voters.clone());
+    let mut calls = Vec::new();
+    for &node in &voters {
+        if node != peers.me() && view.alive(node) {
+            calls.push(request(peers, node, version, Duration::ZERO, true));
+        }
+    }
+    let mut answers = usize::from(voters.contains(&peers.me()));
+    let mut is_outdated = false;
+    for reply in join_all(calls).await {
+        if let Some(node_reply::Reply::MetaVersion(newest)) = reply {
+            answers += 1;
+            is_outdated |= newest > version;
+        }
+    }
+    if 2 * answers > voters.len() && !is_outdated && view.home_of(group).is_none() {
+        return Code::NotFound.into();
+    }
+    let detail = "this node knows no home of the group, and may not know all regions yet";
+    Fault::new(Code::Unavailable, detail).retry_after(limits::BUSY_RETRY_MS)
 }
 
 async fn request(

@@ -6,8 +6,8 @@ use axum::Json;
 use axum::extract::{Extension, State};
 use axum::http::StatusCode;
 use folkmoot_actions::{applicant_of, kinds};
-use folkmoot_ports::{MembersWanted, Sorted, member_of};
-use folkmoot_wire::proto::{Append, JoinBody, Kind, MemberValue, Role, RoleBody, Row, row};
+use folkmoot_ports::{MembersWanted, Sorted, member_at_home, member_of};
+use folkmoot_wire::proto::{Append, JoinBody, Kind, MemberValue, Role, RoleBody, Row};
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, GroupId, UserId, limits};
 use futures_util::stream::{self, StreamExt, TryStreamExt};
@@ -351,19 +351,16 @@ impl Api {
     }
 
     async fn describe_member(&self, group: GroupId, user: UserId) -> Result<Json<Member>, Failure> {
-        let row = self
-            .cluster_port
-            .row_at_home(group, RowKey::Member(user))
-            .await?;
-        match row.and_then(|row| row.value) {
-            Some(row::Value::Member(value)) if folkmoot_ports::is_member(&value) => {
+        match member_at_home(&*self.cluster_port, group, user).await {
+            Ok(value) => {
                 let sub = self.sub_of(&user.to_bytes()).await;
                 Ok(Json(describe(user, sub, value)))
             }
-            _ => Err(Failure::new(
+            Err(fault) if matches!(fault.code, Code::NotFound | Code::Banned) => Err(Failure::new(
                 Code::NotFound,
                 format!("{user} is no member of this group"),
             )),
+            Err(fault) => Err(fault.into()),
         }
     }
 }

@@ -13,7 +13,7 @@ use folkmoot_actions::access::{
 use folkmoot_actions::consent::{Consent, consent_of, contact_in, is_friend};
 use folkmoot_actions::watching::watching;
 use folkmoot_actions::{kinds, team};
-use folkmoot_ports::member_of;
+use folkmoot_ports::{member_at_home, member_of};
 use folkmoot_wire::proto::{
     GroupValue, Head, MemberValue, PersonValue, Rights, SessionsValue, row,
 };
@@ -199,8 +199,7 @@ impl Core {
             .authority
             .is_some_and(|authority| authority.waits_for_keys())
         {
-            let latest = self.cluster_port.row_at_home(group, RowKey::Member(user));
-            return Ok(folkmoot_ports::member_of(latest.await?)?);
+            return member_at_home(&*self.cluster_port, group, user).await;
         }
         Ok(member)
     }

@@ -8,7 +8,7 @@ use axum::http::{HeaderMap, HeaderValue, Method, StatusCode, Uri, header};
 use axum::response::{IntoResponse, Response};
 use folkmoot_actions::watching::{TokenHolder, Visitor, watching};
 use folkmoot_ports::media::{FileBytes, MediaService};
-use folkmoot_ports::member_of;
+use folkmoot_ports::{member_at_home, member_of};
 use folkmoot_wire::proto::Attachment;
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, Fault, GroupId, ObjectId, UserId, id_text, limits};
@@ -283,12 +283,7 @@ impl Media {
         if member_of(own).is_ok() || watching(cluster_port, group, Some(user)).await.is_ok() {
             return Ok(());
         }
-        member_of(
-            cluster_port
-                .row_at_home(group, RowKey::Member(user))
-                .await?,
-        )?;
-        Ok(())
+        member_at_home(cluster_port, group, user).await.map(drop)
     }
 
     async fn check_visitor(&self, group: GroupId, visitor: &Visitor) -> Result<(), Fault> {

@@ -8,6 +8,7 @@ use folkmoot_storage::MemStore;
 use folkmoot_transport::sim::{SimNet, SimOptions};
 use folkmoot_transport::{FramedStream, Listener};
 use folkmoot_wire::proto::{NodeRecord, NodeReply, NodeRequest, ShardRecord};
+use folkmoot_wire::{RegionId, Slot};
 
 use super::*;
 use crate::write::router::tests::{PORT, REGION, ip, member};
@@ -83,8 +84,8 @@ async fn answer(peer: Arc<Peer>, mut stream: FramedStream) {
     }
 }
 
-/// Checks that one round brings the newest state. Returns how many states the voter and the relay sent.
-async fn states_sent(nodes: usize, voter: Kind, relay: Kind) -> [usize; 2] {
+/// A node with version 1 of the state and its connections; and the voter and the relay.
+fn cluster(nodes: usize, voter: Kind, relay: Kind) -> (MetaShard, RpcClient, [Arc<Peer>; 2]) {
     let net = SimNet::new(|_, _| Duration::from_millis(1));
     // One region for the transport, so that it compresses nothing.
     let host = |node: NodeId| net.host(ip(node.0), Some((node, REGION)), SimOptions::default());
@@ -110,11 +111,31 @@ async fn states_sent(nodes: usize, voter: Kind, relay: Kind) -> [usize; 2] {
     let own = meta(me, state(nodes, 1));
     let view = Arc::clone(&own.view);
     let peers = RpcClient::new(me, REGION.to_owned(), Arc::new(host(me)), view);
+    (own, peers, others)
+}
+
+/// Checks that one round brings the newest state. Returns how many states the voter and the relay sent.
+async fn states_sent(nodes: usize, voter: Kind, relay: Kind) -> [usize; 2] {
+    let (own, peers, others) = cluster(nodes, voter, relay);
     assert!(own.round(&peers, &mut 0).await);
     assert_eq!(own.version(), NEWEST);
     let stored = MetaShard::stored(&*own.store).unwrap();
     assert_eq!(stored, Some(state(nodes, NEWEST)));
     others.map(|peer| peer.states_sent.load(Ordering::Relaxed))
+}
+
+#[tokio::test(start_paused = true)]
+async fn only_a_node_with_the_newest_state_says_that_a_group_has_no_home() {
+    let group = GroupId::new(RegionId(9), Slot(5), [9; 11]);
+    for (voter, version, code) in [
+        (Kind::Current, NEWEST, Code::NotFound),
+        (Kind::Current, NEWEST - 1, Code::Unavailable),
+        (Kind::Silent, NEWEST, Code::Unavailable),
+    ] {
+        let (own, peers, _) = cluster(MANY, voter, Kind::Current);
+        assert!(own.view.set_meta(state(MANY, version)));
+        assert_eq!(unknown_home(&peers, &own.view, &group).await.code, code);
+    }
 }
 
 #[tokio::test(start_paused = true)]

@@ -10,7 +10,6 @@ use folkmoot_ports::member_of;
 use folkmoot_wire::proto::{GroupValue, TakeSeat};
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, Fault, GroupId, UserId};
-use futures_util::future::try_join;
 use tokio::time::{Instant, timeout};
 
 use super::user_of;
@@ -88,15 +87,9 @@ impl Holder {
         id: GroupId,
         group: &GroupValue,
     ) -> Result<(), Fault> {
-        let row = (core.cluster_port).row_at_home(id, RowKey::Member(self.user));
-        // Voters without a majority answer for the row too.
-        let answers = try_join(row, core.cluster_port.confirmed_head(id));
-        let answers = timeout(CONFIRM_WAIT, answers)
-            .await
-            .ok()
-            .and_then(Result::ok);
-        let (row, _) = answers.ok_or(Code::Unavailable)?;
-        let member = member_of(row)?;
+        let row = (core.cluster_port).confirmed_row(id, RowKey::Member(self.user));
+        let row = timeout(CONFIRM_WAIT, row).await.ok().and_then(Result::ok);
+        let member = member_of(row.ok_or(Code::Unavailable)?)?;
         let authority = member.authority.unwrap_or_default();
         may_talk(group, &authority, core.cluster_port.wall_ms()).map(drop)
     }

@@ -232,8 +232,13 @@ async fn subscribe(
         let detail = format!("at most {} active groups", limits::ACTIVE_GROUPS_MAX);
         return Err(invalid(detail));
     }
-    let subscription = session.core.subscriptions.subscribe(group).await?;
-    Ok((subscription, watched.is_some()))
+    match session.core.subscriptions.subscribe(group).await {
+        Ok(subscription) => Ok((subscription, watched.is_some())),
+        Err(fault) if fault.code == Code::NotFound => {
+            Err(Box::pin(session.missing_group(group)).await)
+        }
+        Err(fault) => Err(fault),
+    }
 }
 
 /// Reads the state of the group after the session was registered, so that no later change is

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use folkmoot_chat::{may_post, must_wait};
 use folkmoot_ports::bots::{CommandCall, bots_of, check_bot, serving};
-use folkmoot_ports::member_of;
+use folkmoot_ports::member_at_home;
 use folkmoot_wire::proto::{BotRecord, GetMessages, Role, Send, Sent, row, server_frame};
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{ClientMsgId, Code, Fault, GroupId};
@@ -100,12 +100,12 @@ async fn start(
 async fn may_write(session: &Session, group: GroupId, thread: u64) -> Result<String, Fault> {
     let cluster_port = &session.core.cluster_port;
     let (member, value) = futures_util::try_join!(
-        cluster_port.row_at_home(group, RowKey::Member(session.user)),
+        member_at_home(&**cluster_port, group, session.user),
         cluster_port.row_at_home(group, RowKey::Group),
     )?;
-    let member = member_of(member)?;
     let Some(row::Value::Group(value)) = value.and_then(|row| row.value) else {
-        return Err(Code::NotFound.into());
+        // The voter that answered lacks a group that has a member.
+        return Err(Code::NotHere.into());
     };
     let authority = member.authority.unwrap_or_default();
     let now = cluster_port.wall_ms();

@@ -37,8 +37,20 @@ impl Session {
 
     /// The head of a group. The caller has checked that the user may see it.
     pub(crate) async fn head(&self, group: GroupId) -> Result<Head, Fault> {
-        let head = self.core.cluster_port.head(group).await?;
-        head.ok_or_else(|| Code::NotFound.into())
+        match self.core.cluster_port.head(group).await? {
+            Some(head) => Ok(head),
+            None => Err(Box::pin(self.missing_group(group)).await),
+        }
+    }
+
+    /// The error for a group that the nearest copy lacks. If the user is a member, that copy is
+    /// behind, and `not_found` would make the client give the group up.
+    pub(crate) async fn missing_group(&self, group: GroupId) -> Fault {
+        match self.member(group).await {
+            Ok(_) => Fault::new(Code::NotHere, "the group has not arrived here yet"),
+            Err(fault) if fault.code.temporary() => fault,
+            Err(_) => Code::NotFound.into(),
+        }
     }
 
     /// Waits until the head is at least at `seq`.
@@ -83,7 +95,7 @@ impl Session {
         let row = self.core.cluster_port.row(group, RowKey::Group).await?;
         match row.and_then(|r| r.value) {
             Some(row::Value::Group(value)) => Ok(value),
-            _ => Err(Code::NotFound.into()),
+            _ => Err(Box::pin(self.missing_group(group)).await),
         }
     }
 

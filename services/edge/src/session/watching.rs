@@ -3,7 +3,9 @@
 use std::sync::Arc;
 
 use folkmoot_actions::watching::{Watching, watching};
+use folkmoot_ports::member_of;
 use folkmoot_wire::proto::{GroupValue, MemberValue};
+use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, Fault, GroupId};
 
 use super::Session;
@@ -110,11 +112,14 @@ impl Session {
         let core = &self.core;
         // First, so that the node follows no other groups for outsiders.
         let admits = core.shared_value(group, false).await?.admits_watchers();
-        if !self.recipient.is_visitor && (!admits || self.may_have_joined(group)) {
+        let is_user = !self.recipient.is_visitor;
+        if is_user && !admits {
             match self.member(group).await {
-                Err(fault) if admits || fault.code == Code::NotFound => {}
+                Err(fault) if fault.code == Code::NotFound => {}
                 member => return member.map(|_| None),
             }
+        } else if is_user && self.may_have_joined(group) && self.has_joined(group).await {
+            return Ok(None);
         }
         // The nearest copy may be behind.
         if !admits && !core.shared_value(group, true).await?.admits_watchers() {
@@ -123,6 +128,15 @@ impl Session {
         let followed = core.follow_for_watchers(group).await?;
         let is_member = self.watching(group).await?.is_member();
         Ok((!is_member).then_some(followed))
+    }
+
+    /// Whether any copy knows the user as a member. Otherwise the user watches, which needs no
+    /// leader to confirm it.
+    async fn has_joined(&self, group: GroupId) -> bool {
+        let (port, key) = (&self.core.cluster_port, RowKey::Member(self.user));
+        let is_member = |row| member_of(row).is_ok();
+        port.row(group, key).await.is_ok_and(is_member)
+            || port.row_at_home(group, key).await.is_ok_and(is_member)
     }
 
     /// Whether to ask the home: the row of a new member reaches this node later than the answer to

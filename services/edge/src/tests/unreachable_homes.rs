@@ -237,6 +237,44 @@ async fn a_user_who_has_just_joined_is_a_member_despite_an_old_copy() {
     assert_eq!(activated.error.unwrap().code, Code::NotFound as u32);
 }
 
+/// The leader has acknowledged the join and failed, and no other voter has applied it yet.
+#[tokio::test(start_paused = true)]
+async fn only_a_confirmed_leader_says_that_a_user_is_no_member() {
+    let world = World::new();
+    let mut ann = Client::connect(&world, "ann").await;
+    let mut bob = Client::connect(&world, "bob").await;
+    let group = ann.create("tea", |_| {}).await;
+    bob.join(group, "bob").await;
+    let bobs = RowKey::Member(bob.user.unwrap());
+    world.only_at_leader.lock().insert(bobs);
+    *world.homes_unreachable.lock() = Some(Code::Unavailable.into());
+    let fault = bob.activate(group, 0, Bytes::new()).await.error.unwrap();
+    assert_eq!(fault.code, Code::Unavailable as u32);
+
+    // A member whom any copy knows needs no leader.
+    let anns = RowKey::Member(ann.user.unwrap());
+    world.only_at_home.lock().insert(anns);
+    world.confirmed_rows.store(0, Ordering::SeqCst);
+    assert_eq!(ann.activate(group, 0, Bytes::new()).await.error, None);
+    assert_eq!(world.confirmed_rows.load(Ordering::SeqCst), 0);
+
+    *world.homes_unreachable.lock() = None;
+    assert_eq!(bob.activate(group, 0, Bytes::new()).await.error, None);
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_member_tries_again_while_the_copy_here_lacks_the_group() {
+    let world = World::new();
+    let mut ann = Client::connect(&world, "ann").await;
+    let mut eve = Client::connect(&world, "eve").await;
+    let group = ann.create("tea", |_| {}).await;
+    world.only_at_home.lock().insert(RowKey::Group);
+    for (client, code) in [(&mut ann, Code::NotHere), (&mut eve, Code::NotFound)] {
+        let fault = client.activate(group, 0, Bytes::new()).await.error.unwrap();
+        assert_eq!(fault.code, code as u32);
+    }
+}
+
 /// A bug that the simulator found: the home knew the join, whose entry had not arrived here,
 /// and the session went live before that entry.
 #[tokio::test(start_paused = true)]

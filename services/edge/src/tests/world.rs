@@ -54,6 +54,10 @@ pub(super) struct World {
     pub(super) wanted: Mutex<BTreeMap<GroupId, i64>>,
     /// Rows that only the home has so far.
     pub(super) only_at_home: Mutex<BTreeSet<RowKey>>,
+    /// Rows that only a confirmed leader has: the other voters have not applied them.
+    pub(super) only_at_leader: Mutex<BTreeSet<RowKey>>,
+    /// The number of rows that a leader had to confirm.
+    pub(super) confirmed_rows: AtomicU64,
     /// Rows that are still on their way to their home.
     pub(super) not_yet_at_home: Mutex<BTreeSet<RowKey>>,
     /// Rows that only the copy answers for.
@@ -122,6 +126,8 @@ impl World {
             latency: Mutex::default(),
             wanted: Mutex::default(),
             only_at_home: Mutex::default(),
+            only_at_leader: Mutex::default(),
+            confirmed_rows: AtomicU64::new(0),
             not_yet_at_home: Mutex::default(),
             silent_at_home: Mutex::default(),
             silent_groups: Mutex::default(),

@@ -220,7 +220,8 @@ impl ClusterPort for World {
         if self.wanted.lock().get(&group).copied().unwrap_or(0) == 0 {
             self.count_home_read(group, key);
         }
-        let is_not_here = self.only_at_home.lock().contains(&key);
+        let is_not_here =
+            self.only_at_home.lock().contains(&key) || self.only_at_leader.lock().contains(&key);
         let row = match is_not_here {
             true => None,
             false => self.stored_row(group, key),
@@ -241,6 +242,16 @@ impl ClusterPort for World {
 
     async fn row_at_home(&self, group: GroupId, key: RowKey) -> Result<Option<Row>, Fault> {
         self.count_home_read(group, key);
+        match self.silent_at_home.lock().contains(&key) {
+            true => Err(Code::Unavailable.into()),
+            false if self.only_at_leader.lock().contains(&key) => Ok(None),
+            false => Ok(self.stored_row(group, key)),
+        }
+    }
+
+    async fn confirmed_row(&self, group: GroupId, key: RowKey) -> Result<Option<Row>, Fault> {
+        self.confirmed_rows.fetch_add(1, Ordering::SeqCst);
+        self.confirmed_head(group).await?;
         match self.silent_at_home.lock().contains(&key) {
             true => Err(Code::Unavailable.into()),
             false => Ok(self.stored_row(group, key)),
