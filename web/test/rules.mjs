@@ -79,8 +79,8 @@ test("a refusal has the operator's words, but not the general English ones of it
 test("a message that is archived is not called gone", async () => {
   const { knownRefusal } = await appModule("texts/refusals.ts");
   const texts = { refusals: { archived: "Im Archiv." } };
-  assert.equal(knownRefusal("the target entry does not exist, or its kind does not allow this (the message is archived)", texts), "Im Archiv.");
-  assert.equal(knownRefusal("the target entry does not exist, or its kind does not allow this", texts), undefined);
+  assert.equal(knownRefusal({ name: "archived", value: "" }, texts), "Im Archiv.");
+  assert.equal(knownRefusal(undefined, texts), undefined);
 });
 
 test("the app's schema skips the rows of nodes, and the SDK's has them", async () => {

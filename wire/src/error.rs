@@ -1,6 +1,10 @@
 //! All error codes. A released code keeps its number and its meaning. Clients act on
 //! `temporary`; `message` is for users.
 
+mod reason;
+
+pub use reason::Reason;
+
 use crate::proto;
 
 macro_rules! codes {
@@ -187,6 +191,7 @@ impl From<&Fault> for proto::Error {
             message: fault.message(),
             temporary: fault.code.temporary(),
             retry_after_ms: fault.retry_after_ms,
+            reason: Reason::find(&fault.detail).map(Box::new),
         }
     }
 }

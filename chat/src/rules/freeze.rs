@@ -1,6 +1,7 @@
 //! Groups that a moderator has frozen. Nobody adds anything to them, not even the owner. Members
 //! still leave and recall, admins still mute and ban, and the application acts as before.
 
+use folkmoot_wire::error::Reason;
 use folkmoot_wire::proto::{Freeze, GroupKind, GroupValue, Kind};
 use folkmoot_wire::{Code, Fault};
 
@@ -29,10 +30,7 @@ pub(crate) fn set(group: &mut Group, freeze: Freeze) -> Answer {
 /// Refuses a user who may know the group, if it is frozen.
 pub(super) fn check(value: &GroupValue) -> Result<(), Fault> {
     match value.frozen {
-        true => Err(Fault::new(
-            Code::Forbidden,
-            "a moderator has frozen this group",
-        )),
+        true => Err(Fault::new(Code::Forbidden, Reason::FROZEN.detail)),
         false => Ok(()),
     }
 }

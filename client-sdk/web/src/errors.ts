@@ -7,6 +7,13 @@ export { Code } from "./gen/codes.ts";
 /** Codes of errors that this client makes itself. They are below 100; no server sends them. */
 export const LocalCode = { Disconnected: 1, Closed: 2, QueueFull: 3, Protocol: 4, Chain: 5, Encryption: 6 } as const;
 
+/** A case of an error code, which an application can show in its own words. */
+export interface ErrorReason {
+  readonly name: string;
+  /** The limit or the word that the message names. May be empty. */
+  readonly value: string;
+}
+
 /** An error of the protocol or of this client. */
 export class FolkmootError extends Error {
   /** One of `Code` for an error from the server; one of `LocalCode`, below 100, for an error of this client. */
@@ -15,18 +22,21 @@ export class FolkmootError extends Error {
   readonly temporary: boolean;
   /** Milliseconds to wait before a retry; 0 if the server does not say. */
   readonly retryAfterMs: number;
+  /** Only some errors of the server have one. */
+  readonly reason: ErrorReason | undefined;
 
-  constructor(code: number, name: string, message: string, temporary: boolean, retryAfterMs = 0, options?: { cause: unknown }) {
+  constructor(code: number, name: string, message: string, temporary: boolean, retryAfterMs = 0, options?: { cause?: unknown; reason?: ErrorReason | undefined }) {
     super(message, options);
     this.code = code;
     this.name = name;
     this.temporary = temporary;
     this.retryAfterMs = retryAfterMs;
+    this.reason = options?.reason && { name: options.reason.name, value: options.reason.value };
   }
 
   /** Makes the error that an error frame describes. */
   static fromWire(error: WireError): FolkmootError {
-    return new FolkmootError(error.code, error.name, error.message, error.temporary, Number(error.retryAfterMs));
+    return new FolkmootError(error.code, error.name, error.message, error.temporary, Number(error.retryAfterMs), { reason: error.reason });
   }
 
   /** Makes the error for one of the protocol's codes. */

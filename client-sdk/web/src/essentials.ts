@@ -16,7 +16,7 @@ export type {
   Addition, Newcomer, PushedMessage,
 } from "./encryption/types.ts";
 export { genesis, type Entry, type EntryKind } from "./entry.ts";
-export { Code, FolkmootError, LocalCode } from "./errors.ts";
+export { Code, type ErrorReason, FolkmootError, LocalCode } from "./errors.ts";
 export type { Face } from "./faces.ts";
 export { Group } from "./group.ts";
 export type { GroupEvents, GroupHead, OpenOptions, Post, SignalValue, TextEdit } from "./group_types.ts";

@@ -83,7 +83,7 @@ export interface Anchor {
   readonly chain: string;
 }
 
-export type ErrorFields = Pick<FolkmootError, "code" | "name" | "message" | "temporary">;
+export type ErrorFields = Pick<FolkmootError, "code" | "name" | "message" | "temporary" | "reason">;
 
 export interface Progress {
   readonly id: string;
@@ -104,14 +104,15 @@ export interface Progress {
 
 export type Waiting = Action & Progress;
 
-export const errorFields = ({ code, name, message, temporary }: ErrorFields): ErrorFields => ({
+export const errorFields = ({ code, name, message, temporary, reason }: ErrorFields): ErrorFields => ({
   code,
   name,
   message,
   temporary,
+  reason,
 });
-export const errorOf = ({ code, name, message, temporary }: ErrorFields): FolkmootError =>
-  new FolkmootError(code, name, message, temporary);
+export const errorOf = ({ code, name, message, temporary, reason }: ErrorFields): FolkmootError =>
+  new FolkmootError(code, name, message, temporary, 0, { reason });
 
 export const encode = (value: object): string =>
   JSON.stringify(value, (_, field: unknown) => (field instanceof Uint8Array ? { bytes: [...field] } : field));

@@ -242,8 +242,8 @@ export class Tabs {
       // A tab that was opened before an update runs an older client.
       this.#answer(tab, id, reply.case === "marked" && !other.features?.includes("mark_pauses") ? OK : reply);
     } catch (thrown) {
-      const { code, name, message, temporary, retryAfterMs } = asError(thrown);
-      const value = create(ErrorSchema, { code, name, message, temporary, retryAfterMs: BigInt(retryAfterMs) });
+      const { code, name, message, temporary, retryAfterMs, reason } = asError(thrown);
+      const value = create(ErrorSchema, { code, name, message, temporary, retryAfterMs: BigInt(retryAfterMs), ...(reason && { reason }) });
       this.#answer(tab, id, { case: "error", value });
     }
   }

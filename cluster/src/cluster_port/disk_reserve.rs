@@ -3,6 +3,7 @@
 
 use folkmoot_replication::placement::outage::voter_without_space;
 use folkmoot_wire::entry::{APPEND_CALL, APPEND_PACKET, APPEND_POLL};
+use folkmoot_wire::error::Reason;
 use folkmoot_wire::proto::{Kind, Streaming, command};
 use folkmoot_wire::{Code, Fault, GroupId, limits};
 
@@ -23,7 +24,7 @@ impl NodePort {
         let home = self.view.home_of(group)?;
         let node = voter_without_space(&home, &short, |node| self.view.alive(node))?;
         let position = ops.iter().position(needs_space)?;
-        let detail = format!("the server is short of disk space on node {node}");
+        let detail = Reason::DISK_SHORT.with(node);
         let fault = Fault::new(Code::Busy, detail).retry_after(limits::DISK_RETRY_MS);
         Some((position, fault))
     }

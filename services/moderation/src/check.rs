@@ -5,6 +5,7 @@ use std::time::Duration;
 
 use folkmoot_outgoing::{ANSWER_MAX, Caller, Networks, Reach, SigningKey, reqwest};
 use folkmoot_ports::call_log::CallLog;
+use folkmoot_wire::error::Reason;
 use folkmoot_wire::limits::{self, words};
 use folkmoot_wire::proto::{Append, Content, Kind};
 use folkmoot_wire::{GroupId, UserId, text};
@@ -269,9 +270,7 @@ fn verdicts(body: &[u8], messages: usize) -> Result<Vec<Verdict>, String> {
             (CheckAction::Allow, _) => Verdict::Allow,
             (CheckAction::Report, "") => Verdict::report(None, "the check".to_owned()),
             (CheckAction::Report, why) => Verdict::report(None, format!("the check: {why}")),
-            (CheckAction::Refuse, "") => {
-                Verdict::Refuse("this message is not allowed here".to_owned())
-            }
+            (CheckAction::Refuse, "") => Verdict::Refuse(Reason::REFUSED_MESSAGE.detail.to_owned()),
             (CheckAction::Refuse, why) => Verdict::Refuse(why.to_owned()),
         }
     };

@@ -12,6 +12,7 @@ use folkmoot_outgoing::{Networks, reqwest};
 use folkmoot_ports::call_log::LastCalls;
 use folkmoot_ports::moderation::{ModerationService, Screened, may_call_check};
 use folkmoot_ports::{ClusterPort, restored};
+use folkmoot_wire::error::Reason;
 use folkmoot_wire::proto::command::Op;
 use folkmoot_wire::proto::{Append, Cipher, Content, Kind, Outcome, Refuse, RuleReport};
 use folkmoot_wire::{Code, Fault, GroupId, UserId};
@@ -208,7 +209,7 @@ impl Moderation {
             && rules.words.find(None, name).iter().any(refuses)
             && let Verdict::Refuse(why) = self.by_words(&rules, None, &[name])
         {
-            return Err(Fault::new(Code::Invalid, format!("name: {why}")));
+            return Err(Fault::new(Code::Invalid, Reason::INVALID_NAME.with(why)));
         }
         Ok(())
     }
@@ -386,9 +387,7 @@ impl ModerationService for Moderation {
         let why = match self.by_words(&rules, Some(group), &[text]) {
             Verdict::Allow => return Ok(()),
             Verdict::Refuse(why) => why,
-            Verdict::Report(_) | Verdict::Wait => {
-                "this contains a word that is not allowed here".to_owned()
-            }
+            Verdict::Report(_) | Verdict::Wait => Reason::REFUSED_MESSAGE.detail.to_owned(),
         };
         Err(Fault::new(Code::Forbidden, why))
     }
@@ -498,7 +497,7 @@ fn is_exempt(group: GroupId, append: &Append) -> bool {
 }
 
 fn busy() -> Fault {
-    Fault::new(Code::Busy, "the message cannot be checked now").retry_after(RETRY_MS)
+    Fault::new(Code::Busy, Reason::UNCHECKED.detail).retry_after(RETRY_MS)
 }
 
 /// The command that takes the place of a refused one. It has none of its texts.

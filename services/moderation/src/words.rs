@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use aho_corasick::BuildError;
+use folkmoot_wire::error::Reason;
 use folkmoot_wire::limits::words::WORD_MAX;
 use folkmoot_wire::{Code, Fault, GroupId};
 
@@ -22,10 +23,7 @@ impl Match<'_> {
     /// What the sender reads if the list refuses the text.
     pub(crate) fn refusal(&self) -> String {
         match self.list.message.trim() {
-            "" => {
-                let word = self.word.trim_matches('*');
-                format!("this contains a word that is not allowed here: {word}")
-            }
+            "" => Reason::REFUSED_WORD.with(self.word.trim_matches('*')),
             message => message.to_owned(),
         }
     }

@@ -91,7 +91,7 @@ export function reason(error: unknown): string {
   if (!(error instanceof FolkmootError)) return error instanceof Error ? error.message : String(error);
   if (error.code === LocalCode.Disconnected) return t.needsConnection;
   const { name, message } = error;
-  return knownRefusal(message, t) ?? (name === "forbidden" ? forbiddenInWords(message, t) : t.errors[name] ?? message);
+  return knownRefusal(error.reason, t) ?? (name === "forbidden" ? forbiddenInWords(message, t) : t.errors[name] ?? message);
 }
 
 const formats = new Map<string, Intl.DateTimeFormat>();

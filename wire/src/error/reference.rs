@@ -1,6 +1,6 @@
 //! The page about the error codes.
 
-use super::Code;
+use super::{Code, Reason};
 use crate::reference_page::Page;
 
 /// The titles of the codes from 100 on, each for a hundred.
@@ -21,6 +21,10 @@ these codes. A code never changes its number or its meaning, and it is no HTTP s
 request may succeed later. `retry_after_ms`, in the messages `retry_after`, says when; 0 leaves that \
 to the client.";
 
+const REASONS: &str = "\
+In the protocol, some errors also have a `reason`, so that an application can show them in its own \
+words. `reason.name` names the case, and `reason.value` is what the message has in the place of `{}`.";
+
 #[test]
 fn the_reference_page_is_current() {
     let mut page = Page::new("Error codes", &["wire/src/error.rs"]);
@@ -31,6 +35,10 @@ fn the_reference_page_is_current() {
         let titles = ["code", "name", "temporary", "meaning, and what to do"];
         page.table(titles, codes.iter().copied().map(row));
     }
+    page.text("## Reasons");
+    page.text(REASONS);
+    let reason_row = |one: &Reason| [format!("`{}`", one.name), one.detail.replace("{}", "`{}`")];
+    page.table(["name", "message"], Reason::ALL.iter().map(reason_row));
     page.check("docs/reference/errors.md");
 }
 

@@ -3,7 +3,7 @@ use std::collections::BTreeSet;
 use proptest::prelude::{any, prop_assert_eq, proptest};
 use proptest::sample::select;
 
-use super::{Code, Fault};
+use super::{Code, Fault, Reason};
 use crate::proto;
 
 #[test]
@@ -79,6 +79,29 @@ fn older_nodes_send_the_details_behind_the_message_of_the_code() {
         ..proto::Error::default()
     };
     assert_eq!(Fault::from(&error).to_string(), "name: too long");
+}
+
+#[test]
+fn an_error_names_its_reason_also_after_another_node_has_passed_it_on() {
+    let reason_of = |code: Code, detail: String| {
+        let passed_on = Fault::from(&proto::Error::from(Fault::new(code, detail)));
+        let reason = proto::Error::from(passed_on).reason?;
+        Some((reason.name, reason.value))
+    };
+    for reason in Reason::ALL {
+        let value = if reason.detail.contains("{}") {
+            "7 (8)"
+        } else {
+            ""
+        };
+        for code in [Code::Forbidden, Code::TooManyRequests] {
+            let expected = (reason.name.to_owned(), value.to_owned());
+            assert_eq!(reason_of(code, reason.with(value)), Some(expected));
+        }
+    }
+    let in_name = format!("name: {}", Reason::REFUSED_WORD.with("casino"));
+    assert_eq!(in_name, Reason::REFUSED_WORD_IN_NAME.with("casino"));
+    assert_eq!(reason_of(Code::Forbidden, "No advertising".into()), None);
 }
 
 proptest! {

@@ -12,6 +12,7 @@ use folkmoot_node_core::roles::{Role, role_of};
 use folkmoot_outgoing::Networks;
 use folkmoot_ports::ClusterPort;
 use folkmoot_sign_in::{Proof, Refusal, SignIn, Signed, device_name};
+use folkmoot_wire::error::Reason;
 use folkmoot_wire::{Code, Fault, UserId, limits, version};
 use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
@@ -71,6 +72,11 @@ impl IntoResponse for Refused {
             "retry_after_ms": retry_after_ms,
         });
         match &self.0 {
+            Refusal::Fault(fault) => {
+                if let Some(reason) = Reason::find(&fault.detail) {
+                    error["reason"] = json!({ "name": reason.name, "value": reason.value });
+                }
+            }
             Refusal::PasswordChanged => error["password_changed"] = json!(true),
             Refusal::AccountDeleted(user) => error["deleted_user"] = json!(user.to_string()),
             _ => {}

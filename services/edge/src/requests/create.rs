@@ -7,6 +7,7 @@ use bytes::Bytes;
 use folkmoot_actions::commands::{self, NewGroup};
 use folkmoot_actions::consent::{Consent, consent_of};
 use folkmoot_ports::ClusterPort;
+use folkmoot_wire::error::Reason;
 use folkmoot_wire::proto::{
     Append, CreateGroup, GroupCreated, OpenDirect, Outcome, command, outcome, server_frame,
 };
@@ -95,8 +96,7 @@ fn charge(session: &Session, is_newcomer: bool) -> Result<(), Fault> {
     charged.map_err(|wait| too_many("the daily number of new groups", wait))?;
     if is_newcomer && let Err(wait) = session.quota.newcomer(Newcomer::may_create) {
         session.quota.refund_group();
-        let most = limits::words::NEW_USER_GROUPS;
-        let detail = format!("new accounts can begin {most} groups or direct chats a day");
+        let detail = Reason::NEW_USER_GROUPS.with(limits::words::NEW_USER_GROUPS);
         return Err(too_many(&detail, wait));
     }
     Ok(())

@@ -1,6 +1,7 @@
 //! What the operator's rules say about a request before its handler runs.
 
 use folkmoot_ports::moderation::ModerationService;
+use folkmoot_wire::error::Reason;
 use folkmoot_wire::made::Made;
 use folkmoot_wire::proto::Kind;
 use folkmoot_wire::proto::client_frame::Request;
@@ -23,11 +24,8 @@ pub(super) async fn admit(
         && let Err(wait) = session.quota.newcomer(Newcomer::may_post)
         && Box::pin(session.is_new()).await
     {
-        let most = limits::words::NEW_USER_MESSAGES;
-        return Err(too_many(
-            &format!("new accounts can send {most} messages a minute"),
-            wait,
-        ));
+        let detail = Reason::NEW_USER_MESSAGES.with(limits::words::NEW_USER_MESSAGES);
+        return Err(too_many(&detail, wait));
     }
     let Some((group, mut texts)) = texts(request) else {
         return Ok(());

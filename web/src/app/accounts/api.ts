@@ -1,4 +1,5 @@
 /** Calls the node's routes for accounts. It knows nothing of the app, so the console and the service worker use it too. */
+import type { ErrorReason } from "../../../../client-sdk/web/src/errors.ts";
 
 const DEADLINE_MS = 20_000;
 
@@ -9,13 +10,15 @@ export class Refusal extends Error {
   readonly passwordChanged: boolean;
   /** With `signed_out`: the id of the cookie's user, if their account was deleted. */
   readonly deletedUser: string | undefined;
+  readonly reason: ErrorReason | undefined;
 
-  constructor(name: string, message: string, retryAfterMs = 0, passwordChanged = false, deletedUser?: string) {
+  constructor(name: string, message: string, retryAfterMs = 0, passwordChanged = false, deletedUser?: string, reason?: ErrorReason) {
     super(message);
     this.name = name;
     this.retryAfterMs = retryAfterMs;
     this.passwordChanged = passwordChanged;
     this.deletedUser = deletedUser;
+    this.reason = reason;
   }
 }
 
@@ -54,7 +57,7 @@ let lastPost: Promise<unknown> = Promise.resolve();
 export async function call<T>(path: string, body?: object): Promise<T> {
   const post = body && { method: "POST", headers: { "content-type": "application/json" }, body: JSON.stringify(body) };
   let response: Response;
-  let answer: { error?: { name?: string; message?: string; retry_after_ms?: number; password_changed?: boolean; deleted_user?: string } };
+  let answer: { error?: { name?: string; message?: string; retry_after_ms?: number; password_changed?: boolean; deleted_user?: string; reason?: ErrorReason } };
   try {
     const signal = AbortSignal.timeout(DEADLINE_MS);
     const send = () => fetch(`/v1/${path}`, { ...post, cache: "no-store", signal });
@@ -65,7 +68,7 @@ export async function call<T>(path: string, body?: object): Promise<T> {
   }
   if (response.ok) return answer as T;
   const { name = "internal", message = `the server answered ${response.status}`, retry_after_ms: wait } = answer.error ?? {};
-  throw new Refusal(name, message, wait ?? 0, answer.error?.password_changed, answer.error?.deleted_user);
+  throw new Refusal(name, message, wait ?? 0, answer.error?.password_changed, answer.error?.deleted_user, answer.error?.reason);
 }
 
 /** The user of the browser's cookie, if their account was deleted. */

@@ -17,9 +17,8 @@ export function problemOf(error: unknown): string {
   const w = words();
   if (error.name === "no_answer") return t.noServer;
   if (error.name === "too_many_requests" && error.retryAfterMs > 0) return w.wait(Math.ceil(error.retryAfterMs / 1_000));
-  const refusedName = error.name === "invalid" && /\bname: (.+)/s.exec(error.message)?.[1];
-  if (refusedName) return `${t.name}: ${knownRefusal(refusedName, t) ?? refusedName}`;
-  return w.refusals[error.name] ?? t.errors[error.name] ?? error.message;
+  if (error.reason?.name === "invalid_name") return `${t.name}: ${error.reason.value}`;
+  return knownRefusal(error.reason, t) ?? w.refusals[error.name] ?? t.errors[error.name] ?? error.message;
 }
 
 /** The same for a form without a field for the name. */

@@ -144,10 +144,10 @@ function Failure({ text, onEdit, onRetry, onDiscard }: FailureProps) {
 /** Why the server puts a message off, unless that usually ends within moments. */
 function whyDelayed({ state, delayedBy }: Outgoing): string | undefined {
   if (state !== "sending" || delayedBy === undefined) return undefined;
-  if (delayedBy.message.includes("short of disk space")) return t.shortOfDisk;
+  if (delayedBy.reason?.name === "disk_short") return t.shortOfDisk;
   // Somebody may have to act first, as the bar above the composer says.
   if (delayedBy.code === LocalCode.Encryption) return `${reason(delayedBy)} ${t.waitsUntilThen}`;
-  const why = knownRefusal(delayedBy.message, t);
+  const why = knownRefusal(delayedBy.reason, t);
   return why && `${why} ${t.goesOutLater}`;
 }
 
