@@ -181,7 +181,6 @@ impl Shared {
     pub(crate) fn versions(&self) -> ApplyVersions {
         ApplyVersions {
             peers: Arc::clone(&self.peers),
-            router: Arc::clone(&self.router),
         }
     }
 }

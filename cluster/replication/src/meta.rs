@@ -29,6 +29,7 @@ mod team;
 #[cfg(test)]
 mod tests;
 mod times;
+pub mod upgrade;
 mod voter_changes;
 
 use folkmoot_wire::proto::{

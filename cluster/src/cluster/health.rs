@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use folkmoot_replication::meta::upgrade;
 use folkmoot_replication::placement::outage::{Outage, shard_list, voter_without_space};
 use folkmoot_wire::NodeId;
 
@@ -63,6 +64,8 @@ impl Cluster {
         let mut reasons = Vec::new();
         if placement.state().nodes.is_empty() {
             reasons.push("this node does not know its cluster yet".to_owned());
+        } else if upgrade::is_pending(placement.state()) {
+            reasons.push(self.shared.meta.upgrade_obstacle());
         }
         if self.status.stopping.is_cancelled() {
             reasons.push("this node is stopping".to_owned());

@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use bytes::Bytes;
+use folkmoot_replication::meta::supports;
 use folkmoot_replication::placement::Shard;
 use folkmoot_wire::proto::{
     Command, Maker, MetaOutcome, NodeStatus, Outcome, meta_command, node_reply, node_request,
@@ -103,14 +104,23 @@ impl Cluster {
             .await
     }
 
-    /// Checks that all voters of the meta shard would keep a command of an apply version.
+    /// Checks that all live nodes answer. Gossip needs seconds to notice a dead one.
     ///
     /// # Errors
-    /// `unavailable` when a voter may still have an older version.
-    pub async fn check_meta_voters(&self, version: u32) -> Result<(), Fault> {
-        self.shared
-            .versions()
-            .check_meta_voters(&self.view, &self.shared.meta, version)
-            .await
+    /// `unavailable` when a node does not.
+    pub async fn check_nodes_answer(&self) -> Result<(), Fault> {
+        self.check_versions(0).await
+    }
+
+    /// Checks that the meta shard has an apply version, and so keeps the commands that need it.
+    ///
+    /// # Errors
+    /// `unavailable` during the upgrade to that version.
+    pub fn check_meta_version(&self, version: u32) -> Result<(), Fault> {
+        if supports(self.view.placement().state(), version) {
+            return Ok(());
+        }
+        let detail = "not all nodes run this version of Folkmoot yet: finish the upgrade, or remove the nodes that are lost";
+        Err(Fault::new(Code::Unavailable, detail))
     }
 }

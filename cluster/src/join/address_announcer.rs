@@ -5,9 +5,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use folkmoot_replication::meta::supports;
 use folkmoot_wire::proto::{NodeRecord, UpdateNode, meta_command};
-use folkmoot_wire::version;
 use tokio::sync::Notify;
 use tokio::time::{sleep, timeout};
 use tokio_util::sync::CancellationToken;
@@ -50,8 +48,7 @@ impl AddressAnnouncer {
         loop {
             let (held, has_ca) = {
                 let placement = self.shared.view.placement();
-                let is_recorded = supports(placement.state(), version::APPLY_CA_HOLDERS);
-                let has_ca = is_recorded && ca.is_some_and(Authority::has_key);
+                let has_ca = ca.is_some_and(Authority::has_key);
                 (placement.node(self.shared.me).cloned(), has_ca)
             };
             if let Some(record) = held.as_ref().and_then(|held| moved(held, &self.record)) {
@@ -74,15 +71,7 @@ impl AddressAnnouncer {
         }
     }
 
-    /// Records keys and site once all replicas of the meta shard keep them. An older replica would drop
-    /// them, and differ from the others.
     async fn announce_keys_and_site(&self) {
-        let (shared, versions) = (&self.shared, self.shared.versions());
-        let checked =
-            versions.check_meta_voters(&shared.view, &shared.meta, version::APPLY_NODE_KEYS);
-        if checked.await.is_err() {
-            return sleep(AGAIN).await;
-        }
         let Some(mut record) = self.shared.view.placement().node(self.shared.me).cloned() else {
             return;
         };

@@ -2,9 +2,8 @@
 
 use std::time::Duration;
 
-use folkmoot_replication::meta::supports;
 use folkmoot_wire::proto::{Done, node_reply, node_request};
-use folkmoot_wire::{Code, Fault, NodeId, limits, version};
+use folkmoot_wire::{Code, Fault, NodeId, limits};
 use tokio::time::sleep;
 
 use super::join_server::{Authority, other_holders};
@@ -52,9 +51,7 @@ pub(super) async fn lost(shared: &Shared, ca: &dyn Authority) {
 
 fn holders_to_ask(shared: &Shared) -> Vec<NodeId> {
     let placement = shared.view.placement();
-    let is_due = supports(placement.state(), version::APPLY_CA_HOLDERS)
-        && placement.should_have_ca(shared.me);
-    match is_due {
+    match placement.should_have_ca(shared.me) {
         true => other_holders(&shared.view, shared.me),
         false => Vec::new(),
     }

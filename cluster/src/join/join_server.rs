@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use async_trait::async_trait;
 use bytes::Bytes;
-use folkmoot_replication::meta::{shared_config, supports};
+use folkmoot_replication::meta::shared_config;
 use folkmoot_replication::placement::FOUNDER;
 use folkmoot_transport::pki::NodeName;
 use folkmoot_transport::{ClusterId, Connection};
@@ -257,25 +257,16 @@ fn check_without_votes(
     needs_bucket: bool,
 ) -> Result<(), Fault> {
     let mut regions = state.regions.iter();
-    let (code, lack) = if !supports(state, folkmoot_wire::version::APPLY_NO_VOTES) {
-        (Code::Unavailable, "a cluster whose upgrade is finished")
-    } else if !regions.any(|region| region.name == node.region && region.made && region.heir == 0) {
-        (
-            Code::Invalid,
-            "a region that has its shards: start its nodes with votes first",
-        )
+    let has_shards = regions.any(|it| it.name == node.region && it.made && it.heir == 0);
+    let lack = if !has_shards {
+        "a region that has its shards: start its nodes with votes first"
     } else if needs_bucket && !shared_config::values(state).contains_key("s3_bucket") {
-        (
-            Code::Invalid,
-            "`s3_bucket`, or its uploads would go with it: set it on all nodes, or share it with `folkmoot config set`",
-        )
+        "`s3_bucket`, or its uploads would go with it: set it on all nodes, or share it with `folkmoot config set`"
     } else {
         return Ok(());
     };
-    Err(Fault::new(
-        code,
-        format!("a node with `votes = off` needs {lack}"),
-    ))
+    let detail = format!("a node with `votes = off` needs {lack}");
+    Err(Fault::new(Code::Invalid, detail))
 }
 
 /// Waits until this node knows a token. False: the token did not arrive in time.

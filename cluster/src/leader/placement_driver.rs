@@ -116,20 +116,26 @@ impl PlacementDriver {
             .look(placement.nodes().map(|(node, _)| (node, is_up(node))));
     }
 
-    /// Starts the newest rules of the meta shard once all live nodes and all its voters have them.
+    /// Raises the meta shard to the version of the last release once all its voters have it, and to
+    /// the newest one once all live nodes have that too. Dead voters count: one that returned with an
+    /// older build would drop newer commands, and differ from the others.
     async fn raise_apply_version(&self, placement: &Placement) -> Result<(), Fault> {
-        let (shared, newest) = (&self.shared, version::APPLY);
-        let mut voters = shared.meta.may_vote().into_iter();
+        let (shared, state) = (&self.shared, placement.state());
         // A call to a dead voter would delay the next steps of the placement.
-        let is_dead = |node| node != shared.me && !shared.view.is_seen(node);
-        if supports(placement.state(), newest) || voters.any(is_dead) {
+        if supports(state, version::APPLY) || !shared.meta.dead_voters().is_empty() {
             return Ok(());
         }
         let versions = shared.versions();
-        versions.check_voters_of(&shared.meta, newest).await?;
-        versions.check_living(&shared.view, newest).await?;
-        let raise = meta_command::Op::RaiseApplyVersion(newest);
-        shared.change_meta(raise).await.map(|_| ())
+        let raise = |version| shared.change_meta(meta_command::Op::RaiseApplyVersion(version));
+        let voters = BTreeSet::from_iter(shared.meta.may_vote());
+        if !supports(state, version::APPLY_LAST_RELEASE) {
+            let checked = versions.check_all(voters.clone(), version::APPLY_LAST_RELEASE);
+            checked.await?;
+            raise(version::APPLY_LAST_RELEASE).await?;
+        }
+        versions.check_all(voters, version::APPLY).await?;
+        versions.check_living(&shared.view, version::APPLY).await?;
+        raise(version::APPLY).await.map(drop)
     }
 
     async fn take_steps(&self, placement: &Placement) {

@@ -1,5 +1,9 @@
-//! Raises the apply version of a shard, at its leader, as soon as all live nodes support the
-//! newest one. All of them count, because followers derive rows by the same rules.
+//! Raises the apply version of a shard, at its leader.
+//!
+//! A shard that is new, or older than the last release, takes the version of the cluster before it
+//! serves. It waits for nobody, because no older node may run beside this one. Any other shard rises
+//! as soon as its voters and all live nodes support the newest version. All of them count, because
+//! followers derive rows by the same rules.
 
 use std::sync::Arc;
 
@@ -31,10 +35,9 @@ impl VersionRaiser {
     async fn work(&self) {
         loop {
             self.voter.raft.wait_until_leading().await;
-            let result = self.raise().await;
-            // Also after a failure: beside older nodes, the shard serves with the older rules.
-            self.voter.end_setup();
-            let Err(fault) = result else { return };
+            let Err(fault) = self.raise().await else {
+                return;
+            };
             let shard = self.voter.id.0;
             tracing::debug!(shard, %fault, "cannot raise the apply version now: trying again");
             sleep_until(self.view.next_beat(limits::RAISE_VERSION_EVERY)).await;
@@ -42,12 +45,13 @@ impl VersionRaiser {
     }
 
     async fn raise(&self) -> Result<(), Fault> {
+        if !self.voter.serves() {
+            let of_cluster = self.view.placement().state().apply_version;
+            let first = of_cluster.clamp(version::APPLY_LAST_RELEASE, version::APPLY);
+            self.voter.raise_apply_version(first).await?;
+        }
         let applied = applied(&*self.store, self.voter.id).map_err(storage)?;
         let current = applied.unwrap_or_default().apply_version;
-        if current >= version::APPLY_OLDEST {
-            // The shard has served before, so its clients need not wait for the other nodes.
-            self.voter.end_setup();
-        }
         if current >= version::APPLY {
             return Ok(());
         }
@@ -59,6 +63,8 @@ impl VersionRaiser {
         self.versions
             .check_living(&self.view, version::APPLY)
             .await?;
-        self.versions.raise(shard, version::APPLY).await
+        let voters = shard.voters.iter().copied().collect();
+        self.versions.check_all(voters, version::APPLY).await?;
+        self.voter.raise_apply_version(version::APPLY).await
     }
 }

@@ -246,7 +246,7 @@ impl Reconciler {
             leadership,
             extent,
             stamps,
-            keys,
+            (Arc::clone(&self.shared.store), keys),
             stop.clone(),
         );
         let outbox = Outbox {

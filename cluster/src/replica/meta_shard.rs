@@ -12,6 +12,7 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use folkmoot_consensus::{ProposeError, RaftShard, Sequencer};
+use folkmoot_replication::meta::upgrade;
 use folkmoot_replication::relay::rendezvous;
 use folkmoot_storage::{Batch, Store, StoreError, Table, value};
 use folkmoot_wire::proto::{
@@ -143,11 +144,37 @@ impl MetaShard {
         nodes
     }
 
+    /// The nodes of [`MetaShard::may_vote`] that gossip does not report as alive.
+    pub(crate) fn dead_voters(&self) -> Vec<NodeId> {
+        let mut voters = self.may_vote();
+        voters.retain(|node| *node != self.me && !self.view.is_seen(*node));
+        voters
+    }
+
+    /// Why the meta shard is still older than the last release, and what helps.
+    pub(crate) fn upgrade_obstacle(&self) -> String {
+        let dead = self.dead_voters();
+        let dead: Vec<String> = dead.iter().map(|node| format!("node {}", node.0)).collect();
+        let waits =
+            "the meta shard has the rules of an old release until all its voters run this version";
+        match dead.is_empty() {
+            true => waits.to_owned(),
+            false => format!(
+                "{waits}: start {} with this version, or remove what is lost with `folkmoot node decommission`",
+                dead.join(" and ")
+            ),
+        }
+    }
+
     /// Proposes a command to the replica of this node.
     ///
     /// # Errors
-    /// `not_leader`, or `unavailable` when the replica has stopped.
+    /// `not_leader`. `unavailable` when the replica has stopped, or the command must wait for the
+    /// upgrade of the meta shard.
     pub async fn propose(&self, command: MetaCommand) -> Result<MetaOutcome, Fault> {
+        if upgrade::must_wait(self.view.placement().state(), command.op.as_ref()) {
+            return Err(Fault::new(Code::Unavailable, self.upgrade_obstacle()));
+        }
         let Some(raft) = self.raft() else {
             return Err(Code::NotLeader.into());
         };

@@ -10,7 +10,7 @@ use folkmoot_node_core::audit::{Entry, Way};
 use folkmoot_node_core::boot::Running;
 use folkmoot_ports::ClusterPort;
 use folkmoot_wire::proto::{Maker, SetRole, meta_command::Op};
-use folkmoot_wire::{Code, Fault, ShardId, UserId, version};
+use folkmoot_wire::{Code, Fault, ShardId, UserId};
 
 pub use folkmoot_node_core::roles::{Right, Role, has_owner, role_of};
 
@@ -229,15 +229,13 @@ async fn tell_meta_shard(running: &Running) {
 /// Gives a person a role, or takes it away. `by`: the person who asks, and must still be an owner.
 ///
 /// # Errors
-/// When the person is the last owner, `by` is no owner, a node is too old, or the meta shard has no
-/// leader.
+/// When the person is the last owner, `by` is no owner, or the meta shard has no leader.
 pub async fn set_role(
     running: &Running,
     user: UserId,
     role: Option<Role>,
     by: Option<UserId>,
 ) -> Result<(), Fault> {
-    check_upgraded(running).await?;
     let cluster_port = &*running.node.cluster.cluster_port;
     // An owner must be able to give a role while the home of the person is unreachable.
     if role.is_some()
@@ -259,15 +257,6 @@ pub async fn set_role(
     let marked = mark_if_disabled(cluster_port, user);
     let _ = tokio::time::timeout(COPY_WAIT, marked).await;
     Ok(())
-}
-
-/// Checks that all voters of the meta shard know roles and limited keys: older ones would lose them.
-///
-/// # Errors
-/// `unavailable` when a voter may still be older.
-pub async fn check_upgraded(running: &Running) -> Result<(), Fault> {
-    let cluster = &running.node.cluster;
-    cluster.check_meta_voters(version::APPLY_RECORDS).await
 }
 
 /// Changes roles or keys, and waits until this node judges requests by the change.

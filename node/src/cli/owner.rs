@@ -4,7 +4,6 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use clap::Command;
-use folkmoot_node_admin::access::check_upgraded;
 use folkmoot_node_core::boot::Running;
 use folkmoot_node_core::roles::has_owner;
 use folkmoot_ops::AdminClient;
@@ -45,9 +44,7 @@ pub(super) async fn print_first_link(running: Arc<Running>) {
     }
     let mut pause = PAUSES.0;
     while lacks_owner() {
-        if check_upgraded(&running).await.is_ok()
-            && let Ok(link) = running.sign_in.owner_link(None).await
-        {
+        if let Ok(link) = running.sign_in.owner_link(None).await {
             let text = format!("the owner's link: {}\n{ADVICE}", link.url);
             return print_without_waiting(std::io::stdout(), &text);
         }

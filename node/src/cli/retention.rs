@@ -246,9 +246,6 @@ pub(super) async fn run_hold(api: &AdminClient, args: &ArgMatches) -> anyhow::Re
                 users: users.cloned().collect(),
             };
             let reply = api.submit::<AddedHold>("/v1/holds", &new).await?;
-            if !reply.body.keeps_recalled {
-                note!("The hold keeps no recalled messages until all nodes are upgraded");
-            }
             (reply.json, reply.body.hold, "is active on all shards")
         }
         Some(("export", args)) => {

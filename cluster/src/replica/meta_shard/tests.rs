@@ -170,3 +170,14 @@ async fn a_relay_has_no_relay_and_a_dead_one_is_replaced() {
         .set_members(&[member(relay.0, MemberState::Dead)]);
     assert_ne!(other.relay(), Some(relay));
 }
+
+#[tokio::test]
+async fn an_old_meta_shard_refuses_changes_and_names_its_dead_voter() {
+    let meta = meta(NodeId(2), state(2, 1));
+    meta.view.set_members(&[member(VOTER.0, MemberState::Dead)]);
+    let op = Some(folkmoot_wire::proto::meta_command::Op::RequirePasskey(true));
+    let refused = meta.propose(MetaCommand { now_ms: 1, op }).await;
+    let fault = refused.unwrap_err();
+    assert_eq!(fault.code, Code::Unavailable);
+    assert!(fault.detail.contains("start node 1 with"), "{fault}");
+}

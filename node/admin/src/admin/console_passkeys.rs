@@ -13,10 +13,10 @@ use folkmoot_node_core::audit::{Entry, Way};
 use folkmoot_node_core::boot::Running;
 use folkmoot_ops::api::roles::{ChangedPasskeyRule, PasskeyLink, PasskeyRule};
 use folkmoot_ops::api::session::{AllowedPasskey, FurtherPasskey};
-use folkmoot_replication::meta::{console_passkeys, role_record, supports};
+use folkmoot_replication::meta::{console_passkeys, role_record};
 use folkmoot_sign_in::Proof;
 use folkmoot_wire::proto::{AllowPasskey, Maker, Passkey, meta_command::Op};
-use folkmoot_wire::{Code, Fault, UserId, version};
+use folkmoot_wire::{Code, Fault, UserId};
 use prost::Message;
 use serde_json::Value;
 
@@ -146,15 +146,13 @@ async fn open_link(running: &Running, user: UserId, sealed: &str) -> Result<u64,
     Err(Fault::new(Code::Forbidden, detail))
 }
 
-/// Checks that all nodes know these rules, and that people can have passkeys.
-async fn check_possible(running: &Running) -> Result<(), Fault> {
+/// Checks that people can have passkeys.
+fn check_possible(running: &Running) -> Result<(), Fault> {
     if running.sign_in.passkey_domain().is_none() {
         let detail = "passkeys need a domain in `url`, not an IP address";
         return Err(Fault::new(Code::Invalid, detail));
     }
-    let (cluster, needed) = (&running.node.cluster, version::APPLY_ROLE_PASSKEY);
-    cluster.check_versions(needed).await?;
-    cluster.check_meta_voters(needed).await
+    Ok(())
 }
 
 pub(super) async fn make_link(
@@ -164,7 +162,7 @@ pub(super) async fn make_link(
 ) -> Result<Json<PasskeyLink>, Refusal> {
     let running = &admin.running;
     let user = find_only_person(running, &name).await?;
-    check_possible(running).await?;
+    check_possible(running)?;
     let placement = running.node.cluster.view.placement();
     let record = role_record(placement.state(), &user.to_bytes()).ok_or_else(|| {
         Fault::new(
@@ -197,17 +195,14 @@ pub(super) async fn require(
     let state = placement.state();
     let lacks = |user: &UserId| console_passkeys(state, user.as_bytes()).is_empty();
     if required {
-        check_possible(running).await?;
+        check_possible(running)?;
         if caller.user.as_ref().is_some_and(lacks) {
             let detail =
                 "this would lock you out: first make a passkey link for yourself, and use it";
             return Err(Fault::new(Code::Invalid, detail).into());
         }
     }
-    // Before the upgrade has ended, it is off.
-    if required || supports(state, version::APPLY_ROLE_PASSKEY) {
-        access::change(running, Op::RequirePasskey(required)).await?;
-    }
+    access::change(running, Op::RequirePasskey(required)).await?;
     let users = state
         .roles
         .iter()

@@ -111,9 +111,7 @@ pub(super) async fn adopt_as(
         return Ok(());
     }
     let cluster = &running.node.cluster;
-    cluster
-        .check_meta_voters(version::APPLY_SAFE_DEFAULTS)
-        .await?;
+    cluster.check_meta_version(version::APPLY_SAFE_DEFAULTS)?;
     let CredentialNames {
         keys,
         hooks,

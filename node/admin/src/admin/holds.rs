@@ -14,7 +14,7 @@ use folkmoot_wire::limits::retention::{HOLD_GROUPS, HOLD_USERS};
 use folkmoot_wire::proto::RetentionHold;
 use folkmoot_wire::proto::change_retention::Change;
 use folkmoot_wire::proto::command::Op;
-use folkmoot_wire::{Code, Fault, GroupId, version};
+use folkmoot_wire::{Code, Fault, GroupId};
 
 use super::contract::Download;
 use super::retention::{commit, current, fence};
@@ -47,15 +47,6 @@ pub(super) async fn add(
     Json(new): Json<NewHold>,
 ) -> Result<Json<AddedHold>, Refusal> {
     let cluster = &admin.running.node.cluster;
-    let keeps_recalled = match cluster.check_meta_voters(version::APPLY_MODERATION).await {
-        Err(fault) if !new.users.is_empty() => return Err(fault.into()),
-        checked => checked.is_ok(),
-    };
-    let fence_op = if keeps_recalled {
-        Op::FenceRecalls
-    } else {
-        Op::FenceCuts
-    };
     let mut hold = resolve(&admin, &new).await?;
     let version = commit(cluster, Change::AddHold(hold.clone())).await?;
     // Ids, because the audit log must not keep the name of somebody who is erased later.
@@ -67,7 +58,7 @@ pub(super) async fn add(
             .collect::<Vec<_>>()
             .join(" "),
     );
-    let mut fenced = fence(cluster, fence_op, version).await;
+    let mut fenced = fence(cluster, Op::FenceRecalls, version).await;
     let incomplete = |fault: Fault| {
         let detail = format!(
             "the hold is stored, but may lack groups that its people have left: {fault}. Repeat the command, or hold all groups"
@@ -79,7 +70,7 @@ pub(super) async fn add(
         let version = commit(cluster, Change::AddHold(hold))
             .await
             .map_err(incomplete)?;
-        let again = fence(cluster, fence_op, version).await;
+        let again = fence(cluster, Op::FenceRecalls, version).await;
         fenced = fenced.and(again);
     }
     match (fenced, searched) {
@@ -93,7 +84,7 @@ pub(super) async fn add(
     }
     Ok(Json(AddedHold {
         hold: new.name,
-        keeps_recalled,
+        keeps_recalled: true,
     }))
 }
 

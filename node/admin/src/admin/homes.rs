@@ -6,7 +6,6 @@ use axum::Json;
 use axum::extract::{Path, State};
 use folkmoot_ops::api::groups::{BegunMove, GroupHome, MovePhase, Rehome};
 use folkmoot_wire::proto::HomePhase;
-use folkmoot_wire::version;
 
 use super::groups::parse;
 use super::state::{Admin, Refusal};
@@ -18,10 +17,9 @@ pub(super) async fn rehome(
     Json(request): Json<Rehome>,
 ) -> Result<Json<BegunMove>, Refusal> {
     let group = parse(&group)?;
-    // Gossip needs seconds to notice a dead node, and the move would wait for it. This call asks
-    // each node.
+    // The move would wait for a dead node.
     let cluster = &admin.running.node.cluster;
-    cluster.check_versions(version::APPLY_OLDEST).await?;
+    cluster.check_nodes_answer().await?;
     let begun = cluster
         .rehome_requests
         .start(group, &request.region)

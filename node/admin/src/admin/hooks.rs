@@ -17,7 +17,7 @@ use folkmoot_wire::proto::{
     ChangeHook, ConsumerStatus, EventPlace, Hook, MetaState, SkipEvent, StuckEvent,
     meta_command::Op,
 };
-use folkmoot_wire::{Code, Fault, GroupId, limits, version};
+use folkmoot_wire::{Code, Fault, GroupId, limits};
 use futures_util::future::join_all;
 
 use super::nodes::run;
@@ -48,14 +48,6 @@ pub(super) async fn add(
     check_may_manage(&caller, &hook)?;
     let direct_chats = gets_direct_chats(&hook);
     let cluster = &admin.running.node.cluster;
-    // An older node would not know the hook, and not deliver the events of its shards.
-    cluster.check_versions(version::APPLY_CHAT).await?;
-    if hook.without_direct_chats {
-        // An older node would deliver them.
-        let needed = version::APPLY_HOOKS_WITHOUT_DIRECT;
-        cluster.check_versions(needed).await?;
-        cluster.check_meta_voters(needed).await?;
-    }
     // Only calls have a signature.
     let secret = hook.url.starts_with("http").then(|| hook.secret.clone());
     let added = cluster
@@ -138,9 +130,6 @@ pub(super) async fn skip(
         let detail = format!("{group} is not the id of a group: see `folkmoot hook ls`");
         Fault::new(Code::Invalid, detail)
     })?;
-    node.cluster
-        .check_meta_voters(version::APPLY_SKIPPED_EVENTS)
-        .await?;
     let progress = Progress::of_cluster(node).await;
     let event = Some(progress.event_to_skip(hook, group, seq)?);
     run(

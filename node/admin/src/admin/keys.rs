@@ -12,7 +12,7 @@ use folkmoot_node_core::audit::Notes;
 use folkmoot_ops::api::keys::{CreatedKey, KeyDetails, KeyList, KeyName, NewKey, RevokedKey};
 use folkmoot_replication::meta::creators::Credential;
 use folkmoot_wire::proto::{AddApiKey, ApiKey, MetaState, RevokeApiKey, meta_command::Op};
-use folkmoot_wire::{Code, Fault, GroupId, UserId, version};
+use folkmoot_wire::{Code, Fault, GroupId, UserId};
 
 use super::credentials::Effect;
 use super::state::{Admin, Refusal};
@@ -124,12 +124,9 @@ pub(super) async fn create(
     };
     let details = view(cluster.view.placement().state(), &key, now_ms);
     let (name, scopes) = (key.name.clone(), key.scopes.join(","));
-    // Older voters of the meta shard would lose the key.
     let op = if is_limited {
-        access::check_upgraded(running).await?;
         Op::AddLimitedKey(key)
     } else {
-        cluster.check_versions(version::APPLY_CHAT).await?;
         Op::AddApiKey(AddApiKey { key: Some(key) })
     };
     access::change(running, op).await?;

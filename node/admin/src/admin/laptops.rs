@@ -10,9 +10,8 @@ use folkmoot_node_core::audit::{Notes, Way};
 use folkmoot_node_core::boot::Running;
 use folkmoot_ops::api::keys::RevokedKey;
 use folkmoot_ops::api::session::{LaptopKey, LoginCode, LoginRequest, NewLogin};
-use folkmoot_replication::meta::supports;
 use folkmoot_wire::proto::{ApiKey, RevokeApiKey, meta_command::Op};
-use folkmoot_wire::{Code, Fault, UserId, version};
+use folkmoot_wire::{Code, Fault, UserId};
 
 use super::callers::Address;
 use super::console_host::ConsoleHost;
@@ -118,7 +117,6 @@ pub(super) async fn confirm(
     let running = &admin.running;
     let (laptop, mut key) = find(&admin, &caller, &code).await?;
     notes.target(key.name.clone());
-    access::check_upgraded(running).await?;
     let placement = running.node.cluster.view.placement();
     let keys = &placement.state().api_keys;
     if keys
@@ -136,7 +134,6 @@ pub(super) async fn confirm(
     let is_new = keys.iter().all(|old| old.hash != key.hash);
     if let Some(parent) = caller.user.zip(caller.session)
         && is_new
-        && supports(placement.state(), version::APPLY_CREDENTIALS)
     {
         let device = format!("folkmoot login: {}", laptop.device);
         let session = running

@@ -8,13 +8,12 @@ use folkmoot_ops::api::roles::OwnerLink;
 use folkmoot_wire::{Code, Fault};
 
 use super::state::{Admin, Refusal};
-use crate::access::{Caller, check_upgraded};
+use crate::access::Caller;
 
 pub(super) async fn create(
     State(admin): State<Arc<Admin>>,
     Extension(caller): Extension<Caller>,
 ) -> Result<Json<OwnerLink>, Refusal> {
-    check_upgraded(&admin.running).await?;
     let by = caller.maker(&admin.running);
     let link = admin.running.sign_in.owner_link(by).await?;
     let confirmed = admin.running.confirm_new_cluster();

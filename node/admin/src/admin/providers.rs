@@ -94,14 +94,6 @@ fn held(admin: &Admin, name: &str) -> Option<Provider> {
     providers::named(admin.running.node.cluster.view.placement().state(), name).cloned()
 }
 
-/// Checks that all nodes know realms, identities and rechecks.
-async fn check_upgraded(admin: &Admin) -> Result<(), Fault> {
-    let cluster = &admin.running.node.cluster;
-    cluster
-        .check_meta_voters(version::APPLY_PROVIDER_PEOPLE)
-        .await
-}
-
 pub(super) async fn set(
     State(admin): State<Arc<Admin>>,
     Extension(notes): Extension<Notes>,
@@ -126,9 +118,6 @@ pub(super) async fn set(
         cluster.view.placement().state(),
         &hex::encode(unique),
     )?;
-    if provider != providers::as_released(provider.clone()) {
-        check_upgraded(&admin).await?;
-    }
     // An older node would take it for the name of a group, and sign everybody out.
     if provider.allow.iter().any(|group| group == oidc::EVERYBODY) {
         cluster.check_versions(version::APPLY_SAFE_DEFAULTS).await?;
@@ -166,13 +155,11 @@ async fn propose(admin: &Admin, op: Op, accept_loss: bool) -> Result<(), Fault> 
         let placement = cluster.view.placement();
         super::credentials::check_nothing_pauses(&op, placement.state(), cluster.wall_ms())?;
     }
-    cluster.check_meta_voters(version::APPLY_PROVIDERS).await?;
     access::change(&admin.running, op).await
 }
 
 /// The provider and the person that a request names.
 async fn named(admin: &Admin, name: &str, person: &str) -> Result<(Provider, UserId), Fault> {
-    check_upgraded(admin).await?;
     let detail = format!("there is no provider with the name {name}");
     let provider = held(admin, name).ok_or_else(|| Fault::new(Code::TargetNotFound, detail))?;
     Ok((provider, find_only_person(&admin.running, person).await?))
@@ -275,12 +262,7 @@ pub(super) async fn set_passwords(
         providers::OWNERS if cluster.view.placement().state().providers.is_empty() => {
             return invalid("nobody but owners could sign in: add a provider first");
         }
-        // An older node would go on taking passwords.
         providers::OWNERS => {
-            check_upgraded(&admin).await?;
-            cluster
-                .check_versions(version::APPLY_PROVIDER_PEOPLE)
-                .await?;
             let closed_ms = providers::passwords_closed_ms(cluster.view.placement().state());
             if closed_ms.is_none() {
                 set(providers::PASSWORDS_CLOSED, cluster.wall_ms().to_string()).await?;

@@ -18,7 +18,7 @@ use folkmoot_wire::proto::change_retention::Change;
 use folkmoot_wire::proto::{
     ArchiveSetting, ChangeRetention, Command, FenceCuts, Retention, command, meta_command, outcome,
 };
-use folkmoot_wire::{Code, Fault, expiry, limits, version};
+use folkmoot_wire::{Code, Fault, expiry, limits};
 use futures_util::future::join_all;
 use tokio::time::{Instant, sleep, timeout};
 
@@ -98,7 +98,6 @@ pub(super) async fn archive(
     let cluster = &admin.running.node.cluster;
     let after_ms = age.archive_seconds.saturating_mul(1_000);
     expiry::check_length("the age for the archive", after_ms)?;
-    cluster.check_meta_voters(version::APPLY_ARCHIVE).await?;
     let mut marker = 0;
     if after_ms > 0 {
         restored::check_live(cluster.view.placement().state())?;
@@ -111,7 +110,6 @@ pub(super) async fn archive(
 
 /// Changes the state of the meta shard. Returns its version, once this node has it.
 pub(super) async fn commit(cluster: &Cluster, change: Change) -> Result<u64, Fault> {
-    cluster.check_meta_voters(version::APPLY_RETENTION).await?;
     let op = meta_command::Op::ChangeRetention(ChangeRetention {
         change: Some(change),
     });

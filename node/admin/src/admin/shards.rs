@@ -8,7 +8,7 @@ use folkmoot_ops::api::nodes::{
     ListedShard, ListedShardState, ShardList, ShardSplit, SplitRequest,
 };
 use folkmoot_replication::placement::Shard;
-use folkmoot_wire::{Code, Fault, NodeId, ShardId, Slot, version};
+use folkmoot_wire::{Code, Fault, NodeId, ShardId, Slot};
 
 use super::state::{Admin, Refusal};
 
@@ -96,10 +96,9 @@ pub(super) async fn split_shard(
         Fault::new(Code::Invalid, detail)
     })?;
     let at = request.at.map(Slot);
-    // Gossip needs seconds to notice a dead node, and the split would wait for it. This call asks
-    // each node.
+    // The split would wait for a dead node.
     let cluster = &admin.running.node.cluster;
-    cluster.check_versions(version::APPLY_OLDEST).await?;
+    cluster.check_nodes_answer().await?;
     let split = cluster.split_requests.start(ShardId(number), at).await?;
     Ok(Json(ShardSplit {
         shard: split.shard.0,

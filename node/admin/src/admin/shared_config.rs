@@ -14,9 +14,8 @@ use folkmoot_node_core::boot::shared_config::{
 use folkmoot_node_core::config::{Config, Layers, shared};
 use folkmoot_ops::api::shared_config::{SharedConfig, SharedConfigChange, SharedConfigKey};
 use folkmoot_replication::meta::shared_config::{values, values_after};
-use folkmoot_replication::meta::supports;
 use folkmoot_wire::proto::{ChangeConfig, MetaState, Setting, meta_command::Op};
-use folkmoot_wire::{Code, Fault, version};
+use folkmoot_wire::{Code, Fault};
 use serde_json::{Value, json};
 use tokio::time::timeout;
 
@@ -170,10 +169,6 @@ async fn check_issuer(admin: &Admin, changes: &SharedConfigChange) -> Result<(),
 }
 
 fn command(state: &MetaState, changes: &SharedConfigChange) -> Result<Op, Fault> {
-    if !supports(state, version::APPLY_SHARED_CONFIG) {
-        let detail = "not all nodes support a shared configuration: finish the upgrade first";
-        return Err(Fault::new(Code::Unavailable, detail));
-    }
     let invalid = |detail: String| Fault::new(Code::Invalid, detail);
     let (old, mut settings) = (values(state), Vec::new());
     for (key, value) in &changes.values {

@@ -17,14 +17,14 @@ use folkmoot_ports::{ClusterPort, GroupsWanted};
 use folkmoot_sign_in::{NewAccount, Refusal, SignIn};
 use folkmoot_wire::proto::meta_command::Op;
 use folkmoot_wire::proto::{AccountSession, Team, TeamGroup};
-use folkmoot_wire::{Code, Fault, GroupId, UserId, version};
+use folkmoot_wire::{Code, Fault, GroupId, UserId};
 use serde::Deserialize;
 use serde_json::{Value, json};
 
 use super::accounts::{
     Body, Leaving, NO_STORE, Refused, begin, check_origin, client_address, signed, signed_in,
 };
-use crate::access::{change, check_upgraded, set_role};
+use crate::access::{change, set_role};
 use crate::routing::{get, post};
 
 /// Largest request, in bytes: two passwords, in which JSON may escape every character.
@@ -257,8 +257,6 @@ async fn claim_ownership(
     );
     let team = SignIn::team_name(form.team.as_deref().unwrap_or_default())?;
     sign_in.check_owner_link(&form.link).await?;
-    // The role needs this too, and the link must not be used up if it fails.
-    check_upgraded(&running).await?;
     let (user, proof) = sign_in.use_owner_link(&form.link, &account, client).await?;
     let entry = Entry::by_person(user, "owner.claim").target(user.to_string());
     running.audit.record(entry.from(client)).await?;
@@ -319,11 +317,6 @@ async fn found_team(
         provider_group: String::new(),
     }];
     let off = Vec::new();
-    running
-        .node
-        .cluster
-        .check_meta_voters(version::APPLY_TEAMS)
-        .await?;
     change(running, Op::SetTeam(Team { name, groups, off })).await
 }
 

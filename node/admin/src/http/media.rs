@@ -17,8 +17,7 @@ use folkmoot_node_core::address_secrets::KEY_MS;
 use folkmoot_node_core::boot::Running;
 use folkmoot_node_core::node::Node;
 use folkmoot_ports::ClusterPort;
-use folkmoot_replication::meta::supports;
-use folkmoot_wire::{Code, Fault, GroupId, UserId, version};
+use folkmoot_wire::{Code, Fault, GroupId, UserId};
 
 use super::own_export;
 
@@ -128,9 +127,6 @@ async fn new_key(
     Extension(holder): Extension<TokenHolder>,
     Extension(session): Extension<Option<SessionClaim>>,
 ) -> Result<String, Refusal> {
-    // Older nodes would refuse a key with a session.
-    let placement = node.cluster.view.placement();
-    let session = session.filter(|_| supports(placement.state(), version::APPLY_CREDENTIALS));
     let cluster_port = &node.cluster.cluster_port;
     let mut until = cluster_port.wall_ms() + KEY_MS;
     let holder = match (holder, session) {

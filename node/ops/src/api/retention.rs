@@ -143,7 +143,7 @@ pub struct NewHold {
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct AddedHold {
     pub hold: String,
-    /// False until all nodes are upgraded.
+    /// Always true: the hold also keeps the messages that are recalled.
     pub keeps_recalled: bool,
 }
 

@@ -16,12 +16,12 @@ use folkmoot_wire::proto::meta_command::Op;
 use folkmoot_wire::proto::{
     Append, MetaState, ProfileBody, SettingsChange, Team, TeamGroup, UserKind, UserKinds,
 };
-use folkmoot_wire::{Code, Fault, GroupId, limits, text, version};
+use folkmoot_wire::{Code, Fault, GroupId, limits, text};
 use prost::Message;
 
 use super::groups::{act, ordinary};
 use super::lookup::Lookup;
-use crate::access::change;
+use crate::access;
 use crate::admin::state::{Admin, Refusal};
 
 /// Most open groups that a preview names, and most pages of groups that it reads for them.
@@ -31,12 +31,6 @@ type Answer<T> = Result<Json<T>, Refusal>;
 
 fn state_of(admin: &Admin) -> Arc<MetaState> {
     Arc::clone(admin.running.node.cluster.view.placement().state())
-}
-
-async fn commit(admin: &Admin, op: Op) -> Result<(), Fault> {
-    let cluster = &admin.running.node.cluster;
-    cluster.check_meta_voters(version::APPLY_TEAMS).await?;
-    change(&admin.running, op).await
 }
 
 fn require_team(admin: &Admin) -> Result<Team, Fault> {
@@ -109,7 +103,7 @@ pub(in crate::admin) async fn set(
     if held.name.is_empty() {
         return Err(Fault::new(Code::Invalid, "name: a team needs one").into());
     }
-    commit(&admin, Op::SetTeam(held)).await?;
+    access::change(&admin.running, Op::SetTeam(held)).await?;
     show(State(admin)).await
 }
 
@@ -117,7 +111,7 @@ pub(in crate::admin) async fn set(
 pub(in crate::admin) async fn turn_off(State(admin): State<Arc<Admin>>) -> Answer<TeamDetails> {
     if let Some(mut held) = team::of(&state_of(&admin)).cloned() {
         held.name.clear();
-        commit(&admin, Op::SetTeam(held)).await?;
+        access::change(&admin.running, Op::SetTeam(held)).await?;
     }
     show(State(admin)).await
 }
@@ -147,7 +141,7 @@ pub(in crate::admin) async fn add_group(
         group: group.to_bytes(),
         provider_group: new.provider_group,
     });
-    commit(&admin, Op::SetTeam(held)).await?;
+    access::change(&admin.running, Op::SetTeam(held)).await?;
     if !value.threads_apart {
         let change = SettingsChange {
             threads_apart: true,
@@ -180,7 +174,7 @@ pub(in crate::admin) async fn remove_group(
         return Err(Fault::new(Code::NotFound, detail).into());
     };
     held.groups.remove(at);
-    commit(&admin, Op::SetTeam(held)).await?;
+    access::change(&admin.running, Op::SetTeam(held)).await?;
     show(State(admin)).await
 }
 
@@ -267,6 +261,6 @@ fn use_of(all: &UserKinds, name: &str) -> Option<String> {
 async fn change_kinds(admin: Arc<Admin>, change: impl FnOnce(&mut UserKinds)) -> Answer<KindList> {
     let mut all = state_of(&admin).kinds.clone().unwrap_or_default();
     change(&mut all);
-    commit(&admin, Op::SetKinds(all)).await?;
+    access::change(&admin.running, Op::SetKinds(all)).await?;
     list_kinds(State(admin)).await
 }

@@ -17,7 +17,7 @@ use folkmoot_outgoing::SigningKey;
 use folkmoot_ports::ClusterPort;
 use folkmoot_wire::limits::words as limits;
 use folkmoot_wire::proto::{Maker, ReplaceSetting, meta_command::Op};
-use folkmoot_wire::{Code, Fault, GroupId, version};
+use folkmoot_wire::{Code, Fault, GroupId};
 use serde_json::json;
 use tokio::time::timeout;
 
@@ -54,10 +54,6 @@ async fn change_with_creator<T>(
     edit: impl Fn(&mut Settings) -> Result<T, Fault>,
 ) -> Result<T, Fault> {
     let node = &admin.running.node;
-    // Older nodes would let everything pass.
-    node.cluster
-        .check_meta_voters(version::APPLY_MODERATION)
-        .await?;
     let mut retries = 0..RETRIES.0;
     loop {
         let placement = node.cluster.view.placement();

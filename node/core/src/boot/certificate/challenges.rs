@@ -11,7 +11,7 @@ use bytes::Bytes;
 use folkmoot_cluster::Cluster;
 use folkmoot_cluster::peers::rpc_client::Class;
 use folkmoot_wire::proto::{AcmeChallenge, FetchMeta, meta_command, node_reply, node_request};
-use folkmoot_wire::{Code, Fault, NodeId, limits, version};
+use folkmoot_wire::{Code, Fault, NodeId, limits};
 use futures_util::stream::{self, StreamExt, TryStreamExt};
 use rcgen::{CertificateParams, CustomExtension, KeyPair};
 use rustls::crypto::ring::sign::any_supported_type;
@@ -100,7 +100,6 @@ pub(super) async fn withdraw(cluster: &Cluster, name: &str) {
 
 /// Returns the version of the meta state that has the change.
 async fn set(cluster: &Cluster, name: &str, digest: Bytes) -> Result<u64, Fault> {
-    cluster.check_meta_voters(version::APPLY_PROVIDERS).await?;
     let now_ms = cluster.wall_ms();
     let op = meta_command::Op::SetChallenge(AcmeChallenge {
         name: name.to_owned(),

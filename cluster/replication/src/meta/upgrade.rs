@@ -1,0 +1,83 @@
+//! What may be proposed to a meta shard that is older than the last release. Its leader raises the
+//! apply version once all voters run a newer build. Until then, a voter could drop what it does not
+//! know, and differ from the others.
+
+use folkmoot_wire::proto::meta_command::Op;
+use folkmoot_wire::proto::{MetaState, NodeRecord};
+use folkmoot_wire::version;
+
+use super::checks::{supports, voters_know_version_15};
+
+/// Whether the meta shard is older than the last release.
+#[must_use]
+pub fn is_pending(state: &MetaState) -> bool {
+    !supports(state, version::APPLY_LAST_RELEASE)
+}
+
+/// Whether a command must wait until the meta shard has risen. The exceptions let the voters find
+/// each other, and let an operator remove one that is lost.
+#[must_use]
+pub fn must_wait(state: &MetaState, op: Option<&Op>) -> bool {
+    if !is_pending(state) {
+        return false;
+    }
+    match op {
+        Some(
+            Op::Init(_)
+            | Op::RaiseApplyVersion(_)
+            | Op::DrainNode(_)
+            | Op::MoveShard(_)
+            | Op::SettleShard(_)
+            | Op::RemoveNode(_),
+        ) => false,
+        Some(Op::UpdateNode(update)) => {
+            (update.node.as_ref()).is_some_and(|node| changes_newer_fields(state, node))
+        }
+        _ => true,
+    }
+}
+
+/// Whether a record differs from the stored one in a field that an old voter may lack.
+fn changes_newer_fields(state: &MetaState, node: &NodeRecord) -> bool {
+    let held = state.nodes.iter().find(|held| held.id == node.id);
+    held.is_some_and(|held| {
+        let changes_keys_or_site = held.key_fingerprint != node.key_fingerprint
+            || held.token_key != node.token_key
+            || held.site != node.site;
+        held.has_ca != node.has_ca || (changes_keys_or_site && !voters_know_version_15(state))
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use folkmoot_wire::proto::{DrainNode, UpdateNode};
+
+    use super::*;
+
+    #[test]
+    fn an_old_meta_shard_takes_only_what_its_upgrade_needs() {
+        let mut state = MetaState {
+            apply_version: version::APPLY_LAST_RELEASE - 1,
+            nodes: vec![NodeRecord::default()],
+            ..MetaState::default()
+        };
+        let update = |node| Op::UpdateNode(UpdateNode { node: Some(node) });
+        let ops = [
+            Op::RaiseApplyVersion(version::APPLY),
+            Op::DrainNode(DrainNode::default()),
+            update(NodeRecord {
+                quic_addr: "10.0.0.1:7443".into(),
+                ..NodeRecord::default()
+            }),
+            update(NodeRecord {
+                has_ca: true,
+                ..NodeRecord::default()
+            }),
+            Op::RequirePasskey(true),
+        ];
+        let waiting = |state: &MetaState| ops.each_ref().map(|op| must_wait(state, Some(op)));
+        assert_eq!(waiting(&state), [false, false, false, true, true]);
+        state.apply_version = version::APPLY_LAST_RELEASE;
+        assert_eq!(waiting(&state), [false; 5]);
+    }
+}
