@@ -6,6 +6,7 @@
 //! reads any claim.
 
 pub mod accounts;
+mod creators;
 mod issue;
 mod key_source;
 mod public_keys;
@@ -25,7 +26,8 @@ use folkmoot_wire::limits::SUBJECT_MAX;
 use folkmoot_wire::{Code, Fault, limits, text};
 use serde_json::{Value, json};
 
-pub use issue::{Grant, SigningKey, issue, issue_for_visitor};
+pub(crate) use creators::check_creator;
+pub use issue::{Grant, SigningKey, issue, issue_for_visitor, issue_with_creator};
 use key_source::ChangingKeys;
 pub use key_source::KeySource;
 pub use public_keys::public_keys;
@@ -84,6 +86,8 @@ pub struct Identity {
     pub session: Option<SessionClaim>,
     /// Only in the token of a visitor, whose `subject` is empty.
     pub visitor: Option<Visitor>,
+    /// The claim `folkmoot_creator` of a token from the admin API; otherwise empty. Unchecked.
+    pub creator: String,
 }
 
 impl Auth {
@@ -245,6 +249,7 @@ impl Auth {
             user_claim: claims["folkmoot_user"].as_str().map(str::to_owned),
             session: None,
             visitor,
+            creator: claims[creators::CLAIM].as_str().unwrap_or("").to_owned(),
         })
     }
 }

@@ -196,8 +196,8 @@ impl Calls {
         self.update(call, group, |forwarded| {
             if let Ok(seat) = &seat {
                 // A return to a seat does not ask the home.
-                let mut held = *forwarded.seats.get(&wanted.seat).unwrap_or(&holder);
-                held.renew(holder);
+                let mut held = forwarded.seats.get(&wanted.seat).unwrap_or(&holder).clone();
+                held.renew(holder.clone());
                 forwarded.seats.insert(seat.seat, held);
                 forwarded.arrive(holder.user);
             }

@@ -22,9 +22,9 @@ use folkmoot_wire::{Code, Fault, limits};
 use tokio::task::JoinHandle;
 use tokio::time::{Instant, timeout, timeout_at};
 
+use crate::auth::check_creator;
 use crate::calls::Calls;
 use crate::frames::{encode, push};
-use crate::outbound::recipient::Recipient;
 use crate::requests::edges::other_edges;
 use crate::session::{Greeting, Session};
 use crate::state::Core;
@@ -180,7 +180,7 @@ async fn run(
     );
     let writer = tokio::spawn(writer);
     core.add(&session.recipient, &greeting.hello);
-    let time_ends = Box::pin(time_ends(&core, &session.recipient, greeting.token_ends_ms));
+    let time_ends = Box::pin(time_ends(&core, &session));
     let end = tokio::select! {
         biased;
         code = outbound.failed() => match code {
@@ -212,10 +212,15 @@ fn move_spread(core: &Core) -> Duration {
     Duration::from_millis(sessions as u64).min(MOVE_SPREAD)
 }
 
-/// Waits until the token or the time of the user ends, and returns the reason. `token_ends_ms`: in
-/// milliseconds since 1970.
-async fn time_ends(core: &Core, recipient: &Recipient, token_ends_ms: u64) -> Code {
+/// Waits until the token or the time of the user ends, and returns the reason. A token also ends when
+/// its creator leaves.
+async fn time_ends(core: &Core, session: &Session) -> Code {
+    let (recipient, token_ends_ms) = (&session.recipient, session.token_ends_ms);
     loop {
+        let version = core.cluster_port.placement().state().version;
+        if check_creator(&*core.cluster_port, &session.token_creator).is_err() {
+            return Code::TokenExpired;
+        }
         let (ends_ms, code) = match recipient.until_ms.load(Ordering::Relaxed) {
             until_ms if (1..=token_ends_ms).contains(&until_ms) => (until_ms, Code::UserDisabled),
             _ => (token_ends_ms, Code::TokenExpired),
@@ -224,7 +229,12 @@ async fn time_ends(core: &Core, recipient: &Recipient, token_ends_ms: u64) -> Co
             0 => return code,
             left => Duration::from_millis(left).min(TOKEN_CHECK),
         };
-        let _ = timeout(left, recipient.until_changed.notified()).await;
+        let roles_may_change = async { core.cluster_port.placement_newer_than(version).await };
+        tokio::select! {
+            biased;
+            _ = timeout(left, recipient.until_changed.notified()) => {}
+            () = roles_may_change, if !session.token_creator.is_empty() => {}
+        }
     }
 }
 

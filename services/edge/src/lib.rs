@@ -73,7 +73,8 @@ use tokio::time::Instant;
 use tokio_util::task::TaskTracker;
 
 pub use auth::{
-    Auth, Grant, Identity, Key, KeySource, SigningKey, issue, issue_for_visitor, public_keys,
+    Auth, Grant, Identity, Key, KeySource, SigningKey, issue, issue_for_visitor,
+    issue_with_creator, public_keys,
 };
 use calls::Calls;
 pub use options::{DailyLimits, EdgeOptions, UserLimits, WindowOptions};
@@ -233,18 +234,27 @@ impl Edge {
         self.core.stopped.cancel();
     }
 
-    /// The user or the visitor whom a client token names, and the session of their account, for
-    /// services that clients reach without a connection.
+    /// The user or the visitor whom a client token names, the session of their account and
+    /// [`Identity::creator`], for services that clients reach without a connection.
     ///
     /// # Errors
     /// When the token is invalid, or the directory cannot be reached.
     pub async fn authenticate(
         &self,
         token: &str,
-    ) -> Result<(TokenHolder, Option<SessionClaim>), Fault> {
+    ) -> Result<(TokenHolder, Option<SessionClaim>, String), Fault> {
         let (identity, user, _) = connection::authenticate(&self.core, token).await?;
         let visitor = identity.visitor.map(TokenHolder::Visitor);
-        Ok((visitor.unwrap_or(TokenHolder::User(user)), identity.session))
+        let holder = visitor.unwrap_or(TokenHolder::User(user));
+        Ok((holder, identity.session, identity.creator))
+    }
+
+    /// Checks [`Identity::creator`] again, for something that its token has obtained.
+    ///
+    /// # Errors
+    /// `token_expired` once the creator could no longer create the token.
+    pub fn check_creator(&self, creator: &str) -> Result<(), Fault> {
+        auth::check_creator(&*self.core.cluster_port, creator)
     }
 
     /// Checks the address of a file, which a user got at `made_ms`, in milliseconds since 1970.

@@ -22,7 +22,7 @@ use folkmoot_wire::{Code, Fault, GroupId, UserId};
 use futures_util::stream::{self, StreamExt};
 use tokio::time::{Instant, sleep, timeout, timeout_at};
 
-use crate::auth::Identity;
+use crate::auth::{Identity, check_creator};
 use crate::fanout::{GroupInfo, MemberVersion};
 use crate::outbound::recipient::Recipient;
 use crate::state::Core;
@@ -65,6 +65,7 @@ impl Core {
         user: UserId,
         identity: &Identity,
     ) -> Result<Access, Fault> {
+        check_creator(&*self.cluster_port, &identity.creator)?;
         if let Some(visitor) = &identity.visitor {
             visitor.check(&*self.cluster_port)?;
             return Ok(Access::default());

@@ -67,6 +67,8 @@ pub(crate) struct Greeting {
     pub(crate) stamp: Hlc,
     /// When the token expires, in milliseconds since 1970.
     pub(crate) token_ends_ms: u64,
+    /// As [`crate::Identity::creator`].
+    pub(crate) token_creator: String,
     pub(crate) access: Access,
     /// As [`Recipient::account_session`].
     pub(crate) account_session: Option<SessionClaim>,
@@ -103,6 +105,8 @@ pub(crate) struct Session {
     pub(crate) token_nick: String,
     /// When the token expires, in milliseconds since 1970.
     pub(crate) token_ends_ms: u64,
+    /// As [`crate::Identity::creator`].
+    pub(crate) token_creator: String,
     /// What the token lets a visitor watch. `None`: it names a user.
     pub(crate) visitor: Option<Box<Visitor>>,
     /// Where and with which digits the user looks for people to meet.
@@ -173,6 +177,7 @@ impl Session {
             subject: greeting.subject.clone(),
             token_nick: greeting.nick.clone(),
             token_ends_ms: greeting.token_ends_ms,
+            token_creator: greeting.token_creator.clone(),
             visitor: greeting.visitor.clone().map(Box::new),
             meeting: parking_lot::Mutex::default(),
             can_inflate: has(version::DEFLATE),

@@ -187,7 +187,7 @@ fn access() -> Vec<Route> {
         Route::change("/keys/revoke", Right::ManageAccess, "key.revoke", "Revokes a key", keys::revoke),
         Route::change("/credentials/adopt", Right::ManageAccess, "credential.adopt", "Makes the caller the creator of keys, hooks and bots, so that paused ones work again", super::credentials::adopt),
         Route::change("/tokens", Right::ManageAccess, "node.invite", "Creates a join token, valid for an hour or for fewer `seconds`. With `region`, the new node must have that region", views::join_token),
-        Route::change("/client-token", Right::ManageAccess, "person.token", "Signs a client token for the `sub` in `subject`, or for visitors of the groups in `watch`, with the cluster's secret, valid for a day or for `seconds`. Only the machine of a node gets a user's token for more than a day", views::client_token).hiding(&["subject"]),
+        Route::change("/client-token", Right::ManageAccess, "person.token", "Signs a client token for the `sub` in `subject`, or for visitors of the groups in `watch`, with the cluster's secret, valid for a day or for `seconds`. It works only while the caller is an owner", views::client_token).hiding(&["subject"]),
         Route::read("/audit", Right::SignedIn, "Lists actions, the newest first. Operators and moderators get their own", audit::list),
         Route::audited_read("/audit/export", Right::ReadWholeAudit, "audit.export", "Reads the audit log of a region with its proof", audit::export),
     ]

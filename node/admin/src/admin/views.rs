@@ -7,7 +7,7 @@ use axum::extract::{Query, State};
 use axum::http::StatusCode;
 use axum::response::IntoResponse;
 use axum::{Extension, Json};
-use folkmoot_node_core::audit::{Notes, Way};
+use folkmoot_node_core::audit::Notes;
 use folkmoot_node_core::boot::CLUSTER_KEY;
 use folkmoot_ops::api::status::{
     ClientTokenRequest, JoinTokenRequest, NewClientToken, NewJoinToken, NodeStatus, SessionCounts,
@@ -23,10 +23,10 @@ use crate::findings::{self, Area, Finding, Severity};
 use crate::health::Health;
 use folkmoot_cluster::environment::{Clock, SystemClock, SystemRandom};
 use folkmoot_cluster::join::JoinToken;
-use folkmoot_edge::{Grant, SigningKey, issue, issue_for_visitor};
+use folkmoot_edge::{Grant, SigningKey, issue_with_creator};
 use folkmoot_ops::Kind;
 
-/// How long a client token is valid by default, and at most unless the machine of a node asks for it.
+/// How long a client token is valid by default.
 const CLIENT_TOKEN_SECONDS: u64 = 24 * 3600;
 /// How long to wait for the id of a token's user.
 const FIND_WAIT: Duration = Duration::from_millis(500);
@@ -159,7 +159,7 @@ pub(super) async fn join_token(
     }))
 }
 
-/// Creates a client token, signed with the cluster's secret.
+/// Creates a client token, signed with the cluster's secret. It works while the caller is an owner.
 pub(super) async fn client_token(
     State(admin): State<Arc<Admin>>,
     Extension(caller): Extension<Caller>,
@@ -178,10 +178,6 @@ pub(super) async fn client_token(
         None | Some(0) => CLIENT_TOKEN_SECONDS,
         Some(seconds) => seconds,
     };
-    if seconds > CLIENT_TOKEN_SECONDS && request.subject.is_some() && caller.way != Way::Machine {
-        let detail = "seconds: a signed token cannot be paused when its creator leaves, so it lasts at most a day. Ask for a longer one on the machine of a node";
-        return Err(Fault::new(Code::Invalid, detail).into());
-    }
     let now = SystemClock.wall_ms();
     let grant = Grant {
         subject: request.subject.as_deref().unwrap_or_default(),
@@ -192,17 +188,16 @@ pub(super) async fn client_token(
         ..Grant::default()
     };
     let key = SigningKey::Hs256(secret.as_bytes().to_vec());
-    let sub = match (&request.subject, &request.watch) {
-        (Some(sub), None) => sub.as_str(),
-        (None, Some(groups)) => {
-            let token = issue_for_visitor(&key, CLUSTER_KEY, &grant, groups)?;
-            tracing::info!(seconds, "an operator created a token for visitors");
-            notes.target("visitors");
-            return Ok(Json(NewClientToken { token }));
-        }
-        _ => return Err(Fault::new(Code::Invalid, "use either `subject` or `watch`").into()),
+    if request.subject.is_some() == request.watch.is_some() {
+        return Err(Fault::new(Code::Invalid, "use either `subject` or `watch`").into());
+    }
+    let (groups, creator) = (request.watch.as_deref(), caller.maker(running));
+    let token = issue_with_creator(&key, CLUSTER_KEY, &grant, groups, creator.as_ref())?;
+    let Some(sub) = request.subject.as_deref() else {
+        tracing::info!(seconds, "an operator created a token for visitors");
+        notes.target("visitors");
+        return Ok(Json(NewClientToken { token }));
     };
-    let token = issue(&key, CLUSTER_KEY, &grant)?;
     // Tokens must not depend on the directory, which may be cut off. A new user has no id yet.
     let found = running
         .node

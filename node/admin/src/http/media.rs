@@ -17,7 +17,8 @@ use folkmoot_node_core::address_secrets::KEY_MS;
 use folkmoot_node_core::boot::Running;
 use folkmoot_node_core::node::Node;
 use folkmoot_ports::ClusterPort;
-use folkmoot_wire::{Code, Fault, GroupId, UserId};
+use folkmoot_replication::meta::supports;
+use folkmoot_wire::{Code, Fault, GroupId, UserId, version};
 
 use super::own_export;
 
@@ -26,6 +27,12 @@ const PROOF: usize = 32;
 /// The beginning of a visitor's key, by which SDKs know it. The ids of its groups follow, each after
 /// a `~`.
 const VISITOR: &str = "visitor";
+/// Separates the holder of a key from the creator of their token.
+const BEFORE_CREATOR: &str = "~~";
+
+/// The claim `folkmoot_creator` of the token of a request; empty: it has none.
+#[derive(Clone)]
+struct Creator(String);
 
 /// The routes of the media service, if this node has one.
 pub(super) fn routes(running: &Running) -> Router {
@@ -48,7 +55,7 @@ pub(super) fn routes(running: &Running) -> Router {
 
 async fn identify(State(node): State<Arc<Node>>, request: Request, next: Next) -> Response {
     let (mut parts, body) = request.into_parts();
-    let (holder, session) = match holder_of(&node, &parts).await {
+    let (holder, session, creator) = match holder_of(&node, &parts).await {
         Ok(found) => found,
         Err(fault) => return Refusal(fault).into_response(),
     };
@@ -60,6 +67,7 @@ async fn identify(State(node): State<Arc<Node>>, request: Request, next: Next) -
     }
     parts.extensions.insert(holder);
     parts.extensions.insert(session);
+    parts.extensions.insert(Creator(creator));
     next.run(Request::from_parts(parts, body)).await
 }
 
@@ -79,7 +87,7 @@ fn is_for_visitors(request: &Parts) -> bool {
 async fn holder_of(
     node: &Node,
     request: &Parts,
-) -> Result<(TokenHolder, Option<SessionClaim>), Fault> {
+) -> Result<(TokenHolder, Option<SessionClaim>, String), Fault> {
     let header = request.headers.get(header::AUTHORIZATION);
     if let Some(header) = header {
         // Routes that refuse keys rely on this: with any such header, only the token counts.
@@ -96,6 +104,8 @@ async fn holder_of(
     match key {
         Some(key) if reads => {
             let (holder, ends_ms) = check_key(node, key)?;
+            let (holder, creator) = holder.split_once(BEFORE_CREATOR).unwrap_or((holder, ""));
+            node.edge.check_creator(creator)?;
             if let Some(groups) = holder.strip_prefix(VISITOR) {
                 let visitor = Visitor {
                     groups: groups.split('~').filter_map(|id| id.parse().ok()).collect(),
@@ -103,13 +113,13 @@ async fn holder_of(
                     ends_ms,
                 };
                 visitor.check(&*node.cluster.cluster_port)?;
-                return Ok((TokenHolder::Visitor(visitor), None));
+                return Ok((TokenHolder::Visitor(visitor), None, creator.to_owned()));
             }
             let issued_ms = ends_ms.saturating_sub(KEY_MS);
             let malformed = || Fault::new(Code::TokenMalformed, "key");
             let (user, session) = parse_holder(holder).ok_or_else(malformed)?;
             node.edge.check_address(user, session, issued_ms).await?;
-            Ok((TokenHolder::User(user), session))
+            Ok((TokenHolder::User(user), session, creator.to_owned()))
         }
         _ => Err(Code::TokenMissing.into()),
     }
@@ -121,15 +131,16 @@ fn proof(secret: &[u8; 32], user: &str, until: &str) -> String {
 }
 
 /// Makes a key with which browsers can read files as this user or visitor. That of a visitor ends
-/// with the token.
+/// with the token, and each key ends when the creator of the token leaves.
 async fn new_key(
     State(node): State<Arc<Node>>,
     Extension(holder): Extension<TokenHolder>,
     Extension(session): Extension<Option<SessionClaim>>,
+    Extension(Creator(creator)): Extension<Creator>,
 ) -> Result<String, Refusal> {
     let cluster_port = &node.cluster.cluster_port;
     let mut until = cluster_port.wall_ms() + KEY_MS;
-    let holder = match (holder, session) {
+    let mut holder = match (holder, session) {
         (TokenHolder::User(user), Some(SessionClaim { id, seen })) => format!("{user}~{id}~{seen}"),
         (TokenHolder::User(user), None) => user.to_string(),
         (TokenHolder::Visitor(visitor), _) => {
@@ -143,6 +154,11 @@ async fn new_key(
             parts.join("~")
         }
     };
+    // Nodes before apply version 18 would refuse a key with a creator.
+    let placement = cluster_port.placement();
+    if !creator.is_empty() && supports(placement.state(), version::APPLY_SAFE_DEFAULTS) {
+        holder = [holder, creator].join(BEFORE_CREATOR);
+    }
     let (_, secrets) = node.media.as_ref().ok_or(Fault::from(Code::Unavailable))?;
     let proof = proof(secrets.signing(), &holder, &until.to_string());
     Ok(format!("{holder}.{until}.{proof}"))

@@ -3,12 +3,13 @@
 
 use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
+use folkmoot_wire::proto::Maker;
 use folkmoot_wire::{Code, Fault};
 use ring::hmac;
 use ring::signature::{Ed25519KeyPair, KeyPair};
 use serde_json::{Map, Value, json};
 
-use super::{Verifier, visitors};
+use super::{Verifier, creators, visitors};
 
 /// A key that signs tokens.
 pub enum SigningKey {
@@ -82,7 +83,7 @@ pub struct Grant<'a> {
 /// # Errors
 /// If the key is invalid.
 pub fn issue(key: &SigningKey, kid: &str, grant: &Grant<'_>) -> Result<String, Fault> {
-    signed(key, kid, grant, ("sub", grant.subject.into()))
+    issue_with_creator(key, kid, grant, None, None)
 }
 
 /// Creates the token of a visitor, without the subject of `grant`. `groups`: each is the id of a
@@ -96,21 +97,33 @@ pub fn issue_for_visitor(
     grant: &Grant<'_>,
     groups: &[String],
 ) -> Result<String, Fault> {
-    let claim = visitors::CLAIM;
-    let checked = visitors::of_claims(&json!({ claim: groups }), grant.expires_ms);
-    checked.map_err(|fault| Fault::new(Code::Invalid, fault.detail))?;
-    signed(key, kid, grant, (claim, json!(groups)))
+    issue_with_creator(key, kid, grant, Some(groups), None)
 }
 
-/// `holder`: the name and the value of the claim that says whose token it is.
-fn signed(
+/// As [`issue`], or with `groups` as [`issue_for_visitor`]. With `creator`, the token works only while
+/// that person or key is an owner.
+///
+/// # Errors
+/// As [`issue_for_visitor`].
+pub fn issue_with_creator(
     key: &SigningKey,
     kid: &str,
     grant: &Grant<'_>,
-    holder: (&str, Value),
+    groups: Option<&[String]>,
+    creator: Option<&Maker>,
 ) -> Result<String, Fault> {
     let mut claims = Map::new();
-    claims.insert(holder.0.into(), holder.1);
+    if let Some(groups) = groups {
+        let claim = visitors::CLAIM;
+        let checked = visitors::of_claims(&json!({ claim: groups }), grant.expires_ms);
+        checked.map_err(|fault| Fault::new(Code::Invalid, fault.detail))?;
+        claims.insert(claim.into(), json!(groups));
+    } else {
+        claims.insert("sub".into(), grant.subject.into());
+    }
+    if let Some(creator) = creator {
+        claims.insert(creators::CLAIM.into(), creators::claim_of(creator).into());
+    }
     claims.insert("iss".into(), grant.issuer.into());
     claims.insert("aud".into(), grant.audience.into());
     claims.insert("exp".into(), (grant.expires_ms / 1000).into());

@@ -13,6 +13,7 @@ use folkmoot_wire::{Code, Fault, GroupId, UserId};
 use tokio::time::{Instant, timeout};
 
 use super::user_of;
+use crate::auth::check_creator;
 use crate::state::Core;
 
 /// How long a home may take to contradict what ends a seat.
@@ -22,10 +23,12 @@ const CONFIRM_WAIT: Duration = Duration::from_secs(1);
 const RENEWAL_MS: u64 = 60_000;
 
 /// The user of a seat, with the credential of the session that took it.
-#[derive(Debug, Clone, Copy)]
+#[derive(Debug, Clone)]
 pub(super) struct Holder {
     pub(super) user: UserId,
     session: Option<SessionClaim>,
+    /// As [`crate::Identity::creator`].
+    creator: String,
     signed_out_ms: u64,
     /// The end of a guest's time with `session`, and of the token without it.
     until_ms: u64,
@@ -41,6 +44,7 @@ impl Holder {
                 id: claim.id,
                 seen: claim.seen,
             }),
+            creator: wanted.creator.clone(),
             signed_out_ms: wanted.signed_out_ms,
             until_ms: wanted.until_ms,
             confirmed: Instant::now(),
@@ -68,6 +72,7 @@ impl Holder {
             }
             return core.check_session(self.user, claim).await.map(drop);
         }
+        check_creator(&*core.cluster_port, &self.creator)?;
         // An application can lock a user out by giving them no further token.
         if now_ms >= self.until_ms.saturating_add(RENEWAL_MS) {
             return Err(Code::TokenExpired.into());

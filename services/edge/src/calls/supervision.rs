@@ -261,7 +261,7 @@ impl Calls {
                 Vec::from_iter(
                     seats
                         .take(RIGHTS_SEATS)
-                        .map(|(seat, holder)| (*seat, *holder)),
+                        .map(|(seat, holder)| (*seat, holder.clone())),
                 )
             });
             let (turn, group) = (turn.unwrap_or_default(), self.newest_group(call));

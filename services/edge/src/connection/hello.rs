@@ -72,6 +72,7 @@ pub(super) async fn check(core: &Core, frame: Bytes) -> Result<Greeting, (u64, F
         version,
         features,
         token_ends_ms: identity.ends_ms,
+        token_creator: identity.creator,
         access,
         account_session: identity.session,
         visitor: identity.visitor,

@@ -310,6 +310,7 @@ async fn take_seat(
         name,
         offer: offer.to_owned(),
         seat,
+        creator: session.token_creator.clone(),
         signed_out_ms: recipient.signed_out_ms,
         until_ms: match recipient.account_session {
             Some(_) => recipient.until_ms.load(Ordering::Relaxed),

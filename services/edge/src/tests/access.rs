@@ -10,7 +10,7 @@ use folkmoot_wire::proto::{MetaState, SetAccess, command, row};
 use folkmoot_wire::row::RowKey;
 
 use super::client::{Client, hello};
-use super::fixtures::{EPOCH_MS, SECRET};
+use super::fixtures::{EPOCH_MS, SECRET, token_from_admin_api, with_creator_as};
 use super::receipts::raise_apply_version;
 use super::world::World;
 use crate::{Grant, SigningKey, issue};
@@ -100,4 +100,19 @@ async fn a_disabling_that_the_home_has_missed_ends_open_sessions() {
     };
     *world.placement.lock() = Arc::new(Placement::new(Arc::new(state)));
     assert_eq!(end(&mut ann).await, Code::UserDisabled);
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_token_from_the_admin_api_ends_with_the_role_of_its_creator() {
+    let world = World::new();
+    let mut from_admin_api = hello("ann");
+    from_admin_api.token = token_from_admin_api("ann");
+    *world.placement.lock() = with_creator_as("owner");
+    let (mut ann, _) = Client::hello(&world, from_admin_api.clone()).await;
+    *world.placement.lock() = with_creator_as("operator");
+    let refused = Client::try_hello(&world, from_admin_api).await.err();
+    assert_eq!(refused.unwrap().code, Code::TokenExpired as u32);
+    assert_eq!(end(&mut ann).await, Code::TokenExpired);
+    // The application signs its tokens itself.
+    Client::connect(&world, "ann").await;
 }

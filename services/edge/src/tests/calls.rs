@@ -28,7 +28,7 @@ use tokio::time::sleep;
 
 use super::client::{Client, error, hello};
 use super::encrypted::with_group;
-use super::fixtures::SECRET;
+use super::fixtures::{SECRET, token_from_admin_api, with_creator_as};
 use super::receipts::raise_apply_version;
 use super::responses::responses;
 use super::world::World;
@@ -517,6 +517,23 @@ async fn a_seat_ends_a_minute_after_its_token_unless_a_new_session_renews_it() {
     assert_eq!(join_with(&mut ann, call, 1, "").await, Ok(1));
     assert_eq!(join_with(&mut ann, call, 2, "").await, Err(Code::NotFound));
     sleep(Duration::from_secs(180)).await;
+    assert_eq!(lists.senders(), [(1, true)]);
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_seat_ends_when_the_creator_of_its_token_leaves() {
+    let (world, lists, mut ann, mut bob) = two_people().await;
+    *world.placement.lock() = with_creator_as("owner");
+    let group = ann.create("tea", |_| {}).await;
+    bob.join(group, "bob").await;
+    let call = start(&mut ann, group, Vec::new()).await;
+    let mut from_admin_api = hello("bob");
+    from_admin_api.token = token_from_admin_api("bob");
+    let (mut as_bob, _) = Client::hello(&world, from_admin_api).await;
+    assert_eq!(join(&mut ann, call, 0).await, Ok(1));
+    assert_eq!(join(&mut as_bob, call, 0).await, Ok(2));
+    *world.placement.lock() = with_creator_as("operator");
+    sleep(CHECKED).await;
     assert_eq!(lists.senders(), [(1, true)]);
 }
 

@@ -4,13 +4,15 @@ use std::sync::Arc;
 
 use folkmoot_replication::placement::Placement;
 use folkmoot_wire::proto::{
-    Bot, BotCommand, BotRecord, DirectoryRange, MetaState, RegionRecord, ShardRecord,
+    Bot, BotCommand, BotRecord, DirectoryRange, Maker, MetaState, RegionRecord, RoleRecord,
+    ShardRecord,
 };
 
-use crate::{Grant, SigningKey, issue};
+use crate::{Grant, SigningKey, issue_with_creator};
 
 pub(super) const EPOCH_MS: u64 = 1_700_000_000_000;
 pub(super) const SECRET: [u8; 32] = [5; 32];
+const CREATOR: &str = "olga";
 
 pub(super) fn placement() -> Placement {
     Placement::new(Arc::new(MetaState {
@@ -50,7 +52,30 @@ pub(super) fn placement() -> Placement {
     }))
 }
 
+/// The placement in which the creator of [`token_from_admin_api`] has this role.
+pub(super) fn with_creator_as(role: &str) -> Arc<Placement> {
+    let mut state = MetaState::clone(placement().state());
+    state.roles.push(RoleRecord {
+        user: CREATOR.into(),
+        role: role.into(),
+        ..RoleRecord::default()
+    });
+    Arc::new(Placement::new(Arc::new(state)))
+}
+
+pub(super) fn token_from_admin_api(subject: &str) -> String {
+    let creator = Maker {
+        user: CREATOR.into(),
+        ..Maker::default()
+    };
+    token_with(subject, Some(&creator))
+}
+
 pub(super) fn token(subject: &str) -> String {
+    token_with(subject, None)
+}
+
+fn token_with(subject: &str, creator: Option<&Maker>) -> String {
     let grant = Grant {
         subject,
         issuer: "app",
@@ -60,5 +85,6 @@ pub(super) fn token(subject: &str) -> String {
         not_before_ms: None,
         nick: None,
     };
-    issue(&SigningKey::Hs256(SECRET.to_vec()), "k", &grant).unwrap()
+    let key = SigningKey::Hs256(SECRET.to_vec());
+    issue_with_creator(&key, "k", &grant, None, creator).unwrap()
 }

@@ -380,8 +380,6 @@ fn credentials_pause_with_their_creator_and_a_hook_catches_up_after_its_adoption
     let webhooks = format!("/v1/groups/{group}/webhooks");
     let webhook = text(&shop.post(&webhooks, &json!({ "name": "build" })).1["path"]);
     let alert = || Visitor::anonymous(node).post(&webhook, &json!({ "text": "failed" }));
-    let long_token = json!({ "subject": "ann", "seconds": 10_000_000 });
-    assert_eq!(bobs.post("/admin/v1/client-token", &long_token).0, 400);
 
     node.json(&["user", "disable", &bob]);
     let (status, refusal) = shop.get("/v1/bots");
@@ -406,4 +404,36 @@ fn credentials_pause_with_their_creator_and_a_hook_catches_up_after_its_adoption
         events.lock().contains("the plan").then_some(())
     });
     assert_eq!(node.json(&["adopt", "--all-paused"])["keys"], json!([]));
+}
+
+#[test]
+fn client_tokens_and_their_file_addresses_end_when_their_creator_leaves() {
+    let cluster = team(&["eu"]);
+    let node = &cluster.nodes[0];
+    let [_, bob] = ["ann", "bob"].map(|name| owner(node, name).1);
+    let bobs = Visitor::console(node, "bob");
+    let key = json!({ "name": "script", "role": "owner" });
+    let script = Visitor::with_key(node, &text(&ok(bobs.post("/admin/v1/keys", &key))["key"]));
+    let machines = Visitor::with_key(node, &create_key(node, "machine", &["--role", "owner"]));
+    let group = text(&node.json(&["group", "create", "Board"])["group"]);
+    let held = [bobs, script, machines].map(|creator| {
+        let wanted = json!({ "subject": "cat", "seconds": 10_000_000 });
+        let token = text(&ok(creator.post("/admin/v1/client-token", &wanted))["token"]);
+        let holder = Visitor::with_key(node, &token);
+        let key = patiently(|| holder.post("/v1/media/key", &json!({})));
+        (holder, format!("/v1/media/{group}/none?key={}", text(&key)))
+    });
+    let working = || {
+        held.each_ref().map(|(holder, address)| {
+            // The node looks for the file only for a valid key.
+            let finds_file = matches!(Visitor::anonymous(node).get(address).0, 400 | 404);
+            [
+                holder.post("/v1/media/key", &json!({})).0 == 200,
+                finds_file,
+            ]
+        })
+    };
+    assert_eq!(working(), [[true; 2]; 3]);
+    node.json(&["user", "disable", &bob]);
+    assert_eq!(working(), [[false; 2], [false; 2], [true; 2]]);
 }
