@@ -4,12 +4,12 @@
 use std::time::Duration;
 
 use folkmoot_ports::ClusterPort;
-use folkmoot_replication::meta::{check_mark, group_lists, role_record, supports};
+use folkmoot_replication::meta::{check_mark, group_lists, role_record};
 use folkmoot_wire::limits::erasure::TRACE_ROWS;
 use folkmoot_wire::proto::command::Op;
 use folkmoot_wire::proto::{BeginSweep, EraseUser, MarkPerson, SweepValue, SweepWait, row};
 use folkmoot_wire::row::RowKey;
-use folkmoot_wire::{Code, Fault, UserId, version};
+use folkmoot_wire::{Code, Fault, UserId};
 use tokio::time::timeout;
 
 use crate::access::{self, By, Change, person_of};
@@ -60,10 +60,6 @@ async fn disable_role(port: &dyn ClusterPort, user: UserId, by: By) -> Result<()
     };
     // These checks come first, because a person who is only disabled cannot try again.
     check_not_last_owner(port, user)?;
-    if !supports(port.placement().state(), version::APPLY_MODERATION) {
-        let detail = "not all nodes support erasure yet: try again after the upgrade";
-        return Err(Fault::new(Code::UnknownRequest, detail));
-    }
     port.confirmed_head(user.self_group()).await?;
     access::change(port, user, Change::Disable, by).await
 }

@@ -5,10 +5,9 @@ pub mod faces;
 use std::collections::BTreeSet;
 
 use folkmoot_ports::ClusterPort;
-use folkmoot_replication::meta;
 use folkmoot_wire::proto::CredentialsValue;
 use folkmoot_wire::row::RowKey;
-use folkmoot_wire::{Code, Fault, UserId, limits, providers, text, version};
+use folkmoot_wire::{Code, Fault, UserId, limits, providers, text};
 use icu_normalizer::ComposingNormalizerBorrowed;
 
 use crate::commands::check_sub;
@@ -185,7 +184,6 @@ pub async fn check_only(port: &dyn ClusterPort, text: &str, user: UserId) -> Res
 async fn at_providers(port: &dyn ClusterPort, text: &str) -> Result<BTreeSet<UserId>, Fault> {
     let placement = port.placement();
     let state = placement.state();
-    let can_scan = meta::supports(state, version::APPLY_FINDS_ACCOUNTS);
     let mut found = BTreeSet::new();
     match PersonName::parse(text)? {
         PersonName::Sub(sub) => {
@@ -193,7 +191,7 @@ async fn at_providers(port: &dyn ClusterPort, text: &str) -> Result<BTreeSet<Use
                 found.extend(provider_people::find(port, providers::realm(provider), sub).await?);
             }
         }
-        PersonName::Plain(_) if can_scan && !state.providers.is_empty() => {
+        PersonName::Plain(_) if !state.providers.is_empty() => {
             found.extend(port.scan_accounts(text).await?);
         }
         _ => {}
@@ -230,8 +228,6 @@ pub async fn find_people(
     let is_operator = matches!(asker, Asker::Operator(_));
     let placement = port.placement();
     let state = placement.state();
-    // An older node would not search the accounts.
-    let can_scan = meta::supports(state, version::APPLY_FINDS_ACCOUNTS);
     let mut found = BTreeSet::new();
     match PersonName::parse(text)? {
         PersonName::Id(user) if has_role(port, user) => found.extend([user]),
@@ -258,10 +254,6 @@ pub async fn find_people(
             let detail = format!(
                 "{text}: must be the id of a user, `sub:` and the `sub` of its tokens, account:NAME or provider:NAME:SUB"
             );
-            return Err(Fault::new(Code::Invalid, detail));
-        }
-        PersonName::Mail(_) if !can_scan => {
-            let detail = "upgrade all nodes before you name people by their address";
             return Err(Fault::new(Code::Invalid, detail));
         }
         PersonName::Mail(_) => found.extend(port.scan_accounts(text).await?),

@@ -278,11 +278,6 @@ pub trait ClusterPort: Send + Sync + 'static {
         true
     }
 
-    /// An apply version that the home of the group has reached; 0 if it does not tell one.
-    async fn apply_version_of(&self, _: GroupId) -> u32 {
-        0
-    }
-
     /// Changes the state of the meta shard. Without a cluster, this always fails.
     ///
     /// # Errors

@@ -9,14 +9,14 @@ use std::time::Duration;
 use folkmoot_actions::access::{mark_sessions_ended, mark_signed_out, sign_out_at_home};
 use folkmoot_actions::{provider_people, team};
 use folkmoot_ports::{ClusterPort, restored};
-use folkmoot_replication::meta::{role_record, supports, upgraded_ms};
+use folkmoot_replication::meta::{role_record, upgraded_ms};
 use folkmoot_replication::placement::Shard;
 use folkmoot_sign_in::oidc::{Groups, Logout, Oidc, OidcError};
 use folkmoot_sign_in::{Ending, Refusal, Round, SignIn, round_ms};
 use folkmoot_storage::keys;
 use folkmoot_wire::proto::change_sign_in::Change;
 use folkmoot_wire::proto::{ClaimRole, EndSessions, Provider, ScanGroups, meta_command::Op};
-use folkmoot_wire::{Code, Fault, GroupId, ShardId, UserId, limits, providers, version};
+use folkmoot_wire::{Code, Fault, GroupId, ShardId, UserId, limits, providers};
 use futures_util::{StreamExt, stream};
 use parking_lot::Mutex;
 use serde_json::json;
@@ -202,9 +202,7 @@ impl Providers {
         let record = || role_record(port.placement().state(), &user.to_bytes()).cloned();
         let before = record().unwrap_or_default();
         let held = before.claimed.filter(|held| held.provider == provider);
-        if held.map(|held| held.groups).unwrap_or_default() == groups
-            || !supports(port.placement().state(), version::APPLY_PROVIDER_PEOPLE)
-        {
+        if held.map(|held| held.groups).unwrap_or_default() == groups {
             return Ok(());
         }
         let claim = ClaimRole {

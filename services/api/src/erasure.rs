@@ -14,7 +14,7 @@ use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
 use crate::arguments::Place;
-use crate::{Api, Application, Failure, in_new_cluster};
+use crate::{Api, Application, Failure};
 
 pub(crate) fn routes() -> OpenApiRouter<Arc<Api>> {
     OpenApiRouter::new()
@@ -69,7 +69,7 @@ async fn erase_user(
         None => None,
     };
     let user = present.unwrap_or(named);
-    in_new_cluster(|| erasure::erase(port, user, By::Application)).await?;
+    erasure::erase(port, user, By::Application).await?;
     Ok(Erasure::new(user, &erasure::just_begun(port, user).await))
 }
 

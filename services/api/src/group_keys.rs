@@ -17,7 +17,7 @@ use utoipa_axum::routes;
 use crate::arguments::{Body, Place};
 use crate::attempt::Attempt;
 use crate::groups::{Group, NewGroup};
-use crate::{Api, Failure, in_new_cluster};
+use crate::{Api, Failure};
 
 pub(crate) fn routes() -> OpenApiRouter<Arc<Api>> {
     OpenApiRouter::new().routes(routes!(find_or_create_group, find_group))
@@ -95,7 +95,7 @@ impl Api {
             group: group.to_bytes(),
             is_ready,
         };
-        let held = in_new_cluster(|| self.cluster_port.claim_group_key(claim.clone())).await?;
+        let held = self.cluster_port.claim_group_key(claim).await?;
         let group = GroupId::from_slice(&held.user).map_err(|_| Code::Internal)?;
         Ok((group, held.is_ready))
     }

@@ -45,7 +45,7 @@ use folkmoot_ports::search::SearchService;
 use folkmoot_ports::{ClusterPort, MediaService};
 use folkmoot_wire::proto::{Outcome, command};
 use folkmoot_wire::{Code, Fault, GroupId, UserId};
-use tokio::time::{Instant, sleep};
+use tokio::time::Instant;
 use utoipa_axum::router::OpenApiRouter;
 
 pub use answer::{Failure, unknown_path};
@@ -62,8 +62,6 @@ pub use slack::{
 pub const REQUEST_MAX: usize = 256 * 1024;
 /// How often the log mentions that a key reads a group. Applications poll.
 const LOG_READS_EVERY: Duration = Duration::from_secs(60);
-/// A new cluster supports the newest commands some seconds after its start.
-const NEW_CLUSTER: (Duration, Duration) = (Duration::from_secs(8), Duration::from_millis(250));
 
 /// What the key of an application allows.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -274,28 +272,12 @@ impl Api {
     /// Proposes a command.
     async fn propose(&self, group: GroupId, op: command::Op) -> Result<Outcome, Fault> {
         let (cluster_port, moderation) = (&*self.cluster_port, Some(&self.moderation));
-        in_new_cluster(|| propose(cluster_port, moderation, group, "", op.clone())).await
+        propose(cluster_port, moderation, group, "", op).await
     }
 
     /// Disables, enables or signs out a user.
     async fn change_access(&self, user: UserId, change: Change) -> Result<(), Fault> {
-        in_new_cluster(|| access::change(&*self.cluster_port, user, change, By::Application)).await
-    }
-}
-
-/// Repeats a command that the shards of a new cluster do not know yet.
-async fn in_new_cluster<T, F>(attempt: impl Fn() -> F) -> Result<T, Fault>
-where
-    F: Future<Output = Result<T, Fault>>,
-{
-    let end = Instant::now() + NEW_CLUSTER.0;
-    loop {
-        match attempt().await {
-            Err(fault) if fault.code == Code::UnknownRequest && Instant::now() < end => {
-                sleep(NEW_CLUSTER.1).await;
-            }
-            result => return result,
-        }
+        access::change(&*self.cluster_port, user, change, By::Application).await
     }
 }
 

@@ -58,7 +58,7 @@ impl Media {
         StoredObject {
             searched: head.seq,
             generation: generation_of(&head),
-            apply_version: self.cluster_port.apply_version_of(group).await,
+            apply_version: version::APPLY_LAST_RELEASE,
             ..StoredObject::default()
         }
     }
@@ -119,13 +119,10 @@ impl Media {
             return Ok((!has_ended).then(|| Arc::clone(record)));
         }
         let head = self.cluster_port.head(group).await?.unwrap_or_default();
-        // The group may have moved to a shard with older rules.
-        let rules = match generation_of(&head) == record.generation {
-            true => record.apply_version,
-            false => 0,
-        };
-        if rules < version::APPLY_MODERATION {
-            let checked = self.check_without_rows(group, file, record, head.seq, rules);
+        // The record of an earlier release may not know the rules of its shard, or its group may
+        // have moved to a shard with older ones.
+        if record.apply_version == 0 || generation_of(&head) != record.generation {
+            let checked = self.check_without_rows(group, file, record, head.seq);
             return checked.await.map(|()| Some(Arc::clone(record)));
         }
         let seqs = self.missed_entries(group, file, record.made_ms).await?;
@@ -160,8 +157,8 @@ impl Media {
         Ok(Vec::from_iter(seqs.collect::<BTreeSet<u64>>()))
     }
 
-    /// Decides about a new file whose entries may have no rows `SentFile`. Any message with files that
-    /// has ended since the upload can have been its own. Then the file is refused, but not deleted,
+    /// Decides about a new file whose entries may have no rows `SentFile`. Any message that has
+    /// ended since the upload can have been its own. Then the file is refused, but not deleted,
     /// because a message that is on its way may still name it.
     async fn check_without_rows(
         &self,
@@ -169,7 +166,6 @@ impl Media {
         file: ObjectId,
         record: &Arc<StoredObject>,
         last: u64,
-        apply_version: u32,
     ) -> Result<(), Fault> {
         let wanted = BTreeSet::from([file]);
         let found = match record.searched <= last {
@@ -185,11 +181,7 @@ impl Media {
             self.named(seq, vec![file]);
             return Ok(());
         }
-        // Evidence and the entries of the oldest rules do not say whether they had files.
-        let has_holds = apply_version >= version::APPLY_CHAT && !group.keeps_evidence();
-        let is_unsent =
-            found.is_complete && !found.lacks_files && (has_holds || !found.lacks_bodies);
-        let is_readable = is_unsent
+        let is_readable = (found.is_complete && !found.lacks_bodies)
             || self.has_nearby_use(group, file, record).await?
             || self.has_other_use(group, file, record).await?;
         is_readable.then_some(()).ok_or_else(missing)

@@ -5,7 +5,6 @@ use std::time::Duration;
 
 use folkmoot_ports::LogRange;
 use folkmoot_ports::media::files_of;
-use folkmoot_wire::entry::holds;
 use folkmoot_wire::proto::{Content, Head, SealedEntry};
 use folkmoot_wire::{Code, Fault, GroupId, ObjectId};
 use prost::Message;
@@ -31,9 +30,7 @@ pub(crate) struct NamingEntries {
     pub(crate) searched: u64,
     /// Whether the search has reached the end of the log.
     pub(crate) is_complete: bool,
-    /// The search has met a cut, or a recalled message that says that it had files.
-    pub(crate) lacks_files: bool,
-    /// It has met any recalled message.
+    /// The search has met a cut or a recalled message.
     pub(crate) lacks_bodies: bool,
 }
 
@@ -58,11 +55,7 @@ impl NamingEntries {
             .filter(|header| header.seq == seq);
         let header =
             header.ok_or_else(|| unreadable("an entry of the log is missing or damaged"))?;
-        if entry.is_erased() {
-            self.lacks_bodies = true;
-            self.lacks_files |=
-                header.holds & (holds::MEDIA | holds::FILE) != 0 || !header.files.is_empty();
-        }
+        self.lacks_bodies |= entry.is_erased();
         let mut files = files_of(entry);
         if files.is_empty() && Content::decode(entry.body.clone()).is_err() {
             // Another program may understand this body, so each id in it counts.
@@ -127,7 +120,7 @@ impl Media {
             };
             let page = self.cluster_port.stored_log(group, range).await?;
             let floor = page.slice.head.as_ref().map_or(0, Head::floor_seq);
-            found.lacks_files |= floor > found.searched;
+            found.lacks_bodies |= floor > found.searched;
             found.searched = found.searched.max(floor);
             for entry in page.entries() {
                 found.add(entry, wanted)?;

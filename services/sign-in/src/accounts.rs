@@ -84,10 +84,6 @@ impl SignIn {
     /// account is unreachable.
     pub async fn set_email(&self, user: UserId, email: &str) -> Result<(), Fault> {
         let email = checked_email(email)?;
-        // An older node would pass the command on without its change.
-        if !self.knows_identities() {
-            return Err(Fault::new(Code::Invalid, "finish the upgrade of all nodes"));
-        }
         self.change(user, Change::SetEmail(email)).await
     }
 

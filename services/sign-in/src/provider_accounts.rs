@@ -5,7 +5,7 @@ use folkmoot_actions::access::{Credential, judge, with_mark};
 use folkmoot_actions::provider_people::{self, holder};
 use folkmoot_wire::proto::change_sign_in::Change;
 use folkmoot_wire::proto::{CredentialsValue, DetachIdentity, Provider, ProviderIdentity};
-use folkmoot_wire::{Code, Fault, UserId, limits, providers, text, version};
+use folkmoot_wire::{Code, Fault, UserId, limits, providers, text};
 
 use crate::oidc::{OidcError, Person};
 use crate::provider_identities::{identity_at, realms};
@@ -48,11 +48,6 @@ fn check_not_paused(held: &ProviderIdentity) -> Result<(), OidcError> {
 }
 
 impl SignIn {
-    /// Whether all nodes know identities.
-    pub(crate) fn knows_identities(&self) -> bool {
-        self.cluster_port.placement().state().apply_version >= version::APPLY_PROVIDER_PEOPLE
-    }
-
     /// The realm that an archive means by an issuer. An export of this cluster names the realm itself.
     fn realm_of_issuer(&self, issuer: &str) -> String {
         let placement = self.cluster_port.placement();
@@ -125,12 +120,9 @@ impl SignIn {
         let held = providers::identity(&account.credentials, &identity.realm);
         held.as_ref().map(check_not_paused).transpose()?;
         let (is_new, nick) = (!account.exists(), identity.name.clone());
-        if held.as_ref() != Some(&identity) && self.knows_identities() {
-            match self.change(user, Change::DescribeIdentity(identity)).await {
-                // The shard of the account is upgraded a moment after the meta shard.
-                Err(fault) if fault.code == Code::UnknownRequest => {}
-                described => described?,
-            }
+        if held.as_ref() != Some(&identity) {
+            self.change(user, Change::DescribeIdentity(identity))
+                .await?;
         }
         // A person with a sign-in name has entered their name here.
         if account.credentials.name.is_empty() {

@@ -120,9 +120,6 @@ impl SignIn {
     /// its person was, so an owner must admit any user who may be that person.
     async fn new_user(&self, realm: &str, subject: &str) -> Result<UserId, Fault> {
         let (port, directory) = (&*self.cluster_port, providers::directory_realm(realm));
-        if !self.knows_identities() {
-            return self.resolve(&directory, subject).await;
-        }
         // A token from the time 0 is older than any erasure.
         match port.resolve_token(&directory, subject, 0).await {
             Err(fault) if fault.code == Code::TokenExpired => {}

@@ -119,9 +119,6 @@ impl SignIn {
         signed: &Signed,
     ) -> Result<Departure, Refusal> {
         let now_ms = self.cluster_port.wall_ms();
-        if !self.knows_identities() {
-            return Err(Fault::new(Code::Unavailable, "finish the upgrade of all nodes").into());
-        }
         if signed.session.created_ms + RECENT_MS < now_ms {
             return Err(Refusal::SignInAgain);
         }

@@ -8,12 +8,12 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 use folkmoot_ports::ClusterPort;
-use folkmoot_replication::meta::{check_mark, is_disabling, role_record, supports};
+use folkmoot_replication::meta::{check_mark, is_disabling, role_record};
 use folkmoot_wire::proto::{
     Maker, MarkPerson, MarkSessions, MetaState, PersonValue, SetAccess, command, meta_command,
 };
 use folkmoot_wire::row::RowKey;
-use folkmoot_wire::{Code, Fault, UserId, limits, version};
+use folkmoot_wire::{Code, Fault, UserId, limits};
 use futures_util::stream::{self, StreamExt};
 use tokio::time::timeout;
 
@@ -333,9 +333,6 @@ async fn set_mark(cluster_port: &dyn ClusterPort, mark: MarkPerson) -> Result<()
 
 /// Proposes a change of the marks, and waits until this node judges by it.
 async fn tell_meta(cluster_port: &dyn ClusterPort, op: meta_command::Op) -> Result<(), Fault> {
-    if !supports(cluster_port.placement().state(), version::APPLY_CREDENTIALS) {
-        return Ok(());
-    }
     let marked = cluster_port.change_cluster(op);
     let outcome = marked.await.map_err(|fault| match fault.code.temporary() {
         true => {

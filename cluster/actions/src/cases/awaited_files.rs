@@ -6,12 +6,11 @@ use std::time::Duration;
 use bytes::Bytes;
 use folkmoot_crdt::hlc::Hlc;
 use folkmoot_ports::{ClusterPort, MediaService};
-use folkmoot_replication::meta::supports;
 use folkmoot_wire::limits::PAGE_ROWS;
 use folkmoot_wire::limits::reports::{CASE_KEEP_MS, EVIDENCE_FILES, EVIDENCE_WAIT};
 use folkmoot_wire::proto::{CaseId, Evidence, SettleFiles, command, row};
 use folkmoot_wire::row::{RowKey, RowKind};
-use folkmoot_wire::{Code, Fault, GroupId, ObjectId, version};
+use folkmoot_wire::{Code, Fault, GroupId, ObjectId};
 use futures_util::future::join_all;
 use prost::Message;
 use tokio::time::timeout;
@@ -33,8 +32,7 @@ pub async fn is_awaited(
     group: GroupId,
     file: ObjectId,
 ) -> Result<bool, Fault> {
-    // Earlier releases have no reports, and would go on serving a file that waits.
-    if group.is_record() || !supports(port.placement().state(), version::APPLY_MODERATION) {
+    if group.is_record() {
         return Ok(false);
     }
     let has_row = |log: GroupId| async move {

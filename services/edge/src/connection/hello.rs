@@ -205,10 +205,8 @@ impl Session {
             edges,
             team: team::info(cluster_port.placement().state()).filter(|_| !is_visitor),
             rights: greeting.access.rights.clone(),
-            encryption: self.encryption_mode() as i32,
-            calls: self.calls.is_some()
-                && !is_visitor
-                && cluster_port.placement().state().apply_version >= version::APPLY_CALLS,
+            encryption: self.core.options.encryption as i32,
+            calls: self.calls.is_some() && !is_visitor,
             own: own_data.own,
             contacts: own_data.contacts,
             me: own_data.me,

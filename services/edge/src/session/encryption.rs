@@ -1,7 +1,7 @@
 //! Whether a session may see and begin encrypted conversations.
 
 use folkmoot_wire::proto::{EncryptionMode, server_frame};
-use folkmoot_wire::{Code, Fault, GroupId, version};
+use folkmoot_wire::{Code, Fault, GroupId};
 
 use super::Session;
 use crate::withheld;
@@ -23,26 +23,13 @@ impl Session {
         }
     }
 
-    /// Which new conversations can be encrypted.
-    pub(crate) fn encryption_mode(&self) -> EncryptionMode {
-        let placement = self.core.cluster_port.placement();
-        match placement.state().apply_version >= version::APPLY_ENCRYPTION {
-            true => self.core.options.encryption,
-            false => EncryptionMode::Unspecified,
-        }
-    }
-
     /// Checks that the user may create this encrypted conversation, or has it already.
     pub(crate) async fn require_encryption(&self, group: GroupId) -> Result<(), Fault> {
         self.require_support(group)?;
-        let refusal = match self.encryption_mode() {
-            EncryptionMode::Offer | EncryptionMode::Direct => return Ok(()),
-            EncryptionMode::Off => "this server allows no new encrypted conversations",
-            EncryptionMode::Unspecified => {
-                let detail = "not all nodes support encryption yet: try again after the upgrade";
-                return Err(Fault::new(Code::UnknownRequest, detail));
-            }
-        };
+        if self.core.options.encryption != EncryptionMode::Off {
+            return Ok(());
+        }
+        let refusal = "this server allows no new encrypted conversations";
         match self.member(group).await {
             Err(fault) if !fault.code.temporary() => Err(Fault::new(Code::Forbidden, refusal)),
             member => member.map(drop),

@@ -20,7 +20,6 @@ use prost::Message;
 
 use super::client::{Client, error, hello, text};
 use super::receipts::raise_apply_version;
-use super::team::change_state;
 use super::world::World;
 use crate::EdgeOptions;
 
@@ -37,7 +36,6 @@ async fn connect(world: &Arc<World>, subject: &str) -> Client {
 /// Ann's group has key 1. Bob is no member.
 pub(super) async fn with_group(options: EdgeOptions) -> (Arc<World>, Client, Client, GroupId) {
     let world = World::with(options);
-    change_state(&world, |state| state.apply_version = version::APPLY);
     let mut ann = connect(&world, "ann").await;
     raise_apply_version(&world, &ann).await;
     let bob = connect(&world, "bob").await;
@@ -427,38 +425,28 @@ async fn a_welcome_has_the_own_keys_unless_they_are_large_or_late() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn no_conversation_begins_during_an_upgrade_or_with_encryption_off() {
+async fn no_conversation_begins_with_encryption_off() {
     let world = World::with(EdgeOptions {
         encryption: EncryptionMode::Off,
         ..EdgeOptions::default()
     });
     let bob = connect(&world, "bob").await;
     raise_apply_version(&world, &bob).await;
-    for (version, mode, code) in [
-        (
-            version::APPLY_ENCRYPTION - 1,
-            EncryptionMode::Unspecified,
-            Code::UnknownRequest,
-        ),
-        (version::APPLY, EncryptionMode::Off, Code::Forbidden),
-    ] {
-        change_state(&world, |state| state.apply_version = version);
-        let (mut ann, welcome) = Client::hello(&world, hello_with_keys("ann")).await;
-        assert_eq!(welcome.encryption(), mode);
-        let group = CreateGroup {
-            client_msg_id: ann.new_id(),
-            encrypted: true,
-            ..CreateGroup::default()
-        };
-        let chat = OpenDirect {
-            client_msg_id: ann.new_id(),
-            peer: bob.user(),
-            encrypted: true,
-            ..OpenDirect::default()
-        };
-        for request in [Request::CreateGroup(group), Request::OpenDirect(chat)] {
-            assert_eq!(error(ann.call(request).await).0, code);
-        }
+    let (mut ann, welcome) = Client::hello(&world, hello_with_keys("ann")).await;
+    assert_eq!(welcome.encryption(), EncryptionMode::Off);
+    let group = CreateGroup {
+        client_msg_id: ann.new_id(),
+        encrypted: true,
+        ..CreateGroup::default()
+    };
+    let chat = OpenDirect {
+        client_msg_id: ann.new_id(),
+        peer: bob.user(),
+        encrypted: true,
+        ..OpenDirect::default()
+    };
+    for request in [Request::CreateGroup(group), Request::OpenDirect(chat)] {
+        assert_eq!(error(ann.call(request).await).0, Code::Forbidden);
     }
 }
 

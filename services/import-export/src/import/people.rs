@@ -13,7 +13,7 @@ use folkmoot_ports::GroupsWanted;
 use folkmoot_sign_in::sign_in_name;
 use folkmoot_wire::proto::{SetKind, command, row};
 use folkmoot_wire::row::RowKey;
-use folkmoot_wire::{Code, Fault, GroupId, UserId, limits, text, version};
+use folkmoot_wire::{Code, Fault, GroupId, UserId, limits, text};
 use futures_util::stream::{self, StreamExt, TryStreamExt};
 
 use crate::format::Person;
@@ -495,8 +495,7 @@ impl Plan {
         let (cluster_port, person) = (&*services.cluster_port, &self.person);
         let kind = text::cut(&person.kind, limits::team::KIND_NAME_MAX);
         let is_imported = self.is_new || self.holder == Holder::ThisPerson;
-        let is_supported = cluster_port.placement().state().apply_version >= version::APPLY_TEAMS;
-        if !is_imported || !is_supported || (kind.is_empty() && person.until_ms == 0) {
+        if !is_imported || (kind.is_empty() && person.until_ms == 0) {
             return Ok(());
         }
         let set = SetKind {

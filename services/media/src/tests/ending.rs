@@ -4,12 +4,12 @@ use std::collections::BTreeSet;
 
 use folkmoot_ports::MediaService;
 use folkmoot_ports::media::{RECORD, object_name};
+use folkmoot_wire::Code;
 use folkmoot_wire::limits::reports::SILENT_REGION_MS;
 use folkmoot_wire::proto::{
     Attachment, Row, Sticker, StickersValue, StoredObject, StoredUpload, row,
 };
 use folkmoot_wire::row::RowKey;
-use folkmoot_wire::{Code, version};
 use prost::Message;
 
 use super::node::{DAY_MS, Node, group, reports, uploader};
@@ -269,7 +269,7 @@ async fn under_older_rules_a_file_that_may_have_been_removed_is_refused_but_kept
     assert_eq!(node.read(recalled).await, Ok(()));
 
     node.state().silent.clear();
-    let expired = node.upload_under(version::APPLY_MODERATION - 1, 3).await;
+    let expired = node.upload_under(0, 3).await;
     let seq = node.post_unnoticed(expired);
     node.state().rows.clear();
     node.state().floor = seq;
@@ -413,14 +413,12 @@ async fn an_upload_that_outlasts_its_end_does_not_replace_the_record() {
 }
 
 #[tokio::test]
-async fn under_older_rules_the_recall_of_a_text_leaves_an_unsent_file_readable() {
+async fn the_recall_of_a_text_refuses_an_unsent_file_only_under_unknown_rules() {
     let node = Node::start();
     node.recall(node.post(node.upload(1).await).await);
-    let draft = node.upload_under(version::APPLY_MODERATION - 1, 2).await;
-    let without_holds = node.upload_under(0, 3).await;
+    let (draft, of_unknown_rules) = (node.upload(2).await, node.upload_under(0, 3).await);
     node.recall(node.post_texts(1));
-    assert_eq!(node.read(without_holds).await, Err(Code::NotFound));
-    node.state().silent.insert(group());
+    assert_eq!(node.read(of_unknown_rules).await, Err(Code::NotFound));
     assert_eq!(node.read(draft).await, Ok(()));
 }
 
