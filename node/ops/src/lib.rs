@@ -5,17 +5,15 @@ mod admin_client;
 pub mod admin_key;
 pub mod api;
 pub mod audit_export;
-pub mod data_folder;
 pub mod entry_line;
 mod groups;
 pub mod inspect;
 mod offline_log;
 pub mod open_files;
-pub mod private_folder;
 pub mod repair;
 
 pub use admin_client::{AdminClient, Reply};
-pub use data_folder::{Folder, Identity, Kind};
 pub use entry_line::EntryLine;
+pub use folkmoot_data_folder::{self as data_folder, Folder, Identity, Kind, private_folder};
 pub use groups::{each_group, find_group, find_group_offline};
 pub use offline_log::{open_offline, read_offline};

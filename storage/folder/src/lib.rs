@@ -1,5 +1,7 @@
 //! The data folder of a node: its identity, its keys and its store.
 
+pub mod private_folder;
+
 use std::fs;
 use std::io::{self, ErrorKind, Write};
 use std::os::unix::fs::{MetadataExt, OpenOptionsExt};
@@ -241,8 +243,8 @@ impl Folder {
     /// Creates the folder with its store; only the owner may enter it, because it
     /// holds messages and keys.
     fn create(&self) -> anyhow::Result<()> {
-        crate::private_folder::create(&self.path)
-            .and_then(|()| crate::private_folder::create(&self.store()))
+        private_folder::create(&self.path)
+            .and_then(|()| private_folder::create(&self.store()))
             .map_err(|error| explained(error, &self.path))
             .context("cannot create the data folder")
     }
