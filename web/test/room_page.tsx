@@ -5,7 +5,7 @@ import { Conversation } from "@folkmoot/react/web";
 import { createRoot } from "react-dom/client";
 
 const { url = "", token = "", group = "" } = Object.fromEntries(new URLSearchParams(location.search));
-const client = Folkmoot.connect({ urls: [url], token, carriers: ["websocket"], saveRequests: true });
+const client = Folkmoot.connect({ urls: [url], token, carriers: ["websocket"] });
 
 createRoot(document.body.appendChild(document.createElement("div"))).render(
   <FolkmootProvider client={client}>

@@ -298,9 +298,9 @@ export class Folkmoot extends ClientRequests {
     const bytes = groupIdBytes(id);
     let group = this.#groups.get(id);
     if (group === undefined) {
-      const { maxEntries, saveRequests = false, store } = this.#options;
+      const { maxEntries, store } = this.#options;
       group = new Group(bytes, {
-        maxEntries, saveRequests, random: this.#random, store, own: this.#kept, media: this.#media, host: this.#host, user: () => this.#owner.user,
+        maxEntries, random: this.#random, store, own: this.#kept, media: this.#media, host: this.#host, user: () => this.#owner.user,
         changed: () => this.#conversations?.touch(id), advanced: () => this.#conversations?.advance(id), read: (cursor) => this.#conversations?.read(id, cursor),
         set: (own) => this.#conversations?.set(id, own), replaced: () => this.#replaced(id), threadMarks: this.#threadMarks,
         outbox: this.#outbox, need: () => this.need(), activated: (isResumed) => this.#gate?.tell((engine) => engine.activated(id, isResumed)),

@@ -146,7 +146,7 @@ export class Group extends GroupLive {
       },
       random: options.random,
     });
-    this.#rows = new GroupRows(bytes, this.#roster, !options.saveRequests, {
+    this.#rows = new GroupRows(bytes, this.#roster, {
       session: () => this.need(),
       info: ({ me, head }) => {
         if (this.me !== undefined) this.#roster.member(this.me, me); // the member list of a large group may lack it
@@ -164,7 +164,7 @@ export class Group extends GroupLive {
     this.#responses = new ResponseRequests(bytes, options.random, this.#timeline, () => this.#view);
     this.#settings = new Settings(bytes, { session: () => this.need(), read: () => this.info(), changed: options.set });
     this.#live = new LiveSettings(bytes, (settings) => this.emit("settings", settings));
-    this.opening = new GroupOpening(this.#live, this.threads, this.#responses, options.saveRequests);
+    this.opening = new GroupOpening(this.#live, this.threads, this.#responses);
     this.on("cursors", (cursors) => {
       const own = cursors.get(this.me ?? "");
       if (own !== undefined) options.read(own);
@@ -238,7 +238,7 @@ export class Group extends GroupLive {
   get members(): ReadonlyMap<string, Member> {
     return this.#roster.members;
   }
-  /** False until `members` is read, above 2,000 members, and with `saveRequests: true` above 200. */
+  /** False until `members` is read. Above 200 members, only `refreshMembers` reads them, and at most 2,000. */
   get hasAllMembers(): boolean {
     return this.members.size >= (this.memberCount ?? Infinity);
   }
@@ -380,8 +380,8 @@ export class Group extends GroupLive {
   }
 
   /**
-   * Reads the settings that are the same for all members. While the group is open, "settings" reports changes. With
-   * `saveRequests`, the first call just after the opening may miss another client's change, which follows as that event.
+   * Reads the settings that are the same for all members. While the group is open, "settings" reports changes.
+   * The first call just after the opening may miss another client's change, which follows as that event.
    */
   async settings(): Promise<GroupSettings> {
     if (this.#session === undefined) await whenOpen(this.need()); // its activation can bring them

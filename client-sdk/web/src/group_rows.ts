@@ -19,16 +19,14 @@ export interface RowsHooks {
 export class GroupRows {
   readonly #group: Uint8Array;
   readonly #roster: Roster;
-  readonly #wantsAllMembers: boolean;
   readonly #hooks: RowsHooks;
   /** At the last activation, the group was too large for its cursors to be read. */
   #wasLarge = false;
 
   /** `Group` makes it. */
-  constructor(group: Uint8Array, roster: Roster, wantsAllMembers: boolean, hooks: RowsHooks) {
+  constructor(group: Uint8Array, roster: Roster, hooks: RowsHooks) {
     this.#group = group;
     this.#roster = roster;
-    this.#wantsAllMembers = wantsAllMembers;
     this.#hooks = hooks;
   }
 
@@ -57,17 +55,14 @@ export class GroupRows {
       roster.gone(before, new Set([this.#hooks.session().welcome, ...rows].map(({ user }) => userIdText(user))));
       this.#hooks.membersChanged();
     };
-    await Promise.allSettled([
-      isSmall || this.#wantsAllMembers ? this.members() : readAdmins(),
-      isSmall && this.cursors([]),
-    ]);
+    await Promise.allSettled(isSmall ? [this.members(), this.cursors([])] : [readAdmins()]);
   }
 
   /** Reads what applications expect of a small group, once a large one has become small. */
   readIfShrunk(): void {
     if (!this.#wasLarge || (this.#roster.count ?? Infinity) > SMALL_GROUP) return;
     this.#wasLarge = false;
-    void Promise.allSettled([this.#wantsAllMembers || this.members(), this.cursors([])]);
+    void Promise.allSettled([this.members(), this.cursors([])]);
   }
 
   async info(): Promise<GroupInfo> {

@@ -122,7 +122,6 @@ export type OwnChange = Partial<OwnSettings & { mutedFor: number; folder: string
 export interface GroupOptions {
   /** Maximum number of entries in the timeline. */
   maxEntries?: number | undefined;
-  saveRequests: boolean;
   random: () => number;
   store?: Store | undefined;
   own: Own;

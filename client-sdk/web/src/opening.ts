@@ -1,6 +1,6 @@
 /**
- * Asks for the `Opening` of a group, and passes its parts on. With `saveRequests`, it then answers for a short time the
- * questions with which an application begins to show the group. Other programs expect answers that are newer than their call.
+ * Asks for the `Opening` of a group, and passes its parts on. It then answers for a short time the questions with which
+ * an application begins to show the group.
  */
 import type { GetOpening, Opening } from "./gen/folkmoot/v1/client_pb.ts";
 import type { GroupSettings, LiveSettings } from "./group_settings.ts";
@@ -16,7 +16,6 @@ export class GroupOpening {
   readonly #settings: LiveSettings;
   readonly #threads: Threads;
   readonly #responses: ResponseRequests;
-  readonly #savesRequests: boolean;
   /** Set while the first attempt to activate the group is under way. */
   activation: Promise<void> | undefined;
   /** The parts that nothing has changed since the client asked. */
@@ -24,11 +23,10 @@ export class GroupOpening {
   #arrivedAt = -Infinity;
 
   /** `Group` makes it. */
-  constructor(settings: LiveSettings, threads: Threads, responses: ResponseRequests, savesRequests: boolean) {
+  constructor(settings: LiveSettings, threads: Threads, responses: ResponseRequests) {
     this.#settings = settings;
     this.#threads = threads;
     this.#responses = responses;
-    this.#savesRequests = savesRequests;
   }
 
   /** Returns the request. */
@@ -86,7 +84,6 @@ export class GroupOpening {
   }
 
   async #has(part: Part): Promise<boolean> {
-    if (!this.#savesRequests) return false;
     await undefined; // listeners learn of a new session before the groups do
     await this.activation;
     return this.#parts.has(part) && Math.abs(Date.now() - this.#arrivedAt) < OPENING_FRESH_MS;

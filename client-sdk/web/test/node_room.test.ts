@@ -56,7 +56,7 @@ async function viewerOf(subject: string) {
       super.send(data);
     }
   }
-  const client = node.client({ token: await node.token(subject), WebSocket, saveRequests: true, random: () => 0 });
+  const client = node.client({ token: await node.token(subject), WebSocket, random: () => 0 });
   client.people.contacts.get("");
   const { conversations } = client;
   await client.ready;

@@ -48,7 +48,7 @@ function room(t: TestContext) {
     asked: () => edge.requests.splice(0).sort().join(" "),
     /** Does what the app does. */
     async arrive(options: Partial<ConnectOptions> = {}) {
-      const client = server.connect({ saveRequests: true, ...options });
+      const client = server.connect(options);
       client.people.contacts.get(BOB);
       const { conversations } = client;
       await client.ready;
@@ -98,7 +98,7 @@ test("a viewer arrives with four requests, answers messages with none, and retur
   assert.equal(group.hasAllMembers, true);
 });
 
-test("an older node gets the single requests, but none for all members or their cursors", async (t) => {
+test("without an opening, the client sends the single requests, but none for all members or their cursors", async (t) => {
   const { log, cluster, edge, say, pass, asked, arrive } = room(t);
   edge.isOlder = true;
   log.react(BOB, 300, "👍");
@@ -119,13 +119,6 @@ test("an older node gets the single requests, but none for all members or their 
     await pass(LIST_PAUSE_MS);
   }
   assert.deepEqual([asked(), row()?.unread], ["markRead markRead markRead", 0]);
-});
-
-test("by default, a client downloads the members of a large group, and asks the server each question", async (t) => {
-  const { asked, arrive } = room(t);
-  const { group } = await arrive({ saveRequests: false });
-  assert.equal(asked(), "activate getInbox getMembers getScheduled getSettings hello history listGroups");
-  assert.equal(group.hasAllMembers, true);
 });
 
 test("an admin who has lost the role during an absence is none after it", async (t) => {
@@ -152,7 +145,7 @@ test("Hello asks for the openings of the four groups that were used last", async
 
 test("the client asks for the responses that the opening does not have", async (t) => {
   const { log, network, connect, say, pass, asked } = room(t);
-  const group = connect({ saveRequests: true }).group(GROUP);
+  const group = connect().group(GROUP);
   await pass(0);
   log.react(BOB, 300, "👍"); // there is no view yet
   await pass(0);
@@ -312,7 +305,7 @@ for (const isOpened of [true, false]) {
     assert.deepEqual([log.cursors.get(ANN), (await store.unsent()).length], [undefined, 1]);
 
     edge.refuse = {};
-    const next = connect({ store, saveRequests: true });
+    const next = connect({ store });
     const opened = isOpened ? next.group(GROUP) : undefined;
     const shown = new Set<number | undefined>();
     opened?.on("cursors", () => shown.add(opened.readTo));
@@ -402,7 +395,7 @@ test("a following tab asks for the user's lists itself, gets faces, and its mark
     const store = Object.defineProperty(new SqliteStore(() => phone.expoSqlite("tabs.db")), "channel", {
       value: "room",
     });
-    const client = connect({ store, saveRequests: true });
+    const client = connect({ store });
     client.people.contacts.get(BOB);
     await client.ready;
     return client;

@@ -15,7 +15,6 @@ const session = await ask("/session");
 const client = Folkmoot.connect({
   urls: session.urls,
   token: async () => (await ask("/session")).token,
-  saveRequests: true,
 });
 
 function Order({ sender, text, data }: RendererProps) {

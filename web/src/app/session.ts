@@ -71,7 +71,6 @@ export class Session {
       token: () => this.#token(),
       store: this.store,
       maxEntries: MAX_ENTRIES,
-      saveRequests: true,
       client: "folkmoot-app/0.1.0",
       // Other pages have no WebCrypto. Strict modes of browsers turn WebAssembly off.
       ...(isSecureContext && "WebAssembly" in globalThis && { encryption: () => import("../../../client-sdk/web/src/encryption/module.ts"), deviceName: deviceName(navigator.userAgent) }),

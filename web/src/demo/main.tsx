@@ -40,7 +40,7 @@ function useSettings(): { settings: Settings | undefined; problem: string } {
 
 /** Connects one user in each region. They keep nothing: the next demo is another cluster. */
 const connect = (panes: readonly PaneSettings[]): readonly Chat[] => panes.map(({ region, ws, token }) => (
-  new Chat(Folkmoot.connect({ urls: [ws], token, carriers: ["websocket"], saveRequests: true, client: "folkmoot-demo/0.1.0" }), { subject: `visitor in ${region}`, hasFiles: false })
+  new Chat(Folkmoot.connect({ urls: [ws], token, carriers: ["websocket"], client: "folkmoot-demo/0.1.0" }), { subject: `visitor in ${region}`, hasFiles: false })
 ));
 
 function choices(from: Settings): readonly GroupChoice[] {
