@@ -19,12 +19,12 @@ use folkmoot_ports::{ClusterPort, EdgePort};
 use folkmoot_storage::Store;
 use folkmoot_wire::proto::{ExpiryCheck, MetaCommand, NodeStatus};
 use parking_lot::Mutex;
-use status::StatusReporter;
 use tokio::sync::{mpsc, watch};
 use tokio::time::{Instant, sleep};
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
 
+use crate::answerers::Questions;
 use crate::cluster_port::NodePort;
 use crate::cluster_port::absent::AbsentUsers;
 use crate::deps::{HttpSessions, StartError, StatusSource};
@@ -46,7 +46,6 @@ use crate::peers::name_resolver::NameResolver;
 use crate::peers::rpc_client::RpcClient;
 use crate::peers::tunnel_server::TunnelServer;
 use crate::purges::Purges;
-use crate::questions::Questions;
 use crate::read::local_reads::LocalReads;
 use crate::reconciler::Reconciler;
 use crate::replica::change_feed::{FeedEvent, Publisher};
@@ -54,6 +53,8 @@ use crate::server::{RpcServer, StatePackets};
 use crate::shared::Shared;
 use crate::signals::SignalRouter;
 use crate::view::{ClusterView, FIRST_REPORT};
+
+use status::StatusReporter;
 
 pub use local::Figures;
 

@@ -16,8 +16,8 @@ use parking_lot::Mutex;
 use prost::Message;
 use tokio::sync::Notify;
 
+use crate::answerers::Questions;
 use crate::peers::rpc_client::{Class, RpcClient};
-use crate::questions::Questions;
 use crate::view::ClusterView;
 
 const TOPIC: &str = "faces";

@@ -1,5 +1,6 @@
 //! Works with the other nodes: consensus, replication, routing, placement.
 
+pub mod answerers;
 mod cluster;
 pub mod cluster_port;
 pub mod deps;

@@ -1,66 +1,80 @@
-//! Rare questions to other nodes, such as for their free disk space. Each topic has an encoding of
-//! its own, and most belong to the program around the cluster.
+//! Asks other nodes what only they know, and answers them. Questions and answers are JSON: a type
+//! may gain fields with defaults, and never loses one, because old and new nodes ask each other.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
-use folkmoot_wire::proto::{Question, node_reply, node_request};
 use folkmoot_wire::{Code, Fault, NodeId};
-use futures_util::future::BoxFuture;
-use parking_lot::RwLock;
+use futures_util::future::{FutureExt, join_all};
+use serde::Serialize;
+use serde::de::DeserializeOwned;
 
-use crate::peers::rpc_client::{Class, RpcClient};
-use crate::view::ClusterView;
+use crate::cluster::Cluster;
 
-/// Answers the questions of one topic.
-pub type Answerer = Arc<dyn Fn(Bytes) -> BoxFuture<'static, Result<Bytes, Fault>> + Send + Sync>;
+/// How long a page or a command waits for a node. Gossip needs longer to notice an outage.
+pub const WAIT: Duration = Duration::from_secs(2);
 
-/// The topics about which this node answers.
-#[derive(Default)]
-pub struct Questions(RwLock<BTreeMap<&'static str, Answerer>>);
-
-impl Questions {
-    /// Answers the questions of a topic from now on.
-    pub fn serve(&self, topic: &'static str, answerer: Answerer) {
-        self.0.write().insert(topic, answerer);
-    }
-
-    /// Asks a node, which may be this one.
-    pub(crate) async fn ask(
-        &self,
-        (peers, view): (&RpcClient, &ClusterView),
-        node: NodeId,
-        topic: &str,
-        question: Bytes,
-        wait: Duration,
-    ) -> Result<Bytes, Fault> {
-        let question = Question {
-            topic: topic.to_owned(),
-            json: question,
-        };
-        if node == peers.me() {
-            return self.answer(question).await;
+/// Answers the questions of a topic from now on. The cluster keeps `answer`, so it must hold the
+/// node only weakly.
+pub fn serve<Q, A, F>(
+    cluster: &Cluster,
+    topic: &'static str,
+    answer: impl Fn(Q) -> F + Send + Sync + 'static,
+) where
+    Q: DeserializeOwned + 'static,
+    A: Serialize + 'static,
+    F: Future<Output = Result<A, Fault>> + Send + 'static,
+{
+    let answerer = move |json: Bytes| {
+        let work = decode(&json).map(&answer);
+        async move {
+            let answer = work?.await?;
+            encode(&answer)
         }
-        if !view.alive(node) {
-            let detail = format!("node {node} is unreachable");
-            return Err(Fault::new(Code::Unavailable, detail));
-        }
-        let request = node_request::Request::Question(question);
-        let call = peers.call_living(node, Class::Bulk, request, wait);
-        match call.await? {
-            node_reply::Reply::Answer(answer) => Ok(answer),
-            _ => Err(Code::Internal.into()),
-        }
-    }
+        .boxed()
+    };
+    cluster.questions.serve(topic, Arc::new(answerer));
+}
 
-    /// Answers a question of this node or of another one.
-    ///
-    /// # Errors
-    /// `unknown_request` for an unknown topic, as from a node that knows no questions at all.
-    pub async fn answer(&self, question: Question) -> Result<Bytes, Fault> {
-        let answerer = self.0.read().get(question.topic.as_str()).cloned();
-        answerer.ok_or(Code::UnknownRequest)?(question.json).await
+/// Asks one node, which may be this one. Waits at most `wait` for another node, and not at all for
+/// one that gossip reports as dead.
+///
+/// # Errors
+/// `unavailable` or `deadline` without an answer, `unknown_request` from an older node, or the
+/// error of the answer.
+pub async fn ask<A: DeserializeOwned>(
+    cluster: &Cluster,
+    node: NodeId,
+    topic: &str,
+    question: &(impl Serialize + Sync),
+    wait: Duration,
+) -> Result<A, Fault> {
+    decode(&cluster.ask(node, topic, encode(question)?, wait).await?)
+}
+
+/// Asks all nodes at the same time, this one too, and waits at most [`WAIT`].
+pub async fn ask_all<A: DeserializeOwned>(
+    cluster: &Cluster,
+    topic: &str,
+    question: &(impl Serialize + Sync),
+) -> BTreeMap<NodeId, Result<A, Fault>> {
+    let placement = cluster.view.placement();
+    let nodes: Vec<NodeId> = placement.nodes().map(|(id, _)| id).collect();
+    let mut calls = Vec::new();
+    for node in &nodes {
+        calls.push(ask(cluster, *node, topic, question, WAIT));
     }
+    let answers = join_all(calls).await;
+    nodes.into_iter().zip(answers).collect()
+}
+
+fn encode(value: &impl Serialize) -> Result<Bytes, Fault> {
+    let json = serde_json::to_vec(value).map(Bytes::from);
+    json.map_err(|error| Fault::new(Code::Internal, error.to_string()))
+}
+
+fn decode<T: DeserializeOwned>(json: &[u8]) -> Result<T, Fault> {
+    serde_json::from_slice(json).map_err(|error| Fault::new(Code::Invalid, error.to_string()))
 }

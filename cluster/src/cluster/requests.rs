@@ -26,7 +26,7 @@ impl Cluster {
         }
     }
 
-    /// Asks a node, which may be this one, one of its [questions](crate::questions).
+    /// Asks a node, which may be this one, one of its [questions](crate::answerers).
     ///
     /// # Errors
     /// When the node does not answer in time, or the error that it answers.

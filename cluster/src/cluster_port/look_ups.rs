@@ -11,7 +11,7 @@ use futures_util::FutureExt;
 use prost::Message;
 
 use super::NodePort;
-use crate::questions::Questions;
+use crate::answerers::Questions;
 
 const TOPIC: &str = "look_ups";
 /// How long a look-up waits for the node that counts it.

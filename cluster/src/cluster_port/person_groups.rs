@@ -20,7 +20,7 @@ use futures_util::future::join_all;
 use prost::Message;
 
 use super::NodePort;
-use crate::questions::Questions;
+use crate::answerers::Questions;
 use crate::read::local_reads::storage;
 
 /// Deliveries in one read of an outbox.

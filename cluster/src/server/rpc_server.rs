@@ -21,6 +21,7 @@ use tokio::time::{sleep, timeout};
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
 
+use crate::answerers::Questions;
 use crate::cluster_port::absent::AbsentUsers;
 use crate::deps::{HttpSessions, Joins, StatusSource};
 use crate::health::vote_eligibility::VoteEligibility;
@@ -30,7 +31,6 @@ use crate::peers::compression::packed;
 use crate::peers::rpc_client::gather;
 use crate::peers::tunnel_server::TunnelServer;
 use crate::presence::PresenceTracker;
-use crate::questions::Questions;
 use crate::replica::encoded_commands::EncodedCommands;
 use crate::replica::local_replica::hand_over;
 use crate::replica::proposal_batcher::NotDone;

@@ -9,8 +9,8 @@ use std::time::Duration;
 
 use folkmoot_cluster::Cluster;
 use folkmoot_cluster::environment::{Clock, SystemClock};
+use folkmoot_cluster::questions;
 use folkmoot_node_core::boot::Running;
-use folkmoot_node_core::questions;
 use folkmoot_ports::push::Connected;
 use folkmoot_replication::placement::Shard;
 use folkmoot_storage::StoreError;

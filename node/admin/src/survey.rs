@@ -4,9 +4,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use folkmoot_cluster::Cluster;
+use folkmoot_cluster::questions::{self, WAIT};
 use folkmoot_node_core::boot::Running;
 use folkmoot_node_core::edge_directory::Published;
-use folkmoot_node_core::questions::{self, WAIT};
 use folkmoot_ops::Kind;
 use folkmoot_replication::placement::Placement;
 use folkmoot_replication::placement::outage::Outage;

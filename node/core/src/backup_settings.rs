@@ -64,6 +64,6 @@ pub async fn set(cluster: &Cluster, key: &str, value: String) -> Result<(), Faul
     let outcome = cluster.cluster_port.change_cluster(change).await?;
     let arrived = cluster.view.wait_for_version(outcome.version);
     // The change holds in any case.
-    let _ = tokio::time::timeout(crate::questions::WAIT, arrived).await;
+    let _ = tokio::time::timeout(folkmoot_cluster::questions::WAIT, arrived).await;
     Ok(())
 }

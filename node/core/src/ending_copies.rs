@@ -7,6 +7,7 @@ use std::time::Duration;
 use async_trait::async_trait;
 use bytes::Bytes;
 use folkmoot_cluster::Cluster;
+use folkmoot_cluster::questions::{self, WAIT};
 use folkmoot_replication::placement::Placement;
 use folkmoot_sign_in::{Ending, Endings, Kept};
 use folkmoot_wire::proto::NodeRecord;
@@ -15,7 +16,6 @@ use parking_lot::Mutex;
 
 use crate::endings::{StoredEndings, key_of};
 use crate::node::Node;
-use crate::questions::{self, WAIT};
 
 /// The topics: store these endings; how many do you have; copy all of them to others.
 const KEEP: &str = "keep_endings";

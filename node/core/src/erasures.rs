@@ -9,6 +9,7 @@ use std::time::Duration;
 use async_trait::async_trait;
 use folkmoot_actions::erasure::progress;
 use folkmoot_actions::holds;
+use folkmoot_cluster::questions;
 use folkmoot_ports::ClusterPort;
 use folkmoot_ports::erasure_proof::ErasureProof;
 use folkmoot_storage::StoreError;
@@ -22,7 +23,6 @@ use crate::archive::bucket::setting_of;
 use crate::audit::{AuditLog, Entry, Way};
 use crate::backups::Backups;
 use crate::node::Node;
-use crate::questions;
 pub use local::Purged;
 use local::{LocalPurges, Question, reason};
 

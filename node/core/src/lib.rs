@@ -26,7 +26,6 @@ mod machine_load;
 mod machine_memory;
 pub mod node;
 pub mod providers;
-pub mod questions;
 pub mod roles;
 pub mod search;
 mod shared_round_trips;

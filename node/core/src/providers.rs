@@ -8,6 +8,7 @@ use std::time::Duration;
 
 use folkmoot_actions::access::{mark_sessions_ended, mark_signed_out, sign_out_at_home};
 use folkmoot_actions::{provider_people, team};
+use folkmoot_cluster::questions;
 use folkmoot_ports::{ClusterPort, restored};
 use folkmoot_replication::meta::{role_record, upgraded_ms};
 use folkmoot_replication::placement::Shard;
@@ -25,7 +26,6 @@ use tokio::time::{sleep, sleep_until, timeout};
 
 use crate::audit::{AuditLog, Entry, Way};
 use crate::node::Node;
-use crate::questions;
 
 /// Time between two looks at the settings and at the shards that this node leads.
 const LOOK: Duration = Duration::from_secs(1);

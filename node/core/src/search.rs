@@ -8,6 +8,7 @@ use std::time::Duration;
 use async_trait::async_trait;
 use bytes::Bytes;
 use folkmoot_cluster::Cluster;
+use folkmoot_cluster::questions;
 use folkmoot_ports::ClusterPort;
 use folkmoot_ports::search::SearchService;
 use folkmoot_replication::placement::Shard;
@@ -19,8 +20,6 @@ use futures_util::future::FutureExt;
 use parking_lot::RwLock;
 use serde::{Deserialize, Serialize};
 use tokio_util::task::AbortOnDropHandle;
-
-use crate::questions;
 
 /// The topic of searches.
 const SEARCH: &str = "search";

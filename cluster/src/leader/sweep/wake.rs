@@ -8,8 +8,8 @@ use folkmoot_wire::proto::{Question, node_request};
 use folkmoot_wire::{Fault, limits};
 use futures_util::FutureExt;
 
+use crate::answerers::Questions;
 use crate::peers::rpc_client::Class;
-use crate::questions::Questions;
 use crate::read::archive::Archive;
 use crate::shared::Shared;
 

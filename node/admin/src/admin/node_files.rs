@@ -3,9 +3,9 @@
 
 use std::sync::Arc;
 
+use folkmoot_cluster::questions;
 use folkmoot_media::{FilesAtRisk, Media};
 use folkmoot_node_core::boot::Running;
-use folkmoot_node_core::questions;
 use folkmoot_wire::{Code, Fault, NodeId};
 
 use crate::words::counted;

@@ -6,7 +6,7 @@ use std::net::IpAddr;
 use std::sync::Arc;
 
 use folkmoot_cluster::Cluster;
-use folkmoot_node_core::questions;
+use folkmoot_cluster::questions;
 use folkmoot_wire::{Code, Fault, id_text};
 use parking_lot::Mutex;
 use serde::{Deserialize, Serialize};

@@ -6,8 +6,8 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use folkmoot_cluster::Cluster;
+use folkmoot_cluster::questions;
 use folkmoot_node_core::boot::Running;
-use folkmoot_node_core::questions;
 use folkmoot_wire::proto::NodeRecord;
 use folkmoot_wire::{Code, Fault, NodeId};
 use futures_util::future::join_all;

@@ -1,8 +1,8 @@
 //! The number of open cases.
 
 use folkmoot_actions::cases;
+use folkmoot_cluster::questions::WAIT;
 use folkmoot_node_core::boot::Running;
-use folkmoot_node_core::questions::WAIT;
 use folkmoot_ports::ClusterPort;
 use metrics::gauge;
 use tokio::time::timeout;

@@ -5,14 +5,13 @@ use std::sync::{Arc, Weak};
 use bytes::Bytes;
 use folkmoot_backup::archive::NamedPart;
 use folkmoot_cluster::Cluster;
+use folkmoot_cluster::questions;
 use folkmoot_ports::ClusterPort;
 use folkmoot_replication::placement::Shard;
 use folkmoot_storage::{Keyspace, keys, log};
 use folkmoot_wire::row::{RowKey, RowKind};
 use folkmoot_wire::{Code, Fault, GroupId, ShardId, limits};
 use serde::{Deserialize, Serialize};
-
-use crate::questions;
 
 /// A [`Wanted`], answered with a [`Page`].
 const TOPIC: &str = "archived groups";

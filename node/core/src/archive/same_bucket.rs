@@ -4,13 +4,13 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use folkmoot_cluster::Cluster;
+use folkmoot_cluster::questions;
 use folkmoot_ports::ClusterPort;
 use folkmoot_wire::{Code, Fault};
 use futures_util::future::join_all;
 use tokio::time::timeout;
 
 use super::bucket::{Bucket, setting_of};
-use crate::questions;
 
 /// The number of a marker, answered with nothing if the node's bucket has it.
 const TOPIC: &str = "archive marker";

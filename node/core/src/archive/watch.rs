@@ -7,6 +7,7 @@ use std::time::Duration;
 
 use folkmoot_backup::archive::Missing;
 use folkmoot_cluster::Cluster;
+use folkmoot_cluster::questions;
 use folkmoot_consensus::Sequencer;
 use folkmoot_replication::placement::Shard;
 use folkmoot_wire::{Fault, ShardId};
@@ -16,7 +17,6 @@ use tokio::time::{Instant, sleep_until};
 use super::bucket::{Bucket, PARTS, setting_of};
 use super::parts::{groups_of, parts_of};
 use super::usage::Usage;
-use crate::questions;
 
 /// Asks a node to compare now.
 const TOPIC: &str = "archive compare";

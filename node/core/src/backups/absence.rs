@@ -6,6 +6,7 @@ use std::sync::Weak;
 use std::time::Duration;
 
 use folkmoot_backup::calendar::second;
+use folkmoot_cluster::questions;
 use folkmoot_ops::Folder;
 use folkmoot_wire::{Code, Fault};
 use serde::{Deserialize, Serialize};
@@ -13,7 +14,6 @@ use tokio::task::spawn_blocking;
 use tokio::time::sleep_until;
 
 use super::Backups;
-use crate::questions;
 
 /// The topic that asks a node when its cluster last served.
 pub(super) const SERVED: &str = "backup_served";

@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Weak};
 use std::time::Duration;
 
+use folkmoot_cluster::questions;
 use folkmoot_consensus::{RaftShard, Sequencer};
 use folkmoot_wire::ShardId;
 use futures_util::future::join_all;
@@ -12,7 +13,6 @@ use tokio::time::{Instant, sleep, sleep_until};
 
 use super::last_round::{SAVE_LOGS, WAIT};
 use super::{Backups, LOOK_EVERY, Progress, RETRY};
-use crate::questions;
 
 /// How long purges wait for a backup that fails. Beyond it, the backup's log gets a gap: recalled
 /// texts must leave the disk.

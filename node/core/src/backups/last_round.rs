@@ -6,12 +6,12 @@ use std::time::Duration;
 
 use anyhow::{Context, bail};
 use folkmoot_backup::catalog::CLOCKS_DIFFER_MS;
+use folkmoot_cluster::questions;
 use folkmoot_wire::{Code, Fault};
 use futures_util::future::join_all;
 use tokio::time::{Instant, sleep, timeout, timeout_at};
 
 use super::{Backups, Progress, Task};
-use crate::questions;
 
 /// The topic that asks a node to save what is new. It answers when its logs are saved.
 pub(super) const SAVE_LOGS: &str = "backup_save_logs";

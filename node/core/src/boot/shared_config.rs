@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use folkmoot_cluster::Cluster;
+use folkmoot_cluster::questions;
 use folkmoot_object_store::Objects;
 use folkmoot_ops::Folder;
 use folkmoot_replication::meta::shared_config::{Values, values};
@@ -18,7 +19,6 @@ use super::{Running, client_keys, ledger, media, push, restored_folder};
 use crate::bucket_watch;
 use crate::config::{Config, Layers, shared};
 use crate::node::Node;
-use crate::questions;
 
 const TOPIC: &str = "shared_config";
 /// The topic that asks a node whether its part of the user directory has an entry.

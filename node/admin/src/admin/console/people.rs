@@ -8,7 +8,7 @@ use axum::extract::{Extension, Path, Query, State};
 use bytes::Bytes;
 use folkmoot_actions::access::notified_devices;
 use folkmoot_actions::kinds;
-use folkmoot_node_core::questions;
+use folkmoot_cluster::questions;
 use folkmoot_ops::api::people::{
     Membership, MembershipList, MembershipQuery, NameSearch, NotifiedDevice, NotifiedMessages,
     Person, PersonDetails, PersonIdentity, PersonList, PersonPresence, PushTest, SignedInDevice,

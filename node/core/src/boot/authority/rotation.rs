@@ -10,6 +10,7 @@ use anyhow::{Context, anyhow, ensure};
 use folkmoot_cluster::Cluster;
 use folkmoot_cluster::environment::{Clock, SystemClock};
 use folkmoot_cluster::join::{Authority, CERTIFICATE_LIFE};
+use folkmoot_cluster::questions;
 use folkmoot_ops::Folder;
 use folkmoot_replication::meta::ca_change::{awaited, unfinished};
 use folkmoot_transport::{ClusterCa, Fingerprint, NodeIdentity, NodeKey};
@@ -25,7 +26,6 @@ use zeroize::Zeroizing;
 use super::progress::Progress;
 use super::{FolderCa, Held};
 use crate::node::Node;
-use crate::questions;
 
 const TOPIC: &str = "new_certificate";
 /// The pause after a step has failed, and the longest one after it has succeeded.
