@@ -15,12 +15,20 @@ use crate::Media;
 const PAGE: u32 = 500;
 /// Bytes in one page.
 const PAGE_BYTES: usize = 512 * 1024;
-/// Entries that one search reads of a group. The next one continues there.
+/// Entries in one step of a search. Other searches get their turn between two steps.
 const ENTRIES: u32 = 100_000;
 /// How long a search waits for a copy of the log that is behind the home...
 const CATCH_UP_PAUSE: Duration = Duration::from_millis(250);
 /// ...and how often.
 const CATCH_UP_TRIES: usize = 20;
+
+/// How far a search reads.
+#[derive(Clone, Copy)]
+pub(crate) enum Reach {
+    /// Somebody waits for it.
+    OneStep,
+    End,
+}
 
 /// The result of a search.
 #[derive(Debug, Default)]
@@ -74,6 +82,27 @@ impl NamingEntries {
 
 impl Media {
     /// Searches the entries behind `after`, up to the newest one at the home of the group.
+    ///
+    /// # Errors
+    /// When a part of the log cannot be read.
+    pub(crate) async fn all_naming_entries(
+        &self,
+        group: GroupId,
+        after: u64,
+        wanted: &BTreeSet<ObjectId>,
+    ) -> Result<NamingEntries, Fault> {
+        let mut all = self.naming_entries(group, after, wanted).await?;
+        while !all.is_complete {
+            let step = self.naming_entries(group, all.searched, wanted).await?;
+            for (file, seqs) in step.seqs {
+                all.seqs.entry(file).or_default().extend(seqs);
+            }
+            (all.searched, all.is_complete) = (step.searched, step.is_complete);
+        }
+        Ok(all)
+    }
+
+    /// The first step of that search.
     ///
     /// # Errors
     /// When a part of the log cannot be read.

@@ -11,6 +11,7 @@ use folkmoot_wire::{Code, Fault, GroupId, NodeId, ObjectId, limits};
 use futures_util::stream::StreamExt;
 
 use crate::kept_by_rows::{Files, seqs_of};
+use crate::naming_entries::Reach;
 use crate::objects::Records;
 use crate::{Media, SEARCH_INTERVAL};
 
@@ -148,10 +149,11 @@ impl Media {
         before_ms: u64,
     ) -> Result<(), Fault> {
         let ended = self.ended_entries(group, &seqs_of(&files)).await?;
-        self.release_unused(group, files, ended, before_ms).await
+        self.release_unused(group, files, ended, before_ms, Reach::OneStep)
+            .await
     }
 
-    /// The same for a search that repeats, and may leave a file to the next one.
+    /// The same for the hourly search. It reads the log to its end, and may leave a file to the next one.
     async fn search_group_by_notes(
         &self,
         group: GroupId,
@@ -159,7 +161,8 @@ impl Media {
         before_ms: u64,
     ) -> Result<(), Fault> {
         let ended = self.ended_entries_by_notes(group, &mut files).await?;
-        self.release_unused(group, files, ended, before_ms).await
+        self.release_unused(group, files, ended, before_ms, Reach::End)
+            .await
     }
 
     async fn release_unused(
@@ -168,6 +171,7 @@ impl Media {
         mut files: Files,
         (head, recalled): (Head, BTreeSet<u64>),
         before_ms: u64,
+        reach: Reach,
     ) -> Result<(), Fault> {
         files.retain(|(_, record)| match record.seqs.is_empty() {
             _ if record.withdrawn_ms > 0 => true,
@@ -184,18 +188,11 @@ impl Media {
         {
             files.retain(|(_, record)| !comes_back(record));
         }
-        let (unnamed, named): (Files, Files) =
-            (files.into_iter()).partition(|(_, record)| record.seqs.is_empty());
-        // These share a search of the log, which begins at the floor for each of them.
-        let (oldest, named): (Files, Files) =
-            (named.into_iter()).partition(|(_, record)| record.searched < head.floor_seq());
-        let mut result = self.release(group, oldest, &recalled).await;
-        // One by one, so that each search of the log begins at the upload of its file.
-        // A failure must not keep the other files readable.
-        for file in named {
-            result = result.and(self.release(group, vec![file], &recalled).await);
-        }
-        result.and(self.release(group, unnamed, &BTreeSet::new()).await)
+        // Each half shares one search. An archive that does not answer delays only the older one.
+        let (older, newer): (Files, Files) = (files.into_iter())
+            .partition(|(_, record)| head.is_archived(record.searched.max(head.floor_seq()) + 1));
+        let result = self.release(group, newer, &recalled, reach).await;
+        result.and(self.release(group, older, &recalled, reach).await)
     }
 
     /// Whether the home confirms that it has no later entry and no later cut.
@@ -209,13 +206,14 @@ impl Media {
     /// Takes the `recalled` entries out of the records of these files, and deletes the files that
     /// no other entry names. Asks the log first, because a record may have missed an entry.
     ///
-    /// In a log that is too long for one search, a recalled file goes nevertheless, because nobody
-    /// may read it any longer. A file that was never named waits for the next search.
+    /// A search that does not reach the end of the log deletes nothing. It withdraws a recalled file,
+    /// and the hourly search deletes that file or brings it back.
     pub(crate) async fn release(
         &self,
         group: GroupId,
         files: Files,
         recalled: &BTreeSet<u64>,
+        reach: Reach,
     ) -> Result<(), Fault> {
         if restored::is_paused(self.cluster_port.placement().state()) {
             return Ok(());
@@ -230,7 +228,10 @@ impl Media {
             return Ok(());
         };
         let wanted = files.iter().map(|(file, _)| *file).collect();
-        let mut found = self.naming_entries(group, after, &wanted).await?;
+        let mut found = match reach {
+            Reach::OneStep => self.naming_entries(group, after, &wanted).await?,
+            Reach::End => self.all_naming_entries(group, after, &wanted).await?,
+        };
         let mut result = Ok(());
         for (file, before) in files {
             let seqs = found.seqs.remove(&file).unwrap_or_default();
@@ -251,7 +252,10 @@ impl Media {
                 let may_be_named = recalled.is_empty() && !found.is_complete;
                 is_named || (may_be_named && record.withdrawn_ms == 0)
             };
-            match self.withdraw_unless(group, file, is_named).await {
+            match self
+                .withdraw_unless(group, file, found.is_complete, is_named)
+                .await
+            {
                 // Another search has deleted it.
                 Err(fault) if fault.code == Code::NotFound => {}
                 changed => result = result.and(changed),

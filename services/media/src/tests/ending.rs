@@ -13,6 +13,7 @@ use folkmoot_wire::row::RowKey;
 use prost::Message;
 
 use super::node::{DAY_MS, Node, group, reports, uploader};
+use crate::naming_entries::Reach;
 
 #[tokio::test]
 async fn a_recall_that_the_record_has_missed_ends_the_file() {
@@ -444,6 +445,20 @@ async fn a_log_that_is_too_long_for_a_search_allows_only_what_its_end_names() {
 }
 
 #[tokio::test]
+async fn the_hourly_search_reads_a_long_log_to_its_end() {
+    let node = Node::start();
+    let files = [node.upload(1).await, node.upload(2).await];
+    for file in files {
+        node.recall(node.post(file).await);
+    }
+    node.post_texts(100_000);
+    node.post_unnoticed(files[0]);
+    node.search().await;
+    assert_eq!(files.map(|file| node.path(file).exists()), [true, false]);
+    assert_eq!(node.read(files[0]).await, Ok(()));
+}
+
+#[tokio::test]
 async fn the_file_of_a_tentative_message_outlasts_a_day_without_the_home() {
     let node = Node::start();
     let file = node.upload(1).await;
@@ -553,7 +568,9 @@ async fn a_slow_search_does_not_bring_back_what_a_later_one_has_withdrawn() {
     node.recall(second);
     node.search().await;
     let recalled = BTreeSet::from([first]);
-    let released = node.media.release(group(), read_by_slow_search, &recalled);
+    let released = node
+        .media
+        .release(group(), read_by_slow_search, &recalled, Reach::End);
     released.await.unwrap();
     assert!(node.is_withdrawn(file).await);
 }

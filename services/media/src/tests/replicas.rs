@@ -415,6 +415,23 @@ async fn replicas_that_have_missed_a_second_message_keep_the_file_after_the_reca
 }
 
 #[tokio::test]
+async fn replicas_outlast_a_recall_although_the_message_that_they_have_missed_is_far_away() {
+    let [a, b] = cluster(&[1, 2]);
+    let (file, first) = send(&a, &[&a, &b]).await;
+    a.post_texts(100_000);
+    let second = a.post_unnoticed(file);
+    a.recall(first);
+    a.media.recalled(vec![first], vec![file]);
+    a.wait_for_news().await;
+    assert_eq!(stored([&a, &b], file), [true; 2]);
+    for node in [&a, &b] {
+        node.search().await;
+        assert_eq!(node.media.records.read(&file).await.unwrap().seqs, [second]);
+        assert!(download(node, file).await == Ok(content()));
+    }
+}
+
+#[tokio::test]
 async fn an_upload_resumes_at_another_node_and_begins_again_while_its_own_is_down() {
     let [a, b] = cluster(&[1, 2]);
     let (file, user) = (ObjectId::new(NodeId(1), [7; 16]), uploader().to_bytes());
