@@ -334,6 +334,7 @@ impl Core {
                     member_version: MemberVersion::of(&authority),
                     members: value.member_count,
                     admits_watchers: value.admits_watchers(),
+                    only_added: authority.only_added,
                     ..GroupInfo::default()
                 };
                 self.fanout.resume(&recipient, group, &info);

@@ -260,14 +260,14 @@ impl Ticks {
             is_round && std::mem::replace(&mut self.routes_version, version) != version;
         let viewers = core.fanout.take_changed_viewers();
         // A group that has begun to show its viewers may get no new sum from the hub.
-        self.untold.extend(viewers.iter().map(|(group, _)| *group));
+        self.untold.extend(viewers.iter().map(|(group, ..)| *group));
         let find_hub = |group: &GroupId| hub_of(core, group);
         let mut due = change(core, |exchange, now| {
             if must_reroute {
                 exchange.reroute(&find_hub);
             }
-            for (group, viewers) in viewers {
-                exchange.set_viewers(group, viewers, find_hub(&group));
+            for (group, all, hidden) in viewers {
+                exchange.set_viewers(group, all, hidden, find_hub(&group));
             }
             exchange.tick(now, is_round, &find_hub)
         });

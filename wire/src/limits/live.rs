@@ -37,7 +37,7 @@ pub const VIEWERS_INTERVAL: Duration = Duration::from_secs(2);
 /// goes in a large room at all times, and each change costs a frame for every viewer.
 pub const VIEWERS_CHANGE_PERCENT: u64 = 1;
 /// Sessions get no number of viewers in a group with at most this many members, unless it admits
-/// watchers. Among so few, the number would reveal the presence of a member who hides it.
+/// watchers. Among so few, the number would show a member to somebody whom they have blocked.
 pub const TINY_GROUP: u32 = 10;
 /// How long the viewers of a silent edge still count.
 pub const VIEWERS_KEPT_FOR: Duration = Duration::from_secs(5);

@@ -13,7 +13,7 @@ use folkmoot_wire::{Code, Fault, GroupId, NodeId};
 
 use super::buffer::Buffer;
 use super::texts::Texts;
-use super::viewers::{Audiences, Reporter};
+use super::viewers::{Audiences, Reporter, Viewers};
 
 /// The signals and viewers that one node knows. Times count from any fixed start.
 pub struct Exchange {
@@ -64,10 +64,10 @@ impl Exchange {
         self.to_hubs.add(group, signals);
     }
 
-    /// Sets the number of sessions that have a group active at this node. Unless it is 0, the sum of
-    /// all nodes arrives soon.
-    pub fn set_viewers(&mut self, group: GroupId, viewers: u64, hub: NodeId) {
-        self.reporter.set(group, viewers, hub);
+    /// Sets the number of sessions that have a group active at this node, and how many of them are
+    /// `hidden` from the sum of all nodes. Unless `all` is 0, that sum arrives soon.
+    pub fn set_viewers(&mut self, group: GroupId, all: u64, hidden: u64, hub: NodeId) {
+        self.reporter.set(group, Viewers { all, hidden }, hub);
     }
 
     /// Moves the groups that have another hub now. Visits every group with viewers.
@@ -200,7 +200,11 @@ impl Exchange {
             What::TextOf(wanted) => reply.text = self.text(group_id(&wanted.group)?, wanted.seq),
             What::ViewersOf(group) => {
                 let viewers = self.audiences.sum(group_id(&group)?);
-                reply.viewers.push(GroupViewers { group, viewers });
+                reply.viewers.push(GroupViewers {
+                    group,
+                    viewers,
+                    hidden: 0,
+                });
             }
         }
         Ok(reply)

@@ -111,7 +111,7 @@ impl Cluster {
         };
         for node in nodes() {
             let hub = cluster.hub(node);
-            cluster.at(node).set_viewers(group(0), viewers, hub);
+            cluster.at(node).set_viewers(group(0), viewers, 0, hub);
         }
         cluster
     }
@@ -247,11 +247,23 @@ fn a_hub_that_has_restarted_or_lost_its_answers_gets_all_viewers_again() {
     cluster.run(8);
     assert_eq!(cluster.viewers()[8], 80);
     cluster.loses_answers = true;
-    cluster.at(far).set_viewers(group(0), 15, hub);
+    cluster.at(far).set_viewers(group(0), 15, 0, hub);
     cluster.run(2);
     cluster.loses_answers = false;
     cluster.run(4);
     assert_eq!(cluster.viewers()[3..], [85; 6]);
+}
+
+#[test]
+fn an_edge_with_only_hidden_viewers_gets_signals_and_adds_nothing_to_the_sum() {
+    let mut cluster = Cluster::with_viewers(10);
+    let (hub, far) = (cluster.hub(NodeId(9)), NodeId(9));
+    cluster.at(far).set_viewers(group(0), 10, 10, hub);
+    cluster.run(10);
+    cluster.send(NodeId(4), count("heart", 1));
+    cluster.run(1);
+    assert_eq!(cluster.sums("heart"), [1; 9]);
+    assert_eq!(cluster.viewers(), [80; 9]);
 }
 
 #[test]
@@ -274,9 +286,9 @@ fn groups_in_which_nothing_happens_cost_no_traffic_and_no_tick() {
     // The first group is not in the first report.
     for number in 0..groups {
         let other = GroupId::new(RegionId(0), Slot(number), [1; 11]);
-        cluster.at(edge).set_viewers(other, 1, hub);
+        cluster.at(edge).set_viewers(other, 1, 0, hub);
     }
-    cluster.at(edge).set_viewers(group(0), 3, hub);
+    cluster.at(edge).set_viewers(group(0), 3, 0, hub);
     cluster.run(1);
     assert_eq!(cluster.viewers(), [3]);
     cluster.request_bytes = 0;

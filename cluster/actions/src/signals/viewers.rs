@@ -11,6 +11,20 @@ use folkmoot_wire::limits::live::{REPORTED_GROUPS, VIEWED_GROUPS, VIEWERS_KEPT_F
 use folkmoot_wire::proto::{GroupViewers, ViewerReport};
 use folkmoot_wire::{Code, Fault, GroupId, NodeId};
 
+/// The sessions that have a group active at one edge.
+#[derive(Default, Clone, Copy, PartialEq, Eq)]
+pub(super) struct Viewers {
+    pub(super) all: u64,
+    /// Those whose presence is hidden. They get signals, but are in no sum.
+    pub(super) hidden: u64,
+}
+
+impl Viewers {
+    fn counted(self) -> u64 {
+        self.all.saturating_sub(self.hidden)
+    }
+}
+
 /// The side of an edge.
 #[derive(Default)]
 pub(super) struct Reporter {
@@ -22,7 +36,7 @@ pub(super) struct Reporter {
 /// What one hub should know of this edge.
 #[derive(Default)]
 struct Link {
-    viewers: BTreeMap<GroupId, u64>,
+    viewers: BTreeMap<GroupId, Viewers>,
     unreported: BTreeSet<GroupId>,
     /// The number of the latest report; 0: the hub may have nothing.
     number: u64,
@@ -46,13 +60,13 @@ impl Link {
 
 impl Reporter {
     /// Sets the viewers at this edge. The hub answers with the sum, also if nothing has changed.
-    pub(super) fn set(&mut self, group: GroupId, viewers: u64, hub: NodeId) {
+    pub(super) fn set(&mut self, group: GroupId, viewers: Viewers, hub: NodeId) {
         for link in self.links.values_mut() {
             if link.viewers.remove(&group).is_some() {
                 link.unreported.insert(group);
             }
         }
-        if viewers > 0 {
+        if viewers.all > 0 {
             let link = self.links.entry(hub).or_default();
             link.viewers.insert(group, viewers);
             link.unreported.insert(group);
@@ -125,6 +139,7 @@ impl Reporter {
         link.state = State::Ready;
         let sums = sums.iter().filter_map(decode);
         sums.filter(|(group, _)| link.viewers.contains_key(group))
+            .map(|(group, sum)| (group, sum.all))
             .collect()
     }
 }
@@ -132,7 +147,7 @@ impl Reporter {
 /// The side of a hub.
 #[derive(Default)]
 pub(super) struct Audiences {
-    viewers: BTreeMap<(GroupId, NodeId), u64>,
+    viewers: BTreeMap<(GroupId, NodeId), Viewers>,
     edges: BTreeMap<NodeId, KnownEdge>,
 }
 
@@ -162,15 +177,18 @@ impl Audiences {
         let mut untold = self.edges.remove(&from).unwrap_or_default().untold;
         for (group, viewers) in report.groups.iter().filter_map(decode) {
             let before = self.viewers.remove(&(group, from)).unwrap_or_default();
-            if viewers > 0 && self.viewers.len() < VIEWED_GROUPS {
+            if viewers.all > 0 && self.viewers.len() < VIEWED_GROUPS {
                 self.viewers.insert((group, from), viewers);
                 untold.insert(group);
             }
-            if viewers != before {
+            if viewers.counted() != before.counted() {
                 self.sum_changed(group);
             }
         }
-        let sums = take_viewers(&mut untold, |group| self.sum(group));
+        let sums = take_viewers(&mut untold, |group| Viewers {
+            all: self.sum(group),
+            hidden: 0,
+        });
         let edge = KnownEdge {
             number: report.number,
             heard: now,
@@ -180,12 +198,12 @@ impl Audiences {
         Ok(sums)
     }
 
-    /// The edges with viewers of a group, each with their number.
+    /// The edges with viewers of a group, each with the number that counts.
     pub(super) fn edges_of(&self, group: GroupId) -> Vec<(NodeId, u64)> {
         let all = (group, NodeId(0))..=(group, NodeId(u32::MAX));
         let found = self.viewers.range(all);
         found
-            .map(|((_, edge), viewers)| (*edge, *viewers))
+            .map(|((_, edge), viewers)| (*edge, viewers.counted()))
             .collect()
     }
 
@@ -227,16 +245,24 @@ impl Audiences {
 /// Takes as many groups as one message holds.
 fn take_viewers(
     groups: &mut BTreeSet<GroupId>,
-    viewers_of: impl Fn(GroupId) -> u64,
+    viewers_of: impl Fn(GroupId) -> Viewers,
 ) -> Vec<GroupViewers> {
     let taken = std::iter::from_fn(|| groups.pop_first()).take(REPORTED_GROUPS);
-    let encode = |group: GroupId| GroupViewers {
-        group: group.to_bytes(),
-        viewers: viewers_of(group),
+    let encode = |group: GroupId| {
+        let viewers = viewers_of(group);
+        GroupViewers {
+            group: group.to_bytes(),
+            viewers: viewers.all,
+            hidden: viewers.hidden,
+        }
     };
     taken.map(encode).collect()
 }
 
-fn decode(told: &GroupViewers) -> Option<(GroupId, u64)> {
-    Some((GroupId::from_slice(&told.group).ok()?, told.viewers))
+fn decode(told: &GroupViewers) -> Option<(GroupId, Viewers)> {
+    let viewers = Viewers {
+        all: told.viewers,
+        hidden: told.hidden,
+    };
+    Some((GroupId::from_slice(&told.group).ok()?, viewers))
 }

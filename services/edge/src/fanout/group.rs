@@ -280,6 +280,17 @@ impl GroupState {
         effects
     }
 
+    /// Counts the sessions of these users as viewers from now on. Returns whether any was hidden.
+    pub(super) fn count_as_viewers(&mut self, users: &[UserId]) -> bool {
+        let mut has_changed = false;
+        for subscriber in self.active.values_mut() {
+            if subscriber.is_hidden && users.contains(&subscriber.recipient.user) {
+                (subscriber.is_hidden, has_changed) = (false, true);
+            }
+        }
+        has_changed
+    }
+
     /// Whether the sessions get the number of viewers. It must not point to a single member.
     pub(super) fn shows_viewers(&self) -> bool {
         self.admits_watchers || self.members > limits::live::TINY_GROUP

@@ -29,18 +29,20 @@ impl Fanout {
         self.signals_due.notify_one();
     }
 
-    /// The groups in which sessions have come or gone, each with those that have it active now.
-    pub(crate) fn take_changed_viewers(&self) -> Vec<(GroupId, u64)> {
+    /// The groups in which sessions have come or gone, each with those that have it active now,
+    /// and the hidden ones among them.
+    pub(crate) fn take_changed_viewers(&self) -> Vec<(GroupId, u64, u64)> {
         let groups = std::mem::take(&mut *self.changed_viewers.lock());
         let count = |group: GroupId| {
             let mut stripe = self.stripe(&group).lock();
             let Some(state) = stripe.groups.get_mut(&group) else {
-                return (group, 0);
+                return (group, 0, 0);
             };
             if state.active.is_empty() {
                 state.viewers = None;
             }
-            (group, state.active.len() as u64)
+            let hidden = state.active.values().filter(|one| one.is_hidden).count();
+            (group, state.active.len() as u64, hidden as u64)
         };
         groups.into_iter().map(count).collect()
     }

@@ -41,6 +41,8 @@ pub(crate) struct GroupInfo {
     /// The number of members.
     pub(crate) members: u32,
     pub(crate) admits_watchers: bool,
+    /// Somebody else has added the member, who has not written yet.
+    pub(crate) only_added: bool,
     /// Only for a watcher: the version of the group's row.
     pub(crate) group_version: MemberVersion,
 }
@@ -53,6 +55,7 @@ impl GroupInfo {
             member_version: MemberVersion::of(&found.authority),
             members: found.group.member_count,
             admits_watchers: true,
+            only_added: false,
             group_version: MemberVersion::of_group(&found.group),
         }
     }
@@ -63,6 +66,8 @@ pub(super) struct Subscriber {
     pub(super) recipient: Arc<Recipient>,
     /// The number of viewers that the client knows.
     pub(super) told_viewers: Option<u64>,
+    /// The number of viewers leaves the session out, because it would reveal a hidden presence.
+    pub(super) is_hidden: bool,
     /// Keeps the node following the group.
     pub(super) subscription: GroupSubscription,
     pub(super) visible_from: u64,
@@ -173,6 +178,7 @@ impl Subscriber {
         Self {
             recipient,
             told_viewers: None,
+            is_hidden: true,
             subscription,
             visible_from: 0,
             pushed_version: MemberVersion::default(),
@@ -224,6 +230,7 @@ impl Subscriber {
             State::Joining { skipped, .. } | State::Suspended { skipped, .. } => skipped,
             State::Live { next } => return Ok(next - 1),
         };
+        self.is_hidden &= info.only_added;
         let live_from = skipped.last.max(info.head.seq);
         without!(LiveOverlap => {
             self.state = State::Live { next: live_from + 1 };

@@ -273,6 +273,7 @@ async fn read_state(
             member_version: MemberVersion::of(&member),
             members: value.member_count,
             admits_watchers: value.admits_watchers(),
+            only_added: member.only_added,
             ..GroupInfo::default()
         };
         (info, value, session.own_cursor(group).await?)

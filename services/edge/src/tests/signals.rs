@@ -18,8 +18,8 @@ use folkmoot_wire::proto::send_signal::Signal;
 use folkmoot_wire::proto::server_frame::Body;
 use folkmoot_wire::proto::signal_request::What;
 use folkmoot_wire::proto::{
-    Append, ClientFrame, GroupViewers, OpenDirect, Outcome, RuleReport, SendSignal, SignalRequest,
-    Signals, StreamPiece, UpdateContact, ViewerReport,
+    Append, ClientFrame, GroupViewers, Kind, OpenDirect, Outcome, RuleReport, SendSignal,
+    SignalRequest, Signals, StreamPiece, UpdateContact, ViewerReport,
 };
 use folkmoot_wire::{Code, Fault, GroupId, NodeId, UserId, version};
 use futures_util::future::join_all;
@@ -210,6 +210,23 @@ async fn a_tiny_group_shows_no_viewers_until_it_grows() {
 }
 
 #[tokio::test(start_paused = true)]
+async fn a_member_who_was_only_added_is_no_viewer_until_they_write() {
+    let world = World::new();
+    let (group, mut ann, _bob) = live_room(&world).await;
+    let mut cid = connect(&world, "cid").await;
+    let mut add = ann.entry(group, Kind::Join, Bytes::new());
+    add.subject = cid.user();
+    let added = ann.call(Request::Send(add)).await;
+    assert!(matches!(added, Body::Sent(_)), "{added:?}");
+    assert_eq!(viewers(&frames(&mut ann, 3).await).last(), Some(&2));
+    cid.activate(group, 0, Bytes::new()).await;
+    assert!(frames(&mut ann, 5).await.is_empty());
+    assert_eq!(viewers(&frames(&mut cid, 1).await), [2]);
+    cid.say(group, "hello").await;
+    assert_eq!(viewers(&frames(&mut ann, 5).await), [3]);
+}
+
+#[tokio::test(start_paused = true)]
 async fn small_changes_of_a_large_audience_cost_no_frames_until_they_add_up() {
     let world = World::new();
     let (group, _ann, mut bob) = live_room(&world).await;
@@ -227,6 +244,7 @@ async fn small_changes_of_a_large_audience_cost_no_frames_until_they_add_up() {
             groups: vec![GroupViewers {
                 group: group.to_bytes(),
                 viewers: sum - 2,
+                hidden: 0,
             }],
         };
         let request = SignalRequest {
