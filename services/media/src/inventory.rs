@@ -16,10 +16,11 @@ use tokio::time::Instant;
 /// The state of this node's replica.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub(crate) enum Condition {
+    /// A withdrawn file counts too, while a report may need it.
     #[default]
     Stored,
-    /// It waits for its deletion, and gets no further replicas.
-    Withdrawn,
+    /// It only waits for its deletion, and gets no further replicas.
+    Unneeded,
     /// It is missing or damaged, and another node may have the file.
     Broken,
     /// No node has had the file since this time, in milliseconds since 1970.
@@ -48,7 +49,7 @@ impl Entry {
     fn line(&self, file: &ObjectId) -> String {
         match self.condition {
             Condition::Lost(since_ms) => format!("{file} {since_ms}\n"),
-            Condition::Withdrawn => format!("{file} withdrawn\n"),
+            Condition::Unneeded => format!("{file} unneeded\n"),
             Condition::Stored | Condition::Broken => format!("{file} stored\n"),
         }
     }
@@ -73,8 +74,8 @@ impl Inventory {
             let Ok(file) = file.parse() else { continue };
             match (state, state.parse()) {
                 ("stored", _) => drop(entries.insert(file, Entry::default())),
-                ("withdrawn", _) => {
-                    entries.entry(file).or_default().condition = Condition::Withdrawn;
+                ("unneeded", _) => {
+                    entries.entry(file).or_default().condition = Condition::Unneeded;
                 }
                 (_, Ok(ms)) => entries.entry(file).or_default().condition = Condition::Lost(ms),
                 _ => drop(entries.remove(&file)),
@@ -150,7 +151,7 @@ impl Inventory {
         }
     }
 
-    /// Notes that this node's replica is missing or damaged. A withdrawn file needs no repair.
+    /// Notes that this node's replica is missing or damaged. An unneeded file needs no repair.
     pub(crate) fn mark_broken(&self, file: &ObjectId) {
         self.update(file, |entry| {
             if entry.condition == Condition::Stored {

@@ -51,11 +51,16 @@ pub(crate) fn disk(error: std::io::Error) -> Fault {
     failed(&error.into())
 }
 
+/// Whether a file is deleted, or only waits for that: it is withdrawn, and no report needs it.
+pub(crate) fn is_unneeded(record: &StoredObject) -> bool {
+    record.attachment.is_none() || record.unneeded_ms > 0
+}
+
 /// What a folder or bucket has of a file.
 pub(crate) enum Replica {
     /// Its record, and bytes of the right size in which no read has found damage.
     Stored(Arc<StoredObject>),
-    /// It is withdrawn, or was deleted recently.
+    /// It [`is_unneeded`], or was deleted recently.
     Ended,
     Missing,
 }
@@ -235,10 +240,14 @@ impl Records {
         self.note_change(file);
         if let Some(inventory) = &self.inventory {
             inventory.add(*file);
-            inventory.update(file, |entry| match record.withdrawn_ms {
-                _ if entry.is_broken() => {}
-                0 => entry.condition = Condition::Stored,
-                _ => entry.condition = Condition::Withdrawn,
+            let condition = match is_unneeded(&record) {
+                true => Condition::Unneeded,
+                false => Condition::Stored,
+            };
+            inventory.update(file, |entry| {
+                if !entry.is_broken() && entry.condition != condition {
+                    (entry.condition, entry.is_compared) = (condition, false);
+                }
             });
         }
         self.remember(*file, Arc::new(record)).await;
@@ -270,7 +279,7 @@ impl Records {
     /// Looks at a file without reading its bytes.
     pub(crate) async fn replica(&self, file: &ObjectId) -> Result<Replica, Fault> {
         let record = match self.read_from_store(file).await {
-            Ok(record) if record.withdrawn_ms > 0 => return Ok(Replica::Ended),
+            Ok(record) if is_unneeded(&record) => return Ok(Replica::Ended),
             Ok(record) => record,
             Err(fault) if fault.code == Code::Unavailable => return Err(fault),
             Err(_) if self.was_deleted(file).await => return Ok(Replica::Ended),

@@ -17,7 +17,7 @@ use tokio::time::{Instant, sleep, sleep_until, timeout};
 use crate::Media;
 use crate::inventory::{Condition, Entry};
 use crate::lookup::group_of;
-use crate::objects::{Replica, failed};
+use crate::objects::{Replica, failed, is_unneeded};
 use crate::replicas::COMPARED_MAX;
 
 /// The time between two looks for files that need a repair.
@@ -279,12 +279,12 @@ impl Media {
     async fn inspect(&self, file: &ObjectId) -> Option<GroupId> {
         self.inventory
             .update(file, |entry| entry.is_compared = true);
-        let is_withdrawn = |entry: Entry| entry.condition == Condition::Withdrawn;
+        let was_unneeded = |entry: Entry| entry.condition == Condition::Unneeded;
         let (condition, group) = match self.folder_records().replica(file).await {
             Ok(Replica::Stored(record)) => (Condition::Stored, group_of(&record)),
-            Ok(Replica::Ended) => (Condition::Withdrawn, None),
+            Ok(Replica::Ended) => (Condition::Unneeded, None),
             // A file that was waiting for its deletion is no loss.
-            Ok(Replica::Missing) if self.inventory.get(file).is_some_and(is_withdrawn) => {
+            Ok(Replica::Missing) if self.inventory.get(file).is_some_and(was_unneeded) => {
                 self.inventory.remove(file);
                 return None;
             }
@@ -327,8 +327,9 @@ impl Media {
     /// Asks the log about a file that another node has ended, and ends it here if the log agrees.
     /// Returns whether the log has answered.
     async fn follow_end(&self, file: ObjectId, group: GroupId, round: &Round) -> bool {
-        let Ok(record) = self.records.read(&file).await else {
-            return true;
+        let record = match self.records.read(&file).await {
+            Ok(record) if record.withdrawn_ms == 0 => record,
+            _ => return true,
         };
         let search = Box::pin(self.search_group(group, vec![(file, record)], u64::MAX));
         self.reaches_log(group, round).await && search.await.is_ok()
@@ -377,7 +378,7 @@ impl Media {
         }
         let record = self.records.read(&file).await?;
         // This node may have missed a recall. If the log cannot tell, a replica too many does no harm.
-        if self.reaches_log(group, round).await {
+        if record.withdrawn_ms == 0 && self.reaches_log(group, round).await {
             let check = timeout(LOG_WAIT, Box::pin(self.unless_ended(group, file, &record)));
             if matches!(check.await, Ok(Ok(None))) {
                 return Ok(());
@@ -412,7 +413,7 @@ impl Media {
             return self.move_into_bucket(file).await;
         }
         let recovered = match self.locate(&file, entry.group).await {
-            Ok(found) if found.record.withdrawn_ms > 0 => {
+            Ok(found) if is_unneeded(&found.record) => {
                 self.inventory.remove(&file);
                 return Ok(());
             }

@@ -19,7 +19,7 @@ use crate::Media;
 use crate::checksums::{parts_of, size_of};
 use crate::inventory::Condition;
 use crate::lookup::{group_of, unexpected};
-use crate::objects::{Replica, disk, failed, missing};
+use crate::objects::{Replica, disk, failed, is_unneeded, missing};
 use crate::uploads::Scratch;
 
 /// Files in one comparison with another node. A request with more is refused.
@@ -99,7 +99,7 @@ impl Media {
                 return Ok(());
             }
             let record = self.describe_at(source, &file).await?;
-            if record.withdrawn_ms > 0 {
+            if is_unneeded(&record) {
                 return Err(missing());
             }
             let (scratch, checksums) = self.fetch_file(&file, &record, Some(source), &file).await?;
@@ -190,6 +190,8 @@ impl Media {
         }
         let is_leaving = || self.uploads.scratch_path(file, LEAVING).exists();
         Ok(match replica {
+            // The other node may have missed the recall.
+            Replica::Stored(record) if !verify && record.withdrawn_ms > 0 => ReplicaState::Ended,
             Replica::Stored(_) if !verify => ReplicaState::Stored,
             Replica::Stored(_) if !is_leaving() && self.records.verify(file).await.is_ok() => {
                 ReplicaState::Stored

@@ -270,11 +270,11 @@ async fn a_file_is_lost_only_when_all_nodes_have_denied_it() {
 }
 
 #[tokio::test]
-async fn a_withdrawn_file_that_disappears_is_not_lost() {
+async fn an_unneeded_file_that_disappears_is_not_lost() {
     let [a] = cluster(&[1]);
     let (file, _) = send(&a, &[&a]).await;
     let withdraw = |record: &mut StoredObject| {
-        record.withdrawn_ms = 1;
+        (record.withdrawn_ms, record.unneeded_ms) = (1, 1);
         true
     };
     a.media.records.change(&file, withdraw).await.unwrap();
@@ -283,6 +283,34 @@ async fn a_withdrawn_file_that_disappears_is_not_lost() {
     repair(&[&a]).await;
     assert_eq!(a.media.lost_files(), 0);
     assert!(a.media.inventory.is_empty());
+}
+
+#[tokio::test]
+async fn a_recalled_file_that_a_report_awaits_gets_new_replicas_which_nobody_can_read() {
+    let [a, b] = cluster(&[1, 2]);
+    let (file, seq) = send(&a, &[&a, &b]).await;
+    a.set_awaited(group(), file, true);
+    a.recall(seq);
+    a.media.recalled(vec![seq], vec![file]);
+    a.wait_for_news().await;
+    a.state().down.insert(2);
+    assert_eq!(on_one_node(&a), 1);
+
+    a.state().down.clear();
+    let b = a.add_node(2);
+    repair(&[&a]).await;
+    assert_eq!(stored([&b], file), [true]);
+    assert!(b.is_withdrawn(file).await);
+    assert_eq!(download(&b, file).await, Err(Code::NotFound));
+    std::fs::remove_file(a.path(file)).unwrap();
+    repair(&[&a]).await;
+    assert_eq!(stored([&a], file), [true]);
+
+    a.set_awaited(group(), file, false);
+    for node in [&a, &b] {
+        node.search().await;
+        assert!(!node.path(file).exists() && node.media.inventory.is_empty());
+    }
 }
 
 #[tokio::test]
