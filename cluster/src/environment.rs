@@ -33,6 +33,11 @@ pub trait Clock: Send + Sync + 'static {
         self.civil_ms()
     }
 
+    /// Whether the system clock has stepped far ahead, and nobody can tell yet whether it is right.
+    fn doubts_step(&self) -> bool {
+        false
+    }
+
     /// What the system clock shows, whether the node follows it or not.
     fn system_ms(&self) -> u64 {
         self.wall_ms()
@@ -323,6 +328,12 @@ impl Stamps {
     #[must_use]
     pub fn latest_ms(&self) -> u64 {
         self.clock.latest_ms()
+    }
+
+    /// See [`Clock::doubts_step`].
+    #[must_use]
+    pub fn doubts_step(&self) -> bool {
+        self.clock.doubts_step()
     }
 
     /// See [`Clock::system_ms`].

@@ -473,6 +473,8 @@ pub const SEQUENCER_QUEUE_BYTES: usize = 64 * 1024 * 1024;
 pub const BUSY_RETRY_MS: u64 = 200;
 /// The same while a node has less free disk space than its reserve.
 pub const DISK_RETRY_MS: u64 = 10_000;
+/// `retry_after` for a message that expires, while the node doubts a step of its clock.
+pub const CLOCK_RETRY_MS: u64 = 5_000;
 /// How long an edge tries to reach the home of a group before it answers `unavailable`.
 pub const PROPOSE_DEADLINE: Duration = Duration::from_secs(5);
 /// How long an edge tries to reach the home of a group before it stores a message as

@@ -23,7 +23,7 @@ impl NodePort {
         }
         let home = self.view.home_of(group)?;
         let node = voter_without_space(&home, &short, |node| self.view.alive(node))?;
-        let position = ops.iter().position(needs_space)?;
+        let position = ops.iter().position(adds_content)?;
         let detail = Reason::DISK_SHORT.with(node);
         let fault = Fault::new(Code::Busy, detail).retry_after(limits::DISK_RETRY_MS);
         Some((position, fault))
@@ -31,7 +31,7 @@ impl NodePort {
 }
 
 /// Whether a command adds content. Recalls, moderation and changes of members use the reserve.
-fn needs_space(op: &command::Op) -> bool {
+pub(super) fn adds_content(op: &command::Op) -> bool {
     use command::Op::{AddHistory, AddScheduled, EditNote, SetSticker};
     if matches!(op, AddHistory(_) | AddScheduled(_) | EditNote(_))
         || matches!(op, SetSticker(set) if !set.removed)

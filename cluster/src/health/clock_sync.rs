@@ -188,7 +188,7 @@ impl ClockSync {
         let (ours, system) = (self.wall_ms(), self.system.wall_ms());
         if self.state.lock().steady.doubts_step() {
             return Some(format!(
-                "the system clock has stepped {} ahead. This node keeps its own time until the step has lasted {}. If the new time is wrong, correct it now, and do not restart the node before",
+                "the system clock has stepped {} ahead. This node keeps its own time until the step has lasted {}, and messages that expire wait until then. If the new time is wrong, correct it now, and do not restart the node before",
                 rounded(Duration::from_millis(system.saturating_sub(ours))),
                 rounded(Duration::from_millis(STEP_LASTS_MS))
             ));
@@ -332,6 +332,12 @@ impl Clock for ClockSync {
             true => civil,
             false => system,
         }
+    }
+
+    fn doubts_step(&self) -> bool {
+        // Only a reading notices a step, or its correction.
+        self.wall_ms();
+        self.state.lock().steady.doubts_step()
     }
 
     fn system_ms(&self) -> u64 {

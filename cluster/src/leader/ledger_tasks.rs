@@ -11,6 +11,7 @@ use folkmoot_wire::{Code, Fault, GroupId};
 use super::tasks::Work;
 use super::{call_checks, scheduled_messages};
 use crate::cluster_port::NodePort;
+use crate::cluster_port::doubted_clock::clock_is_doubted;
 use crate::environment::Stamps;
 use crate::read::read_router::ReadRouter;
 use crate::write::outcome::judged;
@@ -38,6 +39,9 @@ impl Work for LedgerTasks {
 
     async fn work_on(&self, task: &StoredDue) -> Result<(), Fault> {
         if let Some(send) = &task.scheduled {
+            if self.stamps.doubts_step() {
+                return Err(clock_is_doubted());
+            }
             let (router, read_router) = (&self.router, &self.read_router);
             let now_ms = self.stamps.wall_ms();
             return scheduled_messages::send(router, read_router, &task.group, send, now_ms).await;

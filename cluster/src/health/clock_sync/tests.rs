@@ -245,6 +245,19 @@ async fn a_brief_step_forward_leaves_no_trace_on_a_lone_node() {
 }
 
 #[tokio::test(start_paused = true)]
+async fn a_lone_node_doubts_a_step_until_it_is_corrected_or_has_lasted() {
+    let node = stepped(0, STEP).await;
+    assert!(node.stamps.doubts_step());
+    node.set(0);
+    assert!(!node.stamps.doubts_step());
+    node.set(STEP);
+    assert!(node.stamps.doubts_step());
+    advance(Duration::from_millis(STEP_LASTS_MS)).await;
+    assert!(!node.stamps.doubts_step());
+    assert_eq!(node.ahead(), STEP);
+}
+
+#[tokio::test(start_paused = true)]
 async fn the_only_peer_can_confirm_a_step_forward() {
     let node = stepped(1, STEP).await;
     node.hear(&[0]);
