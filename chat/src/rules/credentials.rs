@@ -1,6 +1,7 @@
 //! The accounts of people who sign in at Folkmoot itself. Edges check passwords and passkeys, which
 //! takes time. These rules check that the account still has what the edge has checked.
 
+use bytes::Bytes;
 use folkmoot_wire::proto::change_sign_in::Change;
 use folkmoot_wire::proto::{
     AccountSession, BeginSession, ChangeSignIn, CredentialsValue, Passkey, PasswordLink,
@@ -61,6 +62,7 @@ pub(crate) fn change(group: &mut Group, mut command: ChangeSignIn) -> Answer {
         (Change::ClaimGrant(claim), Some(_)) => grants::claim(group, &claim),
         (Change::ReturnGrant(back), Some(_)) => grants::give_back(group, back),
         (Change::SetEmail(email), Some(held)) => put(group, CredentialsValue { email, ..held }),
+        (Change::SetUnsentKey(key), Some(held)) => set_unsent_key(group, held, key),
     }
 }
 
@@ -180,6 +182,18 @@ fn make_link(group: &mut Group, mut held: CredentialsValue, mut link: PasswordLi
         ..held
     };
     put(group, credentials)
+}
+
+/// The first key stays, because a browser may have encrypted with it.
+fn set_unsent_key(group: &mut Group, mut held: CredentialsValue, key: Bytes) -> Answer {
+    if !group.supports(version::APPLY_SAFE_DEFAULTS) {
+        return refuse(Code::UnknownRequest, "finish the upgrade of all nodes");
+    }
+    if !held.unsent_key.is_empty() {
+        return done();
+    }
+    held.unsent_key = key;
+    put(group, held)
 }
 
 /// Ends the password link of the person, if there is one.

@@ -30,6 +30,7 @@ mod secret;
 mod sessions;
 mod state;
 mod tally;
+mod unsent_key;
 mod url;
 
 pub use accounts::{NewAccount, Proof};

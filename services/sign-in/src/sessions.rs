@@ -3,6 +3,7 @@
 use std::net::IpAddr;
 use std::sync::Arc;
 
+use bytes::Bytes;
 use folkmoot_actions::access::{SessionClaim, is_live, mark_sessions_ended, mark_signed_out};
 use folkmoot_edge::SigningKey;
 use folkmoot_edge::auth::accounts::{AccountGrant, issue_for_account};
@@ -40,6 +41,8 @@ pub struct Signed {
     nick: String,
     /// Only a provider signs the account in.
     pub(crate) needs_provider: bool,
+    /// Empty: the account has none yet.
+    pub(crate) unsent_key: Bytes,
     /// A change of the row of sessions that contains the session.
     seen: u64,
     /// The value of the cookie.
@@ -220,6 +223,7 @@ impl SignIn {
             has_password: !credentials.password.is_empty() && !needs_provider,
             needs_provider,
             link_made_ms: credentials.link_made_ms,
+            unsent_key: credentials.unsent_key,
             nick: person.name,
             seen,
             cookie: format!("{user}.{secret}"),

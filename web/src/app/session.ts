@@ -187,7 +187,7 @@ export class Session {
     if (key !== undefined) await encryptUnsent(this.store.name, key).catch(reportError);
   }
 
-  /** The key for what stays unsent. A new server has not ended the session, and a restore there would replace the key. */
+  /** The key for what stays unsent. A new server has not ended the session, and its backup may be older than the key. */
   #keyAfter(ending: Ending, keepsUnsent: boolean): string | undefined {
     return keepsUnsent && ending === "new password" ? this.#unsentKey : undefined;
   }

@@ -448,3 +448,28 @@ fn an_address_changes_once_all_voters_know_how() {
     }
     assert_eq!(sign_in(&mut home, 1, "first"), Got::Done);
 }
+
+#[test]
+fn an_account_keeps_its_first_key_for_unsent_messages() {
+    let mut home = home();
+    let set = |key: &'static [u8]| Change::SetUnsentKey(Bytes::from_static(key));
+    home.raise(version::APPLY_SAFE_DEFAULTS - 1);
+    let too_early = apply(&mut home, set(b"early"));
+    assert_eq!(too_early, Got::No(Code::UnknownRequest));
+    home.raise(version::APPLY_SAFE_DEFAULTS);
+    let password = by_link("second", b"link");
+    for change in [
+        set(b"first"),
+        set(b"second"),
+        link(START_MS + 3_600_000),
+        password,
+    ] {
+        assert_eq!(apply(&mut home, change), Got::Done);
+        let Some(row::Value::Credentials(held)) =
+            home.row(user(1).self_group(), RowKey::Credentials)
+        else {
+            panic!("no account");
+        };
+        assert_eq!(held.unsent_key, "first");
+    }
+}

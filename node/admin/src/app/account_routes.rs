@@ -93,7 +93,7 @@ async fn sign_in(
 
 async fn token(State(running): Node, headers: HeaderMap, _: Body<Empty>) -> Answer {
     let session = signed(&running, &headers).await?;
-    signed_in(&running, &session, Value::Null)
+    signed_in(&running, &session, Value::Null).await
 }
 
 /// Removes the cookie even if the session cannot end now: the person leaves the browser to others.

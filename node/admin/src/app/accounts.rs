@@ -13,7 +13,7 @@ use folkmoot_outgoing::Networks;
 use folkmoot_ports::ClusterPort;
 use folkmoot_sign_in::{Proof, Refusal, SignIn, Signed, device_name};
 use folkmoot_wire::error::Reason;
-use folkmoot_wire::{Code, Fault, UserId, limits, version};
+use folkmoot_wire::{Code, Fault, UserId, limits};
 use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
 
@@ -219,7 +219,7 @@ pub async fn begin(
 ) -> Result<Response, Refused> {
     let device = device_name(&texts(headers, &header::USER_AGENT).concat());
     let session = running.sign_in.begin(user, proof, device).await?;
-    let answer = signed_in(running, &session, extra)?;
+    let answer = signed_in(running, &session, extra).await?;
     let leaving = Leaving::of(running, headers);
     // The home of that person may be unreachable.
     tokio::spawn(async move {
@@ -231,13 +231,14 @@ pub async fn begin(
 }
 
 /// Answers with a new token, and lets the cookie last longer.
-pub(super) fn signed_in(
+pub(super) async fn signed_in(
     running: &Running,
     session: &Signed,
     extra: Value,
 ) -> Result<Response, Refused> {
     let (sign_in, cluster_port) = (&running.sign_in, &running.node.cluster.cluster_port);
     let token = sign_in.token(session)?;
+    let unsent_key = sign_in.unsent_key(session).await;
     let role = role_of(cluster_port.placement().state(), session.user);
     // The maker of the link could have used it, so the notice outlasts the first sign-in.
     let is_recent = session.link_made_ms + limits::ACCOUNT_SESSION_MS > cluster_port.wall_ms();
@@ -250,29 +251,13 @@ pub(super) fn signed_in(
         "mayInviteAccounts": sign_in.may_invite_accounts(session.user),
         "hasPassword": session.has_password,
         "passwordLinkAt": is_recent.then_some(session.link_made_ms),
-        "unsentKey": unsent_key(running, session.user),
+        "unsentKey": unsent_key.map(hex::encode),
     });
     if let (Value::Object(answer), Value::Object(extra)) = (&mut answer, extra) {
         answer.extend(extra);
     }
     let cookie = [(header::SET_COOKIE, sign_in.set_cookie(Some(session)))];
     Ok((cookie, [NO_STORE], Json(answer)).into_response())
-}
-
-/// The key with which a browser encrypts what this user has not sent, when a new password ends its
-/// session. Their next sign-in, at any node, brings the key back. `None`: during an upgrade, that
-/// sign-in may reach a node which does not hand it out.
-fn unsent_key(running: &Running, user: UserId) -> Option<String> {
-    let placement = running.node.cluster.cluster_port.placement();
-    let is_upgraded = placement.state().apply_version >= version::APPLY_SAFE_DEFAULTS;
-    let (_, gossip_key) = running.identity.gossip_key().ok()?;
-    is_upgraded.then(|| derive_unsent_key(&gossip_key, user))
-}
-
-fn derive_unsent_key(gossip_key: &[u8; 32], user: UserId) -> String {
-    let secret = blake3::derive_key("folkmoot v1 unsent messages in browsers", gossip_key);
-    let key = blake3::keyed_hash(&secret, user.to_string().as_bytes());
-    key.to_hex().to_string()
 }
 
 #[cfg(test)]

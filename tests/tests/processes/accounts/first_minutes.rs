@@ -104,6 +104,17 @@ fn the_owners_link_works_once_and_a_colleague_gets_in() {
     });
 }
 
+/// The key for unsent messages. A new cluster has it once its nodes agree on their version.
+async fn unsent_key(browser: &mut Browser) -> String {
+    for _ in 0..600 {
+        if let Some(key) = ok(browser.ask_for_token().await)["unsentKey"].as_str() {
+            return key.to_owned();
+        }
+        tokio::time::sleep(std::time::Duration::from_millis(100)).await;
+    }
+    panic!("no key for unsent messages");
+}
+
 #[test]
 fn sessions_end_one_by_one_and_with_the_password() {
     let folder = tempfile::tempdir().expect("a folder");
@@ -134,6 +145,7 @@ fn sessions_end_one_by_one_and_with_the_password() {
         assert_refused(phone.ask_for_token().await, SIGNED_OUT);
 
         let (mut tablet, _, connection) = signed_in(PASSWORD).await;
+        let key = unsent_key(&mut tablet).await;
         let second = "the second password";
         let change = |old| json!({ "old": old, "password": second });
         let wrong = laptop.post("/v1/sign-in/password", change("wrong")).await;
@@ -150,7 +162,8 @@ fn sessions_end_one_by_one_and_with_the_password() {
         assert!(is_by_password(&mut tablet).await);
         assert!(!is_by_password(&mut phone).await, "it was ended before");
 
-        let (_, _, connection) = signed_in(second).await;
+        let (mut again, _, connection) = signed_in(second).await;
+        assert_eq!(unsent_key(&mut again).await, key);
         let path = format!("/people/{}/password-link", text(&team["user"]));
         let link = secret_of(&text(&as_owner(&node, &path, json!({})).await["link"]));
         assert_eq!(end_of(connection).await, Code::TokenExpired);

@@ -40,7 +40,7 @@ export interface SignedIn extends Profile {
   readonly user: string;
   readonly token: string;
   readonly expiresAt: number;
-  /** Encrypts what the user has not sent when a new password ends the session. Nodes send none during an upgrade. */
+  /** Encrypts what the user has not sent when a new password ends the session. An account gets it after an upgrade, once its home answers. */
   readonly unsentKey?: string | null;
   /** The group that this sign-in has created or joined. */
   readonly group?: string | null;
