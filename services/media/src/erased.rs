@@ -51,6 +51,7 @@ impl Media {
                 }
             }
         }
+        Box::pin(self.end_missing_uploads_of(users)).await;
         self.drop_orphaned_withdrawals().await?;
         self.user_pictures.clear();
         let cleared = self.parts.clear().await;

@@ -9,7 +9,8 @@ use std::fs::OpenOptions;
 use std::io::{self, Write};
 use std::path::PathBuf;
 
-use folkmoot_wire::{GroupId, NodeId, ObjectId};
+use folkmoot_wire::proto::StoredObject;
+use folkmoot_wire::{GroupId, NodeId, ObjectId, UserId};
 use parking_lot::Mutex;
 use tokio::time::Instant;
 
@@ -27,8 +28,18 @@ pub(crate) enum Condition {
     Lost(u64),
 }
 
+/// The group and the uploader of a file. With them the log can tell whether a lost file is needed.
+pub(crate) type Origin = (GroupId, UserId);
+
+pub(crate) fn origin_of(record: &StoredObject) -> Option<Origin> {
+    let group = GroupId::from_slice(&record.group).ok();
+    group.zip(UserId::from_slice(&record.user).ok())
+}
+
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Entry {
+    /// `None` until this node has seen the file's record.
+    pub(crate) origin: Option<Origin>,
     /// `None` until the first comparison with other nodes.
     pub(crate) group: Option<GroupId>,
     pub(crate) condition: Condition,
@@ -47,11 +58,32 @@ impl Entry {
 
     /// Its line in the journal. The last line of a file counts.
     fn line(&self, file: &ObjectId) -> String {
-        match self.condition {
-            Condition::Lost(since_ms) => format!("{file} {since_ms}\n"),
-            Condition::Unneeded => format!("{file} unneeded\n"),
-            Condition::Stored | Condition::Broken => format!("{file} stored\n"),
+        let condition = match self.condition {
+            Condition::Lost(since_ms) => since_ms.to_string(),
+            Condition::Unneeded => "unneeded".to_owned(),
+            Condition::Stored | Condition::Broken => "stored".to_owned(),
+        };
+        match self.origin {
+            Some((group, user)) => format!("{file} {condition} {group} {user}\n"),
+            None => format!("{file} {condition}\n"),
         }
+    }
+
+    /// Reads the words of that line behind the file. `None`: the file is deleted.
+    fn parse(text: &str) -> Option<Self> {
+        let mut words = text.split(' ');
+        let condition = match words.next()? {
+            "stored" => Condition::Stored,
+            "unneeded" => Condition::Unneeded,
+            since_ms => Condition::Lost(since_ms.parse().ok()?),
+        };
+        let group = words.next().and_then(|word| word.parse::<GroupId>().ok());
+        let user = words.next().and_then(|word| word.parse::<UserId>().ok());
+        Some(Self {
+            origin: group.zip(user),
+            condition,
+            ..Self::default()
+        })
     }
 }
 
@@ -72,14 +104,10 @@ impl Inventory {
             // A crash or a full disk can cut a line off.
             let (file, state) = line.split_once(' ').unwrap_or_default();
             let Ok(file) = file.parse() else { continue };
-            match (state, state.parse()) {
-                ("stored", _) => drop(entries.insert(file, Entry::default())),
-                ("unneeded", _) => {
-                    entries.entry(file).or_default().condition = Condition::Unneeded;
-                }
-                (_, Ok(ms)) => entries.entry(file).or_default().condition = Condition::Lost(ms),
-                _ => drop(entries.remove(&file)),
-            }
+            match Entry::parse(state) {
+                Some(entry) => entries.insert(file, entry),
+                None => entries.remove(&file),
+            };
         }
         let entries = Mutex::new(entries);
         Ok(Self { journal, entries })
@@ -96,10 +124,13 @@ impl Inventory {
     }
 
     /// Adds a file, unless the list has it.
-    pub(crate) fn add(&self, file: ObjectId) {
+    pub(crate) fn add(&self, file: ObjectId, origin: Option<Origin>) {
         let mut entries = self.entries.lock();
         entries.entry(file).or_insert_with(|| {
-            let entry = Entry::default();
+            let entry = Entry {
+                origin,
+                ..Entry::default()
+            };
             self.append(&entry.line(&file));
             entry
         });
@@ -144,9 +175,9 @@ impl Inventory {
         let Some(entry) = entries.get_mut(file) else {
             return;
         };
-        let before = entry.condition;
+        let before = (entry.condition, entry.origin);
         change(entry);
-        if before != entry.condition {
+        if before != (entry.condition, entry.origin) {
             self.append(&entry.line(file));
         }
     }

@@ -22,6 +22,7 @@ mod inventory;
 mod kept_by_rows;
 mod log_check;
 mod lookup;
+mod missing_files;
 mod naming_entries;
 mod objects;
 mod parts;

@@ -18,7 +18,7 @@ use tokio::sync::Mutex;
 use tokio::time::Instant;
 
 use crate::checksums;
-use crate::inventory::{Condition, Entry, Inventory};
+use crate::inventory::{Condition, Entry, Inventory, origin_of};
 
 /// Records in memory. When full, the least recently used one is dropped.
 pub(crate) const RECORDS: u64 = 10_000;
@@ -239,7 +239,7 @@ impl Records {
         stored.map_err(|error| failed(&error))?;
         self.note_change(file);
         if let Some(inventory) = &self.inventory {
-            inventory.add(*file);
+            inventory.add(*file, origin_of(&record));
             let condition = match is_unneeded(&record) {
                 true => Condition::Unneeded,
                 false => Condition::Stored,
@@ -429,7 +429,7 @@ impl Records {
     }
 
     /// Deletes a file that nobody needs, and lets the backup drop its copy.
-    async fn delete_with_note(&self, file: &ObjectId) -> Result<(), Fault> {
+    pub(crate) async fn delete_with_note(&self, file: &ObjectId) -> Result<(), Fault> {
         self.check_deletable()?;
         let note = Self::note_name(file);
         let noted = self.objects.put(&note, "").await;

@@ -15,7 +15,7 @@ use parking_lot::Mutex;
 use tokio::time::{Instant, sleep, sleep_until, timeout};
 
 use crate::Media;
-use crate::inventory::{Condition, Entry};
+use crate::inventory::{Condition, Entry, origin_of};
 use crate::lookup::group_of;
 use crate::objects::{Replica, failed, is_unneeded};
 use crate::replicas::COMPARED_MAX;
@@ -281,7 +281,11 @@ impl Media {
             .update(file, |entry| entry.is_compared = true);
         let was_unneeded = |entry: Entry| entry.condition == Condition::Unneeded;
         let (condition, group) = match self.folder_records().replica(file).await {
-            Ok(Replica::Stored(record)) => (Condition::Stored, group_of(&record)),
+            Ok(Replica::Stored(record)) => {
+                self.inventory
+                    .update(file, |entry| entry.origin = origin_of(&record));
+                (Condition::Stored, group_of(&record))
+            }
             Ok(Replica::Ended) => (Condition::Unneeded, None),
             // A file that was waiting for its deletion is no loss.
             Ok(Replica::Missing) if self.inventory.get(file).is_some_and(was_unneeded) => {

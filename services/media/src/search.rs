@@ -17,6 +17,8 @@ use crate::{Media, SEARCH_INTERVAL};
 
 /// Files that are checked together.
 const FILES_AT_ONCE: usize = 1_000;
+/// One of so many searches also checks the lost files. That reads their logs from the beginning.
+const LOSSES_EVERY: u64 = 24;
 /// Stands among the seqs of recalled entries for the row of a picture that a moderator removes.
 pub(crate) const REMOVED_PICTURE: u64 = 0;
 
@@ -67,6 +69,9 @@ impl Media {
         }
         for owner in self.searched_owners(state, now_ms) {
             self.search_owner(owner, unused_before(now_ms)).await;
+        }
+        if (now_ms / SEARCH_INTERVAL.as_millis() as u64).is_multiple_of(LOSSES_EVERY) {
+            Box::pin(self.end_unneeded_losses(now_ms)).await;
         }
         if let Err(fault) = self.drop_orphaned_withdrawals().await {
             tracing::warn!(%fault, "cannot check the records of withdrawn files");

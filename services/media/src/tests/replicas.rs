@@ -362,6 +362,38 @@ async fn an_erasure_deletes_the_replicas_of_uploads_from_other_nodes() {
 }
 
 #[tokio::test]
+async fn a_missing_file_that_is_erased_or_recalled_does_not_count_as_lost() {
+    let [a] = cluster(&[1]);
+    let mut files = Vec::new();
+    for number in 1..=4 {
+        let file = a.upload(number).await;
+        files.push((file, a.post(file).await));
+    }
+    let [erased, reported, recalled, _] = files[..] else {
+        unreachable!()
+    };
+    std::fs::remove_dir_all(a.folder.path().join("media/1")).unwrap();
+    let a = a.restart();
+    repair(&[&a]).await;
+    assert_eq!(a.media.lost_files(), 4);
+
+    a.recall(erased.1);
+    a.recall(reported.1);
+    a.set_awaited(group(), reported.0, true);
+    let people = BTreeSet::from([uploader()]);
+    a.media.delete_uploads_of(&people).await.unwrap();
+    assert_eq!(a.media.lost_files(), 3);
+    assert!(a.media.records.was_deleted(&erased.0).await);
+
+    a.recall(recalled.1);
+    let a = a.restart();
+    a.state().now_ms += 2 * DAY_MS;
+    a.search().await;
+    assert_eq!(a.media.lost_files(), 2);
+    assert!(a.media.inventory.get(&recalled.0).is_none());
+}
+
+#[tokio::test]
 async fn older_files_get_replicas_in_batches_and_stay_at_their_node_until_the_upgrade_ends() {
     let [a, b] = cluster(&[1]);
     let mut files = Vec::new();

@@ -1,0 +1,73 @@
+//! Ends the files of which this node has lost its replica, once nobody needs them. The search for
+//! unused files cannot find them, and they would count as lost.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+
+use folkmoot_wire::proto::StoredObject;
+use folkmoot_wire::{Fault, GroupId, ObjectId, UserId, limits};
+
+use crate::Media;
+use crate::inventory::{Condition, Origin};
+use crate::kept_by_rows::Files;
+use crate::objects::Replica;
+
+impl Media {
+    /// Ends the missing files of erased people, unless an entry, a row or a report still names them.
+    pub(crate) async fn end_missing_uploads_of(&self, users: &BTreeSet<UserId>) {
+        let files = self.inventory.select(|file, entry| {
+            let (group, user) = entry.origin?;
+            (users.contains(&user) && !group.is_record()).then_some((file, (group, user)))
+        });
+        self.end_missing(files).await;
+    }
+
+    /// The same for all files that have been lost for so long that no first message can come.
+    pub(crate) async fn end_unneeded_losses(&self, now_ms: u64) {
+        let before_ms = now_ms.saturating_sub(limits::MEDIA_UNUSED.as_millis() as u64);
+        let files = self.inventory.select(|file, entry| match entry.condition {
+            Condition::Lost(since_ms) if since_ms < before_ms => Some((file, entry.origin?)),
+            _ => None,
+        });
+        self.end_missing(files).await;
+    }
+
+    async fn end_missing(&self, files: Vec<(ObjectId, Origin)>) {
+        let mut groups: BTreeMap<GroupId, Files> = BTreeMap::new();
+        for (file, (group, user)) in files {
+            let replica = self.folder_records().replica(&file).await;
+            if matches!(replica, Ok(Replica::Missing)) {
+                let record = Arc::new(StoredObject {
+                    user: user.to_bytes(),
+                    ..StoredObject::default()
+                });
+                groups.entry(group).or_default().push((file, record));
+            }
+        }
+        for (group, files) in groups {
+            if let Err(fault) = self.end_unnamed(group, files).await {
+                tracing::debug!(%group, %fault, "cannot check the missing files of a group now");
+            }
+        }
+    }
+
+    async fn end_unnamed(&self, group: GroupId, files: Files) -> Result<(), Fault> {
+        let files = self.without_files_of_rows(group, files, None).await?;
+        let wanted: BTreeSet<ObjectId> = files.into_iter().map(|(file, _)| file).collect();
+        if wanted.is_empty() {
+            return Ok(());
+        }
+        let found = self.all_naming_entries(group, 0, &wanted).await?;
+        for file in wanted {
+            if found.seqs.contains_key(&file) || self.is_awaited(group, file).await? {
+                continue;
+            }
+            // The note tells the backup and the other nodes that this is no loss.
+            self.records.delete_with_note(&file).await?;
+            if let Some(folder) = &self.before_bucket {
+                folder.discard(&file).await?;
+            }
+        }
+        Ok(())
+    }
+}
