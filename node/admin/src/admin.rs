@@ -77,7 +77,8 @@ pub fn serve(
 ) -> anyhow::Result<tokio::task::JoinHandle<()>> {
     let listener = tokio::net::TcpListener::from_std(listener)?;
     let routes = operations(&admin, Port::Admin, "/v1").merge(monitoring());
-    let routes: Router = routes.with_state(admin);
+    let routes: Router = routes.with_state(Arc::clone(&admin));
+    let routes = crate::local_only::guarded(routes, &admin.running);
     let service = routes.into_make_service_with_connect_info::<SocketAddr>();
     Ok(tokio::spawn(async move {
         if let Err(error) = axum::serve(listener, service).await {

@@ -12,6 +12,7 @@ mod expired_report;
 mod findings;
 pub mod health;
 pub mod http;
+mod local_only;
 pub mod metrics;
 pub mod report;
 mod routing;

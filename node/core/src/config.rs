@@ -62,6 +62,8 @@ struct Value {
 pub struct Config {
     values: BTreeMap<&'static str, Value>,
     notes: Vec<String>,
+    /// There is a TOML file, and it does not set `development`.
+    pub(crate) is_for_production: bool,
 }
 
 impl fmt::Debug for Config {
@@ -109,12 +111,14 @@ impl Config {
         let mut config = Self {
             values: BTreeMap::new(),
             notes: Vec::new(),
+            is_for_production: false,
         };
         for key in KEYS.iter().filter(|key| !key.default.is_empty()) {
             config.set(key, key.default.to_owned(), "default".to_owned());
         }
         if let Some(path) = &layers.file {
             config.file(path)?;
+            config.is_for_production = !config.is_set("development");
         }
         for (name, text) in environment::entries(layers.environment, &mut config.notes)? {
             config.entry(&name, text, environment::origin(&name), expand_home)?;

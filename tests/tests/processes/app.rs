@@ -157,7 +157,7 @@ fn users_sign_in_by_name_and_chat_over_a_websocket() {
 fn strangers_get_no_token(node: &Node, at: &str, key: &str) {
     let own = format!("http://{at}");
     // A visitor of a reverse proxy looks like a program on this machine, but lacks the key.
-    for (key, origin) in [("", own.as_str()), (key, "http://evil.example")] {
+    for (key, origin) in [("", own.as_str()), (key, "http://localhost:1")] {
         let refused = sign_in(at, key, origin, "ann");
         assert_eq!(refused.status, 403, "{origin}");
         assert!(refused.json()["token"].is_null());
@@ -170,6 +170,11 @@ fn strangers_get_no_token(node: &Node, at: &str, key: &str) {
     // A proxy that names its client gets nothing at all.
     let proxied = [&format!("host: {at}"), "x-forwarded-for: 203.0.113.9"];
     assert_eq!(ask(at, "GET /v1/ws", &proxied, "").status, 503);
+    // Nor does the page behind a proxy that names nobody, and the admin port is no way around.
+    let bare = [&format!("host: {at}"), "origin: https://chat.example.org"];
+    assert_eq!(ask(at, "GET /v1/ws", &bare, "").status, 503);
+    let token = ask(&node.at.admin, "POST /v1/client-token", &proxied, "");
+    assert_eq!(token.status, 503);
     // Everybody can reach the other port.
     let (_, settings) = super::environment::https(node, "/v1/app");
     let settings: Value = serde_json::from_str(&settings).expect("JSON");

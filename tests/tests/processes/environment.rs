@@ -127,7 +127,11 @@ pub fn https(node: &Node, path: &str) -> (String, String) {
     let session = rustls::ClientConnection::new(config, name).expect("a session");
     let socket = TcpStream::connect(&node.at.listen).expect("it listens");
     let mut stream = rustls::StreamOwned::new(session, socket);
-    write!(stream, "GET {path} HTTP/1.0\r\nhost: localhost\r\n\r\n").expect("sent");
+    write!(
+        stream,
+        "GET {path} HTTP/1.1\r\nhost: localhost\r\nconnection: close\r\n\r\n"
+    )
+    .expect("sent");
     let mut answer = String::new();
     // Some servers end TLS without a notice; the head says whether the body is complete.
     let _ = stream.read_to_string(&mut answer);

@@ -122,7 +122,7 @@ impl Running {
         let key = fs::read_to_string(&self.key_file).unwrap_or_default();
         write!(
             stream,
-            "{request} HTTP/1.0\r\nhost: node\r\ncontent-type: application/json\r\n\
+            "{request} HTTP/1.1\r\nhost: node\r\nconnection: close\r\ncontent-type: application/json\r\n\
              authorization: Bearer {key}\r\ncontent-length: {length}\r\n\r\n{body}"
         )
         .ok()?;

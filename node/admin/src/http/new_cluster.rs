@@ -6,13 +6,13 @@ use std::sync::Arc;
 
 use axum::Router;
 use axum::extract::{Request, State};
-use axum::middleware::{Next, from_fn, from_fn_with_state};
+use axum::middleware::{Next, from_fn_with_state};
 use axum::response::{IntoResponse, Response};
-use folkmoot_ops::Kind;
 use folkmoot_wire::{Code, Fault};
 
 use crate::admin::Admin;
 use crate::app::accounts::Refused;
+use crate::local_only;
 
 /// What the page behind the owner's link calls.
 const FOR_THE_FIRST_OWNER: [&str; 4] = [
@@ -22,38 +22,11 @@ const FOR_THE_FIRST_OWNER: [&str; 4] = [
     "/v1/sign-in/owner/check",
 ];
 
-/// Reverse proxies name their client in one of these headers.
-const OF_PROXIES: [&str; 3] = ["forwarded", "x-forwarded-for", "x-real-ip"];
-
 /// Puts the guard that this cluster needs, if any, before all routes of a clients' port.
 pub(super) fn guarded(routes: Router, admin: &Arc<Admin>) -> Router {
-    let running = &admin.running;
-    let is_for_this_machine = running.identity.kind == Kind::Development
-        && running.sign_in.url().is_none()
-        && running.config.text("development") == "loopback";
-    if running.awaits_owner() {
-        routes.layer(from_fn_with_state(Arc::clone(admin), wait_for_owner))
-    } else if is_for_this_machine {
-        routes.layer(from_fn(refuse_proxies))
-    } else {
-        routes
-    }
-}
-
-fn unavailable(detail: &str) -> Response {
-    Refused::from(Fault::new(Code::Unavailable, detail)).into_response()
-}
-
-async fn refuse_proxies(request: Request, next: Next) -> Response {
-    let is_proxied = OF_PROXIES
-        .iter()
-        .any(|name| request.headers().contains_key(*name));
-    match is_proxied {
-        true => unavailable(
-            "this is a development cluster, which serves nobody through a proxy. If the server had data before, \
-             mount its disk. Otherwise create a cluster with `folkmoot init`, or set `development` to `anywhere`",
-        ),
-        false => next.run(request).await,
+    match admin.running.awaits_owner() {
+        true => routes.layer(from_fn_with_state(Arc::clone(admin), wait_for_owner)),
+        false => local_only::guarded(routes, &admin.running),
     }
 }
 
@@ -68,7 +41,8 @@ async fn wait_for_owner(State(admin): State<Arc<Admin>>, request: Request, next:
         return next.run(request).await;
     }
     if waits(request.uri().path()) {
-        return unavailable("this server has started without data, and waits for its operator");
+        let detail = "this server has started without data, and waits for its operator";
+        return Refused::from(Fault::new(Code::Unavailable, detail)).into_response();
     }
     let response = next.run(request).await;
     // Notices at once if this request has made the first owner, who may connect over QUIC next.

@@ -90,6 +90,10 @@ fn obstacle(config: &Config) -> Result<Option<String>, ConfigError> {
     if let Some(key) = PUBLIC.iter().find(|key| config.optional(key).is_some()) {
         return Ok(Some(format!("cannot begin with `{key}`")));
     }
+    if config.is_for_production {
+        let needed = "needs `development = \"loopback\"` in the configuration file";
+        return Ok(Some(needed.to_owned()));
+    }
     let may_listen =
         config.text("development") == "anywhere" || config.addr("listen")?.ip().is_loopback();
     Ok((!may_listen).then(|| "can only listen on loopback".to_owned()))
@@ -121,6 +125,27 @@ mod tests {
         ]));
         assert!(is_refused(&[url, ("advertise", "us.example.org:443")]));
         assert!(is_refused(&[url, ("advertise_gossip", "us.example.org:1")]));
+    }
+
+    #[test]
+    fn a_configuration_file_has_to_ask_for_a_development_cluster() {
+        let folder = tempfile::tempdir().unwrap();
+        let kind = |toml: &str| {
+            let file = folder.path().join("folkmoot.toml");
+            std::fs::write(&file, toml).unwrap();
+            let layers = Layers {
+                file: Some(file),
+                // The command of the container has this flag.
+                flags: vec![("development", "anywhere".to_owned())],
+                ..Layers::default()
+            };
+            kind_of_cluster(&Config::load(layers).unwrap()).ok()
+        };
+        let packaged = include_str!("../../../../deploy/debian/folkmoot.toml");
+        assert_eq!(kind(packaged), None);
+        assert_eq!(kind("development = 'loopback'"), Some(Kind::Development));
+        let team = "url = 'https://chat.example.org'";
+        assert_eq!(kind(team), Some(Kind::Cluster));
     }
 
     #[test]

@@ -150,8 +150,8 @@ pub const KEYS: &[Key] = &[
         "development",
         "loopback",
         "where a new node without `join` may create a development cluster: `loopback`, or `anywhere`; \
-         never if `advertise`, `advertise_gossip` or `certificate` is set; with `loopback`, such a cluster \
-         also refuses requests that come through a proxy",
+         never if `advertise`, `advertise_gossip` or `certificate` is set, or with a TOML file that lacks \
+         this key; with `loopback`, such a cluster also refuses requests that come through a proxy",
     ),
     key(
         "sessions",

@@ -1,0 +1,119 @@
+//! Keeps a development cluster to its own machine. A reverse proxy connects from loopback too, and
+//! one in front of such a cluster means that a real node has probably started without its disk.
+
+use std::net::IpAddr;
+
+use axum::Router;
+use axum::extract::Request;
+use axum::http::{Uri, Version, header};
+use axum::middleware::{Next, from_fn};
+use axum::response::{IntoResponse, Response};
+use folkmoot_node_core::boot::Running;
+use folkmoot_ops::Kind;
+use folkmoot_outgoing::is_public;
+use folkmoot_wire::{Code, Fault};
+
+use crate::app::accounts::Refused;
+
+/// Only proxies add these headers.
+const OF_PROXIES: [&str; 6] = [
+    "forwarded",
+    "via",
+    "x-forwarded-for",
+    "x-forwarded-host",
+    "x-forwarded-proto",
+    "x-real-ip",
+];
+/// The endings of the names that developers have for their own machine.
+const LOCAL_DOMAINS: [&str; 3] = [".localhost", ".test", ".docker.internal"];
+
+/// Puts the guard before all routes of a port, if this cluster needs it.
+pub(crate) fn guarded(routes: Router, running: &Running) -> Router {
+    let is_for_this_machine = running.identity.kind == Kind::Development
+        && running.sign_in.url().is_none()
+        && running.config.text("development") == "loopback";
+    match is_for_this_machine {
+        true => routes.layer(from_fn(refuse_proxies)),
+        false => routes,
+    }
+}
+
+async fn refuse_proxies(request: Request, next: Next) -> Response {
+    if !is_from_outside(&request) {
+        return next.run(request).await;
+    }
+    let detail = "this is a development cluster, which serves nobody through a proxy or a domain. If the server had \
+         data before, mount its disk. Otherwise create a cluster with `folkmoot init`, or set `development` to `anywhere`";
+    Refused::from(Fault::new(Code::Unavailable, detail)).into_response()
+}
+
+/// A proxy that adds no header still passes on the host or the origin that its client has named,
+/// or speaks HTTP/1.0, as nginx does by default.
+fn is_from_outside(request: &Request) -> bool {
+    let headers = request.headers();
+    let names_other_machine = |name| {
+        let address = headers
+            .get(name)
+            .map(|value| Uri::try_from(value.as_bytes()));
+        address.is_some_and(|address| address.is_ok_and(|address| is_elsewhere(&address)))
+    };
+    request.version() == Version::HTTP_10
+        || OF_PROXIES.iter().any(|name| headers.contains_key(*name))
+        || is_elsewhere(request.uri())
+        || names_other_machine(header::HOST)
+        || names_other_machine(header::ORIGIN)
+}
+
+/// Emulators and containers reach their own machine at private addresses.
+fn is_elsewhere(address: &Uri) -> bool {
+    let host = address.host().unwrap_or_default().to_ascii_lowercase();
+    match host.trim_matches(['[', ']']).parse::<IpAddr>() {
+        Ok(ip) => is_public(ip),
+        Err(_) => host.contains('.') && !LOCAL_DOMAINS.iter().any(|end| host.ends_with(end)),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use axum::body::Body;
+
+    use super::*;
+
+    fn is_refused(version: Version, name: &str, value: &str) -> bool {
+        let request = Request::builder().uri("/v1/ws").version(version);
+        is_from_outside(&request.header(name, value).body(Body::empty()).unwrap())
+    }
+
+    #[test]
+    fn a_proxy_shows_in_a_header_a_name_or_the_version() {
+        assert!(is_refused(Version::HTTP_10, "host", "127.0.0.1:7080"));
+        for (name, value) in [
+            ("x-forwarded-for", "203.0.113.9"),
+            ("via", "1.1 proxy"),
+            ("host", "chat.example.org"),
+            ("host", "8.8.8.8:443"),
+            ("origin", "https://chat.corp"),
+        ] {
+            assert!(is_refused(Version::HTTP_11, name, value), "{name}: {value}");
+        }
+    }
+
+    #[test]
+    fn programs_pages_and_emulators_on_this_machine_pass() {
+        for (name, value) in [
+            ("host", "127.0.0.1:7080"),
+            ("host", "[::1]:7080"),
+            ("host", "10.0.2.2:7080"),
+            ("host", "host.docker.internal:7080"),
+            ("origin", "http://localhost:3000"),
+            ("origin", "http://tauri.localhost"),
+            ("origin", "null"),
+            ("connection", "close"),
+        ] {
+            assert!(
+                !is_refused(Version::HTTP_11, name, value),
+                "{name}: {value}"
+            );
+        }
+    }
+}
