@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use folkmoot_actions::access::{By, complete_disablings, mark_disabled_roles, mark_if_disabled};
 use folkmoot_actions::kinds;
-use folkmoot_node_core::audit::{Entry, Way};
+use folkmoot_audit::{Entry, Way};
 use folkmoot_node_core::boot::Running;
 use folkmoot_ports::ClusterPort;
 use folkmoot_wire::proto::{Maker, SetRole, meta_command::Op};

@@ -37,8 +37,13 @@ use std::time::Duration;
 use anyhow::{Context, bail};
 use bytes::Bytes;
 use folkmoot_api::Commands;
+use folkmoot_audit::AuditLog;
 use folkmoot_chat::rows::digest_key;
+use folkmoot_cluster::deps::{GossipParts, Parts, next_start};
+use folkmoot_cluster::environment::{Clock, SystemClock, SystemRandom, Threads};
+use folkmoot_cluster::replica::meta_shard::MetaShard;
 use folkmoot_consensus::RaftOptions;
+use folkmoot_edge::EdgeOptions;
 use folkmoot_gossip::{Keyring, StateKind, SwimConfig, UdpDatagrams};
 use folkmoot_ledger::{ANSWER_WAIT, WebhookLedger};
 use folkmoot_ops::{Folder, Identity, Kind};
@@ -65,11 +70,11 @@ use folkmoot_wire::{NodeId, limits};
 use tokio_util::task::AbortOnDropHandle;
 
 use crate::archive::bucket::Bucket;
-use crate::audit::AuditLog;
 use crate::backups::Backups;
 use crate::ballast::Ballast;
 use crate::bucket_watch::BucketWatch;
 use crate::config::Config;
+use crate::config::shared::is_public;
 use crate::copy_watch::CopyWatch;
 use crate::disk_reserve::DiskReserve;
 use crate::disk_usage::DiskUsage;
@@ -83,10 +88,6 @@ use crate::join_secret::JoinSecret;
 use crate::node::{Node, NodeParts};
 use crate::providers::Providers;
 use crate::shared_round_trips;
-use folkmoot_cluster::deps::{GossipParts, Parts, next_start};
-use folkmoot_cluster::environment::{Clock, SystemClock, SystemRandom, Threads};
-use folkmoot_cluster::replica::meta_shard::MetaShard;
-use folkmoot_edge::EdgeOptions;
 
 use joining::{follows_all, record};
 use sockets::{Sockets, SystemNames};
@@ -488,7 +489,7 @@ async fn open(
         finding.push(AbortOnDropHandle::new(tokio::spawn(answers)));
     }
     let cluster_port = Arc::clone(&node.cluster.cluster_port) as Arc<dyn ClusterPort>;
-    let audit = Arc::new(AuditLog::open(cluster_port, folder.path()));
+    let audit = Arc::new(AuditLog::open(cluster_port, folder.path(), is_public));
     let erasures = Erasures::new(&node, &audit, &backups);
     let purges = Arc::clone(&erasures).run();
     finding.push(AbortOnDropHandle::new(tokio::spawn(purges)));

@@ -9,6 +9,7 @@ use std::time::Duration;
 use async_trait::async_trait;
 use folkmoot_actions::erasure::progress;
 use folkmoot_actions::holds;
+use folkmoot_audit::{AuditLog, Entry, Way};
 use folkmoot_cluster::questions;
 use folkmoot_ports::ClusterPort;
 use folkmoot_ports::erasure_proof::ErasureProof;
@@ -20,7 +21,6 @@ use serde::Serialize;
 use serde_json::json;
 
 use crate::archive::bucket::setting_of;
-use crate::audit::{AuditLog, Entry, Way};
 use crate::backups::Backups;
 use crate::node::Node;
 pub use local::Purged;

@@ -5,7 +5,6 @@
 
 pub mod address_secrets;
 pub mod archive;
-pub mod audit;
 pub mod backup_settings;
 pub mod backups;
 mod ballast;

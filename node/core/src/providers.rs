@@ -8,6 +8,7 @@ use std::time::Duration;
 
 use folkmoot_actions::access::{mark_sessions_ended, mark_signed_out, sign_out_at_home};
 use folkmoot_actions::{provider_people, team};
+use folkmoot_audit::{AuditLog, Entry, Way};
 use folkmoot_cluster::questions;
 use folkmoot_ports::{ClusterPort, restored};
 use folkmoot_replication::meta::{role_record, upgraded_ms};
@@ -24,7 +25,6 @@ use serde_json::json;
 use tokio::task::JoinSet;
 use tokio::time::{sleep, sleep_until, timeout};
 
-use crate::audit::{AuditLog, Entry, Way};
 use crate::node::Node;
 
 /// Time between two looks at the settings and at the shards that this node leads.

@@ -4,7 +4,6 @@
 //! Commands also talk to nodes of the last release, so a field that it lacks is an `Option`. The
 //! name of a type is its name in the document, and so must be unique among all these modules.
 
-pub mod audit;
 pub mod backup;
 pub mod cases;
 pub mod common;
@@ -24,3 +23,5 @@ pub mod shared_config;
 pub mod status;
 pub mod team;
 pub mod words;
+
+pub use folkmoot_audit::api as audit;

@@ -4,7 +4,6 @@
 mod admin_client;
 pub mod admin_key;
 pub mod api;
-pub mod audit_export;
 pub mod entry_line;
 mod groups;
 pub mod inspect;

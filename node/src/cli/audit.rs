@@ -6,12 +6,12 @@ use std::io::{BufRead, BufReader};
 
 use anyhow::{Context, bail, ensure};
 use clap::{Arg, ArgAction, ArgMatches, Command};
+use folkmoot_audit::export::{Line, Verifier};
+use folkmoot_audit::without_path;
 use folkmoot_cluster::environment::{Clock, SystemClock};
-use folkmoot_node_core::audit::without_path;
 use folkmoot_ops::AdminClient;
 use folkmoot_ops::api::audit::{AuditEntry, AuditExport, AuditPage};
 use folkmoot_ops::api::nodes::RegionList;
-use folkmoot_ops::audit_export::{Line, Verifier};
 use serde_json::Value;
 use time::OffsetDateTime;
 

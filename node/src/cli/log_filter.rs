@@ -9,13 +9,14 @@ use tracing_subscriber::filter::ParseError;
 /// The crate that was split.
 const NODE: &str = "folkmoot_node";
 /// The crates that were a part of it.
-const SPLIT_OFF: [&str; 6] = [
+const SPLIT_OFF: [&str; 7] = [
     "folkmoot_ports",
     "folkmoot_actions",
     "folkmoot_edge",
     "folkmoot_cluster",
     "folkmoot_ops",
     "folkmoot_demo",
+    "folkmoot_audit",
 ];
 /// The crates that have its other modules, under the same names. Their names begin with that of the
 /// crate, so a directive for the whole crate applies to them.
@@ -87,6 +88,7 @@ mod tests {
             assert!(tracing::enabled!(target: "folkmoot_cluster::leader", Level::DEBUG));
             assert!(tracing::enabled!(target: "folkmoot_ops", Level::DEBUG));
             assert!(tracing::enabled!(target: "folkmoot_demo", Level::DEBUG));
+            assert!(tracing::enabled!(target: "folkmoot_audit", Level::DEBUG));
             assert!(!tracing::enabled!(target: "folkmoot_gossip", Level::INFO));
         });
     }
@@ -98,7 +100,7 @@ mod tests {
         let subscriber = tracing_subscriber::fmt().with_env_filter(filter).finish();
         tracing::subscriber::with_default(subscriber, || {
             assert!(tracing::enabled!(target: "folkmoot_node_core::boot::sockets", Level::DEBUG));
-            assert!(!tracing::enabled!(target: "folkmoot_node_core::audit", Level::DEBUG));
+            assert!(!tracing::enabled!(target: "folkmoot_node_core::config", Level::DEBUG));
             assert!(!tracing::enabled!(target: "folkmoot_node_admin::http", Level::ERROR));
             assert!(tracing::enabled!(target: "folkmoot_node_admin::app", Level::INFO));
         });

@@ -5,9 +5,9 @@ use std::sync::Arc;
 
 use axum::extract::{Query, State};
 use axum::{Extension, Json};
-use folkmoot_node_core::audit::hide_called_path;
+use folkmoot_audit::export::Line;
+use folkmoot_audit::hide_called_path;
 use folkmoot_ops::api::audit::{AuditExport, AuditExportQuery, AuditFilter, AuditPage};
-use folkmoot_ops::audit_export::Line;
 use folkmoot_ports::LogRange;
 use folkmoot_wire::proto::LogSlice;
 use folkmoot_wire::{Code, Fault, GroupId, UserId, limits};

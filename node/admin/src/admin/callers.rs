@@ -7,7 +7,7 @@ use std::time::Duration;
 use axum::http::request::Parts;
 use axum::http::{HeaderMap, header};
 use folkmoot_actions::access::{SessionClaim, judge_by_role, predates_role};
-use folkmoot_node_core::audit::Way;
+use folkmoot_audit::Way;
 use folkmoot_node_core::boot::Running;
 use folkmoot_replication::meta::supports;
 use folkmoot_wire::proto::ApiKey;

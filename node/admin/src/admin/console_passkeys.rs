@@ -9,7 +9,7 @@ use axum::http::HeaderMap;
 use axum::{Extension, Json};
 use bytes::Bytes;
 use folkmoot_actions::access::{Deed, judge_by_role, maker_may};
-use folkmoot_node_core::audit::{Entry, Way};
+use folkmoot_audit::{Entry, Way};
 use folkmoot_node_core::boot::Running;
 use folkmoot_ops::api::roles::{ChangedPasskeyRule, PasskeyLink, PasskeyRule};
 use folkmoot_ops::api::session::{AllowedPasskey, FurtherPasskey};

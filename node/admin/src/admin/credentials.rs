@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use axum::extract::State;
 use axum::{Extension, Json};
-use folkmoot_node_core::audit::Notes;
+use folkmoot_audit::Notes;
 use folkmoot_node_core::boot::Running;
 use folkmoot_ops::api::keys::{Adoption, CredentialNames};
 use folkmoot_ops::api::people::{LeftBehind, LeftHook, WithoutMaker};
@@ -176,7 +176,7 @@ fn without_person(state: &MetaState, now_ms: u64) -> WithoutMaker {
 
 #[cfg(test)]
 mod tests {
-    use folkmoot_node_core::audit::Way;
+    use folkmoot_audit::Way;
     use folkmoot_wire::proto::{ApiKey, RoleRecord, SetRole};
     use folkmoot_wire::{RegionId, Slot};
     use serde_json::json;

@@ -11,7 +11,7 @@ use axum::http::request::Parts;
 use axum::http::{HeaderValue, Method, header};
 use axum::middleware::Next;
 use axum::response::{IntoResponse, Response};
-use folkmoot_node_core::audit::{Entry, HIDDEN, Notes};
+use folkmoot_audit::{Entry, HIDDEN, Notes};
 use folkmoot_wire::{Code, Fault, UserId, limits};
 use serde_json::{Value, json};
 

@@ -5,9 +5,18 @@ use std::sync::Arc;
 use axum::extract::{Path, Query, State};
 use axum::{Extension, Json};
 use bytes::Bytes;
+use folkmoot_actions::commands::{self, NewGroup};
+use folkmoot_actions::people::{Asker, PersonName, find_people, only_one};
+use folkmoot_audit::{Notes, Way};
+use folkmoot_cluster::peers::rpc_client::Class;
 use folkmoot_crdt::hlc::Hlc;
-use folkmoot_node_core::audit::{Notes, Way};
 use folkmoot_node_core::boot::Running;
+use folkmoot_ops::api::groups::{
+    CreatedGroup, GroupCopyQuery, GroupCreation, GroupHead, GroupLog, GroupLogQuery, GroupOrCopy,
+    GroupPage, GroupPageQuery, GroupSummary,
+};
+use folkmoot_ops::entry_line::EntryLine;
+use folkmoot_ports::{ClusterPort, LogRange};
 use folkmoot_wire::proto::{
     Append, FetchLog, GroupHeads, Head, ListGroupsOnNode, LogSlice, command, node_reply,
     node_request, row,
@@ -20,15 +29,6 @@ use super::nodes::find_node;
 use super::roles::{find_person, name_of};
 use super::state::{Admin, Refusal};
 use crate::access::Caller;
-use folkmoot_actions::commands::{self, NewGroup};
-use folkmoot_actions::people::{Asker, PersonName, find_people, only_one};
-use folkmoot_cluster::peers::rpc_client::Class;
-use folkmoot_ops::api::groups::{
-    CreatedGroup, GroupCopyQuery, GroupCreation, GroupHead, GroupLog, GroupLogQuery, GroupOrCopy,
-    GroupPage, GroupPageQuery, GroupSummary,
-};
-use folkmoot_ops::entry_line::EntryLine;
-use folkmoot_ports::{ClusterPort, LogRange};
 
 /// The realm of the users that represent operators.
 const OPERATORS: &str = "folkmoot-operators";

@@ -5,11 +5,12 @@ use std::sync::Arc;
 
 use axum::extract::{Path, State};
 use axum::{Extension, Json};
-use folkmoot_node_core::audit::{Notes, without_path, without_secrets};
+use folkmoot_audit::{Notes, without_path, without_secrets};
 use folkmoot_node_core::node::Node;
 use folkmoot_ops::api::connections::{
     AddedHook, EventToSkip, HookList, HookStatus, NewHook, RemovedHook, SkippedEvent, StuckDelivery,
 };
+use folkmoot_ports::ClusterPort;
 use folkmoot_replication::meta::creators::{
     Credential, gets_direct_chats, named_groups, needs_owner,
 };
@@ -23,7 +24,6 @@ use futures_util::future::join_all;
 use super::nodes::run;
 use super::state::{Admin, Refusal};
 use crate::access::{Caller, Right, maker_name};
-use folkmoot_ports::ClusterPort;
 
 /// Adds a hook. Only this answer contains the secret that signs its calls.
 pub(super) async fn add(
@@ -272,7 +272,7 @@ fn stuck_view(caller: &Caller, stuck: &StuckEvent) -> Option<StuckDelivery> {
 
 #[cfg(test)]
 mod tests {
-    use folkmoot_node_core::audit::Way;
+    use folkmoot_audit::Way;
     use folkmoot_wire::RegionId;
     use folkmoot_wire::proto::Hooks;
 

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use axum::extract::{Path, State};
 use axum::{Extension, Json};
 use bytes::Bytes;
-use folkmoot_node_core::audit::{Notes, Way};
+use folkmoot_audit::{Notes, Way};
 use folkmoot_node_core::boot::Running;
 use folkmoot_ops::api::keys::RevokedKey;
 use folkmoot_ops::api::session::{LaptopKey, LoginCode, LoginRequest, NewLogin};

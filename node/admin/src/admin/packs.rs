@@ -7,7 +7,7 @@ use axum::body::Body;
 use axum::extract::{Extension, Path, Query, State};
 use axum::http::{HeaderMap, header};
 use folkmoot_api::zip_response;
-use folkmoot_node_core::audit::{Notes, Way};
+use folkmoot_audit::{Notes, Way};
 use folkmoot_ops::api::groups::{ExportReason, PersonExportQuery};
 use folkmoot_packs::{ImportStatus, PersonOptions, Report};
 use folkmoot_ports::media::FileBytes;

@@ -8,7 +8,7 @@ use std::sync::Arc;
 use axum::extract::{Path, State};
 use axum::{Extension, Json};
 use folkmoot_actions::provider_people;
-use folkmoot_node_core::audit::{Entry, Notes, Way};
+use folkmoot_audit::{Entry, Notes, Way};
 use folkmoot_node_core::boot::Running;
 use folkmoot_ops::api::providers::{
     AttachedProvider, ClientAuth, DetachedProvider, FormerProvider, PasswordRule, PasswordUsers,

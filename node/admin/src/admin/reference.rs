@@ -38,7 +38,11 @@ const MONITORING: [[&str; 2]; 3] = [
 
 #[test]
 fn the_reference_page_is_current() {
-    let sources = ["node/admin/src/admin/", "node/ops/src/api/"];
+    let sources = [
+        "node/admin/src/admin/",
+        "node/ops/src/api/",
+        "services/audit/src/api.rs",
+    ];
     let mut page = Page::new("Admin API", &sources);
     page.text(INTRODUCTION);
     page.text("## Health checks and metrics");

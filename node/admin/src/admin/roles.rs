@@ -7,7 +7,7 @@ use std::time::Duration;
 use axum::extract::State;
 use axum::{Extension, Json};
 use folkmoot_actions::people::{self, Asker};
-use folkmoot_node_core::audit::Notes;
+use folkmoot_audit::Notes;
 use folkmoot_node_core::boot::Running;
 use folkmoot_ops::api::roles::{ChangedRole, NewRole, ReturningRole, RoleHolder, RoleList};
 use folkmoot_ports::ClusterPort;

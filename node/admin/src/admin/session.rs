@@ -9,7 +9,7 @@ use axum::extract::{Query, State};
 use axum::http::request::Parts;
 use axum::http::{HeaderMap, HeaderName, header};
 use axum::{Extension, Json};
-use folkmoot_node_core::audit::{Entry, Way};
+use folkmoot_audit::{Entry, Way};
 use folkmoot_node_core::boot::Running;
 use folkmoot_ops::Kind;
 use folkmoot_ops::api::session::{

@@ -6,8 +6,8 @@ use std::time::Duration;
 
 use axum::extract::State;
 use axum::{Extension, Json};
+use folkmoot_audit::{Notes, without_secrets};
 use folkmoot_node_core::archive::bucket::setting_of;
-use folkmoot_node_core::audit::{Notes, without_secrets};
 use folkmoot_node_core::boot::shared_config::{
     Differences, check, differences, may_have_users, try_bucket,
 };

@@ -7,8 +7,12 @@ use axum::extract::{Query, State};
 use axum::http::StatusCode;
 use axum::response::IntoResponse;
 use axum::{Extension, Json};
-use folkmoot_node_core::audit::Notes;
+use folkmoot_audit::Notes;
+use folkmoot_cluster::environment::{Clock, SystemClock, SystemRandom};
+use folkmoot_cluster::join::JoinToken;
+use folkmoot_edge::{Grant, SigningKey, issue_with_creator};
 use folkmoot_node_core::boot::CLUSTER_KEY;
+use folkmoot_ops::Kind;
 use folkmoot_ops::api::status::{
     ClientTokenRequest, JoinTokenRequest, NewClientToken, NewJoinToken, NodeStatus, SessionCounts,
     StatusQuery,
@@ -21,10 +25,6 @@ use super::state::{Admin, Refusal};
 use crate::access::Caller;
 use crate::findings::{self, Area, Finding, Severity};
 use crate::health::Health;
-use folkmoot_cluster::environment::{Clock, SystemClock, SystemRandom};
-use folkmoot_cluster::join::JoinToken;
-use folkmoot_edge::{Grant, SigningKey, issue_with_creator};
-use folkmoot_ops::Kind;
 
 /// How long a client token is valid by default.
 const CLIENT_TOKEN_SECONDS: u64 = 24 * 3600;

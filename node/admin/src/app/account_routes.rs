@@ -10,7 +10,7 @@ use axum::response::{IntoResponse, Response};
 use axum::{Json, Router};
 use folkmoot_actions::access::By;
 use folkmoot_actions::erasure;
-use folkmoot_node_core::audit::Entry;
+use folkmoot_audit::Entry;
 use folkmoot_node_core::boot::Running;
 use folkmoot_node_core::roles::{Role, has_owner};
 use folkmoot_ports::{ClusterPort, GroupsWanted};

@@ -13,7 +13,7 @@ use axum::middleware::Next;
 use axum::response::Response;
 use folkmoot_actions::people::{Asker, find_person};
 use folkmoot_api::{Application, Failure, REQUEST_MAX};
-use folkmoot_node_core::audit::{AuditLog, Entry, HIDDEN, Way};
+use folkmoot_audit::{AuditLog, Entry, HIDDEN, Way};
 use folkmoot_node_core::node::Node;
 use folkmoot_outgoing::Networks;
 use folkmoot_wire::{Code, UserId};

@@ -13,6 +13,7 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use anyhow::{Context, bail};
+use folkmoot_audit::{AuditLog, Entry, Way};
 use folkmoot_backup::calendar::second;
 use folkmoot_backup::files::{self, RestoredFiles};
 use folkmoot_backup::kit::Kit;
@@ -34,7 +35,6 @@ use serde_json::json;
 use super::{archive, media, repeated_erasures};
 use crate::archive::bucket::setting_of;
 use crate::archive::claims::Claim;
-use crate::audit::{AuditLog, Entry, Way};
 use crate::config::Config;
 
 pub use last_node::LastNode;

@@ -6,8 +6,8 @@ use axum::Json;
 use axum::extract::{Extension, Path, Query, State};
 use folkmoot_actions::access::{Credential, judge};
 use folkmoot_actions::{commands, kinds, team};
+use folkmoot_audit::Notes;
 use folkmoot_crdt::hlc::Hlc;
-use folkmoot_node_core::audit::Notes;
 use folkmoot_ops::api::people::{GroupRole, NameSearch, PersonName};
 use folkmoot_ops::api::team::{
     DissolvedGroup, FoundGroups, GroupDetails, GroupFreeze, GroupMember, GroupMemberList,

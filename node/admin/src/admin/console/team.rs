@@ -6,7 +6,7 @@ use axum::Json;
 use axum::extract::{Extension, Path, State};
 use bytes::Bytes;
 use folkmoot_actions::{kinds, team};
-use folkmoot_node_core::audit::Notes;
+use folkmoot_audit::Notes;
 use folkmoot_ops::api::team::{
     GroupOfTeam, KindChange, KindList, KindOfUsers, NewTeamGroup, TeamChange, TeamDetails,
     TeamPreview,

@@ -5,6 +5,7 @@ use std::path::Path;
 use std::sync::Arc;
 
 use anyhow::{Context, bail, ensure};
+use folkmoot_audit::{AuditLog, Entry, Way};
 use folkmoot_backup::kit::Kit;
 use folkmoot_backup::restore::Survivor;
 use folkmoot_cluster::replica::meta_shard::MetaShard;
@@ -18,7 +19,6 @@ use serde_json::json;
 
 use super::{PlaceForFiles, complete, founder};
 use crate::archive::bucket::setting_of;
-use crate::audit::{AuditLog, Entry, Way};
 use crate::boot::{archive, authority};
 use crate::config::Config;
 

@@ -265,7 +265,7 @@ pub(super) async fn names(
 
 #[cfg(test)]
 mod tests {
-    use folkmoot_node_core::audit::Way;
+    use folkmoot_audit::Way;
     use folkmoot_wire::{RegionId, Slot};
 
     use super::*;

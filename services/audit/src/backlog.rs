@@ -7,7 +7,7 @@ use std::os::unix::fs::DirBuilderExt;
 use std::path::Path;
 
 use anyhow::{Context, ensure};
-use folkmoot_ops::Folder;
+use folkmoot_data_folder::Folder;
 use parking_lot::Mutex;
 
 use super::Entry;

@@ -4,8 +4,10 @@
 //! them, as during an outage or an upgrade, they wait on the node's disk. Operators can then still
 //! repair the cluster, and nothing happens without a trace.
 
+pub mod api;
 mod backlog;
 mod entry;
+pub mod export;
 mod search;
 
 use std::collections::BTreeMap;
@@ -15,7 +17,6 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use folkmoot_crdt::hlc::Hlc;
-use folkmoot_ops::audit_export;
 use folkmoot_ports::ClusterPort;
 use folkmoot_ports::restored::setting;
 use folkmoot_wire::entry::SALT_LEN;
@@ -27,12 +28,10 @@ use tokio::sync::Notify;
 use tokio::task::spawn_blocking;
 use tokio::time::{Instant, sleep, timeout};
 
+pub use api::{AccessWay as Way, AuditEntry as Entry, AuditOutcome as Outcome};
 use backlog::Backlog;
 use entry::cleaned;
 pub use entry::{HIDDEN, Notes, hide_called_path, without_path, without_secrets};
-pub use folkmoot_ops::api::audit::{
-    AccessWay as Way, AuditEntry as Entry, AuditOutcome as Outcome,
-};
 
 /// How long an action waits for the record, before its entry goes to the disk.
 const COMMIT_WAIT: Duration = Duration::from_secs(2);
@@ -49,6 +48,8 @@ const SAME_READ: Duration = Duration::from_secs(600);
 /// Writes and reads the audit log.
 pub struct AuditLog {
     cluster_port: Arc<dyn ClusterPort>,
+    /// Whether an entry may show the value of a configuration key.
+    is_public: fn(&str) -> bool,
     backlog: Arc<Backlog>,
     has_backlog: Notify,
     /// The reads of applications in this hour, by key and group.
@@ -60,9 +61,14 @@ pub struct AuditLog {
 impl AuditLog {
     /// The log of the node with this data folder. The node must also [`run`](Self::run) it.
     #[must_use]
-    pub fn open(cluster_port: Arc<dyn ClusterPort>, data: &Path) -> Self {
+    pub fn open(
+        cluster_port: Arc<dyn ClusterPort>,
+        data: &Path,
+        is_public: fn(&str) -> bool,
+    ) -> Self {
         Self {
             cluster_port,
+            is_public,
             backlog: Arc::new(Backlog::open(data)),
             has_backlog: Notify::new(),
             reads: Mutex::default(),
@@ -72,7 +78,7 @@ impl AuditLog {
 
     /// Leaves an entry in the data folder of a node that does not run. It hands it over when it starts.
     pub fn leave(data: &Path, entry: Entry) -> anyhow::Result<()> {
-        Backlog::open(data).push(&cleaned(entry))
+        Backlog::open(data).push(&cleaned(entry, |_| false))
     }
 
     /// Number of entries that wait on this node's disk.
@@ -90,7 +96,7 @@ impl AuditLog {
     }
 
     /// Writes an entry into the record of a region, whole and never to the disk. Returns its seq.
-    pub(crate) async fn certify(&self, region: RegionId, entry: Entry) -> Result<u64, Fault> {
+    pub async fn certify(&self, region: RegionId, entry: Entry) -> Result<u64, Fault> {
         let placement = self.cluster_port.placement();
         let mut regions = placement.state().regions.iter();
         let named = regions.find(|known| known.id == u32::from(region.0));
@@ -260,7 +266,7 @@ impl AuditLog {
     }
 
     async fn write(&self, entry: Entry) -> Result<(), Fault> {
-        let entry = cleaned(entry);
+        let entry = cleaned(entry, self.is_public);
         // An entry must not overtake those that wait.
         if self.waiting() == 0 {
             let committed = timeout(COMMIT_WAIT, self.commit(&entry)).await;
@@ -309,7 +315,7 @@ impl AuditLog {
             client_msg_id: id.to_bytes(),
             kind: Kind::Notice as i32,
             salt: Bytes::copy_from_slice(&salt),
-            body: audit_export::body(json),
+            body: export::body(json),
             ..Append::default()
         };
         let op = command::Op::AppendRecord(append);

@@ -5,8 +5,6 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use folkmoot_crdt::hlc::Hlc;
-use folkmoot_ops::api::audit::{AuditAction, AuditFilter, AuditPage};
-use folkmoot_ops::audit_export;
 use folkmoot_ports::LogRange;
 use folkmoot_wire::proto::LogSlice;
 use folkmoot_wire::{Code, Fault, GroupId, RegionId, limits};
@@ -14,6 +12,8 @@ use futures_util::future::join_all;
 use tokio::time::timeout;
 
 use super::{AuditLog, Entry, Outcome};
+use crate::api::{AuditAction, AuditFilter, AuditPage};
+use crate::export;
 
 /// How long a page waits for a region.
 const REGION_WAIT: Duration = Duration::from_secs(3);
@@ -150,7 +150,7 @@ impl AuditLog {
 
 fn decode(slice: &LogSlice) -> Vec<(u64, Entry)> {
     let entries = slice.entries.iter().filter_map(|sealed| {
-        let entry = serde_json::from_str(&audit_export::json_of(sealed)?).ok()?;
+        let entry = serde_json::from_str(&export::json_of(sealed)?).ok()?;
         Some((sealed.decode_header().ok()?.seq, entry))
     });
     entries.collect()

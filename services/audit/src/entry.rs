@@ -26,7 +26,7 @@ pub fn hide_called_path(entry: &mut Entry) {
     }
 }
 
-fn hide_configured_secrets(entry: &mut Entry) {
+fn hide_configured_secrets(entry: &mut Entry, is_public: fn(&str) -> bool) {
     if entry.action != "config.set" {
         return;
     }
@@ -37,7 +37,7 @@ fn hide_configured_secrets(entry: &mut Entry) {
             continue;
         };
         for (name, value) in values.iter_mut().filter(|(_, value)| !value.is_null()) {
-            if !crate::config::shared::is_public(name) {
+            if !is_public(name) {
                 *value = HIDDEN.into();
             } else if let Some(url) = value.as_str().filter(|text| text.contains("://")) {
                 *value = without_path(url).into();
@@ -47,9 +47,9 @@ fn hide_configured_secrets(entry: &mut Entry) {
 }
 
 /// Removes the secrets, and limits the size.
-pub(super) fn cleaned(mut entry: Entry) -> Entry {
+pub(super) fn cleaned(mut entry: Entry, is_public: fn(&str) -> bool) -> Entry {
     hide_called_path(&mut entry);
-    hide_configured_secrets(&mut entry);
+    hide_configured_secrets(&mut entry, is_public);
     for text in [&mut entry.target, &mut entry.reason, &mut entry.error] {
         *text = text.chars().take(TEXT_MAX).collect();
     }
@@ -186,7 +186,7 @@ mod tests {
                 new: json!({ "url": url }),
                 ..Entry::new(Way::Machine, action)
             };
-            assert_eq!(cleaned(entry).new["url"], kept);
+            assert_eq!(cleaned(entry, |_| false).new["url"], kept);
         }
     }
 
@@ -206,7 +206,7 @@ mod tests {
             reason: "é".repeat(TEXT_MAX + 1),
             ..Entry::new(Way::Machine, "hook.add")
         };
-        let entry = cleaned(entry);
+        let entry = cleaned(entry, |_| false);
         let expected = json!({
             "client_secret": "...",
             "keep_survival": true,
