@@ -39,6 +39,9 @@ impl ApplyError {
     }
 }
 
+/// The refusal of whatever needs a higher apply version than the shard has.
+pub(crate) const TOO_NEW: &str = "the shard does not know this command yet";
+
 /// Why a command did not succeed.
 #[derive(Debug)]
 pub(crate) enum Failure {

@@ -9,7 +9,7 @@ use folkmoot_wire::proto::{
 };
 use folkmoot_wire::{Code, Fault, GroupId, version};
 
-use crate::answer::{Answer, done, refuse};
+use crate::answer::{Answer, Checked, TOO_NEW, done, refuse};
 use crate::deliveries;
 use crate::rules::blocks;
 use crate::rules::{
@@ -25,26 +25,20 @@ use crate::state::group::Group;
 use crate::state::request::{Request, Source};
 use crate::state::{State, Step, dedup};
 
-/// What a build answers to a command that it does not know.
-const NO_OPERATION: &str = "the command has no operation";
-
 /// Refuses a command that is newer than the apply version of the shard.
-macro_rules! require_version {
-    ($state:ident, APPLY_OLDEST) => {};
-    ($state:ident, $first:ident, $refusal:expr) => {
-        if !$state.supports(version::$first) {
-            return refuse(Code::UnknownRequest, $refusal);
-        }
-    };
+fn require_version(state: &State, first: u32) -> Checked<()> {
+    match state.supports(first) {
+        true => Ok(()),
+        false => refuse(Code::UnknownRequest, TOO_NEW),
+    }
 }
 
-/// Writes [`run`]. A row has the command, its rule and its first apply version. Unless that is the
-/// oldest one, the text of the refusal for shards with a lower version follows.
+/// Writes [`run`]. A row has the command, its rule and its first apply version.
 macro_rules! commands {
     (
-        group: { $($group_op:ident: $group_rule:path, $group_first:ident $(, $group_refusal:expr)?;)* }
-        moves: { $($move_op:ident: $move_rule:path, $move_first:ident $(, $move_refusal:expr)?;)* }
-        shard: { $($shard_op:ident: $shard_rule:path, $shard_first:ident $(, $shard_refusal:expr)?;)* }
+        group: { $($group_op:ident: $group_rule:path, $group_first:ident;)* }
+        moves: { $($move_op:ident: $move_rule:path, $move_first:ident;)* }
+        shard: { $($shard_op:ident: $shard_rule:path, $shard_first:ident;)* }
     ) => {
         /// Applies one command.
         pub(crate) fn run(state: &mut State, step: &Step, command: Command) -> Answer {
@@ -55,7 +49,7 @@ macro_rules! commands {
                     if let Some(redirect) = state.redirect(&id)? {
                         return Ok(redirect);
                     }
-                    require_version!(state, $group_first $(, $group_refusal)?);
+                    require_version(state, version::$group_first)?;
                     let mut group = Group::new(id, step, state);
                     blocks::check(&mut group, actor)?;
                     $group_rule(&mut group, op)
@@ -65,14 +59,14 @@ macro_rules! commands {
                     if let Some(redirect) = moves::redirect(state, &id)? {
                         return Ok(redirect);
                     }
-                    require_version!(state, $move_first $(, $move_refusal)?);
+                    require_version(state, version::$move_first)?;
                     $move_rule(state, id, op)
                 })*
                 $(Some(Op::$shard_op(op)) => {
-                    require_version!(state, $shard_first $(, $shard_refusal)?);
+                    require_version(state, version::$shard_first)?;
                     $shard_rule(state, op)
                 })*
-                None => refuse(Code::UnknownRequest, NO_OPERATION),
+                None => refuse(Code::UnknownRequest, "the command has no operation"),
             }
         }
     };
@@ -85,69 +79,69 @@ commands! {
         Cursors:        row_commands::move_cursors, APPLY_OLDEST;
         SelfRows:       row_commands::merge_selves, APPLY_OLDEST;
         Collect:        tombstones::collect,        APPLY_OLDEST;
-        CutLog:         cut::cut,                   APPLY_RETENTION, NO_OPERATION;
-        DropCopies:     holds::drop_copies,         APPLY_MODERATION, NO_OPERATION;
-        AddPart:        archive::add_part,          APPLY_ARCHIVE, NO_OPERATION;
-        ReplacePart:    archive::replace_part,      APPLY_ARCHIVE, NO_OPERATION;
+        CutLog:         cut::cut,                   APPLY_RETENTION;
+        DropCopies:     holds::drop_copies,         APPLY_MODERATION;
+        AddPart:        archive::add_part,          APPLY_ARCHIVE;
+        ReplacePart:    archive::replace_part,      APPLY_ARCHIVE;
         Delivery:       deliveries::deliver,        APPLY_OLDEST;
         // Changes nothing before `AskToJoin` has made an applicant.
         TurnDown:       applicants::turn_down,      APPLY_OLDEST;
-        NewDelivery:    deliveries::deliver,        APPLY_CHAT, "the command does not apply to a group";
-        React:          reactions::react,           APPLY_CHAT, "not all nodes support reactions yet";
-        Vote:           polls::vote,                APPLY_CHAT, "not all nodes support polls yet";
-        ClosePoll:      polls::close,               APPLY_CHAT, "not all nodes support polls yet";
-        Take:           packets::take,              APPLY_CHAT, "not all nodes support red packets yet";
-        SettlePacket:   packets::settle,            APPLY_CHAT, "not all nodes support red packets yet";
-        ChangeAccount:  balances::change_account,   APPLY_CHAT, "not all nodes support accounts yet";
-        SetInvite:      invites::set,               APPLY_CHAT, "not all nodes support invitations yet";
-        AskToJoin:      applicants::ask_to_join,    APPLY_CHAT, "not all nodes support invitations yet";
-        SetPerson:      person::set,                APPLY_CHAT, "not all nodes support names of users yet";
-        SetDetails:     person::set_details,        APPLY_APP_DATA, "not all nodes support pictures, status and data of users yet: try again after the upgrade";
-        SetContact:     contacts::set,              APPLY_CHAT, "not all nodes support friends yet";
-        SetOwn:         private::set,               APPLY_CHAT, "not all nodes support drafts yet";
-        Tell:           private::send_notice,       APPLY_CHAT, "not all nodes support private notices yet";
-        ChangePush:     push::change,               APPLY_CHAT, "not all nodes support push notifications yet";
-        ChangePushWithKey: push::change,            APPLY_PUSH_KEYS, "not all nodes support sealed push notifications yet: try again after the upgrade";
-        ChangePushWithCall: push::change_with_call, APPLY_CALLS, "not all nodes support calls yet: try again after the upgrade";
-        ChangeBots:     bots::change,               APPLY_CHAT, "not all nodes support webhooks and bots yet";
-        EditNote:       notes::edit,                APPLY_NOTES, "not all nodes support notes yet: try again after the upgrade";
-        RemoveNote:     notes::remove,              APPLY_NOTES, "not all nodes support notes yet: try again after the upgrade";
-        RestartNote:    notes::restart,             APPLY_NOTE_VERSIONS, NO_OPERATION;
-        SetSticker:     stickers::set,              APPLY_NOTES, "not all nodes support stickers yet: try again after the upgrade";
-        AddScheduled:   scheduled::add,             APPLY_NOTES, "not all nodes support scheduled messages yet: try again after the upgrade";
-        MoveScheduled:  scheduled::reschedule,      APPLY_NOTES, "not all nodes support scheduled messages yet: try again after the upgrade";
-        ReplaceScheduled: scheduled::replace,       APPLY_EDITS_SCHEDULED, "not all nodes can edit scheduled messages yet: try again after the upgrade";
-        SendScheduled:  scheduled::send,            APPLY_NOTES, "not all nodes support scheduled messages yet: try again after the upgrade";
-        ChangeSignIn:   credentials::change,        APPLY_ACCOUNTS, "not all nodes support accounts yet: try again after the upgrade";
-        SetAccountInvite: invites::set_for_accounts, APPLY_ACCOUNTS, "not all nodes support accounts yet: try again after the upgrade";
-        SetGuestInvite: invites::set_for_guests,    APPLY_TEAMS, "not all nodes support guests yet: try again after the upgrade";
-        SetKind:        person::set_kind,           APPLY_TEAMS, "not all nodes support kinds of users yet: try again after the upgrade";
-        SetQuietTime:   person::set_quiet_time,     APPLY_TEAMS, "not all nodes support quiet times yet: try again after the upgrade";
-        SetOff:         features::set_off,          APPLY_TEAMS, "not all nodes can turn features off yet: try again after the upgrade";
-        Refuse:         dedup::refusals::refuse_once, APPLY_MODERATION, "not all nodes support word lists yet: try again after the upgrade";
-        Reported:       append_reported,            APPLY_MODERATION, "not all nodes support word lists yet: try again after the upgrade";
-        SettleFiles:    rule_reports::settle_files, APPLY_MODERATION, NO_OPERATION;
-        Freeze:         freeze::set,                APPLY_MODERATION, "not all nodes can freeze groups yet: try again after the upgrade";
-        SetThread:      threads::mark,              APPLY_THREADS, "not all nodes support followed threads yet: try again after the upgrade";
-        SetAccess:      access::set,                APPLY_CHAT, "not all nodes support disabled users yet: try again after the upgrade";
-        BeginSweep:     sweeps::begin,              APPLY_MODERATION, "not all nodes support sweeps yet: try again after the upgrade";
-        EraseUser:      sweeps::erase_user,         APPLY_MODERATION, "not all nodes support erasure yet: try again after the upgrade";
-        AdvanceSweep:   sweeps::advance,            APPLY_MODERATION, NO_OPERATION;
-        ForgetUser:     erasure::forget_user,       APPLY_MODERATION, NO_OPERATION;
-        RecallAll:      erasure::recall_all,        APPLY_MODERATION, "not all nodes support sweeps yet: try again after the upgrade";
-        TakeDown:       takedown::take_down,        APPLY_RECOVERY, NO_OPERATION;
-        RemoveItems:    made::remove_items,         APPLY_RECOVERY, "not all nodes let moderators remove notes and stickers yet: try again after the upgrade";
-        AddHistory:     history::add,               APPLY_IMPORTS, "not all nodes support imports yet: try again after the upgrade";
-        AppendRecord:   records::append,            APPLY_RECORDS, "not all nodes support the audit log yet";
-        FileReport:     cases::report,              APPLY_MODERATION, "not all nodes support reports yet: try again after the upgrade";
-        DecideCase:     cases::decide,              APPLY_MODERATION, "not all nodes support reports yet: try again after the upgrade";
-        AnswerCase:     cases::answer,              APPLY_MODERATION, "not all nodes support reports yet: try again after the upgrade";
-        MarkNotice:     case_notices::mark,         APPLY_MODERATION, "not all nodes support reports yet: try again after the upgrade";
-        KeepEvidence:   records::keep,              APPLY_MODERATION, "not all nodes support evidence yet: try again after the upgrade";
-        ChangeDevices:  devices::change,            APPLY_ENCRYPTION, "not all nodes support encryption yet: try again after the upgrade";
-        EndLeaves:      rekeys::end_leaves,         APPLY_ENCRYPTION, NO_OPERATION;
-        ChangeCall:     calls::change,              APPLY_CALLS, "not all nodes support calls yet: try again after the upgrade";
-        ForApplication: append_for_application,     APPLY_CHAT, "not all nodes support applications yet: try again after the upgrade";
+        NewDelivery:    deliveries::deliver,        APPLY_CHAT;
+        React:          reactions::react,           APPLY_CHAT;
+        Vote:           polls::vote,                APPLY_CHAT;
+        ClosePoll:      polls::close,               APPLY_CHAT;
+        Take:           packets::take,              APPLY_CHAT;
+        SettlePacket:   packets::settle,            APPLY_CHAT;
+        ChangeAccount:  balances::change_account,   APPLY_CHAT;
+        SetInvite:      invites::set,               APPLY_CHAT;
+        AskToJoin:      applicants::ask_to_join,    APPLY_CHAT;
+        SetPerson:      person::set,                APPLY_CHAT;
+        SetDetails:     person::set_details,        APPLY_APP_DATA;
+        SetContact:     contacts::set,              APPLY_CHAT;
+        SetOwn:         private::set,               APPLY_CHAT;
+        Tell:           private::send_notice,       APPLY_CHAT;
+        ChangePush:     push::change,               APPLY_CHAT;
+        ChangePushWithKey: push::change,            APPLY_PUSH_KEYS;
+        ChangePushWithCall: push::change_with_call, APPLY_CALLS;
+        ChangeBots:     bots::change,               APPLY_CHAT;
+        EditNote:       notes::edit,                APPLY_NOTES;
+        RemoveNote:     notes::remove,              APPLY_NOTES;
+        RestartNote:    notes::restart,             APPLY_NOTE_VERSIONS;
+        SetSticker:     stickers::set,              APPLY_NOTES;
+        AddScheduled:   scheduled::add,             APPLY_NOTES;
+        MoveScheduled:  scheduled::reschedule,      APPLY_NOTES;
+        ReplaceScheduled: scheduled::replace,       APPLY_EDITS_SCHEDULED;
+        SendScheduled:  scheduled::send,            APPLY_NOTES;
+        ChangeSignIn:   credentials::change,        APPLY_ACCOUNTS;
+        SetAccountInvite: invites::set_for_accounts, APPLY_ACCOUNTS;
+        SetGuestInvite: invites::set_for_guests,    APPLY_TEAMS;
+        SetKind:        person::set_kind,           APPLY_TEAMS;
+        SetQuietTime:   person::set_quiet_time,     APPLY_TEAMS;
+        SetOff:         features::set_off,          APPLY_TEAMS;
+        Refuse:         dedup::refusals::refuse_once, APPLY_MODERATION;
+        Reported:       append_reported,            APPLY_MODERATION;
+        SettleFiles:    rule_reports::settle_files, APPLY_MODERATION;
+        Freeze:         freeze::set,                APPLY_MODERATION;
+        SetThread:      threads::mark,              APPLY_THREADS;
+        SetAccess:      access::set,                APPLY_CHAT;
+        BeginSweep:     sweeps::begin,              APPLY_MODERATION;
+        EraseUser:      sweeps::erase_user,         APPLY_MODERATION;
+        AdvanceSweep:   sweeps::advance,            APPLY_MODERATION;
+        ForgetUser:     erasure::forget_user,       APPLY_MODERATION;
+        RecallAll:      erasure::recall_all,        APPLY_MODERATION;
+        TakeDown:       takedown::take_down,        APPLY_RECOVERY;
+        RemoveItems:    made::remove_items,         APPLY_RECOVERY;
+        AddHistory:     history::add,               APPLY_IMPORTS;
+        AppendRecord:   records::append,            APPLY_RECORDS;
+        FileReport:     cases::report,              APPLY_MODERATION;
+        DecideCase:     cases::decide,              APPLY_MODERATION;
+        AnswerCase:     cases::answer,              APPLY_MODERATION;
+        MarkNotice:     case_notices::mark,         APPLY_MODERATION;
+        KeepEvidence:   records::keep,              APPLY_MODERATION;
+        ChangeDevices:  devices::change,            APPLY_ENCRYPTION;
+        EndLeaves:      rekeys::end_leaves,         APPLY_ENCRYPTION;
+        ChangeCall:     calls::change,              APPLY_CALLS;
+        ForApplication: append_for_application,     APPLY_CHAT;
     }
     // For a group that changes its home: `fn(&mut State, GroupId, Op) -> Answer`.
     moves: {
@@ -170,12 +164,12 @@ commands! {
         OutboxAck:       acks::outbox_ack,            APPLY_OLDEST;
         // Changes nothing before a red packet has made a task.
         DueDone:         acks::due_done,              APPLY_OLDEST;
-        KeepPositions:   positions::keep,             APPLY_CHAT, NO_OPERATION;
-        FenceCuts:       fence_cuts,                  APPLY_RETENTION, "not all nodes support retention yet: try again after the upgrade";
-        FenceRecalls:    fence_cuts,                  APPLY_MODERATION, NO_OPERATION;
-        ForgetSubjects:  directory::forget_subjects,  APPLY_MODERATION, NO_OPERATION;
-        ClaimPushToken:  directory::claim_push_token, APPLY_PUSH_OWNERS, "not all nodes know the owners of push tokens yet";
-        ClaimGroupKey:   directory::claim_group_key,  APPLY_LIVE, "not all nodes support keys of groups yet: try again after the upgrade";
+        KeepPositions:   positions::keep,             APPLY_CHAT;
+        FenceCuts:       fence_cuts,                  APPLY_RETENTION;
+        FenceRecalls:    fence_cuts,                  APPLY_MODERATION;
+        ForgetSubjects:  directory::forget_subjects,  APPLY_MODERATION;
+        ClaimPushToken:  directory::claim_push_token, APPLY_PUSH_OWNERS;
+        ClaimGroupKey:   directory::claim_group_key,  APPLY_LIVE;
     }
 }
 

@@ -8,9 +8,10 @@ pub const NODE: u32 = 1;
 /// all replicas apply commands.
 pub const APPLY: u32 = 18;
 /// The apply version of the last release. A cluster can be upgraded node by node only from this
-/// version: a node refuses its first start beside an older one.
+/// version: a node refuses its first start beside an older one. An older shard only replays its log,
+/// and is raised before it serves.
 pub const APPLY_LAST_RELEASE: u32 = 17;
-/// The lowest apply version of a released build. A new shard starts with it.
+/// The lowest apply version of a released build. The log of every shard begins with its rules.
 pub const APPLY_OLDEST: u32 = 12;
 /// From this apply version on, the rules of the whole chat apply: reactions, polls, red packets,
 /// contacts, invitations, notifications, events, applications and bots.
@@ -23,10 +24,6 @@ pub const APPLY_DELETES_REACTIONS: u32 = 15;
 /// From this apply version on, a vote or a reaction that changes nothing still overrules older
 /// attempts.
 pub const APPLY_REPEATS_OVERRULE: u32 = 15;
-/// Builds with this version keep the keys of nodes in the meta shard.
-pub const APPLY_NODE_KEYS: u32 = 15;
-/// Builds with this version keep providers, and challenges for certificates, in the meta shard.
-pub const APPLY_PROVIDERS: u32 = 15;
 /// From this apply version on, a token for push notifications has one owner.
 pub const APPLY_PUSH_OWNERS: u32 = 15;
 /// From this apply version on, a device can name a key, an app and Apple's service for development.
@@ -73,12 +70,8 @@ pub const APPLY_FOLDERS: u32 = 15;
 /// From this apply version on, regions have records. Builds with it keep roles, and keys with
 /// limits, in the meta shard.
 pub const APPLY_RECORDS: u32 = 15;
-/// From this apply version on, all nodes find accounts by address and by the user name at a provider.
-pub const APPLY_FINDS_ACCOUNTS: u32 = 16;
 /// From this apply version on, the console can demand a passkey.
 pub const APPLY_ROLE_PASSKEY: u32 = 16;
-/// From this apply version on, a hook can leave out direct chats.
-pub const APPLY_HOOKS_WITHOUT_DIRECT: u32 = 16;
 /// From this apply version on, an operator can skip an event of a hook.
 pub const APPLY_SKIPPED_EVENTS: u32 = 16;
 /// From this apply version on, credentials record their maker and their time, and disabling a person

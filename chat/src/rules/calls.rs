@@ -18,7 +18,7 @@ use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, Fault, UserId, safeguard, version, without};
 
 use super::{encrypted, posting, reactions};
-use crate::answer::{Answer, ApplyError, Checked, done, invalid, refuse};
+use crate::answer::{Answer, ApplyError, Checked, TOO_NEW, done, invalid, refuse};
 use crate::state::authority::Actor;
 use crate::state::group::Group;
 use crate::state::order::Age;
@@ -69,8 +69,7 @@ pub(crate) fn take_kind(group: &Group, append: &mut Append, source: &Source) -> 
     }
     // Older builds refuse this kind too, with the same code.
     if !group.supports(version::APPLY_CALLS) {
-        let detail = "not all nodes support calls yet: try again after the upgrade";
-        return refuse(Code::Invalid, detail);
+        return refuse(Code::Invalid, TOO_NEW);
     }
     append.kind = Kind::Message as i32;
     if let Some(call) = &mut append.call

@@ -12,7 +12,7 @@ use folkmoot_wire::{Code, limits, version};
 use prost::Message;
 
 use super::{grants, identities, sessions};
-use crate::answer::{Answer, Checked, done, refuse};
+use crate::answer::{Answer, Checked, TOO_NEW, done, refuse};
 use crate::state::group::Group;
 
 /// Changes the account of the person of this self group.
@@ -83,7 +83,7 @@ fn without_providers(command: &mut ChangeSignIn) -> Checked<()> {
             | Change::ClaimGrant(_)
             | Change::ReturnGrant(_)
             | Change::SetEmail(_),
-        ) => return refuse(Code::UnknownRequest, "finish the upgrade of all nodes"),
+        ) => return refuse(Code::UnknownRequest, TOO_NEW),
         _ => {}
     }
     Ok(())
@@ -187,7 +187,7 @@ fn make_link(group: &mut Group, mut held: CredentialsValue, mut link: PasswordLi
 /// The first key stays, because a browser may have encrypted with it.
 fn set_unsent_key(group: &mut Group, mut held: CredentialsValue, key: Bytes) -> Answer {
     if !group.supports(version::APPLY_SAFE_DEFAULTS) {
-        return refuse(Code::UnknownRequest, "finish the upgrade of all nodes");
+        return refuse(Code::UnknownRequest, TOO_NEW);
     }
     if !held.unsent_key.is_empty() {
         return done();

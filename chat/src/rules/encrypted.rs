@@ -12,7 +12,7 @@ use folkmoot_wire::proto::{
 use folkmoot_wire::row::{RowKey, RowKind};
 use folkmoot_wire::{Code, Fault, GroupId, ObjectId, UserId, expiry, safeguard, version, without};
 
-use crate::answer::{ApplyError, Checked, invalid, refuse};
+use crate::answer::{ApplyError, Checked, TOO_NEW, invalid, refuse};
 use crate::state::group::Group;
 use crate::state::request::{Request, Source};
 
@@ -20,9 +20,7 @@ use crate::state::request::{Request, Source};
 pub(crate) fn group_id(bytes: &[u8], has_encryption: bool) -> Result<GroupId, Fault> {
     let id = GroupId::from_slice(bytes).map_err(invalid)?;
     match id.is_encrypted() && !has_encryption {
-        true => Err(invalid(
-            "not all nodes support encryption yet: try again after the upgrade",
-        )),
+        true => Err(invalid(TOO_NEW)),
         false => Ok(id),
     }
 }

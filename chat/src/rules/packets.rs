@@ -14,7 +14,7 @@ use folkmoot_wire::row::PAYMENT_ID_LEN;
 use folkmoot_wire::{Code, Fault, UserId, limits, safeguard, version};
 
 use super::reactions;
-use crate::answer::{Answer, ApplyError, Checked, answer, done, refuse};
+use crate::answer::{Answer, ApplyError, Checked, TOO_NEW, answer, done, refuse};
 use crate::state::group::Group;
 use crate::state::request::Request;
 
@@ -29,8 +29,7 @@ pub(crate) fn check_rules(group: &Group, append: &mut Append) -> Checked<()> {
     }
     // Older builds refuse this kind too, with the same code.
     if !group.supports(version::APPLY_CHAT) {
-        let detail = "not all nodes support red packets yet: try again after the upgrade";
-        return refuse(Code::Invalid, detail);
+        return refuse(Code::Invalid, TOO_NEW);
     }
     append.kind = Kind::Message as i32;
     let is_valid = |rules: &PacketRules| {

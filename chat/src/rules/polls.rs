@@ -8,7 +8,7 @@ use folkmoot_wire::proto::{Append, ClosePoll, Kind, PollRules, PollValue, Reacti
 use folkmoot_wire::{Code, UserId, limits, safeguard, version};
 
 use super::{freeze, reactions};
-use crate::answer::{Answer, ApplyError, Checked, done, refuse};
+use crate::answer::{Answer, ApplyError, Checked, TOO_NEW, done, refuse};
 use crate::state::group::Group;
 use crate::state::request::Request;
 
@@ -19,8 +19,7 @@ pub(crate) fn take_rules(group: &Group, append: &mut Append) -> Checked<Option<P
     }
     // Older builds refuse this kind too, with the same code.
     if !group.supports(version::APPLY_CHAT) {
-        let detail = "not all nodes support polls yet: try again after the upgrade";
-        return refuse(Code::Invalid, detail);
+        return refuse(Code::Invalid, TOO_NEW);
     }
     append.kind = Kind::Message as i32;
     match append.poll.take() {

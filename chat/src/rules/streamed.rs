@@ -10,7 +10,7 @@ use folkmoot_wire::proto::{Append, EntryHeader, Kind, ReactionsValue, StoredDue,
 use folkmoot_wire::{Code, version};
 
 use super::{features, freeze, posting, reactions, threads};
-use crate::answer::{Answer, ApplyError, Checked, done, refuse};
+use crate::answer::{Answer, ApplyError, Checked, TOO_NEW, done, refuse};
 use crate::state::group::Group;
 use crate::state::request::Request;
 use crate::state::sequence::committed;
@@ -24,8 +24,7 @@ pub(crate) fn take_kind(group: &Group, append: &mut Append) -> Checked<()> {
     }
     // Older builds refuse this kind too, with the same code.
     if !group.supports(version::APPLY_LIVE) {
-        let detail = "not all nodes support streamed messages yet: try again after the upgrade";
-        return refuse(Code::Invalid, detail);
+        return refuse(Code::Invalid, TOO_NEW);
     }
     append.kind &= !APPEND_STREAMED;
     let is_message = append.kind & !APPEND_EXPIRING == Kind::Message as i32;

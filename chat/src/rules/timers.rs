@@ -8,7 +8,7 @@ use folkmoot_wire::row::{RowKey, RowKind};
 use folkmoot_wire::{Code, expiry, version};
 
 use super::{reactions, settings};
-use crate::answer::{ApplyError, Checked, refuse};
+use crate::answer::{ApplyError, Checked, TOO_NEW, refuse};
 use crate::state::group::Group;
 
 /// Makes an ordinary append out of one that sets a timer or a period.
@@ -20,8 +20,7 @@ pub(crate) fn take_kind(group: &Group, append: &mut Append) -> Checked<()> {
     }
     // Older builds refuse this kind too, with the same code.
     if !group.supports(version::APPLY_RETENTION) {
-        let detail = "not all nodes support disappearing messages yet: try again after the upgrade";
-        return refuse(Code::Invalid, detail);
+        return refuse(Code::Invalid, TOO_NEW);
     }
     append.kind &= !APPEND_EXPIRING;
     let is_message = append.kind == APPEND_POLL

@@ -10,7 +10,7 @@ use folkmoot_wire::row::{self, RowKey};
 use folkmoot_wire::{Code, GroupId, UserId, limits, version};
 
 use super::holds;
-use crate::answer::{Answer, ApplyError, done, refuse};
+use crate::answer::{Answer, ApplyError, TOO_NEW, done, refuse};
 use crate::state::group::Group;
 
 /// Rows of a group that can be deleted.
@@ -92,8 +92,7 @@ pub(crate) fn collect(group: &mut Group, collect: CollectRows) -> Answer {
 /// Leaves the traces of members whose rows an earlier apply version has deleted.
 fn remember(group: &mut Group, users: &[Bytes]) -> Answer {
     if !group.supports(version::APPLY_THREADS) {
-        let detail = "not all nodes support teams yet: try again after the upgrade";
-        return refuse(Code::Invalid, detail);
+        return refuse(Code::Invalid, TOO_NEW);
     }
     if group.shared_value()?.is_none_or(|value| value.dissolved) {
         return Err(Code::NotFound.into());

@@ -511,7 +511,7 @@ fn update_node(state: &mut MetaState, node: Option<NodeRecord>) -> Result<u32, F
     held.site = node.site;
     held.has_ca = node.has_ca && knows_holders;
     // The first key stays. Nodes announce one only when all replicas have this rule: see
-    // `APPLY_NODE_KEYS`.
+    // `upgrade::must_wait`.
     if held.key_fingerprint.is_empty() {
         held.key_fingerprint = node.key_fingerprint;
     }

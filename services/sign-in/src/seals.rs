@@ -41,13 +41,12 @@ impl SignIn {
         Some(payload)
     }
 
-    /// A node announces its key after its first start, once all voters of the meta shard can keep it.
+    /// A node announces its key after its first start.
     pub(crate) fn check_key_is_known(&self) -> Result<(), Fault> {
         if token_key(&self.cluster_port.placement(), self.cluster_port.node()).is_some() {
             return Ok(());
         }
-        let detail =
-            "the cluster does not know the key of this node yet: try again, or finish the upgrade";
+        let detail = "the cluster does not know the key of this node yet: try again";
         Err(Fault::new(Code::Unavailable, detail).retry_after(limits::BUSY_RETRY_MS))
     }
 }

@@ -17,10 +17,10 @@ pub fn console_passkeys<'a>(state: &'a MetaState, user: &[u8]) -> &'a [bytes::By
 }
 
 fn check_supported(state: &MetaState) -> Result<(), Fault> {
-    let too_old = || Fault::new(Code::UnknownRequest, "upgrade all nodes first");
-    supports(state, version::APPLY_ROLE_PASSKEY)
-        .then_some(())
-        .ok_or_else(too_old)
+    match supports(state, version::APPLY_ROLE_PASSKEY) {
+        true => Ok(()),
+        false => Err(Code::UnknownRequest.into()),
+    }
 }
 
 /// Demands a passkey, or no longer does. A password may have confirmed a laptop, so these keys end.

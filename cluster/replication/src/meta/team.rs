@@ -62,7 +62,7 @@ impl UserRight {
 fn check_supported(state: &MetaState) -> Result<(), Fault> {
     match supports(state, version::APPLY_TEAMS) {
         true => Ok(()),
-        false => Err(Fault::new(Code::UnknownRequest, "upgrade all nodes first")),
+        false => Err(Code::UnknownRequest.into()),
     }
 }
 
