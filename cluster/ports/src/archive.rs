@@ -2,7 +2,14 @@
 
 use async_trait::async_trait;
 use bytes::Bytes;
+use folkmoot_wire::proto::{ArchiveSetting, MetaState};
 use folkmoot_wire::{Fault, GroupId};
+
+/// The setting of a cluster; `None`: its archive was never on.
+#[must_use]
+pub fn setting_of(state: &MetaState) -> Option<ArchiveSetting> {
+    state.retention.as_ref()?.archive
+}
 
 /// Names an object. It is written once, and the row `Part(last)` of its group names it while it is in use.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]

@@ -4,9 +4,11 @@
 pub mod bucket;
 pub(crate) mod claims;
 mod collector;
+pub mod for_backup;
 pub mod losses;
 pub(crate) mod parts;
 pub mod purge;
+pub mod restore;
 pub mod same_bucket;
 pub(crate) mod schedule;
 pub mod usage;

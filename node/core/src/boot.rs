@@ -10,6 +10,7 @@ mod calls;
 mod certificate;
 mod client_keys;
 mod empty_folder;
+pub mod for_restore;
 mod joining;
 mod leaving;
 mod location_database;
@@ -20,14 +21,11 @@ mod packs;
 mod peer_search;
 mod push;
 mod repeated_erasures;
-pub mod restored_archive;
-pub mod restored_folder;
 mod running_file;
 mod search;
 pub mod shared_config;
 mod sign_in;
 mod sockets;
-mod waiting_files;
 
 use std::net::SocketAddr;
 use std::path::PathBuf;
@@ -38,10 +36,15 @@ use anyhow::{Context, bail};
 use bytes::Bytes;
 use folkmoot_api::Commands;
 use folkmoot_audit::AuditLog;
+use folkmoot_backup::backups::Backups;
+use folkmoot_backup::copy_watch::CopyWatch;
+use folkmoot_backup::folder_copies::Runs;
+use folkmoot_backup::{restored_folder, waiting_files};
 use folkmoot_chat::rows::digest_key;
 use folkmoot_cluster::deps::{GossipParts, Parts, next_start};
 use folkmoot_cluster::environment::{Clock, SystemClock, SystemRandom, Threads};
 use folkmoot_cluster::replica::meta_shard::MetaShard;
+use folkmoot_cluster::{Cluster, Opaque};
 use folkmoot_consensus::RaftOptions;
 use folkmoot_edge::EdgeOptions;
 use folkmoot_gossip::{Keyring, StateKind, SwimConfig, UdpDatagrams};
@@ -70,12 +73,11 @@ use folkmoot_wire::{NodeId, limits};
 use tokio_util::task::AbortOnDropHandle;
 
 use crate::archive::bucket::Bucket;
-use crate::backups::Backups;
+use crate::archive::for_backup::ClusterArchive;
 use crate::ballast::Ballast;
 use crate::bucket_watch::BucketWatch;
 use crate::config::Config;
 use crate::config::shared::is_public;
-use crate::copy_watch::CopyWatch;
 use crate::disk_reserve::DiskReserve;
 use crate::disk_usage::DiskUsage;
 use crate::edge_directory::DirectoryKeeper;
@@ -83,7 +85,6 @@ use crate::ending_copies::CopiedEndings;
 use crate::endings::StoredEndings;
 use crate::erasures::Erasures;
 use crate::file_budget::FileBudget;
-use crate::folder_copies::Runs;
 use crate::join_secret::JoinSecret;
 use crate::node::{Node, NodeParts};
 use crate::providers::Providers;
@@ -424,16 +425,11 @@ async fn open(
         },
     })
     .await?;
-    let runs = Runs::of(&node, folder);
+    let runs = Runs::of(&node.cluster, folder);
     let copies = Arc::new(CopyWatch::default());
     let renewals = media::has_outside_place(config).then(|| {
         let cluster = identity.cluster.clone();
-        Arc::clone(&copies).start(
-            Arc::clone(&runs),
-            Arc::clone(&node),
-            archive.clone(),
-            cluster,
-        )
+        media::watch_copies(&node, &copies, &runs, archive.clone(), cluster)
     });
     let collector = archive::start(&node.cluster, archive.clone(), folder);
     node.moderation.allow_calls(networks.clone())?;
@@ -459,13 +455,8 @@ async fn open(
         sessions,
     };
     let sharing = shared_round_trips::share(Arc::clone(&node), Arc::clone(&steering));
-    let backups = Backups::new(
-        Arc::clone(&node),
-        folder.clone(),
-        archive.clone(),
-        runs,
-        config,
-    );
+    let host = backup_host(&node, archive.clone());
+    let backups = Backups::new(host, folder.clone(), runs, config.portable());
     let ballast = ballast.keep(Arc::clone(&node), reserve.bytes);
     let mut finding = vec![
         AbortOnDropHandle::new(tokio::spawn(Arc::clone(&backups).run())),
@@ -477,7 +468,12 @@ async fn open(
             reserve.watch(NodeId(identity.node), Arc::clone(&node)),
         )),
     ];
-    let files = waiting_files::move_when_live(Arc::clone(&node), folder.clone(), config.clone());
+    let open_place = {
+        let (config, folder) = (config.clone(), folder.clone());
+        move || media::objects(&config, &folder)
+    };
+    let files =
+        waiting_files::move_when_live(Arc::clone(&node.cluster), folder.clone(), open_place);
     finding.push(AbortOnDropHandle::new(tokio::spawn(files)));
     finding.extend(collector);
     finding.extend(renewals.flatten());
@@ -557,6 +553,20 @@ async fn open(
         _finding: finding,
     };
     Ok((running, http))
+}
+
+/// The parts of the node that its backup uses.
+fn backup_host(node: &Arc<Node>, bucket: Option<Arc<Bucket>>) -> folkmoot_backup::host::Host {
+    let cluster = || Opaque::new(Arc::<Cluster>::clone(&node.cluster));
+    folkmoot_backup::host::Host {
+        cluster: cluster(),
+        media: node.media.as_ref().map(|(media, _)| Arc::clone(media)),
+        archive: Box::new(ClusterArchive {
+            cluster: cluster(),
+            bucket,
+        }),
+        serving: node.clone(),
+    }
 }
 
 /// Every user chooses what previews read, so they never get `outgoing_networks`.

@@ -7,6 +7,7 @@ mod tests;
 use std::sync::Arc;
 use std::time::Duration;
 
+use folkmoot_backup::folder_copies::FOLDER;
 use folkmoot_object_store::{ObjectError, Objects};
 use folkmoot_ports::restored::is_paused;
 use folkmoot_wire::{NodeId, text};
@@ -14,7 +15,6 @@ use futures_util::TryStreamExt;
 use parking_lot::Mutex;
 use tokio::time::{sleep, timeout};
 
-use crate::folder_copies::FOLDER;
 use crate::node::Node;
 
 /// The pause after a trial that has worked, and after one that has failed.

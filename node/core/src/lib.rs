@@ -5,13 +5,10 @@
 
 pub mod address_secrets;
 pub mod archive;
-pub mod backup_settings;
-pub mod backups;
 mod ballast;
 pub mod boot;
 pub mod bucket_watch;
 pub mod config;
-pub mod copy_watch;
 pub mod disk_reserve;
 pub mod disk_usage;
 pub mod edge_directory;
@@ -19,7 +16,6 @@ pub mod ending_copies;
 mod endings;
 pub mod erasures;
 pub mod file_budget;
-pub mod folder_copies;
 mod join_secret;
 mod machine_load;
 mod machine_memory;

@@ -4,6 +4,9 @@
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 
+use async_trait::async_trait;
+use folkmoot_backup::host::Serving;
+use folkmoot_backup::settings::Settings;
 use folkmoot_cluster::deps::{Parts, StartError};
 use folkmoot_cluster::join::Joining;
 use folkmoot_cluster::server::RpcServer;
@@ -23,7 +26,6 @@ use tokio_util::sync::CancellationToken;
 use tokio_util::task::{AbortOnDropHandle, TaskTracker};
 
 use crate::address_secrets::AddressSecrets;
-use crate::backup_settings::Settings;
 use crate::search::{NodeSearch, SearchOptions};
 
 /// The parts from which a node is built.
@@ -201,46 +203,12 @@ impl Node {
         self.awaits_backup.load(Ordering::Relaxed)
     }
 
-    pub(crate) fn set_awaits_backup(&self, awaits: bool) {
-        let awaited = self.awaits_backup.swap(awaits, Ordering::Relaxed);
-        if awaits && !awaited {
-            tracing::warn!(why = AWAITS_BACKUP, "this node serves no users");
-        }
-    }
-
-    /// Notes that the backup had no newer claim at `at_ms`.
-    pub(crate) fn confirm(&self, at_ms: u64) {
-        self.confirmed_ms.store(at_ms, Ordering::Relaxed);
-    }
-
     pub(crate) fn is_unconfirmed(&self) -> bool {
         self.is_unconfirmed.load(Ordering::Relaxed)
     }
 
     pub(crate) fn admit_clients(&self) {
         self.is_unconfirmed.store(false, Ordering::Relaxed);
-    }
-
-    /// Lets the edge serve until `end_ms`. With 0, it does not serve, and pushes wait too.
-    pub(crate) fn set_lease(&self, end_ms: u64) {
-        self.edge.set_lease(end_ms);
-        if let Some(push) = &self.push {
-            push.set_paused(end_ms == 0);
-        }
-    }
-
-    /// Until the next start, serves no clients and sends no pushes. Also stops the search for unused
-    /// files, which would delete those of the other cluster in a common bucket.
-    pub(crate) fn give_way_to_restored(&self) {
-        if self.is_replaced() {
-            return;
-        }
-        self.replaced.cancel();
-        for task in self.clean_media.iter().chain(&self.pushing) {
-            task.abort();
-        }
-        let edge: Arc<Edge> = Arc::clone(&self.edge);
-        self.spawn(async move { edge.drain().await });
     }
 
     /// Waits until an operator has removed this node from the cluster.
@@ -281,6 +249,47 @@ impl Node {
         self.stop.cancel();
         self.edge.halt();
         self.cluster.halt().await;
+    }
+}
+
+#[async_trait]
+impl Serving for Node {
+    fn awaits_backup(&self) -> bool {
+        Node::awaits_backup(self)
+    }
+
+    fn set_awaits_backup(&self, awaits: bool) {
+        let awaited = self.awaits_backup.swap(awaits, Ordering::Relaxed);
+        if awaits && !awaited {
+            tracing::warn!(why = AWAITS_BACKUP, "this node serves no users");
+        }
+    }
+
+    fn confirm(&self, at_ms: u64) {
+        self.confirmed_ms.store(at_ms, Ordering::Relaxed);
+    }
+
+    fn set_lease(&self, end_ms: u64) {
+        self.edge.set_lease(end_ms);
+        if let Some(push) = &self.push {
+            push.set_paused(end_ms == 0);
+        }
+    }
+
+    fn give_way_to_restored(&self) {
+        if self.is_replaced() {
+            return;
+        }
+        self.replaced.cancel();
+        for task in self.clean_media.iter().chain(&self.pushing) {
+            task.abort();
+        }
+        let edge: Arc<Edge> = Arc::clone(&self.edge);
+        self.spawn(async move { edge.drain().await });
+    }
+
+    async fn drain(&self) {
+        self.edge.drain().await;
     }
 }
 

@@ -8,8 +8,8 @@ use tracing_subscriber::filter::ParseError;
 
 /// The crate that was split.
 const NODE: &str = "folkmoot_node";
-/// The crates that were a part of it.
-const SPLIT_OFF: [&str; 7] = [
+/// The crates and modules that were a part of it.
+const SPLIT_OFF: [&str; 10] = [
     "folkmoot_ports",
     "folkmoot_actions",
     "folkmoot_edge",
@@ -17,6 +17,9 @@ const SPLIT_OFF: [&str; 7] = [
     "folkmoot_ops",
     "folkmoot_demo",
     "folkmoot_audit",
+    "folkmoot_backup::backups",
+    "folkmoot_backup::copy_watch",
+    "folkmoot_backup::waiting_files",
 ];
 /// The crates that have its other modules, under the same names. Their names begin with that of the
 /// crate, so a directive for the whole crate applies to them.

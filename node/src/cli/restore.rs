@@ -12,11 +12,10 @@ use folkmoot_backup::kit::Kit;
 use folkmoot_backup::named_files::NamedFiles;
 use folkmoot_backup::repository::{Damaged, Reader};
 use folkmoot_backup::restore::{Plan, Wanted};
+use folkmoot_backup::restored_folder::{self, CONFIGURATION, PlaceForFiles, Restore};
 use folkmoot_node_admin::admin::size;
-use folkmoot_node_core::boot::restored_folder::{
-    self, CONFIGURATION, LastNode, PlaceForFiles, Restore,
-};
-use folkmoot_node_core::boot::{restored_archive, shared_config};
+use folkmoot_node_core::archive::restore as restored_archive;
+use folkmoot_node_core::boot::{for_restore, shared_config};
 use folkmoot_node_core::config::{Config, KEYS, Layers, expand_home};
 use folkmoot_ops::api::backup::{GoLiveRequest, LiveCluster};
 use folkmoot_ops::{AdminClient, Folder};
@@ -197,7 +196,8 @@ async fn restore_archive(args: &ArgMatches, folder: &Folder) -> anyhow::Result<C
     );
     let (config, reader) = open_for_node(args, folder).await?;
     let at_ms = args.get_one::<u64>("at").copied().unwrap_or(u64::MAX);
-    let count = restored_archive::bring_back(&reader, &config, folder, at_ms).await?;
+    let bucket = for_restore::bucket(&config, folder);
+    let count = restored_archive::bring_back(&reader, bucket, folder, at_ms).await?;
     match args.get_flag("json") {
         true => json_lines(&json!({ "objects_of_archive": count }))?,
         false => out!(
@@ -219,7 +219,7 @@ async fn restore_files(
         "the original cluster may still use this place for files: repeat the command after `folkmoot restore --go-live`, or run it on a node of the original"
     );
     let (config, reader) = open_for_node(args, folder).await?;
-    let place = PlaceForFiles::open(&config, folder).await?;
+    let place = for_restore::place_for_files(&config, folder).await?;
     let at_ms = args.get_one::<u64>("at").copied().unwrap_or(u64::MAX);
     let files = place
         .fill(&reader, owners, &NamedFiles::default(), at_ms)
@@ -303,7 +303,7 @@ async fn restore(args: &ArgMatches, folder: &Folder) -> anyhow::Result<Config> {
     for problem in &files.problems {
         note!("Not restored: {problem}");
     }
-    let archive = restored_archive::fill(&restore, &config).await;
+    let archive = restored_archive::fill(&restore, for_restore::bucket(&config, folder)).await;
     restore.finish(&meta).map_err(unfinished)?;
     let archive_problem = archive.err().map(|error| format!("{error:#}"));
     if let Some(problem) = &archive_problem {
@@ -362,7 +362,7 @@ async fn restore_from_node(
     folder: &Folder,
 ) -> anyhow::Result<Config> {
     restored_folder::check_empty(folder)?;
-    let node = LastNode::open(from)?;
+    let node = for_restore::last_node(from)?;
     let others = node.other_nodes();
     ensure!(
         args.get_flag("accept_loss"),
@@ -374,7 +374,7 @@ async fn restore_from_node(
     node.restore(folder, &place, began_ms)
         .await
         .map_err(unfinished)?;
-    let archive = node.check_archive(&config, folder).await;
+    let archive = restored_archive::check(&node, for_restore::bucket(&config, folder)).await;
     let archive_problem = archive.err().map(|error| format!("{error:#}"));
     if let Some(problem) = &archive_problem {
         note!(
@@ -408,7 +408,8 @@ async fn restore_from_node(
 
 /// A failure does not stop the restore: the bucket may be a replica that takes no writes.
 async fn claim_archive(restore: &Restore<'_>, config: &Config) -> Option<String> {
-    match restore.claim_archive(config).await {
+    let bucket = for_restore::bucket(config, restore.folder);
+    match restored_archive::claim(restore, bucket).await {
         Ok(name) => {
             let name = name?;
             note!(
@@ -496,7 +497,7 @@ async fn configure(
         folder.path().to_string_lossy().into_owned(),
     );
     let mut config = write_and_load(folder, &keys)?;
-    let mut place = PlaceForFiles::open(&config, folder).await;
+    let mut place = for_restore::place_for_files(&config, folder).await;
     // Beside a bucket that works, `media` is only for the cache and for unfinished uploads.
     if let Err(error) = &place
         && may_leave_bucket
@@ -506,7 +507,7 @@ async fn configure(
         note!("--media replaces the former `s3_bucket`: {error:#}");
         keys.retain(|name, _| !is_of_bucket(name));
         config = write_and_load(folder, &keys)?;
-        place = PlaceForFiles::open(&config, folder).await;
+        place = for_restore::place_for_files(&config, folder).await;
     }
     let place = place.map_err(|error| anyhow!("{error:#}\n{OTHER_PLACES}"))?;
     Ok((config, place))

@@ -25,6 +25,9 @@ use crate::named_files::each;
 use crate::names::{ARCHIVED, label_of};
 use crate::repository::{Damaged, Reader, Repository};
 
+/// What an operator can do about objects that the bucket lacks.
+pub const WAYS_BACK: &str = "Check `s3_bucket`, or bring them back with `folkmoot restore URL --key FILE --config FILE --archive`. To give them up for ever, run `folkmoot archive check --accept-loss`";
+
 /// An object that a row names.
 #[derive(Debug, Clone)]
 pub struct NamedPart {

@@ -1,11 +1,14 @@
 //! The people whom a restore must erase again. Each has an empty object, which stays for ever:
 //! somebody may bring back weeks that the backup has deleted.
 
+use folkmoot_data_folder::Folder;
 use folkmoot_wire::UserId;
 use serde::{Deserialize, Serialize};
 
 use crate::repository::Repository;
 
+/// The file in a restored data folder with the erasures that its node must repeat.
+pub const FILE: &str = "erased.json";
 const ERASED: &str = "erased";
 /// Follows the id in some notes of earlier releases.
 const ALL_GROUPS: &str = "-all";
@@ -41,6 +44,15 @@ pub async fn list(repository: &Repository) -> anyhow::Result<Vec<Erased>> {
         })
     });
     Ok(noted.collect())
+}
+
+/// Leaves the erasures of a backup in a restored folder.
+pub(crate) async fn leave(repository: &Repository, folder: &Folder) -> anyhow::Result<()> {
+    let people = list(repository).await?;
+    match people.is_empty() {
+        true => Ok(()),
+        false => folder.write(FILE, &serde_json::to_vec(&people)?),
+    }
 }
 
 #[cfg(test)]

@@ -6,17 +6,17 @@ use std::time::Duration;
 
 use axum::Json;
 use axum::extract::State;
+use folkmoot_backup::backups::{PROGRESS, Progress, Request, TRY_OUT, original};
 use folkmoot_backup::calendar::second;
 use folkmoot_backup::catalog::Catalog;
 use folkmoot_backup::check::{self, Report};
 use folkmoot_backup::keys::PublicKey;
 use folkmoot_backup::location::Location;
 use folkmoot_backup::repository::Repository;
+use folkmoot_backup::restored_folder::is_copy;
+use folkmoot_backup::settings::{self, CHECKED, LIVE_SINCE, Settings};
 use folkmoot_cluster::Cluster;
 use folkmoot_cluster::questions;
-use folkmoot_node_core::backups::settings::{self, CHECKED, LIVE_SINCE, Settings};
-use folkmoot_node_core::backups::{PROGRESS, Progress, Request, TRY_OUT, original};
-use folkmoot_node_core::boot::restored_folder::is_copy;
 use folkmoot_ops::api::backup::{
     BackupCheck, BackupPeriods, BackupPlace, BackupRound, BackupStatus, GoLiveRequest,
     IfBackupKnown, LiveCluster, NewBackup, NotedBackupCheck, RecoveryKeyCheck, StoppedBackup,

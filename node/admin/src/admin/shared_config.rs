@@ -7,12 +7,12 @@ use std::time::Duration;
 use axum::extract::State;
 use axum::{Extension, Json};
 use folkmoot_audit::{Notes, without_secrets};
-use folkmoot_node_core::archive::bucket::setting_of;
 use folkmoot_node_core::boot::shared_config::{
     Differences, check, differences, may_have_users, try_bucket,
 };
 use folkmoot_node_core::config::{Config, Layers, shared};
 use folkmoot_ops::api::shared_config::{SharedConfig, SharedConfigChange, SharedConfigKey};
+use folkmoot_ports::archive::setting_of;
 use folkmoot_replication::meta::shared_config::{values, values_after};
 use folkmoot_wire::proto::{ChangeConfig, MetaState, Setting, meta_command::Op};
 use folkmoot_wire::{Code, Fault};

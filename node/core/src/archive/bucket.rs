@@ -20,7 +20,6 @@ use bytes::Bytes;
 use folkmoot_backup::archive::{Missing, NamedPart};
 use folkmoot_object_store::{ObjectError, Objects};
 use folkmoot_ports::archive::{ArchiveBucket, PartName};
-use folkmoot_wire::proto::{ArchiveSetting, MetaState};
 use folkmoot_wire::{Code, Fault};
 use futures_util::TryStreamExt;
 use parking_lot::Mutex;
@@ -32,12 +31,6 @@ pub(super) const UNUSED: &str = "unused";
 const READS: usize = 3;
 
 type CurrentMarker = Box<dyn Fn() -> Option<u64> + Send + Sync>;
-
-/// The setting of a cluster; `None`: its archive was never on.
-#[must_use]
-pub fn setting_of(state: &MetaState) -> Option<ArchiveSetting> {
-    state.retention.as_ref()?.archive
-}
 
 /// The archive of one cluster.
 pub struct Bucket {
@@ -76,7 +69,7 @@ impl Bucket {
         self.marker.get_or_init(|| Box::new(marker));
     }
 
-    /// Says whether a [copy](crate::folder_copies) of this cluster may need any object.
+    /// Says whether a [copy](folkmoot_backup::folder_copies) of this cluster may need any object.
     pub(crate) fn keep_all(&self, keeps: bool) {
         self.keeps_all.store(keeps, Ordering::Relaxed);
     }

@@ -2,13 +2,13 @@
 //! rows. So each has a claim there, which keeps the others from deleting what it may need.
 
 use folkmoot_backup::calendar::DAY_MS;
+use folkmoot_backup::settings::live_since_ms;
 use folkmoot_object_store::{Listed, ObjectError};
 use folkmoot_ports::restored::{PAUSED, setting};
 use folkmoot_wire::proto::MetaState;
 use futures_util::TryStreamExt;
 
 use super::bucket::Bucket;
-use crate::backup_settings::live_since_ms;
 
 /// Names the claim of one cluster.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

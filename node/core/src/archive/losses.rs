@@ -5,12 +5,12 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 use bytes::Bytes;
-use folkmoot_backup::archive::{Missing, NamedPart};
+use folkmoot_backup::archive::{Missing, NamedPart, WAYS_BACK};
 use folkmoot_cluster::Cluster;
 use folkmoot_cluster::read::part_object;
 use folkmoot_ops::api::backup::ArchiveCheck;
 use folkmoot_ports::ClusterPort;
-use folkmoot_ports::archive::{ArchiveBucket, PartName};
+use folkmoot_ports::archive::{ArchiveBucket, PartName, setting_of};
 use folkmoot_ports::restored::check_live;
 use folkmoot_wire::archive::Part;
 use folkmoot_wire::proto::command::Op;
@@ -20,7 +20,7 @@ use folkmoot_wire::{Code, Fault, GroupId, entry};
 use futures_util::future::join_all;
 use tokio::time::timeout;
 
-use super::bucket::{Bucket, setting_of};
+use super::bucket::Bucket;
 use super::parts::{groups_of, parts_of};
 use super::same_bucket::{self, no_bucket};
 use super::usage::part_of;
@@ -30,8 +30,6 @@ use super::watch;
 const AT_ONCE: usize = 8;
 /// How long an export waits to learn whether an object is lost.
 const WAIT: Duration = Duration::from_secs(30);
-/// What an operator can do about objects that the bucket lacks.
-pub(crate) const WAYS_BACK: &str = "Check `s3_bucket`, or bring them back with `folkmoot restore URL --key FILE --config FILE --archive`. To give them up for ever, run `folkmoot archive check --accept-loss`";
 
 /// Reads every object that a row names. With `accepts_loss`, gives up the missing and damaged ones,
 /// but the first check that misses the marker only warns.

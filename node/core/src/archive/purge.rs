@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 
 use folkmoot_backup::archive::{Copies, PartCopy};
 use folkmoot_backup::calendar::second;
+use folkmoot_backup::settings::{Settings, live_since_ms};
 use folkmoot_cluster::Cluster;
 use folkmoot_object_store::ObjectError;
 use folkmoot_ops::api::backup::{ArchivePurge, PurgedObjects};
@@ -15,7 +16,6 @@ use folkmoot_wire::{Code, Fault};
 use super::bucket::Bucket;
 use super::collector::{Collected, Collector, Times};
 use super::same_bucket::no_bucket;
-use crate::backup_settings::{Settings, live_since_ms};
 
 /// Most groups that a refusal names.
 const NAMED_GROUPS: usize = 10;

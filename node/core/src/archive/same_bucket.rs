@@ -6,11 +6,12 @@ use std::time::Duration;
 use folkmoot_cluster::Cluster;
 use folkmoot_cluster::questions;
 use folkmoot_ports::ClusterPort;
+use folkmoot_ports::archive::setting_of;
 use folkmoot_wire::{Code, Fault};
 use futures_util::future::join_all;
 use tokio::time::timeout;
 
-use super::bucket::{Bucket, setting_of};
+use super::bucket::Bucket;
 
 /// The number of a marker, answered with nothing if the node's bucket has it.
 const TOPIC: &str = "archive marker";

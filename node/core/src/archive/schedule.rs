@@ -7,18 +7,19 @@ use std::time::Duration;
 
 use folkmoot_backup::calendar::WEEK_MS;
 use folkmoot_backup::catalog::Catalog;
+use folkmoot_backup::settings::{Settings, live_since_ms};
 use folkmoot_cluster::Cluster;
 use folkmoot_ops::Folder;
+use folkmoot_ports::archive::setting_of;
 use folkmoot_ports::restored::is_paused;
 use folkmoot_wire::NodeId;
 use folkmoot_wire::proto::MetaState;
 use serde::{Deserialize, Serialize};
 use tokio::time::sleep;
 
-use super::bucket::{Bucket, setting_of};
+use super::bucket::Bucket;
 use super::claims::Claim;
 use super::collector::{Collected, Collector, Times};
-use crate::backup_settings::{Settings, live_since_ms};
 
 /// Has [`Progress`]. It is not in the bucket, where the nodes from before a restore could claim the
 /// slices, so that nobody would remove their wrong marks.

@@ -9,12 +9,13 @@ use folkmoot_backup::archive::Missing;
 use folkmoot_cluster::Cluster;
 use folkmoot_cluster::questions;
 use folkmoot_consensus::Sequencer;
+use folkmoot_ports::archive::setting_of;
 use folkmoot_replication::placement::Shard;
 use folkmoot_wire::{Fault, ShardId};
 use futures_util::TryStreamExt;
 use tokio::time::{Instant, sleep_until};
 
-use super::bucket::{Bucket, PARTS, setting_of};
+use super::bucket::{Bucket, PARTS};
 use super::parts::{groups_of, parts_of};
 use super::usage::Usage;
 

@@ -3,19 +3,17 @@
 use std::sync::Arc;
 
 use anyhow::Context;
+use folkmoot_backup::restored_folder::OF_A_COPY;
 use folkmoot_cluster::Cluster;
 use folkmoot_object_store::Objects;
 use folkmoot_ops::Folder;
+use folkmoot_ports::archive::setting_of;
 use tokio_util::task::AbortOnDropHandle;
 
 use super::media;
-use crate::archive::bucket::{Bucket, setting_of};
+use crate::archive::bucket::Bucket;
 use crate::archive::{parts, same_bucket, schedule, watch};
 use crate::config::{Config, Layers};
-
-/// In the folder of a copy from a backup: the keys of the real cluster's bucket. The copy only reads
-/// and claims the archive there, and keeps its uploaded files in its folder.
-pub(super) const OF_A_COPY: &str = "archive.toml";
 
 /// `None`: the node has no bucket. `cluster` is the id of the cluster, in hex.
 pub(super) fn open(

@@ -5,13 +5,17 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use anyhow::Context;
+use folkmoot_backup::copy_watch::CopyWatch;
+use folkmoot_backup::folder_copies::Runs;
+use folkmoot_backup::restored_folder::WAITING_FILES;
 use folkmoot_media::{Cdn, MediaOptions, Objects};
 use folkmoot_object_store::Bucket;
 use folkmoot_ops::{Folder, Identity};
 use tokio_util::task::AbortOnDropHandle;
 
 use crate::address_secrets::AddressSecrets;
-use crate::bucket_watch::BucketWatch;
+use crate::archive::bucket::Bucket as Archive;
+use crate::bucket_watch::{self, BucketWatch};
 use crate::config::Config;
 use crate::node::Node;
 
@@ -21,9 +25,6 @@ pub(super) const UNUSABLE_KEYS: &str =
 /// The shortest and the longest [`MediaOptions::grace`]. Even the shortest outlasts a check before
 /// delivery and a proposal.
 const GRACE: (Duration, Duration) = (Duration::from_secs(10), Duration::from_mins(10));
-/// In the data folder of a restored node whose place for files was in use: the files that are missing
-/// there, until the cluster goes live.
-pub(super) const WAITING_FILES: &str = "waiting-files";
 /// Such a node's cache, which must not replace that of the original.
 const SEPARATE_CACHE: &str = "media-cache";
 /// Lists the files that the folder for uploaded files should have.
@@ -84,6 +85,26 @@ pub(super) fn objects(config: &Config, folder: &Folder) -> anyhow::Result<(Objec
 /// Whether a copy of the data folder would use the same files.
 pub(super) fn has_outside_place(config: &Config) -> bool {
     config.optional("s3_bucket").is_some() || config.optional("media").is_some()
+}
+
+/// Returns the task that looks for copies of the cluster with this id in the place for files.
+pub(super) fn watch_copies(
+    node: &Arc<Node>,
+    watch: &Arc<CopyWatch>,
+    runs: &Arc<Runs>,
+    archive: Option<Arc<Archive>>,
+    cluster_id: String,
+) -> Option<AbortOnDropHandle<()>> {
+    let media = Arc::clone(&node.media.as_ref()?.0);
+    let keep_archive = move |keeps: bool| {
+        if let Some(archive) = &archive {
+            archive.keep_all(keeps);
+        }
+    };
+    let (cluster, node) = (Arc::clone(&node.cluster), Arc::clone(node));
+    let may_write = move || bucket_watch::writer(&node).is_some();
+    let (watch, runs) = (Arc::clone(watch), Arc::clone(runs));
+    Some(watch.start(runs, cluster, cluster_id, media, keep_archive, may_write))
 }
 
 /// Returns the task that tries the bucket; `None`: the files are in a folder.

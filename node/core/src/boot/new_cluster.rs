@@ -3,13 +3,14 @@
 use std::time::Duration;
 
 use anyhow::bail;
+use folkmoot_backup::restored_folder;
 use folkmoot_cluster::environment::Random;
 use folkmoot_cluster::join::CERTIFICATE_LIFE;
 use folkmoot_ops::data_folder::{Folder, Identity, Kind, pem};
 use folkmoot_transport::{ClusterCa, ClusterId, NodeKey};
 use folkmoot_wire::NodeId;
 
-use super::{empty_folder, restored_folder};
+use super::empty_folder;
 use crate::config::Config;
 
 /// Creates the data folder of the first node of a new cluster, with the CA and the keys. Unless it

@@ -12,8 +12,7 @@ use anyhow::Context;
 use async_trait::async_trait;
 use folkmoot_actions::access::{self, By, Change};
 use folkmoot_actions::erasure::progress;
-use folkmoot_backup::erased::{self, Erased};
-use folkmoot_backup::repository::Repository;
+use folkmoot_backup::erased::{Erased, FILE};
 use folkmoot_ops::Folder;
 use folkmoot_ports::ClusterPort;
 use folkmoot_replication::meta::role_record;
@@ -26,20 +25,9 @@ use tokio::time::{Instant, sleep};
 use crate::erasures::Erasures;
 use crate::node::Node;
 
-/// The file in the data folder.
-const FILE: &str = "erased.json";
 /// The time between two looks at the sweeps, and between two lines in the log.
 const LOOK_EVERY: Duration = Duration::from_millis(250);
 const LOG_EVERY: Duration = Duration::from_secs(10);
-
-/// Leaves the erasures of a backup in a restored folder.
-pub(super) async fn leave(repository: &Repository, folder: &Folder) -> anyhow::Result<()> {
-    let people = erased::list(repository).await?;
-    match people.is_empty() {
-        true => Ok(()),
-        false => folder.write(FILE, &serde_json::to_vec(&people)?),
-    }
-}
 
 /// The erasures that a node must repeat. As a listener, it turns clients away until then.
 pub(super) struct RepeatedErasures {

@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
+use folkmoot_backup::restored_folder;
 use folkmoot_cluster::Cluster;
 use folkmoot_cluster::questions;
 use folkmoot_object_store::Objects;
@@ -15,7 +16,7 @@ use parking_lot::Mutex;
 use serde::{Deserialize, Serialize};
 use tokio::time::timeout;
 
-use super::{Running, client_keys, ledger, media, push, restored_folder};
+use super::{Running, client_keys, ledger, media, push};
 use crate::bucket_watch;
 use crate::config::{Config, Layers, shared};
 use crate::node::Node;

@@ -4,23 +4,21 @@ use std::fs;
 use std::path::Path;
 use std::sync::Arc;
 
-use anyhow::{Context, bail, ensure};
+use anyhow::{Context, bail};
 use folkmoot_audit::{AuditLog, Entry, Way};
-use folkmoot_backup::kit::Kit;
-use folkmoot_backup::restore::Survivor;
 use folkmoot_cluster::replica::meta_shard::MetaShard;
-use folkmoot_ops::data_folder::{Folder, Identity};
-use folkmoot_ops::open_offline;
+use folkmoot_data_folder::{Folder, Identity};
 use folkmoot_ports::restored::setting;
 use folkmoot_replication::meta::shared_config::values;
-use folkmoot_storage::Read;
+use folkmoot_storage::{Read, RocksStore};
+use folkmoot_transport::ClusterCa;
 use folkmoot_wire::NodeId;
+use folkmoot_wire::proto::MetaState;
 use serde_json::json;
 
 use super::{PlaceForFiles, complete, founder};
-use crate::archive::bucket::setting_of;
-use crate::boot::{archive, authority};
-use crate::config::Config;
+use crate::kit::Kit;
+use crate::restore::Survivor;
 
 /// The folders with the node's uploaded files, and with the notes that some are withdrawn.
 const OF_FILES: [&str; 2] = ["media", "withdrawn"];
@@ -37,9 +35,14 @@ pub struct LastNode {
 }
 
 impl LastNode {
-    /// Fails if the node runs, or lacks a shard or the key of the CA.
-    pub fn open(data: &Path) -> anyhow::Result<Self> {
-        let (store, folder) = (open_offline(data)?, Folder::new(data));
+    /// Takes the folder `data` with its opened store. Fails if the node lacks a shard, or `read_ca`
+    /// finds no key of the CA.
+    pub fn open(
+        data: &Path,
+        store: RocksStore,
+        read_ca: impl FnOnce(&Folder) -> anyhow::Result<Option<ClusterCa>>,
+    ) -> anyhow::Result<Self> {
+        let folder = Folder::new(data);
         let known = match MetaShard::stored(&store)? {
             Some(meta) => meta,
             None => folder.first_meta()?.unwrap_or_default(),
@@ -51,7 +54,7 @@ impl LastNode {
             None => Arc::clone(&state),
         };
         let survivor = Survivor::new(state, journal, known)?;
-        let Some(ca) = authority::ca_after_switch(&folder)? else {
+        let Some(ca) = read_ca(&folder)? else {
             bail!(
                 "{} has no ca.key: copy it there from the folder of another node, or from a kit of the backup",
                 data.display()
@@ -79,23 +82,21 @@ impl LastNode {
         })
     }
 
+    /// The id of its cluster, in hex.
+    pub fn cluster(&self) -> &str {
+        &self.identity.cluster
+    }
+
+    /// The newest state of the meta shard that it has.
+    pub fn meta(&self) -> &MetaState {
+        &self.survivor.meta
+    }
+
     /// The numbers of the nodes that a restore gives up.
     pub fn other_nodes(&self) -> Vec<u32> {
         let members = self.survivor.meta.nodes.iter().filter(|node| !node.left);
         let ids = members.map(|node| node.id);
         ids.filter(|id| *id != self.identity.node).collect()
-    }
-
-    /// Checks that the new node reaches the archive, if the cluster has one.
-    pub async fn check_archive(&self, config: &Config, folder: &Folder) -> anyhow::Result<()> {
-        let Some(setting) = setting_of(&self.survivor.meta) else {
-            return Ok(());
-        };
-        let bucket = archive::open(config, folder, &self.identity.cluster)?;
-        let bucket = bucket.context("the new node has no `s3_bucket`")?;
-        let has_marker = bucket.has_marker(setting.marker).await?;
-        ensure!(has_marker, "its `s3_bucket` is not that of the archive");
-        Ok(())
     }
 
     /// Fills a folder that has [begun](super::begin) at `now_ms`.
@@ -132,7 +133,7 @@ impl LastNode {
 
 /// Finished files never change in place, so on the same disk a link is as good as a copy.
 fn copy_files(from: &Path, to: &Path) -> anyhow::Result<()> {
-    folkmoot_ops::private_folder::create(to)?;
+    folkmoot_data_folder::private_folder::create(to)?;
     for file in fs::read_dir(from)? {
         let file = file?;
         if UNFINISHED.iter().any(|name| file.file_name() == *name) {

@@ -5,13 +5,13 @@ use std::sync::Weak;
 use std::time::Duration;
 
 use anyhow::{Context, bail};
-use folkmoot_backup::catalog::CLOCKS_DIFFER_MS;
 use folkmoot_cluster::questions;
 use folkmoot_wire::{Code, Fault};
 use futures_util::future::join_all;
 use tokio::time::{Instant, sleep, timeout, timeout_at};
 
 use super::{Backups, Progress, Task};
+use crate::catalog::CLOCKS_DIFFER_MS;
 
 /// The topic that asks a node to save what is new. It answers when its logs are saved.
 pub(super) const SAVE_LOGS: &str = "backup_save_logs";
@@ -29,7 +29,7 @@ impl Backups {
         if self.active_settings().is_none() {
             return;
         }
-        self.node.edge.drain().await;
+        self.node.serving.drain().await;
         let (logs, files) = tokio::join!(self.save_all_logs(), self.save_own_files());
         match logs.and(files) {
             Ok(()) => tracing::info!("the backup has all that was written before this stop"),

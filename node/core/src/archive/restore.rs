@@ -1,33 +1,68 @@
-//! Brings the objects of the archive from the backup into a bucket.
+//! The part of the archive in a restore: claims its objects, and brings them from the backup into a
+//! bucket. In each function, `open` opens the bucket of the node for the cluster with a given id.
+
+use std::sync::Arc;
 
 use anyhow::{Context, ensure};
 use folkmoot_backup::archive::{Copies, Missing, NamedPart};
 use folkmoot_backup::repository::Reader;
+use folkmoot_backup::restored_folder::{LastNode, Restore, WAITING_FILES, shares_files};
 use folkmoot_ops::Folder;
+use folkmoot_ports::archive::setting_of;
 use folkmoot_storage::RocksStore;
 
-use super::restored_folder::{Restore, shares_files};
-use super::{archive, media};
-use crate::archive::bucket::setting_of;
-use crate::config::Config;
+use super::bucket::Bucket;
+use super::claims::Claim;
+
+/// `None`: the node has no bucket.
+type Opened = anyhow::Result<Option<Arc<Bucket>>>;
+
+/// Keeps a cluster that still runs from deleting the archived objects of the restored time.
+/// Returns the name of the claim; `None`: there is no archive or no bucket.
+pub async fn claim(
+    restore: &Restore<'_>,
+    open: impl FnOnce(&str) -> Opened,
+) -> anyhow::Result<Option<String>> {
+    let (plan, bucket) = (restore.plan, open(&restore.reader.repository.cluster)?);
+    let Some(bucket) = bucket.filter(|_| setting_of(&plan.meta).is_some()) else {
+        return Ok(None);
+    };
+    let ends = plan.short_shards.iter().map(|(_, until_ms)| *until_ms);
+    let from_ms = ends.fold(plan.at_ms, u64::min);
+    let claim = Claim::Paused(restore.began_ms);
+    claim.write(&bucket, from_ms).await?;
+    Ok(Some(claim.name(&bucket)))
+}
+
+/// Checks that the successor of a last node reaches the archive, if the cluster has one.
+pub async fn check(node: &LastNode, open: impl FnOnce(&str) -> Opened) -> anyhow::Result<()> {
+    let Some(setting) = setting_of(node.meta()) else {
+        return Ok(());
+    };
+    let bucket = open(node.cluster())?;
+    let bucket = bucket.context("the new node has no `s3_bucket`")?;
+    let has_marker = bucket.has_marker(setting.marker).await?;
+    ensure!(has_marker, "its `s3_bucket` is not that of the archive");
+    Ok(())
+}
 
 /// Gives a restore that has run its archive, if its bucket is a new or an emptied one. A bucket with the
 /// marker may still serve the original, so it is only compared.
 ///
 /// # Errors
 /// When either side fails, or objects remain missing.
-pub async fn fill(restore: &Restore<'_>, config: &Config) -> anyhow::Result<()> {
+pub async fn fill(restore: &Restore<'_>, open: impl FnOnce(&str) -> Opened) -> anyhow::Result<()> {
     let (reader, folder) = (restore.reader, restore.folder);
     let Some(setting) = setting_of(&restore.plan.meta) else {
         return Ok(());
     };
-    let bucket = archive::open(config, folder, &reader.repository.cluster)?;
+    let bucket = open(&reader.repository.cluster)?;
     let bucket = bucket.context("the restored node has no `s3_bucket`")?;
     let named = NamedPart::all_in(&RocksStore::open_read_only(folder.store())?)?;
     let writes = !restore.is_copy && !bucket.has_marker(setting.marker).await?;
     if !writes && !restore.is_copy {
         // The bucket is in use, even if it has no uploaded file.
-        folkmoot_ops::private_folder::create(&folder.path().join(media::WAITING_FILES))?;
+        folkmoot_ops::private_folder::create(&folder.path().join(WAITING_FILES))?;
     }
     let (copies, present) = (
         Copies::list(&reader.repository).await?,
@@ -61,11 +96,11 @@ pub async fn fill(restore: &Restore<'_>, config: &Config) -> anyhow::Result<()> 
 /// not live. A repetition continues.
 pub async fn bring_back(
     reader: &Reader,
-    config: &Config,
+    open: impl FnOnce(&str) -> Opened,
     folder: &Folder,
     at_ms: u64,
 ) -> anyhow::Result<usize> {
-    let bucket = archive::open(config, folder, &reader.repository.cluster)?;
+    let bucket = open(&reader.repository.cluster)?;
     let bucket = bucket.context("this node has no `s3_bucket`")?;
     let (copies, mut count) = (Copies::list(&reader.repository).await?, 0);
     if shares_files(folder) {

@@ -1,37 +1,41 @@
 //! Moves the files that a restore has put aside into their place, once the cluster is live.
 
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
 
+use folkmoot_cluster::Cluster;
+use folkmoot_data_folder::Folder;
 use folkmoot_object_store::{Listed, Objects};
-use folkmoot_ops::Folder;
 use folkmoot_ports::restored::is_paused;
 use futures_util::TryStreamExt;
 use tokio::time::sleep;
 
-use super::media;
-use crate::config::Config;
-use crate::node::Node;
+use crate::restored_folder::WAITING_FILES;
 
 /// The pause after a failure.
 const RETRY: Duration = Duration::from_secs(30);
 
-/// Ends when no file waits.
-pub(super) async fn move_when_live(node: Arc<Node>, folder: Folder, config: Config) {
-    let waiting = folder.path().join(media::WAITING_FILES);
+/// Ends when no file waits. `open_place` returns the store for finished files, and the folder for
+/// unfinished ones.
+pub async fn move_when_live(
+    cluster: Arc<Cluster>,
+    folder: Folder,
+    open_place: impl Fn() -> anyhow::Result<(Objects, PathBuf)>,
+) {
+    let waiting = folder.path().join(WAITING_FILES);
     if !waiting.exists() {
         return;
     }
-    let mut changes = node.cluster.view.watch();
-    while is_paused(node.cluster.view.placement().state()) {
+    let mut changes = cluster.view.watch();
+    while is_paused(cluster.view.placement().state()) {
         if changes.changed().await.is_err() {
             return;
         }
     }
     loop {
         let moved = async {
-            let (place, scratch) = media::objects(&config, &folder)?;
+            let (place, scratch) = open_place()?;
             move_all(&waiting, &place, &scratch).await
         };
         match moved.await {

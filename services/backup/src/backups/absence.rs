@@ -5,20 +5,20 @@
 use std::sync::Weak;
 use std::time::Duration;
 
-use folkmoot_backup::calendar::second;
 use folkmoot_cluster::questions;
-use folkmoot_ops::Folder;
+use folkmoot_data_folder::Folder;
 use folkmoot_wire::{Code, Fault};
 use serde::{Deserialize, Serialize};
 use tokio::task::spawn_blocking;
 use tokio::time::sleep_until;
 
 use super::Backups;
+use crate::calendar::second;
 
 /// The topic that asks a node when its cluster last served.
 pub(super) const SERVED: &str = "backup_served";
-/// The file in the data folder with [`Served`].
-pub(crate) const FILE: &str = "served.json";
+/// The file in the data folder that says when the cluster last served.
+pub const FILE: &str = "served.json";
 
 /// A shorter absence is a restart or a reboot, which must not depend on the backup.
 const ABSENCE_MS: u64 = 10 * 60_000;
@@ -111,7 +111,7 @@ impl Backups {
     pub(super) async fn track_absence(&self) {
         let (cluster, mut saved) = (&self.node.cluster, Served::read(&self.folder));
         loop {
-            if self.node.awaits_backup() {
+            if self.node.serving.awaits_backup() {
                 let answers = questions::ask_all::<Option<u64>>(cluster, SERVED, &()).await;
                 let others_ms = answers.into_values().filter_map(Result::ok).max();
                 self.served.lock().adopt(others_ms.flatten());

@@ -14,16 +14,10 @@ use std::time::Duration;
 
 use anyhow::{Context, bail};
 use folkmoot_audit::{AuditLog, Entry, Way};
-use folkmoot_backup::calendar::second;
-use folkmoot_backup::files::{self, RestoredFiles};
-use folkmoot_backup::kit::Kit;
-use folkmoot_backup::named_files::NamedFiles;
-use folkmoot_backup::repository::Reader;
-use folkmoot_backup::restore::{Plan, restore_store, set_place_of_files};
 use folkmoot_cluster::environment::{Clock, Random, SystemClock, SystemRandom};
 use folkmoot_cluster::join::CERTIFICATE_LIFE;
+use folkmoot_data_folder::{Folder, Identity, pem};
 use folkmoot_object_store::Objects;
-use folkmoot_ops::data_folder::{Folder, Identity, pem};
 use folkmoot_replication::placement::FOUNDER;
 use folkmoot_transport::{ClusterCa, NodeKey};
 use folkmoot_wire::NodeId;
@@ -32,10 +26,13 @@ use futures_util::TryStreamExt;
 use prost::Message;
 use serde_json::json;
 
-use super::{archive, media, repeated_erasures};
-use crate::archive::bucket::setting_of;
-use crate::archive::claims::Claim;
-use crate::config::Config;
+use crate::calendar::second;
+use crate::erased;
+use crate::files::{self, RestoredFiles};
+use crate::kit::Kit;
+use crate::named_files::NamedFiles;
+use crate::repository::Reader;
+use crate::restore::{Plan, restore_store, set_place_of_files};
 
 pub use last_node::LastNode;
 
@@ -45,6 +42,12 @@ const RESTORING: &str = "restoring";
 const COPY: &str = "copy";
 /// The configuration from the kit, with the changes of the restore.
 pub const CONFIGURATION: &str = "restored.toml";
+/// In the data folder of a restored node whose place for files was in use: the files that are missing
+/// there, until the cluster goes live.
+pub const WAITING_FILES: &str = "waiting-files";
+/// In the folder of a copy from a backup: the keys of the real cluster's bucket. The copy only reads
+/// and claims the archive there, and keeps its uploaded files in its folder.
+pub const OF_A_COPY: &str = "archive.toml";
 /// What a file system puts into its own top folder.
 const OF_THE_DISK: &str = "lost+found";
 
@@ -55,11 +58,11 @@ pub fn is_copy(data: &Path) -> bool {
 
 /// Whether the restore into this folder has found its place for files in use.
 pub fn shares_files(folder: &Folder) -> bool {
-    folder.path().join(media::WAITING_FILES).exists()
+    folder.path().join(WAITING_FILES).exists()
 }
 
 /// Checks that no restore has stopped halfway in this folder, which has no node.
-pub(super) fn check_not_interrupted(path: &Path) -> anyhow::Result<()> {
+pub fn check_not_interrupted(path: &Path) -> anyhow::Result<()> {
     anyhow::ensure!(
         !path.join(RESTORING).exists(),
         "the restore into {} is unfinished: run `folkmoot restore` again",
@@ -92,7 +95,7 @@ pub fn check_empty(folder: &Folder) -> anyhow::Result<()> {
 pub fn begin(folder: &Folder) -> anyhow::Result<u64> {
     check_empty(folder)?;
     let path = folder.path();
-    let created = folkmoot_ops::private_folder::create(path);
+    let created = folkmoot_data_folder::private_folder::create(path);
     created.with_context(|| format!("cannot create {}", path.display()))?;
     for file in fs::read_dir(path)? {
         let file = file?;
@@ -119,7 +122,7 @@ pub fn write_configuration(folder: &Folder, keys: &BTreeMap<String, String>) -> 
 
 /// Lets a copy read the archive in the bucket that these keys name.
 pub fn lend_archive(folder: &Folder, keys: &BTreeMap<String, String>) -> anyhow::Result<()> {
-    folder.write(archive::OF_A_COPY, toml::to_string(keys)?.as_bytes())
+    folder.write(OF_A_COPY, toml::to_string(keys)?.as_bytes())
 }
 
 /// Where a restore puts uploaded files.
@@ -133,16 +136,21 @@ pub struct PlaceForFiles {
 }
 
 impl PlaceForFiles {
-    /// Opens the place that a configuration names, and tries it.
-    pub async fn open(config: &Config, folder: &Folder) -> anyhow::Result<Self> {
-        let (objects, scratch) = media::objects(config, folder)?;
+    /// Tries a place. `scratch` is the folder for unfinished files, and `configuration` has the keys
+    /// that the operator has set.
+    pub async fn open(
+        objects: Objects,
+        scratch: PathBuf,
+        bucket_name: Option<&str>,
+        configuration: BTreeMap<String, String>,
+    ) -> anyhow::Result<Self> {
         let unusable = |name: &str| format!("cannot use {name} for uploaded files");
         let mut name = scratch.display().to_string();
-        if let Some(bucket) = config.optional("s3_bucket") {
+        if let Some(bucket) = bucket_name {
             name = format!("the bucket {bucket}");
         }
         objects.try_out().await.with_context(|| unusable(&name))?;
-        let mut bucket = config.portable();
+        let mut bucket = configuration;
         bucket.retain(|key, value| {
             objects.is_shared() && key.starts_with("s3_") && !value.is_empty()
         });
@@ -189,8 +197,8 @@ impl PlaceForFiles {
         if !is_shared {
             return Ok(None);
         }
-        let waiting = folder.path().join(media::WAITING_FILES);
-        folkmoot_ops::private_folder::create(&waiting)?;
+        let waiting = folder.path().join(WAITING_FILES);
+        folkmoot_data_folder::private_folder::create(&waiting)?;
         Ok(Some(waiting))
     }
 
@@ -222,20 +230,6 @@ pub struct Restore<'a> {
 }
 
 impl Restore<'_> {
-    /// Keeps a cluster that still runs from deleting the archived objects of the restored time.
-    /// Returns the name of the claim; `None`: there is no archive or no bucket.
-    pub async fn claim_archive(&self, config: &Config) -> anyhow::Result<Option<String>> {
-        let bucket = archive::open(config, self.folder, &self.reader.repository.cluster)?;
-        let Some(bucket) = bucket.filter(|_| setting_of(&self.plan.meta).is_some()) else {
-            return Ok(None);
-        };
-        let ends = self.plan.short_shards.iter().map(|(_, until_ms)| *until_ms);
-        let from_ms = ends.fold(self.plan.at_ms, u64::min);
-        let claim = Claim::Paused(self.began_ms);
-        claim.write(&bucket, from_ms).await?;
-        Ok(Some(claim.name(&bucket)))
-    }
-
     /// Writes the store and the uploaded files. `progress` gets the bytes that are done. Also returns
     /// the state for [`Self::finish`].
     pub async fn run(
@@ -260,7 +254,7 @@ impl Restore<'_> {
             }
             None => self.place.fill(reader, owners, named, plan.at_ms).await?,
         };
-        repeated_erasures::leave(&reader.repository, folder).await?;
+        erased::leave(&reader.repository, folder).await?;
         Ok((files, restored.meta))
     }
 

@@ -4,12 +4,12 @@
 use std::time::Duration;
 
 use anyhow::{Context, ensure};
-use folkmoot_backup::calendar::second;
-use folkmoot_backup::live::{Unclaimed, claimed_ms, compete, last_write_ms};
-use folkmoot_backup::repository::Repository;
 use tokio::time::sleep;
 
-use super::settings::Settings;
+use crate::calendar::second;
+use crate::live::{Unclaimed, claimed_ms, compete, last_write_ms};
+use crate::repository::Repository;
+use crate::settings::Settings;
 
 /// A running cluster writes its backup at least this often: a round, and time for it to finish.
 pub(super) const SILENCE: Duration = super::ROUND_EVERY.saturating_add(Duration::from_secs(15));
@@ -139,7 +139,7 @@ mod tests {
     use std::cell::RefCell;
     use std::future::ready;
 
-    use folkmoot_backup::keys::RecoveryKey;
+    use crate::keys::RecoveryKey;
 
     use super::*;
 

@@ -2,7 +2,7 @@
 //! the kit if it is the first node with the key of the CA. Logs, states, files, the archive and the
 //! cleanup each have a task, so that a large state or file does not delay the logs.
 
-pub(crate) mod absence;
+pub mod absence;
 mod archive;
 mod cleanup;
 mod copies;
@@ -19,16 +19,10 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Weak};
 use std::time::Duration;
 
-use folkmoot_backup::calendar::DAY_MS;
-use folkmoot_backup::files::{self, losses};
-use folkmoot_backup::live::{self, Replaced};
-use folkmoot_backup::names::Series;
-use folkmoot_backup::repository::Repository;
-use folkmoot_backup::shard_writer::{Diverged, ShardWriter};
 use folkmoot_cluster::questions;
 use folkmoot_consensus::Sequencer;
+use folkmoot_data_folder::Folder;
 use folkmoot_media::Media;
-use folkmoot_ops::Folder;
 use folkmoot_ports::restored::{is_paused, setting};
 use folkmoot_replication::placement::FOUNDER;
 use folkmoot_wire::{Code, Fault, NodeId, ShardId, UserId};
@@ -38,14 +32,17 @@ use serde::{Deserialize, Serialize};
 use tokio::sync::watch;
 use tokio::time::{Instant, sleep, sleep_until, timeout};
 
-use crate::archive::bucket::Bucket;
-pub use crate::backup_settings as settings;
-use crate::config::Config;
+use crate::calendar::DAY_MS;
+use crate::files::{self, losses};
 use crate::folder_copies::Runs;
-use crate::node::Node;
+use crate::host::Host;
+use crate::live::{self, Replaced};
+use crate::names::Series;
+use crate::repository::Repository;
+use crate::settings::{self, Settings};
+use crate::shard_writer::{Diverged, ShardWriter};
 use absence::Served;
 use file_replicas::Replicas;
-use settings::Settings;
 
 /// The topic that asks a node for its [`Progress`], with an optional [`Request`].
 pub const PROGRESS: &str = "backup_progress";
@@ -144,10 +141,8 @@ struct Outcome {
 }
 
 pub struct Backups {
-    node: Arc<Node>,
+    node: Host,
     folder: Folder,
-    /// `None` without `s3_bucket`.
-    archive: Option<Arc<Bucket>>,
     /// The configuration for the kit.
     configuration: BTreeMap<String, String>,
     requests: watch::Sender<Requests>,
@@ -163,18 +158,16 @@ pub struct Backups {
 impl Backups {
     /// Answers the questions of other nodes from now on. The node must also [`run`](Self::run) it.
     pub fn new(
-        node: Arc<Node>,
+        node: Host,
         folder: Folder,
-        archive: Option<Arc<Bucket>>,
         runs: Arc<Runs>,
-        config: &Config,
+        configuration: BTreeMap<String, String>,
     ) -> Arc<Self> {
         let backups = Arc::new(Self {
             node,
             served: Mutex::new(Served::read(&folder)),
             folder,
-            archive,
-            configuration: config.portable(),
+            configuration,
             requests: watch::Sender::default(),
             writers: Mutex::default(),
             outcomes: Mutex::default(),
@@ -224,7 +217,7 @@ impl Backups {
 
     /// Notes an erasure, so that a restore repeats it. Returns whether a backup has the note. One that
     /// is turned off gets it if possible: it can still be restored, but its place may be gone.
-    pub(crate) async fn note_erasure(&self, user: UserId, wait: Duration) -> anyhow::Result<bool> {
+    pub async fn note_erasure(&self, user: UserId, wait: Duration) -> anyhow::Result<bool> {
         let placement = self.node.cluster.view.placement();
         let Some(settings) = Settings::of(placement.state()) else {
             return Ok(false);
@@ -233,7 +226,7 @@ impl Backups {
         folkmoot_ports::restored::check_live(placement.state())?;
         let note = async {
             let repository = self.open(&settings).await?;
-            folkmoot_backup::erased::note(&repository, user).await
+            crate::erased::note(&repository, user).await
         };
         let late = |_| Err(anyhow::anyhow!("the backup does not answer"));
         match timeout(wait, note).await.unwrap_or_else(late) {
@@ -254,8 +247,8 @@ impl Backups {
             let work = async {
                 let Some((settings, series)) = &active else {
                     *self.served.lock() = Served::default();
-                    self.node.set_awaits_backup(false);
-                    self.node.set_lease(u64::MAX);
+                    self.node.serving.set_awaits_backup(false);
+                    self.node.serving.set_lease(u64::MAX);
                     self.release_logs();
                     return self.remove_deletion_notes().await;
                 };
@@ -416,7 +409,7 @@ impl Backups {
             let accepts_loss = round.requests.accepting_loss > accepted;
             accepted = round.requests.accepting_loss;
             let mut result = Ok(());
-            if let (Some(repository), Some((media, _))) = (&round.repository, &self.node.media) {
+            if let (Some(repository), Some(media)) = (&round.repository, &self.node.media) {
                 waiting.extend(media.take_changed_folders());
                 if round.requests.comparing > answered || compared_ms + DAY_MS <= self.now_ms() {
                     (compared_ms, answered) = (self.now_ms(), round.requests.comparing);
@@ -498,7 +491,7 @@ impl Backups {
     async fn remove_deletion_notes(&self) {
         loop {
             sleep(NOTES_EVERY).await;
-            let Some((media, _)) = &self.node.media else {
+            let Some(media) = &self.node.media else {
                 continue;
             };
             let may_continue = Settings::of(self.node.cluster.view.placement().state()).is_some();
@@ -531,7 +524,7 @@ impl Backups {
         let media = self.node.media.as_ref();
         let mut members = placement.nodes().map(|(id, _)| id);
         let is_first = !members.any(|id| id < me && self.node.cluster.view.alive(id));
-        let adopts = is_first && media.is_some_and(|(media, _)| media.objects().is_shared());
+        let adopts = is_first && media.is_some_and(|media| media.objects().is_shared());
         let is_gone = |id| {
             placement.has_left(id)
                 || (placement.is_temporary(id) && !self.node.cluster.view.alive(id))
@@ -643,7 +636,7 @@ impl Backups {
             uploaders_of_lost_files: self.uploaders_of_lost_files.lock().clone(),
             ..Figures::default()
         };
-        if let Some((media, _)) = &self.node.media {
+        if let Some(media) = &self.node.media {
             figures.lost_files = figures.lost_files.max(media.lost_files());
             let uploaders = media.uploaders_of_lost_files().into_iter();
             (figures.uploaders_of_lost_files).extend(uploaders.map(|node| node.0));

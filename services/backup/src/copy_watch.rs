@@ -3,17 +3,16 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use folkmoot_backup::calendar::{DAY_MS, second};
+use folkmoot_cluster::Cluster;
+use folkmoot_media::Media;
 use folkmoot_object_store::Listed;
 use parking_lot::Mutex;
 use tokio::time::{Instant, sleep_until};
 use tokio_util::task::AbortOnDropHandle;
 
-use crate::archive::bucket::Bucket;
-use crate::backup_settings::live_since_ms;
-use crate::bucket_watch;
+use crate::calendar::{DAY_MS, second};
 use crate::folder_copies::{FOLDER, Place, Runs};
-use crate::node::Node;
+use crate::settings::live_since_ms;
 
 const RENEW_EVERY: Duration = Duration::from_secs(60);
 /// The same after a failure.
@@ -38,35 +37,36 @@ impl CopyWatch {
     }
 
     /// Watches until the handle is dropped. Nothing is deleted before its first look.
-    pub(crate) fn start(
+    /// `keep_archive` learns whether the archive must keep all its objects. `may_write` says whether
+    /// this node may change the place now.
+    pub fn start(
         self: Arc<Self>,
         runs: Arc<Runs>,
-        node: Arc<Node>,
-        archive: Option<Arc<Bucket>>,
-        cluster: String,
-    ) -> Option<AbortOnDropHandle<()>> {
-        let media = Arc::clone(&node.media.as_ref()?.0);
+        cluster: Arc<Cluster>,
+        cluster_id: String,
+        media: Arc<Media>,
+        keep_archive: impl Fn(bool) + Send + Sync + 'static,
+        may_write: impl Fn() -> bool + Send + Sync + 'static,
+    ) -> AbortOnDropHandle<()> {
         let objects = media.objects().clone();
         let files = Arc::clone(&media);
         let keep_all = move |keeps: bool| {
             files.keep_all(keeps);
-            if let Some(archive) = &archive {
-                archive.keep_all(keeps);
-            }
+            keep_archive(keeps);
         };
         keep_all(true);
         let watch = async move {
             let (mut due, mut pause) = (Instant::now(), RENEW_EVERY);
             let mut has_kept = true;
             loop {
-                if due <= Instant::now() && bucket_watch::writer(&node).is_some() {
+                if due <= Instant::now() && may_write() {
                     // A restored cluster and its original have other guards.
-                    let since_ms = live_since_ms(node.cluster.view.placement().state());
+                    let since_ms = live_since_ms(cluster.view.placement().state());
                     let place = Place {
                         objects: &objects,
-                        folder: format!("{FOLDER}/{cluster}-{since_ms}"),
+                        folder: format!("{FOLDER}/{cluster_id}-{since_ms}"),
                         silence: SILENCE,
-                        now_ms: node.cluster.wall_ms(),
+                        now_ms: cluster.wall_ms(),
                     };
                     match runs.renew(&place).await {
                         Ok(copies) => {
@@ -91,10 +91,10 @@ impl CopyWatch {
                     }
                     due = Instant::now() + pause;
                 }
-                sleep_until(node.cluster.view.next_beat(LOOK_EVERY)).await;
+                sleep_until(cluster.view.next_beat(LOOK_EVERY)).await;
             }
         };
-        Some(AbortOnDropHandle::new(tokio::spawn(watch)))
+        AbortOnDropHandle::new(tokio::spawn(watch))
     }
 
     fn note(&self, copy: Option<Listed>) {

@@ -1,15 +1,16 @@
 //! Where the cluster keeps its backup. All nodes read this from the meta state.
 
-use folkmoot_backup::keys::PublicKey;
-use folkmoot_backup::location::Location;
-use folkmoot_backup::names::Series;
-use folkmoot_backup::repository::Repository;
-use folkmoot_cluster::Cluster;
+use folkmoot_cluster::{Cluster, questions};
 use folkmoot_ports::ClusterPort;
 use folkmoot_ports::restored::setting;
 use folkmoot_wire::proto::{MetaState, SetSetting, Setting, meta_command::Op};
 use folkmoot_wire::{Code, Fault};
 use serde::{Deserialize, Serialize};
+
+use crate::keys::PublicKey;
+use crate::location::Location;
+use crate::names::Series;
+use crate::repository::Repository;
 
 pub use folkmoot_replication::meta::LIVE_SINCE;
 
@@ -64,6 +65,6 @@ pub async fn set(cluster: &Cluster, key: &str, value: String) -> Result<(), Faul
     let outcome = cluster.cluster_port.change_cluster(change).await?;
     let arrived = cluster.view.wait_for_version(outcome.version);
     // The change holds in any case.
-    let _ = tokio::time::timeout(folkmoot_cluster::questions::WAIT, arrived).await;
+    let _ = tokio::time::timeout(questions::WAIT, arrived).await;
     Ok(())
 }

@@ -2,20 +2,15 @@
 
 use std::collections::BTreeSet;
 
-use anyhow::Context;
-use folkmoot_backup::archive::{self, Copies, Missing, PartCopy};
-use folkmoot_backup::repository::Repository;
 use folkmoot_cluster::Cluster;
-use folkmoot_ports::archive::PartName;
+use folkmoot_ports::archive::{PartName, setting_of};
 use folkmoot_replication::placement::Shard;
 use folkmoot_wire::ShardId;
 use tokio::sync::watch;
 
 use super::{Backups, Round, Task};
-use crate::archive::bucket::setting_of;
-use crate::archive::losses::WAYS_BACK;
-use crate::archive::parts::{groups_of, parts_of};
-use crate::archive::usage::Usage;
+use crate::archive::{self, Copies, Missing, PartCopy, WAYS_BACK};
+use crate::repository::Repository;
 
 /// Time between two comparisons with the rows, and after one that has failed, in milliseconds.
 const COMPARE_EVERY_MS: u64 = 3_600_000;
@@ -95,17 +90,15 @@ impl Backups {
         copies: &mut Copies,
         missing: &mut Missing,
     ) -> anyhow::Result<()> {
-        let cluster: &Cluster = &self.node.cluster;
-        for group in groups_of(cluster, shard).await? {
-            for part in parts_of(cluster, group).await? {
+        let source = &self.node.archive;
+        for group in source.groups_of(shard).await? {
+            for part in source.parts_of(group).await? {
                 let copy = copies.parts.remove(&part.name).unwrap_or_default();
                 copy.keep(repository).await?;
                 if copy.is_saved() {
                     continue;
                 }
-                let bucket = self.archive.as_deref();
-                let bucket = bucket.context("this node has no `s3_bucket`")?;
-                match bucket.verified(&part).await? {
+                match source.verified(&part).await? {
                     Some(bytes) => {
                         archive::save(repository, &part.name, bytes, self.now_ms()).await?;
                     }
@@ -138,7 +131,7 @@ impl Backups {
         }
         // A group whose region is gone has no home that could answer.
         let is_used = match home {
-            Some(_) => cluster.is_used(name).await,
+            Some(_) => self.node.archive.is_used(name).await,
             None => Some(false),
         };
         match is_used {

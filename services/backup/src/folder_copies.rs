@@ -12,9 +12,9 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
-use folkmoot_backup::calendar::DAY_MS;
+use folkmoot_cluster::Cluster;
+use folkmoot_data_folder::Folder;
 use folkmoot_object_store::{Listed, ObjectError, Objects};
-use folkmoot_ops::Folder;
 use folkmoot_ports::ClusterPort;
 use folkmoot_wire::NodeId;
 use futures_util::TryStreamExt;
@@ -22,12 +22,12 @@ use parking_lot::Mutex;
 use serde::{Deserialize, Serialize};
 use tokio::task::spawn_blocking;
 
-use crate::node::Node;
+use crate::calendar::DAY_MS;
 
 /// The folder of these objects in each place.
-pub(crate) const FOLDER: &str = "runs";
+pub const FOLDER: &str = "runs";
 /// The file in the data folder with its last runs.
-pub(crate) const FILE: &str = "runs.json";
+pub const FILE: &str = "runs.json";
 /// How many it has. A place that fails can miss several starts.
 const RUNS_KEPT: usize = 32;
 
@@ -66,10 +66,11 @@ pub struct Runs {
 }
 
 impl Runs {
-    pub(crate) fn of(node: &Node, folder: &Folder) -> Arc<Self> {
+    /// Begins a run of this node.
+    pub fn of(cluster: &Cluster, folder: &Folder) -> Arc<Self> {
         let mut id = [0; 8];
-        node.cluster.cluster_port.random(&mut id);
-        Self::begin(folder.clone(), node.cluster.me(), u64::from_le_bytes(id))
+        cluster.cluster_port.random(&mut id);
+        Self::begin(folder.clone(), cluster.me(), u64::from_le_bytes(id))
     }
 
     fn begin(folder: Folder, node: NodeId, id: u64) -> Arc<Self> {

@@ -4,14 +4,14 @@
 use std::time::Duration;
 
 use anyhow::{Context, bail};
-use folkmoot_backup::calendar::second;
-use folkmoot_backup::repository::Repository;
 use folkmoot_wire::ShardId;
 
 use super::Backups;
 use super::original::SILENCE;
-use super::settings::Settings;
+use crate::calendar::second;
 use crate::folder_copies::{FOLDER, Place};
+use crate::repository::Repository;
+use crate::settings::Settings;
 
 impl Backups {
     /// Fails while a copy runs. After one that has stopped, begins a new series. Only then deletes

@@ -4,8 +4,6 @@
 use std::pin::pin;
 use std::time::Duration;
 
-use folkmoot_backup::live::{HANDOVER, LEASE_MS, claimed_ms};
-use folkmoot_backup::repository::Repository;
 use folkmoot_cluster::environment::{Clock, SystemClock};
 use folkmoot_ports::ClusterPort;
 use futures_util::future::join_all;
@@ -13,7 +11,9 @@ use tokio::sync::OnceCell;
 use tokio::time::{Instant, sleep, sleep_until, timeout};
 
 use super::Backups;
-use super::settings::{Settings, live_since_ms};
+use crate::live::{HANDOVER, LEASE_MS, claimed_ms};
+use crate::repository::Repository;
+use crate::settings::{Settings, live_since_ms};
 
 /// Time between two looks, of one request each. With [`LOOK_WAIT`], it is shorter than the lease.
 const LOOK_EVERY: Duration = Duration::from_secs(5);
@@ -40,7 +40,7 @@ impl Backups {
                 return Some(found_ms);
             }
             self.served.lock().confirm(began_ms, uptime);
-            node.confirm(began_ms);
+            node.serving.confirm(began_ms);
             None
         };
         let mut has_served = false;
@@ -48,10 +48,10 @@ impl Backups {
             let set_lease = |end_ms: u64| {
                 let uptime = SystemClock.uptime();
                 let is_refused = end_ms > 0 && !self.served.lock().renew(end_ms - LEASE_MS, uptime);
-                node.set_awaits_backup(is_refused);
+                node.serving.set_awaits_backup(is_refused);
                 let end_ms = if is_refused { 0 } else { end_ms };
                 has_served |= end_ms > 0;
-                node.set_lease(end_ms);
+                node.serving.set_lease(end_ms);
             };
             let found_ms = renew_until_claimed(look, now_ms, set_lease).await;
             // The settings of this node may be outdated, and only a restart undoes what follows.
@@ -61,7 +61,7 @@ impl Backups {
             }
         };
         self.served.lock().replace();
-        node.give_way_to_restored();
+        node.serving.give_way_to_restored();
         tracing::error!(
             "a restored cluster has replaced this one, so this node sends its users away"
         );

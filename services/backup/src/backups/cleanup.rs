@@ -2,16 +2,16 @@
 //! writes. The leader of the meta shard does it after each change of the settings, and once a day.
 
 use anyhow::Context;
-use folkmoot_backup::calendar::DAY_MS;
-use folkmoot_backup::catalog::Catalog;
-use folkmoot_backup::cleanup::delete_old;
-use folkmoot_backup::files::losses::erase_deleted;
-use folkmoot_backup::repository::Repository;
 use folkmoot_replication::placement::FOUNDER;
 use folkmoot_wire::{NodeId, ShardId};
 use tokio::sync::watch;
 
 use super::{Backups, Round, Task};
+use crate::calendar::DAY_MS;
+use crate::catalog::Catalog;
+use crate::cleanup::delete_old;
+use crate::files::losses::erase_deleted;
+use crate::repository::Repository;
 
 /// Time after a cleanup that has failed, in milliseconds. Each begins with a list of all weeks.
 const RETRY_MS: u64 = 5 * 60_000;

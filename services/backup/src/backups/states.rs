@@ -3,17 +3,17 @@
 use std::collections::BTreeMap;
 
 use anyhow::Context;
-use folkmoot_backup::calendar::monday_of;
-use folkmoot_backup::cleanup::note_lost_shard;
-use folkmoot_backup::kit::Kit;
-use folkmoot_backup::names::Series;
-use folkmoot_backup::repository::Repository;
-use folkmoot_backup::shard_writer::ListedPages;
 use folkmoot_ports::restored::setting;
 use folkmoot_wire::{NodeId, ShardId};
 use tokio::sync::watch;
 
 use super::{Backups, Round, Task};
+use crate::calendar::monday_of;
+use crate::cleanup::note_lost_shard;
+use crate::kit::Kit;
+use crate::names::Series;
+use crate::repository::Repository;
+use crate::shard_writer::ListedPages;
 
 /// Time between two lists of what a restore needs, in milliseconds. A list costs as much as a write.
 const VERIFY_EVERY_MS: u64 = 3_600_000;

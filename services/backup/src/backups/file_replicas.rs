@@ -3,9 +3,10 @@
 use std::collections::BTreeSet;
 use std::sync::atomic::{AtomicBool, Ordering};
 
-use folkmoot_backup::files::OtherNodes;
 use folkmoot_media::Media;
 use folkmoot_wire::ObjectId;
+
+use crate::files::OtherNodes;
 
 /// The other nodes, while this one saves one folder of files.
 pub(super) struct Replicas<'a> {

@@ -1,0 +1,32 @@
+//! Opens the parts of a node that a restore uses.
+
+use std::path::Path;
+use std::sync::Arc;
+
+use folkmoot_backup::restored_folder::{LastNode, PlaceForFiles};
+use folkmoot_ops::{Folder, open_offline};
+
+use super::{archive, authority, media};
+use crate::archive::bucket::Bucket;
+use crate::config::Config;
+
+/// Opens the place for uploaded files that a configuration names, and tries it.
+pub async fn place_for_files(config: &Config, folder: &Folder) -> anyhow::Result<PlaceForFiles> {
+    let (objects, scratch) = media::objects(config, folder)?;
+    let bucket_name = config.optional("s3_bucket");
+    PlaceForFiles::open(objects, scratch, bucket_name, config.portable()).await
+}
+
+/// Returns a function that opens the bucket of the archive for the cluster with a given id.
+pub fn bucket(
+    config: &Config,
+    folder: &Folder,
+) -> impl FnOnce(&str) -> anyhow::Result<Option<Arc<Bucket>>> {
+    move |cluster| archive::open(config, folder, cluster)
+}
+
+/// Opens the data folder of a stopped node. Fails if the node runs, or lacks a shard or the key of the
+/// CA.
+pub fn last_node(data: &Path) -> anyhow::Result<LastNode> {
+    LastNode::open(data, open_offline(data)?, authority::ca_after_switch)
+}

@@ -1,0 +1,62 @@
+//! What the tasks of the backup need from the node on which they run.
+
+use std::sync::Arc;
+
+use async_trait::async_trait;
+use bytes::Bytes;
+use folkmoot_cluster::{Cluster, Opaque};
+use folkmoot_media::Media;
+use folkmoot_ports::archive::PartName;
+use folkmoot_replication::placement::Shard;
+use folkmoot_wire::{Fault, GroupId};
+
+use crate::archive::NamedPart;
+
+/// The parts of a node that the backup saves or controls.
+pub struct Host {
+    pub cluster: Opaque<Arc<Cluster>>,
+    /// `None`: the node keeps no uploaded files.
+    pub media: Option<Arc<Media>>,
+    pub archive: Box<dyn Archive>,
+    pub serving: Arc<dyn Serving>,
+}
+
+/// Reads the archive of old messages, so that the backup can copy it.
+#[async_trait]
+pub trait Archive: Send + Sync {
+    /// The groups of a shard that have an archive.
+    async fn groups_of(&self, shard: &Shard) -> Result<Vec<GroupId>, Fault>;
+
+    /// The objects that the rows of a group name.
+    async fn parts_of(&self, group: GroupId) -> Result<Vec<NamedPart>, Fault>;
+
+    /// The bytes of an object, or `None` if it is missing or damaged. Fails without a bucket.
+    async fn verified(&self, part: &NamedPart) -> anyhow::Result<Option<Bytes>>;
+
+    /// Whether the group still uses this object, or `None` if there is no sure answer.
+    async fn is_used(&self, name: &PartName) -> Option<bool>;
+}
+
+/// Controls whether the node serves clients. It must not after a restored cluster has replaced its
+/// own. Times are in milliseconds since 1970.
+#[async_trait]
+pub trait Serving: Send + Sync {
+    /// Whether this node may have been replaced, and cannot read the backup that would tell.
+    fn awaits_backup(&self) -> bool;
+
+    /// Changes what [`awaits_backup`](Self::awaits_backup) returns.
+    fn set_awaits_backup(&self, awaits: bool);
+
+    /// Notes that the backup had no newer claim at `at_ms`.
+    fn confirm(&self, at_ms: u64);
+
+    /// Lets the edge serve until `end_ms`. With 0, it does not serve, and pushes wait too.
+    fn set_lease(&self, end_ms: u64);
+
+    /// Until the next start, serves no clients and sends no pushes. Also stops the search for unused
+    /// files, which would delete those of the other cluster in a common bucket.
+    fn give_way_to_restored(&self);
+
+    /// Sends the clients away, and returns when they are gone.
+    async fn drain(&self);
+}
