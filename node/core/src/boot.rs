@@ -35,6 +35,8 @@ use std::time::Duration;
 use anyhow::{Context, bail};
 use bytes::Bytes;
 use folkmoot_api::Commands;
+use folkmoot_archive::bucket::Bucket;
+use folkmoot_archive::for_backup::ClusterArchive;
 use folkmoot_audit::AuditLog;
 use folkmoot_backup::backups::Backups;
 use folkmoot_backup::copy_watch::CopyWatch;
@@ -72,8 +74,6 @@ use folkmoot_wire::proto::{
 use folkmoot_wire::{NodeId, limits};
 use tokio_util::task::AbortOnDropHandle;
 
-use crate::archive::bucket::Bucket;
-use crate::archive::for_backup::ClusterArchive;
 use crate::ballast::Ballast;
 use crate::bucket_watch::BucketWatch;
 use crate::config::Config;

@@ -4,7 +4,6 @@
 //! cluster, the edge and the QUIC listeners; the simulator runs it too.
 
 pub mod address_secrets;
-pub mod archive;
 mod ballast;
 pub mod boot;
 pub mod bucket_watch;

@@ -7,6 +7,7 @@ use std::time::Duration;
 
 use anyhow::{Context, anyhow, ensure};
 use clap::{Arg, ArgAction, ArgMatches, Command};
+use folkmoot_archive::restore as restored_archive;
 use folkmoot_backup::calendar::{parse_time, second};
 use folkmoot_backup::kit::Kit;
 use folkmoot_backup::named_files::NamedFiles;
@@ -14,7 +15,6 @@ use folkmoot_backup::repository::{Damaged, Reader};
 use folkmoot_backup::restore::{Plan, Wanted};
 use folkmoot_backup::restored_folder::{self, CONFIGURATION, PlaceForFiles, Restore};
 use folkmoot_node_admin::admin::size;
-use folkmoot_node_core::archive::restore as restored_archive;
 use folkmoot_node_core::boot::{for_restore, shared_config};
 use folkmoot_node_core::config::{Config, KEYS, Layers, expand_home};
 use folkmoot_ops::api::backup::{GoLiveRequest, LiveCluster};

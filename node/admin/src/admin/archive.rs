@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use axum::Json;
 use axum::extract::State;
-use folkmoot_node_core::archive::{losses, purge};
+use folkmoot_archive::{losses, purge};
 use folkmoot_node_core::node::REPLACED;
 use folkmoot_ops::api::backup::{ArchiveCheck, ArchivePurge, PurgedObjects};
 use folkmoot_wire::{Code, Fault};
@@ -19,23 +19,28 @@ fn check_not_replaced(admin: &Admin) -> Result<(), Fault> {
     }
 }
 
-pub(super) async fn check(State(admin): State<Arc<Admin>>) -> Result<Json<ArchiveCheck>, Refusal> {
+async fn run_check(admin: &Admin, accepts_loss: bool) -> Result<ArchiveCheck, Fault> {
     let (cluster, bucket) = (
         &admin.running.node.cluster,
         admin.running.archive.as_deref(),
     );
-    Ok(Json(losses::check(cluster, bucket, false).await?))
+    let (objects, given_up) = losses::check(cluster, bucket, accepts_loss).await?;
+    Ok(ArchiveCheck {
+        objects,
+        given_up_objects: given_up.objects,
+        given_up_entries: given_up.entries,
+    })
+}
+
+pub(super) async fn check(State(admin): State<Arc<Admin>>) -> Result<Json<ArchiveCheck>, Refusal> {
+    Ok(Json(run_check(&admin, false).await?))
 }
 
 pub(super) async fn accept_loss(
     State(admin): State<Arc<Admin>>,
 ) -> Result<Json<ArchiveCheck>, Refusal> {
     check_not_replaced(&admin)?;
-    let (cluster, bucket) = (
-        &admin.running.node.cluster,
-        admin.running.archive.as_deref(),
-    );
-    Ok(Json(losses::check(cluster, bucket, true).await?))
+    Ok(Json(run_check(&admin, true).await?))
 }
 
 pub(super) async fn delete_former(
@@ -47,5 +52,12 @@ pub(super) async fn delete_former(
         &admin.running.node.cluster,
         admin.running.archive.as_deref(),
     );
-    Ok(Json(purge::purge(cluster, bucket, request).await?))
+    let (collected, young) = purge::purge(cluster, bucket, request.accept_loss).await?;
+    Ok(Json(PurgedObjects {
+        deleted: collected.deleted,
+        young,
+        claimed: collected.claimed,
+        lost: collected.lost,
+        unanswered: collected.unanswered,
+    }))
 }

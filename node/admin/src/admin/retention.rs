@@ -7,8 +7,8 @@ use std::time::Duration;
 use axum::Json;
 use axum::extract::State;
 use bytes::Bytes;
+use folkmoot_archive::same_bucket;
 use folkmoot_cluster::Cluster;
-use folkmoot_node_core::archive::same_bucket;
 use folkmoot_ops::api::retention::{
     AgeLimits, AgeProposal, ArchiveAge, ConfirmedLimits, RetentionReport, RetentionSettings,
 };

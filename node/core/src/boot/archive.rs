@@ -3,6 +3,8 @@
 use std::sync::Arc;
 
 use anyhow::Context;
+use folkmoot_archive::bucket::Bucket;
+use folkmoot_archive::{parts, same_bucket, schedule, watch};
 use folkmoot_backup::restored_folder::OF_A_COPY;
 use folkmoot_cluster::Cluster;
 use folkmoot_object_store::Objects;
@@ -11,8 +13,6 @@ use folkmoot_ports::archive::setting_of;
 use tokio_util::task::AbortOnDropHandle;
 
 use super::media;
-use crate::archive::bucket::Bucket;
-use crate::archive::{parts, same_bucket, schedule, watch};
 use crate::config::{Config, Layers};
 
 /// `None`: the node has no bucket. `cluster` is the id of the cluster, in hex.

@@ -3,11 +3,11 @@
 use std::path::Path;
 use std::sync::Arc;
 
+use folkmoot_archive::bucket::Bucket;
 use folkmoot_backup::restored_folder::{LastNode, PlaceForFiles};
 use folkmoot_ops::{Folder, open_offline};
 
 use super::{archive, authority, media};
-use crate::archive::bucket::Bucket;
 use crate::config::Config;
 
 /// Opens the place for uploaded files that a configuration names, and tries it.

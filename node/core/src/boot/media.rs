@@ -5,6 +5,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use anyhow::Context;
+use folkmoot_archive::bucket::Bucket as Archive;
 use folkmoot_backup::copy_watch::CopyWatch;
 use folkmoot_backup::folder_copies::Runs;
 use folkmoot_backup::restored_folder::WAITING_FILES;
@@ -14,7 +15,6 @@ use folkmoot_ops::{Folder, Identity};
 use tokio_util::task::AbortOnDropHandle;
 
 use crate::address_secrets::AddressSecrets;
-use crate::archive::bucket::Bucket as Archive;
 use crate::bucket_watch::{self, BucketWatch};
 use crate::config::Config;
 use crate::node::Node;

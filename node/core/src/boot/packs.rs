@@ -2,6 +2,8 @@
 
 use std::sync::Arc;
 
+use folkmoot_archive::bucket::Bucket;
+use folkmoot_archive::losses;
 use folkmoot_outgoing::{Caller, Reach};
 use folkmoot_packs::{Packs, Services};
 use folkmoot_ports::{ClusterPort, MediaService};
@@ -11,8 +13,6 @@ use folkmoot_wire::limits::packs::DOWNLOAD_WAIT;
 use futures_util::FutureExt;
 
 use super::sockets::Addresses;
-use crate::archive::bucket::Bucket;
-use crate::archive::losses;
 use crate::config::Config;
 use crate::node::Node;
 

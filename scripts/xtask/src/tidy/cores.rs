@@ -69,6 +69,7 @@ const SIMULATED: &[&str] = &[
     "services/edge/src/",
     "cluster/src/",
     "node/core/src/",
+    "services/archive/src/",
     "cluster/consensus/src/",
     "gossip/src/",
     "storage/src/",

@@ -4,8 +4,8 @@
 use std::time::Duration;
 
 use anyhow::{bail, ensure};
+use folkmoot_archive::usage::{LastEntry, Usage};
 use folkmoot_cluster::Cluster;
-use folkmoot_node_core::archive::usage::{LastEntry, Usage};
 use folkmoot_ports::archive::PartName;
 use folkmoot_storage::{Place, Read, log};
 use folkmoot_wire::proto::row;

@@ -7,7 +7,7 @@ use anyhow::{Context, ensure};
 use folkmoot_backup::archive::{Copies, Missing, NamedPart};
 use folkmoot_backup::repository::Reader;
 use folkmoot_backup::restored_folder::{LastNode, Restore, WAITING_FILES, shares_files};
-use folkmoot_ops::Folder;
+use folkmoot_data_folder::Folder;
 use folkmoot_ports::archive::setting_of;
 use folkmoot_storage::RocksStore;
 
@@ -62,7 +62,7 @@ pub async fn fill(restore: &Restore<'_>, open: impl FnOnce(&str) -> Opened) -> a
     let writes = !restore.is_copy && !bucket.has_marker(setting.marker).await?;
     if !writes && !restore.is_copy {
         // The bucket is in use, even if it has no uploaded file.
-        folkmoot_ops::private_folder::create(&folder.path().join(WAITING_FILES))?;
+        folkmoot_data_folder::private_folder::create(&folder.path().join(WAITING_FILES))?;
     }
     let (copies, present) = (
         Copies::list(&reader.repository).await?,

@@ -8,7 +8,6 @@ use bytes::Bytes;
 use folkmoot_backup::archive::{Missing, NamedPart, WAYS_BACK};
 use folkmoot_cluster::Cluster;
 use folkmoot_cluster::read::part_object;
-use folkmoot_ops::api::backup::ArchiveCheck;
 use folkmoot_ports::ClusterPort;
 use folkmoot_ports::archive::{ArchiveBucket, PartName, setting_of};
 use folkmoot_ports::restored::check_live;
@@ -32,7 +31,8 @@ const AT_ONCE: usize = 8;
 const WAIT: Duration = Duration::from_secs(30);
 
 /// Reads every object that a row names. With `accepts_loss`, gives up the missing and damaged ones,
-/// but the first check that misses the marker only warns.
+/// but the first check that misses the marker only warns. Returns the number of objects, and those
+/// that it has given up.
 ///
 /// # Errors
 /// `conflict` names the loss. Others when the bucket or a shard does not answer, which is no loss.
@@ -41,10 +41,10 @@ pub async fn check(
     cluster: &Cluster,
     bucket: Option<&Bucket>,
     accepts_loss: bool,
-) -> Result<ArchiveCheck, Fault> {
+) -> Result<(u64, Missing), Fault> {
     let placement = cluster.view.placement();
     let Some(setting) = setting_of(placement.state()) else {
-        return Ok(ArchiveCheck::default());
+        return Ok((0, Missing::default()));
     };
     let bucket = bucket.ok_or_else(no_bucket)?;
     let lacks_marker = !bucket.has_marker(setting.marker).await?;
@@ -91,15 +91,11 @@ pub async fn check(
         let detail = format!("the bucket lacks {what}. {WAYS_BACK}{again}");
         return Err(Fault::new(Code::Conflict, detail));
     }
-    Ok(ArchiveCheck {
-        objects,
-        given_up_objects: missing.objects,
-        given_up_entries: missing.entries,
-    })
+    Ok((objects, missing))
 }
 
 /// The first part that ends behind the seq `after`, if the bucket answers that it has lost its object.
-pub(crate) async fn lost_part(
+pub async fn lost_part(
     port: &dyn ClusterPort,
     bucket: &Bucket,
     group: GroupId,

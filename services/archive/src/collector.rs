@@ -34,7 +34,7 @@ pub(super) struct Times {
 
 /// Numbers of objects.
 #[derive(Debug, Default, PartialEq, Eq)]
-pub(super) struct Collected {
+pub struct Collected {
     pub marked: u64,
     pub deleted: u64,
     /// They stay as they are.

@@ -7,7 +7,6 @@ use folkmoot_backup::calendar::second;
 use folkmoot_backup::settings::{Settings, live_since_ms};
 use folkmoot_cluster::Cluster;
 use folkmoot_object_store::ObjectError;
-use folkmoot_ops::api::backup::{ArchivePurge, PurgedObjects};
 use folkmoot_ports::archive::PartName;
 use folkmoot_ports::restored::check_live;
 use folkmoot_wire::proto::MetaState;
@@ -24,16 +23,17 @@ fn failed(error: ObjectError) -> Fault {
     Fault::new(Code::Unavailable, format!("`s3_bucket`: {error}"))
 }
 
-/// Deletes what the collector would delete after its 35 days, with the same proofs.
+/// Deletes what the collector would delete after its 35 days, with the same proofs. Also returns
+/// the number of objects that stay because their rows may still come.
 ///
 /// # Errors
-/// `conflict` without `accept_loss`, if there is something to delete. Others when the bucket fails.
+/// `conflict` without `accepts_loss`, if there is something to delete. Others when the bucket fails.
 /// A repetition continues.
 pub async fn purge(
     cluster: &Cluster,
     bucket: Option<&Bucket>,
-    request: ArchivePurge,
-) -> Result<PurgedObjects, Fault> {
+    accepts_loss: bool,
+) -> Result<(Collected, u64), Fault> {
     let (placement, now_ms) = (cluster.view.placement(), cluster.wall_ms());
     check_live(placement.state())?;
     let collector = Collector {
@@ -47,7 +47,7 @@ pub async fn purge(
     };
     let mut collected = Collected::default();
     let (former, young) = collector.former(&mut collected).await.map_err(failed)?;
-    if !request.accept_loss && !former.is_empty() {
+    if !accepts_loss && !former.is_empty() {
         let (count, unsaved) = (former.len(), unsaved(placement.state(), &former).await);
         let groups = BTreeSet::from_iter(former.iter().map(|part| part.group.to_string()));
         let examples = Vec::from_iter(groups.into_iter().take(NAMED_GROUPS)).join(", ");
@@ -61,13 +61,7 @@ pub async fn purge(
         let deleted = collector.delete_unless_needed(part, now_ms, &mut collected);
         deleted.await.map_err(failed)?;
     }
-    Ok(PurgedObjects {
-        deleted: collected.deleted,
-        young,
-        claimed: collected.claimed,
-        lost: collected.lost,
-        unanswered: collected.unanswered,
-    })
+    Ok((collected, young))
 }
 
 /// A backup that cannot be listed counts as empty.

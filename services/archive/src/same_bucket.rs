@@ -30,7 +30,7 @@ async fn in_time(request: impl Future<Output = Result<(), Fault>>) -> Result<(),
 }
 
 /// Answers the other nodes from now on.
-pub(crate) fn serve(cluster: &Cluster, bucket: Option<Arc<Bucket>>) {
+pub fn serve(cluster: &Cluster, bucket: Option<Arc<Bucket>>) {
     questions::serve(cluster, TOPIC, move |marker: u64| {
         let bucket = bucket.clone();
         async move {

@@ -28,7 +28,7 @@ const COMPARE_EVERY: Duration = Duration::from_mins(60);
 const RETRY: Duration = Duration::from_mins(5);
 
 /// Answers the other nodes from now on.
-pub(crate) fn serve(cluster: &Cluster, bucket: Arc<Bucket>) {
+pub fn serve(cluster: &Cluster, bucket: Arc<Bucket>) {
     questions::serve(cluster, TOPIC, move |(): ()| {
         bucket.comparison_wanted.notify_one();
         std::future::ready(Ok::<(), Fault>(()))
@@ -41,7 +41,7 @@ pub(super) async fn compare_everywhere(cluster: &Cluster) {
 }
 
 /// Runs until it is dropped.
-pub(crate) async fn run(cluster: &Cluster, bucket: &Bucket) {
+pub async fn run(cluster: &Cluster, bucket: &Bucket) {
     let (mut compared, mut due) = (Vec::new(), Instant::now());
     loop {
         let is_asked = tokio::select! {

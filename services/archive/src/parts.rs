@@ -37,7 +37,7 @@ fn group_id(text: &str) -> Result<GroupId, Fault> {
 }
 
 /// Answers the other nodes from now on.
-pub(crate) fn serve(cluster: &Arc<Cluster>) {
+pub fn serve(cluster: &Arc<Cluster>) {
     let weak = Arc::downgrade(cluster);
     questions::serve(cluster, TOPIC, move |wanted: Wanted| {
         std::future::ready(page(&weak, &wanted))

@@ -2,14 +2,16 @@
 //! operator turns the archive on, watches it, and deletes the objects that nothing needs any longer.
 
 pub mod bucket;
-pub(crate) mod claims;
+mod claims;
 mod collector;
 pub mod for_backup;
 pub mod losses;
-pub(crate) mod parts;
+pub mod parts;
 pub mod purge;
 pub mod restore;
 pub mod same_bucket;
-pub(crate) mod schedule;
+pub mod schedule;
 pub mod usage;
-pub(crate) mod watch;
+pub mod watch;
+
+pub use collector::Collected;

@@ -9,7 +9,7 @@ use folkmoot_backup::calendar::WEEK_MS;
 use folkmoot_backup::catalog::Catalog;
 use folkmoot_backup::settings::{Settings, live_since_ms};
 use folkmoot_cluster::Cluster;
-use folkmoot_ops::Folder;
+use folkmoot_data_folder::Folder;
 use folkmoot_ports::archive::setting_of;
 use folkmoot_ports::restored::is_paused;
 use folkmoot_wire::NodeId;
@@ -58,7 +58,7 @@ impl Progress {
 }
 
 /// Runs until it is dropped.
-pub(crate) async fn run(cluster: Arc<Cluster>, bucket: Arc<Bucket>, folder: Folder) {
+pub async fn run(cluster: Arc<Cluster>, bucket: Arc<Bucket>, folder: Folder) {
     loop {
         renew_claim(&cluster, &bucket).await;
         sleep(LOOK_EVERY).await;

@@ -46,7 +46,7 @@ pub struct Bucket {
 
 impl Bucket {
     /// `cluster` is the id of the cluster, in hex. The bucket takes no parts yet.
-    pub(crate) fn new(objects: Objects, cluster: &str) -> Self {
+    pub fn new(objects: Objects, cluster: &str) -> Self {
         Self {
             objects,
             root: format!("archive/{cluster}"),
@@ -65,12 +65,12 @@ impl Bucket {
     }
 
     /// Takes parts from now on, whenever it has the marker that this function returns.
-    pub(crate) fn allow_writes(&self, marker: impl Fn() -> Option<u64> + Send + Sync + 'static) {
+    pub fn allow_writes(&self, marker: impl Fn() -> Option<u64> + Send + Sync + 'static) {
         self.marker.get_or_init(|| Box::new(marker));
     }
 
     /// Says whether a [copy](folkmoot_backup::folder_copies) of this cluster may need any object.
-    pub(crate) fn keep_all(&self, keeps: bool) {
+    pub fn keep_all(&self, keeps: bool) {
         self.keeps_all.store(keeps, Ordering::Relaxed);
     }
 
