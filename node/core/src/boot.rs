@@ -20,7 +20,6 @@ mod older_nodes;
 mod packs;
 mod peer_search;
 mod push;
-mod repeated_erasures;
 mod running_file;
 mod search;
 pub mod shared_config;
@@ -49,6 +48,7 @@ use folkmoot_cluster::replica::meta_shard::MetaShard;
 use folkmoot_cluster::{Cluster, Opaque};
 use folkmoot_consensus::RaftOptions;
 use folkmoot_edge::EdgeOptions;
+use folkmoot_erasure::{Erasures, RepeatedErasures};
 use folkmoot_gossip::{Keyring, StateKind, SwimConfig, UdpDatagrams};
 use folkmoot_ledger::{ANSWER_WAIT, WebhookLedger};
 use folkmoot_ops::{Folder, Identity, Kind};
@@ -83,7 +83,6 @@ use crate::disk_usage::DiskUsage;
 use crate::edge_directory::DirectoryKeeper;
 use crate::ending_copies::CopiedEndings;
 use crate::endings::StoredEndings;
-use crate::erasures::Erasures;
 use crate::file_budget::FileBudget;
 use crate::join_secret::JoinSecret;
 use crate::node::{Node, NodeParts};
@@ -358,7 +357,7 @@ async fn open(
     let networks = networks.without(at.http_sockets());
     let commands = Arc::new(Commands::new(networks.clone())?);
     let previews = previews(config, &at)?;
-    let repeated = repeated_erasures::RepeatedErasures::read(folder, quic.clone())?;
+    let repeated = RepeatedErasures::read(folder, quic.clone())?;
     let node = Node::start(NodeParts {
         cluster: Parts {
             me: NodeId(identity.node),
@@ -486,10 +485,14 @@ async fn open(
     }
     let cluster_port = Arc::clone(&node.cluster.cluster_port) as Arc<dyn ClusterPort>;
     let audit = Arc::new(AuditLog::open(cluster_port, folder.path(), is_public));
-    let erasures = Erasures::new(&node, &audit, &backups);
+    let host = Arc::new(folkmoot_erasure::Host {
+        cluster: Opaque::new(Arc::clone(&node.cluster)),
+        services: node.clone(),
+    });
+    let erasures = Erasures::new(&host, &audit, &backups);
     let purges = Arc::clone(&erasures).run();
     finding.push(AbortOnDropHandle::new(tokio::spawn(purges)));
-    repeated.run(&node, &erasures).await?;
+    repeated.run(&node.cluster, &erasures).await?;
     let endings = Arc::new(StoredEndings::new(Arc::clone(&node.cluster.store)));
     let copied = CopiedEndings::start(&node, &endings);
     let renewals = Arc::clone(&copied).renew_copies();

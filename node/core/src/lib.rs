@@ -13,7 +13,6 @@ pub mod disk_usage;
 pub mod edge_directory;
 pub mod ending_copies;
 mod endings;
-pub mod erasures;
 pub mod file_budget;
 mod join_secret;
 mod machine_load;

@@ -1,6 +1,7 @@
 //! A node: the cluster, the edge and the listeners. Production and the simulator start
 //! this node.
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 
@@ -21,7 +22,7 @@ use folkmoot_ports::{ClusterPort, MediaService};
 use folkmoot_push::{Push, PushOptions};
 use folkmoot_storage::StoreError;
 use folkmoot_transport::{Listener, PeerKind};
-use folkmoot_wire::{Code, NodeId};
+use folkmoot_wire::{Code, Fault, NodeId, UserId};
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::{AbortOnDropHandle, TaskTracker};
 
@@ -290,6 +291,23 @@ impl Serving for Node {
 
     async fn drain(&self) {
         self.edge.drain().await;
+    }
+}
+
+#[async_trait]
+impl folkmoot_erasure::Services for Node {
+    async fn purge_search(&self) -> Result<(), Fault> {
+        match &self.search {
+            Some(search) => search.purge().await,
+            None => Ok(()),
+        }
+    }
+
+    async fn delete_uploads_of(&self, users: &BTreeSet<UserId>) -> Result<(), Fault> {
+        match &self.media {
+            Some((media, _)) => media.delete_uploads_of(users).await,
+            None => Ok(()),
+        }
     }
 }
 

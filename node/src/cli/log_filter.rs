@@ -9,7 +9,7 @@ use tracing_subscriber::filter::ParseError;
 /// The crate that was split.
 const NODE: &str = "folkmoot_node";
 /// The crates and modules that were a part of it.
-const SPLIT_OFF: [&str; 11] = [
+const SPLIT_OFF: [&str; 12] = [
     "folkmoot_ports",
     "folkmoot_actions",
     "folkmoot_edge",
@@ -21,6 +21,7 @@ const SPLIT_OFF: [&str; 11] = [
     "folkmoot_backup::copy_watch",
     "folkmoot_backup::waiting_files",
     "folkmoot_archive",
+    "folkmoot_erasure",
 ];
 /// The crates that have its other modules, under the same names. Their names begin with that of the
 /// crate, so a directive for the whole crate applies to them.

@@ -15,7 +15,7 @@ use serde::{Deserialize, Serialize};
 use tokio::sync::Notify;
 use tokio::time::{Instant, sleep, sleep_until};
 
-use crate::node::Node;
+use crate::host::Host;
 
 /// Most erasures that one purge confirms. Further ones wait for the next.
 const ERASURES_MAX: usize = 100_000;
@@ -41,7 +41,7 @@ pub struct Purged {
 }
 
 pub(super) struct LocalPurges {
-    node: Arc<Node>,
+    node: Arc<Host>,
     has_work: Notify,
     /// What the node does now, or what has failed.
     detail: Mutex<String>,
@@ -60,7 +60,7 @@ fn store_fault(error: &StoreError) -> Fault {
 }
 
 impl LocalPurges {
-    pub(super) fn new(node: Arc<Node>) -> Self {
+    pub(super) fn new(node: Arc<Host>) -> Self {
         Self {
             node,
             has_work: Notify::new(),
@@ -149,12 +149,9 @@ impl LocalPurges {
         let users: BTreeSet<UserId> = waiting.iter().filter_map(user_of).collect();
         let replicas = self.replicas_hash();
         self.insist(|| cluster.purges.purge_store()).await;
-        if let Some(search) = &self.node.search {
-            self.insist(|| search.purge()).await;
-        }
-        if let Some((media, _)) = &self.node.media {
-            self.insist(|| media.delete_uploads_of(&users)).await;
-        }
+        let services = &self.node.services;
+        self.insist(|| services.purge_search()).await;
+        self.insist(|| services.delete_uploads_of(&users)).await;
         let (mut batch, now) = (Batch::new(), cluster.wall_ms().to_be_bytes());
         for (key, erasure) in &waiting {
             batch.delete(Table::Node, key.clone());

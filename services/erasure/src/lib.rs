@@ -1,6 +1,8 @@
 //! The end of an erasure: its note in the backup, the purge on every node, and the certificate.
 
+mod host;
 mod local;
+mod repeated;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -22,9 +24,10 @@ use parking_lot::Mutex;
 use serde::Serialize;
 use serde_json::json;
 
-use crate::node::Node;
+pub use host::{Host, Services};
 pub use local::Purged;
 use local::{LocalPurges, Question, reason};
+pub use repeated::RepeatedErasures;
 
 /// The topic that asks a node whether it has purged its files since a sweep.
 const PURGED: &str = "erasure_purged";
@@ -59,7 +62,7 @@ pub struct Status {
 
 /// Completes erasures.
 pub struct Erasures {
-    node: Arc<Node>,
+    node: Arc<Host>,
     audit: Arc<AuditLog>,
     backups: Arc<Backups>,
     local: LocalPurges,
@@ -69,7 +72,7 @@ pub struct Erasures {
 
 impl Erasures {
     /// Answers sweeps and other nodes from now on. The node must also [`run`](Self::run) it.
-    pub fn new(node: &Arc<Node>, audit: &Arc<AuditLog>, backups: &Arc<Backups>) -> Arc<Self> {
+    pub fn new(node: &Arc<Host>, audit: &Arc<AuditLog>, backups: &Arc<Backups>) -> Arc<Self> {
         let erasures = Arc::new(Self {
             node: Arc::clone(node),
             audit: Arc::clone(audit),

@@ -13,7 +13,8 @@ use async_trait::async_trait;
 use folkmoot_actions::access::{self, By, Change};
 use folkmoot_actions::erasure::progress;
 use folkmoot_backup::erased::{Erased, FILE};
-use folkmoot_ops::Folder;
+use folkmoot_cluster::Cluster;
+use folkmoot_data_folder::Folder;
 use folkmoot_ports::ClusterPort;
 use folkmoot_replication::meta::role_record;
 use folkmoot_transport::{Connection, Listener, PeerKind};
@@ -22,15 +23,14 @@ use folkmoot_wire::proto::{EraseUser, SweepWait, command};
 use folkmoot_wire::{Code, Fault, UserId};
 use tokio::time::{Instant, sleep};
 
-use crate::erasures::Erasures;
-use crate::node::Node;
+use crate::Erasures;
 
 /// The time between two looks at the sweeps, and between two lines in the log.
 const LOOK_EVERY: Duration = Duration::from_millis(250);
 const LOG_EVERY: Duration = Duration::from_secs(10);
 
 /// The erasures that a node must repeat. As a listener, it turns clients away until then.
-pub(super) struct RepeatedErasures {
+pub struct RepeatedErasures {
     file: PathBuf,
     people: Vec<UserId>,
     is_done: AtomicBool,
@@ -38,7 +38,8 @@ pub(super) struct RepeatedErasures {
 }
 
 impl RepeatedErasures {
-    pub(super) fn read(folder: &Folder, listener: Arc<dyn Listener>) -> anyhow::Result<Arc<Self>> {
+    /// Reads the file that a restore has left in this folder, if there is one.
+    pub fn read(folder: &Folder, listener: Arc<dyn Listener>) -> anyhow::Result<Arc<Self>> {
         let file = folder.path().join(FILE);
         let unreadable = || format!("cannot read {}: repeat the restore", file.display());
         let noted: Vec<Erased> = match std::fs::read(&file) {
@@ -60,14 +61,14 @@ impl RepeatedErasures {
     }
 
     /// Returns when the node may serve. After an interruption, the next start continues.
-    pub(super) async fn run(&self, node: &Node, erasures: &Erasures) -> anyhow::Result<()> {
+    pub async fn run(&self, cluster: &Cluster, erasures: &Erasures) -> anyhow::Result<()> {
         if self.people.is_empty() {
             return Ok(());
         }
         tracing::info!("repeating the erasures that the backup has noted");
         let ended = tokio::select! {
-            ended = self.erase_all(&*node.cluster.cluster_port) => ended,
-            why = node.failed() => anyhow::bail!("the node stopped: {why}"),
+            ended = self.erase_all(&*cluster.cluster_port) => ended,
+            why = cluster.failed() => anyhow::bail!("the node stopped: {why}"),
         };
         // The restore has written the former values too, also if it has replayed a whole erasure.
         // That one has its certificate, so no sweep asks for a purge.

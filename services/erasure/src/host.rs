@@ -1,0 +1,24 @@
+//! What erasures need from the node on which they run.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use async_trait::async_trait;
+use folkmoot_cluster::{Cluster, Opaque};
+use folkmoot_wire::{Fault, UserId};
+
+/// The parts of a node that have the data of people.
+pub struct Host {
+    pub cluster: Opaque<Arc<Cluster>>,
+    pub services: Arc<dyn Services>,
+}
+
+/// The services that keep data outside the store. A node without one has nothing to delete there.
+#[async_trait]
+pub trait Services: Send + Sync {
+    /// Removes the words of deleted messages from the files of the search index.
+    async fn purge_search(&self) -> Result<(), Fault>;
+
+    /// Deletes the files that these people have uploaded.
+    async fn delete_uploads_of(&self, users: &BTreeSet<UserId>) -> Result<(), Fault>;
+}
