@@ -61,7 +61,7 @@ use folkmoot_ports::ledger::Ledger;
 use folkmoot_ports::previews::PreviewService;
 use folkmoot_previews::Previews;
 use folkmoot_replication::reconcile::RowSums;
-use folkmoot_sign_in::SignIn;
+use folkmoot_sign_in::{CopiedEndings, Providers, SignIn, StoredEndings};
 use folkmoot_steering::Steering;
 use folkmoot_storage::{
     CheckpointOptions, CommitOptions, Indexed, RocksStore, Table, ThreadCommit, WriteBack, keys,
@@ -81,12 +81,9 @@ use crate::config::shared::is_public;
 use crate::disk_reserve::DiskReserve;
 use crate::disk_usage::DiskUsage;
 use crate::edge_directory::DirectoryKeeper;
-use crate::ending_copies::CopiedEndings;
-use crate::endings::StoredEndings;
 use crate::file_budget::FileBudget;
 use crate::join_secret::JoinSecret;
 use crate::node::{Node, NodeParts};
-use crate::providers::Providers;
 use crate::shared_round_trips;
 
 use joining::{follows_all, record};
@@ -494,14 +491,14 @@ async fn open(
     finding.push(AbortOnDropHandle::new(tokio::spawn(purges)));
     repeated.run(&node.cluster, &erasures).await?;
     let endings = Arc::new(StoredEndings::new(Arc::clone(&node.cluster.store)));
-    let copied = CopiedEndings::start(&node, &endings);
+    let copied = CopiedEndings::start(&node.cluster, &endings);
     let renewals = Arc::clone(&copied).renew_copies();
     finding.push(AbortOnDropHandle::new(tokio::spawn(renewals)));
     let sign_in = SignIn::new(node.cluster.cluster_port.clone(), copied, accounts);
     let sign_in = Arc::new(sign_in);
     let oidc = Arc::new(sign_in::oidc(config, &at)?);
     let providers = Arc::new(Providers {
-        node: Arc::clone(&node),
+        cluster: Opaque::new(Arc::clone(&node.cluster)),
         sign_in: Arc::clone(&sign_in),
         oidc: Arc::clone(&oidc),
         audit: Arc::clone(&audit),

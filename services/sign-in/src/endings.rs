@@ -1,5 +1,8 @@
 //! The ends of access that have failed in an outage, where no caller would repeat them.
 
+pub(crate) mod copies;
+pub(crate) mod stored;
+
 use async_trait::async_trait;
 use folkmoot_wire::Fault;
 use serde::{Deserialize, Serialize};

@@ -8,11 +8,11 @@ use axum::Json;
 use axum::extract::{Path, State};
 use folkmoot_gossip::MemberState;
 use folkmoot_node_core::edge_directory::Published;
-use folkmoot_node_core::ending_copies;
 use folkmoot_ops::api::common::NodeName;
 use folkmoot_ops::api::nodes::{
     DrainRequest, GossipState, ListedNode, NodeDrain, NodeList, RemovedNode,
 };
+use folkmoot_sign_in::hand_over_endings;
 use folkmoot_wire::duration::rounded;
 use folkmoot_wire::proto::{DrainNode, RemoveNode, meta_command::Op};
 use folkmoot_wire::{Code, Fault, NodeId};
@@ -20,6 +20,7 @@ use futures_util::future::join_all;
 
 use super::node_files;
 use super::state::{Admin, Refusal};
+
 pub(super) use crate::words::node_name as name;
 
 /// A node learns of its own removal within this time.
@@ -172,7 +173,7 @@ pub(super) async fn remove(
 ) -> Result<Json<RemovedNode>, Refusal> {
     let node = find_node(&admin, &name)?;
     check_survival(&admin, node)?;
-    let handed_over = ending_copies::hand_over(&admin.running.node.cluster, node).await;
+    let handed_over = hand_over_endings(&admin.running.node.cluster, node).await;
     if !accept_loss {
         handed_over?;
         node_files::check_handed_over(&admin.running, node).await?;

@@ -6,16 +6,15 @@ use std::time::Duration;
 
 use async_trait::async_trait;
 use bytes::Bytes;
-use folkmoot_cluster::Cluster;
 use folkmoot_cluster::questions::{self, WAIT};
+use folkmoot_cluster::{Cluster, Opaque};
 use folkmoot_replication::placement::Placement;
-use folkmoot_sign_in::{Ending, Endings, Kept};
 use folkmoot_wire::proto::NodeRecord;
 use folkmoot_wire::{Code, Fault, NodeId};
 use parking_lot::Mutex;
 
-use crate::endings::{StoredEndings, key_of};
-use crate::node::Node;
+use super::stored::{StoredEndings, key_of};
+use super::{Ending, Endings, Kept};
 
 /// The topics: store these endings; how many do you have; copy all of them to others.
 const KEEP: &str = "keep_endings";
@@ -36,18 +35,18 @@ type Holders = BTreeMap<Bytes, NodeId>;
 type Copies = (Vec<Ending>, Option<u32>);
 
 /// Keeps each ending on two nodes.
-pub(crate) struct CopiedEndings {
-    node: Arc<Node>,
+pub struct CopiedEndings {
+    cluster: Opaque<Arc<Cluster>>,
     stored: Arc<StoredEndings>,
     holders: Arc<Mutex<Holders>>,
 }
 
 impl CopiedEndings {
     /// Also answers the other nodes from now on.
-    pub(crate) fn start(node: &Arc<Node>, stored: &Arc<StoredEndings>) -> Arc<Self> {
+    pub fn start(cluster: &Arc<Cluster>, stored: &Arc<StoredEndings>) -> Arc<Self> {
         let holders = Arc::new(Mutex::new(Holders::new()));
         let (own, known) = (Arc::clone(stored), Arc::clone(&holders));
-        questions::serve(&node.cluster, KEEP, move |(endings, sender): Copies| {
+        questions::serve(cluster, KEEP, move |(endings, sender): Copies| {
             let (own, known) = (Arc::clone(&own), Arc::clone(&known));
             async move {
                 let added = own.add(endings.clone()).await;
@@ -56,26 +55,26 @@ impl CopiedEndings {
             }
         });
         let own = Arc::clone(stored);
-        questions::serve(&node.cluster, COUNT, move |(): ()| {
+        questions::serve(cluster, COUNT, move |(): ()| {
             std::future::ready(Ok(own.all().len()))
         });
-        let (own, weak) = (Arc::clone(stored), Arc::downgrade(node));
-        questions::serve(&node.cluster, HAND_OVER, move |(): ()| {
-            let (all, node) = (own.all(), weak.upgrade());
+        let (own, weak) = (Arc::clone(stored), Arc::downgrade(cluster));
+        questions::serve(cluster, HAND_OVER, move |(): ()| {
+            let (all, cluster) = (own.all(), weak.upgrade());
             async move {
-                let node = node.ok_or(Code::Unavailable)?;
+                let cluster = cluster.ok_or(Code::Unavailable)?;
                 let all: Vec<Ending> = all.into_iter().map(|(_, ending)| ending).collect();
                 for page in all.chunks(PAGE) {
-                    if copy(&node.cluster, page, 2, true).await.is_empty() {
+                    if copy(&cluster, page, 2, true).await.is_empty() {
                         return Err(Fault::from(Code::Unavailable));
                     }
                 }
                 Ok(())
             }
         });
-        let (node, stored) = (Arc::clone(node), Arc::clone(stored));
+        let (cluster, stored) = (Opaque::new(Arc::clone(cluster)), Arc::clone(stored));
         Arc::new(Self {
-            node,
+            cluster,
             stored,
             holders,
         })
@@ -83,8 +82,8 @@ impl CopiedEndings {
 
     /// Copies an ending again if its other node is lost, or none could take it. Runs until it is
     /// dropped.
-    pub(crate) async fn renew_copies(self: Arc<Self>) {
-        let cluster: &Cluster = &self.node.cluster;
+    pub async fn renew_copies(self: Arc<Self>) {
+        let cluster: &Cluster = &self.cluster;
         loop {
             tokio::time::sleep_until(cluster.view.next_beat(RENEW_PAUSE)).await;
             let lone = {
@@ -132,7 +131,7 @@ fn without_copy(
 #[async_trait]
 impl Endings for CopiedEndings {
     async fn keep(&self, ending: Ending) -> Kept {
-        let cluster: &Cluster = &self.node.cluster;
+        let cluster: &Cluster = &self.cluster;
         let what = ending.what();
         let stored = self.stored.add(vec![ending.clone()]).await;
         if let Err(fault) = &stored {

@@ -9,12 +9,10 @@ use std::time::Duration;
 use folkmoot_actions::access::{mark_sessions_ended, mark_signed_out, sign_out_at_home};
 use folkmoot_actions::{provider_people, team};
 use folkmoot_audit::{AuditLog, Entry, Way};
-use folkmoot_cluster::questions;
+use folkmoot_cluster::{Cluster, Opaque, questions};
 use folkmoot_ports::{ClusterPort, restored};
 use folkmoot_replication::meta::{role_record, upgraded_ms};
 use folkmoot_replication::placement::Shard;
-use folkmoot_sign_in::oidc::{Groups, Logout, Oidc, OidcError};
-use folkmoot_sign_in::{Ending, Refusal, Round, SignIn, round_ms};
 use folkmoot_storage::keys;
 use folkmoot_wire::proto::change_sign_in::Change;
 use folkmoot_wire::proto::{ClaimRole, EndSessions, Provider, ScanGroups, meta_command::Op};
@@ -25,7 +23,8 @@ use serde_json::json;
 use tokio::task::JoinSet;
 use tokio::time::{sleep, sleep_until, timeout};
 
-use crate::node::Node;
+use crate::oidc::{Groups, Logout, Oidc, OidcError};
+use crate::{Ending, Refusal, Round, SignIn, round_ms};
 
 /// Time between two looks at the settings and at the shards that this node leads.
 const LOOK: Duration = Duration::from_secs(1);
@@ -41,10 +40,10 @@ const LAST_CONFIRMATION: &str = "last confirmation by a provider";
 
 /// The work of one node for the people of providers.
 pub struct Providers {
-    pub(crate) node: Arc<Node>,
-    pub(crate) sign_in: Arc<SignIn>,
-    pub(crate) oidc: Arc<Oidc>,
-    pub(crate) audit: Arc<AuditLog>,
+    pub cluster: Opaque<Arc<Cluster>>,
+    pub sign_in: Arc<SignIn>,
+    pub oidc: Arc<Oidc>,
+    pub audit: Arc<AuditLog>,
 }
 
 /// The shards in which a logout has ended its sessions. An account never changes its slot.
@@ -81,7 +80,7 @@ impl Providers {
     /// Removes a person from the team's groups that follow a group which is not among these, and
     /// returns whether there was one. After a failure, the next sign-in or recheck tries again.
     pub async fn leave_team_groups(&self, user: UserId, groups: &[String]) -> bool {
-        let port = &*self.node.cluster.cluster_port;
+        let port = &*self.cluster.cluster_port;
         let left = team::leave_groups(port, user, groups).await;
         left.unwrap_or_else(|fault| {
             tracing::warn!(%fault, %user, "a person stays in a group of the team although they have left its group at the provider");
@@ -92,14 +91,14 @@ impl Providers {
     /// Adds a person to the team's groups that follow one of these. After a failure, the next sign-in
     /// or recheck tries again.
     pub async fn join_team_groups(&self, user: UserId, groups: &[String]) {
-        let port = &*self.node.cluster.cluster_port;
+        let port = &*self.cluster.cluster_port;
         if let Err(fault) = team::join_groups(port, user, "", groups).await {
             tracing::info!(%fault, %user, "a colleague joins a group of the team only later");
         }
     }
 
     /// Retries the revocation until it succeeds or fails permanently.
-    pub(crate) async fn complete(self: Arc<Self>, ending: Ending) {
+    pub async fn complete(self: Arc<Self>, ending: Ending) {
         let (what, searched) = (ending.what(), Searched::default());
         loop {
             sleep(ENDING_PAUSE).await;
@@ -115,7 +114,7 @@ impl Providers {
     }
 
     async fn attempt(self: &Arc<Self>, ending: &Ending, searched: &Searched) -> Result<(), Fault> {
-        let (port, sign_in) = (&*self.node.cluster.cluster_port, &self.sign_in);
+        let (port, sign_in) = (&*self.cluster.cluster_port, &self.sign_in);
         match ending {
             // The mark on a role is an ending of its own.
             Ending::Sessions { user, ids } => {
@@ -198,7 +197,7 @@ impl Providers {
         provider: &str,
         groups: Vec<String>,
     ) -> Result<(), Fault> {
-        let port = &self.node.cluster.cluster_port;
+        let port = &self.cluster.cluster_port;
         let record = || role_record(port.placement().state(), &user.to_bytes()).cloned();
         let before = record().unwrap_or_default();
         let held = before.claimed.filter(|held| held.provider == provider);
@@ -225,7 +224,7 @@ impl Providers {
     /// Whether the stored role of a person rests on a group that is not among these.
     #[must_use]
     pub fn has_lost_a_group(&self, user: UserId, provider: &str, groups: &[String]) -> bool {
-        let placement = self.node.cluster.view.placement();
+        let placement = self.cluster.view.placement();
         let record = role_record(placement.state(), &user.to_bytes());
         let claimed = record.and_then(|record| record.claimed.as_ref());
         let claimed = claimed.filter(|held| held.provider == provider);
@@ -270,7 +269,7 @@ impl Providers {
         sub: &str,
         has_left: bool,
     ) -> Result<(), Fault> {
-        let port = &*self.node.cluster.cluster_port;
+        let port = &*self.cluster.cluster_port;
         let Some(provider) = providers::named(port.placement().state(), name).cloned() else {
             return Ok(());
         };
@@ -331,7 +330,7 @@ impl Providers {
         logout: &Logout,
         searched: &Searched,
     ) -> Result<(), Fault> {
-        let (port, sign_in) = (&self.node.cluster.cluster_port, &self.sign_in);
+        let (port, sign_in) = (&self.cluster.cluster_port, &self.sign_in);
         if let Some(subject) = &logout.subject {
             let found = provider_people::find(&**port, providers::realm(provider), subject);
             if let Some(user) = found.await? {
@@ -381,7 +380,7 @@ impl Providers {
                 provider_session: session.to_owned(),
                 ..ScanGroups::default()
             };
-            let found = self.node.cluster.cluster_port.scan_shard(shard, scan);
+            let found = self.cluster.cluster_port.scan_shard(shard, scan);
             let found = found.await?;
             let groups = found.groups.iter();
             users
@@ -394,8 +393,8 @@ impl Providers {
     /// Asks the providers again about the people in the shards that this node leads. Runs until the
     /// caller drops the future. Each round reads the sessions again, so the task keeps no state across
     /// moves, splits, restores or changes of settings.
-    pub(crate) async fn recheck(self: Arc<Self>) {
-        let cluster = &self.node.cluster;
+    pub async fn recheck(self: Arc<Self>) {
+        let cluster = &self.cluster;
         self.sign_in.revoke_tokens_with(Arc::clone(&self.oidc));
         let oidc = Arc::clone(&self.oidc);
         questions::serve(cluster, LAST_CONFIRMATION, move |provider: String| {
@@ -449,7 +448,7 @@ impl Providers {
         users.dedup();
         let (this, name) = (&self, name.as_str());
         let round = Round {
-            upgraded_ms: upgraded_ms(self.node.cluster.view.placement().state()).unwrap_or(0),
+            upgraded_ms: upgraded_ms(self.cluster.view.placement().state()).unwrap_or(0),
             confirmed_ms: self.confirmed_ms(name).await,
         };
         let each = stream::iter(users).for_each_concurrent(AT_ONCE, |user| async move {
@@ -463,7 +462,7 @@ impl Providers {
     /// When the provider last confirmed anybody. This matters only while somebody is unconfirmed, who
     /// may be the only person in the shards of this node.
     async fn confirmed_ms(&self, provider: &str) -> u64 {
-        let cluster = &self.node.cluster;
+        let cluster = &self.cluster;
         let unconfirmed = self.oidc.unconfirmed.people(cluster.wall_ms());
         if !unconfirmed.contains_key(provider) {
             return 0;
@@ -474,7 +473,7 @@ impl Providers {
 
     /// The people of a shard who have a role from a provider. They may have signed out.
     fn with_role(&self, shard: &Shard, provider: &str) -> Vec<UserId> {
-        let port = &self.node.cluster.cluster_port;
+        let port = &self.cluster.cluster_port;
         let placement = port.placement();
         let records = placement.state().roles.iter();
         let records = records.filter(|record| {
@@ -494,7 +493,7 @@ impl Providers {
         round: Round,
     ) -> Result<(), Fault> {
         // The settings may change during a long round.
-        let placement = self.node.cluster.view.placement();
+        let placement = self.cluster.view.placement();
         let provider = providers::named(placement.state(), name);
         let Some(provider) = provider.filter(|held| providers::recheck_seconds(held) > 0) else {
             return Ok(());

@@ -6,13 +6,14 @@ use std::sync::Arc;
 
 use anyhow::ensure;
 use bytes::Bytes;
-use folkmoot_sign_in::Ending;
 use folkmoot_storage::{Batch, Direction, Pair, Store, StoreError, Table, keys};
 use folkmoot_wire::{Code, Fault};
 use futures_util::StreamExt;
 use futures_util::stream::FuturesUnordered;
 use tokio::sync::Notify;
 use tokio::task::spawn_blocking;
+
+use super::Ending;
 
 /// Most endings in one queue. A further one is refused.
 const WAITING_MAX: usize = 1_000;
@@ -24,7 +25,7 @@ const SEARCHES: u8 = 1;
 const UNCHECKED: u8 = 2;
 
 /// The endings that wait at this node.
-pub(crate) struct StoredEndings {
+pub struct StoredEndings {
     store: Arc<dyn Store>,
     has_new: Notify,
 }
@@ -66,7 +67,8 @@ fn write(store: &dyn Store, endings: &[Ending]) -> anyhow::Result<()> {
 }
 
 impl StoredEndings {
-    pub(crate) fn new(store: Arc<dyn Store>) -> Self {
+    /// The node must also [`run`](Self::run) them.
+    pub fn new(store: Arc<dyn Store>) -> Self {
         Self {
             store,
             has_new: Notify::new(),
@@ -84,7 +86,7 @@ impl StoredEndings {
 
     /// Calls `complete` once for each ending, and forgets the ending when that returns. Runs until
     /// it is dropped.
-    pub(crate) async fn run<F>(self: Arc<Self>, complete: impl Fn(Ending) -> F)
+    pub async fn run<F>(self: Arc<Self>, complete: impl Fn(Ending) -> F)
     where
         F: Future<Output = ()>,
     {
