@@ -33,7 +33,7 @@ async function browser() {
   };
   const storage = Object.create(methods);
   let last = Promise.resolve();
-  const locks = { request: (_, work) => (last = last.then(work)) };
+  const locks = { request: (_, work) => (last = last.then(work, work)) };
   for (const [name, value] of Object.entries({
     localStorage: storage,
     indexedDB: new IDBFactory(),
@@ -107,9 +107,32 @@ test("the records wait for a key, and another key deletes only them", async () =
   await browser();
   await endSession();
   const encrypted = await contents();
-  await unsent.decryptUnsent(STORE, undefined);
+  await assert.rejects(unsent.decryptUnsent(STORE, undefined), /has not sent the key/);
   assert.equal(await contents(), encrypted);
   assert.equal(await unsent.decryptUnsent(STORE, OTHER_KEY), false);
+  assert.doesNotMatch(await contents(), /encrypted/);
+  assert.match(await contents(), /\{0=5\}/);
+});
+
+test("a failure rejects, and the next attempt brings everything back", async (t) => {
+  await browser();
+  const before = await contents();
+  await endSession();
+  const failing = t.mock.method(indexedDB, "open", () => {
+    throw new Error("no space");
+  });
+  await assert.rejects(unsent.decryptUnsent(STORE, KEY), /no space/);
+  failing.mock.restore();
+  assert.equal(unsent.hasEncryptedUnsent(STORE), true);
+  assert.equal(await unsent.decryptUnsent(STORE, KEY), true);
+  assert.equal(await contents(), before);
+});
+
+test("a user who gives the records up gets a store without them", async () => {
+  await browser();
+  await endSession();
+  await unsent.discardEncrypted(STORE);
+  assert.equal(await unsent.decryptUnsent(STORE, undefined), true);
   assert.doesNotMatch(await contents(), /encrypted/);
   assert.match(await contents(), /\{0=5\}/);
 });

@@ -26,6 +26,7 @@ import { Session, SessionProvider } from "./session.ts";
 const AccountPages = lazyPart(() => import("./accounts/link_pages.tsx"), "AccountPages");
 const SignIn = lazyPart(() => import("./sign_in.tsx"), "SignIn");
 const LeaveKeys = lazyPart(() => import("./encryption/leave.tsx"), "LeaveKeys");
+const StillEncrypted = lazyPart(() => import("./accounts/still_encrypted.tsx"), "StillEncrypted");
 const StillSignedIn = lazyPart(() => import("./accounts/still_signed_in.ts"), "StillSignedIn");
 
 const NO_CONFIG: Config = { title: "Folkmoot", signIn: null };
@@ -33,7 +34,7 @@ const NO_CONFIG: Config = { title: "Folkmoot", signIn: null };
 /** The remembered user, unless their unsent messages are encrypted: only a node can say that they are signed in again. */
 function returningAccount(): Account | undefined {
   const account = remembered();
-  return account && hasEncryptedUnsent(storeName(account)) ? undefined : account;
+  return account && hasEncryptedUnsent(storeName(withKeptStore(account))) ? undefined : account;
 }
 
 async function tellOfLostUnsent(): Promise<void> {
@@ -41,9 +42,7 @@ async function tellOfLostUnsent(): Promise<void> {
 }
 
 /** Signs in, and connects with the rights of this account. */
-async function connect(signedIn: Account, config: Config, onEnded: (ending: Ending) => void): Promise<Session> {
-  const account = withKeptStore(signedIn);
-  await decryptUnsent(storeName(account), account.unsentKey).then((isComplete) => (isComplete ? undefined : tellOfLostUnsent())).catch(reportError);
+function connect(account: Account, config: Config, onEnded: (ending: Ending) => void): Session {
   remember(account);
   // Firefox asks the user about it, so it waits until there is something to keep.
   void navigator.storage?.persist?.();
@@ -68,17 +67,28 @@ function Start() {
   const [hasOldAnswer, setOldAnswer] = useState(false);
   const [link, setLink] = useState(() => linkIn(location.hash));
   const [ending, setEnding] = useState<Ending>();
+  /** The name of the store that stays closed, because it still has encrypted records. */
+  const [closedStore, setClosedStore] = useState<string>();
   const [onLeft, setOnLeft] = useState<(leaves: boolean) => void>();
   useEffect(() => {
     if (session === undefined) return;
     session.leaveKeys = async () => !session.chat.keys.isHeld || new Promise<boolean>((resolve) => setOnLeft(() => resolve)).finally(() => setOnLeft(undefined));
     return () => setOnLeft(undefined);
   }, [session]);
-  const enter = async (account: Account, known = config): Promise<void> => setSession(await connect(account, known ?? NO_CONFIG, (why) => {
-    clearNotes(); // the next user must not see them
-    setEnding(why);
-    setSession(undefined);
-  }));
+  const enter = async (signedIn: Account, known = config): Promise<void> => {
+    const account = withKeptStore(signedIn);
+    try {
+      if (!(await decryptUnsent(storeName(account), account.unsentKey))) tellOfLostUnsent().catch(reportError);
+    } catch (error) {
+      reportError(error);
+      return setClosedStore(storeName(account));
+    }
+    setSession(connect(account, known ?? NO_CONFIG, (why) => {
+      clearNotes(); // the next user must not see them
+      setEnding(why);
+      setSession(undefined);
+    }));
+  };
   const begin = async (): Promise<void> => {
     const [current, offer] = [returningAccount(), takeFromAddress()];
     readAddress();
@@ -112,6 +122,7 @@ function Start() {
     return () => removeEventListener("hashchange", changed);
   }, []);
   if (!isReady) return null;
+  if (closedStore !== undefined) return <Suspense><StillEncrypted store={closedStore} /></Suspense>;
   const switchTo = async (account: Account): Promise<void> => {
     if (session === undefined) {
       setOffered(undefined);

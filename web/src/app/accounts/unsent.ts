@@ -143,9 +143,13 @@ export async function resumeEncryption(): Promise<void> {
   }
 }
 
-/** Call it before a session opens the store. Returns false if it has deleted records, because the node has another key now. */
+/**
+ * Call it before a session opens the store. Returns false if it has deleted records, because the account has another key
+ * now. If it rejects, the records wait for another attempt, and the store must stay closed.
+ */
 export async function decryptUnsent(store: string, key: string | undefined): Promise<boolean> {
-  if (key === undefined || !hasEncryptedUnsent(store)) return true;
+  if (!hasEncryptedUnsent(store)) return true;
+  if (key === undefined) throw new Error("the node has not sent the key for the unsent messages");
   let isComplete = true;
   await navigator.locks.request(ENCRYPTED + store, async () => {
     const imported = await importKey(key);
@@ -160,4 +164,12 @@ export async function decryptUnsent(store: string, key: string | undefined): Pro
     write(ENCRYPTED + store, undefined);
   });
   return isComplete;
+}
+
+/** Deletes the records that are still encrypted, so that the store can open without their key. */
+export async function discardEncrypted(store: string): Promise<void> {
+  await navigator.locks.request(ENCRYPTED + store, async () => {
+    await changeUnsent(store, async (record) => (isEncrypted(record) ? undefined : record));
+    write(ENCRYPTED + store, undefined);
+  });
 }
