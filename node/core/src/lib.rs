@@ -3,7 +3,6 @@
 //! [`boot`] starts a node from its data folder and its configuration ([`config`]). [`node`] connects the
 //! cluster, the edge and the QUIC listeners; the simulator runs it too.
 
-pub mod address_secrets;
 mod ballast;
 pub mod boot;
 pub mod bucket_watch;

@@ -13,6 +13,7 @@ use folkmoot_cluster::join::Joining;
 use folkmoot_cluster::server::RpcServer;
 use folkmoot_cluster::{Cluster, Opaque};
 use folkmoot_edge::{Auth, Edge, EdgeOptions, PageTokenKey};
+use folkmoot_media::address_secrets::AddressSecrets;
 use folkmoot_media::{Media, MediaOptions};
 use folkmoot_moderation::Moderation;
 use folkmoot_ports::moderation::ModerationService;
@@ -26,7 +27,6 @@ use folkmoot_wire::{Code, Fault, NodeId, UserId};
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::{AbortOnDropHandle, TaskTracker};
 
-use crate::address_secrets::AddressSecrets;
 use crate::search::{NodeSearch, SearchOptions};
 
 /// The parts from which a node is built.

@@ -9,7 +9,7 @@ use tracing_subscriber::filter::ParseError;
 /// The crate that was split.
 const NODE: &str = "folkmoot_node";
 /// The crates and modules that were a part of it.
-const SPLIT_OFF: [&str; 14] = [
+const SPLIT_OFF: [&str; 15] = [
     "folkmoot_ports",
     "folkmoot_actions",
     "folkmoot_edge",
@@ -24,6 +24,7 @@ const SPLIT_OFF: [&str; 14] = [
     "folkmoot_erasure",
     "folkmoot_sign_in::endings",
     "folkmoot_sign_in::providers",
+    "folkmoot_media::address_secrets",
 ];
 /// The crates that have its other modules, under the same names. Their names begin with that of the
 /// crate, so a directive for the whole crate applies to them.

@@ -7,6 +7,7 @@
 //! The *owner* of a file is the node that took the upload, which its id names. It has the upload until
 //! it is finished. With a bucket it also changes the record, unless it is down or has left.
 
+pub mod address_secrets;
 mod answer;
 mod archived;
 mod cdn;
@@ -38,11 +39,6 @@ mod uploads;
 mod user_pictures;
 mod withdrawal;
 
-pub use answer::Refusal;
-pub use cdn::{Cdn, CdnSecrets};
-pub use counts::FilesAtRisk;
-pub use folkmoot_object_store::Objects;
-
 use std::collections::BTreeSet;
 use std::fmt;
 use std::path::PathBuf;
@@ -54,6 +50,11 @@ use folkmoot_wire::{Code, Fault, GroupId, NodeId, ObjectId, UserId};
 use moka::future::Cache;
 use tokio::sync::Semaphore;
 use tokio_util::task::AbortOnDropHandle;
+
+pub use answer::Refusal;
+pub use cdn::{Cdn, CdnSecrets};
+pub use counts::FilesAtRisk;
+pub use folkmoot_object_store::Objects;
 
 use daily_quota::DailyQuota;
 use inventory::Inventory;

@@ -9,12 +9,12 @@ use folkmoot_archive::bucket::Bucket as Archive;
 use folkmoot_backup::copy_watch::CopyWatch;
 use folkmoot_backup::folder_copies::Runs;
 use folkmoot_backup::restored_folder::WAITING_FILES;
+use folkmoot_media::address_secrets::AddressSecrets;
 use folkmoot_media::{Cdn, MediaOptions, Objects};
 use folkmoot_object_store::Bucket;
 use folkmoot_ops::{Folder, Identity};
 use tokio_util::task::AbortOnDropHandle;
 
-use crate::address_secrets::AddressSecrets;
 use crate::bucket_watch::{self, BucketWatch};
 use crate::config::Config;
 use crate::node::Node;

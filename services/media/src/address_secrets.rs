@@ -7,9 +7,10 @@
 #[cfg(test)]
 mod tests;
 
-use folkmoot_media::CdnSecrets;
-use folkmoot_ops::{Folder, Identity};
+use folkmoot_data_folder::{Folder, Identity};
 use serde::{Deserialize, Serialize};
+
+use crate::cdn::CdnSecrets;
 
 /// How long the key in an address is valid, in milliseconds.
 pub const KEY_MS: u64 = 3_600_000;

@@ -1,4 +1,4 @@
-use folkmoot_ops::Folder;
+use folkmoot_data_folder::Folder;
 use serde_json::json;
 
 use super::{AddressSecrets, KEY_MS};
