@@ -192,10 +192,11 @@ impl Inventory {
         });
     }
 
-    /// Makes the next repair compare all files with the other nodes.
-    pub(crate) fn doubt_all(&self) {
+    /// Makes the next repair compare these files with the other nodes, and try all failed ones again.
+    pub(crate) fn doubt(&self, is_doubted: impl Fn(&Entry) -> bool) {
         for entry in self.entries.lock().values_mut() {
-            (entry.is_compared, entry.retry_at) = (false, None);
+            entry.is_compared = entry.is_compared && !is_doubted(entry);
+            entry.retry_at = None;
         }
     }
 

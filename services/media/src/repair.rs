@@ -3,7 +3,7 @@
 //!
 //! A file that is where it belongs costs no I/O until the next hourly scan.
 
-use std::collections::{BTreeMap, BTreeSet, HashMap};
+use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 use std::time::Duration;
 
 use folkmoot_ports::media::{RECORD, file_of_object};
@@ -27,6 +27,9 @@ const HOMES_EVERY: Duration = Duration::from_secs(60);
 const SCAN_EVERY: Duration = Duration::from_secs(3600);
 /// Each file is read once in so many hours, to find damage before its other replicas are gone.
 const SCRUB_HOURS: u64 = 30 * 24;
+/// Files that one round repairs. The others wait for the next one, so that new damage does not wait
+/// for all files of an upgrade.
+pub(crate) const ROUND_MAX: usize = 1_024;
 /// Files that are repaired at the same time.
 const REPAIRS_AT_ONCE: usize = 4;
 /// After each step a repair rests as long as the step has taken, but at most this long.
@@ -35,7 +38,7 @@ const REST_MAX: Duration = Duration::from_secs(1);
 const LOG_WAIT: Duration = Duration::from_secs(2);
 /// The pause before a file that is still wrong is tried again...
 const RETRY: Duration = Duration::from_secs(10);
-/// ...grows by this much for each file of the repair.
+/// ...grows by this much for each file that waits for a repair.
 const RETRY_PER_FILE: Duration = Duration::from_millis(5);
 /// A lost file is tried so many times less often.
 const LOST_RETRY_FACTOR: u32 = 30;
@@ -119,7 +122,7 @@ impl Media {
         if let Err(error) = self.inventory.add_all(files) {
             tracing::warn!(%error, "cannot write the list of this node's files");
         }
-        self.inventory.doubt_all();
+        self.inventory.doubt(|_| true);
         let _ = self.scanned.set(());
         Ok(())
     }
@@ -137,7 +140,7 @@ impl Media {
 
     pub(crate) async fn find_moved_groups(&self) {
         let round = Round::default();
-        for group in self.inventory.select(|_, entry| entry.group) {
+        for group in BTreeSet::from_iter(self.inventory.select(|_, entry| entry.group)) {
             self.reaches_log(group, &round).await;
         }
     }
@@ -156,20 +159,25 @@ impl Media {
         !is_silent()
     }
 
-    /// Repairs each file that needs it once. All comparisons come first, so that the counts for
-    /// operators are right long before the last file is copied.
+    /// Runs one round of repairs. All comparisons come first, so that the counts for operators are
+    /// right long before the last file is copied.
     pub(crate) async fn repair(&self) {
         if self.records.check_writable().is_err() {
             return;
         }
-        let (due, round) = (self.due_files(), Round::default());
-        for files in due.chunks(COMPARED_MAX) {
-            paced(self.compare(files, &round)).await;
-        }
+        let round = Round::default();
+        let doubted = (self.inventory).select(|file, entry| (!entry.is_compared).then_some(file));
+        self.compare_all(&doubted, &round).await;
+        let mut due = self.due_files();
+        let retry = RETRY + RETRY_PER_FILE * u32::try_from(due.len()).unwrap_or(u32::MAX);
+        due.truncate(ROUND_MAX);
+        // Another node may have repaired the others since their last comparison.
+        let fresh: HashSet<ObjectId> = doubted.into_iter().collect();
+        let stale = Vec::from_iter(due.iter().copied().filter(|file| !fresh.contains(file)));
+        self.compare_all(&stale, &round).await;
         let steps = stream::iter(due.clone())
             .for_each_concurrent(REPAIRS_AT_ONCE, |file| self.repair_file(file, &round));
         FutureExt::boxed(steps).await;
-        let retry = RETRY + RETRY_PER_FILE * u32::try_from(due.len()).unwrap_or(u32::MAX);
         let mut storage_nodes = HashMap::new();
         for file in &due {
             self.inventory.update(file, |entry| {
@@ -184,13 +192,17 @@ impl Media {
         }
     }
 
-    fn due_files(&self) -> Vec<ObjectId> {
+    /// The files that need a repair now: first those that have not been tried, the least safe ones
+    /// foremost, and then those that have waited longest.
+    pub(crate) fn due_files(&self) -> Vec<ObjectId> {
         let (now, mut storage_nodes) = (Instant::now(), HashMap::new());
-        self.inventory.select(|file, entry| {
-            let may_try = entry.retry_at.is_none_or(|at| at <= now);
-            let is_due = !entry.is_compared || self.needs_repair(&file, entry, &mut storage_nodes);
-            (may_try && is_due).then_some(file)
-        })
+        let mut due = self.inventory.select(|file, entry| {
+            let may_try = entry.is_compared && entry.retry_at.is_none_or(|at| at <= now);
+            let rank = (entry.retry_at, !entry.is_broken(), entry.holders.len());
+            (may_try && self.needs_repair(&file, entry, &mut storage_nodes)).then_some((rank, file))
+        });
+        due.sort_by_key(|(rank, _)| *rank);
+        due.into_iter().map(|(_, file)| file).collect()
     }
 
     /// Whether a repair could change anything now. `known` caches the storage nodes of groups.
@@ -230,6 +242,12 @@ impl Media {
         let has_it =
             |node: &NodeId| entry.holders.contains(node) && self.cluster_port.is_alive(*node);
         !storage_nodes.is_empty() && storage_nodes.iter().all(has_it) && self.is_upgrade_complete()
+    }
+
+    async fn compare_all(&self, files: &[ObjectId], round: &Round) {
+        for files in files.chunks(COMPARED_MAX) {
+            paced(self.compare(files, round)).await;
+        }
     }
 
     /// Looks at this node's replicas of these files, and asks each other node once about its own.

@@ -26,6 +26,8 @@ use crate::search::REMOVED_PICTURE;
 
 /// Messages that can name the same file, unless it is a sticker.
 const MESSAGES_MAX: usize = 1_000;
+/// Files of a comparison that are looked at together. One by one, a bucket would miss the deadline.
+const LOOKS_AT_ONCE: usize = 16;
 
 fn invalid(detail: impl Into<String>) -> Fault {
     Fault::new(Code::Invalid, detail)
@@ -120,18 +122,23 @@ impl MediaService for Media {
                 Err(Code::TooLarge.into())
             }
             media_request::What::Compare(wanted) => {
-                let mut answer = ReplicaStates::default();
-                for file in &wanted.objects {
-                    answer.push_states(self.state_here(&id(file)?, wanted.verify).await?);
+                let (mut answer, verify) = (ReplicaStates::default(), wanted.verify);
+                for objects in wanted.objects.chunks(LOOKS_AT_ONCE) {
+                    let mut looks = Vec::new();
+                    for object in objects {
+                        let file = id(object)?;
+                        looks.push(async move { self.state_here(&file, verify).await });
+                    }
+                    for state in try_join_all(looks).await? {
+                        answer.push_states(state);
+                    }
                 }
                 Ok(media_reply::What::Replicas(answer))
             }
             media_request::What::Started(MediaStarted { node }) => {
-                tracing::debug!(
-                    node,
-                    "a node has started: comparing the replicas of all files"
-                );
-                self.inventory.doubt_all();
+                tracing::debug!(node, "a node has started: comparing its replicas");
+                self.inventory
+                    .doubt(|entry| entry.holders.contains(&NodeId(node)));
                 Ok(media_reply::What::Done(Done {}))
             }
             what => {

@@ -2,6 +2,7 @@ mod archived;
 mod bucket;
 mod cluster;
 mod ending;
+mod many_files;
 mod node;
 mod replicas;
 mod user_pictures;

@@ -15,7 +15,7 @@ use super::node::{DAY_MS, Node, group, uploader};
 use crate::replicas::COMPARED_MAX;
 
 /// Nodes with the numbers from 1 on.
-fn cluster<const N: usize>(voters: &[u32]) -> [Node; N] {
+pub(super) fn cluster<const N: usize>(voters: &[u32]) -> [Node; N] {
     let first = Node::start();
     first.state().voters = voters.to_vec();
     let mut nodes: Vec<Node> = (2..).take(N - 1).map(|n| first.add_node(n)).collect();
