@@ -24,6 +24,7 @@ mod kept_by_rows;
 mod log_check;
 mod lookup;
 mod missing_files;
+mod moved_nodes;
 mod naming_entries;
 mod objects;
 mod parts;

@@ -89,6 +89,7 @@ impl Media {
                     self.scrub(port.wall_ms() / 3_600_000).await;
                 }
             }
+            self.update_moved_nodes().await;
             sleep_until(port.next_beat(REPAIR_EVERY)).await;
         }
     }

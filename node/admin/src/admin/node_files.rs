@@ -68,16 +68,16 @@ pub(super) fn follow_shards(running: &Running) -> bool {
 /// Names the files that would leave with a node now, by its answer. `None`: no file would.
 fn loss(running: &Running, node: NodeId, answer: &Result<usize, Fault>) -> Option<String> {
     let placement = running.node.cluster.view.placement();
-    // A silent node is taken to keep its files as this one does. One without votes needs a bucket.
-    let has_bucket = placement.node(node).is_some_and(|record| record.no_votes)
-        || media(running).is_none_or(|media| media.objects().is_shared());
+    // A node without votes needs a bucket from its first day.
+    let has_no_files = placement.node(node).is_some_and(|record| record.no_votes)
+        || media(running).is_none_or(|media| media.moved_nodes().contains(&node));
     match answer {
         Ok(0) => None,
         Ok(count) => Some(format!(
             "{} that node {node} has not handed over to other nodes",
             counted(*count, "uploaded file")
         )),
-        Err(_) if has_bucket => None,
+        Err(_) if has_no_files => None,
         // Only the node itself knows of the files that it has had no chance to copy.
         Err(_) => Some(format!(
             "any uploaded files that only node {node} has (it does not answer, so the cluster cannot know whether there are any)"

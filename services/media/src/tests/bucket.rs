@@ -1,17 +1,21 @@
-//! A bucket in which a restored cluster may have files.
+//! A bucket that is new, or in which a restored cluster may have files.
 
+use std::collections::BTreeSet;
+use std::path::Path;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::Duration;
 
 use folkmoot_object_store::{Bucket, Objects};
+use folkmoot_wire::NodeId;
 use tokio::net::TcpListener;
 
 use super::cluster::Cluster;
+use super::node::Node;
 use crate::{Media, MediaOptions};
 
-#[tokio::test]
-async fn the_search_for_unused_files_asks_the_bucket_only_once_the_cluster_owns_it() {
+/// A service whose bucket is at the returned server, which never answers.
+async fn with_bucket(cluster: Arc<Cluster>, folder: &Path) -> (Arc<Media>, TcpListener) {
     // This fails only if another test has set it.
     let _ = rustls::crypto::ring::default_provider().install_default();
     let server = TcpListener::bind("127.0.0.1:0").await.unwrap();
@@ -23,20 +27,47 @@ async fn the_search_for_unused_files_asks_the_bucket_only_once_the_cluster_owns_
         secret: "secret".into(),
         ..Bucket::default()
     };
-    let folder = tempfile::tempdir().unwrap();
     let options = MediaOptions {
         cache_in: None,
-        inventory: folder.path().join("media.list"),
+        inventory: folder.join("media.list"),
         objects: Objects::in_bucket(&bucket).unwrap(),
-        folder: folder.path().to_owned(),
-        withdrawals: Objects::in_folder(&folder.path().join("withdrawn")).unwrap(),
+        folder: folder.join("media"),
+        withdrawals: Objects::in_folder(&folder.join("withdrawn")).unwrap(),
         largest: 1_000,
         daily: 1_000,
         cache: 1_000,
         grace: Duration::ZERO,
         cdn: None,
     };
-    let media = Media::open(Arc::new(Cluster::default()), options).unwrap();
+    (Media::open(cluster, options).unwrap(), server)
+}
+
+#[tokio::test]
+async fn a_node_is_listed_as_moved_only_while_it_has_a_bucket_and_an_empty_folder() {
+    let node = Node::start();
+    let file = node.upload(1).await;
+    std::fs::remove_file(node.folder.path().join("media.list")).unwrap();
+    let (media, _server) = with_bucket(Arc::clone(&node.cluster), node.folder.path()).await;
+    media.update_moved_nodes().await;
+    assert!(media.moved_nodes().is_empty(), "it has not looked yet");
+    media.scan().await.unwrap();
+    media.update_moved_nodes().await;
+    assert!(media.moved_nodes().is_empty());
+
+    media.folder_records().discard(&file).await.unwrap();
+    media.update_moved_nodes().await;
+    assert_eq!(media.moved_nodes(), BTreeSet::from([NodeId(1)]));
+
+    let without_bucket = node.restart();
+    without_bucket.media.scan().await.unwrap();
+    without_bucket.media.update_moved_nodes().await;
+    assert!(media.moved_nodes().is_empty());
+}
+
+#[tokio::test]
+async fn the_search_for_unused_files_asks_the_bucket_only_once_the_cluster_owns_it() {
+    let folder = tempfile::tempdir().unwrap();
+    let (media, server) = with_bucket(Arc::default(), folder.path()).await;
     let rounds = Arc::new(AtomicUsize::new(0));
     let counted = Arc::clone(&rounds);
     let owns_bucket = move || counted.fetch_add(1, Ordering::Relaxed) >= 3;

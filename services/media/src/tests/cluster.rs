@@ -15,9 +15,9 @@ use folkmoot_ports::{
 use folkmoot_replication::placement::{Placement, Shard};
 use folkmoot_wire::page::LogPage;
 use folkmoot_wire::proto::{
-    Epoch, Floor, GetMessages, Head, LogSlice, MediaRequest, Messages, MetaState, NodeRecord,
-    Outcome, RegionRecord, Row, SealedEntry, ShardRecord, Threads, command, media_reply,
-    media_request,
+    Epoch, Floor, GetMessages, Head, LogSlice, MediaRequest, Messages, MetaOutcome, MetaState,
+    NodeRecord, Outcome, RegionRecord, Row, SealedEntry, Setting, ShardRecord, Threads, command,
+    media_reply, media_request, meta_command,
 };
 use folkmoot_wire::row::{RowKey, RowKind};
 use folkmoot_wire::{Code, Fault, GroupId, NodeId, ShardId, UserId, version};
@@ -62,6 +62,7 @@ pub(super) struct State {
     pub(super) dies_after: Option<(u32, usize)>,
     /// Whether some node still runs the release before.
     pub(super) is_upgrading: bool,
+    pub(super) setting: Option<Setting>,
     pub(super) requests: Vec<media_request::What>,
 }
 
@@ -156,8 +157,17 @@ impl ClusterPort for Cluster {
             nodes: state.nodes.keys().map(node).collect(),
             next_node: state.nodes.keys().last().map_or(0, |last| last + 1),
             regions: vec![region(1), region(2)],
+            settings: Vec::from_iter(state.setting.clone()),
             ..MetaState::default()
         })))
+    }
+
+    async fn change_cluster(&self, op: meta_command::Op) -> Result<MetaOutcome, Fault> {
+        let meta_command::Op::SetSetting(change) = op else {
+            unreachable!()
+        };
+        self.0.lock().setting = change.setting;
+        Ok(MetaOutcome::default())
     }
 
     fn home_of(&self, _: &GroupId) -> Option<Shard> {

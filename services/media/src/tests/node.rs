@@ -38,7 +38,7 @@ pub(super) struct Node {
     pub(super) folder: tempfile::TempDir,
     /// The store for files, in `folder`.
     store: PathBuf,
-    cluster: Arc<Cluster>,
+    pub(super) cluster: Arc<Cluster>,
     pub(super) media: Arc<Media>,
 }
 

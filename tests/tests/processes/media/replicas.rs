@@ -95,6 +95,28 @@ fn files_outlive_the_disk_that_took_them_and_stay_in_the_backup() {
     assert!(std::fs::read(restored).expect("the backup has it") == bytes);
 }
 
+fn set_bucket(node: &Node, s3: &str) {
+    let bucket = ["config", "set", "s3_bucket", "files", "s3_endpoint", s3];
+    let key = ["s3_key_id", "key", "s3_secret", "secret"];
+    node.json(&[&bucket[..], &key].concat());
+}
+
+#[test]
+fn a_new_bucket_does_not_excuse_the_removal_of_a_node_that_died_before_it_moved_its_files() {
+    let mut cluster = Cluster::start(&["eu"; 2], &["--shards=1", "--voters=1"]);
+    let runtime = runtime();
+    set_bucket(&cluster.nodes[0], &runtime.block_on(small_s3()));
+    cluster.nodes[1].kill();
+    cluster.nodes[0].stop();
+    cluster.nodes[0].again();
+    until("a refusal to give up files unasked", || {
+        let refused = cluster.nodes[0].ask(&["node", "decommission", "2"]);
+        assert!(!refused.status.success());
+        let said = String::from_utf8_lossy(&refused.stderr);
+        said.contains("the cluster cannot know").then_some(())
+    });
+}
+
 #[test]
 fn files_move_into_a_new_bucket_and_are_served_meanwhile() {
     let mut cluster = Cluster::start(&["eu"; 2], &["--shards=1", "--voters=1"]);
@@ -102,9 +124,7 @@ fn files_move_into_a_new_bucket_and_are_served_meanwhile() {
     let file = upload(&cluster.nodes[0], &group, b"signed");
     let runtime = runtime();
     let s3 = runtime.block_on(small_s3());
-    let bucket = ["config", "set", "s3_bucket", "files", "s3_endpoint", &s3];
-    let key = ["s3_key_id", "key", "s3_secret", "secret"];
-    cluster.nodes[0].json(&[&bucket[..], &key].concat());
+    set_bucket(&cluster.nodes[0], &s3);
     until("the setting on the second node", || {
         let shown = cluster.nodes[1].json(&["config", "ls"]).to_string();
         shown.contains(&s3).then_some(())
