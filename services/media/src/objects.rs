@@ -303,7 +303,7 @@ impl Records {
         let (name, range) = (object_name(file), checksums::range(&record, number)?);
         let bytes = match checksums::parts_of(&record).end {
             // Some servers do not support ranges well.
-            1 => self.objects.get(&name).await,
+            1 if self.objects.is_shared() => self.objects.get(&name).await,
             _ => self.objects.read(&name, range).await,
         };
         match (bytes, &self.inventory) {

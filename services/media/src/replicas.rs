@@ -4,6 +4,7 @@
 //! a download, and answers when it is on its disk.
 
 use std::collections::BTreeSet;
+use std::io::{self, Write};
 use std::sync::Arc;
 
 use folkmoot_ports::media::object_name;
@@ -13,7 +14,7 @@ use folkmoot_wire::proto::{
 use folkmoot_wire::{Code, Fault, NodeId, ObjectId, limits};
 use futures_util::future::join_all;
 use futures_util::stream::{self, StreamExt};
-use tokio::io::AsyncWriteExt;
+use tokio::task::spawn_blocking;
 
 use crate::Media;
 use crate::checksums::{parts_of, size_of};
@@ -145,19 +146,25 @@ impl Media {
         let _turn = self.receiving.acquire().await;
         self.uploads.check_room(size_of(record))?;
         let scratch = Scratch(self.uploads.scratch_path(target, ARRIVING));
-        let mut output = tokio::fs::File::create(&scratch.0).await.map_err(disk)?;
+        let output = tokio::fs::File::create(&scratch.0).await.map_err(disk)?;
+        // Tokio's file would copy each part before it writes it.
+        let output = Arc::new(output.into_std().await);
         let parts = stream::iter(parts_of(record))
             .map(|number| self.fetch_part(file, record, number, source));
         let mut parts = parts.buffered(limits::MEDIA_PARTS_AHEAD).boxed();
-        let mut checksums = Vec::new();
+        let mut checksums = record.checksums.clone();
         while let Some(bytes) = parts.next().await {
             let bytes = bytes?;
             // Others use the same disk, so the check at the beginning is not enough.
             self.uploads.check_room(bytes.len() as u64)?;
-            checksums.push(crc32fast::hash(&bytes));
-            output.write_all(&bytes).await.map_err(disk)?;
+            if record.checksums.is_empty() {
+                checksums.push(crc32fast::hash(&bytes));
+            }
+            let output = Arc::clone(&output);
+            let written = spawn_blocking(move || (&*output).write_all(&bytes)).await;
+            let written = written.unwrap_or_else(|error| Err(io::Error::other(error)));
+            written.map_err(disk)?;
         }
-        output.flush().await.map_err(disk)?;
         Ok((scratch, checksums))
     }
 

@@ -7,7 +7,7 @@ mod transfer;
 
 use std::error::Error;
 use std::fmt;
-use std::io::{ErrorKind, SeekFrom};
+use std::io::{ErrorKind, Read, Seek, SeekFrom};
 use std::ops::Range;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -20,7 +20,6 @@ use object_store::path::Path as Name;
 use object_store::{ObjectStore, ObjectStoreExt, RetryConfig};
 // Without its feature for TLS, object_store does not compile.
 use reqwest as _;
-use tokio::io::{AsyncReadExt, AsyncSeekExt};
 
 use transfer::Transfers;
 
@@ -354,12 +353,17 @@ impl Objects {
         Ok(version.is_some_and(|version| version != "null"))
     }
 
-    /// Reads a part of an object.
+    /// Reads a part of an object, or less if the object ends within that part.
     ///
     /// # Errors
     /// As [`Objects::get`].
     pub async fn read(&self, name: &str, range: Range<u64>) -> Result<Bytes> {
-        Ok(self.store.get_range(&Name::from(name), range).await?)
+        let name = Name::from(name);
+        match &self.folder {
+            // The library would first fill its buffer with zeros, byte by byte if it is not optimised.
+            Some(folder) => read_file(&folder.join(name.to_string()), range).await,
+            None => Ok(self.store.get_range(&name, range).await?),
+        }
     }
 
     /// Copies an object with `size` bytes. One that is too large for S3 passes through this node.
@@ -408,9 +412,16 @@ impl Objects {
 }
 
 async fn read_file(path: &Path, range: Range<u64>) -> Result<Bytes> {
-    let mut file = tokio::fs::File::open(path).await?;
-    file.seek(SeekFrom::Start(range.start)).await?;
-    let mut bytes = vec![0; (range.end - range.start) as usize];
-    file.read_exact(&mut bytes).await?;
+    let (path, length) = (path.to_owned(), range.end - range.start);
+    let read = tokio::task::spawn_blocking(move || -> std::io::Result<Vec<u8>> {
+        let mut file = std::fs::File::open(path)?;
+        file.seek(SeekFrom::Start(range.start))?;
+        let mut bytes = Vec::with_capacity(length as usize);
+        if file.take(length).read_to_end(&mut bytes)? == 0 && length > 0 {
+            return Err(ErrorKind::UnexpectedEof.into());
+        }
+        Ok(bytes)
+    });
+    let bytes = read.await.map_err(std::io::Error::other)??;
     Ok(bytes.into())
 }

@@ -26,6 +26,9 @@ async fn a_folder_keeps_objects() -> Result<(), ObjectError> {
     objects.put_file("7/ab/large", &file).await?;
     assert!(!file.exists());
     assert_eq!(objects.read("7/ab/large", 2..5).await?, "234");
+    assert_eq!(objects.read("7/ab/large", 8..20).await?, "89");
+    assert!(objects.read("7/ab/large", 10..20).await.is_err());
+    assert_eq!(objects.read("7/no", 0..1).await, Err(ObjectError::NotFound));
     objects.copy("7/ab/large", "7/copy", 10).await?;
     objects.delete("7/ab/large").await?;
     objects.delete("7/ab/large").await?;

@@ -6,8 +6,8 @@ use folkmoot_wire::frame::PREFIX;
 
 use crate::error::{Result, TransportError};
 
-/// The initial size of a frame's buffer, whatever length the peer announced. The buffer
-/// grows as bytes arrive.
+/// The initial size of a frame's buffer, whatever length the peer announced. When it is full,
+/// the buffer gets the size of the whole frame, so that it moves only once.
 const FIRST_RESERVE: usize = 64 * 1024;
 
 pub(crate) struct Deframer {
@@ -72,6 +72,9 @@ impl Deframer {
             self.body.reserve(len.min(FIRST_RESERVE));
         }
         let part = self.chunk.split_to(missing.min(self.chunk.len()));
+        if self.body.len() + part.len() > self.body.capacity() {
+            self.body.reserve(missing);
+        }
         self.body.extend_from_slice(&part);
         if self.body.len() < len {
             return Ok(None);

@@ -57,3 +57,19 @@ fn the_announced_length_alone_reserves_little_memory() {
     assert!(deframer.body.capacity() <= super::FIRST_RESERVE);
     assert!(!deframer.between_frames());
 }
+
+#[test]
+fn the_buffer_of_a_large_frame_grows_once() {
+    let large = vec![7; 1_000_000];
+    let mut rest = stream(&[large.as_slice()]);
+    let (mut deframer, mut sizes) = (Deframer::new(large.len()), Vec::new());
+    while rest.len() > 16_000 {
+        deframer.push(rest.split_to(16_000));
+        assert_eq!(deframer.next(), Ok(None));
+        sizes.push(deframer.body.capacity());
+    }
+    sizes.dedup();
+    assert_eq!(sizes, [super::FIRST_RESERVE, large.len()]);
+    deframer.push(rest);
+    assert!(deframer.next().unwrap().unwrap() == large);
+}
