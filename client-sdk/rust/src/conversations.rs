@@ -353,20 +353,12 @@ impl Conversations {
             let names = asked.iter().map(GroupId::to_bytes).collect();
             let (mut groups, _) = self.page(Bytes::new(), names).await?;
             let pending = self.client.open_last_lines(&mut groups).await;
-            let is_asked = |summary: &GroupSummary| {
-                GroupId::from_slice(&summary.group).is_ok_and(|group| asked.contains(&group))
-            };
-            if groups.iter().all(is_asked) {
-                // The answer leaves out groups that the user has left.
-                let known = |group: &GroupId| Some((*group, self.groups.remove(group)?));
-                let before = asked.iter().filter_map(known).collect();
-                self.stale
-                    .retain(|group| !asked.contains(group) || pending.contains(group));
-                self.update(groups, &before);
-            } else {
-                // An older edge answers with the first page of the whole list.
-                self.all_stale = true;
-            }
+            // The answer leaves out groups that the user has left.
+            let known = |group: &GroupId| Some((*group, self.groups.remove(group)?));
+            let before = asked.iter().filter_map(known).collect();
+            self.stale
+                .retain(|group| !asked.contains(group) || pending.contains(group));
+            self.update(groups, &before);
         }
         self.ask_at = Instant::now() + PAUSE;
         self.keep();

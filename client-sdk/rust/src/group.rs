@@ -6,7 +6,7 @@ use folkmoot_wire::proto::server_frame::Body;
 use folkmoot_wire::proto::{
     Activated, CreateGroup, Cursors, Digest, DigestRows, GetCursors, GetGroup, GetMembers,
     GetProfile, GroupInfo, History, JoinBody, Kind, LogSlice, MarkRead, MemberOrder, MemberSelf,
-    MemberStatus, Members, OpenDirect, ProfileBody, RenameBody, Role, UpdateSelf,
+    Members, OpenDirect, ProfileBody, RenameBody, Role, UpdateSelf,
 };
 use folkmoot_wire::{GroupId, UserId, limits};
 use prost::Message;
@@ -404,13 +404,7 @@ impl Group {
             banned: true,
             ..GetMembers::default()
         };
-        let mut page = self.page_of_members(request).await?;
-        // An older edge answers with the members.
-        page.members.retain(|member| {
-            let authority = member.value.as_ref().and_then(|value| value.authority);
-            authority.is_some_and(|authority| authority.status() == MemberStatus::Banned)
-        });
-        Ok(page)
+        self.page_of_members(request).await
     }
 
     async fn page_of_members(&self, ask: GetMembers) -> Result<Members> {

@@ -11,7 +11,7 @@ use folkmoot_wire::proto::server_frame::Body;
 use folkmoot_wire::proto::{
     self, AnswerApplicant, ChangeInvite, GetInvites, JoinBy, PreviewGroup, UpdateContact,
 };
-use folkmoot_wire::{Code, Fault, GroupId, UserId, id_text, limits};
+use folkmoot_wire::{GroupId, UserId, id_text, limits};
 
 use crate::client::Client;
 use crate::contacts::Contact;
@@ -282,14 +282,8 @@ impl Group {
     /// When this user is not allowed to, the group has 100 valid invitations, or no edge answered
     /// in time.
     pub async fn create_link(&self, link: NewLink) -> Result<Link> {
-        let kind = link.request.account_kind.clone();
         let made = self.change_invite(link.request).await?;
         let made = made.invites.into_iter().next().unwrap_or_default();
-        if made.account_kind != kind {
-            // Nobody learns the secret of a link that would give all rights.
-            let detail = "this node cannot make links for guests: upgrade it";
-            return Err(Fault::new(Code::UnknownRequest, detail).into());
-        }
         Ok(Link {
             group: self.id,
             secret: made.secret,

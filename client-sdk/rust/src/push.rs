@@ -117,9 +117,7 @@ impl Client {
     ///
     /// # Errors
     /// `invalid` for a phone without a [key](PushDevice::key), or if the cluster is not set up for
-    /// this kind of device;
-    /// `unknown_request` for a key, an app or the sandbox until all nodes know them. A token for
-    /// calls can get it too, but an edge from before calls ignores that token without an error.
+    /// this kind of device.
     pub async fn register_push(&self, device: PushDevice) -> Result<()> {
         // Web Push is always encrypted.
         if device.0.key.is_empty() && !matches!(device.0.service, Some(Service::Web(_))) {
@@ -136,11 +134,6 @@ impl Client {
     /// # Errors
     /// As [`Client::register_push`], except for the missing key.
     pub async fn register_unencrypted_push(&self, device: PushDevice) -> Result<()> {
-        // An older edge would ignore the key, and the push service could read the texts.
-        if device.0.needs_key_support() && !self.push_offer().await?.accepts_keys {
-            let detail = "this node does not support sealed push notifications yet";
-            return Err(Fault::new(Code::UnknownRequest, detail).into());
-        }
         self.set_push(Some(device.0)).await
     }
 

@@ -252,7 +252,6 @@ impl ResponseFeed {
                         let middle = from.midpoint(to);
                         ranges.extend([(from, middle), (middle + 1, to)]);
                     }
-                    Err(ClientError::Fault(fault)) if fault.code == Code::UnknownRequest => {}
                     other => tracing::debug!(?other, "no reactions for a view"),
                 }
             }

@@ -458,12 +458,9 @@ fn asked_pause(error: &ClientError) -> Duration {
 }
 
 /// Whether a piece may succeed before its message is interrupted, unlike after a long mute or at a
-/// daily limit. An edge may be older, or not have the message yet.
+/// daily limit. An edge may not have the message yet.
 fn may_pass(error: &ClientError) -> bool {
     (error.is_temporary() && asked_pause(error) < STREAM_SILENCE)
         || matches!(error, ClientError::TooManyCalls { .. })
-        || matches!(
-            error.code(),
-            Some(Code::UnknownRequest | Code::TargetNotFound)
-        )
+        || error.code() == Some(Code::TargetNotFound)
 }

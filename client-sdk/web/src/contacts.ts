@@ -256,7 +256,7 @@ export class Contacts extends Emitter<ContactsEvents> {
         } catch (thrown) {
           const error = asError(thrown);
           this.#stale = true;
-          // An older server has no contacts. After a lost connection, the next session asks.
+          // After a lost connection, the next session asks.
           if (!error.temporary || error.code === LocalCode.Disconnected) return;
           await new Promise((resolve) => setTimeout(resolve, Math.max(error.retryAfterMs, LIST_RETRY_MS)));
         }

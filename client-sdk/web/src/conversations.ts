@@ -374,10 +374,6 @@ export class Conversations extends Emitter<ConversationsEvents> {
     for (const group of asked) this.#stale.delete(group);
     try {
       const { groups } = await this.#ask(session, new Uint8Array(), asked.map(groupIdBytes));
-      if (!groups.every(({ group }) => asked.includes(groupIdText(group)))) {
-        this.#allStale = true; // an older server answers with the first page of the whole list
-        return;
-      }
       const before = new Map(this.#groups);
       for (const group of asked) this.#groups.delete(group); // the answer leaves out groups that the user has left
       this.#update(groups, before);

@@ -177,7 +177,7 @@ async function shortest(session: Session, node: number, measure: () => Promise<n
   return create(RoundTripSchema, { node, ms: Math.max(1, Math.round(ms)) });
 }
 
-/** Asks for the best nodes. Older nodes do not know this request. */
+/** Asks for the best nodes. */
 async function find(session: Session, roundTrips: RoundTrip[]): Promise<Edges | undefined> {
   const value = create(FindEdgesSchema, { roundTrips });
   return session.request({ case: "findEdges", value }, "edges").catch(() => undefined);

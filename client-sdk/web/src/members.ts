@@ -13,7 +13,7 @@ export interface MemberQuery {
   readonly prefix?: string;
   /** A `Role`. It cannot be combined with `prefix`. */
   readonly role?: number;
-  /** Up to 100 user ids: finds the members among them, on one page. It replaces `prefix` and `role`. An older server may miss some. */
+  /** Up to 100 user ids: finds the members among them, on one page. It replaces `prefix` and `role`. */
   readonly users?: readonly string[];
   readonly page?: Uint8Array;
   readonly limit?: number;
@@ -127,6 +127,7 @@ export async function readRole(session: Session, group: Uint8Array, role: number
 
 export async function findMembers(session: Session, group: Uint8Array, wanted: MemberQuery): Promise<MemberPage> {
   const { users } = wanted;
+  if (users?.length === 0) return { members: [], next: undefined, counts: new Map() };
   const value = create(GetMembersSchema, {
     group,
     page: wanted.page ?? new Uint8Array(),
@@ -135,9 +136,7 @@ export async function findMembers(session: Session, group: Uint8Array, wanted: M
       ? { order: MemberOrder.NICK, prefix: wanted.prefix ?? "" }
       : { order: MemberOrder.ROLE, role: wanted.role }),
   });
-  const page = memberPage(await session.request({ case: "getMembers", value }, "members"));
-  // An older server answers with the first members.
-  return users ? { ...page, members: page.members.filter(({ user }) => users.includes(user)), next: undefined } : page;
+  return memberPage(await session.request({ case: "getMembers", value }, "members"));
 }
 
 export async function readReceipts(session: Pick<Session, "request">, group: Uint8Array, seqs: readonly number[]): Promise<Receipts> {

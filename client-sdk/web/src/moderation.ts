@@ -5,7 +5,7 @@ import { dataToWire, type AppData } from "./app_data.ts";
 import { inWords, type Attachment } from "./attachments.ts";
 import { GetMembersSchema } from "./gen/folkmoot/v1/client_pb.ts";
 import {
-  BanBodySchema, ContentSchema, JoinBodySchema, Kind, MemberStatus, MuteBodySchema, RoleBodySchema, SlowBodySchema, type Role,
+  BanBodySchema, ContentSchema, JoinBodySchema, Kind, MuteBodySchema, RoleBodySchema, SlowBodySchema, type Role,
 } from "./gen/folkmoot/v1/entry_pb.ts";
 import type { GroupOutbox } from "./group_outbox.ts";
 import { userIdText } from "./ids.ts";
@@ -98,8 +98,7 @@ export class Moderation {
   async bans(page: Uint8Array = new Uint8Array()): Promise<BanPage> {
     const value = create(GetMembersSchema, { group: this.#group, page, banned: true });
     const { members, next } = await this.#session().request({ case: "getMembers", value }, "members");
-    // An older node answers with the members.
-    const bans = members.filter(({ value }) => value?.authority?.status === MemberStatus.BANNED).map(({ user, value }) => (
+    const bans = members.map(({ user, value }) => (
       { user: userIdText(user), nick: value?.self?.nick ?? "", until: Number(value?.authority?.bannedUntilMs) || undefined }
     ));
     return { bans, next: next.length === 0 ? undefined : next };

@@ -174,7 +174,7 @@ export class Own {
           this.#saveAfter(0);
         } catch (thrown) {
           const error = asError(thrown);
-          // An older server keeps nothing. After a lost connection, the next session asks.
+          // After a lost connection, the next session asks.
           if (!error.temporary || error.code === LocalCode.Disconnected) return;
           this.#stale = true;
           await new Promise((resolve) => setTimeout(resolve, Math.max(error.retryAfterMs, LIST_RETRY_MS)));

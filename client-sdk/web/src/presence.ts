@@ -101,7 +101,6 @@ export class PresenceWatch {
         return;
       } catch (thrown) {
         const error = asError(thrown);
-        // An older server may not support presence. Then no user shows as online.
         if (!error.temporary || error.code === LocalCode.Disconnected) return;
         const ms = Math.max(error.retryAfterMs, fullJitter(attempt, this.#random));
         await new Promise((resolve) => setTimeout(resolve, ms));

@@ -42,7 +42,6 @@ export interface PhonePushSettings extends PushSettings {
   readonly sandbox?: boolean;
   /**
    * With `apns`: the token of PushKit, in hex. Rings then arrive as VoIP pushes, and the app must report each to CallKit.
-   * While a cluster is upgraded to calls, `register` can fail with `unknown_request`, and an older edge ignores this token.
    */
   readonly call?: string;
 }
@@ -82,16 +81,13 @@ export class Push {
 
   /**
    * Registers a device that gets notifications through APNs, FCM or the push service of your application. It needs `key` or
-   * `unencrypted`. With `key`, `app` or `sandbox`, it fails with `unknown_request` until all nodes know them.
+   * `unencrypted`.
    */
   async register(token: PushToken, { unencrypted = false, ...settings }: PhonePushSettings = {}): Promise<void> {
     if (!settings.key?.length && !unencrypted) {
       const why = "without a key, the push service reads names and texts: pass a stored `newPushKey()` as `key`, or accept that with `unencrypted: true`";
       throw new FolkmootError(Code.Invalid, "invalid", why, false);
     }
-    // An older edge would ignore the key.
-    const needsKeySupport = settings.key || settings.app || settings.sandbox;
-    if (needsKeySupport && !(await this.#offer()).acceptsKeys) throw FolkmootError.of(Code.UnknownRequest);
     if ("apns" in token) return this.#set({ ...settings, service: { case: "apns", value: token.apns } });
     if ("fcm" in token) return this.#set({ ...settings, service: { case: "fcm", value: token.fcm } });
     return this.#set({ ...settings, service: { case: "other", value: token } });

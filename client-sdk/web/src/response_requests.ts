@@ -125,8 +125,6 @@ export class ResponseRequests {
           } else if (error.code === Code.TooLarge && range.from < range.to) {
             const middle = Math.floor((range.from + range.to) / 2); // encrypted reactions are long
             this.#ranges = this.#ranges.flatMap((one) => (one === range ? [{ ...one, from: middle + 1 }, { ...one, to: middle }] : [one]));
-          } else if (error.code === Code.UnknownRequest) {
-            this.#session = undefined; // an older server: the next session may be with a newer one
           } else {
             this.#ranges = this.#ranges.filter((one) => one !== range);
           }

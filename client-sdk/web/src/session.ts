@@ -256,7 +256,6 @@ export class Session {
 
   #reportAway(): void {
     this.request({ case: "setAway", value: { $typeName: "folkmoot.v1.SetAway", away: this.#isAway } }, "ok").catch((error) => {
-      // An older server does not know the request.
       if (!this.alive || !asError(error).temporary) return;
       clearTimeout(this.#awayRetry);
       this.#awayRetry = setTimeout(() => this.#reportAway(), AWAY_RETRY_MS);

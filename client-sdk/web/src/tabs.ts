@@ -46,8 +46,8 @@ export class Tabs {
   readonly Socket: SocketConstructor;
   readonly #channel: BroadcastChannel;
   readonly #hooks: TabsHooks;
-  /** The other tabs, with their groups and the features of their Hello. */
-  readonly #others = new Map<string, { readonly groups: Set<string>; features?: readonly string[] }>();
+  /** The other tabs, with their groups. */
+  readonly #others = new Map<string, { readonly groups: Set<string> }>();
   /** The other tabs that are in use, each with the timer that ends this if the tab falls silent. */
   readonly #inUse = new Map<string, ReturnType<typeof setTimeout>>();
   readonly #sockets = new Map<string, TabSocket>();
@@ -211,7 +211,6 @@ export class Tabs {
         case undefined:
           return;
         case "hello": {
-          other.features = request.value.features;
           this.#setAway(tab, request.value.away);
           // The other tab sets its clock by the stamp, and this session's latest one may be from before a sleep.
           const { stamp } = await session.request({ case: "ping", value: { $typeName: "folkmoot.v1.Ping" } }, "pong");
@@ -238,9 +237,7 @@ export class Tabs {
         case "activate":
           for (const { group } of request.value.groups) groups.add(groupIdText(group));
       }
-      const reply = await session.forward(request);
-      // A tab that was opened before an update runs an older client.
-      this.#answer(tab, id, reply.case === "marked" && !other.features?.includes("mark_pauses") ? OK : reply);
+      this.#answer(tab, id, await session.forward(request));
     } catch (thrown) {
       const { code, name, message, temporary, retryAfterMs, reason } = asError(thrown);
       const value = create(ErrorSchema, { code, name, message, temporary, retryAfterMs: BigInt(retryAfterMs), ...(reason && { reason }) });

@@ -157,7 +157,6 @@ export class Threads extends Emitter<ThreadsEvents> {
         if (inbox.unknown.length > 0) [this.#isStale, pause] = [true, LIST_RETRY_MS];
         else this.#take(inbox, forgetMarks);
       } catch (thrown) {
-        // An older server has no followed threads.
         if (asError(thrown).temporary) this.#isStale = true;
         if (this.#session?.alive) pause = LIST_RETRY_MS;
       }

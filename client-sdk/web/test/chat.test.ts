@@ -75,14 +75,13 @@ test("the client asks for reactions only if the application uses the view", asyn
   w.close();
 });
 
-test("an older server gets one request for reactions, and the view counts the replies that it has", async () => {
+test("after a refused request for reactions, the view counts the replies that it has", async () => {
   const w = world(300);
   w.log.append({ sender: BOB, nick: "bob", text: "yes", thread: 290 });
-  w.edge.refuse = { getResponses: [Code.UnknownRequest] };
+  w.edge.refuse = { getResponses: [Code.Forbidden] };
   const group = w.connect().group(GROUP);
   await until(() => group.view.get(290)?.replies === 1, "the reply");
   await until(() => asked(w, "getResponses") === 1, "the request");
-  await group.loadOlder();
   await group.send("no", { thread: 290 }).done;
   await until(() => group.view.get(290)?.replies === 2, "the second reply");
   assert.equal(group.view.get(290)?.lastReply, 304);

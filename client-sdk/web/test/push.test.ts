@@ -20,24 +20,19 @@ test("a sealed push opens as the vectors say", () => {
   assert.equal(openPush(new Uint8Array(3), vectors.opens[0]!.sealed), undefined);
 });
 
-test("a key goes only to an edge that keeps it", async () => {
+test("a phone registers with a key, or accepts that it has none", async () => {
   const sent: SetPush[] = [];
-  const edge = (acceptsKeys: boolean) => new Push(() => ({
-    async request(request: { case: string; value: SetPush }) {
-      if (request.case === "setPush") sent.push(request.value);
-      return { acceptsKeys };
-    },
-  }) as unknown as Session);
+  const session = { request: async ({ value }: { value: SetPush }) => sent.push(value) } as unknown as Session;
+  const push = new Push(() => session);
   const settings = { key: newPushKey(), app: "org.example.tea", sandbox: true };
-  await assert.rejects(edge(false).register({ apns: "beef" }, settings), { code: Code.UnknownRequest });
-  await assert.rejects(edge(true).register({ apns: "beef" }, { key: new Uint8Array(0) }), { code: Code.Invalid });
-  await assert.rejects(edge(true).register({ fcm: "phone" }), { code: Code.Invalid, message: /reads names and texts/ });
+  await assert.rejects(push.register({ apns: "beef" }, { key: new Uint8Array(0) }), { code: Code.Invalid });
+  await assert.rejects(push.register({ fcm: "phone" }), { code: Code.Invalid, message: /reads names and texts/ });
   assert.equal(sent.length, 0);
-  await edge(true).register({ apns: "beef" }, settings);
+  await push.register({ apns: "beef" }, settings);
   const { key, app, sandbox } = sent[0]!.target!;
   assert.deepEqual({ key, app, sandbox }, settings);
   assert.equal(key.length, 32);
-  await edge(false).register({ fcm: "phone" }, { unencrypted: true });
+  await push.register({ fcm: "phone" }, { unencrypted: true });
   assert.equal(sent.length, 2);
 });
 

@@ -210,12 +210,6 @@ test("a refused piece aborts the signal with its error, and another text can sti
   await assert.rejects(writer.end(), { code: Code.Forbidden });
   await writer.end("Sorry.");
   assert.deepEqual(written().at(-1), ["Sorry.", FINISHED]);
-
-  const atOlderNode = await bob.stream();
-  edge.refuse.appendPiece = [Code.UnknownRequest];
-  for (const piece of ["only", " at the end"]) await Promise.all([atOlderNode.append(piece), pass(200)]);
-  await atOlderNode.end();
-  assert.deepEqual([written().at(-1), edge.live.pieces], [["only at the end", FINISHED], []]);
 });
 
 test("a forgotten writer falls silent, many write at once, and closing the client leaves no rejection", async (t) => {

@@ -1,6 +1,6 @@
 /** The names, pictures and statuses of users, read once and kept for visits without a connection. */
 import { t } from "./preferences.ts";
-import { Code, userIdBytes, userIdText, type Details, type Face, type Folkmoot, type FolkmootError, type Welcome } from "./sdk.ts";
+import { userIdBytes, userIdText, type Details, type Face, type Folkmoot, type Welcome } from "./sdk.ts";
 
 const KEPT_MOST = 2_000;
 /** People whom the page remembers. It forgets those whose faces came first. */
@@ -276,22 +276,11 @@ export class NameCache {
     }
   }
 
-  async #read(users: readonly string[]): Promise<void> {
-    const { people } = this.#client;
-    try {
-      for (const [user, details] of await people.details(users)) this.#takeDetails(user, details);
-    } catch (error) {
-      if ((error as FolkmootError).code !== Code.UnknownRequest) throw error;
-      // An older server knows only names.
-      for (const [user, name] of await people.get(users)) this.#take(user, { name, picture: undefined });
-    }
-  }
-
   async #ask(users: readonly string[]): Promise<void> {
     if (this.#client.state !== "online") return; // after `welcome`, the page asks for what it still lacks
     for (const user of users) this.#asked.set(user, Date.now());
     try {
-      await this.#read(users);
+      for (const [user, details] of await this.#client.people.details(users)) this.#takeDetails(user, details);
       this.#changed();
     } catch {
       for (const user of users) this.#asked.delete(user);

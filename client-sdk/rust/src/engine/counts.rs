@@ -70,7 +70,7 @@ impl Engine {
                     signal: Some(send_signal::Signal::Count(sum.count)),
                 });
                 if has_signals {
-                    // Id 0 asks for no answer. An older edge would end the session.
+                    // Id 0 asks for no answer.
                     let request = Some(request);
                     self.push_frame(&ClientFrame { id: 0, request });
                 } else {

@@ -67,7 +67,6 @@ impl Engine {
             (Open::Abandoned, Body::Activated(activated)) => {
                 self.deactivate_unwanted(&[activated], now);
             }
-            // An older edge knows neither `FindEdges` nor `SetAway`.
             (Open::Ping | Open::Deactivate | Open::Abandoned | Open::Edges | Open::Away, _) => {}
             // A count may be lost.
             (Open::Count, _) => {}

@@ -123,7 +123,7 @@ async fn the_edge_gets_the_furthest_mark_after_each_pause() {
     client.see(2);
     assert!(client.marks(&pause()).is_empty());
     client.now += Duration::from_secs(5);
-    // An older edge names no pause.
+    // An answer without a pause.
     assert_eq!(client.marks(&Body::Ok(proto::Ok {})), [3]);
     client.see(4);
     assert_eq!(client.marks(&pause()), [4]);
@@ -185,5 +185,5 @@ async fn the_welcome_answers_for_the_own_states_until_they_change() {
     assert!(client.asks_for_own(7));
 
     client.connect(None);
-    assert!(client.asks_for_own(7), "an older edge sends none");
+    assert!(client.asks_for_own(7), "the Welcome has none");
 }

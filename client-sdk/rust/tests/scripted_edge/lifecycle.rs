@@ -27,7 +27,7 @@ async fn each_session_learns_whether_the_application_is_in_front() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn the_client_says_again_that_it_is_away_unless_the_edge_is_older() {
+async fn the_client_says_again_that_it_is_away_until_the_refusal_is_permanent() {
     let edge = Edge::start(LATENCY);
     edge.state().away_refusals = [Code::TooManyRequests, Code::UnknownRequest].into();
     let client = connect(&edge).await;

@@ -359,7 +359,7 @@ async fn neither_whole_texts_nor_failures_make_a_writer_repeat_its_text() {
     sleep(IDLE).await;
     assert_eq!(take_piece_bytes(&edge), 100);
 
-    let failures = vec![Fault::from(Code::UnknownRequest); 5];
+    let failures = vec![Fault::from(Code::TargetNotFound); 5];
     edge.state().live.refusals.extend(failures);
     writer.append("tea").expect("taken");
     sleep(IDLE * 2).await;

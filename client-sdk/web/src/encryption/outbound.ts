@@ -5,7 +5,7 @@ import { asError, Code, encryptionError, FolkmootError, protocolError } from "..
 import type { StartCall } from "../gen/folkmoot/v1/calls_pb.ts";
 import { type Send, SendSchema, type Settled } from "../gen/folkmoot/v1/client_pb.ts";
 import { Cipher, ContentSchema, Kind, PollRulesSchema } from "../gen/folkmoot/v1/entry_pb.ts";
-import { EncryptedBodySchema, EncryptionMode } from "../gen/folkmoot/v1/keys_pb.ts";
+import { EncryptedBodySchema } from "../gen/folkmoot/v1/keys_pb.ts";
 import { groupIdText, hex, isDirect, isEncrypted, sameBytes, userIdBytes, userIdText } from "../ids.ts";
 import { CALL_TEXT, OUTBOX_MAX } from "../limits.ts";
 import { type PushBody, type Request, replyOf, type Session } from "../session.ts";
@@ -162,10 +162,7 @@ export class Outbound {
   async create(session: Session, request: Request): Promise<PushBody> {
     if (request.case !== "createGroup" && request.case !== "openDirect")
       throw unavailable(`the request ${request.case}`);
-    const { encryption, user: me } = session.welcome;
-    // An older node would ignore the wish.
-    if (encryption === EncryptionMode.UNSPECIFIED)
-      throw encryptionError("not_supported", "not all nodes support encryption yet");
+    const me = session.welcome.user;
     await this.#device.own();
     const peer = request.case === "openDirect" ? request.value.peer : undefined;
     if (peer !== undefined && !(await this.#device.meet(peer))) throw withoutKeys(userIdText(peer));

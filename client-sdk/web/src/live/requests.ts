@@ -25,7 +25,7 @@ async function sendSignal(session: Session, group: Uint8Array, name: string, sig
   refuseEncrypted(group);
   if (byteLength(name) > SIGNAL_NAME_MAX) throw tooLarge("the name of a signal", SIGNAL_NAME_MAX);
   const request = { case: "sendSignal", value: create(SendSignalSchema, { group, name, signal }) } as const;
-  if (signal.case === "count" && session.welcome.features.includes("signals")) session.sendUnanswered(request);
+  if (signal.case === "count") session.sendUnanswered(request);
   else await session.request(request, "ok");
 }
 

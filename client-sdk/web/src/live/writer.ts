@@ -136,8 +136,6 @@ class Writer implements StreamWriter {
   #half = "";
   /** How much of the text the edge of this session has, in code units and in bytes. Undefined: it needs all of it. */
   #sent: { readonly session: Session; readonly length: number; readonly bytes: number } | undefined;
-  /** Its node knows no pieces. It takes the end as an ordinary edit. */
-  #olderNode: Session | undefined;
   #hasNews = false;
   #idleAsks = 0;
   #isRunning = false;
@@ -265,8 +263,7 @@ class Writer implements StreamWriter {
   }
 
   async #sendPiece(session: Session): Promise<void> {
-    if (session === this.#olderNode) this.#hasNews = false;
-    if (!this.#isOpen || session === this.#olderNode) return;
+    if (!this.#isOpen) return;
     // Another edge may have a text from before a `replace`, so it gets all of it.
     const from = this.#sent?.session === session ? this.#sent : { length: 0, bytes: 0 };
     // An empty piece only asks, so the placeholder has to stand for an empty text.
@@ -285,8 +282,7 @@ class Writer implements StreamWriter {
     } catch (error) {
       this.#sent = undefined;
       this.#hasNews ||= hadNews;
-      if (asError(error).code !== Code.UnknownRequest) throw error;
-      this.#olderNode = session;
+      throw error;
     }
   }
 
