@@ -50,7 +50,7 @@ pub use makers::role_of_maker;
 pub use retention::PAUSED;
 pub use roles::{check_mark, is_disabling, role_record};
 pub use team::{ALL_KINDS, APPLICANT, BUILT_IN_KINDS, GUEST, MEMBER, NEARBY, PACKETS, UserRight};
-pub use times::upgraded_ms;
+pub use times::{OWNER_LEFT, OWNERS_SEARCHED, began_before_18, upgraded_ms};
 
 /// The setting with the time of the last `restore --go-live`, in milliseconds since 1970. It only
 /// rises: a cluster that finds a later time in its backup takes itself for replaced.
@@ -452,8 +452,9 @@ fn replace_setting(
         return Err(Fault::new(Code::Conflict, detail));
     }
     let outcome = set_setting(state, replace.setting)?;
-    if replace.check_by.is_some() && supports(state, folkmoot_wire::version::APPLY_SAFE_DEFAULTS) {
-        state.check_by = replace.check_by;
+    if supports(state, folkmoot_wire::version::APPLY_SAFE_DEFAULTS) {
+        state.check_by = replace.check_by.or(state.check_by.take());
+        state.backup_by = replace.backup_by.or(state.backup_by.take());
     }
     Ok(outcome)
 }

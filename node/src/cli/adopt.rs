@@ -11,15 +11,19 @@ pub(super) fn command() -> Command {
         let arg = Arg::new(name).long(name).value_name(value);
         arg.action(ArgAction::Append).help(help)
     };
-    let all_paused = Arg::new("all_paused")
-        .long("all-paused")
-        .action(ArgAction::SetTrue)
-        .help("Everything that is paused; `folkmoot doctor` lists it");
-    let check = Arg::new("check")
-        .long("check")
-        .action(ArgAction::SetTrue)
-        .help("The moderation check");
-    let wanted = ArgGroup::new("wanted").args(["key", "hook", "bot", "check", "all_paused"]);
+    let switch = |id: &'static str, name: &'static str, help: &'static str| {
+        let arg = Arg::new(id).long(name);
+        arg.action(ArgAction::SetTrue).help(help)
+    };
+    let wanted = ArgGroup::new("wanted").args([
+        "key",
+        "hook",
+        "bot",
+        "check",
+        "backup",
+        "old_webhooks",
+        "all_paused",
+    ]);
     Command::new("adopt")
         .about("Become the creator of keys, hooks and bots, so that paused ones work again")
         .long_about(
@@ -32,8 +36,10 @@ pub(super) fn command() -> Command {
             several("key", "NAME", "A key; can be repeated"),
             several("hook", "NUMBER", "A hook; can be repeated").value_parser(value_parser!(u32)),
             several("bot", "NAME", "A bot; can be repeated"),
-            check,
-            all_paused,
+            switch("check", "check", "The moderation check"),
+            switch("backup", "backup", "The backup; `folkmoot backup ls` shows its place"),
+            switch("old_webhooks", "old-webhooks", "All incoming webhooks that applications created before apply version 18"),
+            switch("all_paused", "all-paused", "Everything that is paused; `folkmoot doctor` lists it"),
         ])
         .group(wanted.multiple(true).required(true))
 }
@@ -43,7 +49,7 @@ pub(super) fn flag() -> Arg {
     Arg::new("adopt")
         .long("adopt")
         .action(ArgAction::SetTrue)
-        .help("Adopt the keys, hooks and bots that would pause. The person may still know their secrets")
+        .help("Adopt everything that would pause, also the backup. The person may still know their secrets")
 }
 
 pub(super) async fn run(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<()> {
@@ -54,6 +60,8 @@ pub(super) async fn run(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<
         hooks: hooks.copied().collect(),
         bots: names("bot").collect(),
         check: args.get_flag("check"),
+        backup: args.get_flag("backup"),
+        old_webhooks: args.get_flag("old_webhooks"),
         all_paused: args.get_flag("all_paused"),
     };
     let reply = api
@@ -70,17 +78,21 @@ pub(super) async fn run(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<
 
 pub(super) fn print_adopted(names: Option<&CredentialNames>) -> anyhow::Result<()> {
     print("adopted", names)?;
-    match names.and_then(advice) {
-        Some(advice) => out!("{advice}"),
-        None => Ok(()),
+    for line in names.map(advice).unwrap_or_default() {
+        out!("{line}")?;
     }
+    Ok(())
 }
 
 /// What is left to do after the adoption of these credentials.
-fn advice(adopted: &CredentialNames) -> Option<&'static str> {
-    (!adopted.keys.is_empty()).then_some(
+fn advice(adopted: &CredentialNames) -> Vec<&'static str> {
+    let keys = (!adopted.keys.is_empty()).then_some(
         "The former creator may still know the secret of each adopted key. Replace these keys, and the incoming webhooks that they have created.",
-    )
+    );
+    let backup = adopted.backup.then_some(
+        "The backup goes to the same place, with the same recovery key. If the former creator can still reach that place, move the backup or replace its access key.",
+    );
+    keys.into_iter().chain(backup).collect()
 }
 
 pub(super) fn print_paused(names: Option<&CredentialNames>) -> anyhow::Result<()> {
@@ -99,15 +111,15 @@ mod tests {
     use super::{CredentialNames, advice};
 
     #[test]
-    fn an_adopted_key_should_be_replaced() {
+    fn an_adopted_key_should_be_replaced_and_the_backup_reviewed() {
         let mut adopted = CredentialNames {
-            keys: Vec::new(),
             hooks: vec![1],
-            bots: Vec::new(),
-            check: false,
+            ..CredentialNames::default()
         };
-        assert_eq!(advice(&adopted), None);
+        assert!(advice(&adopted).is_empty());
         adopted.keys.push("shop".to_owned());
-        assert!(advice(&adopted).is_some_and(|text| text.contains("Replace")));
+        adopted.backup = true;
+        let lines = advice(&adopted);
+        assert!(lines[0].contains("Replace these keys") && lines[1].contains("move the backup"));
     }
 }

@@ -242,6 +242,8 @@ fn print_left_behind(left: &LeftBehind) -> anyhow::Result<()> {
         hooks: left.hooks.iter().map(|hook| hook.hook).collect(),
         bots: left.bots.clone().unwrap_or_default(),
         check: left.check.unwrap_or_default(),
+        backup: left.backup.unwrap_or_default(),
+        old_webhooks: left.old_webhooks.unwrap_or_default(),
     }))?;
     let unknown = &left.without_maker;
     let tokens = (unknown.join_tokens > 0).then_some(unknown.join_tokens);

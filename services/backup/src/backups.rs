@@ -24,6 +24,7 @@ use folkmoot_consensus::Sequencer;
 use folkmoot_data_folder::Folder;
 use folkmoot_media::Media;
 use folkmoot_ports::restored::{is_paused, setting};
+use folkmoot_replication::meta::creators::Credential;
 use folkmoot_replication::placement::FOUNDER;
 use folkmoot_wire::{Code, Fault, NodeId, ShardId, UserId};
 use futures_util::future::join_all;
@@ -215,6 +216,20 @@ impl Backups {
         Ok(repository)
     }
 
+    /// Refuses while the backup is paused: its place may belong to an owner who has left. The rounds
+    /// then fail, which the findings and the metrics show as for any other failure.
+    fn check_creator(&self) -> Result<(), Fault> {
+        let placement = self.node.cluster.view.placement();
+        let state = placement.state();
+        Credential::Backup(state.backup_by.as_ref()).check(state, self.now_ms())
+    }
+
+    /// As [`Self::open`], to write the data of users.
+    async fn open_for_data(&self, settings: &Settings) -> anyhow::Result<Repository> {
+        self.check_creator()?;
+        self.open(settings).await
+    }
+
     /// Notes an erasure, so that a restore repeats it. Returns whether a backup has the note. One that
     /// is turned off gets it if possible: it can still be restored, but its place may be gone.
     pub async fn note_erasure(&self, user: UserId, wait: Duration) -> anyhow::Result<bool> {
@@ -312,7 +327,10 @@ impl Backups {
     /// A failure here is no failure of the backup: the next leader has the entries or saves a state.
     async fn save_rests(&self, settings: &Settings, ended: &[Arc<ShardWriter>]) {
         let saved = async {
-            let (repository, journal) = (self.open(settings).await?, &self.node.cluster.journal);
+            let (repository, journal) = (
+                self.open_for_data(settings).await?,
+                &self.node.cluster.journal,
+            );
             for writer in ended {
                 writer
                     .save_rest(&repository, journal, self.now_ms())
@@ -340,7 +358,7 @@ impl Backups {
             };
             let began = Instant::now();
             if has_new || is_urgent || requests.all > answered || began >= due {
-                let (repository, result) = match self.open(settings).await {
+                let (repository, result) = match self.open_for_data(settings).await {
                     Ok(repository) => {
                         let result = self.save_each_log(settings, &repository).await;
                         (Some(repository), result)

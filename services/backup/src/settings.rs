@@ -3,7 +3,9 @@
 use folkmoot_cluster::{Cluster, questions};
 use folkmoot_ports::ClusterPort;
 use folkmoot_ports::restored::setting;
-use folkmoot_wire::proto::{MetaState, SetSetting, Setting, meta_command::Op};
+use folkmoot_wire::proto::{
+    Maker, MetaState, ReplaceSetting, SetSetting, Setting, meta_command::Op,
+};
 use folkmoot_wire::{Code, Fault};
 use serde::{Deserialize, Serialize};
 
@@ -18,6 +20,8 @@ pub use folkmoot_replication::meta::LIVE_SINCE;
 pub(crate) const BACKUP: &str = "backup";
 /// The setting with the time of the last successful check, in milliseconds since 1970.
 pub const CHECKED: &str = "backup_checked";
+/// How often a change is repeated because the cluster has changed meanwhile.
+const RETRIES: usize = 10;
 
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Settings {
@@ -42,6 +46,28 @@ impl Settings {
         set(cluster, BACKUP, json).await
     }
 
+    /// As [`Self::store`], and names their creator in the same command.
+    pub async fn store_as(&self, cluster: &Cluster, creator: &Maker) -> Result<(), Fault> {
+        let value = serde_json::to_string(self).map_err(|_| Code::Internal)?;
+        let key = BACKUP.to_owned();
+        let (setting, mut retries) = (Setting { key, value }, 0..RETRIES);
+        loop {
+            let read_version = cluster.view.placement().state().version;
+            let replace = Op::ReplaceSetting(ReplaceSetting {
+                setting: Some(setting.clone()),
+                read_version,
+                check_by: None,
+                backup_by: Some(creator.clone()),
+            });
+            match change(cluster, replace).await {
+                Err(fault) if fault.code == Code::Conflict && retries.next().is_some() => {
+                    wait_for_copy(cluster, read_version + 1).await;
+                }
+                changed => return changed,
+            }
+        }
+    }
+
     /// The same settings with a series that begins now, so that all shards save their states again.
     pub fn with_new_series(self, cluster: &Cluster) -> Self {
         let series = Some(Series {
@@ -61,10 +87,17 @@ pub fn live_since_ms(state: &MetaState) -> u64 {
 pub async fn set(cluster: &Cluster, key: &str, value: String) -> Result<(), Fault> {
     let key = key.to_owned();
     let setting = Some(Setting { key, value });
-    let change = Op::SetSetting(SetSetting { setting });
-    let outcome = cluster.cluster_port.change_cluster(change).await?;
-    let arrived = cluster.view.wait_for_version(outcome.version);
-    // The change holds in any case.
-    let _ = tokio::time::timeout(questions::WAIT, arrived).await;
+    change(cluster, Op::SetSetting(SetSetting { setting })).await
+}
+
+async fn change(cluster: &Cluster, op: Op) -> Result<(), Fault> {
+    let outcome = cluster.cluster_port.change_cluster(op).await?;
+    // The change holds, also if the copy takes longer.
+    wait_for_copy(cluster, outcome.version).await;
     Ok(())
+}
+
+async fn wait_for_copy(cluster: &Cluster, version: u64) {
+    let arrived = cluster.view.wait_for_version(version);
+    let _ = tokio::time::timeout(questions::WAIT, arrived).await;
 }

@@ -1,5 +1,5 @@
-//! The rule for API keys, hooks, bots and the moderation check: a credential works only while its
-//! creator could create it.
+//! The rule for API keys, hooks, bots, webhooks, the moderation check and the backup: a credential works
+//! only while its creator could create it.
 //!
 //! Otherwise it is paused. Nothing stores that: each use derives it from the roles and keys in the
 //! meta state. An owner can adopt a credential, and so become its creator.
@@ -29,6 +29,11 @@ pub enum Credential<'a> {
     Bot(&'a BotRecord),
     /// The moderation check, given by its creator, [`MetaState::check_by`].
     Check(Option<&'a Maker>),
+    /// The backup, given by [`MetaState::backup_by`]. Whoever chooses its place and its key gets all data.
+    Backup(Option<&'a Maker>),
+    /// All webhooks that applications created before apply version 18, given by
+    /// [`MetaState::old_webhooks_by`]. They do not name their keys.
+    OldWebhooks(Option<&'a Maker>),
 }
 
 /// Why a credential is paused.
@@ -54,7 +59,7 @@ impl fmt::Display for Pause {
 
 impl<'a> Credential<'a> {
     /// The keys, hooks and bots of the cluster. The keys of laptops are sessions, and expired keys have
-    /// ended, so both are left out. Only the moderation service knows whether there is a check.
+    /// ended, so both are left out. Only their services know whether there is a check or a backup.
     pub fn all(state: &'a MetaState, now_ms: u64) -> impl Iterator<Item = Self> {
         let keys = state.api_keys.iter();
         let keys = keys.filter(move |key| key.user.is_empty() && !is_expired(key, now_ms));
@@ -64,7 +69,8 @@ impl<'a> Credential<'a> {
             .chain(state.bots.iter().map(Self::Bot))
     }
 
-    /// Its kind, and the name or number by which commands address it. The check has no name.
+    /// Its kind, and the name or number by which commands address it. A cluster has only one of
+    /// the other kinds, so they have no name.
     #[must_use]
     pub fn kind_and_name(self) -> (&'static str, String) {
         match self {
@@ -72,6 +78,8 @@ impl<'a> Credential<'a> {
             Self::Hook(hook) => ("hook", hook.id.to_string()),
             Self::Bot(record) => ("bot", bot_name(record).to_owned()),
             Self::Check(_) => ("check", String::new()),
+            Self::Backup(_) => ("backup", String::new()),
+            Self::OldWebhooks(_) => ("old-webhooks", String::new()),
         }
     }
 
@@ -82,7 +90,7 @@ impl<'a> Credential<'a> {
             Self::Key(key) => key.by.as_ref(),
             Self::Hook(hook) => hook.by.as_ref(),
             Self::Bot(record) => record.by.as_ref(),
-            Self::Check(by) => by,
+            Self::Check(by) | Self::Backup(by) | Self::OldWebhooks(by) => by,
         }
     }
 
@@ -112,9 +120,9 @@ impl<'a> Credential<'a> {
             return Ok(());
         };
         let (kind, name) = self.kind_and_name();
-        let (subject, option) = match self {
-            Self::Check(_) => (kind.to_owned(), kind.to_owned()),
-            _ => (format!("{kind} {name}"), format!("{kind} {name:?}")),
+        let (subject, option) = match name.is_empty() {
+            true => (kind.to_owned(), kind.to_owned()),
+            false => (format!("{kind} {name}"), format!("{kind} {name:?}")),
         };
         let detail = format!(
             "the {subject} is paused, because {pause}. An owner can adopt it: `folkmoot adopt --{option}`"
@@ -142,9 +150,13 @@ impl<'a> Credential<'a> {
             Self::Key(key) if !key.user.is_empty() => return false,
             Self::Key(key) => Some(key.created_ms),
             Self::Hook(hook) => Some(hook.created_ms),
-            // A paused check can hold back all messages, and nobody can adopt it during an upgrade.
-            Self::Check(_) if !supports(state, version::APPLY_SAFE_DEFAULTS) => return false,
-            Self::Bot(_) | Self::Check(_) => None,
+            // Nobody can adopt or replace these during an upgrade.
+            Self::Check(_) | Self::Backup(_) | Self::OldWebhooks(_)
+                if !supports(state, version::APPLY_SAFE_DEFAULTS) =>
+            {
+                return false;
+            }
+            Self::Bot(_) | Self::Check(_) | Self::Backup(_) | Self::OldWebhooks(_) => None,
         };
         let is_not_after = |time: Option<u64>| {
             time.is_some_and(|time| created_ms.is_none_or(|created| created <= time))
@@ -162,6 +174,10 @@ impl<'a> Credential<'a> {
 /// revoked, it follows the person, and so survives an ordinary rotation of keys.
 #[must_use]
 pub fn is_webhook_paused(state: &MetaState, webhook: &IncomingWebhook, now_ms: u64) -> bool {
+    if webhook.key.is_empty() {
+        let all = Credential::OldWebhooks(state.old_webhooks_by.as_ref());
+        return all.pause(state, now_ms).is_some();
+    }
     let person = &webhook.key_creator;
     match key_at(state, &webhook.key, webhook.created_ms) {
         Some(key) => Credential::Key(key).pause(state, now_ms).is_some(),
@@ -266,13 +282,22 @@ pub(super) fn adopt(
         let bot = after.bots.iter_mut().find(|bot| bot_name(bot) == name);
         bot.ok_or_else(|| missing("bot", name))?.by = Some(by.clone());
     }
+    let mut others = Vec::new();
     if adopt.check {
         after.check_by = Some(by.clone());
+        others.push(Credential::Check(Some(&by)));
     }
-    let check = adopt.check.then_some(Credential::Check(Some(&by)));
+    if adopt.backup {
+        after.backup_by = Some(by.clone());
+        others.push(Credential::Backup(Some(&by)));
+    }
+    if adopt.old_webhooks {
+        after.old_webhooks_by = Some(by.clone());
+        others.push(Credential::OldWebhooks(Some(&by)));
+    }
     let stays_paused =
         |one: Credential<'_>| one.creator() == Some(&by) && one.pause(&after, now).is_some();
-    if Credential::all(&after, now).chain(check).any(stays_paused) {
+    if Credential::all(&after, now).chain(others).any(stays_paused) {
         let detail = "only an owner can adopt, and a key can adopt neither itself nor a key on which it depends";
         return Err(Fault::new(Code::Forbidden, detail));
     }

@@ -70,6 +70,9 @@ pub(super) fn raise_apply_version(state: &mut MetaState, now: u64, next: u32) {
         }
         times::note_upgrade(state, now);
     }
+    if next >= version::APPLY_SAFE_DEFAULTS && !supports(state, version::APPLY_SAFE_DEFAULTS) {
+        times::raise(state, times::UPGRADED_TO_18, now);
+    }
     state.apply_version = state.apply_version.max(next);
 }
 

@@ -1,4 +1,4 @@
-//! The times that apply notes among the settings, in milliseconds since 1970.
+//! The times that the cluster notes among the settings, in milliseconds since 1970.
 
 use folkmoot_wire::proto::{MetaState, Setting};
 
@@ -8,7 +8,11 @@ const UPGRADED: &str = "upgraded_to_17";
 const AHEAD_MAX_MS: u64 = 10 * 60_000;
 /// When an owner last lost the role or was disabled. Before apply version 18, it was only noted while
 /// there were keys with a role and an unknown creator.
-pub(super) const OWNER_LEFT: &str = "owner_left";
+pub const OWNER_LEFT: &str = "owner_left";
+/// When a node finished searching the audit log for departures that [`OWNER_LEFT`] lacks.
+pub const OWNERS_SEARCHED: &str = "former_owners_searched";
+/// When the cluster rose to apply version 18.
+pub(super) const UPGRADED_TO_18: &str = "upgraded_to_18";
 
 pub(super) fn get(state: &MetaState, key: &str) -> Option<u64> {
     let setting = state.settings.iter().find(|held| held.key == key)?;
@@ -40,6 +44,13 @@ pub(super) fn note_upgrade(state: &mut MetaState, now: u64) {
 #[must_use]
 pub fn upgraded_ms(state: &MetaState) -> Option<u64> {
     get(state, UPGRADED)
+}
+
+/// Whether the cluster has risen to apply version 18, and so may have credentials and former owners
+/// that were not recorded.
+#[must_use]
+pub fn began_before_18(state: &MetaState) -> bool {
+    get(state, UPGRADED_TO_18).is_some()
 }
 
 #[cfg(test)]

@@ -4,8 +4,8 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
-use axum::Json;
 use axum::extract::State;
+use axum::{Extension, Json};
 use folkmoot_backup::backups::{PROGRESS, Progress, Request, TRY_OUT, original};
 use folkmoot_backup::calendar::second;
 use folkmoot_backup::catalog::Catalog;
@@ -27,6 +27,7 @@ use futures_util::future::join_all;
 
 use super::contract::OptionalJson;
 use super::state::{Admin, Refusal};
+use crate::access::Caller;
 
 /// How long a node may take to write and read an object.
 const TRY_OUT_WAIT: Duration = Duration::from_secs(60);
@@ -74,9 +75,11 @@ fn chosen_key(
     }
 }
 
-/// Begins a backup, or changes its place or its access key, once all living nodes can use it.
+/// Begins a backup, or changes its place or its access key, once all living nodes can use it. The
+/// caller becomes its creator.
 pub(super) async fn set(
     State(admin): State<Arc<Admin>>,
+    Extension(caller): Extension<Caller>,
     Json(request): Json<NewBackup>,
 ) -> Result<Json<BackupPlace>, Refusal> {
     let cluster = &admin.running.node.cluster;
@@ -132,7 +135,8 @@ pub(super) async fn set(
     if was_checked && !is_same {
         settings::set(cluster, CHECKED, String::new()).await?;
     }
-    settings.store(cluster).await?;
+    let creator = caller.maker(&admin.running).unwrap_or_default();
+    settings.store_as(cluster, &creator).await?;
     let in_data_folder = is_inside(&settings.location.url, admin.running.data_folder());
     Ok(Json(BackupPlace {
         url: settings.location.url,

@@ -1,4 +1,4 @@
-//! Adopts keys, hooks, bots and the check, and foresees which of them a change would pause.
+//! Adopts credentials, and foresees which of them a change would pause.
 
 use std::sync::Arc;
 
@@ -92,8 +92,10 @@ pub(super) async fn adopt(
     names.hooks.extend(wanted.hooks);
     names.bots.extend(wanted.bots);
     names.check |= wanted.check;
+    names.backup |= wanted.backup;
+    names.old_webhooks |= wanted.old_webhooks;
     if names.is_empty() && !wanted.all_paused {
-        let detail = "name `keys`, `hooks` or `bots`, or set `check` or `all_paused`";
+        let detail = "name `keys`, `hooks` or `bots`, or set `check`, `backup`, `old_webhooks` or `all_paused`";
         return Err(Fault::new(Code::Invalid, detail).into());
     }
     notes.target(names.to_string());
@@ -117,6 +119,8 @@ pub(super) async fn adopt_as(
         hooks,
         bots,
         check,
+        backup,
+        old_webhooks,
     } = names.clone();
     let adopt = AdoptCredentials {
         by: caller.maker(running),
@@ -124,6 +128,8 @@ pub(super) async fn adopt_as(
         hooks,
         bots,
         check,
+        backup,
+        old_webhooks,
     };
     access::change(running, Op::AdoptCredentials(adopt)).await
 }
@@ -152,6 +158,8 @@ pub(super) fn leaves_behind(
         keys: effect.paused.keys,
         bots: Some(effect.paused.bots),
         check: Some(effect.paused.check),
+        backup: Some(effect.paused.backup),
+        old_webhooks: Some(effect.paused.old_webhooks),
     })
 }
 

@@ -1,7 +1,9 @@
-//! The credentials that are paused: keys, hooks, bots and the moderation check.
+//! The credentials that are paused.
 
+use folkmoot_backup::settings::Settings as BackupSettings;
 use folkmoot_moderation::settings::Settings;
 use folkmoot_ops::api::keys::CredentialNames;
+use folkmoot_replication::meta::began_before_18;
 use folkmoot_replication::meta::creators::Credential;
 use folkmoot_wire::proto::MetaState;
 
@@ -10,20 +12,26 @@ use crate::survey::Survey;
 
 pub(super) fn of(survey: &Survey) -> Option<Finding> {
     let paused = paused_credentials(survey.placement.state(), survey.now_ms);
-    let text = "Keys, hooks, bots or the check are paused until an owner adopts them";
-    let meaning = "Their creators could no longer create them, so they do not work. The events of hooks wait, and the check counts as down. Adopt those that you still need and trust, and remove the others.";
+    let text = "Keys, hooks, bots, the check or the backup are paused until an owner adopts them";
+    let meaning = "Their creators could no longer create them, so they do not work. The events of hooks wait, the check counts as down, and the backup saves nothing. Adopt those that you still need and trust, and remove the others.";
     let finding = Finding::new(Area::Connections, "credentials_paused", text, meaning);
     (!paused.is_empty()).then(|| finding.because(&paused.to_string()).next("folkmoot adopt"))
 }
 
-/// The keys, hooks and bots of the cluster, and its check if it has one.
+/// The keys, hooks and bots of the cluster, and its check, backup and old webhooks if it may have any.
 pub(crate) fn all_credentials(
     state: &MetaState,
     now_ms: u64,
 ) -> impl Iterator<Item = Credential<'_>> {
     let has_check = Settings::of(state).is_ok_and(|settings| settings.check.is_some());
     let check = has_check.then_some(Credential::Check(state.check_by.as_ref()));
-    Credential::all(state, now_ms).chain(check)
+    let has_backup = BackupSettings::of(state).is_some_and(|settings| settings.series.is_some());
+    let backup = has_backup.then_some(Credential::Backup(state.backup_by.as_ref()));
+    // Only their groups know whether such webhooks exist.
+    let old_webhooks = Credential::OldWebhooks(state.old_webhooks_by.as_ref());
+    let old_webhooks = began_before_18(state).then_some(old_webhooks);
+    let others = [check, backup, old_webhooks].into_iter().flatten();
+    Credential::all(state, now_ms).chain(others)
 }
 
 /// The names of all paused credentials.
@@ -41,6 +49,8 @@ pub(crate) fn credential_names<'a>(all: impl Iterator<Item = Credential<'a>>) ->
             Credential::Hook(hook) => names.hooks.push(hook.id),
             Credential::Bot(_) => names.bots.push(one.kind_and_name().1),
             Credential::Check(_) => names.check = true,
+            Credential::Backup(_) => names.backup = true,
+            Credential::OldWebhooks(_) => names.old_webhooks = true,
         }
     }
     names

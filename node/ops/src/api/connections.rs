@@ -135,6 +135,9 @@ pub struct CheckConnection {
     pub settings: CheckSettings,
     /// The number of messages for which it had no valid answer.
     pub unanswered: u64,
+    /// Why the check is paused, and how to adopt it. Null: it is not paused.
+    #[schema(required)]
+    pub paused: Option<String>,
     #[serde(flatten)]
     pub requests: RecentRequests,
 }

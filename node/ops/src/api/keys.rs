@@ -83,7 +83,7 @@ pub struct RevokedKey {
     pub paused: Option<CredentialNames>,
 }
 
-/// Names keys, hooks, bots and the moderation check.
+/// Names credentials.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 pub struct CredentialNames {
     pub keys: Vec<String>,
@@ -91,13 +91,17 @@ pub struct CredentialNames {
     pub bots: Vec<String>,
     /// Whether the moderation check is among them.
     pub check: bool,
+    /// Whether the backup is among them.
+    pub backup: bool,
+    /// Whether they include the incoming webhooks that applications created before apply version 18.
+    pub old_webhooks: bool,
 }
 
 impl CredentialNames {
     /// Whether it names nothing.
     #[must_use]
     pub fn is_empty(&self) -> bool {
-        self.keys.is_empty() && self.hooks.is_empty() && self.bots.is_empty() && !self.check
+        *self == Self::default()
     }
 }
 
@@ -106,13 +110,18 @@ impl fmt::Display for CredentialNames {
         let keys = self.keys.iter().map(|name| format!("key {name}"));
         let hooks = self.hooks.iter().map(|id| format!("hook {id}"));
         let bots = self.bots.iter().map(|name| format!("bot {name}"));
-        let check = self.check.then(|| "the check".to_owned());
-        let all: Vec<String> = keys.chain(hooks).chain(bots).chain(check).collect();
+        let others = [
+            self.check.then_some("the check"),
+            self.backup.then_some("the backup"),
+            self.old_webhooks.then_some("any old webhooks"),
+        ];
+        let others = others.into_iter().flatten().map(str::to_owned);
+        let all: Vec<String> = keys.chain(hooks).chain(bots).chain(others).collect();
         f.write_str(&all.join(", "))
     }
 }
 
-/// The keys, hooks and bots whose creator the caller becomes.
+/// The credentials whose creator the caller becomes.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct Adoption {
@@ -125,6 +134,12 @@ pub struct Adoption {
     /// Also adopts the moderation check.
     #[serde(default)]
     pub check: bool,
+    /// Also adopts the backup, with its place and its key.
+    #[serde(default)]
+    pub backup: bool,
+    /// Also adopts all incoming webhooks that applications created before apply version 18.
+    #[serde(default)]
+    pub old_webhooks: bool,
     /// Also adopts everything that is paused.
     #[serde(default)]
     pub all_paused: bool,

@@ -147,6 +147,12 @@ pub struct LeftBehind {
     /// Whether the moderation check pauses.
     #[schema(required, nullable = false)]
     pub check: Option<bool>,
+    /// Whether the backup pauses.
+    #[schema(required, nullable = false)]
+    pub backup: Option<bool>,
+    /// Whether the incoming webhooks that applications created before apply version 18 pause.
+    #[schema(required, nullable = false)]
+    pub old_webhooks: Option<bool>,
     pub without_maker: WithoutMaker,
 }
 

@@ -66,6 +66,7 @@ impl Backups {
             "a restored cluster has replaced this one, so this node sends its users away"
         );
         if has_served
+            && self.check_creator().is_ok()
             && now_ms().saturating_sub(found_ms) < FRESH_CLAIM_MS
             && let Some(repository) = opened.get()
         {

@@ -8,6 +8,7 @@ use parking_lot::Mutex;
 use serde_json::{Value, json};
 
 use super::{PASSWORD, URL, Visitor, create_key, owner, team};
+use crate::backups::Backup;
 use crate::http_server::{respond, serve, serve_with};
 use crate::node::{Cluster, Node, until};
 use crate::people::builder;
@@ -396,7 +397,7 @@ fn credentials_pause_with_their_creator_and_a_hook_catches_up_after_its_adoption
     assert!(!events.lock().contains("the plan"));
 
     let adopted = &node.json(&["user", "disable", &bob, "--adopt"])["adopted"];
-    let all = json!({ "keys": ["shop"], "hooks": [1], "bots": ["dice"], "check": false });
+    let all = json!({ "keys": ["shop"], "hooks": [1], "bots": ["dice"], "check": false, "backup": false, "old_webhooks": false });
     assert_eq!(*adopted, all);
     assert_eq!(ok(shop.get("/v1/bots"))["bots"][0]["paused"], Value::Null);
     assert_eq!(alert().0, 200);
@@ -436,4 +437,34 @@ fn client_tokens_and_their_file_addresses_end_when_their_creator_leaves() {
     assert_eq!(working(), [[true; 2]; 3]);
     node.json(&["user", "disable", &bob]);
     assert_eq!(working(), [[false; 2], [false; 2], [true; 2]]);
+}
+
+#[test]
+fn the_backup_and_the_check_pause_by_name_when_their_creator_leaves() {
+    let cluster = team(&["eu"]);
+    let node = &cluster.nodes[0];
+    let backup = Backup::begin(node);
+    let [_, bob] = ["ann", "bob"].map(|name| owner(node, name).1);
+    let (anns, bobs) = (Visitor::console(node, "ann"), Visitor::console(node, "bob"));
+    ok(bobs.post("/admin/v1/backup", &json!({ "url": backup.data("bobs") })));
+    node.json(&["backup", "now"]);
+    ok(bobs.post(
+        "/admin/v1/check",
+        &json!({ "url": "https://check.invalid/" }),
+    ));
+    let check_pause = || ok(anns.get("/admin/v1/connections"))["check"]["paused"].clone();
+    assert_eq!(check_pause(), Value::Null);
+
+    let (_, refusal) = anns.post("/admin/v1/roles", &json!({ "user": bob, "role": "none" }));
+    assert!(refusal.to_string().contains("the backup"), "{refusal}");
+    let disabled = node.json(&["user", "disable", &bob]);
+    assert_eq!(disabled["leaves_behind"]["backup"], true);
+    assert!(text(&check_pause()).contains("folkmoot adopt --check"));
+    let round = node.ask(&["backup", "now"]);
+    let says_how = format!("{round:?}").contains("folkmoot adopt --backup");
+    assert!(!round.status.success() && says_how, "{round:?}");
+
+    node.json(&["adopt", "--backup", "--check"]);
+    assert_eq!(check_pause(), Value::Null);
+    node.json(&["backup", "now"]);
 }

@@ -82,7 +82,7 @@ function CheckCalls({ check }: { check: NonNullable<Connections["check"]> }) {
     <Card title={filters.check} help={`${filters.onFailure}: ${filters.failures[check.on_failure]}`} actions={useMay()("operate_cluster") && <TestButton route="/check/test" />}>
       <Table rows={[check]} keyOf={({ url }) => url} empty="" columns={[
         { title: t.address, cell: ({ url }) => url },
-        { title: t.state, cell: stateOf },
+        { title: t.state, cell: (row) => (row.paused === null ? stateOf(row) : <Paused name={row.url} request={{ check: true }} />) },
         ...CALL_COLUMNS,
         { title: filters.unanswered, kind: "number", cell: ({ unanswered }) => number(unanswered) },
       ]} />

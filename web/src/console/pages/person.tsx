@@ -49,7 +49,7 @@ function Notifications({ person }: { person: PersonDetails }) {
 
 function LeftBehind({ left }: { left: PersonDetails["leaves_behind"] }) {
   if (left === null) return null;
-  const pausing = [...left.keys, ...left.hooks.map((hook) => hook.url), ...left.bots, ...(left.check ? [words.check] : [])];
+  const pausing = [...left.keys, ...left.hooks.map((hook) => hook.url), ...left.bots, ...(left.check ? [words.check] : []), ...(left.backup ? [words.backup] : []), ...(left.old_webhooks ? [words.oldWebhooks] : [])];
   const { keys, hooks, join_tokens, owner_link } = left.without_maker;
   const unknown = [...keys, ...hooks.map((hook) => words.hookNumber(hook)), ...(join_tokens > 0 ? [words.joinTokens(join_tokens)] : []), ...(owner_link ? [words.ownerLink] : [])];
   return (

@@ -99,7 +99,7 @@ export const adoption = {
   title: text((name: string) => `Adopt ${name}?`, (name) => `接管 ${name}？`),
   help: text("It works again at once, with you as its creator. Its secret and its address stay the same, so replace it if the former creator may still know or control them.", "它会立即恢复工作，并以你为创建者。其机密和地址不变；如果原创建者可能仍然知道或控制它们，请更换。"),
   adopted: text("It works again.", "已恢复工作。"),
-  instead: text("Adopt their keys, hooks and bots, so that they go on working", "接管其密钥、钩子和机器人，使其继续工作"),
+  instead: text("Adopt them, so that they go on working", "接管这些项，使其继续工作"),
   insteadHelp: text("The person may still know the secrets, or control the addresses.", "该用户可能仍然知道相关机密，或控制相关地址。"),
 };
 

@@ -205,7 +205,7 @@ fn adoption_revives_only_what_it_names() {
         keys: vec!["shop".into()],
         hooks: vec![1, 2],
         bots: vec!["dice".into()],
-        check: false,
+        ..AdoptCredentials::default()
     };
     must(state, Op::AdoptCredentials(rest));
     assert_eq!(paused(state), "");
@@ -270,6 +270,7 @@ fn set_check(state: &mut MetaState, check_by: Option<Maker>) {
         }),
         read_version: state.version,
         check_by,
+        backup_by: None,
     };
     must(state, Op::ReplaceSetting(replace));
 }
@@ -311,6 +312,55 @@ fn the_check_of_an_earlier_release_pauses_only_after_the_upgrade() {
     assert_eq!(pause_of_check(state), None);
     must(state, Op::RaiseApplyVersion(version::APPLY_SAFE_DEFAULTS));
     assert_eq!(pause_of_check(state), Some(Pause::CreatorUnknown));
+}
+
+#[test]
+fn the_backup_pauses_when_whoever_chose_its_place_leaves() {
+    let pause = |state: &MetaState| Credential::Backup(state.backup_by.as_ref()).pause(state, NOW);
+    let state = &mut cluster(version::APPLY_SAFE_DEFAULTS);
+    let set_by_bob = ReplaceSetting {
+        setting: Some(Setting {
+            key: "backup".into(),
+            value: "{}".into(),
+        }),
+        backup_by: Some(by("bob", "")),
+        ..ReplaceSetting::default()
+    };
+    must(state, Op::ReplaceSetting(set_by_bob));
+    set_check(state, Some(by("ann", "")));
+    assert_eq!(pause(state), None);
+    must(state, set_role("bob", OPERATOR));
+    assert_eq!(pause(state), Some(Pause::CreatorLeft));
+    for (adopter, refusal) in [("bob", Some(Code::Forbidden)), ("ann", None)] {
+        let adopt = AdoptCredentials {
+            by: Some(by(adopter, "")),
+            backup: true,
+            ..AdoptCredentials::default()
+        };
+        assert_eq!(run(state, Op::AdoptCredentials(adopt)), refusal);
+        assert_eq!(pause(state).is_some(), refusal.is_some());
+    }
+}
+
+#[test]
+fn webhooks_of_an_earlier_release_wait_for_adoption_once_an_owner_has_left() {
+    let is_paused = |state: &MetaState| is_webhook_paused(state, &IncomingWebhook::default(), NOW);
+    let state = &mut cluster(version::APPLY_RECOVERY);
+    assert!(!times::began_before_18(state));
+    must(state, Op::RaiseApplyVersion(version::APPLY_SAFE_DEFAULTS));
+    must(state, disable("eve"));
+    assert!(times::began_before_18(state) && !is_paused(state));
+    must(state, set_role("bob", ""));
+    assert!(is_paused(state));
+    let adopt = AdoptCredentials {
+        by: Some(by("ann", "")),
+        old_webhooks: true,
+        ..AdoptCredentials::default()
+    };
+    must(state, Op::AdoptCredentials(adopt));
+    assert!(!is_paused(state));
+    must(state, disable("ann"));
+    assert!(is_paused(state));
 }
 
 #[test]

@@ -110,7 +110,9 @@ fn of_hook(caller: &Caller, survey: &Survey, hook: &Hook, now_ms: u64) -> HookCo
 
 fn of_check(caller: &Caller, survey: &Survey, check: &Check) -> CheckConnection {
     let reports = survey.reports.values();
+    let creator = survey.placement.state().check_by.as_ref();
     CheckConnection {
+        paused: why_paused(survey, Credential::Check(creator)),
         settings: words::check_view(caller, check),
         unanswered: reports.map(|report| report.check_unanswered).sum(),
         requests: recent_requests(&survey.calls(|report| &report.check_calls, "")),

@@ -91,7 +91,7 @@ pub(in crate::admin) async fn disable(
     change(&*cluster.cluster_port, user, wanted, caller.by()).await?;
     let adopted = adopted.map_err(|fault| {
         let detail = format!(
-            "the person is disabled, but their keys, hooks and bots were not adopted, and are paused: {}",
+            "the person is disabled, but what they have created was not adopted, and is paused: {}",
             fault.detail
         );
         Fault::new(fault.code, detail)

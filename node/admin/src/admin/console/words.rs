@@ -64,6 +64,7 @@ async fn change_with_creator<T>(
             setting,
             read_version,
             check_by: check_by.cloned(),
+            backup_by: None,
         });
         match access::change(&admin.running, replace).await {
             Err(fault) if fault.code == Code::Conflict && retries.next().is_some() => {
