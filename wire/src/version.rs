@@ -142,7 +142,7 @@ pub const FEATURES: &[&str] = &[
     BUMP_LISTS,
     DEFLATE,
     THREADS,
-    BLANKS,
+    "blanks",
     ENCRYPTED,
     FACES,
     MARK_PAUSES,
@@ -157,8 +157,6 @@ pub const FACES: &str = "faces";
 pub const MARK_PAUSES: &str = "mark_pauses";
 /// The feature of clients that take part in encrypted conversations. Others get no id of one.
 pub const ENCRYPTED: &str = "encrypted";
-/// The feature of clients that can verify a log with the blank entries of erased people.
-pub const BLANKS: &str = "blanks";
 /// The feature of clients that count followed threads apart from their groups.
 pub const THREADS: &str = "threads";
 /// The feature of clients that accept compressed answers.

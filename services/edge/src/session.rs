@@ -113,8 +113,6 @@ pub(crate) struct Session {
     pub(crate) meeting: parking_lot::Mutex<Option<(String, Place)>>,
     /// Whether the client accepts compressed answers.
     can_inflate: bool,
-    /// Whether it can verify the entries of erased people.
-    pub(crate) reads_blanks: bool,
     /// Whether it wants to know how long its read marks wait.
     pub(crate) pauses_marks: bool,
     pub(crate) open: OpenRequests,
@@ -181,7 +179,6 @@ impl Session {
             visitor: greeting.visitor.clone().map(Box::new),
             meeting: parking_lot::Mutex::default(),
             can_inflate: has(version::DEFLATE),
-            reads_blanks: has(version::BLANKS),
             pauses_marks: has(version::MARK_PAUSES),
             open: OpenRequests::new(limits::SESSION_REQUESTS, OPEN_BYTES),
             concurrent: Semaphore::new(CONCURRENT),

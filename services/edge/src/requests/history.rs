@@ -1,7 +1,5 @@
 //! Returns pages of a group's log.
 
-mod without_blanks;
-
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -31,10 +29,7 @@ async fn reply(session: Arc<Session>, pending: PendingRequest, request: History)
     }
     match session.core.history_budget.reserve(&session.pages).await {
         Some(reservation) => {
-            let mut result = history(&session, &request).await;
-            if !session.reads_blanks {
-                result = result.map(|page| without_blanks::cut(page, is_backward(&request)));
-            }
+            let result = history(&session, &request).await;
             if let Ok(page) = &result
                 && let Ok(group) = group_id(&request.group)
                 && has_faces(&session, group).await
