@@ -1,5 +1,7 @@
 //! Authorisation in the admin API: the caller of a request, and changes of roles.
 
+mod former_owners;
+
 use std::net::IpAddr;
 use std::sync::Arc;
 use std::time::Duration;
@@ -188,9 +190,14 @@ pub fn is_cut_off(running: &Running, user: UserId) -> bool {
     })
 }
 
-/// Lets the meta shard and the homes learn from each other who is disabled. Runs until it is dropped.
+/// Lets the meta shard and the homes learn from each other who is disabled, and the meta shard whether
+/// an owner had left before the upgrade. Runs until it is dropped.
 pub async fn keep_marks(running: Arc<Running>) {
-    tokio::join!(tell_meta_shard(&running), tell_homes(&running));
+    tokio::join!(
+        tell_meta_shard(&running),
+        tell_homes(&running),
+        former_owners::note_departure(&running)
+    );
 }
 
 async fn tell_homes(running: &Running) {

@@ -1,0 +1,179 @@
+//! Finds out, once after the upgrade to apply version 18, whether an owner had left before it. The meta
+//! state forgets a removed role, so only the audit log tells such a cluster from one that has always had
+//! the same owners.
+
+use std::time::Duration;
+
+use folkmoot_audit::api::AuditFilter;
+use folkmoot_audit::{Entry, Outcome};
+use folkmoot_node_core::boot::Running;
+use folkmoot_ports::ClusterPort;
+use folkmoot_ports::restored::setting;
+use folkmoot_replication::meta::{
+    OWNER, OWNER_LEFT, OWNERS_SEARCHED, began_before_18, role_of_maker, supports, upgraded_ms,
+};
+use folkmoot_wire::proto::{Maker, MetaState, SetSetting, Setting, meta_command::Op};
+use folkmoot_wire::{Fault, ShardId, UserId, limits, version};
+use tokio::time::sleep;
+
+/// Pause while the cluster is not upgraded, another node leads, or a region does not answer.
+const RETRY: Duration = Duration::from_secs(10);
+const PAGE_PAUSE: Duration = Duration::from_millis(20);
+
+/// Notes a departure, which pauses the credentials of unknown creators. Ends once the cluster knows
+/// whether there was one.
+pub(super) async fn note_departure(running: &Running) {
+    let cluster = &running.node.cluster;
+    while !is_settled(cluster.view.placement().state()) {
+        let is_upgraded = began_before_18(cluster.view.placement().state());
+        if is_upgraded
+            && cluster.leads(ShardId::META)
+            && let Err(fault) = search_and_note(running).await
+        {
+            tracing::warn!(%fault, "cannot note whether an owner has left: trying again");
+        }
+        sleep(RETRY).await;
+    }
+}
+
+fn is_settled(state: &MetaState) -> bool {
+    let is_noted = |key: &str| !setting(state, key).is_empty();
+    supports(state, version::APPLY_SAFE_DEFAULTS)
+        && (!began_before_18(state) || is_noted(OWNER_LEFT) || is_noted(OWNERS_SEARCHED))
+}
+
+async fn search_and_note(running: &Running) -> Result<(), Fault> {
+    let key = match has_former_owner(running).await {
+        true => OWNER_LEFT,
+        false => OWNERS_SEARCHED,
+    };
+    let cluster = &running.node.cluster;
+    // The clock of the node that noted the upgrade may be ahead.
+    let upgraded = upgraded_ms(cluster.view.placement().state()).unwrap_or(0);
+    let setting = Some(Setting {
+        key: key.to_owned(),
+        value: cluster.wall_ms().max(upgraded).to_string(),
+    });
+    let note = Op::SetSetting(SetSetting { setting });
+    cluster.cluster_port.change_cluster(note).await.map(drop)
+}
+
+/// Waits while a region is silent, because only its log may have the answer.
+async fn has_former_owner(running: &Running) -> bool {
+    let mut filter = AuditFilter {
+        limit: limits::PAGE_ENTRIES as usize,
+        ..AuditFilter::default()
+    };
+    loop {
+        let page = running.audit.search(&filter).await.ok();
+        let placement = running.node.cluster.view.placement();
+        for one in page.as_ref().map_or(&[][..], |page| &page.entries) {
+            if shows_former_owner(&one.entry, placement.state()) {
+                return true;
+            }
+        }
+        match page.filter(|page| page.unreachable.is_empty()) {
+            Some(page) if page.next.is_empty() => return false,
+            Some(page) => {
+                filter.from = page.next;
+                sleep(PAGE_PAUSE).await;
+            }
+            None => sleep(RETRY).await,
+        }
+    }
+}
+
+/// Whether this entry shows somebody as an owner who is none now.
+fn shows_former_owner(entry: &Entry, state: &MetaState) -> bool {
+    let is_about_owner = entry.old["role"] == OWNER || entry.new["role"] == OWNER;
+    let owner = match entry.action.as_str() {
+        "owner.claim" => Some(&entry.target),
+        "role.set" | "role.claim" if is_about_owner => Some(&entry.target),
+        // Only owners create keys. Some releases wrote no entry about a role from a provider.
+        "key.create" => entry.person.as_ref(),
+        _ => None,
+    };
+    let owner = owner.filter(|_| entry.result == Outcome::Ok);
+    let Some(user) = owner.and_then(|id| id.parse::<UserId>().ok()) else {
+        return false;
+    };
+    let person = Maker {
+        user: user.to_bytes(),
+        ..Maker::default()
+    };
+    role_of_maker(state, &person, entry.time_ms) != OWNER
+}
+
+#[cfg(test)]
+mod tests {
+    use folkmoot_audit::Way;
+    use folkmoot_replication::meta::apply;
+    use folkmoot_replication::meta::creators::{Credential, Pause};
+    use folkmoot_wire::proto::{ApiKey, MetaCommand, RoleRecord};
+    use folkmoot_wire::{RegionId, Slot};
+    use serde_json::json;
+
+    use super::*;
+
+    #[test]
+    fn a_former_owner_is_whoever_the_log_shows_as_an_owner_and_the_state_does_not() {
+        let [ann, bob] = [3, 4].map(|number| UserId::new(RegionId(1), Slot(2), [number; 11]));
+        let state = MetaState {
+            roles: vec![RoleRecord {
+                user: ann.to_bytes(),
+                role: OWNER.into(),
+                ..RoleRecord::default()
+            }],
+            ..MetaState::default()
+        };
+        for (action, old, new, result, shows_owner) in [
+            ("owner.claim", "", "", Outcome::Ok, true),
+            ("role.set", "owner", "none", Outcome::Ok, true),
+            ("role.claim", "", "owner", Outcome::Ok, true),
+            ("key.create", "", "", Outcome::Ok, true),
+            ("key.create", "", "owner", Outcome::Refused, false),
+            ("role.set", "moderator", "none", Outcome::Ok, false),
+            ("person.erase", "", "", Outcome::Ok, false),
+        ] {
+            let shows = |user: UserId| {
+                let entry = Entry {
+                    person: Some(user.to_string()),
+                    target: user.to_string(),
+                    old: json!({ "role": old }),
+                    new: json!({ "role": new }),
+                    result,
+                    ..Entry::new(Way::Console, action)
+                };
+                shows_former_owner(&entry, &state)
+            };
+            assert_eq!([shows(ann), shows(bob)], [false, shows_owner], "{action}");
+        }
+    }
+
+    #[test]
+    fn only_an_upgraded_cluster_searches_and_only_a_departure_pauses_old_keys() {
+        let run = |state: &mut MetaState, op| {
+            let (now_ms, op) = (5, Some(op));
+            assert_eq!(apply(state, 1, MetaCommand { now_ms, op }).code, 0);
+        };
+        let at_version = |apply_version| MetaState {
+            apply_version,
+            ..MetaState::default()
+        };
+        assert!(is_settled(&at_version(version::APPLY_SAFE_DEFAULTS)));
+        for (key, pause) in [
+            (OWNERS_SEARCHED, None),
+            (OWNER_LEFT, Some(Pause::CreatorUnknown)),
+        ] {
+            let state = &mut at_version(version::APPLY_CREDENTIALS);
+            assert!(!is_settled(state));
+            run(state, Op::RaiseApplyVersion(version::APPLY_SAFE_DEFAULTS));
+            assert!(!is_settled(state));
+            let (key, value) = (key.to_owned(), "5".to_owned());
+            let setting = Some(Setting { key, value });
+            run(state, Op::SetSetting(SetSetting { setting }));
+            assert!(is_settled(state));
+            assert_eq!(Credential::Key(&ApiKey::default()).pause(state, 5), pause);
+        }
+    }
+}
