@@ -47,8 +47,8 @@ pub(crate) struct User {
     name: String,
     /// The user cannot connect.
     disabled: bool,
-    /// The id of the user in your application. Missing in the answer to a change, and for a user
-    /// from before an upgrade until it connects or you create it again.
+    /// The id of the user in your application. Missing for a user from before an upgrade, until it
+    /// connects or you create it again.
     #[serde(skip_serializing_if = "Option::is_none")]
     sub: Option<String>,
     /// Only in the answer to the creation: put it into the user's tokens as the claim of the same
@@ -220,12 +220,7 @@ async fn change_user(
         api.change_access(user, Change::to_disabled(disabled))
             .await?;
     }
-    // Released programs compare this answer as a whole.
-    let Json(changed) = api.describe(user).await?;
-    Ok(Json(User {
-        sub: None,
-        ..changed
-    }))
+    api.describe(user).await
 }
 
 /// End all sessions of a user

@@ -49,12 +49,6 @@ pub fn event_names() -> impl Iterator<Item = &'static str> {
 struct Fields(Map<String, Value>);
 
 impl Fields {
-    /// Adds the name of a user or of a group. Released programs read both as `name`.
-    fn add_name(&mut self, field: &str, name: &str) {
-        self.add(field, name);
-        self.add("name", name);
-    }
-
     fn add(&mut self, name: &str, value: impl Into<Value>) {
         let value = value.into();
         let is_missing = match &value {
@@ -145,15 +139,15 @@ fn add_body(data: &mut Fields, header: &EntryHeader, body: Bytes) {
         }
         Kind::Join => {
             let join = JoinBody::decode(body).unwrap_or_default();
-            data.add_name("user_name", &join.nick);
+            data.add("user_name", join.nick);
         }
         Kind::Rename => {
             let rename = RenameBody::decode(body).unwrap_or_default();
-            data.add_name("user_name", &rename.to);
+            data.add("user_name", rename.to);
         }
         Kind::Create => {
             let create = CreateBody::decode(body).unwrap_or_default();
-            data.add_name("group_name", &create.name);
+            data.add("group_name", create.name);
         }
         Kind::Profile => {
             if let Some(new) = app_data::of_profile_entry(&body) {
@@ -162,7 +156,7 @@ fn add_body(data: &mut Fields, header: &EntryHeader, body: Bytes) {
             }
             let profile = ProfileBody::decode(body).unwrap_or_default();
             let settings = profile.settings.unwrap_or_default();
-            data.add_name("group_name", &settings.name.unwrap_or_default());
+            data.add("group_name", settings.name.unwrap_or_default());
             data.add("topic", settings.topic);
             data.add("announcement", settings.announcement);
         }

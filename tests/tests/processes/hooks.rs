@@ -176,7 +176,7 @@ fn other_systems_receive_signed_events_of_the_wanted_kinds() {
         kinds.ends_with(&["joined", "message", "edited", "recalled"]),
         "{kinds:?}"
     );
-    assert_eq!(events[events.len() - 4]["data"]["name"], "Bob");
+    assert_eq!(events[events.len() - 4]["data"]["user_name"], "Bob");
     let joined = receiver.events("/joined").remove(&id).expect("an event");
     assert_eq!(joined.len(), 1);
     let sending = runtime();

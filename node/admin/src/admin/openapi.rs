@@ -95,7 +95,7 @@ fn operation(rule: &Rule, schemas: &mut Map<String, Value>) -> Value {
     operation
 }
 
-/// Makes a request's schema one flat object, where released scripts look for its fields. Its title
+/// Makes a request's schema one flat object, with the type's fields beside `reason`. Its title
 /// names the type.
 fn add_fields(schema: &mut Value, body: &Type) {
     let own = &body.schemas[&body.name];

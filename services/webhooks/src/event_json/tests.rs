@@ -95,14 +95,13 @@ fn other_entries_say_what_changed() {
         to: "Anna".into(),
     };
     let json = cloud_event(&event(Kind::Rename, &rename));
-    assert_eq!(json["data"]["name"], "Anna");
     assert_eq!(json["data"]["user_name"], "Anna");
     let create = CreateBody {
         name: "Orders".into(),
         ..CreateBody::default()
     };
     let data = &cloud_event(&event(Kind::Create, &create))["data"];
-    assert_eq!([&data["name"], &data["group_name"]], ["Orders"; 2]);
+    assert_eq!(data["group_name"], "Orders");
     assert_eq!(data.get("user_name"), None);
     // A damaged body loses the content, and not the event.
     let mut damaged = event(Kind::Join, &rename);
