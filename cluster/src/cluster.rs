@@ -224,9 +224,6 @@ impl Cluster {
         let presences = Arc::clone(&self.cluster_port.presences);
         self.tasks
             .spawn(presences.run(Weak::clone(edge_port), self.stop.clone()));
-        let older_nodes = Arc::clone(&self.signals).watch_older();
-        self.tasks
-            .spawn(self.stop.clone().run_until_cancelled_owned(older_nodes));
         let meetings = Arc::clone(&self.cluster_port.meetings);
         self.tasks.spawn(meetings.run(self.stop.clone()));
         let faces = Arc::clone(&self.cluster_port.face_changes).run(

@@ -1,7 +1,7 @@
 //! Carries signals and the numbers of viewers between the nodes. [`folkmoot_actions::signals`]
 //! describes their way.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::fmt;
 use std::sync::{Arc, Weak};
 
@@ -9,16 +9,14 @@ use async_trait::async_trait;
 use folkmoot_actions::signals::{choose_hub, next_hops};
 use folkmoot_ports::EdgePort;
 use folkmoot_ports::signals::SignalPort;
-use folkmoot_wire::limits::live::{SIGNAL_DEADLINE, VIEWERS_INTERVAL};
+use folkmoot_wire::limits::live::SIGNAL_DEADLINE;
 use folkmoot_wire::proto::signal_request::What;
 use folkmoot_wire::proto::{
-    SignalBatch, SignalDeliveries, SignalDelivery, SignalReply, SignalRequest, node_reply,
-    node_request,
+    SignalDeliveries, SignalDelivery, SignalReply, SignalRequest, node_reply, node_request,
 };
 use folkmoot_wire::{Code, Fault, GroupId, NodeId, ShardId};
 use futures_util::future::join_all;
 use parking_lot::Mutex;
-use tokio::time::sleep_until;
 
 use crate::peers::rpc_client::{Class, RpcClient};
 use crate::view::ClusterView;
@@ -32,9 +30,6 @@ pub struct SignalRouter {
 
 #[derive(Default)]
 struct Routes {
-    /// The nodes whose release knows no signals, and how often this set has changed.
-    older: BTreeSet<NodeId>,
-    older_changes: u64,
     /// The hubs that were chosen at this version of the routes.
     hubs: BTreeMap<ShardId, NodeId>,
     version: u64,
@@ -72,33 +67,6 @@ impl SignalRouter {
         Ok(node_reply::Reply::Signals(reply))
     }
 
-    /// Asks the older nodes in each round whether they were upgraded. Never returns.
-    pub(crate) async fn watch_older(self: Arc<Self>) {
-        loop {
-            sleep_until(self.view.next_beat(VIEWERS_INTERVAL)).await;
-            let older = self.routes.lock().older.clone();
-            let mut calls = Vec::new();
-            for node in older {
-                if self.view.has_left(node) {
-                    self.set_older(node, false);
-                } else if self.view.alive(node) {
-                    let what = Some(What::Batch(SignalBatch::default()));
-                    calls.push(self.ask(node, SignalRequest { what }));
-                }
-            }
-            join_all(calls).await;
-        }
-    }
-
-    fn set_older(&self, node: NodeId, is_older: bool) {
-        let mut routes = self.routes.lock();
-        let has_changed = match is_older {
-            true => routes.older.insert(node),
-            false => routes.older.remove(&node),
-        };
-        routes.older_changes += u64::from(has_changed);
-    }
-
     fn hops(&self, deliveries: &[SignalDelivery]) -> BTreeMap<NodeId, SignalDeliveries> {
         let (me, placement) = (self.peers.me(), self.view.placement());
         next_hops(me, deliveries, &placement, &|node| self.view.alive(node))
@@ -130,14 +98,14 @@ impl SignalPort for SignalRouter {
         if let Some(hub) = routes.hubs.get(&home.id) {
             return *hub;
         }
-        let is_usable = |node: NodeId| self.view.alive(node) && !routes.older.contains(&node);
+        let is_usable = |node: NodeId| self.view.alive(node);
         let hub = choose_hub(me, home, &placement, &is_usable);
         routes.hubs.insert(home.id, hub);
         hub
     }
 
     fn routes_version(&self) -> u64 {
-        self.view.changes() + self.routes.lock().older_changes
+        self.view.changes()
     }
 
     async fn ask(&self, node: NodeId, request: SignalRequest) -> Result<SignalReply, Fault> {
@@ -145,18 +113,9 @@ impl SignalPort for SignalRouter {
         let call = self
             .peers
             .call_living(node, Class::Signals, request, SIGNAL_DEADLINE);
-        match call.await {
-            Ok(node_reply::Reply::Signals(reply)) => {
-                self.set_older(node, false);
-                Ok(reply)
-            }
-            Ok(_) => Err(Code::Internal.into()),
-            Err(fault) => {
-                if fault.code == Code::UnknownRequest {
-                    self.set_older(node, true);
-                }
-                Err(fault)
-            }
+        match call.await? {
+            node_reply::Reply::Signals(reply) => Ok(reply),
+            _ => Err(Code::Internal.into()),
         }
     }
 

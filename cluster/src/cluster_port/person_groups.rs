@@ -34,7 +34,6 @@ enum Wanted {
 }
 
 impl Wanted {
-    /// With one topic for both, an older node would answer with too few groups.
     fn topic(self) -> &'static str {
         match self {
             Self::Left => "left_groups",
@@ -83,26 +82,14 @@ impl NodePort {
         &self,
         people: &[UserId],
     ) -> Result<BTreeSet<GroupId>, Fault> {
-        let (mut groups, mut has_older_leader) = (BTreeSet::new(), false);
+        let mut groups = BTreeSet::new();
         for answer in self.ask_for_groups(people, Wanted::All).await {
             match answer {
                 Ok(ids) => groups.extend(ids.iter().filter_map(|id| GroupId::from_slice(id).ok())),
-                // An upgrade can take days, and a spammer or a court does not wait for it.
-                Err(fault) if fault.code == Code::UnknownRequest => has_older_leader = true,
                 Err(fault) => {
                     let detail = format!("a shard has not told who has joined its groups: {fault}");
                     return Err(Fault::new(Code::Unavailable, detail));
                 }
-            }
-        }
-        if has_older_leader {
-            tracing::warn!(
-                "a node of an older release cannot name recent joins, so a sweep or the export of \
-                 a hold may miss a group: repeat it after the upgrade"
-            );
-            for &user in people {
-                let listed = holds::groups_of_person(self, user).await?;
-                groups.extend(listed.current.into_iter().chain(listed.left));
             }
         }
         Ok(groups)
