@@ -90,12 +90,7 @@ impl Shared {
             Arc::clone(&parts.dial),
             Arc::clone(&view),
         ));
-        let feeds = Arc::new(ChangeFeeds::new(
-            Arc::clone(&parts.store),
-            publisher,
-            parts.names_heads,
-            stop,
-        ));
+        let feeds = Arc::new(ChangeFeeds::new(Arc::clone(&parts.store), publisher, stop));
         let local_replicas = Arc::new(LocalReplicas::default());
         let followers = Arc::new(Followers::default());
         let router = Arc::new(Router::new(

@@ -206,24 +206,17 @@ impl Subscription {
 pub struct ChangeFeeds {
     store: Arc<dyn Store>,
     publisher: Arc<Publisher>,
-    names_heads: bool,
     stop: CancellationToken,
     feeds: Mutex<BTreeMap<ShardId, FeedHandle>>,
     tasks: Mutex<Vec<JoinHandle<()>>>,
 }
 
 impl ChangeFeeds {
-    /// Starts without feeds. Without `names_heads`, they receive and send all heads.
-    pub fn new(
-        store: Arc<dyn Store>,
-        publisher: Arc<Publisher>,
-        names_heads: bool,
-        stop: CancellationToken,
-    ) -> Self {
+    /// Starts without feeds.
+    pub fn new(store: Arc<dyn Store>, publisher: Arc<Publisher>, stop: CancellationToken) -> Self {
         Self {
             store,
             publisher,
-            names_heads,
             stop,
             feeds: Mutex::default(),
             tasks: Mutex::default(),
@@ -246,17 +239,13 @@ impl ChangeFeeds {
         }
         let (control, requests) = mpsc::channel(CONTROL_QUEUE);
         let (applied, published) = mpsc::channel(APPLIED_QUEUE);
-        let (status_tx, status) = watch::channel(FeedStatus {
-            needs_all_heads: !self.names_heads,
-            ..FeedStatus::default()
-        });
+        let (status_tx, status) = watch::channel(FeedStatus::default());
         let (wanted_tx, wanted) = watch::channel(BTreeSet::new());
         let news = broadcast::Sender::new(NEWS_QUEUE);
         let traffic = Arc::new(Mutex::new(Traffic::new(Instant::now())));
         let task = FeedTask {
             traffic: Arc::clone(&traffic),
             feed: feed_of(&self.store, shard, watermark)?,
-            names_heads: self.names_heads,
             name_watcher: None,
             shard: shard.clone(),
             store: Arc::clone(&self.store),
@@ -292,7 +281,6 @@ fn feed_of(store: &Arc<dyn Store>, shard: &Shard, watermark: u64) -> Result<Feed
 struct FeedTask {
     traffic: Arc<Mutex<Traffic>>,
     feed: Feed,
-    names_heads: bool,
     /// The follower of this node, while it has an upstream.
     name_watcher: Option<mpsc::Sender<NameChanges>>,
     shard: Shard,
@@ -422,12 +410,7 @@ impl FeedTask {
                 self.name_watcher = Some(watcher);
                 let _ = reply.send(self.feed.names().collect());
             }
-            Control::Open {
-                mut open,
-                pushes,
-                id,
-            } => {
-                open.named &= self.names_heads;
+            Control::Open { open, pushes, id } => {
                 let subscriber = self.next;
                 self.next += 1;
                 if id.send(subscriber).is_ok() {
@@ -468,7 +451,7 @@ impl FeedTask {
             self.feed.followers(),
             self.feed.lost(),
         );
-        let needs_all_heads = !self.names_heads || self.feed.needs_all_heads();
+        let needs_all_heads = self.feed.needs_all_heads();
         if let Some(error) = self.feed.take_failure() {
             tracing::error!(shard = self.shard.id.0, %error, "cannot read the head of a group: followers and sessions miss it until the group changes");
         }

@@ -365,7 +365,6 @@ async fn open(
             meta,
             found,
             follow_all: follows_all(config),
-            names_heads: true,
             catch_up: limits::CATCH_UP_ENTRIES,
             sessions,
             replace_after: Duration::from_secs(replace_after.into()),

@@ -32,8 +32,6 @@ pub struct Shape {
     /// Whether every node follows every group in full, and not only those of its
     /// clients.
     pub follow_all: bool,
-    /// Whether some nodes send and receive all heads, like those of older releases.
-    pub old_nodes: bool,
     /// Whether replicas shorten their logs so much that an absent one needs a snapshot.
     pub short_logs: bool,
     /// Whether leases are so short that they end during a cut.
@@ -56,10 +54,7 @@ const SHAPES: [Shape; 8] = [
     shape([1, 1, 1], [1, 1, 1]).follow_all().window(0),
     shape([3, 1, 1], [3, 1, 1]).short_logs().short_queues(),
     shape([1, 2, 1], [1, 1, 1]).follow_all().short_leases(),
-    shape([3, 3, 1], [3, 3, 1])
-        .window(300)
-        .short_copies()
-        .old_nodes(),
+    shape([3, 3, 1], [3, 3, 1]).window(300).short_copies(),
     shape([1, 1, 1], [1, 1, 1])
         .short_logs()
         .short_queues()
@@ -68,7 +63,6 @@ const SHAPES: [Shape; 8] = [
         .short_logs()
         .short_leases()
         .short_queues()
-        .old_nodes()
         .window(300),
     shape([4, 1, 1], [3, 1, 1]).joined(0).window(0),
     shape([1, 4, 1], [1, 3, 1]).short_logs().joined(1),
@@ -79,7 +73,6 @@ const fn shape(nodes: [usize; 3], voters: [u32; 3]) -> Shape {
         nodes,
         voters,
         follow_all: false,
-        old_nodes: false,
         short_logs: false,
         short_leases: false,
         short_queues: false,
@@ -93,11 +86,6 @@ const fn shape(nodes: [usize; 3], voters: [u32; 3]) -> Shape {
 impl Shape {
     const fn follow_all(mut self) -> Self {
         self.follow_all = true;
-        self
-    }
-
-    const fn old_nodes(mut self) -> Self {
-        self.old_nodes = true;
         self
     }
 
@@ -129,14 +117,6 @@ impl Shape {
     const fn joined(mut self, region: usize) -> Self {
         self.joins = Some(region);
         self
-    }
-
-    /// Whether a machine names the heads that it needs. With old nodes, every second one does,
-    /// and the seeds of this shape take turns in which.
-    #[must_use]
-    pub fn names_heads(&self, seed: u64, machine: usize) -> bool {
-        let turn = seed / SHAPES.len() as u64;
-        !self.old_nodes || (turn + machine as u64).is_multiple_of(2)
     }
 
     /// The options of its edges.

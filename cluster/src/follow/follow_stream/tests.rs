@@ -65,7 +65,6 @@ fn joined() -> (Arc<ChangeFeeds>, FollowStream) {
     let feeds = Arc::new(ChangeFeeds::new(
         Arc::new(MemStore::new()),
         Arc::new(Publisher::default()),
-        true,
         CancellationToken::new(),
     ));
     for (n, shard) in SHARDS.into_iter().enumerate() {

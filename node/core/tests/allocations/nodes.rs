@@ -137,7 +137,6 @@ impl Nodes {
             meta,
             found,
             follow_all: false,
-            names_heads: true,
             catch_up: limits::CATCH_UP_ENTRIES,
             sessions: limits::SESSIONS_MAX,
             replace_after: Duration::from_secs(3_600),
