@@ -97,13 +97,11 @@ async fn revoke(api: &AdminClient, name: &str) -> anyhow::Result<Reply<RevokedKe
     api.submit("/v1/keys/revoke", &KeyName { name }).await
 }
 
-/// The part of a `CreatedKey` that every release sends. The secret is shown only once, so no other
-/// field may make the answer unreadable.
+/// The secret of a `CreatedKey`. It is shown only once, so no other field may make the answer
+/// unreadable.
 #[derive(Deserialize)]
 struct Secret {
     key: String,
-    /// `None`: an older node, which ignores the limits.
-    groups: Option<Vec<String>>,
 }
 
 async fn create(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<()> {
@@ -122,11 +120,6 @@ async fn create(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<()> {
         seconds: args.get_one::<u64>("expires").copied(),
     };
     let reply = api.submit::<Secret>("/v1/keys", &request).await?;
-    let has_limits = request.seconds.is_some() || !request.groups.is_empty();
-    if has_limits && reply.body.groups.is_none() {
-        revoke(api, name).await?;
-        bail!("this node is too old for --group and --expires: upgrade it first");
-    }
     if api.json {
         return json_lines(&reply.json);
     }

@@ -58,7 +58,7 @@ pub(super) fn commands(node: Command) -> Command {
         Command::new("decommission")
             .about("Move all shards away from a node, and remove the node from the cluster for ever")
             .arg(name())
-            .arg(accept_loss("Give up the uploaded files that the node cannot hand over").alias("yes"))
+            .arg(accept_loss("Give up the uploaded files that the node cannot hand over"))
             .arg(dry_run::flag()),
     )
 }

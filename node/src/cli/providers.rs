@@ -110,7 +110,6 @@ pub(super) fn commands(provider: Command) -> Command {
         .args(further_settings())
         .arg(accept_loss.clone());
     let remove = Command::new("rm")
-        .alias("remove")
         .about("Remove a provider, and so end its sessions and the roles from its groups. The accounts stay, and need another provider or a password link")
         .args([name.clone(), accept_loss]);
     let sub = Arg::new("sub")
