@@ -163,7 +163,7 @@ async fn register(
         target: Some(target),
         ended: false,
         claimed: true,
-        session: 0,
+        ..ChangePush::default()
     };
     repeat(
         cluster_port,

@@ -37,6 +37,9 @@ fn change_devices(
         return refuse(Code::TooLarge, detail);
     }
     group.require_self_group()?;
+    if change.retry_at_ms > 0 && group.supports(version::APPLY_SAFE_DEFAULTS) {
+        return note_retry(group, change.retry_at_ms);
+    }
     change.claimed &= group.supports(version::APPLY_PUSH_OWNERS);
     if change.session != 0 {
         let all: SessionsValue = group.row_or_default(RowKey::Sessions)?;
@@ -45,6 +48,15 @@ fn change_devices(
         }
     }
     update_devices(group, |before| changed(before, change))?;
+    done()
+}
+
+fn note_retry(group: &mut Group, at_ms: u64) -> Answer {
+    let mut value: PushValue = group.row_or_default(RowKey::Push)?;
+    if !value.devices.is_empty() && at_ms > value.retry_at_ms {
+        (value.changed, value.retry_at_ms) = (group.timestamp_after(value.changed), at_ms);
+        group.put(RowKey::Push, value)?;
+    }
     done()
 }
 
@@ -70,8 +82,12 @@ fn update_devices(
     if devices == before.devices {
         return Ok(());
     }
-    let changed = group.timestamp_after(before.changed);
-    group.put(RowKey::Push, PushValue { changed, devices })
+    let value = PushValue {
+        changed: group.timestamp_after(before.changed),
+        devices,
+        retry_at_ms: before.retry_at_ms,
+    };
+    group.put(RowKey::Push, value)
 }
 
 fn changed_with_call(before: &[PushDevice], change: ChangePush) -> Vec<PushDevice> {

@@ -3,8 +3,9 @@
 use std::fmt::Debug;
 
 use async_trait::async_trait;
+use bytes::Bytes;
 use folkmoot_wire::proto::{AbsentNews, PushOffer, PushTarget};
-use folkmoot_wire::{Fault, UserId};
+use folkmoot_wire::{Fault, ShardId, UserId};
 
 pub use folkmoot_chat::PUSH_TOKEN_REALM;
 
@@ -53,6 +54,35 @@ pub trait PushService: Debug + Send + Sync + 'static {
 pub trait PushPort: Send + Sync + 'static {
     /// Whether a user is connected.
     fn connected(&self, user: &UserId) -> Connected;
+
+    /// The shards that this node leads, each with the term.
+    fn led_shards(&self) -> Vec<(ShardId, u64)>;
+
+    /// Waits until the leader of a shard has applied everything that was committed before.
+    ///
+    /// # Errors
+    /// When the shard has no leader.
+    async fn confirm_leader(&self, shard: ShardId) -> Result<(), Fault>;
+
+    /// A page of the users of a shard that this node leads, and the `from` of the next page. Both
+    /// the first `from` and the one after the last page are empty.
+    ///
+    /// # Errors
+    /// When the store fails, or the shard is unknown.
+    fn users(&self, shard: ShardId, from: Bytes) -> Result<(Vec<UserId>, Bytes), Fault>;
+
+    /// The checkpoint of a shard that this node stores: the time, in milliseconds since 1970, from
+    /// which notifications may still wait in the memory of its leader.
+    ///
+    /// # Errors
+    /// When the store fails.
+    fn checkpoint(&self, shard: ShardId) -> Result<Option<u64>, Fault>;
+
+    /// Stores the checkpoint of a shard, unless it has a later one.
+    ///
+    /// # Errors
+    /// When the shard has no leader.
+    async fn set_checkpoint(&self, shard: ShardId, ms: u64) -> Result<(), Fault>;
 
     /// Sends news to the node that leads the home of these users.
     ///

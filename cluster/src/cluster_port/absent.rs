@@ -4,19 +4,26 @@
 use std::sync::{Arc, OnceLock, Weak};
 
 use async_trait::async_trait;
+use bytes::Bytes;
+use folkmoot_chat::events::{push_checkpoint, push_checkpoint_at};
 use folkmoot_ports::push::{Connected, PUSH_TOKEN_REALM, PushPort, PushService};
+use folkmoot_storage::{Keyspace, keys, log};
 use folkmoot_wire::proto::{
-    AbsentNews, ClaimPushToken, Command, Done, SetSetting, Setting, command, meta_command,
-    node_reply, node_request, outcome,
+    AbsentNews, ClaimPushToken, Command, Done, KeepPositions, SetSetting, Setting, command,
+    meta_command, node_reply, node_request, outcome,
 };
 use folkmoot_wire::{Code, Fault, NodeId, ShardId, UserId, limits};
 
 use crate::peers::rpc_client::Class;
 use crate::presence::PresenceTracker;
+use crate::read::local_reads::storage;
 use crate::replica::leader_search::{ask_leader, leading_term};
 use crate::replica::proposal_batcher::NotDone;
 use crate::shared::Shared;
 use crate::write::outcome::judged;
+
+/// Heads that are read for one page of users.
+const HEADS: usize = 500;
 
 /// Connects the push service of this node with the other nodes.
 pub struct AbsentUsers {
@@ -77,6 +84,49 @@ impl AbsentUsers {
 impl PushPort for AbsentUsers {
     fn connected(&self, user: &UserId) -> Connected {
         self.presences.connected(user)
+    }
+
+    fn led_shards(&self) -> Vec<(ShardId, u64)> {
+        let (placement, replicas) = (self.shared.view.placement(), &self.shared.local_replicas);
+        let serving = placement.shards().filter(|shard| !shard.unborn);
+        let led = serving.filter_map(|one| Some((one.id, leading_term(replicas, one.id).ok()?)));
+        led.collect()
+    }
+
+    async fn confirm_leader(&self, shard: ShardId) -> Result<(), Fault> {
+        let placement = self.shared.view.placement();
+        let shard = placement.shard(shard).ok_or(Code::Unavailable)?;
+        self.shared.router.confirm_leader(shard).await.map(drop)
+    }
+
+    fn users(&self, shard: ShardId, from: Bytes) -> Result<(Vec<UserId>, Bytes), Fault> {
+        let placement = self.shared.view.placement();
+        let shard = placement.shard(shard).ok_or(Code::Unavailable)?;
+        let (first, end) = keys::slots::range(shard.region, shard.slots.0, shard.slots.1);
+        let keyspace = Keyspace::new(&*self.shared.store, shard.region);
+        let heads = log::heads_in(&keyspace, &first.max(from), &end, HEADS).map_err(storage)?;
+        let last = heads.last().filter(|_| heads.len() == HEADS);
+        let next = last.map(|(group, _)| keys::successor(&shard.place(*group).key()));
+        let users = heads.iter().filter_map(|(group, _)| group.self_user());
+        Ok((users.collect(), next.unwrap_or_default()))
+    }
+
+    fn checkpoint(&self, shard: ShardId) -> Result<Option<u64>, Fault> {
+        push_checkpoint(&*self.shared.store, shard).map_err(storage)
+    }
+
+    async fn set_checkpoint(&self, shard: ShardId, ms: u64) -> Result<(), Fault> {
+        let placement = self.shared.view.placement();
+        let shard = placement.shard(shard).ok_or(Code::Unavailable)?;
+        let keep = Command {
+            op: Some(command::Op::KeepPositions(KeepPositions {
+                positions: vec![push_checkpoint_at(ms)],
+                removed: Vec::new(),
+            })),
+            ..Command::default()
+        };
+        let outcomes = self.shared.router.propose(shard, vec![keep]).await?;
+        outcomes.into_iter().try_for_each(|o| judged(o).map(drop))
     }
 
     async fn tell_absent(&self, news: AbsentNews) -> Result<(), Fault> {

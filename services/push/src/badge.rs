@@ -106,7 +106,7 @@ impl Push {
     }
 
     /// The first [`limits::UNREAD_GROUPS`] groups of the user's list.
-    async fn listed_groups(&self, user: UserId) -> Result<Vec<GroupId>, Fault> {
+    pub(crate) async fn listed_groups(&self, user: UserId) -> Result<Vec<GroupId>, Fault> {
         let (own, kind) = (user.self_group(), Some(RowKind::Listed));
         let (mut groups, mut after) = (Vec::new(), Bytes::new());
         loop {

@@ -108,6 +108,20 @@ impl Push {
         }
     }
 
+    /// Tries to store when a failed notification is retried. After a failure, that retry tries again.
+    pub(crate) async fn note_retry(&self, user: UserId, retry_at_ms: u64) {
+        // A shard before apply version 18 finds no device with this target, and changes nothing.
+        let change = command::Op::ChangePush(ChangePush {
+            target: Some(PushTarget::default()),
+            ended: true,
+            retry_at_ms,
+            ..ChangePush::default()
+        });
+        if let Err(fault) = self.cluster_port.propose(user.self_group(), change).await {
+            tracing::debug!(%fault, "cannot store the time of a retry now");
+        }
+    }
+
     /// Removes a device, unless it has registered another target since.
     async fn remove_device(&self, user: UserId, device: &PushDevice) -> Result<(), Fault> {
         let change = command::Op::ChangePush(end_of(device));
@@ -121,8 +135,7 @@ fn end_of(device: &PushDevice) -> ChangePush {
         device: device.device,
         target: device.target.clone(),
         ended: true,
-        claimed: false,
-        session: 0,
+        ..ChangePush::default()
     }
 }
 

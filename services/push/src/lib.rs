@@ -4,10 +4,14 @@
 //! members who have not read it. The home of a user keeps what the user has not seen, and sends one
 //! notification for all of it to each device, when the user has no session in use, or reads
 //! nothing in it for some minutes. A phone with a key gets a sealed one for each conversation.
+//!
+//! All of this waits in memory. A new leader rebuilds it from the log and the read cursors.
 
 mod audience;
 mod badge;
 mod bounds;
+mod catch_up;
+mod checkpoint;
 mod devices;
 mod encrypted;
 mod gathered;
@@ -30,7 +34,7 @@ mod web_push;
 use std::collections::BTreeMap;
 use std::fmt;
 use std::sync::Arc;
-use std::sync::atomic::AtomicU64;
+use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
 use async_trait::async_trait;
@@ -41,7 +45,7 @@ use folkmoot_ports::call_log::CallLog;
 use folkmoot_ports::events::{Consumer, Consumers, Event, NotTaken, PUSH};
 use folkmoot_ports::push::{PushPort, PushService};
 use folkmoot_wire::proto::{AbsentNews, EntryHeader, Kind, PushOffer, PushTarget};
-use folkmoot_wire::{Code, Fault, GroupId, UserId};
+use folkmoot_wire::{Code, Fault, GroupId, ShardId, UserId};
 use parking_lot::Mutex;
 use tokio::sync::{Semaphore, watch};
 use tokio::task::JoinSet;
@@ -69,8 +73,6 @@ const KEY: &str = "push_key";
 const LOOK: Duration = Duration::from_millis(250);
 /// Users whose silent pushes are prepared at the same time; the same for recalls.
 const CHECKS_AT_ONCE: usize = 128;
-/// Older messages cause no notification. A shard that had no leader for a while still has them.
-const NEW_MS: u64 = 600_000;
 /// How long a new key may take to reach this node, and how often to look for it.
 const KEY_WAIT: (Duration, Duration) = (Duration::from_secs(5), Duration::from_millis(50));
 
@@ -96,6 +98,12 @@ pub struct Push {
     attempts: Mutex<BTreeMap<&'static str, Attempts>>,
     /// Number of users whose news did not reach their home.
     untold: AtomicU64,
+    /// The homes that this node must ask to catch up, each with the time since which they lack news.
+    unreached: Mutex<BTreeMap<ShardId, u64>>,
+    /// The same requests of other nodes, for the shards that this node leads.
+    missed: Mutex<BTreeMap<ShardId, u64>>,
+    /// When this node last took news or sent a notification.
+    active_ms: AtomicU64,
     is_paused: watch::Sender<bool>,
 }
 
@@ -141,6 +149,9 @@ impl Push {
             device_calls: CallLog::default(),
             attempts: Mutex::default(),
             untold: AtomicU64::new(0),
+            unreached: Mutex::default(),
+            missed: Mutex::default(),
+            active_ms: AtomicU64::new(0),
             is_paused: watch::Sender::new(false),
         }))
     }
@@ -169,7 +180,9 @@ impl Push {
                 push.look_after_users(),
                 push.look_after_phones(),
                 push.look_after_recalls(),
-                push.look_after_rings()
+                push.look_after_rings(),
+                push.look_after_shards(),
+                push.look_after_unreached()
             );
         }))
     }
@@ -252,6 +265,17 @@ impl Push {
         }
     }
 
+    fn note_activity(&self) {
+        let now_ms = self.cluster_port.wall_ms();
+        self.active_ms.store(now_ms, Ordering::Relaxed);
+    }
+
+    /// Older messages cause no notification.
+    fn oldest_ms(&self) -> u64 {
+        let keep_ms = unseen::KEEP.as_millis() as u64;
+        self.cluster_port.wall_ms().saturating_sub(keep_ms)
+    }
+
     fn random(&self) -> u64 {
         let mut bytes = [0; 8];
         self.cluster_port.random(&mut bytes);
@@ -308,6 +332,13 @@ async fn make_room(running: &mut JoinSet<()>, at_once: usize) {
     }
 }
 
+/// Notes a time for a shard, unless it has an earlier one.
+fn note_earliest(times: &Mutex<BTreeMap<ShardId, u64>>, shard: ShardId, ms: u64) {
+    let mut times = times.lock();
+    let earliest = times.entry(shard).or_insert(ms);
+    *earliest = ms.min(*earliest);
+}
+
 #[async_trait]
 impl PushService for Push {
     async fn offer(&self) -> Result<PushOffer, Fault> {
@@ -330,6 +361,10 @@ impl PushService for Push {
     }
 
     fn absent(&self, news: AbsentNews) {
+        self.note_activity();
+        if news.missed_since_ms > 0 {
+            return note_earliest(&self.missed, ShardId(news.shard), news.missed_since_ms);
+        }
         let Ok(group) = GroupId::from_slice(&news.group) else {
             return;
         };
@@ -358,17 +393,17 @@ impl PushService for Push {
 #[async_trait]
 impl Consumer for Push {
     fn since_ms(&self) -> u64 {
-        self.cluster_port.wall_ms().saturating_sub(NEW_MS)
+        (self.cluster_port.wall_ms()).saturating_sub(checkpoint::LAG_MS)
     }
 
     fn wants(&self, _: &GroupId, header: &EntryHeader) -> bool {
         Message::of(header).is_some() || matches!(header.kind(), Kind::Recall | Kind::Edit)
     }
 
-    /// The messages wait in memory. If this node ends, those of the last seconds notify nobody,
-    /// unless the shard has not stored the position behind them yet.
+    /// The messages wait in memory, so a new leader gets those since the checkpoint again.
     async fn take(&self, events: &[Event]) -> Result<(), NotTaken> {
-        let since = self.since_ms();
+        self.note_activity();
+        let since = self.oldest_ms();
         let new = |header: &EntryHeader| Hlc::from_u64(header.hlc).millis() >= since;
         let mut gathered = self.gathered.lock();
         for event in events.iter().filter(|event| new(&event.header)) {

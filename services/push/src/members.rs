@@ -288,17 +288,17 @@ impl Push {
                 messages: messages.cloned().collect(),
                 recalled: recalled.collect(),
                 users,
-                is_ring: false,
+                ..AbsentNews::default()
             };
             // Only the newest message is ever shown.
             for earlier in told.messages.iter_mut().rev().skip(1) {
                 (earlier.header, earlier.body) = Default::default();
             }
             let Ok(place) = Arc::clone(&self.telling).try_acquire_owned() else {
-                self.note_untold(told.users.len());
+                self.note_unreached(news.group, &told);
                 tracing::info!(
                     shard = home.0,
-                    "users get no push notification: too much news waits for unreachable homes"
+                    "users get push notifications late: too much news waits for unreachable homes"
                 );
                 continue;
             };
@@ -315,8 +315,8 @@ impl Push {
         while let Err(fault) = self.cluster.tell_absent(news.clone()).await {
             let Some(pause) = pauses.next() else {
                 let users = news.users.len();
-                self.note_untold(users);
-                tracing::info!(shard = news.shard, users, %fault, "users get no push notification: their home is unreachable");
+                self.note_unreached(group, &news);
+                tracing::info!(shard = news.shard, users, %fault, "users get push notifications late: their home is unreachable");
                 return;
             };
             sleep(retry::pause(*pause, Duration::ZERO, self.random())).await;

@@ -35,6 +35,8 @@ const FRESH: Duration = Duration::from_secs(3);
 /// no further attempt.
 const PAUSE: (Duration, Duration) = (Duration::from_secs(5), Duration::from_hours(1));
 const GIVE_UP: Duration = Duration::from_hours(24);
+/// The checkpoint covers the retries of this time after the first failure. Later ones are stored.
+const EARLY_RETRIES: Duration = Duration::from_secs(30);
 
 impl Push {
     /// Notifies a user, unless they use a session or have read everything. Puts back what counts
@@ -104,6 +106,12 @@ impl Push {
         let now = Instant::now();
         let failures = self.send_all(user, &devices, &readers, &shown, &unseen.failures);
         let failures = failures.await;
+        self.note_activity();
+        if let Some(at) = retry_to_store(&unseen.failures, &failures) {
+            let pause_ms = at.saturating_duration_since(now).as_millis() as u64;
+            self.note_retry(user, self.cluster_port.wall_ms() + pause_ms)
+                .await;
+        }
         let again = failures.values().map(|failure| failure.again).min();
         unseen.notified(failures);
         let forgets = unseen.latest().unwrap_or(now) + KEEP;
@@ -323,6 +331,18 @@ fn is_read(message: &NewMessage, state: &ReadState) -> bool {
         true => thread.is_some_and(|thread| thread.off && thread.last >= message.seq),
         false => state.cursor.is_some_and(|cursor| cursor.seq >= message.seq),
     }
+}
+
+/// The last of the newly planned retries that a new leader would not know of.
+fn retry_to_store(
+    before: &BTreeMap<u64, Failure>,
+    after: &BTreeMap<u64, Failure>,
+) -> Option<Instant> {
+    let new = after.iter().filter(|(device, failure)| {
+        let is_known = (before.get(*device)).is_some_and(|known| known.again == failure.again);
+        !is_known && failure.again > failure.first + EARLY_RETRIES
+    });
+    new.map(|(_, failure)| failure.again).max()
 }
 
 /// When to try again; `None`: the device needs no further attempt.

@@ -1,6 +1,6 @@
 //! Messages that users who are not connected have not seen. The leader of a user's home has them
-//! in memory. If it ends, the notifications of the last seconds are lost: the next message in the
-//! same conversation notifies again, but the number in it begins at 1.
+//! in memory. The next leader finds those again that may still wait for a notification, and counts
+//! from there.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;

@@ -4,6 +4,7 @@ mod access;
 mod accounts;
 mod away;
 mod phones;
+mod restarts;
 mod services;
 
 use std::sync::Arc;

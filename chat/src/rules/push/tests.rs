@@ -39,7 +39,7 @@ fn change(home: &mut Home, device: u64, target: Option<PushTarget>, ended: bool)
         target,
         ended,
         claimed: true,
-        session: 0,
+        ..ChangePush::default()
     };
     let own = user(1).self_group();
     got(&home.quiet(Some(own), command::Op::ChangePush(change)))
@@ -241,4 +241,26 @@ fn a_device_is_claimed_when_it_registers_after_the_upgrade() {
     home.raise(version::APPLY_PUSH_OWNERS);
     change(&mut home, 1, target("a"), false);
     assert!(value(&home).devices[0].claimed);
+}
+
+#[test]
+fn a_planned_retry_is_stored_and_changes_no_device() {
+    let mut home = home();
+    let note = |home: &mut Home, retry_at_ms| {
+        let retry = command::Op::ChangePush(ChangePush {
+            target: Some(PushTarget::default()),
+            ended: true,
+            retry_at_ms,
+            ..ChangePush::default()
+        });
+        let own = Some(user(1).self_group());
+        assert_eq!(got(&home.quiet(own, retry)), Got::Done);
+        (value(home).retry_at_ms, devices(home))
+    };
+    assert_eq!(change(&mut home, 0, target("a"), false), Got::Done);
+    assert_eq!(note(&mut home, 7), (0, vec![0]), "an older shard");
+    home.raise(version::APPLY);
+    assert_eq!(note(&mut home, 7), (7, vec![0]));
+    assert_eq!(change(&mut home, 2, target("b"), false), Got::Done);
+    assert_eq!(note(&mut home, 5), (7, vec![0, 2]), "a late command");
 }

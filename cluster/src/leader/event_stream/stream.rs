@@ -3,9 +3,9 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use folkmoot_chat::events::{Start, first_missing, kept_positions};
+use folkmoot_chat::events::{Start, first_missing, kept_positions, push_checkpoint};
 use folkmoot_chat::{away, home_record};
-use folkmoot_ports::events::{Consumer, ConsumerId, Event, NotTaken};
+use folkmoot_ports::events::{Consumer, ConsumerId, Event, NotTaken, PUSH};
 use folkmoot_storage::keys::slots::has_slot;
 use folkmoot_storage::{Keyspace, StoreError, keys, log};
 use folkmoot_wire::proto::EventPlace;
@@ -83,6 +83,13 @@ impl Stream {
     }
 
     fn start(&self) -> Result<Start, StoreError> {
+        // Entries before the position may have waited in the memory of the former leader. The
+        // checkpoint is too late only if that leader's clock was ahead.
+        if self.id == PUSH
+            && let Some(ms) = push_checkpoint(&*self.of.store, self.of.voter.id)?
+        {
+            return Ok(Start::Since(ms.min(self.consumer.since_ms())));
+        }
         let kept = kept_positions(&*self.of.store, self.of.voter.id)?;
         let mut kept = kept.into_iter();
         Ok(match kept.find(|(id, _)| *id == self.id) {

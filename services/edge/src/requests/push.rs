@@ -40,6 +40,7 @@ pub(super) async fn set(session: &Session, request: SetPush) -> Result<server_fr
         ended: false,
         claimed,
         session: session.recipient.account_session.map_or(0, |own| own.id),
+        retry_at_ms: 0,
     });
     let own = session.user.self_group();
     match session

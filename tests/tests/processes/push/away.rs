@@ -4,7 +4,7 @@ use super::super::people::builder;
 use super::*;
 
 /// The number of notifications for this path.
-fn count(got: &Got, path: &str) -> usize {
+pub(super) fn count(got: &Got, path: &str) -> usize {
     let start = format!("POST /{path} ");
     got.lock()
         .iter()

@@ -1,0 +1,73 @@
+use folkmoot_wire::proto::{CursorValue, EntryHeader, GroupInbox, Head, Kind, ThreadState};
+use folkmoot_wire::{RegionId, Slot};
+use prost::Message as _;
+
+use super::*;
+
+#[test]
+fn a_quiet_time_or_a_planned_retry_reaches_back_before_the_checkpoint() {
+    let hour_ms = 3_600_000;
+    let night = QuietTime {
+        from_minute: 60,
+        to_minute: 7 * 60,
+        ..QuietTime::default()
+    };
+    assert!(was_waiting(Some(&night), 0, 6 * hour_ms));
+    assert!(!was_waiting(Some(&night), 0, 8 * hour_ms));
+    assert!(was_waiting(None, 9 * hour_ms, 8 * hour_ms));
+    assert!(!was_waiting(None, 7 * hour_ms, 8 * hour_ms));
+}
+
+#[test]
+fn only_unread_entries_are_read_and_their_number_is_bounded() {
+    let state = |read| ReadState {
+        head: Some(Head {
+            seq: 1_000,
+            ..Head::default()
+        }),
+        cursor: Some(CursorValue {
+            seq: read,
+            ..CursorValue::default()
+        }),
+        inbox: Some(Box::new(GroupInbox {
+            mentions: vec![5, 20],
+            threads: vec![ThreadState {
+                read: 3,
+                named: 2,
+                unread: 1,
+                last: 8,
+                ..ThreadState::default()
+            }],
+            ..GroupInbox::default()
+        })),
+        ..ReadState::default()
+    };
+    assert_eq!(candidates(&state(10), false), [8, 20]);
+    assert_eq!(candidates(&state(10), true).len(), 2 + MESSAGES);
+    assert_eq!(candidates(&state(998), true), [8, 999, 1_000]);
+}
+
+#[test]
+fn only_unread_news_since_the_checkpoint_are_found() {
+    let message = |seq| EntryHeader {
+        seq,
+        hlc: Hlc::from_parts(seq * 10, 0).as_u64(),
+        kind: Kind::Message as i32,
+        countable: true,
+        ..EntryHeader::default()
+    };
+    let mut headers: Vec<EntryHeader> = (1..=7).map(message).collect();
+    // The cursor says nothing about a reply that counts apart, and an import is no news.
+    for reply in [0, 2] {
+        headers[reply].in_thread = true;
+    }
+    headers[4].said_ms = 1;
+    let entries = headers.iter().map(|header| SealedEntry {
+        header: header.encode_to_vec().into(),
+        ..SealedEntry::default()
+    });
+    let group = GroupId::new(RegionId(1), Slot(1), [1; 11]);
+    let found = unread_messages(group, entries.collect(), 4, &(20..70));
+    let seqs: Vec<u64> = found.iter().map(|message| message.seq).collect();
+    assert_eq!(seqs, [3, 6]);
+}
