@@ -13,14 +13,14 @@ use crate::core::outbox::LocalId;
 use crate::core::timeline::{Point, Start};
 use crate::error::Result;
 use crate::feed::Feed;
-use crate::receipt::Sent;
+use crate::receipt::Outcome;
 
 /// A command of the application.
 pub(crate) enum Command {
     Submit {
         group: GroupId,
         send: Box<SendRequest>,
-        reply: oneshot::Sender<Result<Sent>>,
+        reply: oneshot::Sender<Outcome>,
     },
     Call {
         request: Box<Request>,

@@ -155,9 +155,9 @@ impl Run {
         if !output.records.is_empty() {
             self.driver.store.append(output.records).await?;
         }
-        for (reply, result) in output.receipts {
+        for (reply, outcome) in output.receipts {
             // The caller may have dropped the receipt.
-            let _ = reply.send(result);
+            let _ = reply.send(outcome);
         }
         for waiter in output.store_waiters {
             let _ = waiter.send(());

@@ -36,7 +36,7 @@ use crate::core::guard;
 use crate::core::outbox::{LocalId, Outbox, OutboxOptions};
 use crate::core::session::Session;
 use crate::core::timeline::Point;
-use crate::error::{ClientError, Result};
+use crate::error::ClientError;
 use crate::event::Event;
 use crate::expiry::Expiry;
 use crate::faces::Faces;
@@ -44,7 +44,7 @@ use crate::feed::Wakers;
 use crate::keys::{KeyNews, Keys};
 use crate::open_groups::{OpenGroups, ResponseNews, RowChange};
 use crate::own_state::Own;
-use crate::receipt::Sent;
+use crate::receipt::Outcome;
 use crate::rooms::Rooms;
 use crate::store::{Archive, Identity, Record, Saved};
 use crate::unsent::Unsents;
@@ -158,7 +158,7 @@ impl End {
 #[derive(Debug, Default)]
 pub(crate) struct Output {
     pub(crate) records: Vec<Record>,
-    pub(crate) receipts: Vec<(oneshot::Sender<Result<Sent>>, Result<Sent>)>,
+    pub(crate) receipts: Vec<(oneshot::Sender<Outcome>, Outcome)>,
     /// Callers who wait until the records are stored.
     pub(crate) store_waiters: Vec<oneshot::Sender<()>>,
     pub(crate) events: Vec<Event>,
@@ -178,7 +178,7 @@ pub(crate) struct Engine {
     greeting: Option<Greeting>,
     max_frame: usize,
     outbox: Outbox,
-    receipts: BTreeMap<LocalId, oneshot::Sender<Result<Sent>>>,
+    receipts: BTreeMap<LocalId, oneshot::Sender<Outcome>>,
     /// Results of messages that arrived before the edge confirmed that it
     /// accepted the message.
     settled_early: BTreeMap<LocalId, Settled>,
@@ -369,7 +369,7 @@ impl Engine {
     }
 
     /// Handles the passage of time. An error means that the session has to end.
-    pub(crate) fn tick(&mut self, now: Duration) -> std::result::Result<(), End> {
+    pub(crate) fn tick(&mut self, now: Duration) -> Result<(), End> {
         self.expire_calls(now);
         self.actions.expire_callers(now);
         let Some(session) = &mut self.session else {
@@ -491,7 +491,7 @@ impl Engine {
     /// Ends the client: all pending calls get `reason`.
     pub(crate) fn shut(&mut self, reason: &ClientError) {
         for (_, reply) in std::mem::take(&mut self.receipts) {
-            let _ = reply.send(Err(reason.clone()));
+            let _ = reply.send(Outcome::new(Err(reason.clone())));
         }
         self.actions.shut(reason);
         self.calls.shut(reason);
@@ -527,7 +527,7 @@ impl Engine {
     }
 
     /// Handles a request that was not answered in time.
-    fn unanswered(&mut self, open: Open, now: Duration) -> std::result::Result<(), End> {
+    fn unanswered(&mut self, open: Open, now: Duration) -> Result<(), End> {
         let late = folkmoot_wire::Fault::from(folkmoot_wire::Code::Deadline);
         match open {
             Open::Hello => return Err(End::new(ClientError::Fault(late))),

@@ -143,8 +143,8 @@ pub enum Event {
         /// Results of earlier messages.
         settled: Vec<Settled>,
     },
-    /// A message from before a restart was committed or refused, or one whose receipt was dropped was
-    /// refused. Also a refused reaction or vote for which no call waits.
+    /// A message from before a restart was committed or refused, or one whose receipt was dropped
+    /// unread was refused. Also a refused reaction or vote for which no call waits.
     Settled {
         /// The group.
         group: GroupId,

@@ -1,5 +1,6 @@
 //! The result of a message.
 
+use std::fmt;
 use std::future::Future;
 use std::pin::Pin;
 use std::task::{Context, Poll};
@@ -26,10 +27,53 @@ pub struct Sent {
     pub duplicate: bool,
 }
 
+/// The result of a message on its way to the receipt. The application can drop
+/// the receipt before or after the result has arrived there.
+pub(crate) struct Outcome {
+    result: Result<Sent>,
+    if_unread: Option<Box<dyn FnOnce() + Send>>,
+}
+
+impl Outcome {
+    pub(crate) fn new(result: Result<Sent>) -> Self {
+        Self {
+            result,
+            if_unread: None,
+        }
+    }
+
+    /// A refusal that calls `report` if it is dropped unread.
+    pub(crate) fn refusal(error: ClientError, report: impl FnOnce() + Send + 'static) -> Self {
+        Self {
+            result: Err(error),
+            if_unread: Some(Box::new(report)),
+        }
+    }
+
+    pub(crate) fn read(mut self) -> Result<Sent> {
+        self.if_unread = None;
+        self.result.clone()
+    }
+}
+
+impl Drop for Outcome {
+    fn drop(&mut self) {
+        if let Some(report) = self.if_unread.take() {
+            report();
+        }
+    }
+}
+
+impl fmt::Debug for Outcome {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        fmt::Debug::fmt(&self.result, f)
+    }
+}
+
 /// Resolves when the message is committed or refused. Dropping the receipt does
 /// not cancel the message.
 #[derive(Debug)]
-pub struct Receipt(pub(crate) oneshot::Receiver<Result<Sent>>);
+pub struct Receipt(pub(crate) oneshot::Receiver<Outcome>);
 
 impl Future for Receipt {
     type Output = Result<Sent>;
@@ -37,6 +81,6 @@ impl Future for Receipt {
     fn poll(mut self: Pin<&mut Self>, cx: &mut Context<'_>) -> Poll<Self::Output> {
         Pin::new(&mut self.0)
             .poll(cx)
-            .map(|outcome| outcome.unwrap_or(Err(ClientError::Closed)))
+            .map(|outcome| outcome.map_or(Err(ClientError::Closed), Outcome::read))
     }
 }

@@ -15,10 +15,10 @@ use super::{End, Engine, Open};
 use crate::core::encrypted_send::is_about_the_key;
 use crate::core::guard;
 use crate::core::outbox::{Item, LocalId, Verdict};
-use crate::error::{ClientError, Result, fault_of};
+use crate::error::{ClientError, fault_of};
 use crate::event::{Event, TentativeEntry};
 use crate::keys::KeyNews;
-use crate::receipt::Sent;
+use crate::receipt::{Outcome, Sent};
 use crate::store::Record;
 
 impl Engine {
@@ -26,7 +26,7 @@ impl Engine {
         &mut self,
         group: GroupId,
         mut send: SendRequest,
-        reply: oneshot::Sender<Result<Sent>>,
+        reply: oneshot::Sender<Outcome>,
     ) {
         // Refuse the message here. The edge would end the session because of
         // the large frame, and the client would send it again in the next
@@ -39,7 +39,7 @@ impl Engine {
                 send.mentions.len(),
                 limits::MENTIONS_MAX
             );
-            let _ = reply.send(Err(Fault::new(Code::TooLarge, what).into()));
+            let _ = reply.send(Outcome::new(Err(Fault::new(Code::TooLarge, what).into())));
             return;
         }
         let admitted = match group.is_encrypted() {
@@ -47,7 +47,7 @@ impl Engine {
             false => guard::check_files(&send.body),
         };
         if let Err(fault) = admitted {
-            let _ = reply.send(Err(fault.into()));
+            let _ = reply.send(Outcome::new(Err(fault.into())));
             return;
         }
         match self.outbox.push(group, send.clone()) {
@@ -60,7 +60,7 @@ impl Engine {
                 });
                 self.receipts.insert(local, reply);
             }
-            Err(full) => drop(reply.send(Err(full.into()))),
+            Err(full) => drop(reply.send(Outcome::new(Err(full.into())))),
         }
     }
 
@@ -87,7 +87,7 @@ impl Engine {
         local: LocalId,
         reply: &SentReply,
         now: Duration,
-    ) -> std::result::Result<(), End> {
+    ) -> Result<(), End> {
         if reply.accepted {
             self.accepted(local, reply, now);
             return Ok(());
@@ -193,7 +193,7 @@ impl Engine {
         }
     }
 
-    fn settled(&mut self, item: &Item, result: std::result::Result<Sent, Fault>) {
+    fn settled(&mut self, item: &Item, result: Result<Sent, Fault>) {
         let local = item.local;
         if item.group.is_encrypted() {
             self.encrypted_settled(item);
@@ -210,19 +210,28 @@ impl Engine {
             Err(_) => Record::Refused { local },
         };
         self.output.records.push(record);
-        // A refusal must not vanish with a dropped receipt.
-        let reply = self.receipts.remove(&local);
-        match reply.filter(|reply| result.is_ok() || !reply.is_closed()) {
-            Some(reply) => {
-                let result = result.map_err(ClientError::Fault);
-                self.output.receipts.push((reply, result));
+        let event = Event::Settled {
+            group: item.group,
+            local,
+            result: result.clone(),
+        };
+        let Some(reply) = self.receipts.remove(&local) else {
+            self.output.events.push(event);
+            return;
+        };
+        let outcome = match result {
+            Ok(sent) => Outcome::new(Ok(sent)),
+            Err(fault) => {
+                // A receipt must not keep the readers of a closed client waiting.
+                let events = self.events.downgrade();
+                Outcome::refusal(ClientError::Fault(fault), move || {
+                    if let Some(events) = events.upgrade() {
+                        let _ = events.send(event);
+                    }
+                })
             }
-            None => self.output.events.push(Event::Settled {
-                group: item.group,
-                local,
-                result,
-            }),
-        }
+        };
+        self.output.receipts.push((reply, outcome));
     }
 }
 

@@ -109,7 +109,7 @@ struct World {
     now: Duration,
     entries: Entries,
     view: Messages,
-    receipts: BTreeMap<String, oneshot::Receiver<crate::Result<crate::Sent>>>,
+    receipts: BTreeMap<String, oneshot::Receiver<crate::receipt::Outcome>>,
     results: Map<String, serde_json::Value>,
     log: Log,
     /// Differs between the histories of the log.
@@ -258,8 +258,8 @@ impl World {
             }
             self.engine.readers_woke();
             let output = self.engine.take_output(self.now);
-            for (reply, result) in output.receipts {
-                reply.send(result).expect("the runner has the receipt");
+            for (reply, outcome) in output.receipts {
+                reply.send(outcome).expect("the runner has the receipt");
             }
             if output.frames.is_empty() {
                 break;
@@ -269,8 +269,10 @@ impl World {
             }
         }
         for (text, receipt) in &mut self.receipts {
-            if let Ok(result) = receipt.try_recv() {
-                let result = result.map_or(json!("failed"), |sent| json!(sent.seq));
+            if let Ok(outcome) = receipt.try_recv() {
+                let result = outcome
+                    .read()
+                    .map_or(json!("failed"), |sent| json!(sent.seq));
                 self.results.insert(text.clone(), result);
             }
         }

@@ -143,6 +143,28 @@ async fn a_permanent_refusal_does_not_stop_other_messages() {
 }
 
 #[tokio::test(start_paused = true)]
+async fn a_refusal_is_an_event_whenever_its_receipt_is_dropped_unread() {
+    let edge = Edge::start(LATENCY);
+    edge.state().fates = [Code::Banned, Code::Forbidden, Code::NotFound]
+        .map(Fate::Refuse)
+        .into();
+    let client = connect(&edge).await;
+    let (room, mut events) = (client.group(group()), client.events());
+    drop(room.submit("dropped before").await.expect("queued"));
+    let late = room.submit("dropped after").await.expect("queued");
+    room.send("read").await.expect_err("refused");
+    drop(late);
+    client.close().await;
+    let mut reported = Vec::new();
+    while let Some(event) = events.next().await {
+        if let Event::Settled { result, .. } = event {
+            reported.push(result.expect_err("refused").code);
+        }
+    }
+    assert_eq!(reported, [Code::Banned, Code::Forbidden]);
+}
+
+#[tokio::test(start_paused = true)]
 async fn without_pipelining_the_order_of_the_calls_is_kept() {
     let edge = Edge::start(LATENCY);
     edge.state().fates = [
