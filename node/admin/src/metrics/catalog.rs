@@ -121,7 +121,7 @@ catalog! {
     "Push notifications" {
         PUSH_SENT = Counter "folkmoot_push_sent_total", "pushes that a push service has taken, by `service`: `web`, `apns`, `fcm`, `other`, or a maker in `push_makers`";
         PUSH_FAILED = Counter "folkmoot_push_failed_total", "attempts that a push service refused, did not answer or had no place for, by `service`. Each repetition counts; a removed app does not";
-        PUSH_DROPPED = Counter "folkmoot_push_dropped_total", "notifications that this node gave up, by `reason`: `too_many_groups` counts messages; `too_many_users` and `home_unreachable` count users";
+        PUSH_DROPPED = Counter "folkmoot_push_dropped_total", "notifications that this node gave up, by `reason`: `too_many_groups` counts messages; `too_many_users` and `home_unreachable` count users. After `home_unreachable`, the home notifies them when it answers again";
         PUSH_UNDER_WAY = Gauge "folkmoot_push_under_way", "requests that wait for the answer of a push service";
     }
     "Calls" {
