@@ -94,6 +94,7 @@ pub struct Planner<'a> {
     limits: RetentionLimits,
     period: Period,
     now_ms: u64,
+    is_held_for_hook: bool,
 }
 
 impl<'a> Planner<'a> {
@@ -123,7 +124,15 @@ impl<'a> Planner<'a> {
             value,
             limits,
             now_ms,
+            is_held_for_hook: false,
         })
+    }
+
+    /// With `true`, the entries that a hook lacks wait for it beyond [`HOOK_WAIT_MS`].
+    #[must_use]
+    pub fn held_for_hook(mut self, is_held: bool) -> Self {
+        self.is_held_for_hook = is_held;
+        self
     }
 
     /// What the limits and the period of the group would delete now.
@@ -280,7 +289,10 @@ impl<'a> Planner<'a> {
             return Ok(None);
         }
         if let Some(owed) = first_owed()? {
-            let waited_enough = last_older_than(age_ms.saturating_add(HOOK_WAIT_MS))?;
+            let waited_enough = match self.is_held_for_hook {
+                true => self.head.seq_before_stored(),
+                false => last_older_than(age_ms.saturating_add(HOOK_WAIT_MS))?,
+            };
             last = last.min(owed.saturating_sub(2).max(waited_enough));
         }
         Ok(Some(self.before_open_packet(last)?).filter(|last| ends.contains(last)))
@@ -347,8 +359,10 @@ impl<'a> Planner<'a> {
             && safeguard!(CutWaitsForHooks, owed <= last + 1)
         {
             // One delivered entry stays too. It shows a new leader that the consumer lost nothing.
-            let waited_enough =
-                self.last_expired(last, self.now_ms.saturating_sub(HOOK_WAIT_MS))?;
+            let waited_enough = match self.is_held_for_hook {
+                true => floor,
+                false => self.last_expired(last, self.now_ms.saturating_sub(HOOK_WAIT_MS))?,
+            };
             last = owed.saturating_sub(2).max(waited_enough);
         }
         if safeguard!(NewestStays, last == newest) {

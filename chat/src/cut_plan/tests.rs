@@ -212,6 +212,10 @@ fn a_cut_waits_for_an_open_red_packet_and_a_week_for_a_hook() {
     assert!(matches!(cut(&mut home, hour, Some(4)), Plan::Blocked(_)));
     assert_eq!(floor(&home), 2);
     home.ms += HOOK_WAIT_MS;
+    let head = home.head(group(1));
+    let planner = Planner::new(&*home.store, group(1), &head, hour, home.ms).expect("reads");
+    let held = planner.held_for_hook(true).plan(|| Ok(Some(4)));
+    assert!(matches!(held, Ok(Plan::Blocked(_))), "a paused hook");
     assert!(matches!(cut(&mut home, hour, Some(4)), Plan::Blocked(_)));
     assert_eq!(floor(&home), 4);
     assert_eq!(

@@ -45,6 +45,7 @@ pub use bots::is_long_bot;
 pub use checks::{check_build, supports, voters_know_version_15};
 pub use console_passkeys::console_passkeys;
 pub use creators::OWNER;
+pub use hooks::is_held_for_hook;
 pub use lost_users::{id_in_lost_directory, lose_in_restore, loss_of, new_user_id};
 pub use makers::role_of_maker;
 pub use retention::PAUSED;
@@ -70,6 +71,7 @@ const TOKEN_KEEP_MS: u64 = 24 * 3600 * 1000;
 pub fn apply(state: &mut MetaState, index: u64, command: MetaCommand) -> MetaOutcome {
     let now = command.now_ms;
     let op = command.op.map(|op| makers::as_all_voters_read(state, op));
+    let paused_hooks = hooks::paused(state, now);
     let result = match op {
         None => Err(Fault::new(
             Code::UnknownRequest,
@@ -129,6 +131,7 @@ pub fn apply(state: &mut MetaState, index: u64, command: MetaCommand) -> MetaOut
     match result {
         Ok(node) => {
             ca_change::advance(state);
+            hooks::note_resumed(state, now, &paused_hooks);
             state.version = index;
             MetaOutcome {
                 version: index,

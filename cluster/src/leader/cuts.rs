@@ -16,6 +16,7 @@ use folkmoot_chat::{applied, has_held_member, home_record};
 use folkmoot_consensus::Sequencer;
 use folkmoot_ports::events::{Consumers, PUSH};
 use folkmoot_ports::restored;
+use folkmoot_replication::meta::is_held_for_hook;
 use folkmoot_replication::placement::Shard;
 use folkmoot_storage::keys::slots::has_slot;
 use folkmoot_storage::{Keyspace, Read, Store, StoreError, keys, log};
@@ -341,7 +342,8 @@ impl Cuts {
         let first_owed = || self.first_owed(&keyspace, &group, &head, home.as_ref());
         let limits = round.retention.enforced.unwrap_or_default();
         let planner = Planner::new(&keyspace, group, &head, limits, round.now_ms)?;
-        let plan = planner.plan(first_owed)?;
+        let is_held = is_held_for_hook(self.view.placement().state(), &group, round.now_ms);
+        let plan = planner.held_for_hook(is_held).plan(first_owed)?;
         let is_due = matches!(plan, Plan::Cut(_) | Plan::Blocked(_));
         match is_due && has_held_member(&keyspace, &group, round.retention)? {
             true => Ok((Plan::Rest, head)),

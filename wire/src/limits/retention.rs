@@ -22,7 +22,7 @@ pub const SCAN_EVERY_MS: u64 = 3600 * 1000;
 /// Most groups of a shard whose deadlines a leader remembers. A scan finds the others.
 pub const DEADLINES: usize = 50_000;
 /// How long an expired entry waits for a hook that is behind, in milliseconds. Then the hook gets
-/// `folkmoot.lost`.
+/// `folkmoot.lost`. The limit does not apply while a hook is paused, nor for this time afterwards.
 pub const HOOK_WAIT_MS: u64 = 7 * DAY_MS;
 /// Most holds of a cluster. Beyond it: `too_large`.
 pub const HOLDS: usize = 100;

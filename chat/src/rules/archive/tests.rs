@@ -1,5 +1,6 @@
 use bytes::Bytes;
 use folkmoot_storage::{Place, archive, archived_unread, inbox, log};
+use folkmoot_wire::limits::retention::HOOK_WAIT_MS;
 use folkmoot_wire::proto::command::Op;
 use folkmoot_wire::proto::cut_log::Step;
 use folkmoot_wire::proto::{
@@ -352,6 +353,14 @@ fn the_next_part_has_nothing_young_owed_or_expired() {
     assert_eq!(end(&chat, 7_500, None), None);
     assert_eq!(end(&chat, 1, Some(8)), Some(6));
     assert_eq!(end(&chat, 1, Some(6)), None);
+    let (head, late_ms) = (chat.home.head(group(1)), chat.home.ms + 2 * HOOK_WAIT_MS);
+    for (is_held, expected) in [(false, 10), (true, 6)] {
+        let limits = RetentionLimits::default();
+        let planner = Planner::new(&*chat.home.store, group(1), &head, limits, late_ms).unwrap();
+        let planner = planner.held_for_hook(is_held);
+        let last = planner.end_of_next_part(5..=10, 1, || Ok(Some(8)));
+        assert_eq!(last.unwrap(), Some(expected));
+    }
     chat.expire(1);
     assert_eq!(end(&chat, 1, None), None);
 }

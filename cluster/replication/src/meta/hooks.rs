@@ -1,9 +1,11 @@
 //! The hooks: other systems that receive the events of groups.
 
+use folkmoot_wire::limits::retention::HOOK_WAIT_MS;
 use folkmoot_wire::proto::{ChangeHook, Hook, MetaState, SkipEvent};
-use folkmoot_wire::{Code, Fault, limits, version};
+use folkmoot_wire::{Code, Fault, GroupId, limits, version};
 
 use super::checks::supports;
+use super::creators::{Credential, named_groups};
 
 /// Adds a hook, and returns its id.
 pub(super) fn add(state: &mut MetaState, now: u64, hook: Hook) -> Result<u32, Fault> {
@@ -70,6 +72,43 @@ pub(super) fn skip(state: &mut MetaState, skip: SkipEvent) -> Result<u32, Fault>
         skipped.remove(0);
     }
     Ok(skip.hook)
+}
+
+/// The ids of the hooks that are paused.
+pub(super) fn paused(state: &MetaState, now: u64) -> Vec<u32> {
+    let hooks = state.hooks.iter().flat_map(|all| &all.hooks);
+    let paused = hooks.filter(|hook| Credential::Hook(hook).pause(state, now).is_some());
+    paused.map(|hook| hook.id).collect()
+}
+
+/// Notes the end of a pause. `before`: the hooks that were [`paused`] before the command.
+pub(super) fn note_resumed(state: &mut MetaState, now: u64, before: &[u32]) {
+    if before.is_empty() || !supports(state, version::APPLY_SAFE_DEFAULTS) {
+        return;
+    }
+    let after = paused(state, now);
+    for hook in state.hooks.iter_mut().flat_map(|all| &mut all.hooks) {
+        if before.contains(&hook.id) && !after.contains(&hook.id) {
+            hook.resumed_ms = now;
+        }
+    }
+}
+
+/// Whether the undelivered events of a group must stay however old they are: one of its hooks is paused,
+/// or was so recently that it may still be catching up.
+#[must_use]
+pub fn is_held_for_hook(state: &MetaState, group: &GroupId, now_ms: u64) -> bool {
+    let mut hooks = state.hooks.iter().flat_map(|all| &all.hooks);
+    hooks.any(|hook| {
+        let has_group = match hook.groups.is_empty() {
+            true => !(group.is_record() || (hook.without_direct_chats && group.is_direct())),
+            false => named_groups(hook).any(|named| named == *group),
+        };
+        let catches_up =
+            hook.resumed_ms > 0 && now_ms.saturating_sub(hook.resumed_ms) < HOOK_WAIT_MS;
+        let is_waiting = catches_up || Credential::Hook(hook).pause(state, now_ms).is_some();
+        has_group && hook.off.is_empty() && is_waiting
+    })
 }
 
 fn no_hook(id: u32) -> Fault {

@@ -5,6 +5,7 @@ use std::sync::Arc;
 use folkmoot_chat::cut_plan::{CUT_BYTES, Planner};
 use folkmoot_chat::has_held_member;
 use folkmoot_consensus::Sequencer;
+use folkmoot_replication::meta::is_held_for_hook;
 use folkmoot_replication::placement::Shard;
 use folkmoot_storage::keys::slots::has_slot;
 use folkmoot_storage::{StoreError, archive, log};
@@ -99,7 +100,9 @@ impl GroupParts<'_> {
             return Ok(due);
         };
         let limits = retention.enforced.unwrap_or_default();
-        let planner = Planner::new(&read, *group, &head, limits, self.shared.stamps.wall_ms())?;
+        let now_ms = self.shared.stamps.wall_ms();
+        let planner = Planner::new(&read, *group, &head, limits, now_ms)?
+            .held_for_hook(is_held_for_hook(placement.state(), group, now_ms));
         let age_ms = retention
             .archive
             .as_ref()

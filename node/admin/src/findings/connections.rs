@@ -21,6 +21,14 @@ fn stuck_reason(survey: &Survey, hook: u32) -> Option<&'static str> {
     is_stuck.then_some("it keeps refusing single events: see `folkmoot hook ls`")
 }
 
+fn waiting_events(survey: &Survey, hook: u32) -> String {
+    let statuses = survey.statuses.values();
+    let consumers = statuses.flat_map(|status| &status.consumers);
+    let of_hook = consumers.filter(|one| one.consumer == hook);
+    let waiting: u64 = of_hook.map(|one| one.waiting).sum();
+    format!("waiting events: at least {waiting}")
+}
+
 /// Names the people whose last recheck at this provider has failed.
 fn unconfirmed_people(survey: &Survey, provider: &str) -> Option<String> {
     let reports = survey.reports.values();
@@ -65,11 +73,16 @@ pub(super) fn of(survey: &Survey) -> Vec<Finding> {
     }
     for hook in state.hooks.iter().flat_map(|hooks| &hooks.hooks) {
         let id = hook.id.to_string();
-        if Credential::Hook(hook).pause(state, survey.now_ms).is_some() {
-            // Paused hooks have their own finding.
-            continue;
-        }
-        if hook.off.is_empty() {
+        let is_paused = Credential::Hook(hook).pause(state, survey.now_ms).is_some();
+        if hook.off.is_empty() && is_paused {
+            let text = format!(
+                "Hook {id} is paused, so its events wait, and so do deleting and archiving in its groups"
+            );
+            let meaning =
+                "Expired messages are hidden, but stay on the disks. Adopt the hook, or remove it.";
+            let waiting = waiting_events(survey, hook.id);
+            add("hook_paused", &id, &text, meaning, Some(waiting.as_str()));
+        } else if hook.off.is_empty() {
             let calls = survey.calls(|report| &report.hook_calls, &id);
             let text = format!("Hook {id} fails");
             let meaning = "Its events wait, and the nodes keep trying. Repair the system behind it, and send a test.";

@@ -395,6 +395,8 @@ fn credentials_pause_with_their_creator_and_a_hook_catches_up_after_its_adoption
     });
     assert!(text(&hook["state"]).starts_with("paused"), "{hook}");
     assert!(!events.lock().contains("the plan"));
+    let status = format!("{:?}", node.ask(&["status"]));
+    assert!(status.contains("deleting and archiving"), "{status}");
 
     let adopted = &node.json(&["user", "disable", &bob, "--adopt"])["adopted"];
     let all = json!({ "keys": ["shop"], "hooks": [1], "bots": ["dice"], "check": false, "backup": false, "old_webhooks": false });

@@ -20,6 +20,7 @@ const CHINESE: Readonly<Record<string, (subject: string) => [string, string]>> =
   disk_full_soon: (node) => [`节点 ${node} 的磁盘即将写满`, "请扩容磁盘或添加节点。"],
   logs_damaged: (node) => [`节点 ${node} 无法修复损坏的日志`, "它不会提供损坏的消息，并会持续向其他节点索取。请启动持有副本的节点或从备份恢复，并检查它的磁盘和内存。"],
   hook_failing: (hook) => [`钩子 ${hook} 调用失败`, "事件正在等待，节点会持续重试。请修复接收方的系统，然后发送测试。"],
+  hook_paused: (hook) => [`钩子 ${hook} 已暂停，它的事件以及相关群组中的删除和归档都在等待`, "已过期的消息不再显示，但仍留在磁盘上。请接管或移除该钩子。"],
   hook_off: (hook) => [`钩子 ${hook} 已关闭`, "它不再收到事件。如仍需要，请移除后重新添加。"],
   push_failing: (service) => [`推送服务 ${service} 调用失败`, "用户可能错过通知。请检查该服务的设置，然后发送测试。"],
   bot_failing: (bot) => [`机器人 ${bot} 调用失败`, "它的命令得不到回应。请修复它的服务器，然后发送测试。"],

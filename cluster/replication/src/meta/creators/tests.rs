@@ -1,3 +1,4 @@
+use folkmoot_wire::limits::retention::HOOK_WAIT_MS;
 use folkmoot_wire::proto::meta_command::Op;
 use folkmoot_wire::proto::{
     AddApiKey, Bot, BotCommand, ClaimedRole, MarkPerson, MetaCommand, ReplaceSetting, RoleRecord,
@@ -5,7 +6,7 @@ use folkmoot_wire::proto::{
 };
 use folkmoot_wire::{RegionId, Slot, UserId};
 
-use super::super::{apply, provider_roles, role_of_maker};
+use super::super::{apply, is_held_for_hook, provider_roles, role_of_maker};
 use super::*;
 
 const NOW: u64 = 50;
@@ -260,6 +261,23 @@ fn credentials_of_unknown_creators_wait_for_adoption_once_an_owner_has_left() {
         must(state, adopt_keys(Maker::default(), &["old"]));
         assert_eq!(paused(state), "1 dice");
     }
+}
+
+#[test]
+fn a_paused_hook_holds_its_groups_until_it_has_had_time_to_catch_up() {
+    let user = |number| UserId::new(RegionId(1), Slot(2), [number; 11]);
+    let group = GroupId::new(RegionId(1), Slot(2), [3; 11]);
+    let direct = GroupId::direct(&user(4), &user(5));
+    let held =
+        |state: &MetaState, now_ms| [group, direct].map(|id| is_held_for_hook(state, &id, now_ms));
+    let state = &mut cluster(version::APPLY_SAFE_DEFAULTS);
+    must(state, add_hook("groups", false, Some(by("bob", ""))));
+    assert_eq!(held(state, NOW), [false, false]);
+    must(state, set_role("bob", ""));
+    assert_eq!(held(state, u64::MAX), [true, false]);
+    must(state, set_role("bob", OWNER));
+    assert_eq!(held(state, NOW + HOOK_WAIT_MS - 1), [true, false]);
+    assert_eq!(held(state, NOW + HOOK_WAIT_MS), [false, false]);
 }
 
 fn set_check(state: &mut MetaState, check_by: Option<Maker>) {
