@@ -89,10 +89,8 @@ part_expo() {
     need_node
     scripts/ensure-deps.sh node
     export EXPO_OFFLINE=1 EXPO_NO_TELEMETRY=1 CI=1
-    # The package of the hooks also contains the components of the web app.
-    (cd web && npm ci --no-audit --no-fund)
     for package in client-sdk/web client-sdk/react; do
-        (cd "$package" && npm ci --no-audit --no-fund && npm pack --silent --pack-destination "$folder")
+        (cd "$package" && npm pack --silent --pack-destination "$folder")
     done
     (
         cd docs/examples/phones/expo

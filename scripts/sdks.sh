@@ -14,10 +14,8 @@ packages=$build/packages
 mkdir -p "$packages" artifacts
 
 pack_npm() {
-    # The React package also contains the components of the web app.
-    scripts/ensure-npm.sh client-sdk/web client-sdk/react web
+    scripts/ensure-npm.sh client-sdk/web
     (cd client-sdk/web && npm run --silent check:fresh)
-    rm -rf client-sdk/react/dist
     for package in client-sdk/web client-sdk/react; do
         (cd "$package" && npm pack --loglevel=warn --pack-destination "$packages")
     done
