@@ -34,7 +34,7 @@ use crate::session::send_queue::reply_to;
 
 /// What clients show that know no calls.
 const FALLBACK_TEXT: &str = "📞 Call";
-/// The members of a larger group do not all ask its home whether a call has just begun.
+/// In a larger group, only members who may be rung ask its home whether a call has just begun.
 const CROWD: u32 = 1_000;
 /// How long `LeaveCall` waits for the end of a direct call, which another device can keep going...
 const END_WAIT: Duration = Duration::from_secs(2);
@@ -369,11 +369,21 @@ async fn until_direct_call_ends(session: &Session, call: CallId) -> Result<(), F
     Ok(())
 }
 
+/// Whether an unread message names the user, as that of a call does when it rings them.
+async fn is_mentioned(session: &Session, group: GroupId) -> bool {
+    let cluster_port = &session.core.cluster_port;
+    let states = cluster_port.read_states(session.user, &[group]).await;
+    states.iter().flatten().any(|state| state.mentions > 0)
+}
+
 pub(super) async fn get(session: &Session, request: &GetCall) -> Result<Body, Fault> {
     let (calls, group) = (calls_of(session)?, group_id(&request.group)?);
     let member = session.member(group).await?;
     let is_enough = |value: &GroupValue| value.call.is_some() || value.member_count > CROWD;
-    let value = newest_group(session, group, is_enough).await?;
+    let mut value = newest_group(session, group, is_enough).await?;
+    if value.call.is_none() && value.member_count > CROWD && is_mentioned(session, group).await {
+        value = newest_group(session, group, |value| value.call.is_some()).await?;
+    }
     let Some(running) = value.call.filter(|_| !value.dissolved) else {
         return Ok(Body::Call(CallInfo::default()));
     };

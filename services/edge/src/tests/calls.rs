@@ -18,7 +18,7 @@ use folkmoot_wire::proto::client_frame::Request;
 use folkmoot_wire::proto::server_frame::Body;
 use folkmoot_wire::proto::{
     AnswerRing, CallInfo, CallPerson, CallSeat, CallTraffic, CallValue, GetCall, JoinCall, Kind,
-    LeaveCall, MoveCall, MuteBody, OpenDirect, SeatEnd, SetAccess, StartCall, command,
+    LeaveCall, MoveCall, MuteBody, OpenDirect, SeatEnd, SetAccess, StartCall, command, row,
 };
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, Fault, GroupId, NodeId, UserId};
@@ -319,6 +319,23 @@ async fn a_caller_learns_of_a_failure_and_of_a_busy_person_and_can_call_again() 
     assert_eq!(error(too_soon).0, Code::SlowMode);
     bob.say(group, "call again").await;
     start(&mut ann, group, Vec::new()).await;
+}
+
+#[tokio::test(start_paused = true)]
+async fn in_a_crowd_only_a_rung_member_asks_the_home_for_a_new_call() {
+    let (world, _lists, mut ann, mut bob) = two_people().await;
+    let mut cat = Client::connect(&world, "cat").await;
+    let group = ann.create("tea", |_| {}).await;
+    bob.join(group, "bob").await;
+    cat.join(group, "cat").await;
+    let mut before = world.row(group, RowKey::Group).await.unwrap().unwrap();
+    if let Some(row::Value::Group(value)) = &mut before.value {
+        value.member_count = 1_001;
+    }
+    start(&mut ann, group, vec![bob.user()]).await;
+    *world.row_here.lock() = Some((RowKey::Group, before));
+    assert!(info(&mut bob, group).await.ring_ms > 0);
+    assert_eq!(info(&mut cat, group).await.call, None);
 }
 
 #[tokio::test(start_paused = true)]

@@ -15,7 +15,7 @@ use folkmoot_crdt::hlc::Hlc;
 use folkmoot_replication::placement::Placement;
 use folkmoot_storage::{Batch, Indexed, MemStore, Read, Store, Table, keys, value};
 use folkmoot_wire::proto::{
-    Command, CommandBatch, GroupPush, Head, OutboxAck, Outcome, PersonValue, ResolveUser,
+    Command, CommandBatch, GroupPush, Head, OutboxAck, Outcome, PersonValue, ResolveUser, Row,
     SealedEntry, SetPerson, command,
 };
 use folkmoot_wire::row::RowKey;
@@ -76,6 +76,8 @@ pub(super) struct World {
     pub(super) home_reads: Mutex<BTreeMap<GroupId, usize>>,
     /// If set, the local copy ends at this head.
     pub(super) head_here: Mutex<Option<Head>>,
+    /// If set, the local copy has this row in place of the one with its key.
+    pub(super) row_here: Mutex<Option<(RowKey, Row)>>,
     pub(super) tentative: Mutex<BTreeMap<GroupId, Vec<SealedEntry>>>,
     /// The disk has failed, so that there are no further stamps.
     pub(super) no_stamp: AtomicBool,
@@ -137,6 +139,7 @@ impl World {
             person_reads: Mutex::default(),
             home_reads: Mutex::default(),
             head_here: Mutex::default(),
+            row_here: Mutex::default(),
             tentative: Mutex::default(),
             no_stamp: AtomicBool::new(false),
             home: Mutex::new(Home::new(ShardId(1), 1, BOUNDS)),

@@ -222,9 +222,11 @@ impl ClusterPort for World {
         }
         let is_not_here =
             self.only_at_home.lock().contains(&key) || self.only_at_leader.lock().contains(&key);
-        let row = match is_not_here {
-            true => None,
-            false => self.stored_row(group, key),
+        let here = self.row_here.lock().clone();
+        let row = match here {
+            _ if is_not_here => None,
+            Some((of, row)) if of == key => Some(row),
+            _ => self.stored_row(group, key),
         };
         let mut takes = *self.row_latency.lock();
         if matches!(key, RowKey::Contact(_)) {
