@@ -217,11 +217,10 @@ async fn all(session: &Session, group: GroupId) -> Result<(Vec<Row>, Vec<Row>), 
     let page = |kind| cluster_port.rows(group, Some(kind), Bytes::new(), limits::PAGE_ROWS);
     let delivered = async {
         match members <= limits::DELIVERY_GROUP {
-            // An older home refuses this kind of row.
-            true => page(RowKind::Delivered).await.unwrap_or_default().0,
-            false => Vec::new(),
+            true => page(RowKind::Delivered).await.map(|(rows, _)| rows),
+            false => Ok(Vec::new()),
         }
     };
     let (cursors, delivered) = tokio::join!(biased; page(RowKind::Cursor), delivered);
-    Ok((cursors?.0, delivered))
+    Ok((cursors?.0, delivered?))
 }
