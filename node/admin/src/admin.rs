@@ -76,9 +76,9 @@ pub fn serve(
     admin: Arc<Admin>,
 ) -> anyhow::Result<tokio::task::JoinHandle<()>> {
     let listener = tokio::net::TcpListener::from_std(listener)?;
-    let routes = operations(&admin, Port::Admin, "/v1").merge(monitoring());
-    let routes: Router = routes.with_state(Arc::clone(&admin));
+    let routes = operations(&admin, Port::Admin, "/v1").with_state(Arc::clone(&admin));
     let routes = crate::local_only::guarded(routes, &admin.running);
+    let routes = routes.merge(monitoring().with_state(admin));
     let service = routes.into_make_service_with_connect_info::<SocketAddr>();
     Ok(tokio::spawn(async move {
         if let Err(error) = axum::serve(listener, service).await {

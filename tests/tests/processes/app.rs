@@ -175,6 +175,9 @@ fn strangers_get_no_token(node: &Node, at: &str, key: &str) {
     assert_eq!(ask(at, "GET /v1/ws", &bare, "").status, 503);
     let token = ask(&node.at.admin, "POST /v1/client-token", &proxied, "");
     assert_eq!(token.status, 503);
+    let by_name = ["host: node.example.org"];
+    let metrics = ask(&node.at.admin, "GET /metrics", &by_name, "");
+    assert_eq!(metrics.status, 200);
     // Everybody can reach the other port.
     let (_, settings) = super::environment::https(node, "/v1/app");
     let settings: Value = serde_json::from_str(&settings).expect("JSON");
