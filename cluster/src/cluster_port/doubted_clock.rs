@@ -3,6 +3,7 @@
 
 use folkmoot_actions::watching::group_of;
 use folkmoot_ports::ClusterPort;
+use folkmoot_wire::error::Reason;
 use folkmoot_wire::expiry::Period;
 use folkmoot_wire::proto::{Head, command};
 use folkmoot_wire::row::RowKey;
@@ -13,8 +14,7 @@ use super::disk_reserve::adds_content;
 
 /// Why a message has to wait.
 pub(crate) fn clock_is_doubted() -> Fault {
-    let detail = "the server's clock has jumped, and this message waits until the time is certain";
-    Fault::new(Code::Busy, detail).retry_after(limits::CLOCK_RETRY_MS)
+    Fault::new(Code::Busy, Reason::CLOCK_JUMPED.detail).retry_after(limits::CLOCK_RETRY_MS)
 }
 
 impl NodePort {

@@ -36,6 +36,7 @@ reasons! {
     REFUSED_MESSAGE = "refused_message", "this message is not allowed here";
     UNCHECKED = "unchecked", "the message cannot be checked now";
     DISK_SHORT = "disk_short", "the server is short of disk space on node {}";
+    CLOCK_JUMPED = "clock_jumped", "the server's clock has jumped, and this message waits until the time is certain";
     REFUSED_WORD_IN_NAME = "refused_word_in_name", "name: this contains a word that is not allowed here: {}";
     INVALID_NAME = "invalid_name", "name: {}";
 }

@@ -377,6 +377,7 @@ export const en = {
     message: "This message is not allowed here.",
     archived: "This message is archived. You cannot pin it or react to it. If an edit has failed, try again later.",
     unchecked: "The server cannot check messages at the moment.",
+    clockJumped: "The server’s clock has jumped, so messages that disappear wait for a few minutes.",
     newSends: (count: number) => `New accounts can send ${count} messages a minute.`,
     newBegins: (count: number) => `New accounts can begin ${count} groups or direct chats a day.`,
     newAdds: "New accounts can add only their friends.",

@@ -23,6 +23,8 @@ export function knownRefusal(reason: ErrorReason | undefined, t: Texts): string 
       return t.refusals.message;
     case "unchecked":
       return t.refusals.unchecked;
+    case "clock_jumped":
+      return t.refusals.clockJumped;
     default:
       return undefined;
   }

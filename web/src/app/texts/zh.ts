@@ -362,6 +362,7 @@ export const zh: Texts = {
     message: "此处不允许发送这条消息。",
     archived: "这条消息已归档，无法置顶或回应。如果编辑失败，请稍后重试。",
     unchecked: "服务器暂时无法审核消息。",
+    clockJumped: "服务器时钟发生跳变，限时消息需要等待几分钟。",
     newSends: (count) => `新账号每分钟最多发送 ${count} 条消息。`,
     newBegins: (count) => `新账号每天最多发起 ${count} 个群组或私聊。`,
     newAdds: "新账号只能添加自己的好友。",
