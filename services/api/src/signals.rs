@@ -177,8 +177,8 @@ async fn send_signal(
 
 /// Count the viewers of a group
 ///
-/// Members and watchers count, once for each connection. The viewers at a node that has failed count
-/// for some more seconds.
+/// Members and watchers count, once for each connection. A member whom another user has added counts
+/// only after their first message. The viewers at a node that has failed count for some more seconds.
 #[utoipa::path(
     get, path = "/v1/groups/{group}/viewers",
     params(("group" = String, Path, description = "The id of the group")),

@@ -120,7 +120,11 @@ impl Fanout {
         state.update(info);
         let known = state.head.as_ref().unwrap_or(&info.head);
         if let Some(subscriber) = state.active.get_mut(&recipient.id) {
+            let was_hidden = subscriber.is_hidden;
             subscriber.resume(group, info, known);
+            if was_hidden && !subscriber.is_hidden {
+                self.viewers_changed(group);
+            }
             if subscriber.is_suspended() {
                 // Without a notification, so that the next check runs later: the local copy
                 // may not yet contain what was published.
