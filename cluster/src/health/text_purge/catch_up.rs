@@ -7,6 +7,7 @@ use std::time::Duration;
 use folkmoot_consensus::Sequencer;
 use folkmoot_replication::placement::Shard;
 use folkmoot_storage::{Direction, Place, StoreError, Table, keys, log};
+use folkmoot_wire::proto::Head;
 use folkmoot_wire::{Code, Fault, NodeId, ShardId};
 use futures_util::future::join_all;
 use tokio::time::{Instant, sleep};
@@ -112,6 +113,13 @@ async fn log_of_leader(shared: &Shared, node: NodeId, shard: ShardId) -> Option<
     (status.voter && status.leader == node.0).then_some((status.last_log, status.last_applied))
 }
 
+/// Whether a copy has the rows of its home, or later ones. It takes a version only when its rows
+/// match, but they can become wrong afterwards.
+pub(super) fn has_reached(here: &Head, there: &Head) -> bool {
+    here.version > there.version
+        || (here.version == there.version && here.rows_digest == there.rows_digest)
+}
+
 async fn update_copy(shared: &Shared, leaders: &Leaders, place: Place) -> Result<(), Fault> {
     let (placement, group) = (shared.view.placement(), place.group);
     let changing = || not_yet(format!("the shard of group {group} is changing"));
@@ -124,14 +132,18 @@ async fn update_copy(shared: &Shared, leaders: &Leaders, place: Place) -> Result
         return head.map(drop).map_err(|_| changing());
     }
     let follower = shared.followers.get(shard.id).ok_or_else(changing)?;
-    let version = match shared.read_router.head_at_voter(leader, shard, group).await {
-        Ok(there) => there.map_or(0, |head| head.version),
+    let there = match shared.read_router.head_at_voter(leader, shard, group).await {
+        Ok(Some(there)) => there,
+        Ok(None) => return Ok(()),
         // The follower deletes the copy when it learns this.
-        Err(fault) if fault.code == Code::Moved => u64::MAX,
+        Err(fault) if fault.code == Code::Moved => Head {
+            version: u64::MAX,
+            ..Head::default()
+        },
         Err(fault) => return Err(fault),
     };
-    // A copy takes the version of its home only when it has the rows too.
-    let is_current = || Ok((shared.reads.head(&place)?).is_none_or(|here| here.version >= version));
+    let is_current =
+        || Ok((shared.reads.head(&place)?).is_none_or(|here| has_reached(&here, &there)));
     if is_current()? {
         return Ok(());
     }

@@ -67,3 +67,15 @@ async fn a_restart_continues_an_unfinished_walk() {
     let (_, visits) = walk_after_start(&store, Duration::MAX).await;
     assert_eq!(visits.slots, Vec::from_iter(0..LOGS));
 }
+
+#[test]
+fn a_copy_with_the_version_of_its_home_and_other_rows_is_not_current() {
+    let head = |version, digest: u8| Head {
+        version,
+        rows_digest: vec![digest; 32].into(),
+        ..Head::default()
+    };
+    let copies = [head(4, 1), head(5, 1), head(5, 2), head(6, 2)];
+    let reached = copies.map(|here| catch_up::has_reached(&here, &head(5, 1)));
+    assert_eq!(reached, [false, true, false, true]);
+}

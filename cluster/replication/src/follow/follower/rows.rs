@@ -96,7 +96,9 @@ impl Follower {
             comparison.cost.wrong += found.ours.len() as u64;
             self.copies
                 .mirror_rows(group, found.theirs, found.ours, out)?;
-        } else {
+        } else if version >= Some(local.version) {
+            // An older answer is left out, like an older push: it can have rows
+            // that the home has deleted since, and no later push would name them.
             if comparison.drops && is_newest {
                 let theirs: BTreeSet<Bytes> = found.theirs.iter().map(|r| r.key.clone()).collect();
                 let mut ours = found.ours;

@@ -4,7 +4,7 @@
 
 use folkmoot_storage::log;
 use folkmoot_wire::proto::{
-    Command, CursorBatch, CursorChange, FollowPush, GroupPush, Head, command, row,
+    Command, CursorBatch, CursorChange, FollowPush, GroupPush, Head, Kind, command, row,
 };
 use folkmoot_wire::row::RowKey;
 
@@ -146,6 +146,30 @@ fn without_a_leader_the_copy_keeps_its_rows_and_takes_newer_ones() {
             }
         });
     }
+    assert_eq!(head(&*tail.store, group(1)), leader.head(group(1)));
+}
+
+/// The late answer has the rows of a former member, with their name.
+#[test]
+fn an_answer_of_an_outdated_upstream_brings_no_deleted_row_back() {
+    let (mut leader, mut outdated, mut tail) = (voter(), voter(), Tail::new(true));
+    for home in [&mut leader, &mut outdated] {
+        let leave = home.fresh(user(3), Kind::Leave);
+        home.one(group(1), leave);
+    }
+    let collect = leader.collectable(group(1));
+    leader.run(vec![collect]);
+    tail.handle(push_of_head(leader.head(group(1))));
+    drive(&mut tail, |_, fetch| answer_of(&leader, fetch));
+
+    let change = read(&mut leader, 2, 6);
+    tail.handle(push_of_head(leader.head(group(1))));
+    let late = answer_of(&outdated, &tail.fetches.pop_front().expect("a fetch"));
+    let former = RowKey::Member(user(3)).to_bytes();
+    assert!(matches!(&late, Event::Rows { diff, .. }
+        if diff.listed.iter().flat_map(|listed| &listed.rows).any(|row| row.key == former)));
+    tail.handle(change);
+    tail.handle(late);
     assert_eq!(head(&*tail.store, group(1)), leader.head(group(1)));
 }
 
