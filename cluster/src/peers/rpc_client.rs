@@ -217,9 +217,8 @@ impl RpcClient {
         let (mut peer, connection) = self.connect(to, peer).await?;
         // Most files are compressed already, and trying it again costs more than their transfer.
         let far = self.is_far(&*connection) && class != Class::Media;
-        let is_busy = matches!(class, Class::Raft | Class::Media);
         let what = stream_open::What::Rpc(RpcOpen {});
-        let opened = open_on(&*connection, what, far, is_busy).await;
+        let opened = open_on(&*connection, what, far, class == Class::Raft).await;
         let stream = match opened {
             Ok(stream) => stream,
             Err(error) => {

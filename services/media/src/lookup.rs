@@ -210,12 +210,7 @@ impl Media {
         let rest: Vec<NodeId> = rest.filter(|node| Some(*node) != source).collect();
         let mut fault = missing();
         for node in source.into_iter().chain(rest) {
-            let mut answer = self.ask(node, Some(file), what.clone()).await;
-            // A stream on TCP breaks when a node stalls for a second. The next call opens another.
-            if matches!(&answer, Err(fault) if fault.code == Code::Unavailable) {
-                answer = self.ask(node, Some(file), what.clone()).await;
-            }
-            match answer {
+            match self.ask(node, Some(file), what.clone()).await {
                 Ok(media_reply::What::Bytes(bytes)) if checksums::fits(record, number, &bytes) => {
                     return Ok(bytes);
                 }

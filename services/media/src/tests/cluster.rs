@@ -60,8 +60,6 @@ pub(super) struct State {
     pub(super) down: BTreeSet<u32>,
     /// This node goes down when it has sent so many further parts of files.
     pub(super) dies_after: Option<(u32, usize)>,
-    /// Whether the stream breaks during the next read of a part.
-    pub(super) breaks_stream: bool,
     /// Whether some node still runs the release before.
     pub(super) is_upgrading: bool,
     pub(super) setting: Option<Setting>,
@@ -120,9 +118,6 @@ impl ClusterPort for Cluster {
             let state = &mut *self.0.lock();
             state.requests.extend(request.what.clone());
             let is_read = matches!(request.what, Some(media_request::What::Read(_)));
-            if is_read && std::mem::take(&mut state.breaks_stream) {
-                return Err(Code::Unavailable.into());
-            }
             match &mut state.dies_after {
                 Some((node, 0)) => state.down.extend([*node]),
                 Some((node, parts)) if is_read && *node == to.0 => *parts -= 1,

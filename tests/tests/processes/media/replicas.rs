@@ -64,15 +64,7 @@ fn files_outlive_the_disk_that_took_them_and_stay_in_the_backup() {
     let (_, group) = make_group(&cluster.nodes[0], "lounge", "eu");
     let bytes = noise(2_500_000);
     a_file_that_no_second_node_takes_is_counted_until_it_is_copied(&cluster, &group);
-    let sent_over_tcp = || {
-        let at = &cluster.nodes[2].at;
-        at.metric("folkmoot_tcp_bytes_total", &["direction=\"out\""])
-    };
-    let file = until("a replica that travels over TCP", || {
-        let before = sent_over_tcp()?;
-        let file = upload(&cluster.nodes[2], &group, &bytes);
-        (sent_over_tcp()? - before > 1_000_000.0).then_some(file)
-    });
+    let file = upload(&cluster.nodes[2], &group, &bytes);
     cluster.nodes[2].kill();
     std::fs::remove_dir_all(&cluster.nodes[2].data).expect("deleted");
     for node in &cluster.nodes[..2] {
