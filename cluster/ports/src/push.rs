@@ -39,11 +39,11 @@ pub trait PushService: Debug + Send + Sync + 'static {
     fn check(&self, target: &PushTarget) -> Result<(), Fault>;
 
     /// Makes the user the owner of the target's token, and removes it from the devices of its
-    /// former owner. Returns false while the cluster has nodes that know no owners.
+    /// former owner.
     ///
     /// # Errors
     /// When the directory or the home of the former owner cannot be reached.
-    async fn claim(&self, user: UserId, target: &PushTarget) -> Result<bool, Fault>;
+    async fn claim(&self, user: UserId, target: &PushTarget) -> Result<(), Fault>;
 
     /// Takes news for users whose home this node leads. Does not wait.
     fn absent(&self, news: AbsentNews);
@@ -94,7 +94,7 @@ pub trait PushPort: Send + Sync + 'static {
     /// owner afterwards.
     ///
     /// # Errors
-    /// When the directory cannot be reached; `unknown_request` during an upgrade.
+    /// When the directory cannot be reached.
     async fn claim_token(
         &self,
         token_hash: &str,

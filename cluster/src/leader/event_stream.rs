@@ -189,7 +189,6 @@ impl EventStream {
         let placement = self.view.placement();
         let shard = placement.shard(self.voter.id).ok_or(Code::Unavailable)?;
         let outcomes = self.router.propose(shard, vec![command]).await?;
-        // A new shard refuses this until all nodes are known to support it.
         outcomes.into_iter().try_for_each(|o| judged(o).map(drop))
     }
 }

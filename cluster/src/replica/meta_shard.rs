@@ -160,7 +160,7 @@ impl MetaShard {
         match dead.is_empty() {
             true => waits.to_owned(),
             false => format!(
-                "{waits}: start {} with this version, or remove what is lost with `folkmoot node decommission`",
+                "{waits}: start {} with this version, or replace what is lost: add a node, and run `folkmoot node decommission`",
                 dead.join(" and ")
             ),
         }

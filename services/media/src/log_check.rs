@@ -119,9 +119,10 @@ impl Media {
             return Ok((!has_ended).then(|| Arc::clone(record)));
         }
         let head = self.cluster_port.head(group).await?.unwrap_or_default();
-        // The record of an earlier release may not know the rules of its shard, or its group may
-        // have moved to a shard with older ones.
-        if record.apply_version == 0 || generation_of(&head) != record.generation {
+        // An earlier release may have stored the file under rules without rows `SentFile`, or moved
+        // its group to a shard with such rules.
+        let has_moved = generation_of(&head) != record.generation;
+        if record.apply_version < version::APPLY_MODERATION || has_moved {
             let checked = self.check_without_rows(group, file, record, head.seq);
             return checked.await.map(|()| Some(Arc::clone(record)));
         }

@@ -51,11 +51,7 @@ impl Push {
     }
 
     /// See [`folkmoot_ports::push::PushService::claim`].
-    pub(crate) async fn take_token(
-        &self,
-        user: UserId,
-        target: &PushTarget,
-    ) -> Result<bool, Fault> {
+    pub(crate) async fn take_token(&self, user: UserId, target: &PushTarget) -> Result<(), Fault> {
         // Apple can change one token of a phone, and keep the other.
         if !target.call.is_empty() {
             self.take_by_hash(user, target, call_token_hash).await?;
@@ -70,16 +66,14 @@ impl Push {
         user: UserId,
         target: &PushTarget,
         hash_of: fn(&PushTarget) -> Option<String>,
-    ) -> Result<bool, Fault> {
+    ) -> Result<(), Fault> {
         let hash = hash_of(target).ok_or(Code::Invalid)?;
         let mut former = None;
         for _ in 0..CLAIMS {
-            let owner = match self.cluster.claim_token(&hash, user, former).await {
-                Ok(owner) if owner == user => return Ok(true),
-                Ok(owner) => owner,
-                Err(fault) if fault.code == Code::UnknownRequest => return Ok(false),
-                Err(fault) => return Err(fault),
-            };
+            let owner = self.cluster.claim_token(&hash, user, former).await?;
+            if owner == user {
+                return Ok(());
+            }
             let row = self
                 .cluster_port
                 .row_at_home(owner.self_group(), RowKey::Push);

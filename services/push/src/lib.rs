@@ -356,7 +356,7 @@ impl PushService for Push {
         self.services.check(target)
     }
 
-    async fn claim(&self, user: UserId, target: &PushTarget) -> Result<bool, Fault> {
+    async fn claim(&self, user: UserId, target: &PushTarget) -> Result<(), Fault> {
         self.take_token(user, target).await
     }
 

@@ -15,7 +15,8 @@ pub fn is_pending(state: &MetaState) -> bool {
 }
 
 /// Whether a command must wait until the meta shard has risen. The exceptions let the voters find
-/// each other, and let an operator remove one that is lost.
+/// each other, and let an operator replace one that is lost: a node that the cluster needs can be
+/// removed only after another has joined.
 #[must_use]
 pub fn must_wait(state: &MetaState, op: Option<&Op>) -> bool {
     if !is_pending(state) {
@@ -25,11 +26,14 @@ pub fn must_wait(state: &MetaState, op: Option<&Op>) -> bool {
         Some(
             Op::Init(_)
             | Op::RaiseApplyVersion(_)
+            | Op::AddToken(_)
             | Op::DrainNode(_)
             | Op::MoveShard(_)
             | Op::SettleShard(_)
             | Op::RemoveNode(_),
         ) => false,
+        // The old rules could give votes to a node that must have none.
+        Some(Op::Register(register)) => (register.node.as_ref()).is_some_and(|node| node.no_votes),
         Some(Op::UpdateNode(update)) => {
             (update.node.as_ref()).is_some_and(|node| changes_newer_fields(state, node))
         }
@@ -44,20 +48,20 @@ fn changes_newer_fields(state: &MetaState, node: &NodeRecord) -> bool {
         let changes_keys_or_site = held.key_fingerprint != node.key_fingerprint
             || held.token_key != node.token_key
             || held.site != node.site;
-        held.has_ca != node.has_ca || (changes_keys_or_site && !voters_know_version_15(state))
+        (held.has_ca != node.has_ca && !supports(state, version::APPLY_CA_HOLDERS))
+            || (changes_keys_or_site && !voters_know_version_15(state))
     })
 }
 
 #[cfg(test)]
 mod tests {
-    use folkmoot_wire::proto::{DrainNode, UpdateNode};
+    use folkmoot_wire::proto::{AddToken, DrainNode, RegisterNode, UpdateNode};
 
     use super::*;
 
     #[test]
     fn an_old_meta_shard_takes_only_what_its_upgrade_needs() {
         let mut state = MetaState {
-            apply_version: version::APPLY_LAST_RELEASE - 1,
             nodes: vec![NodeRecord::default()],
             ..MetaState::default()
         };
@@ -77,7 +81,29 @@ mod tests {
         ];
         let waiting = |state: &MetaState| ops.each_ref().map(|op| must_wait(state, Some(op)));
         assert_eq!(waiting(&state), [false, false, false, true, true]);
+        state.apply_version = version::APPLY_CA_HOLDERS;
+        assert_eq!(waiting(&state), [false, false, false, false, true]);
         state.apply_version = version::APPLY_LAST_RELEASE;
         assert_eq!(waiting(&state), [false; 5]);
+    }
+
+    #[test]
+    fn a_new_voter_can_join_an_old_meta_shard_to_replace_a_lost_one() {
+        let register = |no_votes| {
+            Op::Register(RegisterNode {
+                node: Some(NodeRecord {
+                    no_votes,
+                    ..NodeRecord::default()
+                }),
+                ..RegisterNode::default()
+            })
+        };
+        let ops = [
+            Op::AddToken(AddToken::default()),
+            register(false),
+            register(true),
+        ];
+        let waiting = ops.map(|op| must_wait(&MetaState::default(), Some(&op)));
+        assert_eq!(waiting, [false, false, true]);
     }
 }

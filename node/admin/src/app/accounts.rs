@@ -54,7 +54,7 @@ impl IntoResponse for Refused {
             Code::NotFound => StatusCode::NOT_FOUND,
             Code::AlreadyExists => StatusCode::CONFLICT,
             Code::TooManyRequests => StatusCode::TOO_MANY_REQUESTS,
-            // The latter: not all nodes know accounts yet.
+            // The latter: the command is newer than the shard, during an upgrade.
             _ if code.temporary() || code == Code::UnknownRequest => {
                 StatusCode::SERVICE_UNAVAILABLE
             }

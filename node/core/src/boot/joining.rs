@@ -41,10 +41,6 @@ pub(super) async fn join(
     folder.try_out()?;
     let reply = ask(&*dial, &SystemNames, through, token.ca, &request).await;
     let reply = reply.map_err(|error| match format!("{error:#}") {
-        // The answer of releases that do not know `node_without_votes`.
-        text if text.contains("a join names the node") => {
-            error.context("upgrade all nodes before one with `votes = off` joins")
-        }
         text if text.contains("UnknownIssuer") => error.context(
             "the token is for another cluster, or from before `folkmoot ca rotate`: create a new one",
         ),

@@ -109,13 +109,7 @@ async fn open(session: &Session, door: &Door) -> Result<(), Fault> {
         valid_ms: valid.as_millis() as u64,
         ..ChangeInvite::default()
     };
-    match invites::change(session, link).await {
-        // A new cluster supports invitations after some seconds.
-        Err(fault) if fault.code == Code::UnknownRequest => {
-            Err(Fault::new(Code::Unavailable, fault.detail))
-        }
-        changed => changed.map(|_| ()),
-    }
+    invites::change(session, link).await.map(drop)
 }
 
 async fn join(session: &Session, door: &Door) -> Result<(), Fault> {

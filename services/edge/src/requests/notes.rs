@@ -35,7 +35,8 @@ pub(super) async fn get(session: &Session, request: &GetNote) -> Result<server_f
         // The home may have created it a moment ago.
         None => cluster_port.row_at_home(group, key).await?,
     };
-    if is_hidden(row.as_ref(), &member) && restart(session, group, request.id).await? {
+    if is_hidden(row.as_ref(), &member) {
+        restart(session, group, request.id).await?;
         row = cluster_port.row_at_home(group, key).await?;
         if is_hidden(row.as_ref(), &member) {
             let fault = Fault::new(
@@ -60,17 +61,12 @@ fn is_hidden(row: Option<&Row>, member: &MemberAuthority) -> bool {
     matches!(value, Some(row::Value::Note(note)) if !member.sees_changes(note))
 }
 
-/// Lets the home drop the history that the user may not see. Returns false if the shard still has
-/// the rules under which all members get it.
-async fn restart(session: &Session, group: GroupId, id: u64) -> Result<bool, Fault> {
+/// Lets the home drop the history that the user may not see.
+async fn restart(session: &Session, group: GroupId, id: u64) -> Result<(), Fault> {
     let user = session.user.to_bytes();
     let op = command::Op::RestartNote(RestartNote { user, id });
     let outcome = session.core.cluster_port.propose(group, op).await;
-    match outcome.and_then(ok_or_refusal) {
-        Ok(_) => Ok(true),
-        Err(fault) if fault.code == Code::UnknownRequest => Ok(false),
-        Err(fault) => Err(fault),
-    }
+    outcome.and_then(ok_or_refusal).map(drop)
 }
 
 async fn versions(session: &Session, group: GroupId, id: u64) -> Result<Vec<NoteVersion>, Fault> {

@@ -341,8 +341,8 @@ pub(crate) async fn store_sub(session: &Session) {
         };
         let outcome = cluster_port.propose(session.user.self_group(), op).await;
         match outcome.and_then(ok_or_refusal) {
-            // The self group is created a moment after its user, and a new cluster supports the
-            // command after some seconds.
+            // The self group is created a moment after its user. A leader of the last release
+            // serves a new shard before it has raised the apply version.
             Err(fault) if [Code::NotFound, Code::UnknownRequest].contains(&fault.code) => {}
             _ => return,
         }
@@ -372,7 +372,7 @@ pub(crate) async fn learn_name(session: &Arc<Session>) {
                     name: session.token_nick.clone(),
                     ..held.unwrap_or_default()
                 };
-                // A new cluster supports names after some seconds.
+                // For the same reasons as in `store_sub`.
                 let later = [Code::NotFound, Code::UnknownRequest];
                 match store_person(session, named, true).await {
                     Err(fault) if fault.code.temporary() || later.contains(&fault.code) => {}

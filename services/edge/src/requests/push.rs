@@ -21,13 +21,13 @@ pub(super) async fn get(session: &Session) -> Result<server_frame::Body, Fault> 
 }
 
 pub(super) async fn set(session: &Session, request: SetPush) -> Result<server_frame::Body, Fault> {
-    let mut claimed = false;
+    let claimed = request.target.is_some();
     if let Some(target) = &request.target {
         let service = service(session)?;
         service.check(target)?;
         // The first device turns the notifications on in the whole cluster.
         service.offer().await?;
-        claimed = service.claim(session.user, target).await?;
+        service.claim(session.user, target).await?;
     }
     let op = match &request.target {
         Some(target) if !target.call.is_empty() => command::Op::ChangePushWithCall,

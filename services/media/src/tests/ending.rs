@@ -4,12 +4,12 @@ use std::collections::BTreeSet;
 
 use folkmoot_ports::MediaService;
 use folkmoot_ports::media::{RECORD, object_name};
-use folkmoot_wire::Code;
 use folkmoot_wire::limits::reports::SILENT_REGION_MS;
 use folkmoot_wire::proto::{
     Attachment, Row, Sticker, StickersValue, StoredObject, StoredUpload, row,
 };
 use folkmoot_wire::row::RowKey;
+use folkmoot_wire::{Code, version};
 use prost::Message;
 
 use super::node::{DAY_MS, Node, group, reports, uploader};
@@ -270,7 +270,7 @@ async fn under_older_rules_a_file_that_may_have_been_removed_is_refused_but_kept
     assert_eq!(node.read(recalled).await, Ok(()));
 
     node.state().silent.clear();
-    let expired = node.upload_under(0, 3).await;
+    let expired = node.upload_under(version::APPLY_MODERATION - 1, 3).await;
     let seq = node.post_unnoticed(expired);
     node.state().rows.clear();
     node.state().floor = seq;

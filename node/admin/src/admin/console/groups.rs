@@ -278,11 +278,7 @@ pub(super) async fn take_down(lookup: &Lookup<'_>, group: GroupId) -> Result<(),
     let mut step = TakeDown::default();
     loop {
         let op = command::Op::TakeDown(step);
-        let outcome = match lookup.cluster.cluster_port.propose(group, op).await {
-            // During an upgrade, the members keep the group.
-            Err(fault) if fault.code == Code::UnknownRequest => return Ok(()),
-            outcome => outcome?,
-        };
+        let outcome = lookup.cluster.cluster_port.propose(group, op).await?;
         match outcome.result {
             Some(outcome::Result::Swept(swept)) if !swept.next.is_empty() => {
                 step = TakeDown { from: swept.next };
