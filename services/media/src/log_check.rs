@@ -10,7 +10,7 @@ use folkmoot_ports::media::files_of;
 use folkmoot_wire::entry::files::days_since;
 use folkmoot_wire::proto::{Head, SealedEntry, StoredObject, row};
 use folkmoot_wire::row::RowKey;
-use folkmoot_wire::{Code, Fault, GroupId, ObjectId, limits, version};
+use folkmoot_wire::{Fault, GroupId, ObjectId, limits, version};
 use futures_util::future::try_join_all;
 use moka::Expiry;
 use moka::future::Cache;
@@ -20,8 +20,6 @@ use crate::Media;
 use crate::ended_entries::Expired;
 use crate::objects::{FRESH, RECORDS, missing};
 
-/// After a search that did not reach the end of the log, this many of the newest entries are searched.
-const NEWEST_ENTRIES: u64 = 10_000;
 /// After the log could not tell, readers start no further search for this long.
 const AFTER_FAILURE: Duration = Duration::from_secs(1);
 /// How long a new record waits for the newest entry of its group.
@@ -251,22 +249,14 @@ impl Media {
             return Ok(true);
         }
         let wanted = BTreeSet::from([file]);
-        let mut found = self.naming_entries(group, record.searched, &wanted).await?;
-        let is_unknown = record.seqs.is_empty() && !found.is_complete;
-        if is_unknown && found.seqs.is_empty() {
-            // A scheduled message can enter a busy log long after the upload.
-            let after = self.head_of(group).await?.saturating_sub(NEWEST_ENTRIES);
-            found = self.naming_entries(group, after, &wanted).await?;
-        }
+        let found = self
+            .all_naming_entries(group, record.searched, &wanted)
+            .await?;
         let named = found.seqs.into_values().flatten();
         match named.filter(|seq| !record.seqs.contains(seq)).max() {
             Some(missed) => {
                 self.named(missed, vec![file]);
                 Ok(true)
-            }
-            None if is_unknown => {
-                let detail = "the message of this file has not been found yet";
-                Err(Fault::new(Code::Unavailable, detail))
             }
             None => Ok(false),
         }

@@ -22,14 +22,6 @@ const CATCH_UP_PAUSE: Duration = Duration::from_millis(250);
 /// ...and how often.
 const CATCH_UP_TRIES: usize = 20;
 
-/// How far a search reads.
-#[derive(Clone, Copy)]
-pub(crate) enum Reach {
-    /// Somebody waits for it.
-    OneStep,
-    End,
-}
-
 /// The result of a search.
 #[derive(Debug, Default)]
 pub(crate) struct NamingEntries {

@@ -11,7 +11,6 @@ use folkmoot_wire::{Code, Fault, GroupId, NodeId, ObjectId, limits};
 use futures_util::stream::StreamExt;
 
 use crate::kept_by_rows::{Files, seqs_of};
-use crate::naming_entries::Reach;
 use crate::objects::Records;
 use crate::{Media, SEARCH_INTERVAL};
 
@@ -154,11 +153,10 @@ impl Media {
         before_ms: u64,
     ) -> Result<(), Fault> {
         let ended = self.ended_entries(group, &seqs_of(&files)).await?;
-        self.release_unused(group, files, ended, before_ms, Reach::OneStep)
-            .await
+        self.release_unused(group, files, ended, before_ms).await
     }
 
-    /// The same for the hourly search. It reads the log to its end, and may leave a file to the next one.
+    /// The same for a search that repeats, and may leave a file to the next one.
     async fn search_group_by_notes(
         &self,
         group: GroupId,
@@ -166,8 +164,7 @@ impl Media {
         before_ms: u64,
     ) -> Result<(), Fault> {
         let ended = self.ended_entries_by_notes(group, &mut files).await?;
-        self.release_unused(group, files, ended, before_ms, Reach::End)
-            .await
+        self.release_unused(group, files, ended, before_ms).await
     }
 
     async fn release_unused(
@@ -176,7 +173,6 @@ impl Media {
         mut files: Files,
         (head, recalled): (Head, BTreeSet<u64>),
         before_ms: u64,
-        reach: Reach,
     ) -> Result<(), Fault> {
         files.retain(|(_, record)| match record.seqs.is_empty() {
             _ if record.withdrawn_ms > 0 => true,
@@ -196,8 +192,8 @@ impl Media {
         // Each half shares one search. An archive that does not answer delays only the older one.
         let (older, newer): (Files, Files) = (files.into_iter())
             .partition(|(_, record)| head.is_archived(record.searched.max(head.floor_seq()) + 1));
-        let result = self.release(group, newer, &recalled, reach).await;
-        result.and(self.release(group, older, &recalled, reach).await)
+        let result = self.release(group, newer, &recalled).await;
+        result.and(self.release(group, older, &recalled).await)
     }
 
     /// Whether the home confirms that it has no later entry and no later cut.
@@ -210,15 +206,11 @@ impl Media {
 
     /// Takes the `recalled` entries out of the records of these files, and deletes the files that
     /// no other entry names. Asks the log first, because a record may have missed an entry.
-    ///
-    /// A search that does not reach the end of the log deletes nothing. It withdraws a recalled file,
-    /// and the hourly search deletes that file or brings it back.
     pub(crate) async fn release(
         &self,
         group: GroupId,
         files: Files,
         recalled: &BTreeSet<u64>,
-        reach: Reach,
     ) -> Result<(), Fault> {
         if restored::is_paused(self.cluster_port.placement().state()) {
             return Ok(());
@@ -233,10 +225,7 @@ impl Media {
             return Ok(());
         };
         let wanted = files.iter().map(|(file, _)| *file).collect();
-        let mut found = match reach {
-            Reach::OneStep => self.naming_entries(group, after, &wanted).await?,
-            Reach::End => self.all_naming_entries(group, after, &wanted).await?,
-        };
+        let mut found = self.all_naming_entries(group, after, &wanted).await?;
         let mut result = Ok(());
         for (file, before) in files {
             let seqs = found.seqs.remove(&file).unwrap_or_default();
@@ -254,13 +243,9 @@ impl Media {
                 if is_named {
                     record.seqs.retain(|seq| !recalled.contains(seq));
                 }
-                let may_be_named = recalled.is_empty() && !found.is_complete;
-                is_named || (may_be_named && record.withdrawn_ms == 0)
+                is_named
             };
-            match self
-                .withdraw_unless(group, file, found.is_complete, is_named)
-                .await
-            {
+            match self.withdraw_unless(group, file, is_named).await {
                 // Another search has deleted it.
                 Err(fault) if fault.code == Code::NotFound => {}
                 changed => result = result.and(changed),

@@ -19,7 +19,6 @@ use futures_util::stream;
 use crate::Media;
 use crate::checksums::{PART, size_of};
 use crate::lookup::{Reply, group_of};
-use crate::naming_entries::Reach;
 use crate::objects::{failed, missing};
 use crate::replicas::COMPARED_MAX;
 use crate::search::REMOVED_PICTURE;
@@ -235,8 +234,7 @@ impl Media {
         if record.withdrawn_ms > 0 && is_newest {
             let group = GroupId::from_slice(&record.group).map_err(|_| missing())?;
             let (_, ended) = self.ended_entries(group, &record.seqs).await?;
-            self.release(group, vec![(file, record)], &ended, Reach::OneStep)
-                .await?;
+            self.release(group, vec![(file, record)], &ended).await?;
             self.log_answers.invalidate(&file).await;
         }
         Ok(())
@@ -421,8 +419,7 @@ impl Media {
                         .await?;
                 } else if !seqs.is_empty() {
                     let recalled = seqs.into_iter().collect();
-                    self.release(group, vec![(file, record)], &recalled, Reach::OneStep)
-                        .await?;
+                    self.release(group, vec![(file, record)], &recalled).await?;
                 }
                 Ok(media_reply::What::Done(Done {}))
             }

@@ -23,13 +23,12 @@ const PAUSE: Duration = Duration::from_secs(10);
 const OWNER_WAIT: Duration = Duration::from_secs(1);
 
 impl Media {
-    /// Changes the record of a file with `is_named`, and withdraws the file if that returns false. If
-    /// it `may_delete` the file, it tries that too. Otherwise the next search does.
+    /// Changes the record of a file with `is_named`, and withdraws the file if that returns false. Then
+    /// tries to delete it. If that is too early, a later search does.
     pub(crate) async fn withdraw_unless(
         &self,
         group: GroupId,
         file: ObjectId,
-        may_delete: bool,
         is_named: impl Fn(&mut StoredObject) -> bool,
     ) -> Result<(), Fault> {
         let now_ms = self.cluster_port.wall_ms();
@@ -50,7 +49,7 @@ impl Media {
         // A full store fails here, and has room only after the deletion.
         let stored = self.records.change(&file, withdraw).await;
         let (withdrawn_ms, awaited_ms) = (after.withdrawn_ms, after.awaited_ms);
-        if withdrawn_ms == 0 || !may_delete || self.records.is_keeping_all() {
+        if withdrawn_ms == 0 || self.records.is_keeping_all() {
             return stored;
         }
         let is_overdue = now_ms >= withdrawn_ms.max(awaited_ms) + SILENT_REGION_MS;

@@ -13,7 +13,6 @@ use folkmoot_wire::{Code, version};
 use prost::Message;
 
 use super::node::{DAY_MS, Node, group, reports, uploader};
-use crate::naming_entries::Reach;
 
 #[tokio::test]
 async fn a_recall_that_the_record_has_missed_ends_the_file() {
@@ -433,15 +432,19 @@ async fn a_file_stays_for_an_earlier_message_of_the_day_that_its_record_has_miss
 }
 
 #[tokio::test]
-async fn a_log_that_is_too_long_for_a_search_allows_only_what_its_end_names() {
+async fn a_reader_searches_a_long_log_to_its_end() {
     let node = Node::start();
     let (scheduled, recalled) = (node.upload(1).await, node.upload(2).await);
+    let sent_again = node.upload(3).await;
+    node.recall(node.post(sent_again).await);
     node.post_texts(100_000);
     node.state().now_ms += 2 * DAY_MS;
     node.post_unnoticed(scheduled);
+    node.post_unnoticed(sent_again);
     node.recall(node.post_unnoticed(recalled));
     assert_eq!(node.read(scheduled).await, Ok(()));
-    assert_eq!(node.read(recalled).await, Err(Code::Unavailable));
+    assert_eq!(node.read(sent_again).await, Ok(()));
+    assert_eq!(node.read(recalled).await, Err(Code::NotFound));
 }
 
 #[tokio::test]
@@ -568,9 +571,7 @@ async fn a_slow_search_does_not_bring_back_what_a_later_one_has_withdrawn() {
     node.recall(second);
     node.search().await;
     let recalled = BTreeSet::from([first]);
-    let released = node
-        .media
-        .release(group(), read_by_slow_search, &recalled, Reach::End);
+    let released = node.media.release(group(), read_by_slow_search, &recalled);
     released.await.unwrap();
     assert!(node.is_withdrawn(file).await);
 }

@@ -496,7 +496,6 @@ async fn replicas_outlast_a_recall_although_the_message_that_they_have_missed_is
     a.wait_for_news().await;
     assert_eq!(stored([&a, &b], file), [true; 2]);
     for node in [&a, &b] {
-        node.search().await;
         assert_eq!(node.media.records.read(&file).await.unwrap().seqs, [second]);
         assert!(download(node, file).await == Ok(content()));
     }
