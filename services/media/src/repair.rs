@@ -163,6 +163,11 @@ impl Media {
     /// Runs one round of repairs. All comparisons come first, so that the counts for operators are
     /// right long before the last file is copied.
     pub(crate) async fn repair(&self) {
+        self.repair_up_to(ROUND_MAX).await;
+    }
+
+    /// The same with a limit of so many files.
+    pub(crate) async fn repair_up_to(&self, most: usize) {
         if self.records.check_writable().is_err() {
             return;
         }
@@ -171,7 +176,7 @@ impl Media {
         self.compare_all(&doubted, &round).await;
         let mut due = self.due_files();
         let retry = RETRY + RETRY_PER_FILE * u32::try_from(due.len()).unwrap_or(u32::MAX);
-        due.truncate(ROUND_MAX);
+        due.truncate(most);
         // Another node may have repaired the others since their last comparison.
         let fresh: HashSet<ObjectId> = doubted.into_iter().collect();
         let stale = Vec::from_iter(due.iter().copied().filter(|file| !fresh.contains(file)));

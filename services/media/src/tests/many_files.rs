@@ -43,14 +43,15 @@ fn on_one_node(node: &Node) -> usize {
 #[tokio::test(start_paused = true)]
 async fn an_upgrade_copies_each_file_once_in_bounded_rounds() {
     let [a, b] = cluster(&[1, 2]);
-    let files = files(ROUND_MAX + 1, 5 * ROUND_MAX);
+    let files = files(20, 5 * ROUND_MAX);
+    let most = ROUND_MAX.min(files.len() - 1);
     for file in &files {
         write_old_file(&a, *file);
     }
     a.media.scan().await.unwrap();
-    for round in 1..=files.len().div_ceil(ROUND_MAX) {
-        a.media.repair().await;
-        let left = files.len().saturating_sub(round * ROUND_MAX);
+    for round in 1..=files.len().div_ceil(most) {
+        a.media.repair_up_to(most).await;
+        let left = files.len().saturating_sub(round * most);
         assert_eq!(on_one_node(&a), left);
     }
     assert!(files.iter().all(|file| b.path(*file).exists()));
@@ -61,7 +62,7 @@ async fn an_upgrade_copies_each_file_once_in_bounded_rounds() {
     let comparisons = requests.iter().filter(is_comparison).count();
     // All files at first, and those of each later round again.
     let batches = |files: usize| files.div_ceil(COMPARED_MAX);
-    let expected = batches(files.len()) + batches(files.len() - ROUND_MAX);
+    let expected = batches(files.len()) + batches(files.len() - most);
     assert_eq!(comparisons, expected);
     assert_eq!(requests.len(), comparisons + 4 * files.len());
     a.media.repair().await;
