@@ -41,6 +41,10 @@ fn change_devices(
         return note_retry(group, change.retry_at_ms);
     }
     change.claimed &= group.supports(version::APPLY_PUSH_OWNERS);
+    if !group.supports(version::APPLY_SAFE_DEFAULTS) {
+        // An older replica would drop it.
+        change.creator = None;
+    }
     if change.session != 0 {
         let all: SessionsValue = group.row_or_default(RowKey::Sessions)?;
         if all.sessions.iter().all(|held| held.id != change.session) {
@@ -132,6 +136,7 @@ fn changed(before: &[PushDevice], change: ChangePush) -> Vec<PushDevice> {
     if let Some(known) = devices.iter_mut().find(|known| has_target(known)) {
         known.claimed = change.claimed;
         known.session = change.session;
+        known.creator = change.creator;
         return devices;
     }
     // A browser that has forgotten its device would get each notification twice.
@@ -145,6 +150,7 @@ fn changed(before: &[PushDevice], change: ChangePush) -> Vec<PushDevice> {
         target: Some(target),
         claimed: change.claimed,
         session: change.session,
+        creator: change.creator,
     });
     if devices.len() > limits::PUSH_DEVICES {
         devices.remove(0);

@@ -12,7 +12,7 @@ mod sessions;
 mod tests;
 
 use folkmoot_ports::ClusterPort;
-use folkmoot_replication::meta::{is_disabling, loss_of, role_record};
+use folkmoot_replication::meta::{OWNER, is_disabling, loss_of, role_of_maker, role_record};
 use folkmoot_wire::limits::ROLE_CLOCKS_DIFFER_MS;
 use folkmoot_wire::proto::{MetaState, PersonValue, PushDevice, Row, SessionsValue, row};
 use folkmoot_wire::row::RowKey;
@@ -242,6 +242,11 @@ pub async fn notified_devices(
     let (placement, now_ms) = (cluster_port.placement(), cluster_port.wall_ms());
     let person = with_mark(placement.state(), user, person);
     devices.retain(|device| {
+        if let Some(creator) = &device.creator
+            && role_of_maker(placement.state(), creator, now_ms) != OWNER
+        {
+            return false;
+        }
         let credential = match device.session {
             // Disabling and signing out remove such a device.
             0 => Credential::Standing,

@@ -3,8 +3,8 @@
 use folkmoot_wire::proto::outbox_delivery::Effect;
 use folkmoot_wire::proto::push_target::Service;
 use folkmoot_wire::proto::{
-    ChangePush, ClaimPushToken, CreateSelf, OutboxDelivery, PushTarget, PushValue, SetAccess,
-    command, outcome, row,
+    ChangePush, ClaimPushToken, CreateSelf, Maker, OutboxDelivery, PushTarget, PushValue,
+    SetAccess, command, outcome, row,
 };
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, UserId, limits, version};
@@ -263,4 +263,28 @@ fn a_planned_retry_is_stored_and_changes_no_device() {
     assert_eq!(note(&mut home, 7), (7, vec![0]));
     assert_eq!(change(&mut home, 2, target("b"), false), Got::Done);
     assert_eq!(note(&mut home, 5), (7, vec![0, 2]), "a late command");
+}
+
+#[test]
+fn a_device_has_the_creator_of_the_token_that_registered_it_last() {
+    let mut home = home();
+    let register = |home: &mut Home, creator: Option<Box<Maker>>| {
+        let change = command::Op::ChangePush(ChangePush {
+            device: 1,
+            target: target("a"),
+            creator,
+            ..ChangePush::default()
+        });
+        let own = Some(user(1).self_group());
+        assert_eq!(got(&home.quiet(own, change)), Got::Done);
+        value(home).devices.remove(0).creator
+    };
+    let owner = Some(Box::new(Maker {
+        user: user(2).to_bytes(),
+        ..Maker::default()
+    }));
+    assert_eq!(register(&mut home, owner.clone()), None, "an older shard");
+    home.raise(version::APPLY);
+    assert_eq!(register(&mut home, owner.clone()), owner);
+    assert_eq!(register(&mut home, None), None);
 }

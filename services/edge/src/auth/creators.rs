@@ -18,16 +18,27 @@ pub(super) fn claim_of(creator: &Maker) -> String {
     URL_SAFE_NO_PAD.encode(creator.encode_to_vec())
 }
 
+/// The creator in this claim. `None`: the claim is empty.
+///
+/// # Errors
+/// `token_malformed`.
+pub(crate) fn creator_of(claim: &str) -> Result<Option<Maker>, Fault> {
+    if claim.is_empty() {
+        return Ok(None);
+    }
+    let creator = Maker::decode(&decode(claim, CLAIM)?[..]).map_err(|_| Code::TokenMalformed)?;
+    Ok(Some(creator))
+}
+
 /// Checks that the creator in this claim is still an owner, or a working key with that role. A token
 /// with an empty claim depends on nobody.
 ///
 /// # Errors
 /// `token_expired`, at which clients fetch a new token; `token_malformed`.
 pub(crate) fn check_creator(cluster_port: &dyn ClusterPort, claim: &str) -> Result<(), Fault> {
-    if claim.is_empty() {
+    let Some(creator) = creator_of(claim)? else {
         return Ok(());
-    }
-    let creator = Maker::decode(&decode(claim, CLAIM)?[..]).map_err(|_| Code::TokenMalformed)?;
+    };
     let placement = cluster_port.placement();
     if role_of_maker(placement.state(), &creator, cluster_port.wall_ms()) == OWNER {
         return Ok(());

@@ -7,6 +7,7 @@ use folkmoot_wire::proto::{ChangePush, SetPush, command, server_frame};
 use folkmoot_wire::{Code, Fault, limits};
 
 use super::ok_or_refusal;
+use crate::auth::creator_of;
 use crate::session::Session;
 
 fn service(session: &Session) -> Result<&Arc<dyn PushService>, Fault> {
@@ -41,6 +42,7 @@ pub(super) async fn set(session: &Session, request: SetPush) -> Result<server_fr
         claimed,
         session: session.recipient.account_session.map_or(0, |own| own.id),
         retry_at_ms: 0,
+        creator: creator_of(&session.token_creator)?.map(Box::new),
     });
     let own = session.user.self_group();
     match session

@@ -160,8 +160,8 @@ impl Held {
     }
 }
 
-#[test]
-fn every_credential_meets_every_end() {
+/// A team with one node, whose push service accepts everything.
+fn team_with_push() -> Cluster {
     let pushes = serve_with(|_, stream| respond(stream, 200, "", ""));
     let push_url = format!("--push-url=http://{pushes}/");
     let push_secret = "--push-secret=whsec_AAECAwQFBgcICQoLDA0ODxAREhMUFRYXGBkaGxwdHh8=";
@@ -173,7 +173,12 @@ fn every_credential_meets_every_end() {
         &push_url,
         push_secret,
     ];
-    let cluster = Cluster::start(&["eu"], &flags);
+    Cluster::start(&["eu"], &flags)
+}
+
+#[test]
+fn every_credential_meets_every_end() {
+    let cluster = team_with_push();
     let node = &cluster.nodes[0];
     let team = Team::found(node);
     let ann = Visitor::with_key(node, &create_key(node, "ann", &["--role", "owner"]));
@@ -410,8 +415,8 @@ fn credentials_pause_with_their_creator_and_a_hook_catches_up_after_its_adoption
 }
 
 #[test]
-fn client_tokens_and_their_file_addresses_end_when_their_creator_leaves() {
-    let cluster = team(&["eu"]);
+fn client_tokens_their_file_addresses_and_their_push_devices_end_when_their_creator_leaves() {
+    let cluster = team_with_push();
     let node = &cluster.nodes[0];
     let [_, bob] = ["ann", "bob"].map(|name| owner(node, name).1);
     let bobs = Visitor::console(node, "bob");
@@ -419,11 +424,20 @@ fn client_tokens_and_their_file_addresses_end_when_their_creator_leaves() {
     let script = Visitor::with_key(node, &text(&ok(bobs.post("/admin/v1/keys", &key))["key"]));
     let machines = Visitor::with_key(node, &create_key(node, "machine", &["--role", "owner"]));
     let group = text(&node.json(&["group", "create", "Board"])["group"]);
-    let held = [bobs, script, machines].map(|creator| {
+    let mut cat = String::new();
+    let held = [(bobs, "a"), (script, "b"), (machines, "c")].map(|(creator, phone)| {
         let wanted = json!({ "subject": "cat", "seconds": 10_000_000 });
         let token = text(&ok(creator.post("/admin/v1/client-token", &wanted))["token"]);
         let holder = Visitor::with_key(node, &token);
         let key = patiently(|| holder.post("/v1/media/key", &json!({})));
+        cat = holder.runtime.block_on(async {
+            let builder = builder(node, "replaced", Carrier::WebSocket).token(token.clone());
+            let client = builder.connect().await.expect("a session");
+            register(&client, PushDevice::other("app", phone)).await;
+            let user = client.user().to_string();
+            client.close().await;
+            user
+        });
         (holder, format!("/v1/media/{group}/none?key={}", text(&key)))
     });
     let working = || {
@@ -436,9 +450,15 @@ fn client_tokens_and_their_file_addresses_end_when_their_creator_leaves() {
             ]
         })
     };
-    assert_eq!(working(), [[true; 2]; 3]);
+    let anns = Visitor::console(node, "ann");
+    let notified = || {
+        let page = ok(anns.get(&format!("/admin/v1/people/{cat}")));
+        page["push_devices"].as_array().expect("a list").len()
+    };
+    assert_eq!((working(), notified()), ([[true; 2]; 3], 3));
     node.json(&["user", "disable", &bob]);
     assert_eq!(working(), [[false; 2], [false; 2], [true; 2]]);
+    assert_eq!(notified(), 1);
 }
 
 #[test]
