@@ -8,6 +8,9 @@ use folkmoot_wire::{Code, Fault, NodeId};
 /// This setting has the first node number that was free at the last restore.
 pub const FIRST_NEW_NODE: &str = "restored_nodes";
 
+/// This setting has the time of the last restore, in milliseconds since 1970.
+pub const RESTORED_AT: &str = "restored_at_ms";
+
 /// This setting has a value if the last restore found its place for files in use.
 pub const SHARES_FILES: &str = "restored_shares_files";
 
@@ -46,6 +49,13 @@ pub fn check_own_files(state: &MetaState) -> Result<(), Fault> {
         return Err(Fault::new(Code::Unavailable, detail));
     }
     Ok(())
+}
+
+/// Whether the cluster was restored after `time_ms`. Seqs that were noted before then may belong to
+/// other entries now, because a restore can shorten a log.
+#[must_use]
+pub fn is_restored_after(state: &MetaState, time_ms: u64) -> bool {
+    time_ms < setting(state, RESTORED_AT).parse().unwrap_or(0)
 }
 
 fn first_new_node(state: &MetaState) -> u32 {

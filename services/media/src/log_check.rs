@@ -250,7 +250,7 @@ impl Media {
         }
         let wanted = BTreeSet::from([file]);
         let found = self
-            .all_naming_entries(group, record.searched, &wanted)
+            .all_naming_entries(group, self.search_start(record), &wanted)
             .await?;
         let named = found.seqs.into_values().flatten();
         match named.filter(|seq| !record.seqs.contains(seq)).max() {

@@ -3,9 +3,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
-use folkmoot_ports::LogRange;
 use folkmoot_ports::media::files_of;
-use folkmoot_wire::proto::{Content, Head, SealedEntry};
+use folkmoot_ports::{LogRange, restored};
+use folkmoot_wire::proto::{Content, Head, SealedEntry, StoredObject};
 use folkmoot_wire::{Code, Fault, GroupId, ObjectId};
 use prost::Message;
 
@@ -73,6 +73,15 @@ impl NamingEntries {
 }
 
 impl Media {
+    /// The seq after which an entry can name the file without its record knowing.
+    pub(crate) fn search_start(&self, record: &StoredObject) -> u64 {
+        let placement = self.cluster_port.placement();
+        match restored::is_restored_after(placement.state(), record.made_ms) {
+            true => 0,
+            false => record.searched,
+        }
+    }
+
     /// Searches the entries behind `after`, up to the newest one at the home of the group.
     ///
     /// # Errors

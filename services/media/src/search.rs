@@ -190,8 +190,9 @@ impl Media {
             files.retain(|(_, record)| !comes_back(record));
         }
         // Each half shares one search. An archive that does not answer delays only the older one.
-        let (older, newer): (Files, Files) = (files.into_iter())
-            .partition(|(_, record)| head.is_archived(record.searched.max(head.floor_seq()) + 1));
+        let (older, newer): (Files, Files) = (files.into_iter()).partition(|(_, record)| {
+            head.is_archived(self.search_start(record).max(head.floor_seq()) + 1)
+        });
         let result = self.release(group, newer, &recalled).await;
         result.and(self.release(group, older, &recalled).await)
     }
@@ -221,7 +222,11 @@ impl Media {
         let files = self
             .without_files_of_rows(group, files, ignored_row)
             .await?;
-        let Some(after) = files.iter().map(|(_, record)| record.searched).min() else {
+        let Some(after) = files
+            .iter()
+            .map(|(_, record)| self.search_start(record))
+            .min()
+        else {
             return Ok(());
         };
         let wanted = files.iter().map(|(file, _)| *file).collect();

@@ -6,7 +6,7 @@ use anyhow::Context;
 use bytes::Bytes;
 use folkmoot_chat::applied;
 use folkmoot_consensus::export::begin_alone;
-use folkmoot_ports::restored::{FIRST_NEW_NODE, PAUSED};
+use folkmoot_ports::restored::{FIRST_NEW_NODE, PAUSED, RESTORED_AT};
 use folkmoot_replication::meta::shared_config;
 use folkmoot_replication::placement::FOUNDER;
 use folkmoot_storage::{Batch, Direction, Store, Table, keys, value};
@@ -80,6 +80,7 @@ pub(super) fn hand_to_founder(
     let first_new_node = meta.next_node.to_string();
     for (key, value) in [
         (PAUSED, now_ms.to_string()),
+        (RESTORED_AT, now_ms.to_string()),
         (FIRST_NEW_NODE, first_new_node),
     ] {
         meta.settings.retain(|setting| setting.key != key);

@@ -4,9 +4,10 @@ use std::collections::BTreeSet;
 
 use folkmoot_ports::MediaService;
 use folkmoot_ports::media::{RECORD, object_name};
+use folkmoot_ports::restored::RESTORED_AT;
 use folkmoot_wire::limits::reports::SILENT_REGION_MS;
 use folkmoot_wire::proto::{
-    Attachment, Row, Sticker, StickersValue, StoredObject, StoredUpload, row,
+    Attachment, Row, Setting, Sticker, StickersValue, StoredObject, StoredUpload, row,
 };
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, version};
@@ -540,6 +541,25 @@ async fn a_restored_backup_brings_a_withdrawn_file_back_but_a_lagging_copy_does_
     assert_eq!(node.read(file).await, Err(Code::NotFound));
 
     node.state().log = before_recall;
+    node.search().await;
+    assert_eq!(node.read(file).await, Ok(()));
+}
+
+#[tokio::test]
+async fn a_file_stays_if_a_restored_log_names_it_below_the_seq_of_its_upload() {
+    let node = Node::start();
+    let other = node.upload(1).await;
+    node.post(other).await;
+    let file = node.upload(2).await;
+
+    node.state().log.clear();
+    let restored_at = node.state().now_ms + 1;
+    node.state().setting = Some(Setting {
+        key: RESTORED_AT.to_owned(),
+        value: restored_at.to_string(),
+    });
+    node.post_unnoticed(file);
+    node.state().now_ms += 2 * DAY_MS;
     node.search().await;
     assert_eq!(node.read(file).await, Ok(()));
 }
