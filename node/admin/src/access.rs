@@ -49,8 +49,6 @@ const DISABLING_PAUSE: Duration = Duration::from_secs(2);
 pub struct Caller {
     /// Its role at this moment.
     pub role: Role,
-    /// The role comes from the claims of a provider, and not from the meta state.
-    pub has_claimed_role: bool,
     /// The person; `None` for a script and on the node's machine.
     pub user: Option<UserId>,
     /// The name of the key.
@@ -111,11 +109,6 @@ impl Caller {
     pub fn maker(&self, running: &Running) -> Option<Maker> {
         let key = self.key.clone().filter(|_| self.way == Way::Key);
         let user = self.user.or(self.key_maker);
-        let claimed = if self.has_claimed_role {
-            self.role.name()
-        } else {
-            ""
-        };
         let cluster = &running.node.cluster;
         let placement = cluster.view.placement();
         let mut keys = placement.state().api_keys.iter();
@@ -125,7 +118,7 @@ impl Caller {
         (user.is_some() || key.is_some()).then(|| Maker {
             user: user.map(|user| user.to_bytes()).unwrap_or_default(),
             key: key.unwrap_or_default(),
-            claimed: claimed.to_owned(),
+            claimed: String::new(),
             at_ms,
         })
     }
@@ -135,8 +128,7 @@ impl Caller {
     pub fn by(&self) -> By {
         match self.way {
             Way::Machine => By::Machine,
-            // The meta shard does not know roles from claims.
-            _ => By::Admin(self.user.filter(|_| !self.has_claimed_role)),
+            _ => By::Admin(self.user),
         }
     }
 

@@ -9,9 +9,8 @@ use axum::http::{HeaderMap, header};
 use folkmoot_actions::access::{SessionClaim, judge_by_role, predates_role};
 use folkmoot_audit::Way;
 use folkmoot_node_core::boot::Running;
-use folkmoot_replication::meta::supports;
 use folkmoot_wire::proto::ApiKey;
-use folkmoot_wire::{Code, Fault, UserId, version};
+use folkmoot_wire::{Code, Fault, UserId};
 use tokio::time::timeout;
 
 use super::console_host::authority;
@@ -135,7 +134,7 @@ pub(super) async fn of_key(running: &Running, key: &ApiKey) -> Result<Caller, Fa
             let session = (id != 0).then_some(SessionClaim { id, seen });
             Caller {
                 way: Way::Laptop,
-                ..of_person(running, user, role, (key.created_ms, session)).await?
+                ..of_person(running, user, (key.created_ms, session)).await?
             }
         }
         (Err(_), Some(role)) => Caller {
@@ -170,7 +169,7 @@ pub(super) async fn of_ticket(running: &Running, ticket: &Ticket) -> Result<Call
     let user = user.parse().map_err(|_| Code::Internal)?;
     console_passkeys::check(running, user, &ticket.passkey_hash())?;
     let sign_in = (ticket.issued_ms, ticket.claim());
-    let caller = of_person(running, user, ticket.claimed, sign_in).await?;
+    let caller = of_person(running, user, sign_in).await?;
     if ticket.is_for_outage && caller.is_checked {
         let detail = "your home region is back: sign in again";
         return Err(Fault::new(Code::TokenExpired, detail));
@@ -184,7 +183,6 @@ pub(super) async fn of_ticket(running: &Running, ticket: &Ticket) -> Result<Call
 pub(super) fn owner(way: Way, expires_ms: u64) -> Caller {
     Caller {
         role: Role::Owner,
-        has_claimed_role: false,
         user: None,
         key: None,
         way,
@@ -199,25 +197,13 @@ pub(super) fn owner(way: Way, expires_ms: u64) -> Caller {
 /// When a person signed in, in milliseconds since 1970, and their session.
 type SignedIn = (u64, Option<SessionClaim>);
 
-/// A person who has signed in, perhaps with a role from the claims of a provider.
-async fn of_person(
-    running: &Running,
-    user: UserId,
-    claimed: Option<Role>,
-    sign_in: SignedIn,
-) -> Result<Caller, Fault> {
+/// A person who has signed in, with the role that they have now.
+async fn of_person(running: &Running, user: UserId, sign_in: SignedIn) -> Result<Caller, Fault> {
     let is_checked = check_sign_in(running, user, sign_in).await?;
     let placement = running.node.cluster.view.placement();
-    let stored = role_of(placement.state(), user);
-    let claimed = claimed.filter(|_| !supports(placement.state(), version::APPLY_PROVIDER_PEOPLE));
-    let role = stored
-        .into_iter()
-        .chain(claimed)
-        .min()
-        .ok_or_else(no_role)?;
+    let role = role_of(placement.state(), user).ok_or_else(no_role)?;
     Ok(Caller {
         role,
-        has_claimed_role: stored != Some(role),
         user: Some(user),
         session: sign_in.1.map(|claim| claim.id),
         is_checked,

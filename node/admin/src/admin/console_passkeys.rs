@@ -118,7 +118,7 @@ pub(super) async fn ticket(
     }
     Ok(Ticket {
         passkey: hex::encode(hash),
-        ..Ticket::begin(running, user, Proof::Passkey(passkey.id), None).await?
+        ..Ticket::begin(running, user, Proof::Passkey(passkey.id)).await?
     })
 }
 

@@ -73,17 +73,15 @@ async fn find(admin: &Admin, caller: &Caller, typed: &str) -> Result<(Laptop, Ap
         return Err(Fault::new(Code::NotFound, detail));
     };
     let now_ms = cluster.wall_ms();
-    // A role from claims lasts as long as the sign-in. A stored one is looked up at each request.
-    let (role, expires_ms) = match caller.has_claimed_role {
-        true => (caller.role.name(), caller.expires_ms),
-        false if providers::is_source_of_role(&admin.running, user) => ("", caller.expires_ms),
-        false => ("", now_ms + KEY_MS),
+    // The key has no role of its own. One from a provider's group lasts as long as the sign-in.
+    let expires_ms = match providers::is_source_of_role(&admin.running, user) {
+        true => caller.expires_ms,
+        false => now_ms + KEY_MS,
     };
     let key = ApiKey {
         hash: Bytes::copy_from_slice(&laptop.hash),
         name: format!("laptop-{code}"),
         created_ms: now_ms,
-        role: role.to_owned(),
         expires_ms,
         user: user.to_bytes(),
         ..ApiKey::default()

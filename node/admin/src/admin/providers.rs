@@ -27,7 +27,7 @@ use super::contract::OptionalJson;
 use super::roles::find_only_person;
 use super::state::{Admin, Refusal};
 use super::ticket::Ticket;
-use crate::access::{self, Role, role_of};
+use crate::access::{self, role_of};
 use change::apply;
 
 const EVERYBODY: &str = "everybody";
@@ -299,9 +299,7 @@ pub(super) async fn ticket(running: &Running, arrival: &Arrival) -> Result<Ticke
     if let Some(groups) = vouched.person.groups.known() {
         running.providers.leave_team_groups(user, groups).await;
     }
-    let claimed = vouched.person.roles(provider).filter_map(Role::named).min();
-    let stored = role_of(running.node.cluster.view.placement().state(), user);
-    if claimed.or(stored).is_none() {
+    if role_of(running.node.cluster.view.placement().state(), user).is_none() {
         let unknown = vouched.person.unknown_groups(provider);
         let why = unknown.filter(|_| !provider.roles.is_empty());
         let why = why.unwrap_or_else(|| "ask an owner for one".to_owned());
@@ -310,5 +308,5 @@ pub(super) async fn ticket(running: &Running, arrival: &Arrival) -> Result<Ticke
             format!("you have no role: {why}"),
         ));
     }
-    Ticket::begin(running, user, vouched.proof(), claimed).await
+    Ticket::begin(running, user, vouched.proof()).await
 }

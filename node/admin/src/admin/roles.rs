@@ -152,9 +152,7 @@ pub(super) async fn set(
     let Effect {
         revoked, paused, ..
     } = effect_now();
-    // The meta shard does not know roles from claims.
-    let by = caller.user.filter(|_| !caller.has_claimed_role);
-    access::set_role(running, user, role, by).await?;
+    access::set_role(running, user, role, caller.user).await?;
     let namesakes = namesakes(running, &new.user, user).await;
     Ok(Json(ChangedRole {
         user: user.to_string(),

@@ -124,7 +124,7 @@ async fn prove(
     if let Some(password) = &proof.password {
         let checked = check_password(running, headers, address, &proof.name, password).await;
         return match checked {
-            Ok((user, proof)) => Ticket::begin(running, user, proof, None).await,
+            Ok((user, proof)) => Ticket::begin(running, user, proof).await,
             Err(
                 SignInRefusal::WrongPassword
                 | SignInRefusal::SignedOut

@@ -8,7 +8,7 @@ use folkmoot_sign_in::{CONSOLE_DEVICE, Proof};
 use folkmoot_wire::{Code, Fault, UserId};
 use serde::{Deserialize, Serialize};
 
-use crate::access::{Role, is_cut_off, role_of};
+use crate::access::{is_cut_off, role_of};
 
 /// How long a sign-in to the console lasts, in seconds.
 const LIFE_SECONDS: u64 = 12 * 3600;
@@ -19,8 +19,6 @@ const PURPOSE: &str = "console";
 pub(super) struct Ticket {
     /// `None`: the user who started the development cluster.
     pub(super) user: Option<String>,
-    /// The role from the claims of a provider. It counts only until the meta state can keep it.
-    pub(super) claimed: Option<Role>,
     /// The id of the account's session with which the ticket ends.
     pub(super) session: Option<u64>,
     /// A change of the row of sessions that contains the session.
@@ -42,16 +40,14 @@ impl Ticket {
         running: &Running,
         user: UserId,
         proof: Proof,
-        claimed: Option<Role>,
     ) -> Result<Self, Fault> {
         let cluster = &running.node.cluster;
-        if claimed.is_none() && role_of(cluster.view.placement().state(), user).is_none() {
+        if role_of(cluster.view.placement().state(), user).is_none() {
             return Err(no_role());
         }
         let proof = running.sign_in.for_console(user, proof).await?;
         let mut ticket = Self {
             user: Some(user.to_string()),
-            claimed,
             issued_ms: cluster.wall_ms(),
             is_for_outage: is_cut_off(running, user),
             ..Self::default()

@@ -290,7 +290,6 @@ mod tests {
                 role,
                 user,
                 key_maker,
-                has_claimed_role: false,
                 key: None,
                 way: Way::Key,
                 address: None,
