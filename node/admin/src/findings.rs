@@ -22,7 +22,7 @@ use crate::report::answers::Wanted;
 use crate::survey::Survey;
 pub(crate) use finding::{Area, Finding};
 pub(crate) use folkmoot_ops::api::status::Severity;
-pub(crate) use keys::{all_credentials, credential_names, paused_credentials};
+pub(crate) use keys::{all_credentials, backup_in_doubt, credential_names, paused_credentials};
 
 /// All findings, the worst first.
 pub(crate) fn of_cluster(survey: &Survey) -> Vec<Finding> {
@@ -46,6 +46,7 @@ pub(crate) fn of_cluster(survey: &Survey) -> Vec<Finding> {
     findings.extend(losses::of_files(survey));
     findings.extend(connections::of(survey));
     findings.extend(keys::of(survey));
+    findings.extend(keys::of_backup(survey));
     findings.extend(setup::of(survey));
     findings.sort_by_key(|finding| finding.severity);
     findings

@@ -269,6 +269,12 @@ fn print_left_behind(left: &LeftBehind) -> anyhow::Result<()> {
             out!("{kind} that depend on no person, and go on working: {list} ({end})")?;
         }
     }
+    if let Some(url) = &unknown.backup {
+        out!(
+            "the backup goes on to {}, which a former owner may have chosen: move it, or confirm it with `folkmoot adopt --backup`",
+            table::text(url)
+        )?;
+    }
     if unknown.owner_link {
         out!("an owner's link depends on no person: `folkmoot owner` replaces it")?;
     }

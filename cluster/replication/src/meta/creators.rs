@@ -97,14 +97,20 @@ impl<'a> Credential<'a> {
     /// Why it is paused. `None`: it works.
     #[must_use]
     pub fn pause(self, state: &'a MetaState, now_ms: u64) -> Option<Pause> {
-        if let Some(pause) = self.pause_by_person(state) {
+        // A stopped backup risks all data, so a guess about its creator does not pause it.
+        let is_backup = matches!(self, Self::Backup(_));
+        let by_person = |one: Self| {
+            let pause = one.pause_by_person(state);
+            pause.filter(|pause| !is_backup || *pause != Pause::CreatorUnknown)
+        };
+        if let Some(pause) = by_person(self) {
             return Some(pause);
         }
         let mut link = self;
         for _ in 0..=CHAIN_MAX {
             let by = link.creator().filter(|by| !by.key.is_empty())?;
             match creating_key(state, by, now_ms).map(Self::Key) {
-                Some(key) if key.pause_by_person(state).is_none() => link = key,
+                Some(key) if by_person(key).is_none() => link = key,
                 _ => break,
             }
         }
@@ -167,6 +173,18 @@ impl<'a> Credential<'a> {
             || (state.roles.iter()).any(|held| held.role == OWNER && held.disabled);
         is_unknown && (is_not_after(times::get(state, times::OWNER_LEFT)) || has_disabled_owner())
     }
+}
+
+/// Whether the backup runs although an owner who has left may have chosen its place and its key.
+#[must_use]
+pub fn is_backup_in_doubt(state: &MetaState, now_ms: u64) -> bool {
+    let backup = Credential::Backup(state.backup_by.as_ref());
+    let Some(by) = backup.creator() else {
+        return backup.may_be_of_former_owner(state);
+    };
+    let key = creating_key(state, by, now_ms).map(Credential::Key);
+    backup.pause(state, now_ms).is_none()
+        && key.is_some_and(|key| key.pause(state, now_ms).is_some())
 }
 
 /// Whether a webhook that an application created is paused. Webhooks are stored in their groups, where

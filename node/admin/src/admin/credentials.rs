@@ -17,7 +17,7 @@ use folkmoot_wire::{Code, Fault, UserId, version};
 use super::hooks::shown_url;
 use super::state::{Admin, Refusal};
 use crate::access::{self, Caller, Right};
-use crate::findings::{all_credentials, credential_names, paused_credentials};
+use crate::findings::{all_credentials, backup_in_doubt, credential_names, paused_credentials};
 
 /// What a change of the meta state does to the credentials.
 pub(super) struct Effect {
@@ -175,6 +175,7 @@ fn without_person(state: &MetaState, now_ms: u64) -> WithoutMaker {
     WithoutMaker {
         keys,
         hooks,
+        backup: backup_in_doubt(state, now_ms),
         join_tokens: tokens.count(),
         owner_link: state.owner_link.as_ref().is_some_and(|link| {
             link.user.is_empty() && link.until_ms > now_ms && has_no_person(link.by.as_ref())
@@ -185,7 +186,7 @@ fn without_person(state: &MetaState, now_ms: u64) -> WithoutMaker {
 #[cfg(test)]
 mod tests {
     use folkmoot_audit::Way;
-    use folkmoot_wire::proto::{ApiKey, RoleRecord, SetRole};
+    use folkmoot_wire::proto::{ApiKey, RoleRecord, SetRole, Setting};
     use folkmoot_wire::{RegionId, Slot};
     use serde_json::json;
 
@@ -212,8 +213,14 @@ mod tests {
             role: meta::OWNER.into(),
             ..RoleRecord::default()
         };
+        let series = json!({ "began_ms": 1, "first_new_shard": 1 });
+        let backup = json!({ "location": { "url": "/old" }, "public_key": "", "series": series });
         let state = MetaState {
             apply_version: version::APPLY_SAFE_DEFAULTS,
+            settings: vec![Setting {
+                key: "backup".into(),
+                value: backup.to_string(),
+            }],
             api_keys: vec![
                 key("anns", Some(ann)),
                 key("bobs", Some(bob)),
@@ -225,6 +232,9 @@ mod tests {
         };
         let left = |state: &MetaState| {
             let left = leaves_behind(&callers::owner(Way::Machine, 0), state, bob, 5).unwrap();
+            // The creator of the backup is unknown, so it is named and does not pause.
+            assert_eq!(left.backup, Some(false));
+            assert_eq!(left.without_maker.backup.as_deref(), Some("/old"));
             json!([left.revoked_keys, left.keys, left.without_maker.keys])
         };
         assert_eq!(left(&state), json!([["laptop"], ["bobs"], ["machine"]]));

@@ -1,10 +1,10 @@
-//! The credentials that are paused.
+//! The credentials that are paused, and a backup that a former owner may have set.
 
 use folkmoot_backup::settings::Settings as BackupSettings;
 use folkmoot_moderation::settings::Settings;
 use folkmoot_ops::api::keys::CredentialNames;
 use folkmoot_replication::meta::began_before_18;
-use folkmoot_replication::meta::creators::Credential;
+use folkmoot_replication::meta::creators::{Credential, is_backup_in_doubt};
 use folkmoot_wire::proto::MetaState;
 
 use super::finding::{Area, Finding};
@@ -16,6 +16,20 @@ pub(super) fn of(survey: &Survey) -> Option<Finding> {
     let meaning = "Their creators could no longer create them, so they do not work. The events of hooks wait, the check counts as down, and the backup saves nothing. Adopt those that you still need and trust, and remove the others.";
     let finding = Finding::new(Area::Connections, "credentials_paused", text, meaning);
     (!paused.is_empty()).then(|| finding.because(&paused.to_string()).next("folkmoot adopt"))
+}
+
+pub(super) fn of_backup(survey: &Survey) -> Option<Finding> {
+    let url = backup_in_doubt(survey.placement.state(), survey.now_ms)?;
+    let text = "An owner who has left may have chosen the backup's location";
+    let meaning = "Its creator is unknown, so the backup keeps running. If the location and the recovery key are yours, adopt it. Otherwise begin a backup elsewhere, with a new key.";
+    let finding = Finding::new(Area::Backup, "unknown_backup_creator", text, meaning);
+    Some(finding.because(&url).next("folkmoot adopt --backup"))
+}
+
+/// The URL of the backup, if it runs although an owner who has left may have chosen it.
+pub(crate) fn backup_in_doubt(state: &MetaState, now_ms: u64) -> Option<String> {
+    let settings = BackupSettings::of(state).filter(|settings| settings.series.is_some())?;
+    is_backup_in_doubt(state, now_ms).then_some(settings.location.url)
 }
 
 /// The keys, hooks and bots of the cluster, and its check, backup and old webhooks if it may have any.

@@ -169,6 +169,9 @@ pub struct LeftHook {
 pub struct WithoutMaker {
     pub keys: Vec<String>,
     pub hooks: Vec<u32>,
+    /// The URL of the backup, if its creator is unknown and may be an owner who has left.
+    #[schema(required)]
+    pub backup: Option<String>,
     pub join_tokens: usize,
     pub owner_link: bool,
 }

@@ -361,6 +361,30 @@ fn the_backup_pauses_when_whoever_chose_its_place_leaves() {
 }
 
 #[test]
+fn the_backup_of_an_unknown_creator_keeps_running_in_doubt() {
+    let judge = |state: &MetaState| {
+        let pause = Credential::Backup(state.backup_by.as_ref()).pause(state, NOW);
+        (pause, is_backup_in_doubt(state, NOW))
+    };
+    // An earlier release has set it, or a key whose own creator is unknown.
+    for creator in [None, Some(by("", "old"))] {
+        let state = &mut cluster(version::APPLY_CREDENTIALS);
+        must(state, add_key("old", None));
+        must(state, Op::RaiseApplyVersion(version::APPLY_SAFE_DEFAULTS));
+        state.backup_by = creator;
+        assert_eq!(judge(state), (None, false));
+        must(state, disable("bob"));
+        assert_eq!(judge(state), (None, true));
+        let adopt = AdoptCredentials {
+            backup: true,
+            ..AdoptCredentials::default()
+        };
+        must(state, Op::AdoptCredentials(adopt));
+        assert_eq!(judge(state), (None, false));
+    }
+}
+
+#[test]
 fn webhooks_of_an_earlier_release_wait_for_adoption_once_an_owner_has_left() {
     let is_paused = |state: &MetaState| is_webhook_paused(state, &IncomingWebhook::default(), NOW);
     let state = &mut cluster(version::APPLY_RECOVERY);
