@@ -6,6 +6,7 @@ use std::sync::Arc;
 use bytes::Bytes;
 use folkmoot_replication::meta::creators::Credential;
 pub use folkmoot_replication::meta::creators::{creator_with_key, is_webhook_paused};
+pub use folkmoot_replication::meta::{OLD_WEBHOOK_REFUSED, has_refused_old_webhook};
 use folkmoot_wire::limits::SECRET_LEN;
 use folkmoot_wire::proto::{BotRecord, BotsValue, MetaState, Row, row};
 use folkmoot_wire::{ClientMsgId, Fault, GroupId, UserId, id_text};

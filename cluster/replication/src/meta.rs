@@ -51,7 +51,10 @@ pub use makers::role_of_maker;
 pub use retention::PAUSED;
 pub use roles::{check_mark, is_disabling, role_record};
 pub use team::{ALL_KINDS, APPLICANT, BUILT_IN_KINDS, GUEST, MEMBER, NEARBY, PACKETS, UserRight};
-pub use times::{OWNER_LEFT, OWNERS_SEARCHED, began_before_18, upgraded_ms};
+pub use times::{
+    OLD_WEBHOOK_REFUSED, OWNER_LEFT, OWNERS_SEARCHED, began_before_18, has_refused_old_webhook,
+    upgraded_ms,
+};
 
 /// The setting with the time of the last `restore --go-live`, in milliseconds since 1970. It only
 /// rises: a cluster that finds a later time in its backup takes itself for replaced.

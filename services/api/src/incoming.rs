@@ -12,10 +12,12 @@ use axum::body::{Body, Bytes};
 use axum::extract::{ConnectInfo, Path, State};
 use axum::routing::post;
 use folkmoot_actions::access::{Credential, judge, person_of, with_mark};
-use folkmoot_ports::bots::{bots_of, is_webhook_paused, parse_webhook_path};
+use folkmoot_ports::bots::{
+    OLD_WEBHOOK_REFUSED, bots_of, has_refused_old_webhook, is_webhook_paused, parse_webhook_path,
+};
 use folkmoot_ports::moderation::ModerationService;
 use folkmoot_ports::{ClusterPort, member_of};
-use folkmoot_wire::proto::{Append, IncomingWebhook, Role};
+use folkmoot_wire::proto::{Append, IncomingWebhook, Role, SetSetting, Setting, meta_command};
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{ClientMsgId, Code, Fault, GroupId, UserId, limits};
 use futures_util::StreamExt;
@@ -27,7 +29,7 @@ use crate::tool_error::ToolError;
 use crate::{answer, slack};
 use admission::Admission;
 
-/// How long a message waits for the home of the webhook's creator.
+/// How long a request waits for the home of the webhook's creator, or for the meta shard.
 const CREATOR_WAIT: Duration = Duration::from_secs(1);
 
 /// What the handler needs.
@@ -113,6 +115,9 @@ async fn check_creator(
         // An application created it.
         let now_ms = cluster_port.wall_ms();
         if is_webhook_paused(cluster_port.placement().state(), webhook, now_ms) {
+            if webhook.key.is_empty() {
+                note_refused_old_webhook(cluster_port, now_ms).await;
+            }
             return Err(ToolError::PROHIBITED);
         }
         return Ok(());
@@ -133,6 +138,19 @@ async fn check_creator(
     let person = person.ok().and_then(Result::ok).flatten();
     let person = with_mark(cluster_port.placement().state(), creator, person_of(person));
     judge(Credential::Standing, &person, cluster_port.wall_ms()).map_err(|_| ToolError::PROHIBITED)
+}
+
+/// Lets the findings name the pause. After a failure, the next refusal tries again.
+async fn note_refused_old_webhook(cluster_port: &dyn ClusterPort, now_ms: u64) {
+    if has_refused_old_webhook(cluster_port.placement().state(), now_ms) {
+        return;
+    }
+    let setting = Some(Setting {
+        key: OLD_WEBHOOK_REFUSED.to_owned(),
+        value: now_ms.to_string(),
+    });
+    let note = meta_command::Op::SetSetting(SetSetting { setting });
+    let _ = timeout(CREATOR_WAIT, cluster_port.change_cluster(note)).await;
 }
 
 /// The beginning of a body, and whether more followed. Discards the rest, because many clients

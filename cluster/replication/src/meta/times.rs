@@ -11,6 +11,10 @@ const AHEAD_MAX_MS: u64 = 10 * 60_000;
 pub const OWNER_LEFT: &str = "owner_left";
 /// When a node finished searching the audit log for departures that [`OWNER_LEFT`] lacks.
 pub const OWNERS_SEARCHED: &str = "former_owners_searched";
+/// When a node refused a paused webhook that names no key. Nodes note it once in [`REFUSAL_LASTS_MS`].
+pub const OLD_WEBHOOK_REFUSED: &str = "old_webhook_refused";
+/// How long such a refusal shows that these webhooks are in use.
+const REFUSAL_LASTS_MS: u64 = 7 * 24 * 3_600_000;
 /// When the cluster rose to apply version 18.
 pub(super) const UPGRADED_TO_18: &str = "upgraded_to_18";
 
@@ -51,6 +55,14 @@ pub fn upgraded_ms(state: &MetaState) -> Option<u64> {
 #[must_use]
 pub fn began_before_18(state: &MetaState) -> bool {
     get(state, UPGRADED_TO_18).is_some()
+}
+
+/// Whether a paused webhook that names no key was refused lately. Nothing else tells the cluster that
+/// it has such webhooks, because they are stored in their groups.
+#[must_use]
+pub fn has_refused_old_webhook(state: &MetaState, now_ms: u64) -> bool {
+    let refused_ms = get(state, OLD_WEBHOOK_REFUSED);
+    refused_ms.is_some_and(|refused_ms| now_ms.saturating_sub(refused_ms) < REFUSAL_LASTS_MS)
 }
 
 #[cfg(test)]

@@ -3,15 +3,18 @@
 use folkmoot_backup::settings::Settings as BackupSettings;
 use folkmoot_moderation::settings::Settings;
 use folkmoot_ops::api::keys::CredentialNames;
-use folkmoot_replication::meta::began_before_18;
 use folkmoot_replication::meta::creators::{Credential, is_backup_in_doubt};
+use folkmoot_replication::meta::{began_before_18, has_refused_old_webhook};
 use folkmoot_wire::proto::MetaState;
 
 use super::finding::{Area, Finding};
 use crate::survey::Survey;
 
 pub(super) fn of(survey: &Survey) -> Option<Finding> {
-    let paused = paused_credentials(survey.placement.state(), survey.now_ms);
+    let state = survey.placement.state();
+    let mut paused = paused_credentials(state, survey.now_ms);
+    // Most clusters have none.
+    paused.old_webhooks &= has_refused_old_webhook(state, survey.now_ms);
     let text = "Keys, hooks, bots, the check or the backup are paused until an owner adopts them";
     let meaning = "Their creators could no longer create them, so they do not work. The events of hooks wait, the check counts as down, and the backup saves nothing. Adopt those that you still need and trust, and remove the others.";
     let finding = Finding::new(Area::Connections, "credentials_paused", text, meaning);
@@ -74,8 +77,10 @@ pub(crate) fn credential_names<'a>(all: impl Iterator<Item = Credential<'a>>) ->
 mod tests {
     use std::sync::Arc;
 
+    use folkmoot_replication::meta::{OLD_WEBHOOK_REFUSED, OWNER_LEFT};
     use folkmoot_replication::placement::Placement;
-    use folkmoot_wire::proto::{ApiKey, Maker, RoleRecord};
+    use folkmoot_wire::proto::{ApiKey, Maker, RoleRecord, Setting};
+    use folkmoot_wire::version;
 
     use super::*;
 
@@ -109,5 +114,46 @@ mod tests {
         };
         assert_eq!(found("owner"), None);
         assert_eq!(found("operator").as_deref(), Some("key deploy, key shop"));
+    }
+
+    /// An upgraded cluster that an owner has left, with this further setting.
+    fn after_departure(setting: (&str, &str), now_ms: u64) -> Survey {
+        let settings = [("upgraded_to_18", "1"), (OWNER_LEFT, "2"), setting];
+        let settings = settings.map(|(key, value)| Setting {
+            key: key.into(),
+            value: value.into(),
+        });
+        let state = MetaState {
+            apply_version: version::APPLY_SAFE_DEFAULTS,
+            settings: settings.into(),
+            ..MetaState::default()
+        };
+        Survey {
+            placement: Arc::new(Placement::new(Arc::new(state))),
+            now_ms,
+            ..Survey::default()
+        }
+    }
+
+    #[test]
+    fn old_webhooks_are_a_finding_only_while_some_are_refused() {
+        let found = |refused_ms: &str, now_ms| {
+            of(&after_departure((OLD_WEBHOOK_REFUSED, refused_ms), now_ms))?.detail
+        };
+        assert_eq!(found("", 5), None);
+        assert_eq!(found("3", 5).as_deref(), Some("any old webhooks"));
+        assert_eq!(found("3", u64::MAX), None);
+    }
+
+    #[test]
+    fn the_backup_of_an_unknown_creator_is_named_and_not_paused() {
+        let backup = r#"{
+            "location": { "url": "/old" },
+            "public_key": "",
+            "series": { "began_ms": 1, "first_new_shard": 1 }
+        }"#;
+        let survey = after_departure(("backup", backup), 5);
+        assert!(of(&survey).is_none());
+        assert_eq!(of_backup(&survey).unwrap().detail.as_deref(), Some("/old"));
     }
 }
