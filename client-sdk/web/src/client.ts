@@ -246,11 +246,12 @@ export class Folkmoot extends ClientRequests {
   /**
    * Reads the mentions of this user, the answers to their messages and the threads that they follow: all unread ones, and
    * some others of the latest conversations. Call it again when the counts in `conversations` change.
+   * With `cached`, it does not ask about a group that had no items when it was opened a moment ago.
    */
-  async inbox(): Promise<InboxPage> {
+  async inbox({ cached = false }: { cached?: boolean } = {}): Promise<InboxPage> {
     const session = await whenOpen(this.need());
     const [{ readInbox }] = await Promise.all([import("./inbox.ts"), this.conversations.whenLoaded()]);
-    const isEmpty = (id: string) => this.openingOf(id)?.hasEmptyInbox();
+    const isEmpty = (id: string) => (cached ? this.openingOf(id)?.hasEmptyInbox() : undefined);
     return readInbox({ session, marks: this.#threadMarks, own: this.#kept, isEmpty }, this.conversations.list);
   }
 

@@ -381,11 +381,11 @@ export class Group extends GroupLive {
 
   /**
    * Reads the settings that are the same for all members. While the group is open, "settings" reports changes.
-   * The first call just after the opening may miss another client's change, which follows as that event.
+   * With `cached`, the first call just after the opening needs no request. A change that it misses follows as that event.
    */
-  async settings(): Promise<GroupSettings> {
+  async settings({ cached = false }: { cached?: boolean } = {}): Promise<GroupSettings> {
     if (this.#session === undefined) await whenOpen(this.need()); // its activation can bring them
-    return (await this.opening.settings()) ?? this.#live.read(this.need());
+    return (cached ? await this.opening.settings() : undefined) ?? this.#live.read(this.need());
   }
 
   /** The settings as this client knows them; undefined before `settings()`. */

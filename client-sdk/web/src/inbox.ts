@@ -51,12 +51,13 @@ function inParts<T>(all: readonly T[], size: number): T[][] {
   return Array.from({ length: Math.ceil(all.length / size) }, (_, at) => all.slice(at * size, (at + 1) * size));
 }
 
+const hasItems = ({ mentions, threads = 0 }: Conversation): boolean => mentions + threads > 0;
+
 /** All groups with unread items, and as many recent ones as fit into one request. */
-function groupsToAsk(conversations: readonly Conversation[]): string[] {
-  const hasItems = ({ mentions, threads = 0 }: Conversation): boolean => mentions + threads > 0;
+function groupsToAsk(conversations: readonly Conversation[]): Conversation[] {
   const unread = conversations.filter(hasItems).slice(0, INBOX_GROUPS_MAX);
   const recent = conversations.filter((one) => !hasItems(one)).slice(0, Math.max(0, INBOX_GROUPS - unread.length));
-  return [...unread, ...recent].map(({ group }) => group);
+  return [...unread, ...recent];
 }
 
 async function itemsOf({ session, marks, own }: Sources, inbox: GroupInbox): Promise<InboxItem[]> {
@@ -100,8 +101,8 @@ export async function readInbox(sources: Sources, conversations: readonly Conver
   const items: InboxItem[] = [];
   const unknown: string[] = [];
   const wanted = groupsToAsk(conversations);
-  const areEmpty = await Promise.all(wanted.map(sources.isEmpty));
-  const asked = wanted.filter((_, at) => !areEmpty[at]);
+  const areEmpty = await Promise.all(wanted.map((one) => !hasItems(one) && sources.isEmpty(one.group)));
+  const asked = wanted.filter((_, at) => !areEmpty[at]).map(({ group }) => group);
   for (const groups of inParts(asked, INBOX_GROUPS)) {
     const value = create(GetInboxSchema, { groups: groups.map(groupIdBytes) });
     const answer = await sources.session.request({ case: "getInbox", value }, "inbox");

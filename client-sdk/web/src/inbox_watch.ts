@@ -40,7 +40,7 @@ export function watchInbox(client: Folkmoot, listener: (state: InboxState) => vo
   const check = async (): Promise<void> => {
     if (last.version !== version() || (!client.away && Date.now() - last.time >= INBOX_REFRESH_MS)) {
       last = { version: version(), time: Date.now() };
-      state = await client.inbox().then(
+      state = await client.inbox({ cached: true }).then(
         (page) => ({ page }),
         (error: unknown) => ({ page: state.page, error: asError(error) }),
       );

@@ -1,6 +1,6 @@
 /**
  * Asks for the `Opening` of a group, and passes its parts on. It then answers for a short time the questions with which
- * an application begins to show the group.
+ * an application begins to show the group, if they allow a `cached` answer.
  */
 import type { GetOpening, Opening } from "./gen/folkmoot/v1/client_pb.ts";
 import type { GroupSettings, LiveSettings } from "./group_settings.ts";

@@ -50,9 +50,12 @@ export class Scheduled {
     this.#id = group;
   }
 
-  /** The messages of this user in the group, the earliest first. */
-  async list(): Promise<readonly ScheduledMessage[]> {
-    if (await this.#client.openingOf(this.#id)?.hasNothingScheduled()) return [];
+  /**
+   * The messages of this user in the group, the earliest first. With `cached`, the first call needs no request if there
+   * were none when the group was opened a moment ago.
+   */
+  async list({ cached = false }: { cached?: boolean } = {}): Promise<readonly ScheduledMessage[]> {
+    if (cached && (await this.#client.openingOf(this.#id)?.hasNothingScheduled())) return [];
     const { messages } = await this.#client.request({ case: "getScheduled", value: create(GetScheduledSchema, { group: this.#group }) }, "scheduled");
     return messages.map(({ id, atMs, body, thread, replyTo, mentions: users, mentionsAll, alsoInGroup, refused }) => {
       const content = fromBinary(ContentSchema, body);

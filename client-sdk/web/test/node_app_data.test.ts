@@ -40,8 +40,7 @@ test("an admin sets the data of a group, which members see in its settings and i
   const dis = await di.joinGroup(cys.id, "di");
   await assert.rejects(dis.setData({ shop: 4 }), { code: Code.Forbidden });
   await cys.setData({ shop: 3 });
-  await eventually(async () => (await dis.settings()).data !== undefined, "the data in the settings");
-  assert.deepEqual(dis.knownSettings?.data, { shop: 3 });
+  assert.deepEqual((await dis.settings()).data, { shop: 3 });
   const { conversations } = await node.connect("di");
   await eventually(() => conversations.list[0]?.data?.shop === 3, "the data in the list");
   await cys.setData(null);

@@ -69,8 +69,8 @@ test("counts, values and the number of viewers arrive, and the log does not grow
   assert.equal((await bob.info()).head?.seq, head?.seq);
 
   await group.set({ membersSendValues: true });
-  await eventually(async () => (await bob.settings()).membersSendValues === true, "the setting");
-  assert.equal(bob.knownSettings?.watchable, true);
+  const { watchable, membersSendValues } = await bob.settings();
+  assert.deepEqual([watchable, membersSendValues], [true, true]);
   client.close();
   await eventually(() => bob.viewers === 1, "one viewer less");
 });

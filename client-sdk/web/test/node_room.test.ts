@@ -85,7 +85,8 @@ test("a viewer arrives with at most 8 requests, answers messages with read marks
   const group = await client.joinGroup(host.id, "bob");
   const { view, threads } = group;
   assert.equal(threads.followed.size, 0);
-  await Promise.all([group.settings(), new Scheduled(client, group.id).list(), client.inbox()]);
+  const cached = { cached: true };
+  await Promise.all([group.settings(cached), new Scheduled(client, group.id).list(cached), client.inbox(cached)]);
   const reads = async (seq: number) => {
     await eventually(() => view.get(seq) !== undefined && row()?.headSeq === seq, "the message and its row");
     group.markSeen();

@@ -22,7 +22,6 @@ test("the settings of a group reach its members, and rules apply to them", async
   const said = await bobs.send("hello").done;
   // The leader of a new shard learns a moment later that all nodes know settings.
   await eventually(async () => anns.set({ topic: "Oolong" }).then(() => true, () => false), "the first change");
-  await eventually(async () => (await bobs.settings()).topic === "Oolong", "the topic");
   let seen: GroupSettings = await bobs.settings();
   bobs.on("settings", (settings) => void (seen = settings));
   assert.deepEqual([seen.name, seen.topic, seen.open, seen.direct, seen.rules], ["lounge", "Oolong", true, false, Rules.none]);

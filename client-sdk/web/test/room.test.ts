@@ -47,14 +47,16 @@ function room(t: TestContext) {
     /** The requests since the last call. */
     asked: () => edge.requests.splice(0).sort().join(" "),
     /** Does what the app does. */
-    async arrive(options: Partial<ConnectOptions> = {}) {
+    async arrive(options: Partial<ConnectOptions> = {}, cached = true) {
       const client = server.connect(options);
       client.people.contacts.get(BOB);
       const { conversations } = client;
       await client.ready;
       const group = client.group(GROUP);
       const { view } = group;
-      const questions = () => Promise.all([group.settings(), new Scheduled(client, GROUP).list(), client.inbox()]);
+      const scheduled = new Scheduled(client, GROUP);
+      const questions = () =>
+        Promise.all([group.settings({ cached }), scheduled.list({ cached }), client.inbox({ cached })]);
       assert.equal(group.threads.followed.size, 0);
       const [settings] = await questions();
       await pass(LIST_PAUSE_MS);
@@ -86,7 +88,7 @@ test("a viewer arrives with four requests, answers messages with none, and retur
   network.cut();
   say("missed");
   log.react(BOB, 300, "👍", true);
-  client.on("welcome", () => void new Scheduled(client, GROUP).list());
+  client.on("welcome", () => void new Scheduled(client, GROUP).list({ cached: true }));
   await pass(2 * LIST_PAUSE_MS);
   assert.equal(asked(), "hello history listGroups");
   assert.deepEqual(edge.hellos.at(-1)?.active[0]?.opening?.profileVersion, profileOf(log).version);
@@ -119,6 +121,12 @@ test("without an opening, the client sends the single requests, but none for all
     await pass(LIST_PAUSE_MS);
   }
   assert.deepEqual([asked(), row()?.unread], ["markRead markRead markRead", 0]);
+});
+
+test("without `cached`, the client asks the server each question", async (t) => {
+  const { asked, arrive } = room(t);
+  await arrive({}, false);
+  assert.equal(asked(), "activate getInbox getScheduled getSettings hello history listGroups");
 });
 
 test("an admin who has lost the role during an absence is none after it", async (t) => {

@@ -19,7 +19,7 @@ export function useReadSettings(group: Group): void {
   const isOnline = chat.client.state === "online";
   useEffect(() => {
     // Without them, the group looks like one without rules, and the server refuses what is not allowed.
-    if (isOnline && group.knownSettings === undefined) chat.ready(group.id).then(() => group.settings()).catch(() => {});
+    if (isOnline && group.knownSettings === undefined) chat.ready(group.id).then(() => group.settings({ cached: true })).catch(() => {});
   }, [chat, group, isOnline]);
 }
 

@@ -36,7 +36,7 @@ function useScheduled(group: Group, scheduled: Scheduled): readonly ScheduledMes
       const next = list.find(({ error }) => error === undefined);
       if (next !== undefined) timer = window.setTimeout(askAgain, Math.min(WAIT_MOST_MS, Math.max(0, next.time - Date.now()) + ASK_AFTER_MS));
     };
-    scheduled.list().then(show, () => {}); // the next session asks again
+    scheduled.list({ cached: true }).then(show, () => {}); // the next session asks again
     return () => {
       isCurrent = false;
       clearTimeout(timer);

@@ -14,7 +14,7 @@ export async function findNotesToSelf(chat: Chat): Promise<string | undefined> {
   for (const { group: id } of conversations.list.filter((one) => isMarkedAsSaved(one) || SAVED_NAMES.includes(one.name))) {
     // Anybody can give a group this mark and add the user to it.
     const group = await chat.ready(id);
-    const settings = group.knownSettings ?? (await group.settings());
+    const settings = group.knownSettings ?? (await group.settings({ cached: true }));
     if (isOnlyForOwner(settings) && !settings.dissolved) return id;
   }
   return undefined;
