@@ -1,4 +1,5 @@
-//! A rate limiter with one counter for each key, such as a user or a network.
+//! Rate limits: a counter of used tokens, and a limiter with one counter for each key, such as a
+//! user or a network.
 
 use std::collections::BTreeMap;
 use std::net::{IpAddr, Ipv6Addr};
@@ -17,30 +18,103 @@ pub enum Keys {
     ForgetBeyond(usize),
 }
 
-/// Lets each key use an amount at once, which returns steadily within a period.
-///
-/// The caller passes the `Time`: an instant, or the duration since any start.
-pub struct RateLimiter<Key, Time> {
-    amount: u128,
-    period_ns: u128,
-    keys: Keys,
-    counters: BTreeMap<Key, Counter<Time>>,
-    swept: Option<Time>,
+/// How fast used tokens return, and how many can be in use at once.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct Rate {
+    amount: u64,
+    period_ns: u64,
+    burst: u64,
 }
 
-struct Counter<Time> {
-    /// What the key has used, times the nanoseconds of the period: so nothing is rounded.
+impl Rate {
+    /// `amount` tokens return within each `period`. An `amount` or a `burst` of 0 counts as 1.
+    #[must_use]
+    pub fn new(amount: u64, period: Duration, burst: u64) -> Self {
+        Self {
+            amount: amount.max(1),
+            period_ns: u64::try_from(period.as_nanos()).unwrap_or(u64::MAX).max(1),
+            burst: burst.max(1),
+        }
+    }
+
+    /// How many tokens can be in use at once.
+    #[must_use]
+    pub fn burst(self) -> u64 {
+        self.burst
+    }
+
+    fn level_of(self, tokens: u64) -> u128 {
+        u128::from(tokens) * u128::from(self.period_ns)
+    }
+}
+
+/// Counts the tokens that are in use.
+///
+/// The caller passes the `Time`: an instant, or the duration since any start.
+#[derive(Debug)]
+pub struct Counter<Time> {
+    /// The used tokens, times the nanoseconds of the period: so nothing is rounded.
     level: u128,
     at: Time,
 }
 
 impl<Time: Copy + Ord + Sub<Output = Duration>> Counter<Time> {
-    fn level_at(&self, now: Time, amount: u128) -> u128 {
+    /// A counter at zero.
+    #[must_use]
+    pub fn new(now: Time) -> Self {
+        Self { level: 0, at: now }
+    }
+
+    /// How long it takes until `cost` tokens are free.
+    #[must_use]
+    pub fn wait(&self, rate: Rate, cost: u64, now: Time) -> Duration {
+        self.wait_for_room(rate, rate.level_of(cost), now)
+    }
+
+    /// How long it takes until one of `parts` equal parts of the burst is free.
+    #[must_use]
+    pub fn wait_for_part(&self, rate: Rate, parts: u32, now: Time) -> Duration {
+        let part = rate.level_of(rate.burst) / u128::from(parts.max(1));
+        self.wait_for_room(rate, part, now)
+    }
+
+    /// Counts `cost` tokens as used.
+    pub fn count(&mut self, rate: Rate, cost: u64, now: Time) {
+        self.level = self.level_at(rate, now) + rate.level_of(cost);
+        self.at = self.at.max(now);
+    }
+
+    /// Returns what was counted for something that did not happen.
+    pub fn give_back(&mut self, rate: Rate, cost: u64) {
+        self.level = self.level.saturating_sub(rate.level_of(cost));
+    }
+
+    /// Takes over what is in use at `old`, up to the burst. Both rates must have the same period.
+    pub fn carry_over(&mut self, rate: Rate, old: &Self, old_rate: Rate) {
+        let used = old.level_at(old_rate, self.at);
+        self.level = used.min(rate.level_of(rate.burst));
+    }
+
+    fn wait_for_room(&self, rate: Rate, room: u128, now: Time) -> Duration {
+        let excess = (self.level_at(rate, now) + room).saturating_sub(rate.level_of(rate.burst));
+        let wait_ns = excess.div_ceil(u128::from(rate.amount));
+        Duration::from_nanos(u64::try_from(wait_ns).unwrap_or(u64::MAX))
+    }
+
+    fn level_at(&self, rate: Rate, now: Time) -> u128 {
         // Threads read the clock before they take their turns, so the time can go back.
         let passed = now.max(self.at) - self.at;
-        let returned = passed.as_nanos().saturating_mul(amount);
+        let returned = passed.as_nanos().saturating_mul(u128::from(rate.amount));
         self.level.saturating_sub(returned)
     }
+}
+
+/// Lets each key use an amount at once, which returns steadily within a period.
+pub struct RateLimiter<Key, Time> {
+    rate: Rate,
+    keys: Keys,
+    counters: BTreeMap<Key, Counter<Time>>,
+    swept: Option<Time>,
 }
 
 impl<Key: Ord, Time: Copy + Ord + Sub<Output = Duration>> RateLimiter<Key, Time> {
@@ -48,8 +122,7 @@ impl<Key: Ord, Time: Copy + Ord + Sub<Output = Duration>> RateLimiter<Key, Time>
     #[must_use]
     pub fn new(amount: u64, period: Duration, keys: Keys) -> Self {
         Self {
-            amount: amount.max(1).into(),
-            period_ns: period.as_nanos().max(1),
+            rate: Rate::new(amount, period, amount),
             keys,
             counters: BTreeMap::new(),
             swept: None,
@@ -65,9 +138,10 @@ impl<Key: Ord, Time: Copy + Ord + Sub<Output = Duration>> RateLimiter<Key, Time>
         if matches!(self.keys, Keys::RefuseBeyond(max) if self.lacks_room(key, max)) {
             return SWEEP;
         }
-        let level = self.level(key, now) + u128::from(cost) * self.period_ns;
-        let excess = level.saturating_sub(self.amount * self.period_ns);
-        Duration::from_nanos(excess.div_ceil(self.amount).min(self.period_ns) as u64)
+        let unused = Counter::new(now);
+        let counter = self.counters.get(key).unwrap_or(&unused);
+        let period = Duration::from_nanos(self.rate.period_ns);
+        counter.wait(self.rate, cost, now).min(period)
     }
 
     /// Counts `cost` for the key.
@@ -82,29 +156,28 @@ impl<Key: Ord, Time: Copy + Ord + Sub<Output = Duration>> RateLimiter<Key, Time>
         if matches!(self.keys, Keys::ForgetBeyond(max) if self.lacks_room(&key, max)) {
             self.forget_up_to(self.median_level(now), now);
         }
-        let new = Counter { level: 0, at: now };
+        let new = Counter::new(now);
         let counter = self.counters.entry(key).or_insert(new);
-        counter.level = counter.level_at(now, self.amount) + u128::from(cost) * self.period_ns;
-        counter.at = counter.at.max(now);
+        counter.count(self.rate, cost, now);
         Ok(())
     }
 
     /// Returns what was taken for something that does not count after all.
     pub fn give_back(&mut self, key: &Key, cost: u64) {
-        if let Some(Counter { level, .. }) = self.counters.get_mut(key) {
-            *level = level.saturating_sub(u128::from(cost) * self.period_ns);
+        if let Some(counter) = self.counters.get_mut(key) {
+            counter.give_back(self.rate, cost);
         }
     }
 
     /// How much of its amount the key is using, rounded up.
     #[must_use]
     pub fn used(&self, key: &Key, now: Time) -> u64 {
-        self.level(key, now).div_ceil(self.period_ns) as u64
+        self.level(key, now).div_ceil(self.rate.level_of(1)) as u64
     }
 
     fn level(&self, key: &Key, now: Time) -> u128 {
         let counter = self.counters.get(key);
-        counter.map_or(0, |counter| counter.level_at(now, self.amount))
+        counter.map_or(0, |counter| counter.level_at(self.rate, now))
     }
 
     fn lacks_room(&self, key: &Key, max: usize) -> bool {
@@ -113,14 +186,14 @@ impl<Key: Ord, Time: Copy + Ord + Sub<Output = Duration>> RateLimiter<Key, Time>
 
     fn median_level(&self, now: Time) -> u128 {
         let counters = self.counters.values();
-        let mut levels: Vec<u128> = counters.map(|it| it.level_at(now, self.amount)).collect();
+        let mut levels: Vec<u128> = counters.map(|it| it.level_at(self.rate, now)).collect();
         levels.sort_unstable();
         levels.get(levels.len() / 2).copied().unwrap_or_default()
     }
 
     fn forget_up_to(&mut self, level: u128, now: Time) {
         self.counters
-            .retain(|_, counter| counter.level_at(now, self.amount) > level);
+            .retain(|_, counter| counter.level_at(self.rate, now) > level);
     }
 }
 

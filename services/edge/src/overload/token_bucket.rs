@@ -2,100 +2,81 @@
 
 use std::time::Duration;
 
+use folkmoot_wire::rate_limit::{Counter, Rate};
 use tokio::time::Instant;
-
-const MINUTES_OF_DAY: f64 = 24.0 * 60.0;
 
 /// A token bucket. Once it is empty, it refuses everything until a part of the burst is
 /// available again. So it also refuses the messages that the client had already sent after
 /// the first refused one, and the order of the messages survives the retries.
 #[derive(Debug)]
 pub(super) struct TokenBucket {
-    per_second: f64,
-    burst: f64,
-    /// That part, in tokens.
-    resumes_at: f64,
-    tokens: f64,
-    updated: Instant,
+    rate: Rate,
+    used: Counter<Instant>,
+    /// The burst has this many such parts.
+    parts: u32,
     blocked_until: Option<Instant>,
 }
 
 impl TokenBucket {
     /// A full bucket. `sends`: messages per second, and the largest burst.
     pub(super) fn new(sends: (u32, u32), now: Instant) -> Self {
-        let (per_second, burst) = (f64::from(sends.0.max(1)), f64::from(sends.1.max(1)));
-        Self {
-            per_second,
-            burst,
-            resumes_at: burst / 8.0,
-            tokens: burst,
-            updated: now,
-            blocked_until: None,
-        }
+        let rate = Rate::new(sends.0.into(), Duration::from_secs(1), sends.1.into());
+        Self::full(rate, 8, now)
     }
 
     /// A full bucket that holds the amount of a day, and fills again within one.
     pub(super) fn daily(amount: u64, now: Instant) -> Self {
-        let burst = amount.max(1) as f64;
-        Self {
-            per_second: burst / MINUTES_OF_DAY / 60.0,
-            burst,
-            resumes_at: burst / MINUTES_OF_DAY,
-            tokens: burst,
-            updated: now,
-            blocked_until: None,
-        }
+        let rate = Rate::new(amount, Duration::from_hours(24), amount);
+        Self::full(rate, 24 * 60, now)
     }
 
     /// A full bucket that holds the amount of a minute, and fills again within one.
     pub(super) fn per_minute(amount: u32, now: Instant) -> Self {
+        let rate = Rate::new(amount.into(), Duration::from_mins(1), amount.into());
+        Self::full(rate, 8, now)
+    }
+
+    fn full(rate: Rate, parts: u32, now: Instant) -> Self {
         Self {
-            per_second: f64::from(amount.max(1)) / 60.0,
-            ..Self::new((1, amount), now)
+            rate,
+            used: Counter::new(now),
+            parts,
+            blocked_until: None,
         }
     }
 
-    /// Continues with the rate and the burst of a new bucket. What is used stays used.
+    /// Continues with the rate of a new bucket of the same kind. What is used stays used.
     pub(super) fn change_to(&mut self, mut new: Self) {
-        if (self.per_second, self.burst) == (new.per_second, new.burst) {
-            return;
+        if self.rate != new.rate {
+            new.used.carry_over(new.rate, &self.used, self.rate);
+            *self = new;
         }
-        let since = new.updated.saturating_duration_since(self.updated);
-        let used = self.burst - self.tokens - since.as_secs_f64() * self.per_second;
-        new.tokens -= used.clamp(0.0, new.burst);
-        *self = new;
     }
 
     /// Returns a token that was taken for something that did not happen.
     pub(super) fn give_back(&mut self) {
-        self.tokens = (self.tokens + 1.0).min(self.burst);
+        self.used.give_back(self.rate, 1);
         self.blocked_until = None;
     }
 
     pub(super) fn is_full(&self, now: Instant) -> bool {
-        let since = now.saturating_duration_since(self.updated).as_secs_f64();
-        self.tokens + since * self.per_second >= self.burst
+        self.used.wait(self.rate, self.rate.burst(), now).is_zero()
     }
 
     /// Takes `cost` tokens, or returns how long to wait. A cost above the burst takes the
     /// whole burst.
     pub(super) fn take(&mut self, cost: u32, now: Instant) -> Result<(), Duration> {
-        let cost = f64::from(cost).min(self.burst);
-        let since = now.saturating_duration_since(self.updated).as_secs_f64();
-        self.tokens = (self.tokens + since * self.per_second).min(self.burst);
-        self.updated = now;
+        self.blocked_until = self.blocked_until.filter(|until| now < *until);
         if let Some(until) = self.blocked_until {
-            if now < until {
-                return Err(until - now);
-            }
-            self.blocked_until = None;
+            return Err(until - now);
         }
-        if self.tokens >= cost {
-            self.tokens -= cost;
+        let cost = u64::from(cost).min(self.rate.burst());
+        let wait = self.used.wait(self.rate, cost, now);
+        if wait.is_zero() {
+            self.used.count(self.rate, cost, now);
             return Ok(());
         }
-        let refill = self.resumes_at.max(cost) - self.tokens;
-        let wait = Duration::from_secs_f64(refill / self.per_second);
+        let wait = wait.max(self.used.wait_for_part(self.rate, self.parts, now));
         self.blocked_until = Some(now + wait);
         Err(wait)
     }
@@ -126,6 +107,19 @@ mod tests {
         assert_eq!(taken(start), 24);
         assert_eq!(taken(start + Duration::from_mins(150)), 2);
         assert_eq!(taken(start + Duration::from_hours(72)), 24);
+    }
+
+    #[test]
+    fn used_tokens_stay_used_when_the_limit_changes() {
+        let now = Instant::now();
+        for (amount, left) in [(30, 20), (5, 0)] {
+            let mut groups = TokenBucket::daily(24, now);
+            assert_eq!(groups.take(10, now), Ok(()));
+            groups.change_to(TokenBucket::daily(amount, now));
+            let taken = (0..100).filter(|_| groups.take(1, now).is_ok()).count();
+            assert_eq!(taken, left);
+            assert!(groups.is_full(now + Duration::from_hours(24)));
+        }
     }
 
     #[test]
