@@ -14,6 +14,8 @@ fn all_forms_of_a_time_name_the_same_second() {
         assert_eq!(parse_time(text), Ok(ms), "{text}");
     }
     assert_eq!(parse_time("2026-03-01T02:59:30.25Z"), Ok(ms + 250));
+    assert_eq!(parse_time("@1772333970.25"), Ok(ms + 250));
+    assert_eq!(parse_day("2026-02-23"), Some(monday_of(ms)));
     assert_eq!(day(monday_of(ms)), "2026-02-23");
     assert_eq!(monday_of(monday_of(ms)), monday_of(ms));
 }
@@ -28,7 +30,9 @@ fn an_incomplete_or_impossible_time_is_refused() {
         "2026-02-30T02:59:30Z",
         "2026-03-01T24:00:00Z",
         "2026-03-01T02:59:30Zulu",
+        "1969-12-31T23:59:59Z",
         "@-1",
+        "@1772333970000",
         "@1.é",
     ] {
         assert!(parse_time(text).is_err(), "{text}");
