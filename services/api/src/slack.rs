@@ -35,8 +35,7 @@ pub(crate) struct Posted {
 
 /// Reads the body of a request. `is_partial`: this is only its beginning.
 pub(crate) fn read(body: &[u8], is_partial: bool) -> Result<Posted, ToolError> {
-    let payload = payload::read(body, is_partial).filter(Value::is_object);
-    let payload = payload.ok_or(ToolError::NO_JSON)?;
+    let payload = payload::read(body, is_partial)?;
     let mut converter = Converter::default();
     let mut text = convert(&mut converter, &payload);
     if text.is_empty() {

@@ -3,7 +3,7 @@
 
 use std::collections::BTreeSet;
 
-use encoding_rs::{Encoding, UTF_8, UTF_16BE, UTF_16LE};
+use encoding_rs::{Encoding, UTF_8};
 use folkmoot_wire::{Code, Fault, limits};
 
 /// The titles by which the column with the words is recognised.
@@ -115,16 +115,7 @@ fn decode(file: &[u8], label: &str) -> Result<String, Fault> {
     {
         return Err(invalid("file: is not plain text. Save it as CSV"));
     }
-    let zeros = |first| {
-        file.iter()
-            .skip(first)
-            .step_by(2)
-            .filter(|byte| **byte == 0)
-            .count()
-    };
     let encoding = match label {
-        "" if zeros(1) > file.len() / 4 => UTF_16LE,
-        "" if zeros(0) > file.len() / 4 => UTF_16BE,
         "" => UTF_8,
         _ => Encoding::for_label(label.as_bytes())
             .ok_or_else(|| invalid(format!("encoding: `{label:.40}` is unknown")))?,
@@ -134,7 +125,7 @@ fn decode(file: &[u8], label: &str) -> Result<String, Fault> {
     if let Some(at) = text.find([char::REPLACEMENT_CHARACTER, '\0']) {
         let (line, name) = (text[..at].matches('\n').count() + 1, used.name());
         return Err(invalid(format!(
-            "encoding: line {line} is not {name}. Save the file as UTF-8, or name its encoding, such as windows-1252 or gbk"
+            "encoding: line {line} is not {name}. Save the file as UTF-8, or name its encoding, such as windows-1252, gbk or utf-16le"
         )));
     }
     Ok(text.replace('\u{feff}', ""))

@@ -1,48 +1,39 @@
 //! Finds the JSON in the body of a request. The content type does not matter, because many tools
 //! send a wrong one.
 
+use std::borrow::Cow;
+
+use encoding_rs::UTF_8;
 use serde_json::Value;
 
-/// The JSON of a body: the body itself, or the field `payload` of a form. `is_partial`: the node
-/// has read only the beginning of the body.
-pub(super) fn read(body: &[u8], is_partial: bool) -> Option<Value> {
-    let text = decode(body);
-    let text = text.trim_start();
-    if text.starts_with('{') {
-        return parse(text, is_partial);
+use crate::tool_error::ToolError;
+
+/// The JSON object in a body, which is in UTF-8 unless a byte order mark says otherwise.
+/// `is_partial`: the node has read only the beginning of the body.
+pub(super) fn read(body: &[u8], is_partial: bool) -> Result<Value, ToolError> {
+    let mut decoder = UTF_8.new_decoder();
+    let capacity = decoder.max_utf8_buffer_length(body.len());
+    let mut text = String::with_capacity(capacity.unwrap_or_default());
+    let (_, _, is_malformed) = decoder.decode_to_string(body, &mut text, !is_partial);
+    let json = find_json(text.trim_start()).ok_or(ToolError::NO_JSON)?;
+    // The other fields of a form may be binary.
+    if is_malformed && json.contains(char::REPLACEMENT_CHARACTER) {
+        return Err(ToolError::NOT_UTF8);
     }
-    let field = match text.starts_with("--") {
-        true => multipart_field(text)?.to_owned(),
-        false => {
-            let mut fields = form_urlencoded::parse(text.as_bytes());
-            fields.find(|(name, _)| name == "payload")?.1.into_owned()
-        }
-    };
-    parse(field.trim_start_matches('\u{feff}'), is_partial)
+    let payload = parse(json.trim_start_matches('\u{feff}'), is_partial);
+    payload.filter(Value::is_object).ok_or(ToolError::NO_JSON)
 }
 
-/// Reads UTF-8, and what PowerShell writes: UTF-16 and Latin-1.
-fn decode(body: &[u8]) -> String {
-    let utf16 = |unit: fn([u8; 2]) -> u16| {
-        let (pairs, _) = body.as_chunks::<2>();
-        String::from_utf16_lossy(&pairs.iter().copied().map(unit).collect::<Vec<_>>())
-    };
-    let text = match body {
-        [0xff, 0xfe, ..] | [_, 0, ..] => utf16(u16::from_le_bytes),
-        [0xfe, 0xff, ..] | [0, _, ..] => utf16(u16::from_be_bytes),
-        _ => {
-            let mut text = String::with_capacity(body.len());
-            for chunk in body.utf8_chunks() {
-                text.push_str(chunk.valid());
-                text.extend(chunk.invalid().iter().map(|byte| match byte {
-                    0xa0.. => char::from(*byte),
-                    _ => char::REPLACEMENT_CHARACTER,
-                }));
-            }
-            text
-        }
-    };
-    text.trim_start_matches('\u{feff}').to_owned()
+/// The body itself, or the field `payload` of a form.
+fn find_json(body: &str) -> Option<Cow<'_, str>> {
+    if body.starts_with('{') {
+        return Some(body.into());
+    }
+    if body.starts_with("--") {
+        return multipart_field(body).map(Cow::from);
+    }
+    let mut fields = form_urlencoded::parse(body.as_bytes());
+    Some(fields.find(|(name, _)| name == "payload")?.1)
 }
 
 /// The field `payload` of a multipart form, whose first line is the boundary.

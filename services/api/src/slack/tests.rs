@@ -32,7 +32,7 @@ fn json_and_forms_give_the_same_message() {
     for body in [&form, &format!("token=1&{form}&a=b"), &multipart, &marked] {
         assert_eq!(read(body.as_bytes()), posted, "{body}");
     }
-    for text in [json, &marked, &form] {
+    for text in [&marked, &format!("\u{feff}{form}")] {
         for bytes in [u16::to_le_bytes, u16::to_be_bytes] {
             let body: Vec<u8> = text.encode_utf16().flat_map(bytes).collect();
             assert_eq!(read(&body), posted, "{text}");
@@ -203,9 +203,16 @@ fn the_payload_can_have_the_fields_of_an_attachment() {
 }
 
 #[test]
-fn scripts_may_send_line_breaks_and_latin_1() {
-    let posted = read(b"{\"text\": \"a\n\xfcber\"}").unwrap();
-    assert_eq!(posted.text, "a\nüber");
+fn scripts_may_send_line_breaks() {
+    assert_eq!(text("{\"text\": \"a\nüber\"}").as_deref(), Ok("a\nüber"));
+}
+
+#[test]
+fn a_text_in_an_unknown_encoding_is_refused() {
+    assert_eq!(read(b"{\"text\": \"\xfcber\"}"), Err(ToolError::NOT_UTF8));
+    let with_binary_file = b"--x\r\nContent-Disposition: form-data; name=file\r\n\r\n\xfc\r\n\
+        --x\r\nContent-Disposition: form-data; name=payload\r\n\r\n{\"text\": \"a\"}\r\n--x--\r\n";
+    assert_eq!(read(with_binary_file).unwrap().text, "a");
 }
 
 #[test]

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use anyhow::bail;
-use encoding_rs::{UTF_8, WINDOWS_1252};
+use encoding_rs::UTF_8;
 use folkmoot_actions::people::PersonName;
 
 fn is_target(cell: &str) -> bool {
@@ -30,13 +30,16 @@ fn cells(line: &str) -> Vec<String> {
 /// The targets by the names of people, which are in lower case.
 pub(super) fn parse(bytes: &[u8]) -> anyhow::Result<BTreeMap<String, String>> {
     // A byte order mark overrules the encoding.
-    let text = match UTF_8.decode(bytes) {
-        (text, _, false) => text,
-        _ => WINDOWS_1252.decode(bytes).0,
-    };
+    let (text, used, _) = UTF_8.decode(bytes);
     let mut targets = BTreeMap::new();
     let text = text.replace("\r\n", "\n");
     for (number, line) in (1..).zip(text.split(['\n', '\r'])) {
+        if line.contains([char::REPLACEMENT_CHARACTER, '\0']) {
+            bail!(
+                "line {number} is not {}: save the file as UTF-8",
+                used.name()
+            );
+        }
         match &cells(line)[..] {
             [] => {}
             [first, ..] if first.starts_with('#') => {}

@@ -398,11 +398,16 @@ fn a_map_can_come_from_a_spreadsheet() {
         "\u{feff}person;target\r\n\"zoë\"; account:Zoë Li;\r\n;;\r\n# note\r\nu2;sub:7"
             .as_bytes()
             .to_vec(),
-        b"zo\xeb,account:Zo\xeb Li\rU2,sub:7".to_vec(),
+        "zoë,account:Zoë Li\rU2,sub:7".as_bytes().to_vec(),
         utf16.flat_map(u16::to_le_bytes).collect(),
     ] {
         assert_eq!(map::parse(&bytes).unwrap(), expected);
     }
+    let error = map::parse(b"U2,sub:7\rzo\xeb,account:Zo\xeb Li").unwrap_err();
+    assert_eq!(
+        error.to_string(),
+        "line 2 is not UTF-8: save the file as UTF-8"
+    );
     for (text, line) in [
         ("ada@example.org,ada", "line 1"),
         ("a,sub:1\nb,bo", "line 2"),

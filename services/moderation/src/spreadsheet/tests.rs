@@ -21,7 +21,8 @@ fn all_ways_to_save_a_list_give_the_same_words() {
         "sep=;\nWord;Note\ncafé;a, b\nbuy now;\"c;\n\"\"d\"\"\"",
         "Our list\t\nNo.\tTerm\n1\tcafé\n2\tbuy now\n",
     ] {
-        let utf16 = |bytes: fn(u16) -> [u8; 2]| text.encode_utf16().flat_map(bytes).collect();
+        let marked = format!("\u{feff}{text}");
+        let utf16 = |bytes: fn(u16) -> [u8; 2]| marked.encode_utf16().flat_map(bytes).collect();
         for file in [
             text.as_bytes().to_vec(),
             utf16(u16::to_le_bytes),
@@ -46,6 +47,8 @@ fn a_file_with_two_meanings_needs_a_choice() {
     assert!(words(table, "0", "").starts_with("column: none"));
     assert!(words(b"a\ncaf\xe9", "", "").starts_with("encoding: line 2"));
     assert_eq!(words(b"caf\xe9", "", "windows-1252"), "café");
+    assert!(words(b"a\0b\0", "", "").starts_with("encoding: line 1"));
+    assert_eq!(words(b"a\0b\0", "", "utf-16le"), "ab");
     assert!(words("spam\ncasino\0", "", "").starts_with("encoding: line 2"));
     for useless in [
         "",
