@@ -311,7 +311,7 @@ fn print(report: &Report, is_real: bool, has_links: bool) -> anyhow::Result<()> 
 
 async fn write_links(api: &AdminClient, report: &Report, path: &Path) -> anyhow::Result<()> {
     let mut options = File::options();
-    let mut file = options
+    let file = options
         .write(true)
         .create(true)
         .truncate(true)
@@ -321,7 +321,11 @@ async fn write_links(api: &AdminClient, report: &Report, path: &Path) -> anyhow:
     if file.metadata()?.is_file() {
         let _ = file.set_permissions(Permissions::from_mode(0o600));
     }
-    writeln!(file, "name,email,account,link")?;
+    // Some spreadsheets also end a cell at a semicolon, unless it is in quotes.
+    let mut rows = csv::WriterBuilder::new()
+        .quote_style(csv::QuoteStyle::Always)
+        .from_writer(file);
+    rows.write_record(["name", "email", "account", "link"])?;
     for person in report.without_password() {
         let user = person.user.as_deref().unwrap_or_default();
         let path = format!("/v1/people/{user}/password-link");
@@ -329,10 +333,12 @@ async fn write_links(api: &AdminClient, report: &Report, path: &Path) -> anyhow:
         let account = person.signs_in_as.trim_start_matches("account:");
         let cells = [person.name.as_str(), &person.email, account, &made.link].map(|cell| {
             // A spreadsheet would run a name that begins like a formula.
-            let cell = printable(cell.trim_start_matches(['=', '+', '-', '@', '\t']));
-            format!("\"{}\"", cell.replace('"', "\"\""))
+            printable(cell.trim_start_matches(['=', '+', '-', '@', '\t']))
         });
-        writeln!(file, "{}", cells.join(","))?;
+        rows.write_record(cells)?;
+        // An interrupted command must leave the links that it has made.
+        rows.flush()?;
     }
+    rows.flush()?;
     Ok(())
 }
