@@ -7,7 +7,7 @@ import { join } from "node:path";
 import test from "node:test";
 import { WholeBrowser } from "./browser.mjs";
 import { Demo, shortReplay } from "./program.mjs";
-import { fullSizeTest, size } from "./size.mjs";
+import { fullSizeTest } from "./size.mjs";
 import { Work } from "./work.mjs";
 
 const shots = process.env.SCREENSHOTS;
@@ -38,7 +38,7 @@ const crowdTest = process.env.MEMBERS === undefined ? fullSizeTest : test;
 
 crowdTest(`the page stays fast with a group of ${members} members`, { timeout: 300_000 + 3 * members }, async (t) => {
   // The replay goes to a group that this test does not open.
-  const demo = await Demo.start("--members", String(members), ...size(shortReplay(t), []));
+  const demo = await Demo.start("--members", String(members), ...shortReplay(t));
   const browser = await WholeBrowser.start();
   t.after(async () => {
     await demo.stop();

@@ -136,7 +136,14 @@ async function closeDialogs(user) {
 }
 
 const open = (user, group) => user.browser.value(`void (location.hash = "#/${group}")`);
-const shownGroup = async (user) => (await user.browser.value("location.hash")).split("/")[1];
+
+/** Returns the group to which `lead` leads. After a dialog, the address follows later than the screen. */
+async function groupAfter(user, lead) {
+  const before = await user.browser.value("location.hash");
+  await lead();
+  await user.sees(`location.hash !== "${before}"`, "the address of another group");
+  return (await user.browser.value("location.hash")).split("/")[1];
+}
 
 async function until(isDone) {
   for (let turn = 0; !(await isDone()); turn++) {
@@ -197,13 +204,12 @@ test("ann writes encrypted on two devices, and loses no message", { timeout: 600
   });
 
   await step("a chat has texts, pictures, reactions, edits and drafts, in two tabs", async () => {
-    await newChat("Bob");
+    chat = bob.client.group(await groupAfter(desk, () => newChat("Bob")));
     await desk.reads("Bob", ".conversation-head .line:has(.lock)");
-    chat = bob.client.group(await shownGroup(desk));
     await desk.say(`one ${SECRET} https://${SECRET}.example/ @${SECRET}`);
     await receives(chat, "one");
     const tab = await openPage(t, desk, `${url}#/${chat.id}`, DESK, false);
-    await tab.reads("one", ".timeline");
+    await tab.reads(`one ${SECRET}`, ".timeline");
     await tab.give("paste", `${SECRET}.png`);
     await tab.say(`two ${SECRET}`);
     await receives(chat, "two");
@@ -290,7 +296,7 @@ test("ann writes encrypted on two devices, and loses no message", { timeout: 600
     await open(desk, (await bob.client.openDirect(ann)).id);
     await desk.choose(".above-text", "This chat is not encrypted");
     await desk.reads("Bob", ".conversation-head .line:has(.lock)");
-    assert.equal(await shownGroup(desk), chat.id);
+    await desk.sees(`location.hash === "#/${chat.id}"`, "the address of the encrypted chat");
   });
 
   await step("the worker opens a push", async () => {
@@ -326,9 +332,9 @@ test("ann writes encrypted on two devices, and loses no message", { timeout: 600
     await desk.click("dialog .check input");
     await desk.choose("dialog .known-person", "Bob");
     await look(desk, "new-group");
-    await desk.press("Create", "dialog");
+    const ward = await groupAfter(desk, () => desk.press("Create", "dialog"));
     await desk.reads("Bob can read from here on", ".timeline");
-    group = await cem.client.joinGroup(await shownGroup(desk), "Cem");
+    group = await cem.client.joinGroup(ward, "Cem");
     await desk.reads("Cem is waiting", ".key-bar");
     await desk.reads("1 person waits to be let into Ward", ".key-notices");
     await desk.sees(`/^\\(\\d+\\) Ward/.test(document.title)`, "the count in the title");

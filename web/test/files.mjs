@@ -123,21 +123,28 @@ test("a video and a voice message play from an edge with another name", { timeou
 
   await send(browser, `new Promise((resolve) => {
     const canvas = document.createElement("canvas");
-    const paint = setInterval(() => canvas.getContext("2d").fillRect(Math.random() * 200, 0, 50, 50), 40);
+    let frames = -Infinity;
+    const paint = setInterval(() => {
+      canvas.getContext("2d").fillRect(Math.random() * 200, 0, 50, 50);
+      if (++frames === 25) recorder.stop();
+    }, 40);
     const recorder = new MediaRecorder(canvas.captureStream(25), { mimeType: "video/webm" });
+    // On a busy machine, a second can pass without a frame.
+    recorder.onstart = () => (frames = 0);
     recorder.ondataavailable = ({ data }) => (clearInterval(paint), resolve(new File([data], "clip.webm", { type: "video/webm" })));
     recorder.start();
-    setTimeout(() => recorder.stop(), 1_000);
   })`);
   await browser.until("document.querySelector('.timeline .message:not(.is-pending) .video button')", "the video");
   await browser.click("[aria-label='Record a voice message']");
   await browser.until("document.querySelector('.recorder [role=timer]')?.innerText.endsWith('2')", "two seconds of sound");
   await browser.click("[aria-label='Send the voice message']");
   await browser.until("document.querySelector('.timeline .message:not(.is-pending) .waves')", "the voice message");
-  for (const [kind, button] of [[".timeline video", ".video button"], ["body > audio", ".file:has(.waves) button"]]) {
+  // The player of a voice message goes when it ends, so the page notes what has played.
+  await browser.value(`window.played = {}, addEventListener("timeupdate", ({ target }) => target.currentTime > 0 && (played[target.localName] = target.src), true)`);
+  for (const [kind, button] of [["video", ".video button"], ["audio", ".file:has(.waves) button"]]) {
     await browser.click(`.timeline ${button}`);
-    await browser.until(`(window.played = document.querySelector("${kind}")?.currentTime > 0 && document.querySelector("${kind}").src)`, `${kind} plays`);
-    assert.equal(await browser.value(`new URL(played).host`), edge.host);
+    await browser.until(`played.${kind}`, `the ${kind} plays`);
+    assert.equal(await browser.value(`new URL(played.${kind}).host`), edge.host);
   }
   assert.deepEqual(browser.faults, []);
 });

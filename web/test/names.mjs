@@ -58,6 +58,15 @@ test("only the faces that do not come are asked for, together", async (t) => {
   assert.deepEqual([names.get(me), names.get(ann), names.get(bob)], ["Me", "Ann", "Asked"]);
 });
 
+test("a face that comes just before the request leaves is not asked for, but details are", async (t) => {
+  const { names, asked, push, show } = connected(t);
+  for (const user of [ann, bob]) names.get(user, true);
+  names.extras(bob);
+  for (const user of [ann, bob]) push(user, { name: "Pushed" });
+  await show([ann, bob], 1_000);
+  assert.deepEqual(asked, [[bob]]);
+});
+
 test("neither ten minutes nor a new connection asks for a pushed face, but its details need a request", async (t) => {
   const { names, asked, push, show, reconnect } = connected(t);
   push(ann, { name: "Ann" });

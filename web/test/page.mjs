@@ -105,7 +105,8 @@ test("earlier messages that do not load wait for the user's next attempt", { tim
   const listTop = `document.querySelector("#pane-0 .timeline").getBoundingClientRect().top`;
   await browser.until(atTop(`${button}?.offsetHeight > 0 && ${button}.getBoundingClientRect().bottom <= ${listTop}`), "the button above all messages");
   demo.refuse.history = [];
-  await browser.value(`${button}.click()`);
+  // The button goes while the list is away from its top, as it can be while the rows get their new heights.
+  await browser.until(atTop(`${button} && (${button}.click(), true)`), "the next attempt");
   await browser.until(atTop(`${seqs(0)}[0] === 1`), "the first message");
 });
 

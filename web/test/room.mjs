@@ -25,6 +25,17 @@ const QUIET_MS = size(1_200, 5_000);
 /** Hello carries these, unless it leaves before the page has asked for them. */
 const IN_HELLO = ["Activate", "GetContacts", "GetOwn", "GetOwnKeys"];
 
+/** Runs in the page. A list that stays for two seconds asks for the sender of its last line, so this does not wait for the test. */
+function openWhenListed(name) {
+  const observer = new MutationObserver(() => {
+    const entry = [...document.querySelectorAll(".entry")].find(({ textContent }) => textContent.includes(name));
+    if (entry === undefined) return;
+    observer.disconnect();
+    entry.click();
+  });
+  observer.observe(document, { childList: true, characterData: true, subtree: true });
+}
+
 /** A browser that counts its frames. */
 async function viewer(t, kind) {
   const user = await User.start(t, Browser, "about:blank", 1280, 800);
@@ -188,9 +199,11 @@ test("a viewer sends no more requests than allowed", { timeout: 600_000 }, async
       const url = new URL("v1/ws", server.url.replace("http", "ws"));
       const query = new URLSearchParams({ url, token: await server.node.token(room.subs.component), group: room.id });
       await embedded.browser.go(`${page}?${query}`);
+      const source = `(${openWhenListed})("Room ${members}")`;
+      const script = await app.browser.call("Page.addScriptToEvaluateOnNewDocument", { source });
       await app.browser.go(`${server.url}#name=${room.subs.app}`);
-      await app.choose(".entry", `Room ${members}`);
       await check("arrival", "welcome:");
+      await app.browser.call("Page.removeScriptToEvaluateOnNewDocument", script);
 
       for (let n = 0; n < MESSAGES; n++) await Promise.all([room.post(MESSAGES + n, `message ${n}`), sleep(PAUSE_MS)]);
       const last = WRITERS[(2 * MESSAGES - 1) % Math.min(WRITERS.length, members - 2)];

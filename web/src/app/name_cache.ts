@@ -43,8 +43,9 @@ export class NameCache {
   #faces = new Map<string, number>();
   /** Until when the faces of these senders may still come. */
   #expected = new Map<string, number>();
-  /** Whose details the next request reads, and who is on screen with a face that is still expected. */
-  #wanted = new Set<string>();
+  /** Whom the next request reads, and what the page needs of each. */
+  #wanted = new Map<string, "face" | "details">();
+  /** Who is on screen with a face that is still expected. */
   #late = new Set<string>();
   #timer: ReturnType<typeof setTimeout> | undefined;
   #lateTimer: ReturnType<typeof setTimeout> | undefined;
@@ -110,7 +111,7 @@ export class NameCache {
     const early = this.#names.has(user) ? undefined : this.#client.people.face(user);
     if (early !== undefined) this.#take(user, early);
     if (Date.now() - (this.#faces.get(user) ?? -Infinity) < withinMs) return;
-    if ((this.#expected.get(user) ?? 0) <= Date.now()) return this.#want(user);
+    if ((this.#expected.get(user) ?? 0) <= Date.now()) return this.#want(user, "face");
     this.#late.add(user);
     this.#lateTimer ??= setTimeout(() => this.#wantLate(), LATE_MS);
   }
@@ -215,6 +216,8 @@ export class NameCache {
   }
 
   #pushed(faces: ReadonlyMap<string, Face>): void {
+    // A busy page can miss a face that already waits in its connection.
+    for (const user of faces.keys()) if (this.#wanted.get(user) === "face") this.#wanted.delete(user);
     const changed = [...faces].filter(([user, face]) => this.#take(user, face));
     if (changed.length === 0) return;
     // The name of a deleted account must leave the device at once.
@@ -252,14 +255,14 @@ export class NameCache {
     return Date.now() - (this.#asked.get(user) ?? 0) < FRESH_MS;
   }
 
-  #want(user: string): void {
-    if (this.#isAsked(user) || this.#wanted.has(user) || !isUser(user)) return;
-    this.#wanted.add(user);
+  #want(user: string, what: "face" | "details" = "details"): void {
+    if (this.#isAsked(user) || this.#wanted.get(user) === "details" || !isUser(user)) return;
+    this.#wanted.set(user, what);
     this.#timer ??= setTimeout(() => {
-      const users = [...this.#wanted];
+      const users = [...this.#wanted.keys()];
       this.#timer = undefined;
       this.#wanted.clear();
-      void this.#ask(users);
+      if (users.length > 0) void this.#ask(users);
     }, GATHER_MS);
   }
 

@@ -33,7 +33,9 @@ export function NewConversation({ onClose }: { onClose: () => void }) {
   const { reachesPeople, may, isOnInTeam } = useRights();
   const allowed = { direct: reachesPeople, group: may("create"), join: may("join"), nearby: may("create") && may("invite") && may("join") && isOnInTeam("nearby") };
   const offered = (["direct", "group", "join", "nearby"] as const).filter((one) => allowed[one]);
-  const [kind, setKind] = useState(offered[0]);
+  const [chosen, setChosen] = useState(offered[0]);
+  // The server can name the user's rights after the dialog has opened.
+  const kind = offered.find((one) => one === chosen) ?? offered[0];
   const kinds = { direct: t.newDirect, group: t.newGroup, join: t.joinGroup, nearby: t.nearby };
   const done = (group: string): void => {
     onClose();
@@ -43,7 +45,7 @@ export function NewConversation({ onClose }: { onClose: () => void }) {
     <Dialog title={t.newConversation} onClose={onClose} focusField={!hasScreenKeyboard()}>
       <div className="choices" role="tablist">
         {offered.map((one) => (
-          <button key={one} role="tab" aria-selected={one === kind} onClick={() => setKind(one)}>{kinds[one]}</button>
+          <button key={one} role="tab" aria-selected={one === kind} onClick={() => setChosen(one)}>{kinds[one]}</button>
         ))}
       </div>
       {kind === "direct" ? <Direct onDone={done} /> : kind === "group" ? <NewGroup onDone={done} /> : kind === "join" ? <JoinGroup onDone={done} onClose={onClose} />
