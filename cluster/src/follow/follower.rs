@@ -537,6 +537,7 @@ impl FollowTask {
                     self.unwant(group, &mut update).await?;
                 }
             }
+            Wish::Check(group, head) => self.handle(Event::Check { group, head }).await?,
         }
         Ok(update)
     }

@@ -6,6 +6,7 @@ use std::sync::Arc;
 
 use folkmoot_replication::follow::follower::Reconciled;
 use folkmoot_storage::keys::slots::{Slots, has_slot};
+use folkmoot_wire::proto::Head;
 use folkmoot_wire::{GroupId, NodeId, ShardId};
 use parking_lot::Mutex;
 use tokio::sync::{mpsc, watch};
@@ -15,10 +16,11 @@ use tokio_util::task::TaskTracker;
 use crate::follow::named_groups::NamedGroups;
 use crate::replica::slot_ownership::SlotOwnership;
 
-/// A change of the groups that a follower follows in full.
+/// What this node asks of a follower about a group.
 pub(crate) enum Wish {
     Want(GroupId),
     Unwant(GroupId),
+    Check(GroupId, Box<Head>),
 }
 
 /// A handle on one follower.
@@ -31,7 +33,7 @@ pub struct FollowHandle {
     /// The part of these slots that the upstream has. When it shrinks, the follower has to
     /// start again.
     has: Arc<SlotOwnership>,
-    /// Whether it follows every group in full. Then [`Wish`] has no effect.
+    /// Whether it follows every group in full. Then it needs no [`Wish::Want`].
     all_groups: bool,
     /// The groups that it follows in full.
     wanted: Arc<Mutex<BTreeMap<GroupId, AnswersFrom>>>,
@@ -121,6 +123,11 @@ impl FollowHandle {
             self.wanted.lock().entry(group).or_default();
             let _ = self.wishes.send(Wish::Want(group)).await;
         }
+    }
+
+    /// Repairs the copy of a group that it follows, if it differs from this head of the leader.
+    pub(crate) async fn check(&self, group: GroupId, head: Head) {
+        let _ = self.wishes.send(Wish::Check(group, Box::new(head))).await;
     }
 
     /// Allows the copy of a group to answer reads from this version on.

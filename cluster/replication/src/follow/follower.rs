@@ -69,6 +69,9 @@ impl Config {
 pub enum Event {
     /// A push arrived.
     Push(FollowPush),
+    /// Compare the copy of a group with this head of its leader. No push shows
+    /// that the copy of a quiet group is wrong.
+    Check { group: GroupId, head: Box<Head> },
     /// The answer to [`Fetch::Log`].
     Log { group: GroupId, slice: LogSlice },
     /// The answer to [`Fetch::Rows`].
@@ -298,6 +301,11 @@ impl Follower {
                     self.take(group, &mut out)?;
                 }
                 self.next_watermark = self.next_watermark.max(push.watermark);
+            }
+            Event::Check { group, head } => {
+                if self.follows(&group) && !self.moved.contains_key(&group) {
+                    self.compare(group, &head, &mut out)?;
+                }
             }
             Event::Log { group, slice } => self.log(group, slice, &mut out)?,
             Event::Rows { group, diff } => self.rows(group, diff, &mut out)?,

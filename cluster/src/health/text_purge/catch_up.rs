@@ -149,6 +149,12 @@ async fn update_copy(shared: &Shared, leaders: &Leaders, place: Place) -> Result
     }
     let was_wanted = follower.wants(&group);
     follower.want(group).await;
+    // A follower that has the version already gets no push that would show it the difference.
+    if (shared.reads.head(&place))
+        .is_ok_and(|here| here.is_some_and(|it| it.version == there.version))
+    {
+        follower.check(group, there.clone()).await;
+    }
     let updated = wait_until(&format!("the copy of group {group}"), is_current).await;
     if !was_wanted {
         stop_following(shared, &follower, shard, group).await;

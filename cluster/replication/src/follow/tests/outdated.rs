@@ -173,6 +173,36 @@ fn an_answer_of_an_outdated_upstream_brings_no_deleted_row_back() {
     assert_eq!(head(&*tail.store, group(1)), leader.head(group(1)));
 }
 
+/// The head is the last one of a quiet group, so nothing else makes the follower compare.
+#[test]
+fn a_check_removes_a_wrong_row_from_a_copy_with_the_version_of_its_home() {
+    let (leader, mut other, mut tail) = (voter(), voter(), Tail::new(true));
+    other.join(group(1), user(4));
+    let wrong = log::read_row(&*other.store, &group(1), &RowKey::Member(user(4)));
+    let right = leader.head(group(1));
+    tail.handle(push_of_head(right.clone()));
+    drive(&mut tail, |_, fetch| answer_of(&leader, fetch));
+    tail.handle(push(vec![GroupPush {
+        group: group(1).to_bytes(),
+        head: Some(right.clone()),
+        rows: vec![wrong.expect("reads").expect("a row")],
+        ..GroupPush::default()
+    }]));
+    tail.restart();
+    drive(&mut tail, |_, fetch| answer_of(&leader, fetch));
+    assert_eq!(
+        head(&*tail.store, group(1)).rows_count,
+        right.rows_count + 1
+    );
+
+    tail.handle(Event::Check {
+        group: group(1),
+        head: Box::new(right.clone()),
+    });
+    drive(&mut tail, |_, fetch| answer_of(&leader, fetch));
+    assert_eq!(head(&*tail.store, group(1)), right);
+}
+
 /// Both copies began late, so both have version 0. The relay lacks a cursor, and
 /// its head tells of an earlier deletion of tombstones.
 #[test]
