@@ -75,106 +75,106 @@ macro_rules! commands {
 commands! {
     // For a group that is at home in this shard: `fn(&mut Group, Op) -> Answer`.
     group: {
-        Append:         append_for_user,            APPLY_OLDEST;
-        Cursors:        row_commands::move_cursors, APPLY_OLDEST;
-        SelfRows:       row_commands::merge_selves, APPLY_OLDEST;
-        Collect:        tombstones::collect,        APPLY_OLDEST;
-        CutLog:         cut::cut,                   APPLY_RETENTION;
-        DropCopies:     holds::drop_copies,         APPLY_MODERATION;
-        AddPart:        archive::add_part,          APPLY_ARCHIVE;
-        ReplacePart:    archive::replace_part,      APPLY_ARCHIVE;
-        Delivery:       deliveries::deliver,        APPLY_OLDEST;
+        Append:         append_for_user,            APPLY_12;
+        Cursors:        row_commands::move_cursors, APPLY_12;
+        SelfRows:       row_commands::merge_selves, APPLY_12;
+        Collect:        tombstones::collect,        APPLY_12;
+        CutLog:         cut::cut,                   APPLY_15;
+        DropCopies:     holds::drop_copies,         APPLY_16;
+        AddPart:        archive::add_part,          APPLY_16;
+        ReplacePart:    archive::replace_part,      APPLY_16;
+        Delivery:       deliveries::deliver,        APPLY_12;
         // Changes nothing before `AskToJoin` has made an applicant.
-        TurnDown:       applicants::turn_down,      APPLY_OLDEST;
-        NewDelivery:    deliveries::deliver,        APPLY_CHAT;
-        React:          reactions::react,           APPLY_CHAT;
-        Vote:           polls::vote,                APPLY_CHAT;
-        ClosePoll:      polls::close,               APPLY_CHAT;
-        Take:           packets::take,              APPLY_CHAT;
-        SettlePacket:   packets::settle,            APPLY_CHAT;
-        ChangeAccount:  balances::change_account,   APPLY_CHAT;
-        SetInvite:      invites::set,               APPLY_CHAT;
-        AskToJoin:      applicants::ask_to_join,    APPLY_CHAT;
-        SetPerson:      person::set,                APPLY_CHAT;
-        SetDetails:     person::set_details,        APPLY_APP_DATA;
-        SetContact:     contacts::set,              APPLY_CHAT;
-        SetOwn:         private::set,               APPLY_CHAT;
-        Tell:           private::send_notice,       APPLY_CHAT;
-        ChangePush:     push::change,               APPLY_CHAT;
-        ChangePushWithKey: push::change,            APPLY_PUSH_KEYS;
-        ChangePushWithCall: push::change_with_call, APPLY_CALLS;
-        ChangeBots:     bots::change,               APPLY_CHAT;
-        EditNote:       notes::edit,                APPLY_NOTES;
-        RemoveNote:     notes::remove,              APPLY_NOTES;
-        RestartNote:    notes::restart,             APPLY_NOTE_VERSIONS;
-        SetSticker:     stickers::set,              APPLY_NOTES;
-        AddScheduled:   scheduled::add,             APPLY_NOTES;
-        MoveScheduled:  scheduled::reschedule,      APPLY_NOTES;
-        ReplaceScheduled: scheduled::replace,       APPLY_EDITS_SCHEDULED;
-        SendScheduled:  scheduled::send,            APPLY_NOTES;
-        ChangeSignIn:   credentials::change,        APPLY_ACCOUNTS;
-        SetAccountInvite: invites::set_for_accounts, APPLY_ACCOUNTS;
-        SetGuestInvite: invites::set_for_guests,    APPLY_TEAMS;
-        SetKind:        person::set_kind,           APPLY_TEAMS;
-        SetQuietTime:   person::set_quiet_time,     APPLY_TEAMS;
-        SetOff:         features::set_off,          APPLY_TEAMS;
-        Refuse:         dedup::refusals::refuse_once, APPLY_MODERATION;
-        Reported:       append_reported,            APPLY_MODERATION;
-        SettleFiles:    rule_reports::settle_files, APPLY_MODERATION;
-        Freeze:         freeze::set,                APPLY_MODERATION;
-        SetThread:      threads::mark,              APPLY_THREADS;
-        SetAccess:      access::set,                APPLY_CHAT;
-        BeginSweep:     sweeps::begin,              APPLY_MODERATION;
-        EraseUser:      sweeps::erase_user,         APPLY_MODERATION;
-        AdvanceSweep:   sweeps::advance,            APPLY_MODERATION;
-        ForgetUser:     erasure::forget_user,       APPLY_MODERATION;
-        RecallAll:      erasure::recall_all,        APPLY_MODERATION;
-        TakeDown:       takedown::take_down,        APPLY_RECOVERY;
-        RemoveItems:    made::remove_items,         APPLY_RECOVERY;
-        AddHistory:     history::add,               APPLY_IMPORTS;
-        AppendRecord:   records::append,            APPLY_RECORDS;
-        FileReport:     cases::report,              APPLY_MODERATION;
-        DecideCase:     cases::decide,              APPLY_MODERATION;
-        AnswerCase:     cases::answer,              APPLY_MODERATION;
-        MarkNotice:     case_notices::mark,         APPLY_MODERATION;
-        KeepEvidence:   records::keep,              APPLY_MODERATION;
-        ChangeDevices:  devices::change,            APPLY_ENCRYPTION;
-        EndLeaves:      rekeys::end_leaves,         APPLY_ENCRYPTION;
-        ChangeCall:     calls::change,              APPLY_CALLS;
-        ForApplication: append_for_application,     APPLY_CHAT;
+        TurnDown:       applicants::turn_down,      APPLY_12;
+        NewDelivery:    deliveries::deliver,        APPLY_14;
+        React:          reactions::react,           APPLY_14;
+        Vote:           polls::vote,                APPLY_14;
+        ClosePoll:      polls::close,               APPLY_14;
+        Take:           packets::take,              APPLY_14;
+        SettlePacket:   packets::settle,            APPLY_14;
+        ChangeAccount:  balances::change_account,   APPLY_14;
+        SetInvite:      invites::set,               APPLY_14;
+        AskToJoin:      applicants::ask_to_join,    APPLY_14;
+        SetPerson:      person::set,                APPLY_14;
+        SetDetails:     person::set_details,        APPLY_15;
+        SetContact:     contacts::set,              APPLY_14;
+        SetOwn:         private::set,               APPLY_14;
+        Tell:           private::send_notice,       APPLY_14;
+        ChangePush:     push::change,               APPLY_14;
+        ChangePushWithKey: push::change,            APPLY_15;
+        ChangePushWithCall: push::change_with_call, APPLY_16;
+        ChangeBots:     bots::change,               APPLY_14;
+        EditNote:       notes::edit,                APPLY_15;
+        RemoveNote:     notes::remove,              APPLY_15;
+        RestartNote:    notes::restart,             APPLY_16;
+        SetSticker:     stickers::set,              APPLY_15;
+        AddScheduled:   scheduled::add,             APPLY_15;
+        MoveScheduled:  scheduled::reschedule,      APPLY_15;
+        ReplaceScheduled: scheduled::replace,       APPLY_16;
+        SendScheduled:  scheduled::send,            APPLY_15;
+        ChangeSignIn:   credentials::change,        APPLY_15;
+        SetAccountInvite: invites::set_for_accounts, APPLY_15;
+        SetGuestInvite: invites::set_for_guests,    APPLY_16;
+        SetKind:        person::set_kind,           APPLY_16;
+        SetQuietTime:   person::set_quiet_time,     APPLY_16;
+        SetOff:         features::set_off,          APPLY_16;
+        Refuse:         dedup::refusals::refuse_once, APPLY_16;
+        Reported:       append_reported,            APPLY_16;
+        SettleFiles:    rule_reports::settle_files, APPLY_16;
+        Freeze:         freeze::set,                APPLY_16;
+        SetThread:      threads::mark,              APPLY_16;
+        SetAccess:      access::set,                APPLY_14;
+        BeginSweep:     sweeps::begin,              APPLY_16;
+        EraseUser:      sweeps::erase_user,         APPLY_16;
+        AdvanceSweep:   sweeps::advance,            APPLY_16;
+        ForgetUser:     erasure::forget_user,       APPLY_16;
+        RecallAll:      erasure::recall_all,        APPLY_16;
+        TakeDown:       takedown::take_down,        APPLY_17;
+        RemoveItems:    made::remove_items,         APPLY_17;
+        AddHistory:     history::add,               APPLY_15;
+        AppendRecord:   records::append,            APPLY_15;
+        FileReport:     cases::report,              APPLY_16;
+        DecideCase:     cases::decide,              APPLY_16;
+        AnswerCase:     cases::answer,              APPLY_16;
+        MarkNotice:     case_notices::mark,         APPLY_16;
+        KeepEvidence:   records::keep,              APPLY_16;
+        ChangeDevices:  devices::change,            APPLY_16;
+        EndLeaves:      rekeys::end_leaves,         APPLY_16;
+        ChangeCall:     calls::change,              APPLY_16;
+        ForApplication: append_for_application,     APPLY_14;
     }
     // For a group that changes its home: `fn(&mut State, GroupId, Op) -> Answer`.
     moves: {
-        BeginMove:     moves::begin,           APPLY_OLDEST;
-        FenceGroup:    moves::fence,           APPLY_OLDEST;
-        EndMove:       moves::end,             APPLY_OLDEST;
-        AbortMove:     moves::abort,           APPLY_OLDEST;
-        SetRedirect:   moves::set_redirect,    APPLY_OLDEST;
-        DropGroup:     moves::drop_group,      APPLY_OLDEST;
-        ImportGroup:   import_group::import,   APPLY_OLDEST;
-        ActivateGroup: import_group::activate, APPLY_OLDEST;
-        CancelImport:  import_group::cancel,   APPLY_OLDEST;
+        BeginMove:     moves::begin,           APPLY_12;
+        FenceGroup:    moves::fence,           APPLY_12;
+        EndMove:       moves::end,             APPLY_12;
+        AbortMove:     moves::abort,           APPLY_12;
+        SetRedirect:   moves::set_redirect,    APPLY_12;
+        DropGroup:     moves::drop_group,      APPLY_12;
+        ImportGroup:   import_group::import,   APPLY_12;
+        ActivateGroup: import_group::activate, APPLY_12;
+        CancelImport:  import_group::cancel,   APPLY_12;
     }
     // For the whole shard: `fn(&mut State, Op) -> Answer`.
     shard: {
-        SetApplyVersion: set_apply_version,           APPLY_OLDEST;
-        ResolveUser:     directory::resolve_user,     APPLY_OLDEST;
-        SplitOff:        split::split_off,            APPLY_OLDEST;
-        BeginOutbox:     split::begin_outbox,         APPLY_OLDEST;
-        OutboxAck:       acks::outbox_ack,            APPLY_OLDEST;
+        SetApplyVersion: set_apply_version,           APPLY_12;
+        ResolveUser:     directory::resolve_user,     APPLY_12;
+        SplitOff:        split::split_off,            APPLY_12;
+        BeginOutbox:     split::begin_outbox,         APPLY_12;
+        OutboxAck:       acks::outbox_ack,            APPLY_12;
         // Changes nothing before a red packet has made a task.
-        DueDone:         acks::due_done,              APPLY_OLDEST;
-        KeepPositions:   positions::keep,             APPLY_CHAT;
-        FenceCuts:       fence_cuts,                  APPLY_RETENTION;
-        FenceRecalls:    fence_cuts,                  APPLY_MODERATION;
-        ForgetSubjects:  directory::forget_subjects,  APPLY_MODERATION;
-        ClaimPushToken:  directory::claim_push_token, APPLY_PUSH_OWNERS;
-        ClaimGroupKey:   directory::claim_group_key,  APPLY_LIVE;
+        DueDone:         acks::due_done,              APPLY_12;
+        KeepPositions:   positions::keep,             APPLY_14;
+        FenceCuts:       fence_cuts,                  APPLY_15;
+        FenceRecalls:    fence_cuts,                  APPLY_16;
+        ForgetSubjects:  directory::forget_subjects,  APPLY_16;
+        ClaimPushToken:  directory::claim_push_token, APPLY_15;
+        ClaimGroupKey:   directory::claim_group_key,  APPLY_17;
     }
 }
 
 fn group_id(state: &State, bytes: &[u8]) -> Result<GroupId, Fault> {
-    encrypted::group_id(bytes, state.supports(version::APPLY_ENCRYPTION))
+    encrypted::group_id(bytes, state.supports(version::APPLY_16))
 }
 
 /// Runs the rule for the kind of entry that an append asks for.
@@ -230,7 +230,7 @@ fn append_reported(group: &mut Group, op: Box<Reported>) -> Answer {
 
 /// Judges an append, unless an earlier attempt already has its answer.
 fn append(group: &mut Group, mut append: Append, source: &Source) -> Answer {
-    if group.id().is_record() && group.supports(version::APPLY_RECORDS) {
+    if group.id().is_record() && group.supports(version::APPLY_15) {
         return Err(Code::NotFound.into());
     }
     streamed::take_kind(group, &mut append)?;

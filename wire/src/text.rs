@@ -23,7 +23,7 @@ impl Unit {
     /// What names and short texts are measured in at this apply version.
     #[must_use]
     pub fn of(apply_version: u32) -> Self {
-        match apply_version >= version::APPLY_CHARACTERS {
+        match apply_version >= version::APPLY_15 {
             true => Self::Characters,
             false => Self::Bytes,
         }

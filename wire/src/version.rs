@@ -6,117 +6,29 @@ pub const CLIENT: Range = Range { min: 1, max: 1 };
 pub const NODE: u32 = 1;
 /// The highest apply version that this build supports. It determines the rules by which
 /// all replicas apply commands.
-pub const APPLY: u32 = 18;
+pub const APPLY: u32 = APPLY_18;
 /// The apply version of the last release. A cluster can be upgraded node by node only from this
 /// version: a node refuses its first start beside an older one. An older shard only replays its log,
 /// and is raised before it serves.
-pub const APPLY_LAST_RELEASE: u32 = 17;
-/// The lowest apply version of a released build. The log of every shard begins with its rules.
-pub const APPLY_OLDEST: u32 = 12;
-/// From this apply version on, the rules of the whole chat apply: reactions, polls, red packets,
-/// contacts, invitations, notifications, events, applications and bots.
-pub const APPLY_CHAT: u32 = 14;
-/// From this apply version on, the limits of names and short texts count characters and not
-/// bytes, and every emoji fits into a reaction.
-pub const APPLY_CHARACTERS: u32 = 15;
-/// From this apply version on, a recall deletes the reactions and votes of the members.
-pub const APPLY_DELETES_REACTIONS: u32 = 15;
-/// From this apply version on, a vote or a reaction that changes nothing still overrules older
-/// attempts.
-pub const APPLY_REPEATS_OVERRULE: u32 = 15;
-/// From this apply version on, a token for push notifications has one owner.
-pub const APPLY_PUSH_OWNERS: u32 = 15;
-/// From this apply version on, a device can name a key, an app and Apple's service for development.
-pub const APPLY_PUSH_KEYS: u32 = 15;
-/// From this apply version on, the end of all sessions of a user also removes the user's devices.
-pub const APPLY_SIGN_OUT_ENDS_PUSH: u32 = 15;
-/// From this apply version on, an entry names the key or the webhook that wrote it.
-pub const APPLY_NAMES_WRITERS: u32 = 15;
-/// From this apply version on, an application cannot use one id for commands of two senders.
-pub const APPLY_ONE_SENDER_PER_ID: u32 = 15;
-/// From this apply version on, groups and users have data of the application, and users a picture
-/// and a status.
-pub const APPLY_APP_DATA: u32 = 15;
-/// From this apply version on, groups note which messages have reached their members, and users can
-/// hide what they read.
-pub const APPLY_RECEIPTS: u32 = 15;
-/// From this apply version on, the row of a user contains the user's id in the application.
-pub const APPLY_SUBS: u32 = 15;
-/// From this apply version on, groups can be imported, and users keep a list of the groups that they
-/// have left.
-pub const APPLY_IMPORTS: u32 = 15;
-/// From this apply version on, a group counts its imported messages, and deletes them by their own
-/// time.
-pub const APPLY_LATE_IMPORTS: u32 = 16;
-/// From this apply version on, the id of an entry's event contains its HLC.
-pub const APPLY_EVENT_IDS: u32 = 16;
-/// From this apply version on, webhooks end when their creator is no longer an admin.
-pub const APPLY_ENDS_WEBHOOKS: u32 = 15;
-/// From this apply version on, groups have periods, messages have timers, and leaders cut logs.
-pub const APPLY_RETENTION: u32 = 15;
-/// From this apply version on, groups have notes, stickers and scheduled messages.
-pub const APPLY_NOTES: u32 = 15;
-/// From this apply version on, the home keeps earlier versions of notes, and begins a generation for
-/// a member from whom the group hides its history.
-pub const APPLY_NOTE_VERSIONS: u32 = 16;
-/// From this apply version on, one command replaces a scheduled message.
-pub const APPLY_EDITS_SCHEDULED: u32 = 16;
-/// From this apply version on, people can have accounts, and links can create them.
-pub const APPLY_ACCOUNTS: u32 = 15;
-/// From this apply version on, a ban can have an end.
-pub const APPLY_BANS_END: u32 = 15;
-/// From this apply version on, users keep groups in folders, and mark them as unread.
-pub const APPLY_FOLDERS: u32 = 15;
-/// From this apply version on, regions have records. Builds with it keep roles, and keys with
-/// limits, in the meta shard.
-pub const APPLY_RECORDS: u32 = 15;
-/// From this apply version on, the console can demand a passkey.
-pub const APPLY_ROLE_PASSKEY: u32 = 16;
-/// From this apply version on, an operator can skip an event of a hook.
-pub const APPLY_SKIPPED_EVENTS: u32 = 16;
-/// From this apply version on, credentials record their maker and their time, and disabling a person
-/// ends them for good.
-pub const APPLY_CREDENTIALS: u32 = 16;
-/// From this apply version on, the meta shard records which nodes have the key of the CA.
-pub const APPLY_CA_HOLDERS: u32 = 16;
-/// From this apply version on, accounts have identities at providers, sessions have refresh tokens,
-/// and the meta shard keeps the realms of providers and the roles from their groups.
-pub const APPLY_PROVIDER_PEOPLE: u32 = 16;
-/// From this apply version on, answers count as mentions, and groups can count their threads apart.
-pub const APPLY_THREADS: u32 = 16;
-/// From this apply version on, users have a kind, an end and a quiet time, applications turn features
-/// of groups off, and the meta shard keeps the team and the kinds.
-pub const APPLY_TEAMS: u32 = 16;
-/// The list of a user keeps the seq of each join.
-pub const APPLY_JOINED_SEQ: u32 = 16;
-/// An edit of only the text is refused if the rest of the message has changed meanwhile.
-pub const APPLY_TEXT_EDITS: u32 = 16;
-/// The id of a refused message gets that refusal again, also with other content.
-pub const APPLY_REPEATS_REFUSALS: u32 = 16;
-/// Reports, refusals by word lists and the check, frozen groups, sweeps, erasure and holds of people.
-pub const APPLY_MODERATION: u32 = 16;
-/// Encrypted conversations, and the devices and own keys of users.
-pub const APPLY_ENCRYPTION: u32 = 16;
-/// Voice and video calls.
-pub const APPLY_CALLS: u32 = 16;
-/// The meta shard keeps a configuration for all nodes.
-pub const APPLY_SHARED_CONFIG: u32 = 16;
-/// Nodes can be without votes, and temporary.
-pub const APPLY_NO_VOTES: u32 = 16;
-/// Old entries move into a bucket.
-pub const APPLY_ARCHIVE: u32 = 16;
-/// New dedup records hash their content with XXH3 instead of BLAKE3.
-pub const APPLY_FAST_CONTENT_HASH: u32 = 16;
-/// A move also brings the dedup records of deleted and archived entries.
-pub const APPLY_MOVES_DEDUP: u32 = 16;
-/// From this apply version on, operators can give up or replace what is lost, and access ends by
-/// stricter rules.
-pub const APPLY_RECOVERY: u32 = 17;
-/// Watchable groups, groups with a key of the application, and streamed messages.
-pub const APPLY_LIVE: u32 = 17;
-/// Files have replicas, credentials depend on their creator, providers decide about their accounts,
-/// and expired messages stay hidden.
-pub const APPLY_SAFE_DEFAULTS: u32 = 18;
+pub const APPLY_LAST_RELEASE: u32 = APPLY_17;
+/// Release `05cbebe`, the first one: groups, members, messages and moves. The log of every shard
+/// begins with its rules.
+pub const APPLY_12: u32 = 12;
+/// Release `80ed165`: reactions, polls, red packets, contacts, invitations, notifications, events,
+/// applications and bots.
+pub const APPLY_14: u32 = 14;
+/// Release `87febcc`: accounts, roles, records, retention, imports, notes, stickers, scheduled
+/// messages, receipts, folders, data of the application, and limits that count characters.
+pub const APPLY_15: u32 = 15;
+/// Release `351b374`: threads, teams, moderation, encryption, calls, the archive, the shared
+/// configuration, identities at providers, and credentials that record their creator.
+pub const APPLY_16: u32 = 16;
+/// Release `58b039a`: recovery from losses, stricter rules for the end of access, watchable groups,
+/// groups with a key of the application, and streamed messages.
+pub const APPLY_17: u32 = 17;
+/// Not released yet: files have replicas, credentials depend on their creator, providers decide
+/// about their accounts, and expired messages stay hidden.
+pub const APPLY_18: u32 = 18;
 /// ALPN of native clients.
 pub const ALPN_CLIENT: &[u8] = b"folkmoot/1";
 /// ALPN of browsers, which use WebTransport over HTTP/3.

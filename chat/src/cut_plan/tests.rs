@@ -35,7 +35,7 @@ const fn limits(keep_ms: u64, at_least_ms: u64, dissolved_ms: u64) -> RetentionL
 /// A group with four entries. User 1 is its owner, and 2 an admin.
 fn home() -> Home {
     let mut home = managed();
-    home.raise(version::APPLY_RETENTION);
+    home.raise(version::APPLY_15);
     home
 }
 

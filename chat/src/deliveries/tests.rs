@@ -130,7 +130,7 @@ fn a_group_that_is_listed_again_keeps_the_seq_of_the_join() {
         let change = effect.listed.as_mut().expect("a change");
         (change.source_seq, change.source_quiet, change.listed) = (seq, 1, is_member);
         home.run(vec![command]);
-        home.raise(version::APPLY_JOINED_SEQ);
+        home.raise(version::APPLY_16);
         assert_eq!(
             listed(&home, user(1), group(1)).expect("a row").joined(),
             joined

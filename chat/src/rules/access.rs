@@ -14,8 +14,10 @@ pub(crate) fn set(group: &mut Group, set: SetAccess) -> Answer {
     if set.disabled != Some(false) && group.is_erased()? {
         return done();
     }
+    // Before version 17, a missing self group stays missing. From then on, a change after a loss
+    // creates it.
     if set.after_loss
-        && group.supports(version::APPLY_RECOVERY)
+        && group.supports(version::APPLY_17)
         && let Some(user) = group.id().self_user()
     {
         create::create_self(group, user)?;
@@ -23,9 +25,10 @@ pub(crate) fn set(group: &mut Group, set: SetAccess) -> Answer {
     group.require_self_group()?;
     let before: PersonValue = group.row_or_default(RowKey::Person)?;
     // Enabling counts too, because an earlier release may have disabled the user.
-    let ends_all =
-        set.disabled == Some(!before.disabled) && group.supports(version::APPLY_CREDENTIALS);
-    if ends_all || (set.end_sessions && group.supports(version::APPLY_SIGN_OUT_ENDS_PUSH)) {
+    let ends_all = set.disabled == Some(!before.disabled) && group.supports(version::APPLY_16);
+    // Before version 15, devices outlast a sign-out. From then on, a sign-out removes them, and
+    // from version 16 on so does disabling.
+    if ends_all || (set.end_sessions && group.supports(version::APPLY_15)) {
         push::remove_devices(group)?;
     }
     // A link that was made for a disabled person is their way back. An earlier release has kept the
@@ -48,7 +51,9 @@ pub(crate) fn set(group: &mut Group, set: SetAccess) -> Answer {
     if set.end_sessions {
         person.signed_out_ms = now.millis();
     }
-    if group.supports(version::APPLY_SUBS) && before.sub.is_empty() {
+    // Before version 15, the row lacks the user's id in the application. From then on, the row
+    // keeps it.
+    if group.supports(version::APPLY_15) && before.sub.is_empty() {
         person.sub = set.sub;
     }
     if person == before {

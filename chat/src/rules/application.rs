@@ -32,15 +32,16 @@ pub(crate) fn check(group: &Group, asked: ForApplication) -> Checked<(Append, So
         0 => None,
         _ => Some(ClientMsgId::from_slice(&asked.earlier_id).map_err(invalid)?),
     };
-    let writer = match group.supports(version::APPLY_NAMES_WRITERS) {
+    // Before version 15, an entry does not name its key or webhook. From then on, it does.
+    let writer = match group.supports(version::APPLY_15) {
         true => Writer {
             key_name: asked.key_name,
             webhook_name: asked.webhook_name,
-            webhook_by: match group.supports(version::APPLY_RECOVERY) {
+            webhook_by: match group.supports(version::APPLY_17) {
                 true => asked.webhook_by,
                 false => Bytes::new(),
             },
-            is_team: asked.by_team && group.supports(version::APPLY_SAFE_DEFAULTS),
+            is_team: asked.by_team && group.supports(version::APPLY_18),
         },
         false => Writer::default(),
     };

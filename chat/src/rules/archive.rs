@@ -21,7 +21,7 @@ pub(crate) fn add_part(group: &mut Group, add: AddPart) -> Answer {
         changed,
         ..add.part.unwrap_or_default()
     };
-    if !group.supports(version::APPLY_SAFE_DEFAULTS) {
+    if !group.supports(version::APPLY_18) {
         // Older replicas do not know these fields.
         (value.recalled, value.mentions) = (Vec::new(), Vec::new());
     }
@@ -86,7 +86,7 @@ pub(crate) fn replace_part(group: &mut Group, replace: ReplacePart) -> Answer {
     };
     // An object that begins behind the part's last entry has only blanks: the part was given up.
     // Its files get deleted, so the backup must neither miss them nor bring them back.
-    if group.supports(version::APPLY_RECOVERY) && replace.floor_chain == part.value.chain {
+    if group.supports(version::APPLY_17) && replace.floor_chain == part.value.chain {
         part.value.files.clear();
         part.value.mentions.clear();
     }
@@ -96,7 +96,8 @@ pub(crate) fn replace_part(group: &mut Group, replace: ReplacePart) -> Answer {
     }
     let stale: StalePartValue = group.row_or_default(RowKey::StalePart(part.last))?;
     stale.drop_files(&mut part.value.files);
-    if group.supports(version::APPLY_SAFE_DEFAULTS) {
+    // Before version 18, the new part does not note recalls. From then on, it does.
+    if group.supports(version::APPLY_18) {
         part.note_recalls(&stale);
     }
     if stale.changed == replace.stale_changed {

@@ -81,9 +81,11 @@ pub(crate) fn check_entry(group: &mut Group, request: &Request) -> Checked<()> {
 
 /// Refuses a user whom the other member has blocked, in the same way as their messages.
 pub(crate) fn check(group: &mut Group, user: Option<UserId>) -> Checked<()> {
+    // Before version 17, a mute in a direct chat is not checked here. From then on, it refuses the
+    // command.
     if let Some(user) = user
         && group.id().is_direct()
-        && group.supports(version::APPLY_RECOVERY)
+        && group.supports(version::APPLY_17)
     {
         group.member(user)?.require_unmuted(group.now()?)?;
     }

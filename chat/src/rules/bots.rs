@@ -17,7 +17,7 @@ pub(crate) fn change(group: &mut Group, change: ChangeBots) -> Answer {
         return refuse(Code::Invalid, "the command changes nothing");
     };
     if let Change::AddWebhook(new) = &mut wanted
-        && !group.supports(version::APPLY_SAFE_DEFAULTS)
+        && !group.supports(version::APPLY_18)
     {
         // An older replica would drop these fields.
         new.key.clear();
@@ -35,7 +35,9 @@ pub(crate) fn change(group: &mut Group, change: ChangeBots) -> Answer {
 /// Ends the webhooks of a user who is no longer an admin. The user knows their URLs, and could
 /// otherwise post after a ban.
 pub(super) fn end_webhooks_by(group: &mut Group, user: UserId) -> Result<(), ApplyError> {
-    if !group.supports(version::APPLY_ENDS_WEBHOOKS) {
+    // Before version 15, webhooks outlast the rights of their creator. From then on, they end with
+    // them.
+    if !group.supports(version::APPLY_15) {
         return Ok(());
     }
     let mut value: BotsValue = group.row_or_default(RowKey::Bots)?;

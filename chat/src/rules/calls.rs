@@ -68,12 +68,13 @@ pub(crate) fn take_kind(group: &Group, append: &mut Append, source: &Source) -> 
         return Ok(());
     }
     // Older builds refuse this kind too, with the same code.
-    if !group.supports(version::APPLY_CALLS) {
+    if !group.supports(version::APPLY_16) {
         return refuse(Code::Invalid, TOO_NEW);
     }
     append.kind = Kind::Message as i32;
+    // Before version 17, the field `running` is dropped. From then on, it is kept.
     if let Some(call) = &mut append.call
-        && !group.supports(version::APPLY_RECOVERY)
+        && !group.supports(version::APPLY_17)
     {
         call.running = 0;
     }
@@ -143,7 +144,7 @@ pub(super) fn end_pause(
     };
     if !before.unanswered.as_ref().is_some_and(is_for_caller)
         || append.call.is_some()
-        || !group.supports(version::APPLY_RECOVERY)
+        || !group.supports(version::APPLY_17)
     {
         return Ok(());
     }
@@ -228,7 +229,9 @@ pub(crate) fn change(group: &mut Group, op: ChangeCall) -> Answer {
             put_call(group, value, Some(moved))?;
         }
         (Change::End(end), Ok(call)) if call.forwarder == end.forwarder => {
-            let failed = end.failed && group.supports(version::APPLY_RECOVERY);
+            // Before version 17, a call is never marked as failed. From then on, an answered call
+            // can be.
+            let failed = end.failed && group.supports(version::APPLY_17);
             finish(group, value, call.seq, |line| {
                 line.ended_ms = now_ms;
                 line.failed = failed && line.answered_ms != 0;
@@ -313,7 +316,8 @@ fn answer_ring(group: &mut Group, seq: u64, answer: &AnswerCall, value: GroupVal
         }
     }
     if !answer.accept && value.kind() == GroupKind::Direct {
-        let busy = answer.busy && group.supports(version::APPLY_RECOVERY);
+        // Before version 17, a declined call is never marked as busy. From then on, it can be.
+        let busy = answer.busy && group.supports(version::APPLY_17);
         finish(group, value, seq, |line| {
             (line.declined, line.busy, line.ended_ms) = (true, busy, now_ms);
         })?;

@@ -17,7 +17,9 @@ use crate::state::group::Group;
 
 /// Changes the account of the person of this self group.
 pub(crate) fn change(group: &mut Group, mut command: ChangeSignIn) -> Answer {
-    if !group.supports(version::APPLY_PROVIDER_PEOPLE) {
+    // Before version 16, accounts have no identities at providers. From then on, they can have
+    // them.
+    if !group.supports(version::APPLY_16) {
         without_providers(&mut command)?;
     }
     let most = limits::SIGN_IN_CHANGE_MAX + token_length(&command).min(limits::REFRESH_TOKEN_MAX);
@@ -108,7 +110,7 @@ fn put(group: &mut Group, mut credentials: CredentialsValue) -> Answer {
 
 fn create(group: &mut Group, new: CredentialsValue, held: Option<&CredentialsValue>) -> Answer {
     // An imported person sets the first password with a link.
-    let is_imported = !new.imported_as.is_empty() && group.supports(version::APPLY_IMPORTS);
+    let is_imported = !new.imported_as.is_empty() && group.supports(version::APPLY_15);
     let has_password = !new.name.is_empty() && (!new.password.is_empty() || is_imported);
     let has_provider = !new.issuer.is_empty() && !new.sub.is_empty();
     if has_password == has_provider {
@@ -158,8 +160,8 @@ fn set_password(group: &mut Group, mut held: CredentialsValue, set: SetPassword)
 
 /// A thief of the password may have added a passkey or a provider, so only the link works afterwards.
 fn make_link(group: &mut Group, mut held: CredentialsValue, mut link: PasswordLink) -> Answer {
-    link.by
-        .take_if(|_| !group.supports(version::APPLY_CREDENTIALS));
+    // Before version 16, a link does not record its creator. From then on, it does.
+    link.by.take_if(|_| !group.supports(version::APPLY_16));
     if held.name.is_empty() {
         let detail = "this person signs in at a provider, and has no password here";
         return refuse(Code::Invalid, detail);
@@ -186,7 +188,7 @@ fn make_link(group: &mut Group, mut held: CredentialsValue, mut link: PasswordLi
 
 /// The first key stays, because a browser may have encrypted with it.
 fn set_unsent_key(group: &mut Group, mut held: CredentialsValue, key: Bytes) -> Answer {
-    if !group.supports(version::APPLY_SAFE_DEFAULTS) {
+    if !group.supports(version::APPLY_18) {
         return refuse(Code::UnknownRequest, TOO_NEW);
     }
     if !held.unsent_key.is_empty() {
@@ -210,7 +212,7 @@ fn add_passkey(group: &mut Group, mut held: CredentialsValue, passkey: Passkey) 
         return refuse(Code::Invalid, "the passkey has no id or no key");
     }
     // Otherwise a slow request could undo a password link.
-    let is_of_provider = held.name.is_empty() && group.supports(version::APPLY_PROVIDER_PEOPLE);
+    let is_of_provider = held.name.is_empty() && group.supports(version::APPLY_16);
     if held.password.is_empty() && !is_of_provider {
         return refuse(
             Code::Forbidden,
@@ -267,7 +269,9 @@ fn begin_session(group: &mut Group, held: &CredentialsValue, begin: BeginSession
         false => held.identities.iter().any(is_attached),
     };
     let by_provider = !session.provider.is_empty() && has_provider;
-    let is_proven = match begin.parent != 0 && group.supports(version::APPLY_CREDENTIALS) {
+    // Before version 16, the parent session is ignored. From then on, a session with a parent needs
+    // that parent as proof.
+    let is_proven = match begin.parent != 0 && group.supports(version::APPLY_16) {
         true => sessions::exists(group, begin.parent)?,
         false => by_password || by_passkey || by_provider,
     };

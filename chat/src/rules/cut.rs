@@ -23,7 +23,8 @@ const OPEN_PACKET: &str = "a red packet has not ended yet";
 pub(crate) fn cut(group: &mut Group, cut: CutLog) -> Answer {
     require_current(group, &cut)?;
     require_staying(group)?;
-    if group.id().is_reports() && group.supports(version::APPLY_MODERATION) {
+    // Before version 16, reports are cut like any group. From then on, they have their own rule.
+    if group.id().is_reports() && group.supports(version::APPLY_16) {
         return record_cuts::cut(group, cut.step);
     }
     let (head, value, period) = period_of(group, &cut)?;
@@ -42,7 +43,7 @@ pub(crate) fn cut(group: &mut Group, cut: CutLog) -> Answer {
             done()
         }
         Some(Step::Rows(limit)) => remove_rows(group, &head, &period, value, limit.min(CUT_ROWS)),
-        Some(Step::LateImports(limit)) if group.supports(version::APPLY_LATE_IMPORTS) => {
+        Some(Step::LateImports(limit)) if group.supports(version::APPLY_16) => {
             late_imports::recall_expired(group, &period, limit.min(CUT_TIMERS) as usize)?;
             done()
         }
@@ -96,7 +97,8 @@ pub(super) fn require_staying(group: &mut Group) -> Checked<()> {
 fn period_of(group: &mut Group, cut: &CutLog) -> Checked<(Head, GroupValue, Period)> {
     let (head, value) = group.head()?.zip(group.value()?).ok_or(Code::NotFound)?;
     let mut limits = cut.limits.unwrap_or_default();
-    if !group.supports(version::APPLY_SAFE_DEFAULTS) {
+    // Before version 18, former retention limits are ignored. From then on, they count too.
+    if !group.supports(version::APPLY_18) {
         limits.former = None;
     }
     let period = Period::of(&group.id(), &value, &head, &limits).for_deletion(&head);

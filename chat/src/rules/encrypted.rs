@@ -29,7 +29,7 @@ pub(crate) fn group_id(bytes: &[u8], has_encryption: bool) -> Result<GroupId, Fa
 pub(crate) fn take_parts(group: &Group, append: &mut Append, source: &Source) -> Checked<()> {
     let kind = append.kind();
     // Older builds refuse this kind too, with the same code.
-    if kind == Kind::Rekey && !group.supports(version::APPLY_ENCRYPTION) {
+    if kind == Kind::Rekey && !group.supports(version::APPLY_16) {
         return refuse(Code::Invalid, format!("unknown kind {}", append.kind));
     }
     let Some(parts) = &mut append.encrypted else {
@@ -145,7 +145,9 @@ pub(super) fn admit(
     }
     let mut keys = keys(group)?;
     keys.waiting.push(user.to_bytes());
-    if group.supports(version::APPLY_RECOVERY) {
+    // Before version 17, only the waiting user is noted. From then on, the join is noted with its
+    // change.
+    if group.supports(version::APPLY_17) {
         keys.joins.push(WaitingJoin {
             user: user.to_bytes(),
             change: keys.change + 1,

@@ -69,8 +69,10 @@ pub(crate) fn recall_all(group: &mut Group, recall: RecallAll) -> Answer {
     let now = recall.seqs.iter().filter(|seq| !waiting.contains(*seq));
     let now: Vec<u64> = now.copied().collect();
     holds::require_copies(group, recall.hold_check.as_ref(), &now)?;
+    // Before version 17, the request for the user's items is ignored. From then on, it is carried
+    // out.
     if let Some(times) = recall.items
-        && group.supports(version::APPLY_RECOVERY)
+        && group.supports(version::APPLY_17)
     {
         let user = UserId::from_slice(&recall.user).map_err(invalid)?;
         let held = holds::HeldItems::of(group, recall.hold_check.as_ref())?;

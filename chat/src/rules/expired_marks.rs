@@ -16,7 +16,8 @@ pub(super) fn until_now(
     value: &GroupValue,
     limits: Option<RetentionLimits>,
 ) -> Result<Option<ExpiredMark>, ApplyError> {
-    let Some(limits) = limits.filter(|_| group.supports(version::APPLY_SAFE_DEFAULTS)) else {
+    // Before version 18, the mark stays as it is. From then on, it follows the retention limits.
+    let Some(limits) = limits.filter(|_| group.supports(version::APPLY_18)) else {
         return Ok(value.expired);
     };
     let (head, now_ms) = (group.head()?.unwrap_or_default(), group.proposed().millis());
@@ -39,7 +40,7 @@ pub(super) fn until_now(
 /// The mark of a group that an import creates. Its entries are dated in the past, but no former
 /// limit has ever hidden them.
 pub(super) fn of_new_import(group: &Group, limits: Option<RetentionLimits>) -> Option<ExpiredMark> {
-    let limits = limits.filter(|_| group.supports(version::APPLY_SAFE_DEFAULTS))?;
+    let limits = limits.filter(|_| group.supports(version::APPLY_18))?;
     (limits.former).map(|_| including_former(&GroupValue::default(), &limits))
 }
 
@@ -80,7 +81,7 @@ pub(super) fn before_sweep(
     group: &mut Group,
     limits: Option<RetentionLimits>,
 ) -> Result<(), ApplyError> {
-    let Some(limits) = limits.filter(|_| group.supports(version::APPLY_SAFE_DEFAULTS)) else {
+    let Some(limits) = limits.filter(|_| group.supports(version::APPLY_18)) else {
         return Ok(());
     };
     let mut value = group.value()?.unwrap_or_default();

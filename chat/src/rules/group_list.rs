@@ -38,7 +38,7 @@ fn send(
     let is_removed = value.dissolved && member.status() == MemberStatus::None;
     // Strangers must not fill the self group, by adding and removing its user.
     let has_traces = !is_removed && !member.authority.only_added;
-    let notes_departure = !listed && has_traces && group.supports(version::APPLY_IMPORTS);
+    let notes_departure = !listed && has_traces && group.supports(version::APPLY_15);
     let effect = ListedEffect {
         user: user.to_bytes(),
         listed: Some(ListedBody {
@@ -73,7 +73,7 @@ pub(crate) fn receive(group: &mut Group, effect: &ListedEffect) -> Result<(), Ap
         return Ok(());
     }
     let joined_seq = match held {
-        _ if !change.listed || !group.supports(version::APPLY_JOINED_SEQ) => 0,
+        _ if !change.listed || !group.supports(version::APPLY_16) => 0,
         // A request to join lists the group again for its owner.
         Some(held) if held.listed => held.joined().unwrap_or(0),
         _ => change.source_seq,
@@ -86,7 +86,9 @@ pub(crate) fn receive(group: &mut Group, effect: &ListedEffect) -> Result<(), Ap
         name: change.name.clone(),
     };
     group.put(RowKey::Listed(source), listed)?;
-    if change.left_ms > 0 && group.supports(version::APPLY_IMPORTS) && !group.is_full()? {
+    // Before version 15, a departure leaves no row. From then on, the user keeps a list of the
+    // groups that they have left.
+    if change.left_ms > 0 && group.supports(version::APPLY_15) && !group.is_full()? {
         let key = RowKey::Departure(source);
         let before: DepartureValue = group.row_or_default(key)?;
         let departure = DepartureValue {

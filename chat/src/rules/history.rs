@@ -153,7 +153,8 @@ fn count_messages(
 ) -> Result<(), ApplyError> {
     let counts = |past: &&Past| matches!(past.request.kind, Kind::Message | Kind::Action);
     let added = entries.iter().filter(counts).count() as u64;
-    if added == 0 || !group.supports(version::APPLY_LATE_IMPORTS) {
+    // Before version 16, imported messages are not counted. From then on, the group counts them.
+    if added == 0 || !group.supports(version::APPLY_16) {
         return Ok(());
     }
     let age = group.next_age(value)?;
@@ -164,7 +165,8 @@ fn count_messages(
 
 /// `None`: this entry takes no reactions. A message of an earlier import may be archived by now.
 fn hlc_of_message(group: &mut Group, seq: u64) -> Result<Option<u64>, ApplyError> {
-    let message = if group.supports(version::APPLY_RECOVERY)
+    // Before version 17, archived parts are not searched. From then on, they are.
+    let message = if group.supports(version::APPLY_17)
         && let Some(part) = group.part_with(seq)?
     {
         part.position(seq).filter(|_| part.is_imported_message(seq))

@@ -41,7 +41,9 @@ fn try_again(detail: &str) -> Checked<()> {
 
 /// Refuses a command whose proposer may not know the newest hold.
 pub(super) fn require_known_holds(group: &Group, meta_version: u64) -> Checked<()> {
-    match group.supports(version::APPLY_MODERATION) && meta_version < group.cut_fence() {
+    // Before version 16, the proposer's settings may have any age. From then on, they must have
+    // reached the fence.
+    match group.supports(version::APPLY_16) && meta_version < group.cut_fence() {
         true => try_again("this node does not have the newest settings yet: try again"),
         false => Ok(()),
     }
@@ -54,7 +56,8 @@ pub(crate) fn require_copies(
     check: Option<&HoldCheck>,
     seqs: &[u64],
 ) -> Checked<()> {
-    let Some(check) = check.filter(|_| group.supports(version::APPLY_MODERATION)) else {
+    // Before version 16, holds are not checked. From then on, they are.
+    let Some(check) = check.filter(|_| group.supports(version::APPLY_16)) else {
         return Ok(());
     };
     require_known_holds(group, check.meta_version)?;
@@ -89,7 +92,8 @@ pub(super) struct HeldItems<'a> {
 impl<'a> HeldItems<'a> {
     /// Refuses a check that may lack the newest hold.
     pub(super) fn of(group: &mut Group, check: Option<&'a HoldCheck>) -> Checked<Self> {
-        let Some(check) = check.filter(|_| group.supports(version::APPLY_RECOVERY)) else {
+        // Before version 17, holds do not protect items. From then on, they do.
+        let Some(check) = check.filter(|_| group.supports(version::APPLY_17)) else {
             return Ok(Self::default());
         };
         require_known_holds(group, check.meta_version)?;

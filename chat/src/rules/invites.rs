@@ -118,7 +118,8 @@ fn change(group: &mut Group, set: SetInvite, accounts: bool) -> Answer {
         return refuse(Code::TooLarge, detail);
     }
     invite.by = set.user;
-    invite.made_ms = match group.supports(version::APPLY_CREDENTIALS) {
+    // Before version 16, an invitation does not record its time. From then on, it does.
+    invite.made_ms = match group.supports(version::APPLY_16) {
         true => now,
         false => 0,
     };
@@ -152,7 +153,9 @@ fn check_new(group: &mut Group, mut invite: Invite) -> Checked<Option<Invite>> {
 
 /// Whether the sender has an invitation with which it can join at once.
 pub(super) fn is_invited(group: &mut Group, request: &Request) -> Result<bool, ApplyError> {
-    if !group.supports(version::APPLY_CHAT) || request.subject() != request.sender {
+    // Before version 14, nobody counts as invited. From then on, a user who joins can have an
+    // invitation.
+    if !group.supports(version::APPLY_14) || request.subject() != request.sender {
         return Ok(false);
     }
     let now = group.next_hlc()?.millis();
@@ -180,7 +183,7 @@ pub(super) fn count_join(
     request: &Request,
     value: &GroupValue,
 ) -> Result<(), ApplyError> {
-    if !group.supports(version::APPLY_CHAT) {
+    if !group.supports(version::APPLY_14) {
         return Ok(());
     }
     let (user, pass) = (request.subject(), &request.append.pass);

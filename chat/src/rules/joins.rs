@@ -61,7 +61,7 @@ fn join_with_entry(
     };
     let header = group.commit(request, &sender_nick)?;
     // Earlier messages are not unread. Before this version, that held only for hidden ones.
-    let moves_cursor = value.history_from_join || group.supports(version::APPLY_RECOVERY);
+    let moves_cursor = value.history_from_join || group.supports(version::APPLY_17);
     let start = Start {
         age: Age::of(&header),
         first_seq: header.seq,

@@ -21,7 +21,9 @@ fn key_of(header: &EntryHeader) -> Option<RowKey> {
 
 /// Gives an imported entry a row if it needs one.
 pub(super) fn note(group: &mut Group, header: &EntryHeader) -> Result<(), ApplyError> {
-    match key_of(header).filter(|_| group.supports(version::APPLY_LATE_IMPORTS)) {
+    // Before version 16, a late import gets no row. From then on, it gets one, so that it expires
+    // by its own time.
+    match key_of(header).filter(|_| group.supports(version::APPLY_16)) {
         Some(key) => group.put(key, LateImportValue {}),
         None => Ok(()),
     }

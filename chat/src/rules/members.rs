@@ -25,7 +25,7 @@ pub(crate) fn leave(group: &mut Group, request: &Request) -> Answer {
             return done();
         }
         let value = group.value()?.unwrap_or_default();
-        if value.dissolved && before.is_member() && group.supports(version::APPLY_CHAT) {
+        if value.dissolved && before.is_member() && group.supports(version::APPLY_14) {
             // Even the owner can leave now. This makes no entry: the dissolution is the last one.
             let age = group.next_age(&value)?;
             depart(group, user, &before, age, MemberStatus::Left)?;
@@ -58,7 +58,8 @@ pub(crate) fn leave(group: &mut Group, request: &Request) -> Answer {
 /// Bans a user, who can append nothing after this entry. A further ban replaces the end.
 pub(crate) fn ban(group: &mut Group, request: &Request) -> Answer {
     let (actor, mut subject) = group.require_rank_above_subject(request)?;
-    let until_ms = match group.supports(version::APPLY_BANS_END) {
+    // Before version 15, a ban has no end. From then on, it can have one.
+    let until_ms = match group.supports(version::APPLY_15) {
         true => request.body::<BanBody>()?.until_ms,
         false => 0,
     };
@@ -66,7 +67,8 @@ pub(crate) fn ban(group: &mut Group, request: &Request) -> Answer {
         return done();
     }
     subject.authority.banned_until_ms = until_ms;
-    if subject.is_member() && group.supports(version::APPLY_RECOVERY) {
+    // Before version 17, a ban does not note that it hit a member. From then on, it does.
+    if subject.is_member() && group.supports(version::APPLY_17) {
         subject.authority.banned_as_member = true;
     }
     let header = group.commit(request, actor.nick())?;

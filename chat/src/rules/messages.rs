@@ -103,7 +103,8 @@ pub(crate) fn edit(group: &mut Group, request: &Request) -> Answer {
     }
     encrypted::check_message(group, request)?;
     let header = threads::commit_edit(group, request, &message, actor.nick(), false)?;
-    if (request.append.based_on == 0 || ends_stream) && group.supports(version::APPLY_TEXT_EDITS) {
+    // Before version 16, a message does not note the edit that replaced it. From then on, it does.
+    if (request.append.based_on == 0 || ends_stream) && group.supports(version::APPLY_16) {
         responses.replaced_by = header.seq;
         reactions::put_of_message(group, message.seq, responses)?;
     }
@@ -129,7 +130,9 @@ pub(crate) fn recall(group: &mut Group, request: &Request) -> Answer {
     }
     holds::require_copies(group, request.append.hold_check.as_deref(), &[seq])?;
     let header = group.commit(request, actor.nick())?;
-    if group.supports(version::APPLY_CHAT) && !responses.closed {
+    // Before version 14, a recall leaves pins and responses alone. From then on, it unpins the
+    // message and closes them.
+    if group.supports(version::APPLY_14) && !responses.closed {
         settings::unpin_recalled(group, &request.append.id, seq)?;
         reactions::close(group, seq, responses)?;
     }

@@ -49,7 +49,8 @@ pub(crate) fn edit(group: &mut Group, edit: EditNote) -> Answer {
     if is_new {
         make_room(group)?;
     }
-    if group.supports(version::APPLY_NOTE_VERSIONS) {
+    // Before version 16, a note has no earlier versions. From then on, the home keeps them.
+    if group.supports(version::APPLY_16) {
         let moment = moment(group)?;
         if !value.has_writes() {
             value.first_write = Some(moment);

@@ -28,7 +28,7 @@ pub(crate) fn check_rules(group: &Group, append: &mut Append) -> Checked<()> {
         return Ok(());
     }
     // Older builds refuse this kind too, with the same code.
-    if !group.supports(version::APPLY_CHAT) {
+    if !group.supports(version::APPLY_14) {
         return refuse(Code::Invalid, TOO_NEW);
     }
     append.kind = Kind::Message as i32;

@@ -18,7 +18,7 @@ pub(crate) fn take_rules(group: &Group, append: &mut Append) -> Checked<Option<P
         return Ok(None);
     }
     // Older builds refuse this kind too, with the same code.
-    if !group.supports(version::APPLY_CHAT) {
+    if !group.supports(version::APPLY_14) {
         return refuse(Code::Invalid, TOO_NEW);
     }
     append.kind = Kind::Message as i32;
@@ -73,7 +73,7 @@ pub(crate) fn vote(group: &mut Group, mut vote: Vote) -> Answer {
     own.voted_hlc = vote.hlc;
     if own.choices == vote.choices {
         // The newer timestamp overrules a different vote that is still on its way.
-        if group.supports(version::APPLY_REPEATS_OVERRULE) {
+        if group.supports(version::APPLY_15) {
             reactions::put_of_member(group, vote.seq, user, own)?;
         }
         return done();
@@ -95,7 +95,9 @@ pub(crate) fn vote(group: &mut Group, mut vote: Vote) -> Answer {
 
 /// The row of a poll has all that a vote needs, so an archived poll takes votes without the bucket.
 fn check_voter(group: &mut Group, user: UserId, seq: u64) -> Checked<()> {
-    if !(group.supports(version::APPLY_RECOVERY) && group.is_archived(seq)?) {
+    // Before version 17, a vote is always checked like a reaction. From then on, an archived poll
+    // has its own check.
+    if !(group.supports(version::APPLY_17) && group.is_archived(seq)?) {
         return reactions::check_allowed(group, user, seq);
     }
     let member = group.active_member(user)?;

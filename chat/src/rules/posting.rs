@@ -103,7 +103,9 @@ pub(super) fn check_writer(group: &GroupValue, role: i32) -> Result<(), Fault> {
 
 /// Requires a member who may delete notes and stickers. Returns whether those of others too.
 pub(super) fn require_remover(group: &mut Group, user: UserId) -> Checked<bool> {
-    if !group.id().is_direct() || !group.supports(version::APPLY_RECOVERY) {
+    // Before version 17, removing needs the right to write. From then on, direct chats have their
+    // own rule.
+    if !group.id().is_direct() || !group.supports(version::APPLY_17) {
         return Ok(require_writer(group, user)?.is_admin());
     }
     // A direct chat has no admin, and is read-only after the erasure of one side.
@@ -124,7 +126,7 @@ pub(super) fn check_post(group: &mut Group, request: &Request, actor: &Actor) ->
     }
     // The thread must exist. Otherwise a member could post by answering to nothing.
     let root = group.thread_root(request.sender, request.append.thread)?;
-    let is_for_group = request.append.also_in_group && group.supports(version::APPLY_THREADS);
+    let is_for_group = request.append.also_in_group && group.supports(version::APPLY_16);
     let answers = root.is_some() && !is_for_group;
     if !may_post(&actor.group, role, answers) {
         let detail = "only admins post in this group: answer in a thread";

@@ -18,7 +18,9 @@ const RANGES_OF_FOLDER: usize = 8;
 
 /// Changes what the user of this self group keeps about another group.
 pub(crate) fn set(group: &mut Group, set: SetOwn) -> Answer {
-    let about = encrypted::group_id(&set.group, group.supports(version::APPLY_ENCRYPTION));
+    // Before version 16, the id of an encrypted conversation is invalid. From then on, it is
+    // accepted.
+    let about = encrypted::group_id(&set.group, group.supports(version::APPLY_16));
     let (Some(_), Ok(about)) = (group.id().self_user(), about) else {
         return refuse(Code::Invalid, "the command needs a user and a group");
     };
@@ -61,15 +63,17 @@ fn changed(group: &Group, about: GroupId, mut own: OwnValue, set: SetOwn) -> Che
         }
         hiding::hide(&mut own.hidden, range);
     }
-    if group.supports(version::APPLY_FOLDERS) {
+    // Before version 15, folders and unread marks are ignored. From then on, they are stored.
+    if group.supports(version::APPLY_15) {
         if let Some(folder) = set.folder {
             check_length("folder", &folder, limits::FOLDER_MAX)?;
             own.folder = folder;
         }
         own.marked_unread = set.marked_unread.unwrap_or(own.marked_unread);
     }
+    // Before version 16, an unread mark has no position. From then on, it has one.
     if let Some(is_marked) = set.marked_unread
-        && group.supports(version::APPLY_THREADS)
+        && group.supports(version::APPLY_16)
     {
         own.unread_from = if is_marked { set.unread_from } else { 0 };
     }
@@ -158,7 +162,7 @@ pub(crate) fn receive_notice(group: &mut Group, effect: &ToldEffect) -> Result<(
     if own.notices.len() > limits::NOTICES {
         own.notices.remove(0);
     }
-    if group.supports(version::APPLY_CHARACTERS) {
+    if group.supports(version::APPLY_15) {
         // A page of these rows must fit into a frame.
         let size = |notice: &PrivateNotice| notice.text.len() + notice.bot.len();
         while own.notices.iter().map(size).sum::<usize>() > limits::NOTICES_BYTES {

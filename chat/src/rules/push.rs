@@ -37,11 +37,13 @@ fn change_devices(
         return refuse(Code::TooLarge, detail);
     }
     group.require_self_group()?;
-    if change.retry_at_ms > 0 && group.supports(version::APPLY_SAFE_DEFAULTS) {
+    // Before version 18, the time of a retry is ignored. From then on, it is noted.
+    if change.retry_at_ms > 0 && group.supports(version::APPLY_18) {
         return note_retry(group, change.retry_at_ms);
     }
-    change.claimed &= group.supports(version::APPLY_PUSH_OWNERS);
-    if !group.supports(version::APPLY_SAFE_DEFAULTS) {
+    // Before version 15, the claim of a token is ignored. From then on, a token has one owner.
+    change.claimed &= group.supports(version::APPLY_15);
+    if !group.supports(version::APPLY_18) {
         // An older replica would drop it.
         change.creator = None;
     }

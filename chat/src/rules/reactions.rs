@@ -13,7 +13,7 @@ use crate::state::group::Group;
 
 /// Removed reactions that a row keeps, so that a delayed attempt does not add them again.
 const REMOVED_KEPT: usize = 20;
-/// The longest reaction before [`version::APPLY_CHARACTERS`], in bytes.
+/// The longest reaction before [`version::APPLY_15`], in bytes.
 const EARLIER_EMOJI_MAX: usize = 32;
 
 /// Adds a reaction of a member to a message, or removes it.
@@ -21,7 +21,8 @@ pub(crate) fn react(group: &mut Group, react: React) -> Answer {
     let (Ok(user), Some(reaction)) = (UserId::from_slice(&react.user), react.reaction) else {
         return refuse(Code::Invalid, "the user or the reaction is missing");
     };
-    let max = match group.supports(version::APPLY_CHARACTERS) {
+    // Before version 15, a reaction has a lower limit. From then on, every emoji fits.
+    let max = match group.supports(version::APPLY_15) {
         true if group.id().is_encrypted() => limits::keys::REACTION_MAX,
         true => limits::EMOJI_MAX,
         false => EARLIER_EMOJI_MAX,
@@ -46,7 +47,7 @@ pub(crate) fn react(group: &mut Group, react: React) -> Answer {
         )
     {
         // The newer timestamp overrules the opposite change that is still on its way.
-        if known.hlc < reaction.hlc && group.supports(version::APPLY_REPEATS_OVERRULE) {
+        if known.hlc < reaction.hlc && group.supports(version::APPLY_15) {
             known.hlc = reaction.hlc;
             put_of_member(group, react.seq, user, own)?;
         }
@@ -103,7 +104,9 @@ pub(super) fn close(group: &mut Group, seq: u64, before: ReactionsValue) -> Resu
 
 /// Deletes the rows that say who has reacted to a message, or voted in it.
 fn delete_rows_of_members(group: &mut Group, seq: u64) -> Result<(), ApplyError> {
-    if !group.supports(version::APPLY_DELETES_REACTIONS) || group.is_leaving()? {
+    // Before version 15, the members' reactions and votes outlast a recall. From then on, they are
+    // deleted.
+    if !group.supports(version::APPLY_15) || group.is_leaving()? {
         return Ok(());
     }
     let prefix = [&[RowKind::Reaction as u8][..], &seq.to_be_bytes()].concat();

@@ -18,7 +18,8 @@ use crate::state::sequence::cursor_at;
 /// invalid change is skipped: the edge that sent it saw an older head.
 pub(crate) fn move_cursors(group: &mut Group, batch: CursorBatch) -> Answer {
     let seqs = 1..=group.last_seq()?;
-    let has_receipts = group.supports(version::APPLY_RECEIPTS);
+    // Before version 15, delivery receipts are ignored. From then on, they are stored.
+    let has_receipts = group.supports(version::APPLY_15);
     for change in batch.changes.iter().take(limits::BATCH_COMMANDS) {
         let Ok(user) = UserId::from_slice(&change.user) else {
             continue;
@@ -49,7 +50,8 @@ fn move_cursor(
         }
         group.put(RowKey::Cursor(user), cursor)?;
         let may_pass_edit = seq - before.seq > cursor.count.saturating_sub(before.count);
-        if may_pass_edit && group.supports(version::APPLY_THREADS) {
+        // Before version 16, a cursor does not mark edits as read. From then on, it does.
+        if may_pass_edit && group.supports(version::APPLY_16) {
             threads::read_edits(group, user, seq)?;
         }
     }
@@ -94,7 +96,7 @@ fn merge_self(group: &mut Group, user: UserId, mut own: MemberSelf) -> Result<()
     };
     // The log decides about nicks: a rename is an entry.
     own.nick = member.self_.take().unwrap_or_default().nick;
-    if !group.supports(version::APPLY_CHAT) {
+    if !group.supports(version::APPLY_14) {
         // Older replicas do not know this field.
         own.notify = 0;
     }

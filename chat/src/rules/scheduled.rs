@@ -25,7 +25,8 @@ pub(crate) fn add(group: &mut Group, add: AddScheduled) -> Answer {
     check_allowed(group, user)?;
     let mut message = add.message.unwrap_or_default();
     message.made_ms = 0;
-    message.also_in_group &= group.supports(version::APPLY_THREADS);
+    // Before version 16, `also_in_group` is dropped. From then on, it is kept.
+    message.also_in_group &= group.supports(version::APPLY_16);
     let value: ScheduledValue = group.row_or_default(RowKey::Scheduled(user))?;
     let mut waiting = value.messages.iter();
     if value.finished.contains(&message.id) || waiting.any(|held| held.id == message.id) {
@@ -181,7 +182,8 @@ fn wait(
     at_ms: u64,
 ) -> Result<(), ApplyError> {
     (message.at_ms, message.refused) = (at_ms, 0);
-    if group.supports(version::APPLY_CREDENTIALS) {
+    // Before version 16, rescheduling leaves `made_ms` alone. From then on, it renews it.
+    if group.supports(version::APPLY_16) {
         message.made_ms = group.now()?.millis();
     }
     group.add_due(at_ms, &scheduled_task(group.id(), user, &message));

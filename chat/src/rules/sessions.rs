@@ -10,7 +10,8 @@ use crate::state::group::Group;
 
 /// Adds a session. The least recently used one makes room for it.
 pub(super) fn begin(group: &mut Group, mut session: AccountSession) -> Result<(), ApplyError> {
-    if !group.supports(version::APPLY_CREDENTIALS) {
+    // Before version 16, a session has no end of its own. From then on, it can have one.
+    if !group.supports(version::APPLY_16) {
         session.until_ms = 0;
     }
     update(group, |all, now| {
@@ -52,7 +53,8 @@ pub(super) fn end(group: &mut Group, ends: impl Fn(u64) -> bool) -> Result<(), A
 /// Ends all sessions but `kept` for a new password. Notes which ones, because a time would also
 /// cover a stolen device whose session was ended just before.
 pub(super) fn end_by_password(group: &mut Group, kept: Option<u64>) -> Result<(), ApplyError> {
-    let is_noted = group.supports(version::APPLY_RECOVERY);
+    // Before version 17, sessions that a password ends are not noted. From then on, they are.
+    let is_noted = group.supports(version::APPLY_17);
     update_row(group, |row, _| {
         let noted = &mut row.ended_by_password;
         if is_noted {

@@ -17,7 +17,8 @@ pub(crate) fn set(group: &mut Group, set: SetSticker) -> Answer {
         posting::require_writer(group, user)?;
         features::require(group, GroupFeature::Stickers)?;
     }
-    let added_ms = match group.supports(version::APPLY_RECOVERY) {
+    // Before version 17, a sticker does not record its time. From then on, it does.
+    let added_ms = match group.supports(version::APPLY_17) {
         true => group.now()?.millis(),
         false => 0,
     };

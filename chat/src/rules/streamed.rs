@@ -23,7 +23,7 @@ pub(crate) fn take_kind(group: &Group, append: &mut Append) -> Checked<()> {
         return Ok(());
     }
     // Older builds refuse this kind too, with the same code.
-    if !group.supports(version::APPLY_LIVE) {
+    if !group.supports(version::APPLY_17) {
         return refuse(Code::Invalid, TOO_NEW);
     }
     append.kind &= !APPEND_STREAMED;

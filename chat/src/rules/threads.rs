@@ -45,7 +45,9 @@ pub(super) fn commit_message(
     nick: &str,
 ) -> Result<EntryHeader, ApplyError> {
     let append = &request.append;
-    if (append.thread == 0 && append.reply_to == 0) || !group.supports(version::APPLY_THREADS) {
+    // Before version 16, an answer is committed like any message. From then on, it can count as a
+    // mention and for its thread.
+    if (append.thread == 0 && append.reply_to == 0) || !group.supports(version::APPLY_16) {
         return group.commit(request, nick);
     }
     let root = group.thread_root(request.sender, append.thread)?;

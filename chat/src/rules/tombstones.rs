@@ -91,7 +91,7 @@ pub(crate) fn collect(group: &mut Group, collect: CollectRows) -> Answer {
 
 /// Leaves the traces of members whose rows an earlier apply version has deleted.
 fn remember(group: &mut Group, users: &[Bytes]) -> Answer {
-    if !group.supports(version::APPLY_THREADS) {
+    if !group.supports(version::APPLY_16) {
         return refuse(Code::Invalid, TOO_NEW);
     }
     if group.shared_value()?.is_none_or(|value| value.dissolved) {
@@ -110,7 +110,7 @@ fn remember(group: &mut Group, users: &[Bytes]) -> Answer {
 /// Lets erasures and exports find this group for people who left it before their lists noted that.
 /// An erasure that has missed the group runs again.
 fn tell_authors(group: &mut Group, users: &[Bytes]) -> Answer {
-    if !group.supports(version::APPLY_SAFE_DEFAULTS) {
+    if !group.supports(version::APPLY_18) {
         return refuse(
             Code::Busy,
             "the shard has not finished its upgrade: try again",
@@ -131,7 +131,8 @@ fn tell_authors(group: &mut Group, users: &[Bytes]) -> Answer {
 /// can become one of a team. The user's own list notes no departure if they were only added, or if it
 /// is full, which must not open a closed group.
 fn needs_trace(group: &mut Group, user: UserId) -> Result<bool, ApplyError> {
-    let has_traces = group.supports(version::APPLY_THREADS);
+    // Before version 16, nobody needs a trace. From then on, a user can need one.
+    let has_traces = group.supports(version::APPLY_16);
     let Some(value) = group.shared_value()?.filter(|_| has_traces) else {
         return Ok(false);
     };

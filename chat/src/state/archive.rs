@@ -48,7 +48,8 @@ impl Group<'_> {
 
     /// The same for these encoded headers.
     pub(crate) fn take_headers(&mut self, headers: &[Bytes]) -> Result<(), ApplyError> {
-        match self.supports(version::APPLY_RECOVERY) {
+        // Before version 17, these headers are ignored. From then on, they are kept.
+        match self.supports(version::APPLY_17) {
             true => self.keep_headers(headers),
             false => Ok(()),
         }

@@ -31,7 +31,8 @@ impl Group<'_> {
     /// Lets the erasure of `author` find a text to which their list of groups does not lead: in this
     /// group, or in the row of another `holder` about it.
     pub(crate) fn send_trace(&mut self, author: UserId, holder: UserId) {
-        if self.supports(version::APPLY_MODERATION) {
+        // Before version 16, no trace is sent. From then on, one is.
+        if self.supports(version::APPLY_16) {
             let trace = TraceEffect {
                 group: self.id.to_bytes(),
                 user: holder.to_bytes(),

@@ -17,7 +17,8 @@ const OLD_ROWS: usize = 2 * EVIDENCE_FILES;
 impl Group<'_> {
     /// The files that get a row when an entry with this header and body is committed.
     pub(super) fn files_to_note(&self, header: &EntryHeader, body: &[u8]) -> Vec<ObjectId> {
-        if !self.supports(version::APPLY_MODERATION) {
+        // Before version 16, sent files get no rows. From then on, they do.
+        if !self.supports(version::APPLY_16) {
             return Vec::new();
         }
         let mut named = files::named_by(header, body);

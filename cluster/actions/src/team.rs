@@ -184,8 +184,7 @@ pub async fn leave_groups(
     let placement = cluster_port.placement();
     let state = placement.state();
     // Before this version, a group would not note that the user may return.
-    let Some(team) = of(state).filter(|_| state.apply_version >= version::APPLY_SAFE_DEFAULTS)
-    else {
+    let Some(team) = of(state).filter(|_| state.apply_version >= version::APPLY_18) else {
         return Ok(false);
     };
     let mut left_any = Ok(false);

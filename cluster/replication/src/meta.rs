@@ -183,7 +183,9 @@ fn init(state: &mut MetaState, now: u64, init: InitCluster) -> Result<u32, Fault
         next_region: 1,
         ..MetaState::default()
     };
-    if supports(&made, folkmoot_wire::version::APPLY_SAFE_DEFAULTS) {
+    // Before version 18, a new cluster has no setting for the completion of group lists. From then
+    // on, it begins with one.
+    if supports(&made, folkmoot_wire::version::APPLY_18) {
         made.settings.push(group_lists::completion());
     }
     region_for(&mut made, &first.region, init.shards, survive)?;
@@ -252,7 +254,7 @@ fn register(state: &mut MetaState, now: u64, register: RegisterNode) -> Result<u
     node.left = false;
     node.has_ca = false;
     // An older voter would drop both. No node proposes them before all voters know them.
-    node.no_votes &= supports(state, folkmoot_wire::version::APPLY_NO_VOTES);
+    node.no_votes &= supports(state, folkmoot_wire::version::APPLY_16);
     node.temporary &= node.no_votes;
     if !voters_know_version_15(state) {
         // An older voter would drop it. The node announces it later.
@@ -449,7 +451,7 @@ fn replace_setting(
     state: &mut MetaState,
     replace: folkmoot_wire::proto::ReplaceSetting,
 ) -> Result<u32, Fault> {
-    if !supports(state, folkmoot_wire::version::APPLY_MODERATION) {
+    if !supports(state, folkmoot_wire::version::APPLY_16) {
         return Err(Code::UnknownRequest.into());
     }
     let is_repeated = (replace.setting.as_ref()).is_some_and(|new| state.settings.contains(new));
@@ -458,7 +460,9 @@ fn replace_setting(
         return Err(Fault::new(Code::Conflict, detail));
     }
     let outcome = set_setting(state, replace.setting)?;
-    if supports(state, folkmoot_wire::version::APPLY_SAFE_DEFAULTS) {
+    // Before version 18, the creators of the check and the backup are not recorded. From then on,
+    // they are.
+    if supports(state, folkmoot_wire::version::APPLY_18) {
         state.check_by = replace.check_by.or(state.check_by.take());
         state.backup_by = replace.backup_by.or(state.backup_by.take());
     }
@@ -472,8 +476,8 @@ fn set_setting(
     let Some(setting) = setting else {
         return Err(Fault::new(Code::Invalid, "the command contains no setting"));
     };
-    let only_rises =
-        setting.key == LIVE_SINCE && supports(state, folkmoot_wire::version::APPLY_RECOVERY);
+    // Before version 17, this time can also fall. From then on, it only rises.
+    let only_rises = setting.key == LIVE_SINCE && supports(state, folkmoot_wire::version::APPLY_17);
     let time = |value: &str| value.parse::<u64>().unwrap_or(0);
     if let Some(held) = state.settings.iter_mut().find(|s| s.key == setting.key) {
         if !only_rises || time(&held.value) < time(&setting.value) {
@@ -499,7 +503,9 @@ fn update_node(state: &mut MetaState, node: Option<NodeRecord>) -> Result<u32, F
             "the command does not name a node",
         ));
     };
-    let knows_holders = supports(state, folkmoot_wire::version::APPLY_CA_HOLDERS);
+    // Before version 16, it is not recorded which nodes have the key of the CA. From then on, it
+    // is.
+    let knows_holders = supports(state, folkmoot_wire::version::APPLY_16);
     let Some(held) = state.nodes.iter_mut().find(|held| held.id == node.id) else {
         return Err(Fault::new(
             Code::Invalid,

@@ -39,7 +39,7 @@ pub(crate) async fn run(shared: Arc<Shared>, port: Arc<NodePort>) {
         limit: limits::PAGE_ROWS,
     };
     while !group_lists::are_complete(port.placement().state()) {
-        if supports(port.placement().state(), version::APPLY_SAFE_DEFAULTS)
+        if supports(port.placement().state(), version::APPLY_18)
             && shared.meta.leads()
             && let Err(fault) = Box::pin(complete(&*port, &mut wanted)).await
         {

@@ -120,7 +120,7 @@ impl Media {
         // An earlier release may have stored the file under rules without rows `SentFile`, or moved
         // its group to a shard with such rules.
         let has_moved = generation_of(&head) != record.generation;
-        if record.apply_version < version::APPLY_MODERATION || has_moved {
+        if record.apply_version < version::APPLY_16 || has_moved {
             let checked = self.check_without_rows(group, file, record, head.seq);
             return checked.await.map(|()| Some(Arc::clone(record)));
         }

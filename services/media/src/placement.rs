@@ -78,6 +78,6 @@ impl Media {
     /// Whether all nodes know replicas. An older one looks for a file only where it was uploaded.
     #[must_use]
     pub fn is_upgrade_complete(&self) -> bool {
-        self.cluster_port.placement().state().apply_version >= version::APPLY_SAFE_DEFAULTS
+        self.cluster_port.placement().state().apply_version >= version::APPLY_18
     }
 }

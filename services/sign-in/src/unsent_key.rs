@@ -21,7 +21,7 @@ impl SignIn {
         if !signed.unsent_key.is_empty() {
             return Some(signed.unsent_key.clone());
         }
-        if self.cluster_port.placement().state().apply_version < version::APPLY_SAFE_DEFAULTS {
+        if self.cluster_port.placement().state().apply_version < version::APPLY_18 {
             return None;
         }
         let create = Box::pin(async {

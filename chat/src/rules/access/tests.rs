@@ -45,7 +45,7 @@ fn person(home: &Home) -> PersonValue {
 
 #[test]
 fn a_new_name_does_not_enable_a_disabled_user() {
-    let mut home = home(version::APPLY_CHAT);
+    let mut home = home(version::APPLY_14);
     assert_eq!(set(&mut home, Some(true), true), Got::Done);
     let before = person(&home);
     assert!(before.disabled && before.signed_out_ms > 0);
@@ -73,7 +73,7 @@ fn a_new_name_does_not_enable_a_disabled_user() {
 
 #[test]
 fn the_first_sub_stays_and_does_not_win_over_a_name() {
-    for (apply_version, stored) in [(version::APPLY_SUBS, "ann"), (version::APPLY_SUBS - 1, "")] {
+    for (apply_version, stored) in [(version::APPLY_15, "ann"), (version::APPLY_15 - 1, "")] {
         let (mut home, own) = (home(apply_version), Some(user(1).self_group()));
         let with_sub = |sub: &str| {
             command::Op::SetAccess(SetAccess {
@@ -100,7 +100,7 @@ fn the_first_sub_stays_and_does_not_win_over_a_name() {
 
 #[test]
 fn only_existing_users_can_be_disabled() {
-    let mut home = home(version::APPLY_CHAT);
+    let mut home = home(version::APPLY_14);
     home.open_group(group(1), user(1), &[]);
     for other in [group(1), user(2).self_group()] {
         let set = command::Op::SetAccess(SetAccess::default());
@@ -114,18 +114,18 @@ fn only_existing_users_can_be_disabled() {
 
 #[test]
 fn older_versions_refuse_the_command() {
-    let mut home = home(version::APPLY_OLDEST);
+    let mut home = home(version::APPLY_12);
     let refused = Got::No(Code::UnknownRequest);
     assert_eq!(set(&mut home, Some(true), false), refused);
 }
 
 #[test]
 fn only_disabling_and_enabling_end_what_a_user_holds() {
-    let mut older = home(version::APPLY_CREDENTIALS - 1);
+    let mut older = home(version::APPLY_16 - 1);
     set(&mut older, Some(true), false);
     assert_eq!(person(&older).disabled_ms, 0);
 
-    let mut home = home(version::APPLY_CREDENTIALS);
+    let mut home = home(version::APPLY_16);
     let mut ends = |disabled, end_sessions| {
         home.ms += 1_000;
         set(&mut home, disabled, end_sessions);
@@ -141,9 +141,9 @@ fn only_disabling_and_enabling_end_what_a_user_holds() {
 #[test]
 fn only_a_change_after_a_loss_creates_the_self_group() {
     for (apply_version, after_loss, creates) in [
-        (version::APPLY_RECOVERY, true, true),
-        (version::APPLY_RECOVERY, false, false),
-        (version::APPLY_CREDENTIALS, true, false),
+        (version::APPLY_17, true, true),
+        (version::APPLY_17, false, false),
+        (version::APPLY_16, true, false),
     ] {
         let mut home = Home::new();
         home.raise(apply_version);

@@ -15,7 +15,7 @@ use crate::testing::{Got, Home, got, group, user};
 
 fn home() -> Home {
     let mut home = Home::new();
-    home.raise(version::APPLY_CHAT);
+    home.raise(version::APPLY_14);
     home
 }
 
@@ -126,7 +126,7 @@ fn a_repeated_request_makes_one_entry_also_with_the_id_of_the_next_day() {
 
 #[test]
 fn an_idempotency_key_acts_for_one_sender_only() {
-    let rule = version::APPLY_ONE_SENDER_PER_ID;
+    let rule = version::APPLY_15;
     for (apply_version, again) in [(rule, Got::No(Code::Conflict)), (rule - 1, Got::Seq(3))] {
         let mut home = home();
         home.raise(apply_version);
@@ -153,7 +153,7 @@ fn an_idempotency_key_acts_for_one_sender_only() {
 
 #[test]
 fn entries_name_their_key_or_their_webhook() {
-    let rule = version::APPLY_NAMES_WRITERS;
+    let rule = version::APPLY_15;
     for (apply_version, key, nick) in [(rule, "shop", "boss (build)"), (rule - 1, "", "boss")] {
         let mut home = home();
         home.raise(apply_version);

@@ -30,7 +30,7 @@ impl Chat {
     /// User 2 sends the entries 4 to 12. Entry 7 replies to 4, and 8 edits it.
     fn new() -> Self {
         let mut home = Home::new();
-        home.raise(version::APPLY_ARCHIVE);
+        home.raise(version::APPLY_16);
         home.open_group(group(1), user(1), &[user(2), user(3)]);
         for seq in 4..=12 {
             let (kind, thread, target) = match seq {
@@ -184,7 +184,7 @@ fn with_its_header_an_archived_message_takes_edits_and_its_author_is_answered() 
         chat.home.one(group(1), append)
     };
     assert_eq!(edit(&mut chat, 2), Got::No(Code::TargetNotFound));
-    chat.home.raise(version::APPLY_RECOVERY);
+    chat.home.raise(version::APPLY_17);
     assert_eq!(edit(&mut chat, 3), Got::No(Code::Forbidden));
     assert_eq!(edit(&mut chat, 2), Got::Seq(13));
 
@@ -206,9 +206,9 @@ fn with_its_header_an_archived_message_takes_edits_and_its_author_is_answered() 
 fn only_a_part_that_is_given_up_forgets_its_files() {
     // A usual rewrite of this part names the chain of entry 6.
     for (apply_version, chain_of, files) in [
-        (version::APPLY_RECOVERY, 6, 1),
-        (version::APPLY_RECOVERY, 9, 0),
-        (version::APPLY_ARCHIVE, 9, 1),
+        (version::APPLY_17, 6, 1),
+        (version::APPLY_17, 9, 0),
+        (version::APPLY_16, 9, 1),
     ] {
         let mut chat = Chat::new();
         let mut add = chat.part(6, 9);
@@ -368,7 +368,7 @@ fn the_next_part_has_nothing_young_owed_or_expired() {
 #[test]
 fn unread_counts_know_the_mentions_and_recalls_in_the_archive() {
     let mut home = Home::new();
-    home.raise(version::APPLY_SAFE_DEFAULTS);
+    home.raise(version::APPLY_18);
     home.open_group(group(1), user(1), &[user(2), user(3)]);
     // The entries 4 to 8 mention user 3.
     for _ in 4..=8 {

@@ -14,7 +14,7 @@ use crate::testing::{Got, Home, check_laws, got, group, open_body, user};
 /// A group of user 1.
 fn home() -> Home {
     let mut home = Home::new();
-    home.raise(version::APPLY_CHAT);
+    home.raise(version::APPLY_14);
     assert_eq!(home.create(group(1), user(1), open_body()), Got::Seq(1));
     home
 }
@@ -83,7 +83,7 @@ fn webhooks_end_when_their_creator_is_no_longer_an_admin() {
         };
         assert!(matches!(home.one(group(1), append), Got::Seq(_)));
     };
-    let rule = version::APPLY_ENDS_WEBHOOKS;
+    let rule = version::APPLY_15;
     for (apply_version, by, kind, role, remaining) in [
         (rule, ann, Kind::Ban, Role::None, 1),
         (rule, ann, Kind::Leave, Role::None, 1),

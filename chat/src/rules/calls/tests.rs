@@ -48,7 +48,7 @@ fn new_home(apply_version: u32) -> Home {
 }
 
 fn ringing() -> Home {
-    let mut home = new_home(version::APPLY_CALLS);
+    let mut home = new_home(version::APPLY_16);
     assert_eq!(ring(&mut home, user(2)), Got::Seq(CALL));
     home
 }
@@ -181,7 +181,7 @@ fn a_call_outlasts_the_recall_of_its_message_which_nobody_can_edit() {
 
 #[test]
 fn a_muted_member_starts_no_call_and_only_listens() {
-    let mut home = new_home(version::APPLY_CALLS);
+    let mut home = new_home(version::APPLY_16);
     let until_ms = home.ms + 60_000;
     let mute = Append {
         subject: user(2).to_bytes(),
@@ -249,7 +249,7 @@ fn a_caller_who_rings_in_vain_waits_longer_each_time_until_somebody_answers() {
 
 #[test]
 fn a_message_to_the_caller_ends_the_pause() {
-    for apply_version in [version::APPLY_CALLS, version::APPLY_RECOVERY] {
+    for apply_version in [version::APPLY_16, version::APPLY_17] {
         let mut home = new_home(apply_version);
         for _ in 0..UNANSWERED {
             ring(&mut home, user(2));
@@ -265,7 +265,7 @@ fn a_message_to_the_caller_ends_the_pause() {
         };
         assert!(!write(&mut home, 2, 2), "the caller's own message");
         assert!(!write(&mut home, 3, 1), "a message to somebody else");
-        let is_new = apply_version == version::APPLY_RECOVERY;
+        let is_new = apply_version == version::APPLY_17;
         assert_eq!(write(&mut home, 3, 2), is_new);
         check_laws(&*home.store);
     }
@@ -276,7 +276,7 @@ fn a_ring_into_a_call_begins_none_and_counts_as_unanswered() {
     let mut home = ringing();
     let invite = |home: &mut Home, call| ring_into(home, user(2), vec![user(1).to_bytes()], call);
     assert_eq!(invite(&mut home, CALL), Got::No(Code::AlreadyExists));
-    home.raise(version::APPLY_RECOVERY);
+    home.raise(version::APPLY_17);
     assert_eq!(invite(&mut home, CALL + 9), Got::No(Code::TargetNotFound));
     assert_eq!(invite(&mut home, CALL), Got::Seq(CALL + 1));
     let call = running(&home).unwrap();
@@ -307,7 +307,7 @@ fn set_callers(home: &mut Home, by: u8, callers: Callers) -> Got {
 
 #[test]
 fn the_owner_decides_who_starts_calls() {
-    let mut home = new_home(version::APPLY_CALLS);
+    let mut home = new_home(version::APPLY_16);
     let by_member = set_callers(&mut home, 2, Callers::Nobody);
     assert_eq!(by_member, Got::No(Code::Forbidden));
     set_callers(&mut home, 1, Callers::Nobody);
@@ -317,14 +317,14 @@ fn the_owner_decides_who_starts_calls() {
     assert!(matches!(ring(&mut home, user(1)), Got::Seq(_)));
     assert_eq!(answer(&mut home, 2, 7, true, true), Got::Done);
 
-    let mut older = new_home(version::APPLY_CALLS - 1);
+    let mut older = new_home(version::APPLY_16 - 1);
     let too_early = set_callers(&mut older, 1, Callers::Nobody);
     assert_eq!(too_early, Got::No(Code::Invalid));
 }
 
 #[test]
 fn older_rules_refuse_a_call() {
-    let mut home = new_home(version::APPLY_CALLS - 1);
+    let mut home = new_home(version::APPLY_16 - 1);
     assert_eq!(ring(&mut home, user(2)), Got::No(Code::Invalid));
 }
 

@@ -21,7 +21,7 @@ fn record() -> GroupId {
 
 fn new_home() -> Home {
     let mut home = Home::new();
-    home.raise(version::APPLY_MODERATION);
+    home.raise(version::APPLY_16);
     home
 }
 

@@ -18,7 +18,7 @@ use crate::testing::{Got, Home, SHARD, check_laws, got, open_body, user};
 /// A home with the self groups of users 1 and 2.
 fn home() -> Home {
     let mut home = Home::new();
-    home.raise(version::APPLY_CHAT);
+    home.raise(version::APPLY_14);
     for n in 1..=2 {
         let user = user(n);
         let create = OutboxDelivery {
@@ -235,7 +235,7 @@ fn a_blocked_user_cannot_write_in_the_direct_group() {
 #[test]
 fn a_blocked_user_changes_nothing_in_the_direct_group_but_their_own_messages() {
     let mut home = home();
-    home.raise(version::APPLY_RECOVERY - 1);
+    home.raise(version::APPLY_17 - 1);
     let group = open_direct(&mut home, user(1), user(2));
     let Got::Seq(seq) = home.say(group, user(2)) else {
         panic!("the message was refused");
@@ -249,7 +249,7 @@ fn a_blocked_user_changes_nothing_in_the_direct_group_but_their_own_messages() {
     let before = set_in(&mut home, group, user(2), keep(48));
     assert!(matches!(before, Got::Seq(_)), "as older nodes decide");
 
-    home.raise(version::APPLY_RECOVERY);
+    home.raise(version::APPLY_17);
     let pin = SettingsChange {
         pin: seq,
         ..SettingsChange::default()

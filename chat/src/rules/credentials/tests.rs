@@ -42,10 +42,10 @@ fn home() -> Home {
         })),
     };
     run(&mut home, command::Op::Delivery(create));
-    home.raise(version::APPLY_ACCOUNTS - 1);
+    home.raise(version::APPLY_15 - 1);
     let too_early = apply(&mut home, account("first"));
     assert_eq!(too_early, Got::No(Code::UnknownRequest));
-    home.raise(version::APPLY_ACCOUNTS);
+    home.raise(version::APPLY_15);
     assert_eq!(apply(&mut home, account("first")), Got::Done);
     home
 }
@@ -124,7 +124,7 @@ fn the_sessions_that_a_password_has_ended_are_noted_until_a_disabling() {
         Some(row::Value::Sessions(all)) => all.ended_by_password.len(),
         _ => 0,
     };
-    let recovery = version::APPLY_RECOVERY;
+    let recovery = version::APPLY_17;
     for (apply_version, expected) in [(recovery - 1, 0), (recovery, 2)] {
         let mut home = home();
         home.raise(apply_version);
@@ -210,7 +210,7 @@ fn disabling_ends_the_password_link_from_before() {
 
     apply(&mut home, link(u64::MAX));
     disable(&mut home, true);
-    home.raise(version::APPLY_CREDENTIALS);
+    home.raise(version::APPLY_16);
     disable(&mut home, false);
     assert_eq!(apply(&mut home, by_link("third", b"link")), CHANGED);
 
@@ -306,7 +306,7 @@ fn attached() -> Home {
     let attach = Change::AttachIdentity(identity("17"));
     let too_early = apply(&mut home, attach.clone());
     assert_eq!(too_early, Got::No(Code::UnknownRequest));
-    home.raise(version::APPLY_PROVIDER_PEOPLE);
+    home.raise(version::APPLY_16);
     assert_eq!(sign_in_at_provider(&mut home, 1, "token"), CHANGED);
     assert_eq!(apply(&mut home, attach), Got::Done);
     home
@@ -440,7 +440,7 @@ fn an_address_changes_once_all_voters_know_how() {
     let set = |email: &str| Change::SetEmail(email.into());
     let too_early = apply(&mut home, set("ann@example.org"));
     assert_eq!(too_early, Got::No(Code::UnknownRequest));
-    home.raise(version::APPLY_PROVIDER_PEOPLE);
+    home.raise(version::APPLY_16);
     for email in ["ann@example.org", ""] {
         assert_eq!(apply(&mut home, set(email)), Got::Done);
         let held = home.row(user(1).self_group(), RowKey::Credentials);
@@ -453,10 +453,10 @@ fn an_address_changes_once_all_voters_know_how() {
 fn an_account_keeps_its_first_key_for_unsent_messages() {
     let mut home = home();
     let set = |key: &'static [u8]| Change::SetUnsentKey(Bytes::from_static(key));
-    home.raise(version::APPLY_SAFE_DEFAULTS - 1);
+    home.raise(version::APPLY_18 - 1);
     let too_early = apply(&mut home, set(b"early"));
     assert_eq!(too_early, Got::No(Code::UnknownRequest));
-    home.raise(version::APPLY_SAFE_DEFAULTS);
+    home.raise(version::APPLY_18);
     let password = by_link("second", b"link");
     for change in [
         set(b"first"),

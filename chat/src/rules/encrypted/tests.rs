@@ -45,7 +45,7 @@ impl Chat {
     /// An open group of user 1 with the members 2 and 3, before its first key.
     pub(crate) fn without_keys() -> Self {
         let (mut home, id) = (Home::new(), encrypted_id());
-        home.raise(version::APPLY_ENCRYPTION);
+        home.raise(version::APPLY_16);
         home.open_group(id, user(1), &[user(2), user(3)]);
         Self { home, id }
     }
@@ -64,7 +64,7 @@ impl Chat {
             kind: GroupKind::Direct as i32,
             ..CreateBody::default()
         };
-        home.raise(version::APPLY_ENCRYPTION);
+        home.raise(version::APPLY_16);
         seq(home.act(id, Kind::Create, user(1), user(2), &body));
         let mut chat = Self { home, id };
         seq(chat.rekey(1, &[(1, 1), (2, 1)], &[]));
@@ -433,7 +433,7 @@ fn a_shard_with_older_rules_answers_like_an_older_build() {
         home: Home::new(),
         id: group(1),
     };
-    chat.home.raise(version::APPLY_ENCRYPTION - 1);
+    chat.home.raise(version::APPLY_16 - 1);
     chat.home.open_group(chat.id, user(1), &[]);
     deliver(&mut chat.home, None);
     assert_eq!(
@@ -467,7 +467,7 @@ fn a_shard_with_older_rules_answers_like_an_older_build() {
     };
     assert_eq!(chat.send(settings), Got::Done);
 
-    chat.home.raise(version::APPLY_ENCRYPTION);
+    chat.home.raise(version::APPLY_16);
     assert_eq!(save(&mut chat.home), Got::Done);
     assert_eq!(chat.act(Kind::Rekey, 1, 1), FORBIDDEN);
 }
@@ -475,7 +475,7 @@ fn a_shard_with_older_rules_answers_like_an_older_build() {
 #[test]
 fn an_encrypted_group_cannot_be_watched() {
     let mut chat = Chat::of_three();
-    chat.home.raise(version::APPLY_LIVE);
+    chat.home.raise(version::APPLY_17);
     let change = SettingsChange {
         watchable: Some(true),
         ..SettingsChange::default()

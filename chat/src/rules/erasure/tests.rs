@@ -31,7 +31,7 @@ fn ann() -> UserId {
 /// Ann owns a group with two other members. Its log has three entries.
 fn home() -> Home {
     let mut home = Home::new();
-    home.raise(version::APPLY_MODERATION);
+    home.raise(version::APPLY_16);
     home.open_group(group(1), ann(), &[user(2), user(3)]);
     deliver(&mut home);
     home
@@ -659,7 +659,7 @@ fn an_erasure_learns_of_a_group_that_was_left_before_lists_noted_it() {
         ..Default::default()
     });
     assert_eq!(run(&mut home, group(1), tell.clone()), Got::No(Code::Busy));
-    home.raise(version::APPLY_SAFE_DEFAULTS);
+    home.raise(version::APPLY_18);
     erase(&mut home);
     for runs in [2, 2] {
         assert_eq!(run(&mut home, group(1), tell.clone()), Got::Done);

@@ -31,7 +31,7 @@ impl Chat {
     }
 
     fn new() -> Self {
-        let mut chat = Self::without_group(version::APPLY_SAFE_DEFAULTS);
+        let mut chat = Self::without_group(version::APPLY_18);
         chat.home.open_group(group(1), user(1), &[]);
         chat
     }
@@ -155,7 +155,7 @@ fn a_longer_or_ended_period_brings_nothing_back_and_takes_nothing_more() {
 
 #[test]
 fn a_shard_with_older_rules_notes_nothing() {
-    let mut chat = Chat::without_group(version::APPLY_LIVE);
+    let mut chat = Chat::without_group(version::APPLY_17);
     chat.home.open_group(group(1), user(1), &[]);
     chat.keep(1, 0);
     chat.say(2);
@@ -247,7 +247,7 @@ fn a_sweep_does_not_show_an_expired_dissolved_group_again() {
 #[test]
 fn former_limits_and_periods_spare_later_imports() {
     let long_ago_ms = START_MS / 2;
-    let mut chat = Chat::without_group(version::APPLY_SAFE_DEFAULTS);
+    let mut chat = Chat::without_group(version::APPLY_18);
     chat.enforce(1, 0, 0);
     chat.enforce(0, 0, 0);
     chat.import(Kind::Create, long_ago_ms);

@@ -35,7 +35,7 @@ fn add(home: &mut Home, history: AddHistory) -> Got {
 
 fn imported_group() -> Home {
     let mut home = Home::new();
-    home.raise(version::APPLY_IMPORTS);
+    home.raise(version::APPLY_15);
     let create = Append {
         body: open_body().encode_to_vec().into(),
         ..append(user(1), Kind::Create, START_MS, 1)
@@ -104,7 +104,7 @@ fn a_group_that_a_user_created_takes_no_history() {
     let history = message(1, LONG_AGO_MS);
     let before_upgrade = add(&mut home, history.clone());
     assert_eq!(before_upgrade, Got::No(Code::UnknownRequest));
-    home.raise(version::APPLY_IMPORTS);
+    home.raise(version::APPLY_15);
     assert_eq!(add(&mut home, history), Got::No(Code::Forbidden));
 }
 
@@ -138,7 +138,7 @@ fn the_trial_of_a_limit_counts_past_messages() {
 fn a_message_behind_newer_entries_is_counted_and_expires_by_its_own_time() {
     const DAY_MS: u64 = 86_400_000;
     let mut home = imported_group();
-    home.raise(version::APPLY_LATE_IMPORTS);
+    home.raise(version::APPLY_16);
     let live = home.fresh(user(1), Kind::Message);
     assert_eq!(home.one(group(1), live), Got::Seq(2));
     let recent_ms = home.ms - DAY_MS / 2;
@@ -192,7 +192,7 @@ fn a_message_behind_newer_entries_is_counted_and_expires_by_its_own_time() {
 #[test]
 fn the_trial_of_a_limit_counts_the_same_after_archiving() {
     let mut home = imported_group();
-    home.raise(version::APPLY_ARCHIVE);
+    home.raise(version::APPLY_16);
     // Entry 6 is live, so 7 to 11 are late. 3 and 8 are notices, and 9 is recalled.
     for seq in 2..=11 {
         if seq == 6 {
@@ -235,7 +235,7 @@ fn the_trial_of_a_limit_counts_the_same_after_archiving() {
 #[test]
 fn a_later_import_adds_a_reaction_to_an_archived_message_once() {
     let mut home = imported_group();
-    home.raise(version::APPLY_RECOVERY);
+    home.raise(version::APPLY_17);
     for after in [1, 2] {
         assert_eq!(
             add(&mut home, message(after, LONG_AGO_MS + after)),

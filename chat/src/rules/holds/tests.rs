@@ -54,7 +54,7 @@ fn leave(home: &mut Home, person: u8) {
 
 #[test]
 fn a_recall_waits_for_a_copy_with_every_edit() {
-    let mut home = chatting(version::APPLY_MODERATION);
+    let mut home = chatting(version::APPLY_16);
     let append = home.fresh(user(2), Kind::Recall);
     assert_eq!(attempt(&mut home, &append, holding(2, 0)), WAITS);
     assert_eq!(home.on(group(1), Kind::Edit, user(2), MESSAGE), Got::Seq(5));
@@ -69,7 +69,7 @@ fn a_recall_waits_for_a_copy_with_every_edit() {
 
 #[test]
 fn a_hold_covers_the_groups_and_the_messages_of_its_people() {
-    let mut home = chatting(version::APPLY_MODERATION);
+    let mut home = chatting(version::APPLY_16);
     assert_eq!(recall(&mut home, 2, holding(3, 0)), WAITS);
     leave(&mut home, 3);
     assert_eq!(recall(&mut home, 2, holding(3, 0)), WAITS);
@@ -87,7 +87,7 @@ fn a_hold_covers_the_groups_and_the_messages_of_its_people() {
 
 #[test]
 fn nobody_copies_for_a_forbidden_recall() {
-    let mut home = chatting(version::APPLY_MODERATION);
+    let mut home = chatting(version::APPLY_16);
     assert_eq!(
         recall(&mut home, 3, holding(2, 0)),
         Got::No(Code::Forbidden)
@@ -96,7 +96,7 @@ fn nobody_copies_for_a_forbidden_recall() {
 
 #[test]
 fn a_node_that_has_missed_a_hold_neither_recalls_nor_deletes_member_rows() {
-    let mut home = chatting(version::APPLY_MODERATION);
+    let mut home = chatting(version::APPLY_16);
     fence(&mut home, 8);
     assert_eq!(recall(&mut home, 2, holding(9, 0)), WAITS);
     leave(&mut home, 3);
@@ -105,14 +105,14 @@ fn a_node_that_has_missed_a_hold_neither_recalls_nor_deletes_member_rows() {
 
 #[test]
 fn released_rules_ignore_the_check() {
-    let mut home = chatting(version::APPLY_RETENTION);
+    let mut home = chatting(version::APPLY_15);
     fence(&mut home, 8);
     assert_eq!(recall(&mut home, 2, holding(2, 0)), Got::Seq(5));
 }
 
 #[test]
 fn only_held_copies_are_dropped_and_only_by_a_leader_that_knows_the_holds() {
-    let mut home = chatting(version::APPLY_MODERATION);
+    let mut home = chatting(version::APPLY_16);
     let region = group(1).region();
     let (copies, audit) = (GroupId::held_copies(region), GroupId::audit_log(region));
     for record in [copies, copies, copies, audit, audit, audit] {

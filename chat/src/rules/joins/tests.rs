@@ -85,8 +85,8 @@ fn a_new_member_of_a_smaller_group_has_nothing_unread() {
         hidden: 0,
     });
     for (apply, cursor, base) in [
-        (version::APPLY_RECOVERY - 1, None, 0),
-        (version::APPLY_RECOVERY, Some(at_join), 3),
+        (version::APPLY_17 - 1, None, 0),
+        (version::APPLY_17, Some(at_join), 3),
     ] {
         let mut home = Home::new();
         home.raise(apply);

@@ -143,14 +143,14 @@ fn sweep(home: &mut Home, of: UserId, since_ms: u64, is_held: bool) {
 
 #[test]
 fn a_sweep_removes_each_kind_of_its_user_from_its_apply_version_on() {
-    for apply_version in [version::APPLY_MODERATION, version::APPLY_RECOVERY] {
+    for apply_version in [version::APPLY_16, version::APPLY_17] {
         for &made in Made::ALL {
             let mut home = home(apply_version);
             make(&mut home, group(1), made);
             sweep(&mut home, user(2), 0, false);
             assert!(is_there(&home, group(1), made), "{made:?}");
             sweep(&mut home, ann(), 0, false);
-            let stays = apply_version < version::APPLY_RECOVERY && made != Made::Message;
+            let stays = apply_version < version::APPLY_17 && made != Made::Message;
             assert_eq!(is_there(&home, group(1), made), stays, "{made:?}");
         }
     }
@@ -158,7 +158,7 @@ fn a_sweep_removes_each_kind_of_its_user_from_its_apply_version_on() {
 
 #[test]
 fn a_sweep_spares_what_is_older_held_or_shared_and_a_moderator_removes_it() {
-    let mut home = home(version::APPLY_RECOVERY);
+    let mut home = home(version::APPLY_17);
     let kinds = [Made::Note, Made::Emoji];
     let left = |home: &Home| kinds.map(|made| is_there(home, group(1), made));
     for made in kinds {
@@ -192,7 +192,7 @@ fn a_sweep_spares_what_is_older_held_or_shared_and_a_moderator_removes_it() {
 
 #[test]
 fn a_hold_keeps_the_items_of_an_author_whose_member_row_is_gone() {
-    let mut home = home(version::APPLY_RECOVERY);
+    let mut home = home(version::APPLY_17);
     let (id, author) = (group(1), user(2));
     for op in [
         write_note(&home, id, author),
@@ -231,10 +231,7 @@ fn a_hold_keeps_the_items_of_an_author_whose_member_row_is_gone() {
 
 #[test]
 fn either_side_of_a_direct_chat_deletes_also_after_an_erasure() {
-    let (mut home, id) = (
-        home(version::APPLY_RECOVERY),
-        GroupId::direct(&ann(), &user(2)),
-    );
+    let (mut home, id) = (home(version::APPLY_17), GroupId::direct(&ann(), &user(2)));
     let body = CreateBody {
         kind: GroupKind::Direct as i32,
         ..CreateBody::default()
@@ -295,7 +292,7 @@ fn delete(home: &mut Home, id: GroupId, by: UserId, made: Made, check: HoldCheck
 fn members_delete_nothing_that_is_held() {
     let direct = GroupId::direct(&ann(), &user(2));
     for (id, by) in [(group(1), ann()), (direct, user(2))] {
-        let mut home = home(version::APPLY_RECOVERY);
+        let mut home = home(version::APPLY_17);
         let body = CreateBody {
             kind: GroupKind::Direct as i32,
             ..CreateBody::default()
@@ -324,7 +321,7 @@ fn members_delete_nothing_that_is_held() {
 
 #[test]
 fn an_earlier_apply_version_ignores_the_holds_of_items() {
-    let mut home = home(version::APPLY_MODERATION);
+    let mut home = home(version::APPLY_16);
     for made in [Made::Note, Made::Sticker] {
         make(&mut home, group(1), made);
         let check = holding(true, 9, 0);
@@ -336,7 +333,7 @@ fn an_earlier_apply_version_ignores_the_holds_of_items() {
 #[test]
 fn an_erasure_empties_a_personal_group_only_after_its_hold() {
     for made in [Made::Note, Made::Sticker] {
-        let (mut home, id) = (home(version::APPLY_RECOVERY), group(2));
+        let (mut home, id) = (home(version::APPLY_17), group(2));
         let body = CreateBody {
             kind: GroupKind::Group as i32,
             name: "Saved".into(),
@@ -359,7 +356,7 @@ fn an_erasure_empties_a_personal_group_only_after_its_hold() {
 
 #[test]
 fn a_takedown_removes_the_name_and_all_members_in_steps() {
-    let mut home = home(version::APPLY_RECOVERY);
+    let mut home = home(version::APPLY_17);
     for number in 0..REMOVED_MEMBERS {
         home.join(group(1), user(3 + number as u8));
     }

@@ -58,7 +58,7 @@ fn only_messages_of_admins_mention_all_members() {
 #[test]
 fn an_edit_of_the_text_does_not_undo_a_later_edit_of_the_whole() {
     let mut home = chatting();
-    home.raise(version::APPLY_TEXT_EDITS);
+    home.raise(version::APPLY_16);
     assert_eq!(home.say(group(1), user(2)), Got::Seq(4));
     let [first, second, overtaken] = [4, 4, 6].map(|based_on| Append {
         target: 4,
@@ -258,7 +258,7 @@ fn a_muted_admin_cannot_send_notices() {
 fn entries_say_what_they_hold_once_all_nodes_know_this() {
     let mut home = Home::new();
     home.open_group(group(1), user(1), &[]);
-    for (version, holds) in [(version::APPLY_OLDEST, 0), (version::APPLY_CHAT, 3)] {
+    for (version, holds) in [(version::APPLY_12, 0), (version::APPLY_14, 3)] {
         home.raise(version);
         let append = Append {
             holds: 3,

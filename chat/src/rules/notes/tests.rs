@@ -11,7 +11,7 @@ use crate::testing::{Got, Home, check_laws, got, group, open_body, rows_of, user
 /// A group of user 1, with the members 2 and 3.
 fn home() -> Home {
     let mut home = Home::new();
-    home.raise(version::APPLY_NOTES);
+    home.raise(version::APPLY_15);
     home.open_group(group(1), user(1), &[user(2), user(3)]);
     home
 }
@@ -94,7 +94,7 @@ fn members_who_may_post_write_and_no_entry_results() {
 #[test]
 fn notes_wait_for_the_upgrade() {
     let mut home = Home::new();
-    home.raise(version::APPLY_NOTES - 1);
+    home.raise(version::APPLY_15 - 1);
     home.open_group(group(1), user(1), &[]);
     assert_eq!(write(&mut home, 1, 7, "x"), Got::No(Code::UnknownRequest));
 }
@@ -145,7 +145,7 @@ fn a_group_has_a_limited_number_of_notes_and_of_deleted_ones() {
 #[test]
 fn a_thousand_writers_take_turns_and_the_group_stays_responsive() {
     let mut home = Home::new();
-    home.raise(version::APPLY_NOTES);
+    home.raise(version::APPLY_15);
     let large = CreateBody {
         member_cap: 1_001,
         ..open_body()
@@ -213,7 +213,7 @@ fn each_large_deletion_leaves_a_version_and_corrections_one_in_a_minute() {
     overwrite(&mut home, 7, "before the upgrade");
     overwrite(&mut home, 7, "Plan");
     assert_eq!(value(&home, 7).first_write, None);
-    home.raise(version::APPLY_NOTE_VERSIONS);
+    home.raise(version::APPLY_16);
     for text in ["Plan A", "Plan B", "Plan C", "Plan C: six rooms", "", "tea"] {
         overwrite(&mut home, 7, text);
     }
@@ -234,7 +234,7 @@ fn each_large_deletion_leaves_a_version_and_corrections_one_in_a_minute() {
 #[test]
 fn a_wiped_text_outlasts_generations_and_a_flood_of_versions() {
     let mut home = home();
-    home.raise(version::APPLY_NOTE_VERSIONS);
+    home.raise(version::APPLY_16);
     let plan = "Plan\nthe budget is 4,000 for the rooms".to_owned();
     overwrite(&mut home, 7, "a first thought");
     overwrite(&mut home, 7, &plan);
@@ -254,7 +254,7 @@ fn a_wiped_text_outlasts_generations_and_a_flood_of_versions() {
 #[test]
 fn a_history_from_before_the_upgrade_restarts_once_and_only_for_a_later_member() {
     let mut home = Home::new();
-    home.raise(version::APPLY_NOTES);
+    home.raise(version::APPLY_15);
     let hiding = CreateBody {
         history_from_join: true,
         ..open_body()
@@ -276,7 +276,7 @@ fn a_history_from_before_the_upgrade_restarts_once_and_only_for_a_later_member()
         )
     };
     assert_eq!(restart(&mut home, 3), (Got::No(Code::UnknownRequest), 1));
-    home.raise(version::APPLY_NOTE_VERSIONS);
+    home.raise(version::APPLY_16);
     overwrite(&mut home, 7, "Plan B");
     assert_eq!(restart(&mut home, 9), (Got::No(Code::NotFound), 1));
     assert_eq!(restart(&mut home, 2), (Got::Done, 1));

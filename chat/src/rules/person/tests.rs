@@ -14,7 +14,7 @@ use crate::testing::{Got, Home, got, group, open_body, user};
 /// A home with the self group of user 1.
 fn home() -> Home {
     let mut home = Home::new();
-    home.raise(version::APPLY_CHAT);
+    home.raise(version::APPLY_14);
     let create = OutboxDelivery {
         source_shard: 9,
         number: 1,
@@ -66,7 +66,7 @@ fn details(home: &mut Home, ms: u64, status: Option<&str>, data: Option<&str>) -
 #[test]
 fn the_latest_change_of_each_detail_wins_and_names_change_none() {
     let mut home = home();
-    home.raise(version::APPLY_APP_DATA);
+    home.raise(version::APPLY_15);
     name(&mut home, "ann", 1, true);
     assert_eq!(details(&mut home, 5, Some("away"), None), Got::Done);
     let earlier_row = person(&home);
@@ -136,7 +136,7 @@ fn names_count_characters_from_their_apply_version_on() {
     assert_eq!(name(&mut home, &tamil, 1, false), Got::No(Code::TooLarge));
     let refused = home.create(group(1), user(1), body());
     assert_eq!(refused, Got::No(Code::TooLarge));
-    home.raise(version::APPLY_CHARACTERS);
+    home.raise(version::APPLY_15);
     assert_eq!(name(&mut home, &tamil, 2, false), Got::Done);
     assert_eq!(home.create(group(1), user(1), body()), Got::Seq(1));
     let longer = format!("{tamil}x");

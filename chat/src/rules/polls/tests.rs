@@ -16,7 +16,7 @@ const POLL: u64 = 5;
 /// A group of four users, in which the second one asks.
 fn asked(rules: PollRules) -> Home {
     let mut home = Home::new();
-    home.raise(version::APPLY_CHAT);
+    home.raise(version::APPLY_14);
     home.open_group(group(1), user(1), &[user(2), user(3), user(4)]);
     assert_eq!(ask(&mut home, rules), Got::Seq(POLL));
     home
@@ -104,8 +104,8 @@ fn a_delayed_attempt_does_not_bring_an_earlier_vote_back() {
 #[test]
 fn a_vote_that_changes_nothing_overrules_a_delayed_one() {
     let versions = [
-        (version::APPLY_CHAT, [1, 0, 0]),
-        (version::APPLY_REPEATS_OVERRULE, [0, 1, 0]),
+        (version::APPLY_14, [1, 0, 0]),
+        (version::APPLY_15, [0, 1, 0]),
     ];
     for (version, votes) in versions {
         let mut home = asked(three());
@@ -155,7 +155,7 @@ fn only_members_who_are_not_muted_vote_and_only_in_polls() {
     assert_eq!(close(&mut home, user(9)), Got::No(Code::NotFound));
 
     let mut home = Home::new();
-    home.raise(version::APPLY_CHAT);
+    home.raise(version::APPLY_14);
     home.open_group(group(1), user(1), &[user(2), user(3), user(4)]);
     home.say(group(1), user(1));
     assert_eq!(
@@ -237,7 +237,7 @@ fn an_archived_poll_takes_votes_until_its_author_closes_it() {
         vote(&mut home, user(3), &[1]),
         Got::No(Code::TargetNotFound)
     );
-    home.raise(version::APPLY_RECOVERY);
+    home.raise(version::APPLY_17);
     assert_eq!(vote(&mut home, user(3), &[1]), Got::Done);
     for (who, outcome) in [(3, Got::No(Code::Forbidden)), (2, Got::Done)] {
         let close = command::Op::ClosePoll(ClosePoll {

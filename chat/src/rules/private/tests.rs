@@ -17,7 +17,7 @@ use crate::testing::{Got, Home, SHARD, check_laws, got, group, user};
 /// A home with the self group of user 1, and a group of users 1 to 3, which user 2 owns.
 fn home() -> Home {
     let mut home = Home::new();
-    home.raise(version::APPLY_CHAT);
+    home.raise(version::APPLY_14);
     let create = OutboxDelivery {
         source_shard: 9,
         number: 1,
@@ -141,7 +141,7 @@ fn a_folder_and_a_mark_stay_until_the_user_changes_them() {
     // Older replicas do not know the fields.
     set(&mut home, change(Some("Work"), Some(true)));
     assert_eq!(own(&home), OwnValue::default());
-    home.raise(version::APPLY_FOLDERS);
+    home.raise(version::APPLY_15);
     set(&mut home, change(Some("Work"), None));
     set(&mut home, change(None, Some(true)));
     let long = "é".repeat(limits::FOLDER_MAX + 1);
@@ -237,7 +237,7 @@ fn others_cannot_send_notices() {
 #[test]
 fn long_notices_replace_more_of_the_older_ones() {
     let mut home = home();
-    home.raise(version::APPLY_CHARACTERS);
+    home.raise(version::APPLY_15);
     for id in 0..5 {
         let tell = Tell {
             user: user(1).to_bytes(),

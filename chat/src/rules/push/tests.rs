@@ -14,7 +14,7 @@ use crate::testing::{Got, Home, check_laws, got, user};
 /// A home with the self group of user 1.
 fn home() -> Home {
     let mut home = Home::new();
-    home.raise(version::APPLY_CHAT);
+    home.raise(version::APPLY_14);
     let create = OutboxDelivery {
         source_shard: 9,
         number: 1,
@@ -97,7 +97,7 @@ fn the_oldest_device_makes_room() {
 #[test]
 fn older_replicas_refuse_it() {
     let mut home = Home::new();
-    home.raise(version::APPLY_OLDEST);
+    home.raise(version::APPLY_12);
     let refused = change(&mut home, 1, target("a"), false);
     assert_eq!(refused, Got::No(Code::UnknownRequest));
 }
@@ -119,7 +119,7 @@ fn a_key_is_stored_only_when_all_replicas_keep_it() {
     };
     assert_eq!(register(&mut home, 1), Got::No(Code::UnknownRequest));
     assert_eq!(devices(&home), []);
-    home.raise(version::APPLY_PUSH_KEYS);
+    home.raise(version::APPLY_15);
     assert_eq!(register(&mut home, 1), Got::Done);
     assert_eq!(register(&mut home, 2), Got::Done);
     assert_eq!(devices(&home), [1]);
@@ -148,13 +148,13 @@ fn a_token_for_calls_belongs_to_one_device_and_ends_alone() {
         let devices = value(home).devices.into_iter();
         devices.filter_map(|held| Some(held.target?.call)).collect()
     };
-    home.raise(version::APPLY_PUSH_KEYS);
+    home.raise(version::APPLY_15);
     let early = change_call(&mut home, 1, with_call("a", "c1"), false);
     assert_eq!(early, Got::No(Code::UnknownRequest));
     change(&mut home, 1, Some(with_call("a", "c1")), false);
     assert_eq!(calls(&home), [""], "as on an older replica");
 
-    home.raise(version::APPLY_CALLS);
+    home.raise(version::APPLY_16);
     change_call(&mut home, 1, with_call("a", "c1"), false);
     assert_eq!(calls(&home), ["c1"]);
     change_call(&mut home, 2, with_call("b", "C1"), false);
@@ -189,14 +189,14 @@ fn the_end_of_all_sessions_removes_the_devices() {
     change(&mut home, 2, target("b"), false);
     set_access(&mut home, true);
     assert_eq!(devices(&home), [1, 2], "as on older replicas");
-    home.raise(version::APPLY_SIGN_OUT_ENDS_PUSH);
+    home.raise(version::APPLY_15);
     set_access(&mut home, false);
     assert_eq!(devices(&home), [1, 2], "a disabled user may come back");
     set_access(&mut home, true);
     assert_eq!(devices(&home), []);
     change(&mut home, 1, target("a"), false);
     assert_eq!(devices(&home), [1], "after a new sign-in");
-    home.raise(version::APPLY_CREDENTIALS);
+    home.raise(version::APPLY_16);
     set_access(&mut home, false);
     assert_eq!(devices(&home), [], "a stolen phone must not come back");
     check_laws(&*home.store);
@@ -215,7 +215,7 @@ fn a_token_changes_its_owner_only_if_the_claim_names_the_former_one() {
     let mut home = home();
     let early = home.quiet(None, claim("a", user(1), None));
     assert_eq!(got(&early), Got::No(Code::UnknownRequest));
-    home.raise(version::APPLY_PUSH_OWNERS);
+    home.raise(version::APPLY_15);
     for (token, claimant, former, owner) in [
         ("a", 1, None, 1),
         ("a", 1, None, 1),
@@ -238,7 +238,7 @@ fn a_device_is_claimed_when_it_registers_after_the_upgrade() {
     let mut home = home();
     change(&mut home, 1, target("a"), false);
     assert!(!value(&home).devices[0].claimed, "as on older replicas");
-    home.raise(version::APPLY_PUSH_OWNERS);
+    home.raise(version::APPLY_15);
     change(&mut home, 1, target("a"), false);
     assert!(value(&home).devices[0].claimed);
 }

@@ -12,7 +12,7 @@ use crate::testing::{Got, Home, check_laws, got, group, user};
 /// A group of four users with a message at seq 5.
 fn chatting() -> Home {
     let mut home = Home::new();
-    home.raise(version::APPLY_CHAT);
+    home.raise(version::APPLY_14);
     home.open_group(group(1), user(1), &[user(2), user(3), user(4)]);
     home.say(group(1), user(1));
     home
@@ -70,10 +70,7 @@ fn each_member_counts_once_for_each_emoji() {
 
 #[test]
 fn a_reaction_that_changes_nothing_overrules_a_delayed_removal() {
-    for (version, kept) in [
-        (version::APPLY_CHAT, 0),
-        (version::APPLY_REPEATS_OVERRULE, 1),
-    ] {
+    for (version, kept) in [(version::APPLY_14, 0), (version::APPLY_15, 1)] {
         let mut home = chatting();
         home.raise(version);
         for (removed, ms) in [(false, 1), (false, 3), (true, 2)] {
@@ -164,16 +161,13 @@ fn the_longest_emoji_need_the_apply_version_that_allows_them() {
         "\u{1f469}\u{1f3fb}\u{200d}\u{2764}\u{fe0f}\u{200d}\u{1f48b}\u{200d}\u{1f468}\u{1f3ff}";
     let mut home = chatting();
     assert_eq!(react(&mut home, user(2), kiss), Got::No(Code::Invalid));
-    home.raise(version::APPLY_CHARACTERS);
+    home.raise(version::APPLY_15);
     assert_eq!(react(&mut home, user(2), kiss), Got::Done);
 }
 
 #[test]
 fn a_recall_deletes_the_rows_of_the_members() {
-    for (apply_version, left) in [
-        (version::APPLY_CHAT, 2),
-        (version::APPLY_DELETES_REACTIONS, 0),
-    ] {
+    for (apply_version, left) in [(version::APPLY_14, 2), (version::APPLY_15, 0)] {
         let mut home = chatting();
         home.raise(apply_version);
         home.say(group(1), user(1));

@@ -25,7 +25,7 @@ fn a_record_takes_each_notice_of_a_node_once() {
     let first = notice(&mut home);
     let too_early = write(&mut home, record(), first.clone());
     assert_eq!(too_early, Got::No(Code::UnknownRequest));
-    home.raise(version::APPLY_RECORDS);
+    home.raise(version::APPLY_15);
     assert_eq!(write(&mut home, record(), first.clone()), Got::Seq(1));
     assert_eq!(write(&mut home, record(), first), Got::Again(1));
     let second = notice(&mut home);
@@ -38,7 +38,7 @@ fn a_record_takes_each_notice_of_a_node_once() {
 #[test]
 fn users_and_applications_cannot_create_a_record_or_write_into_it() {
     let mut home = Home::new();
-    home.raise(version::APPLY_RECORDS);
+    home.raise(version::APPLY_15);
     let refused = Got::No(Code::NotFound);
     assert_eq!(home.create(record(), user(1), open_body()), refused);
     let first = notice(&mut home);

@@ -108,7 +108,7 @@ fn the_keys_tell_who_has_chosen_a_waiting_member_for_this_membership() {
     let mut chat = Chat::of_three();
     seq(chat.act(Kind::Join, 1, 9));
     assert!(chat.keys().joins.is_empty());
-    chat.home.raise(folkmoot_wire::version::APPLY_RECOVERY);
+    chat.home.raise(folkmoot_wire::version::APPLY_17);
     for (who, withdrawn) in [(4, false), (5, false), (5, true)] {
         let invite = Invite {
             user: user(who).to_bytes(),

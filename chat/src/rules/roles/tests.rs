@@ -125,7 +125,7 @@ fn a_ban_ends_by_the_time_of_the_log() {
     let end = home.ms + 60_000;
     // Older replicas do not read the body.
     assert!(matches!(ban(&mut home, 3, end), Got::Seq(_)));
-    home.raise(version::APPLY_BANS_END);
+    home.raise(version::APPLY_15);
     for n in [4, 5] {
         assert!(matches!(ban(&mut home, n, end), Got::Seq(_)));
     }

@@ -64,7 +64,7 @@ fn delivered(home: &Home, who: UserId) -> Option<u64> {
 fn beside_older_nodes_a_shard_applies_cursors_as_they_do() {
     let (mut new, mut old) = (chatting(), chatting());
     for (home, hidden, delivered) in [(&mut new, true, 6), (&mut old, false, 0)] {
-        home.raise(version::APPLY_RECEIPTS - 1);
+        home.raise(version::APPLY_15 - 1);
         report(home, user(2), 4, hidden, delivered);
     }
     assert_eq!(new.head(group(1)), old.head(group(1)));
@@ -73,7 +73,7 @@ fn beside_older_nodes_a_shard_applies_cursors_as_they_do() {
 #[test]
 fn small_groups_note_what_has_reached_their_members() {
     let mut home = chatting();
-    home.raise(version::APPLY_RECEIPTS);
+    home.raise(version::APPLY_15);
     report(&mut home, user(2), 4, false, 4);
     assert_eq!(delivered(&home, user(2)), None, "the cursor says it");
     for seq in [5, 3, 7, u64::MAX] {
@@ -102,7 +102,7 @@ fn small_groups_note_what_has_reached_their_members() {
 #[test]
 fn a_hidden_cursor_shows_where_it_was_before() {
     let mut home = chatting();
-    home.raise(version::APPLY_RECEIPTS);
+    home.raise(version::APPLY_15);
     for (seq, hidden, shown) in [(3, false, 3), (4, true, 3), (5, true, 3), (6, false, 6)] {
         report(&mut home, user(2), seq, hidden, 0);
         let now = cursor(&home, user(2)).unwrap();

@@ -15,7 +15,7 @@ const LATER_MS: u64 = START_MS + 30 * 24 * 3_600_000;
 /// A group of user 1, in which user 2 schedules messages. It has two entries.
 fn home() -> Home {
     let mut home = Home::new();
-    home.raise(version::APPLY_NOTES);
+    home.raise(version::APPLY_15);
     home.open_group(group(1), user(1), &[user(2)]);
     home
 }
@@ -177,7 +177,7 @@ fn an_edit_needs_room_only_for_the_new_message_which_is_posted_once() {
         )
     };
     assert_eq!(replace(&mut home, 5), Got::No(Code::UnknownRequest));
-    home.raise(version::APPLY_EDITS_SCHEDULED);
+    home.raise(version::APPLY_16);
     for bytes in [11_000, 12_000, 12_000] {
         assert_eq!(replace(&mut home, bytes), Got::Done);
     }
@@ -205,7 +205,7 @@ fn postpone(home: &mut Home, again_ms: u64) {
 #[test]
 fn an_outdated_task_that_is_postponed_does_not_replace_the_current_one() {
     let mut home = home();
-    home.raise(version::APPLY_CREDENTIALS);
+    home.raise(version::APPLY_16);
     add(&mut home, 1, LATER_MS);
     postpone(&mut home, LATER_MS + 500);
     assert_eq!(reschedule(&mut home, 1, Some(LATER_MS + 1_000)), Got::Done);
@@ -222,7 +222,7 @@ fn cancelling_removes_tasks_from_before_and_after_an_upgrade() {
     let (group, user) = (group(1).to_bytes(), user(2).to_bytes());
     let released_id = [&group[..], &user[..], &1_u64.to_be_bytes()[..]].concat();
     assert_eq!(old[0].id, released_id);
-    home.raise(version::APPLY_CREDENTIALS);
+    home.raise(version::APPLY_16);
     add(&mut home, 2, LATER_MS);
     for id in [1, 2] {
         assert_eq!(reschedule(&mut home, id, None), Got::Done);

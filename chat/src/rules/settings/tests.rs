@@ -15,7 +15,7 @@ use crate::testing::{Got, Home, check_laws, group, user};
 /// User 1 is the owner, 2 an admin, and 3 a member.
 pub(crate) fn managed() -> Home {
     let mut home = Home::new();
-    home.raise(version::APPLY_CHAT);
+    home.raise(version::APPLY_14);
     home.open_group(group(1), user(1), &[user(2), user(3)]);
     let admin = RoleBody {
         role: Role::Admin as u32,
@@ -210,7 +210,7 @@ fn raw(profile: &mut Profile, actor: u32, topic: &str) -> ProfileBody {
 #[test]
 fn a_profile_is_never_full_for_old_and_new_clients() {
     let mut home = Home::new();
-    home.raise(version::APPLY_OLDEST);
+    home.raise(version::APPLY_12);
     home.open_group(group(1), user(1), &[]);
     let old = |home: &mut Home, n: u32| {
         let body = raw(&mut document(home), n, &format!("{n} ").repeat(2_000));
@@ -225,7 +225,7 @@ fn a_profile_is_never_full_for_old_and_new_clients() {
     assert!(full.is_some());
     assert_eq!(set(&mut home, 1, topic(0)), Got::No(Code::Invalid));
 
-    home.raise(version::APPLY_CHAT);
+    home.raise(version::APPLY_14);
     let before = document(&home);
     for n in 200..230 {
         assert!(matches!(old(&mut home, n), Got::Seq(_)), "{n}");
@@ -256,7 +256,7 @@ fn set_data(home: &mut Home, who: u8, kind: i32, data: &str) -> Got {
 #[test]
 fn admins_change_the_data_of_a_group() {
     let mut home = managed();
-    home.raise(version::APPLY_APP_DATA);
+    home.raise(version::APPLY_15);
     let mut set_by = |who, data: &str| set_data(&mut home, who, APPEND_GROUP_DATA, data);
     assert_eq!(set_by(3, "{}"), Got::No(Code::Forbidden));
     let large = " ".repeat(limits::ROW_DATA_MAX + 1);
@@ -316,7 +316,7 @@ fn set_marked(home: &mut Home, who: u8, change: &SettingsChange) -> Got {
 #[test]
 fn admins_make_a_group_watchable_while_it_is_open() {
     let mut home = managed();
-    home.raise(version::APPLY_LIVE);
+    home.raise(version::APPLY_17);
     let admits = |home: &Home| home.group_value(group(1)).admits_watchers();
     assert!(!admits(&home));
     assert_eq!(
@@ -348,7 +348,7 @@ fn admins_make_a_group_watchable_while_it_is_open() {
 #[test]
 fn a_direct_group_cannot_be_watched() {
     let mut home = managed();
-    home.raise(version::APPLY_LIVE);
+    home.raise(version::APPLY_17);
     let direct = GroupId::direct(&user(1), &user(2));
     let body = CreateBody {
         kind: GroupKind::Direct as i32,
@@ -366,7 +366,7 @@ fn a_direct_group_cannot_be_watched() {
 #[test]
 fn during_an_upgrade_the_settings_of_live_rooms_get_the_answers_of_older_builds() {
     let mut home = managed();
-    home.raise(version::APPLY_LIVE - 1);
+    home.raise(version::APPLY_17 - 1);
     assert_eq!(
         set_marked(&mut home, 1, &live(true)),
         Got::No(Code::Invalid)

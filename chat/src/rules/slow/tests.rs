@@ -157,7 +157,7 @@ fn the_interval_is_limited() {
 #[test]
 fn a_malformed_new_field_does_not_change_the_outcome_beside_older_voters() {
     let mut home = talkers();
-    home.raise(folkmoot_wire::version::APPLY_CHAT);
+    home.raise(folkmoot_wire::version::APPLY_14);
     let number_as_reason: &[u8] = &[0x08, 0x64, 0xd0, 0x0a, 0x01];
     let bytes_as_period: &[u8] = &[0x12, 0x06, 0x0a, 0x01, b'a', 0xf2, 0x06, 0x00];
     for (kind, body) in [

@@ -40,7 +40,7 @@ fn placeholder(home: &mut Home, kind: i32) -> Append {
 }
 
 fn answering() -> Home {
-    let mut home = asked(version::APPLY_LIVE);
+    let mut home = asked(version::APPLY_17);
     let answer = placeholder(&mut home, Kind::Message as i32);
     assert_eq!(home.one(group(1), answer), Got::Seq(ANSWER));
     home
@@ -83,7 +83,7 @@ fn interruptions(home: &Home) -> Vec<u64> {
 
 #[test]
 fn a_shard_with_older_rules_refuses_the_mark_and_ignores_the_field() {
-    let mut home = asked(version::APPLY_LIVE - 1);
+    let mut home = asked(version::APPLY_17 - 1);
     let marked = placeholder(&mut home, Kind::Message as i32);
     assert_eq!(home.one(group(1), marked.clone()), Got::No(Code::Invalid));
     let unmarked = Append {
@@ -256,7 +256,7 @@ fn slow_mode_and_the_time_for_edits_break_no_stream() {
 
 #[test]
 fn the_edits_have_the_timer_of_their_message() {
-    let mut home = asked(version::APPLY_LIVE);
+    let mut home = asked(version::APPLY_17);
     let kind = expiry::kind_with_timer(Kind::Message as i32, HOUR_MS);
     let answer = Append {
         keep_ms: HOUR_MS,

@@ -19,7 +19,9 @@ pub(crate) fn commit_edit(
     nick: &str,
     follows_interruption: bool,
 ) -> Checked<EntryHeader> {
-    if !group.supports(version::APPLY_THREADS) {
+    // Before version 16, an edit is committed like any entry. From then on, threads and mentions
+    // take account of it.
+    if !group.supports(version::APPLY_16) {
         return Ok(group.commit(request, nick)?);
     }
     let append = &request.append;

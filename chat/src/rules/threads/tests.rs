@@ -15,7 +15,7 @@ use crate::testing::{Got, Home, check_laws, got, group, open_body, user};
 /// User 1 owns a group with the users 2 to 4, and has written the message `ROOT`.
 fn home_with(threads_apart: bool) -> Home {
     let mut home = Home::new();
-    home.raise(version::APPLY_THREADS);
+    home.raise(version::APPLY_16);
     let body = CreateBody {
         threads_apart,
         ..open_body()
@@ -139,7 +139,7 @@ fn an_answer_names_the_author_in_every_group() {
 #[test]
 fn a_plain_reply_writes_one_row_although_400_follow() {
     let mut home = Home::new();
-    home.raise(version::APPLY_THREADS);
+    home.raise(version::APPLY_16);
     let body = CreateBody {
         threads_apart: true,
         member_cap: 100_000,
@@ -345,7 +345,7 @@ fn set(home: &mut Home, by: u8, change: SettingsChange) -> Got {
 #[test]
 fn nothing_is_new_before_all_nodes_are() {
     let mut home = Home::new();
-    home.raise(version::APPLY_THREADS - 1);
+    home.raise(version::APPLY_16 - 1);
     let body = CreateBody {
         threads_apart: true,
         ..open_body()
@@ -365,7 +365,7 @@ fn nothing_is_new_before_all_nodes_are() {
     assert_eq!(set(&mut home, 1, change.clone()), Got::No(Code::Invalid));
     assert!(!home.group_value(group(1)).threads_apart);
 
-    home.raise(version::APPLY_THREADS);
+    home.raise(version::APPLY_16);
     let pin = SettingsChange {
         pin: root,
         ..SettingsChange::default()

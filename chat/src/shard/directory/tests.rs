@@ -18,7 +18,7 @@ fn claim(home: &mut Home, key: &str, number: u8, is_ready: bool) -> Outcome {
 #[test]
 fn a_key_keeps_its_first_group_and_only_that_makes_it_ready() {
     let mut home = Home::new();
-    home.raise(version::APPLY_LIVE);
+    home.raise(version::APPLY_17);
     for (key, asked, held) in [
         ("a", (1, false), (1, false)),
         ("a", (2, false), (1, false)),
@@ -42,12 +42,12 @@ fn a_key_keeps_its_first_group_and_only_that_makes_it_ready() {
 #[test]
 fn a_key_needs_its_apply_version_and_its_form() {
     let mut home = Home::new();
-    home.raise(version::APPLY_LIVE - 1);
+    home.raise(version::APPLY_17 - 1);
     assert_eq!(
         got(&claim(&mut home, "a", 1, false)),
         Got::No(Code::UnknownRequest)
     );
-    home.raise(version::APPLY_LIVE);
+    home.raise(version::APPLY_17);
     for (length, answer) in [
         (0, Got::No(Code::Invalid)),
         (GROUP_KEY_MAX, Got::Done),

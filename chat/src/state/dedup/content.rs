@@ -24,7 +24,7 @@ pub(super) fn matches(request: &Request, hash: &[u8]) -> bool {
 impl Group<'_> {
     /// The hash for a new record.
     pub(super) fn content_hash(&mut self, request: &Request) -> Bytes {
-        let is_fast = self.supports(version::APPLY_FAST_CONTENT_HASH);
+        let is_fast = self.supports(version::APPLY_16);
         self.state.view.arena.write(|buffer| {
             write(request, buffer);
             let hash = if is_fast {

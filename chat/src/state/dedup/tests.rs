@@ -47,7 +47,7 @@ fn the_same_id_gets_the_same_answer() {
 #[test]
 fn a_retry_matches_the_hash_of_each_apply_version() {
     let mut home = chatting();
-    let fast = version::APPLY_FAST_CONTENT_HASH;
+    let fast = version::APPLY_16;
     // From other implementations of BLAKE3 and XXH3.
     let hashes = [
         (fast - 1, 0xf319_c62b_264f_423d_b18e_695a_41e9_6a5e_u128),
@@ -264,7 +264,7 @@ fn a_refusal_is_final() {
         ..refused
     };
     assert_eq!(home.one(group(1), other.clone()), Got::No(Code::Conflict));
-    home.raise(folkmoot_wire::version::APPLY_REPEATS_REFUSALS);
+    home.raise(folkmoot_wire::version::APPLY_16);
     assert_eq!(home.one(group(1), other), Got::No(Code::NotFound));
     // The same applies to a command that changed nothing.
     let join = Append {

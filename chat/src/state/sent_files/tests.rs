@@ -49,7 +49,7 @@ fn noted(home: &Home, number: u8, made_ms: u64) -> Vec<u64> {
 
 #[test]
 fn the_row_of_a_file_outlasts_the_recall_for_a_day() {
-    let mut home = new_home(version::APPLY_MODERATION);
+    let mut home = new_home(version::APPLY_16);
     home.ms = (day_of(home.ms) + 2) * DAY_MS - 60_000;
     let made_ms = home.ms;
     assert_eq!(send(&mut home, 1), Got::Seq(2));
@@ -70,7 +70,7 @@ fn the_row_of_a_file_outlasts_the_recall_for_a_day() {
 
 #[test]
 fn older_rules_write_no_row() {
-    let mut home = new_home(version::APPLY_MODERATION - 1);
+    let mut home = new_home(version::APPLY_16 - 1);
     assert_eq!(send(&mut home, 1), Got::Seq(2));
     assert!(noted(&home, 1, home.ms).is_empty());
 }

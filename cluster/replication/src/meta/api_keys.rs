@@ -53,13 +53,15 @@ pub(super) fn add(state: &mut MetaState, key: Option<ApiKey>) -> Result<u32, Fau
             (state.api_keys.iter()).any(|held| is_making_key(held) && outlasts_maker(state, held))
         }
     };
-    if supports(state, version::APPLY_SAFE_DEFAULTS) {
+    // Before version 18, only the creator of a key with a role is checked (since 17). From then on,
+    // every creator is.
+    if supports(state, version::APPLY_18) {
         let pause = Credential::Key(&key).pause(state, key.created_ms);
         if key.by.is_some() && pause.is_some() {
             let detail = "only an owner, or a key that works, can create a key";
             return Err(Fault::new(Code::Forbidden, detail));
         }
-    } else if supports(state, version::APPLY_RECOVERY) && !key.role.is_empty() && has_left {
+    } else if supports(state, version::APPLY_17) && !key.role.is_empty() && has_left {
         let detail = "only an owner, or a key that an owner has made, can make a key with a role";
         return Err(Fault::new(Code::Forbidden, detail));
     }

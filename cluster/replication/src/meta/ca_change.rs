@@ -36,7 +36,7 @@ fn first_step_after(last: u32) -> CaChange {
 }
 
 pub(super) fn begin(state: &mut MetaState, last: u32) -> Result<u32, Fault> {
-    if !supports(state, version::APPLY_RECOVERY) {
+    if !supports(state, version::APPLY_17) {
         let detail = "the CA can change only after all nodes are upgraded";
         return Err(Fault::new(Code::Unavailable, detail));
     }
@@ -49,7 +49,7 @@ pub(super) fn begin(state: &mut MetaState, last: u32) -> Result<u32, Fault> {
 
 /// Ignores a step that is repeated or late.
 pub(super) fn take_step(state: &mut MetaState, taken: TakeCaStep) -> Result<u32, Fault> {
-    if !supports(state, version::APPLY_RECOVERY) {
+    if !supports(state, version::APPLY_17) {
         return Err(Code::UnknownRequest.into());
     }
     let is_awaited = awaited(state).contains(&taken.node);

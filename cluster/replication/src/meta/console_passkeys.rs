@@ -17,7 +17,7 @@ pub fn console_passkeys<'a>(state: &'a MetaState, user: &[u8]) -> &'a [bytes::By
 }
 
 fn check_supported(state: &MetaState) -> Result<(), Fault> {
-    match supports(state, version::APPLY_ROLE_PASSKEY) {
+    match supports(state, version::APPLY_16) {
         true => Ok(()),
         false => Err(Code::UnknownRequest.into()),
     }
@@ -85,7 +85,7 @@ mod tests {
 
     fn state() -> MetaState {
         MetaState {
-            apply_version: version::APPLY_ROLE_PASSKEY,
+            apply_version: version::APPLY_16,
             roles: vec![RoleRecord {
                 user: ANN,
                 role: "owner".into(),

@@ -158,7 +158,7 @@ impl<'a> Credential<'a> {
             Self::Hook(hook) => Some(hook.created_ms),
             // Nobody can adopt or replace these during an upgrade.
             Self::Check(_) | Self::Backup(_) | Self::OldWebhooks(_)
-                if !supports(state, version::APPLY_SAFE_DEFAULTS) =>
+                if !supports(state, version::APPLY_18) =>
             {
                 return false;
             }
@@ -274,7 +274,7 @@ pub(super) fn adopt(
     now: u64,
     adopt: &AdoptCredentials,
 ) -> Result<u32, Fault> {
-    if !supports(state, version::APPLY_SAFE_DEFAULTS) {
+    if !supports(state, version::APPLY_18) {
         return Err(Code::UnknownRequest.into());
     }
     let by = adopt.by.clone().unwrap_or_default();

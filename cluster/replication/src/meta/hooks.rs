@@ -58,7 +58,7 @@ pub(super) fn change(state: &mut MetaState, change: ChangeHook) -> Result<u32, F
 
 /// Notes that a hook does not get an event.
 pub(super) fn skip(state: &mut MetaState, skip: SkipEvent) -> Result<u32, Fault> {
-    if !supports(state, version::APPLY_SKIPPED_EVENTS) {
+    if !supports(state, version::APPLY_16) {
         return Err(Code::UnknownRequest.into());
     }
     let event = skip.event.ok_or(Code::Invalid)?;
@@ -83,7 +83,8 @@ pub(super) fn paused(state: &MetaState, now: u64) -> Vec<u32> {
 
 /// Notes the end of a pause. `before`: the hooks that were [`paused`] before the command.
 pub(super) fn note_resumed(state: &mut MetaState, now: u64, before: &[u32]) {
-    if before.is_empty() || !supports(state, version::APPLY_SAFE_DEFAULTS) {
+    // Before version 18, a hook that resumes is not noted. From then on, it is.
+    if before.is_empty() || !supports(state, version::APPLY_18) {
         return;
     }
     let after = paused(state, now);

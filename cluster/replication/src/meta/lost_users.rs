@@ -30,7 +30,7 @@ pub(super) fn add(state: &mut MetaState, now: u64, lost: &ShardRecord) {
 /// Records that a restore begins this shard empty. The node that restores is the only voter, so it
 /// can raise the apply version: an older release must not run this state, and let the users in.
 pub fn lose_in_restore(state: &mut MetaState, now: u64, lost: &ShardRecord) {
-    providers::raise_apply_version(state, now, version::APPLY_RECOVERY);
+    providers::raise_apply_version(state, now, version::APPLY_17);
     add(state, now, lost);
 }
 

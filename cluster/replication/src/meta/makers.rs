@@ -14,12 +14,14 @@ use super::times;
 /// Drops the makers and sessions from a command while older voters, which do not know them, may
 /// apply it too.
 pub(super) fn as_all_voters_read(state: &MetaState, mut op: Op) -> Op {
+    // Before version 18, a bot does not record its creator. From then on, it does.
     if let Op::SetBot(bot) | Op::SetLongBot(bot) = &mut op
-        && !supports(state, version::APPLY_SAFE_DEFAULTS)
+        && !supports(state, version::APPLY_18)
     {
         bot.by = None;
     }
-    if supports(state, version::APPLY_CREDENTIALS) {
+    // Before version 16, credentials do not record their creator. From then on, they do.
+    if supports(state, version::APPLY_16) {
         return op;
     }
     match &mut op {
@@ -38,7 +40,7 @@ pub(super) fn as_all_voters_read(state: &MetaState, mut op: Op) -> Op {
 /// version 17 on does a missing maker prove that the machine of a node has made the key.
 pub(super) fn has_unknown_maker(state: &MetaState, key: &ApiKey) -> bool {
     let is_unknown = match &key.by {
-        Some(by) => by.user.is_empty() && supports(state, version::APPLY_RECOVERY),
+        Some(by) => by.user.is_empty() && supports(state, version::APPLY_17),
         None => times::upgraded_ms(state).is_some_and(|upgraded| key.created_ms <= upgraded),
     };
     key.user.is_empty() && !key.role.is_empty() && is_unknown
@@ -62,8 +64,10 @@ pub(super) fn outlasts_maker(state: &MetaState, key: &ApiKey) -> bool {
 pub fn role_of_maker<'a>(state: &'a MetaState, maker: &'a Maker, now_ms: u64) -> &'a str {
     if !maker.key.is_empty() {
         let works = |key: &&ApiKey| {
-            if !supports(state, version::APPLY_SAFE_DEFAULTS) {
-                return !(supports(state, version::APPLY_RECOVERY) && outlasts_maker(state, key));
+            // Before version 18, a key fails only if it outlasts its creator (since 17). From then
+            // on, it depends on its creator.
+            if !supports(state, version::APPLY_18) {
+                return !(supports(state, version::APPLY_17) && outlasts_maker(state, key));
             }
             // Adopting a key does not revive what its former creator has made with it.
             let has_person = maker.user.is_empty() || role_of_person(state, &maker.user) == OWNER;
@@ -86,7 +90,7 @@ pub(super) fn is_still_owner(state: &MetaState, maker: Option<&Maker>, now_ms: u
 
 /// Notes that an owner has left, who may have created the credentials whose creator is unknown.
 pub(super) fn note_owner_left(state: &mut MetaState, now: u64) {
-    if supports(state, version::APPLY_SAFE_DEFAULTS) {
+    if supports(state, version::APPLY_18) {
         // The clock of the node that noted the upgrade may be ahead.
         let upgraded = times::upgraded_ms(state).unwrap_or(0);
         times::raise(state, times::OWNER_LEFT, now.max(upgraded));
@@ -104,7 +108,7 @@ pub(super) fn end_owner(state: &mut MetaState, now: u64, user: &[u8]) {
     // The person may have made the link, also on the machine of a node.
     state.owner_link = None;
     note_owner_left(state, now);
-    if supports(state, version::APPLY_RECOVERY) && !supports(state, version::APPLY_SAFE_DEFAULTS) {
+    if supports(state, version::APPLY_17) && !supports(state, version::APPLY_18) {
         let is_theirs = |key: &ApiKey| key.by.as_ref().is_some_and(|by| by.user[..] == *user);
         state
             .api_keys

@@ -14,7 +14,7 @@ const CLAIMED_MAX: usize = 400;
 
 /// Notes in which groups of a provider a person is.
 pub(super) fn claim(state: &mut MetaState, now: u64, claim: ClaimRole) -> Result<u32, Fault> {
-    if !supports(state, version::APPLY_PROVIDER_PEOPLE) {
+    if !supports(state, version::APPLY_16) {
         return Err(Code::UnknownRequest.into());
     }
     if claim.user.is_empty() {

@@ -18,7 +18,9 @@ const FORMER_MAX: usize = 20;
 
 /// Adds a provider, or replaces the one with the same name.
 pub(super) fn set(state: &mut MetaState, now: u64, provider: Provider) -> Result<u32, Fault> {
-    let knows_realms = supports(state, version::APPLY_PROVIDER_PEOPLE);
+    // Before version 16, the newer fields of a provider are dropped. From then on, they are kept,
+    // and it has a realm.
+    let knows_realms = supports(state, version::APPLY_16);
     let mut provider = match knows_realms {
         true => provider,
         false => providers::as_released(provider),
@@ -64,13 +66,13 @@ pub(super) fn set(state: &mut MetaState, now: u64, provider: Provider) -> Result
 /// Raises the apply version to `next`, and prepares the providers for it. Before 17, rechecks were off unless an owner
 /// turned them on, and a chosen "off" was stored in the same way.
 pub(super) fn raise_apply_version(state: &mut MetaState, now: u64, next: u32) {
-    if next >= version::APPLY_RECOVERY && !supports(state, version::APPLY_RECOVERY) {
+    if next >= version::APPLY_17 && !supports(state, version::APPLY_17) {
         for provider in &mut state.providers {
             provider.recheck_by_default = provider.recheck_seconds == 0;
         }
         times::note_upgrade(state, now);
     }
-    if next >= version::APPLY_SAFE_DEFAULTS && !supports(state, version::APPLY_SAFE_DEFAULTS) {
+    if next >= version::APPLY_18 && !supports(state, version::APPLY_18) {
         times::raise(state, times::UPGRADED_TO_18, now);
     }
     state.apply_version = state.apply_version.max(next);
@@ -100,7 +102,9 @@ pub(super) fn remove(state: &mut MetaState, now: u64, name: &str) -> Result<u32,
         let detail = format!("there is no provider with the name {name}");
         return Err(Fault::new(Code::TargetNotFound, detail));
     };
-    let knows_realms = supports(state, version::APPLY_PROVIDER_PEOPLE);
+    // Before version 16, the last provider can always be removed. From then on, it stays unless
+    // passwords are open.
+    let knows_realms = supports(state, version::APPLY_16);
     if knows_realms && state.providers.len() == 1 && !providers::passwords_are_open(state) {
         return Err(invalid(
             "only owners have passwords, so nobody else could sign in: first add another provider, \

@@ -17,7 +17,7 @@ const GIVEN_UP_MAX: usize = 4 * limits::SHARDS_PER_REGION_MAX as usize;
 
 /// Gives the shards of a region to its heir, and drains its nodes. A repetition changes nothing.
 pub(super) fn remove(state: &mut MetaState, now: u64, remove: &RemoveRegion) -> Result<u32, Fault> {
-    if !supports(state, version::APPLY_RECOVERY) {
+    if !supports(state, version::APPLY_17) {
         return Err(Code::UnknownRequest.into());
     }
     let named = |name: &str| state.regions.iter().find(|region| region.name == name);

@@ -47,7 +47,7 @@ pub(super) fn change(
             check_people(&retention.holds)?;
         }
         Some(Change::EndHold(name)) => retention.holds.retain(|hold| hold.name != name),
-        Some(Change::Archive(setting)) if supports(state, version::APPLY_ARCHIVE) => {
+        Some(Change::Archive(setting)) if supports(state, version::APPLY_16) => {
             retention.archive = archive_after(retention.archive, setting)?;
         }
         // An older voter cannot read the setting, and all must answer alike.
@@ -63,7 +63,9 @@ pub(super) fn change(
 /// goes live: its operator may be changing the limits to save messages.
 fn former_limits(state: &MetaState, limits: &RetentionLimits, now: u64) -> Option<FormerLimits> {
     let is_paused = (state.settings.iter()).any(|it| it.key == PAUSED && !it.value.is_empty());
-    match supports(state, version::APPLY_SAFE_DEFAULTS) && !is_paused {
+    // Before version 18, the former limits stay as they are. From then on, the ending limits are
+    // noted unless retention is paused.
+    match supports(state, version::APPLY_18) && !is_paused {
         true => Some(limits.ending_at(now)),
         false => limits.former,
     }

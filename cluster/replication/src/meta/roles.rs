@@ -105,7 +105,9 @@ pub(super) fn mark(state: &mut MetaState, now: u64, mark: &MarkPerson) -> Result
         if is_owner {
             note_owner_left(state, now);
         }
-        if !supports(state, version::APPLY_SAFE_DEFAULTS) {
+        // Before version 18, the person's keys with a role are deleted. From then on, they are
+        // kept, and depend on their creator.
+        if !supports(state, version::APPLY_18) {
             state
                 .api_keys
                 .retain(|key| key.role.is_empty() || !is_maker(&key.by));
@@ -152,7 +154,7 @@ pub(super) fn mark_sessions(state: &mut MetaState, mark: &MarkSessions) -> Resul
 }
 
 fn check_supported(state: &MetaState) -> Result<(), Fault> {
-    match supports(state, version::APPLY_CREDENTIALS) {
+    match supports(state, version::APPLY_16) {
         true => Ok(()),
         false => Err(Code::UnknownRequest.into()),
     }

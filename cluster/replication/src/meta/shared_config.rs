@@ -47,7 +47,7 @@ pub fn add(state: &mut MetaState, values: Values) {
 }
 
 pub(super) fn change(state: &mut MetaState, change: ChangeConfig) -> Result<u32, Fault> {
-    if !supports(state, version::APPLY_SHARED_CONFIG) {
+    if !supports(state, version::APPLY_16) {
         return Err(Code::UnknownRequest.into());
     }
     let new = values_after(state, &change.values);
@@ -96,7 +96,7 @@ mod tests {
         };
         state.settings.push(own.clone());
         assert_eq!(run(state, 0, &[("a", "1")]), Some(Code::UnknownRequest));
-        state.apply_version = version::APPLY_SHARED_CONFIG;
+        state.apply_version = version::APPLY_16;
         assert_eq!(run(state, 0, &[("a", "1"), ("b", "2")]), None);
         state.version = 1;
         assert_eq!(run(state, 0, &[("a", "1")]), None, "a repetition");

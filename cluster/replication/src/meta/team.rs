@@ -60,7 +60,7 @@ impl UserRight {
 }
 
 fn check_supported(state: &MetaState) -> Result<(), Fault> {
-    match supports(state, version::APPLY_TEAMS) {
+    match supports(state, version::APPLY_16) {
         true => Ok(()),
         false => Err(Code::UnknownRequest.into()),
     }
@@ -139,7 +139,7 @@ mod tests {
 
     fn upgraded() -> MetaState {
         MetaState {
-            apply_version: version::APPLY_TEAMS,
+            apply_version: version::APPLY_16,
             ..MetaState::default()
         }
     }

@@ -228,7 +228,7 @@ fn shards_are_created_when_there_are_enough_nodes() {
 
 #[test]
 fn the_time_of_going_live_only_rises() {
-    let recovery = folkmoot_wire::version::APPLY_RECOVERY;
+    let recovery = folkmoot_wire::version::APPLY_17;
     for (apply_version, expected) in [(recovery - 1, "99"), (recovery, "100")] {
         let mut meta = Meta::default();
         meta.init(1, 1);

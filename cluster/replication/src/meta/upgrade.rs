@@ -48,7 +48,7 @@ fn changes_newer_fields(state: &MetaState, node: &NodeRecord) -> bool {
         let changes_keys_or_site = held.key_fingerprint != node.key_fingerprint
             || held.token_key != node.token_key
             || held.site != node.site;
-        (held.has_ca != node.has_ca && !supports(state, version::APPLY_CA_HOLDERS))
+        (held.has_ca != node.has_ca && !supports(state, version::APPLY_16))
             || (changes_keys_or_site && !voters_know_version_15(state))
     })
 }
@@ -81,7 +81,7 @@ mod tests {
         ];
         let waiting = |state: &MetaState| ops.each_ref().map(|op| must_wait(state, Some(op)));
         assert_eq!(waiting(&state), [false, false, false, true, true]);
-        state.apply_version = version::APPLY_CA_HOLDERS;
+        state.apply_version = version::APPLY_16;
         assert_eq!(waiting(&state), [false, false, false, false, true]);
         state.apply_version = version::APPLY_LAST_RELEASE;
         assert_eq!(waiting(&state), [false; 5]);

@@ -38,7 +38,7 @@ pub(super) async fn note_departure(running: &Running) {
 
 fn is_settled(state: &MetaState) -> bool {
     let is_noted = |key: &str| !setting(state, key).is_empty();
-    supports(state, version::APPLY_SAFE_DEFAULTS)
+    supports(state, version::APPLY_18)
         && (!began_before_18(state) || is_noted(OWNER_LEFT) || is_noted(OWNERS_SEARCHED))
 }
 
@@ -160,14 +160,14 @@ mod tests {
             apply_version,
             ..MetaState::default()
         };
-        assert!(is_settled(&at_version(version::APPLY_SAFE_DEFAULTS)));
+        assert!(is_settled(&at_version(version::APPLY_18)));
         for (key, pause) in [
             (OWNERS_SEARCHED, None),
             (OWNER_LEFT, Some(Pause::CreatorUnknown)),
         ] {
-            let state = &mut at_version(version::APPLY_CREDENTIALS);
+            let state = &mut at_version(version::APPLY_16);
             assert!(!is_settled(state));
-            run(state, Op::RaiseApplyVersion(version::APPLY_SAFE_DEFAULTS));
+            run(state, Op::RaiseApplyVersion(version::APPLY_18));
             assert!(!is_settled(state));
             let (key, value) = (key.to_owned(), "5".to_owned());
             let setting = Some(Setting { key, value });

@@ -113,7 +113,7 @@ pub(super) async fn adopt_as(
         return Ok(());
     }
     let cluster = &running.node.cluster;
-    cluster.check_meta_version(version::APPLY_SAFE_DEFAULTS)?;
+    cluster.check_meta_version(version::APPLY_18)?;
     let CredentialNames {
         keys,
         hooks,
@@ -216,7 +216,7 @@ mod tests {
         let series = json!({ "began_ms": 1, "first_new_shard": 1 });
         let backup = json!({ "location": { "url": "/old" }, "public_key": "", "series": series });
         let state = MetaState {
-            apply_version: version::APPLY_SAFE_DEFAULTS,
+            apply_version: version::APPLY_18,
             settings: vec![Setting {
                 key: "backup".into(),
                 value: backup.to_string(),

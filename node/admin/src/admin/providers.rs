@@ -120,7 +120,7 @@ pub(super) async fn set(
     )?;
     // An older node would take it for the name of a group, and sign everybody out.
     if provider.allow.iter().any(|group| group == oidc::EVERYBODY) {
-        cluster.check_versions(version::APPLY_SAFE_DEFAULTS).await?;
+        cluster.check_versions(version::APPLY_18).await?;
     }
     // An owner must be able to take roles away while the provider is down.
     if old_issuer.as_ref() != Some(&provider.issuer) {

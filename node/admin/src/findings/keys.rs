@@ -124,7 +124,7 @@ mod tests {
             value: value.into(),
         });
         let state = MetaState {
-            apply_version: version::APPLY_SAFE_DEFAULTS,
+            apply_version: version::APPLY_18,
             settings: settings.into(),
             ..MetaState::default()
         };

@@ -156,7 +156,7 @@ async fn new_key(
     };
     // Nodes before apply version 18 would refuse a key with a creator.
     let placement = cluster_port.placement();
-    if !creator.is_empty() && supports(placement.state(), version::APPLY_SAFE_DEFAULTS) {
+    if !creator.is_empty() && supports(placement.state(), version::APPLY_18) {
         holder = [holder, creator].join(BEFORE_CREATOR);
     }
     let (_, secrets) = node.media.as_ref().ok_or(Fault::from(Code::Unavailable))?;

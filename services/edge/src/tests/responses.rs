@@ -139,7 +139,7 @@ async fn a_recalled_message_does_not_tell_who_has_reacted() {
     let world = World::new();
     let mut ann = Client::connect(&world, "ann").await;
     let group = ann.create("tea", |_| {}).await;
-    let version = folkmoot_wire::version::APPLY_CHAT;
+    let version = folkmoot_wire::version::APPLY_14;
     super::receipts::set_apply_version(&world, &ann, version).await;
     let seq = ann.say(group, "hello").await;
     react(&mut ann, group, seq, "👍", false).await;

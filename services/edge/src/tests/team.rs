@@ -411,9 +411,9 @@ async fn who_was_banned_as_a_member_returns_after_the_ban() {
 async fn a_group_follows_the_group_of_a_provider_for_those_whom_the_team_has_added() {
     // A large group has no entry for a join, and the previous release no mark in the row.
     for (member_cap, joined_at) in [
-        (limits::LARGE_GROUP + 1, version::APPLY_SAFE_DEFAULTS),
-        (limits::LARGE_GROUP + 1, version::APPLY_RECOVERY),
-        (0, version::APPLY_RECOVERY),
+        (limits::LARGE_GROUP + 1, version::APPLY_18),
+        (limits::LARGE_GROUP + 1, version::APPLY_17),
+        (0, version::APPLY_17),
     ] {
         let world = World::new();
         let mut ann = Client::connect(&world, "ann").await;
@@ -425,7 +425,7 @@ async fn a_group_follows_the_group_of_a_provider_for_those_whom_the_team_has_add
             .await;
         turn_on(&world, &[ops]);
         change_state(&world, |state| {
-            state.apply_version = version::APPLY_SAFE_DEFAULTS;
+            state.apply_version = version::APPLY_18;
             state.team.as_mut().unwrap().groups[0].provider_group = "sre".into();
         });
         let mut bob = Client::connect(&world, "bob").await;

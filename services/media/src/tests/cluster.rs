@@ -151,7 +151,7 @@ impl ClusterPort for Cluster {
         let state = self.0.lock();
         Arc::new(Placement::new(Arc::new(MetaState {
             apply_version: match state.is_upgrading {
-                true => version::APPLY_SAFE_DEFAULTS - 1,
+                true => version::APPLY_18 - 1,
                 false => version::APPLY,
             },
             nodes: state.nodes.keys().map(node).collect(),

@@ -270,7 +270,7 @@ async fn under_older_rules_a_file_that_may_have_been_removed_is_refused_but_kept
     assert_eq!(node.read(recalled).await, Ok(()));
 
     node.state().silent.clear();
-    let expired = node.upload_under(version::APPLY_MODERATION - 1, 3).await;
+    let expired = node.upload_under(version::APPLY_16 - 1, 3).await;
     let seq = node.post_unnoticed(expired);
     node.state().rows.clear();
     node.state().floor = seq;

@@ -9,7 +9,7 @@ fn three_nodes() -> MetaState {
     };
     MetaState {
         nodes: (1..=3).map(node).collect(),
-        apply_version: version::APPLY_RECOVERY,
+        apply_version: version::APPLY_17,
         ..MetaState::default()
     }
 }

@@ -132,7 +132,7 @@ fn paused(state: &MetaState) -> String {
 
 /// Bob has created one credential of each kind, also with his keys.
 fn with_bobs_credentials() -> MetaState {
-    let mut state = cluster(version::APPLY_SAFE_DEFAULTS);
+    let mut state = cluster(version::APPLY_18);
     for op in [
         add_key("script", Some(by("bob", ""))),
         add_application_key("shop", Some(by("bob", "script"))),
@@ -235,7 +235,7 @@ fn a_refused_adoption_changes_nothing() {
 #[test]
 fn credentials_of_unknown_creators_wait_for_adoption_once_an_owner_has_left() {
     for leaves in [disable("bob"), set_role("bob", OPERATOR)] {
-        let state = &mut cluster(version::APPLY_CREDENTIALS);
+        let state = &mut cluster(version::APPLY_16);
         let laptop = Op::AddLimitedKey(ApiKey {
             user: "ann".into(),
             ..key("laptop", None)
@@ -245,7 +245,7 @@ fn credentials_of_unknown_creators_wait_for_adoption_once_an_owner_has_left() {
             laptop,
             add_hook("old", true, None),
             set_bot(by("", "old")),
-            Op::RaiseApplyVersion(version::APPLY_SAFE_DEFAULTS),
+            Op::RaiseApplyVersion(version::APPLY_18),
             Op::AddLimitedKey(ApiKey {
                 created_ms: NOW + 1,
                 ..key("machine", None)
@@ -270,7 +270,7 @@ fn a_paused_hook_holds_its_groups_until_it_has_had_time_to_catch_up() {
     let direct = GroupId::direct(&user(4), &user(5));
     let held =
         |state: &MetaState, now_ms| [group, direct].map(|id| is_held_for_hook(state, &id, now_ms));
-    let state = &mut cluster(version::APPLY_SAFE_DEFAULTS);
+    let state = &mut cluster(version::APPLY_18);
     must(state, add_hook("groups", false, Some(by("bob", ""))));
     assert_eq!(held(state, NOW), [false, false]);
     must(state, set_role("bob", ""));
@@ -306,7 +306,7 @@ fn the_check_pauses_until_an_owner_adopts_it_or_sets_its_url() {
             ..AdoptCredentials::default()
         })
     };
-    let state = &mut cluster(version::APPLY_SAFE_DEFAULTS);
+    let state = &mut cluster(version::APPLY_18);
     set_check(state, Some(by("bob", "")));
     assert_eq!(pause_of_check(state), None);
     must(state, disable("bob"));
@@ -323,19 +323,19 @@ fn the_check_pauses_until_an_owner_adopts_it_or_sets_its_url() {
 
 #[test]
 fn the_check_of_an_earlier_release_pauses_only_after_the_upgrade() {
-    let state = &mut cluster(version::APPLY_RECOVERY);
+    let state = &mut cluster(version::APPLY_17);
     set_check(state, Some(by("bob", "")));
     assert_eq!(state.check_by, None);
     must(state, disable("bob"));
     assert_eq!(pause_of_check(state), None);
-    must(state, Op::RaiseApplyVersion(version::APPLY_SAFE_DEFAULTS));
+    must(state, Op::RaiseApplyVersion(version::APPLY_18));
     assert_eq!(pause_of_check(state), Some(Pause::CreatorUnknown));
 }
 
 #[test]
 fn the_backup_pauses_when_whoever_chose_its_place_leaves() {
     let pause = |state: &MetaState| Credential::Backup(state.backup_by.as_ref()).pause(state, NOW);
-    let state = &mut cluster(version::APPLY_SAFE_DEFAULTS);
+    let state = &mut cluster(version::APPLY_18);
     let set_by_bob = ReplaceSetting {
         setting: Some(Setting {
             key: "backup".into(),
@@ -368,9 +368,9 @@ fn the_backup_of_an_unknown_creator_keeps_running_in_doubt() {
     };
     // An earlier release has set it, or a key whose own creator is unknown.
     for creator in [None, Some(by("", "old"))] {
-        let state = &mut cluster(version::APPLY_CREDENTIALS);
+        let state = &mut cluster(version::APPLY_16);
         must(state, add_key("old", None));
-        must(state, Op::RaiseApplyVersion(version::APPLY_SAFE_DEFAULTS));
+        must(state, Op::RaiseApplyVersion(version::APPLY_18));
         state.backup_by = creator;
         assert_eq!(judge(state), (None, false));
         must(state, disable("bob"));
@@ -387,9 +387,9 @@ fn the_backup_of_an_unknown_creator_keeps_running_in_doubt() {
 #[test]
 fn webhooks_of_an_earlier_release_wait_for_adoption_once_an_owner_has_left() {
     let is_paused = |state: &MetaState| is_webhook_paused(state, &IncomingWebhook::default(), NOW);
-    let state = &mut cluster(version::APPLY_RECOVERY);
+    let state = &mut cluster(version::APPLY_17);
     assert!(!times::began_before_18(state));
-    must(state, Op::RaiseApplyVersion(version::APPLY_SAFE_DEFAULTS));
+    must(state, Op::RaiseApplyVersion(version::APPLY_18));
     must(state, disable("eve"));
     assert!(times::began_before_18(state) && !is_paused(state));
     must(state, set_role("bob", ""));
@@ -407,7 +407,7 @@ fn webhooks_of_an_earlier_release_wait_for_adoption_once_an_owner_has_left() {
 
 #[test]
 fn older_voters_reach_the_same_state() {
-    let state = &mut cluster(version::APPLY_RECOVERY);
+    let state = &mut cluster(version::APPLY_17);
     must(state, add_key("script", Some(by("bob", ""))));
     must(state, add_application_key("shop", Some(by("bob", ""))));
     must(state, set_bot(by("bob", "shop")));

@@ -44,7 +44,7 @@ fn unusable_providers_are_refused() {
 
 fn upgraded() -> MetaState {
     MetaState {
-        apply_version: version::APPLY_PROVIDER_PEOPLE,
+        apply_version: version::APPLY_16,
         ..MetaState::default()
     }
 }
@@ -162,9 +162,9 @@ fn only_the_upgrade_turns_rechecks_on_by_default() {
     let mut state = upgraded();
     state.providers = vec![provider("unchosen"), provider("chosen")];
     state.providers[1].recheck_seconds = 60;
-    assert_eq!(raise(&mut state, version::APPLY_PROVIDER_PEOPLE), [0, 60]);
-    assert_eq!(raise(&mut state, version::APPLY_RECOVERY), [3600, 60]);
+    assert_eq!(raise(&mut state, version::APPLY_16), [0, 60]);
+    assert_eq!(raise(&mut state, version::APPLY_17), [3600, 60]);
     assert_eq!(crate::meta::upgraded_ms(&state), Some(1));
     set(&mut state, 2, provider("unchosen")).unwrap();
-    assert_eq!(raise(&mut state, version::APPLY_RECOVERY), [0, 60]);
+    assert_eq!(raise(&mut state, version::APPLY_17), [0, 60]);
 }

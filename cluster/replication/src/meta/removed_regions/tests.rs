@@ -52,7 +52,7 @@ fn cluster() -> MetaState {
         cluster: vec![1; 16].into(),
         first: node("eu"),
         shards: 1,
-        apply_version: version::APPLY_RECOVERY,
+        apply_version: version::APPLY_17,
         ..InitCluster::default()
     };
     assert!(run(&mut state, Op::Init(init)));
@@ -177,6 +177,6 @@ fn a_refused_removal_changes_nothing() {
         assert!(!run(&mut state, refused));
     }
     assert_eq!(state, before);
-    state.apply_version = version::APPLY_RECOVERY - 1;
+    state.apply_version = version::APPLY_17 - 1;
     assert!(!run(&mut state, removal("ap", 1, &[])));
 }

@@ -61,7 +61,7 @@ fn the_archive_waits_for_the_upgrade_and_keeps_its_first_marker() {
     };
     let mut state = MetaState::default();
     assert_eq!(set(&mut state, 1_000, 7), Err(Code::Invalid));
-    state.apply_version = version::APPLY_ARCHIVE;
+    state.apply_version = version::APPLY_16;
     assert_eq!(set(&mut state, 0, 0), Ok(None));
     assert_eq!(set(&mut state, u64::MAX, 7), Err(Code::Invalid));
     assert_eq!(set(&mut state, 1_000, 7), Ok(Some((1_000, 7))));
@@ -88,7 +88,7 @@ fn replaced_limits_are_remembered_unless_the_cluster_is_restored_and_not_live() 
     };
     let mut state = MetaState::default();
     assert_eq!(enforce(&mut state, 10_000, 1_000), None);
-    state.apply_version = version::APPLY_SAFE_DEFAULTS;
+    state.apply_version = version::APPLY_18;
     assert_eq!(enforce(&mut state, 20_000, 15_000), Some(19_000));
     assert_eq!(enforce(&mut state, 30_000, 2_000), Some(19_000));
     state.settings.push(folkmoot_wire::proto::Setting {

@@ -67,7 +67,7 @@ fn a_change_of_the_role_revokes_only_the_keys_of_that_person() {
 
 fn upgraded(owners: &[&'static str]) -> MetaState {
     MetaState {
-        apply_version: version::APPLY_CREDENTIALS,
+        apply_version: version::APPLY_16,
         ..with_owners(owners)
     }
 }
@@ -289,10 +289,7 @@ fn keys_with_a_role_end_with_the_role_of_their_maker() {
         ..ApiKey::default()
     };
     for by_provider in [false, true] {
-        for (apply_version, left) in [
-            (version::APPLY_CREDENTIALS, 3),
-            (version::APPLY_RECOVERY, 2),
-        ] {
+        for (apply_version, left) in [(version::APPLY_16, 3), (version::APPLY_17, 2)] {
             let mut state = MetaState {
                 apply_version,
                 api_keys: vec![key("ann", OWNER), key("bob", ""), key("bob", "auditor")],
@@ -307,7 +304,7 @@ fn keys_with_a_role_end_with_the_role_of_their_maker() {
             }
             assert_eq!(state.api_keys, kept);
             let late = api_keys::add_limited(&mut state, 3, key("bob", OWNER));
-            assert_eq!(late.is_ok(), apply_version < version::APPLY_RECOVERY);
+            assert_eq!(late.is_ok(), apply_version < version::APPLY_17);
         }
     }
 }
@@ -332,10 +329,10 @@ fn the_links_of_a_key_end_if_it_outlasts_its_maker() {
         };
         role_of_maker(&state, &maker, 9).to_owned()
     };
-    assert_eq!(role_with(version::APPLY_RECOVERY, made_by("bob")), "");
-    assert_eq!(role_with(version::APPLY_CREDENTIALS, made_by("bob")), OWNER);
+    assert_eq!(role_with(version::APPLY_17, made_by("bob")), "");
+    assert_eq!(role_with(version::APPLY_16, made_by("bob")), OWNER);
     for by in [made_by("ann"), made_by(""), None] {
-        assert_eq!(role_with(version::APPLY_RECOVERY, by), OWNER);
+        assert_eq!(role_with(version::APPLY_17, by), OWNER);
     }
 }
 
@@ -360,7 +357,7 @@ fn keys_of_unknown_makers_are_limited_once_an_owner_leaves() {
     for way in ["command", "provider", "disabling"] {
         let mut state = with_owners(&["ann", "bob"]);
         state.api_keys = vec![key("old", 1, None)];
-        let op = Some(Op::RaiseApplyVersion(version::APPLY_RECOVERY));
+        let op = Some(Op::RaiseApplyVersion(version::APPLY_17));
         assert_eq!(apply(&mut state, 1, MetaCommand { now_ms: 2, op }).code, 0);
         for new in [key("machine", 3, None), key("child", 9, Some("old"))] {
             api_keys::add_limited(&mut state, 3, new).unwrap();

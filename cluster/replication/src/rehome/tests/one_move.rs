@@ -406,7 +406,7 @@ fn later_homes_recognise_a_retry_of_an_entry_that_has_left_the_store() {
 fn later_homes_repeat_the_refusals_from_before_and_during_a_move() {
     let mut world = World::new();
     for n in 1..=3 {
-        let version = version::APPLY_SAFE_DEFAULTS;
+        let version = version::APPLY_18;
         let raise = Command {
             group: Bytes::new(),
             op: Some(command::Op::SetApplyVersion(SetApplyVersion { version })),

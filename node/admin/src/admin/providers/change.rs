@@ -285,7 +285,7 @@ mod tests {
     #[test]
     fn the_keys_of_an_owner_by_a_group_pause_with_the_group_or_the_provider() {
         let mut state = state();
-        state.apply_version = version::APPLY_RECOVERY;
+        state.apply_version = version::APPLY_17;
         state.providers[0] = changed(&state, json!({ "roles": { "admins": "owner" } })).unwrap();
         let user = UserId::new(RegionId(1), Slot(2), [3; 11]).to_bytes();
         state.api_keys.push(ApiKey {

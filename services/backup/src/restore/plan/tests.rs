@@ -75,7 +75,7 @@ fn the_users_of_a_shard_that_begins_empty_are_refused_after_each_restore() {
         at_ms: 9,
         meta: MetaState {
             shards: records.to_vec(),
-            apply_version: version::APPLY_RECOVERY - 1,
+            apply_version: version::APPLY_17 - 1,
             ..MetaState::default()
         },
         short_shards: ends.map(|(id, ms)| (ShardId(id), ms)).to_vec(),
@@ -87,7 +87,7 @@ fn the_users_of_a_shard_that_begins_empty_are_refused_after_each_restore() {
     let is_lost = |slot| meta::loss_of(&restored, new(&plan.meta, slot)).is_some();
     let lost = [1, 2, 3, 4, 5].map(is_lost);
     assert_eq!(lost, [true, false, false, true, false]);
-    assert_eq!(restored.apply_version, version::APPLY_RECOVERY);
+    assert_eq!(restored.apply_version, version::APPLY_17);
 
     let later = new(&restored, 1);
     assert!(meta::loss_of(&restored, later).is_none());
