@@ -183,7 +183,15 @@ impl Calls {
         if wanted.offer.is_empty() {
             return self.renew(call, wanted.seat, holder);
         }
-        let (rights, nick) = holder.rights(&self.core, call.group, &group).await?;
+        let (rights, nick) = match holder.rights(&self.core, call.group, &group).await {
+            // The client gives the call up after a refusal, and the copies may lack its join.
+            Err(fault) if matches!(fault.code, Code::NotFound | Code::Banned) => {
+                holder.check_at_home(&self.core, call.group, &group).await?;
+                let detail = "the copy of the group at the forwarder is behind";
+                return Err(Fault::new(Code::Unavailable, detail));
+            }
+            rights => rights?,
+        };
         let joining = Joining {
             user: holder.user,
             name: if nick.is_empty() { wanted.name } else { nick },

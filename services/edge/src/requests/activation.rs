@@ -115,7 +115,14 @@ pub(crate) async fn prepare(session: &Arc<Session>, resumes: &[Resume]) -> Vec<P
                 group: resume.group.clone(),
                 ..Activated::default()
             };
-            match join(session, resume, until).await {
+            let may_watch = resume.watch || session.recipient.is_visitor;
+            let joined = match join(session, resume, until).await {
+                Err(fault) if may_watch && fault.code == Code::NotFound => {
+                    Err(Box::pin(refuse_watcher(session, &reply.group, until)).await)
+                }
+                joined => joined,
+            };
+            match joined {
                 Ok((group, reply, info)) => Prepared {
                     reply,
                     joined: Some((group, info)),
@@ -205,6 +212,18 @@ async fn join(
     }
     let (reply, info) = state?;
     Ok((group, reply, info))
+}
+
+/// The error for a watcher whom a copy has refused. Clients take `not_found` as final, and the
+/// copy may lack the group, or the setting that admits watchers.
+async fn refuse_watcher(session: &Session, group: &[u8], until: Instant) -> Fault {
+    let is_watchable = async { session.core.confirm_watchable(group_id(group)?).await };
+    match timeout_at(until, is_watchable).await {
+        Ok(Ok(false)) => Code::NotFound.into(),
+        Ok(Ok(true)) => Fault::new(Code::NotHere, "the copy of the group here is behind"),
+        Ok(Err(fault)) => fault,
+        Err(_) => timed_out(),
+    }
 }
 
 fn timed_out() -> Fault {

@@ -215,6 +215,21 @@ pub(super) async fn join(session: &Session, request: JoinCall) -> Result<Body, F
         seq: request.seq,
     };
     check_seals(call.group, request.seals)?;
+    match find_seat(session, call, &request).await {
+        // Clients take this as the end of the call, and a copy may only lack its start.
+        Err(fault) if fault.code == Code::TargetNotFound => {
+            let cluster_port = &session.core.cluster_port;
+            let row = cluster_port.confirmed_row(call.group, RowKey::Group);
+            running_call(&group_of(row.await?), call.seq)?;
+            let detail = "a copy of the group does not know the call yet";
+            Err(Fault::new(Code::Unavailable, detail))
+        }
+        seat => seat,
+    }
+}
+
+/// Gives a member a seat in a call, or renews the one that the request names.
+async fn find_seat(session: &Session, call: CallId, request: &JoinCall) -> Result<Body, Fault> {
     let cluster_port = &session.core.cluster_port;
     let former = forwarder_of(session, call).await?;
     let is_silent = |fault: &Fault| fault.code != Code::TargetNotFound;

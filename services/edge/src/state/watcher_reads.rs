@@ -25,6 +25,7 @@ pub(super) struct WatcherReads {
     keys: SharedReads<String, Option<GroupId>>,
     /// By group, and whether its home answers.
     values: SharedReads<(GroupId, bool), GroupValue>,
+    admissions: SharedReads<GroupId, bool>,
     copies: SharedReads<GroupId, Arc<GroupSubscription>>,
     /// By group and range.
     threads: SharedReads<(GroupId, u64, u64), Threads>,
@@ -53,6 +54,18 @@ impl Core {
             Ok::<_, Fault>(group_of(row).unwrap_or_default())
         };
         self.watcher_reads.values.get((group, at_home), read).await
+    }
+
+    /// Whether a group admits watchers, as a confirmed leader knows it.
+    pub(crate) async fn confirm_watchable(&self, group: GroupId) -> Result<bool, Fault> {
+        let read = async {
+            let row = self
+                .cluster_port
+                .confirmed_row(group, RowKey::Group)
+                .await?;
+            Ok::<_, Fault>(group_of(row).is_some_and(|value| value.admits_watchers()))
+        };
+        self.watcher_reads.admissions.get(group, read).await
     }
 
     /// Makes this node follow a watchable group, and waits until its own copy admits watchers.

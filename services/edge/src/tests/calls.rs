@@ -443,6 +443,20 @@ async fn a_removal_holds_at_a_forwarder_that_has_not_heard_of_it() {
 }
 
 #[tokio::test(start_paused = true)]
+async fn only_a_confirmed_leader_refuses_a_seat() {
+    let (world, _lists, mut ann, mut bob) = two_people().await;
+    let group = ann.create("tea", |_| {}).await;
+    bob.join(group, "bob").await;
+    let call = start(&mut ann, group, Vec::new()).await;
+    for row in [RowKey::Group, RowKey::Member(bob.user.unwrap())] {
+        world.only_at_leader.lock().insert(row);
+        assert_eq!(join(&mut bob, call, 0).await, Err(Code::Unavailable));
+        world.only_at_leader.lock().clear();
+    }
+    assert_eq!(join(&mut bob, call, 0).await, Ok(1));
+}
+
+#[tokio::test(start_paused = true)]
 async fn a_seat_ends_when_only_a_copy_answers_for_its_member_for_minutes() {
     let (world, lists, mut ann, _) = two_people().await;
     let group = ann.create("tea", |_| {}).await;

@@ -186,6 +186,18 @@ async fn a_new_member_is_no_watcher_although_the_copy_here_lacks_the_row() {
 }
 
 #[tokio::test(start_paused = true)]
+async fn only_a_confirmed_leader_says_that_a_group_admits_no_watchers() {
+    let (world, _ann, group) = room(|_| {}).await;
+    let mut eve = Client::connect(&world, "eve").await;
+    world.only_at_leader.lock().insert(RowKey::Group);
+    assert_eq!(refusal(&mut eve, group).await, Code::NotHere);
+    world.only_at_leader.lock().clear();
+    world.confirmed_rows.store(0, Ordering::SeqCst);
+    assert!(watch(&mut eve, group).await.watching);
+    assert_eq!(world.confirmed_rows.load(Ordering::SeqCst), 0);
+}
+
+#[tokio::test(start_paused = true)]
 async fn a_watcher_gets_no_page_that_is_ahead_of_the_copy_here() {
     let (world, mut ann, group) = room(|_| {}).await;
     let mut eve = watcher(&world, "eve", group).await;
