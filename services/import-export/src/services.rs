@@ -60,8 +60,7 @@ pub(crate) enum Lost {
     Fails,
 }
 
-/// Repeats a call while it fails for a passing reason. A new cluster, too, refuses new commands for
-/// some seconds.
+/// Repeats a call while it fails for a temporary reason.
 pub(crate) async fn patiently<T, F>(call: impl Fn() -> F) -> Result<T, Fault>
 where
     F: Future<Output = Result<T, Fault>>,
@@ -69,14 +68,10 @@ where
     let end = Instant::now() + PATIENCE;
     loop {
         match call().await {
-            Err(fault) if is_passing(fault.code) && Instant::now() < end => sleep(PAUSE).await,
+            Err(fault) if fault.code.temporary() && Instant::now() < end => sleep(PAUSE).await,
             result => return result,
         }
     }
-}
-
-fn is_passing(code: Code) -> bool {
-    code.temporary() || code == Code::UnknownRequest
 }
 
 /// Waits for a future on a thread of `spawn_blocking`.

@@ -412,7 +412,7 @@ impl ModerationService for Moderation {
         let count = ops.len();
         // Only the home refuses for good, and only the home stores a report.
         let tentative = tentative && verdicts.iter().all(|verdict| *verdict == Verdict::Allow);
-        let (mut proposed, mut reported) = (Vec::with_capacity(count), Vec::new());
+        let mut proposed = Vec::with_capacity(count);
         for (op, verdict) in ops.into_iter().zip(verdicts) {
             match (verdict, judged_append(&op)) {
                 (Verdict::Wait, _) => break,
@@ -421,7 +421,6 @@ impl ModerationService for Moderation {
                 }
                 (Verdict::Report(reasons), Some(_)) => {
                     let report = reports::of_reasons(&reasons, self.meta_version());
-                    reported.push(proposed.len());
                     proposed.push(reports::with_command(report, group, op));
                 }
                 (Verdict::Allow, _) | (_, None) => proposed.push(op),
@@ -435,14 +434,6 @@ impl ModerationService for Moderation {
                     .await
             }
         };
-        for place in reported {
-            // The shards of a new region take a moment to reach the newest apply version.
-            if let Some(Err(fault)) = results.get_mut(place)
-                && fault.code == Code::UnknownRequest
-            {
-                *fault = busy();
-            }
-        }
         results.resize_with(count, || Err(busy()));
         results
     }
