@@ -311,7 +311,7 @@ fn print(report: &Report, is_real: bool, has_links: bool) -> anyhow::Result<()> 
 
 async fn write_links(api: &AdminClient, report: &Report, path: &Path) -> anyhow::Result<()> {
     let mut options = File::options();
-    let file = options
+    let mut file = options
         .write(true)
         .create(true)
         .truncate(true)
@@ -321,6 +321,8 @@ async fn write_links(api: &AdminClient, report: &Report, path: &Path) -> anyhow:
     if file.metadata()?.is_file() {
         let _ = file.set_permissions(Permissions::from_mode(0o600));
     }
+    // Excel reads UTF-8 only after a byte order mark.
+    file.write_all("\u{feff}".as_bytes())?;
     // Some spreadsheets also end a cell at a semicolon, unless it is in quotes.
     let mut rows = csv::WriterBuilder::new()
         .quote_style(csv::QuoteStyle::Always)
@@ -331,14 +333,32 @@ async fn write_links(api: &AdminClient, report: &Report, path: &Path) -> anyhow:
         let path = format!("/v1/people/{user}/password-link");
         let made: PasswordLink = api.submit(&path, &()).await?.body;
         let account = person.signs_in_as.trim_start_matches("account:");
-        let cells = [person.name.as_str(), &person.email, account, &made.link].map(|cell| {
-            // A spreadsheet would run a name that begins like a formula.
-            printable(cell.trim_start_matches(['=', '+', '-', '@', '\t']))
-        });
-        rows.write_record(cells)?;
+        let cells = [person.name.as_str(), &person.email, account, &made.link];
+        rows.write_record(cells.map(text_cell))?;
         // An interrupted command must leave the links that it has made.
         rows.flush()?;
     }
     rows.flush()?;
     Ok(())
+}
+
+/// A spreadsheet would run a cell that begins like a formula, unless an apostrophe marks it as text.
+fn text_cell(text: &str) -> String {
+    let text = printable(text);
+    match text.trim_start().starts_with(['=', '+', '-', '@']) {
+        true => format!("'{text}"),
+        false => text,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::text_cell;
+
+    #[test]
+    fn a_cell_keeps_its_signs_and_is_no_formula() {
+        assert_eq!(text_cell("+max@example.org"), "'+max@example.org");
+        assert_eq!(text_cell("\t=1+1"), "' =1+1");
+        assert_eq!(text_cell("max@example.org"), "max@example.org");
+    }
 }

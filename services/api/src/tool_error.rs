@@ -18,7 +18,6 @@ impl ToolError {
     /// The webhook does not exist, or was revoked.
     pub(crate) const UNKNOWN: Self = Self::new(StatusCode::NOT_FOUND, "no_service");
     pub(crate) const NO_JSON: Self = Self::new(StatusCode::BAD_REQUEST, "invalid_payload");
-    pub(crate) const NOT_UTF8: Self = Self::new(StatusCode::BAD_REQUEST, "not_utf8");
     pub(crate) const NO_TEXT: Self = Self::new(StatusCode::BAD_REQUEST, "no_text");
     pub(crate) const PROHIBITED: Self = Self::new(StatusCode::FORBIDDEN, "action_prohibited");
 

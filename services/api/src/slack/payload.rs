@@ -11,15 +11,9 @@ use crate::tool_error::ToolError;
 /// The JSON object in a body, which is in UTF-8 unless a byte order mark says otherwise.
 /// `is_partial`: the node has read only the beginning of the body.
 pub(super) fn read(body: &[u8], is_partial: bool) -> Result<Value, ToolError> {
-    let mut decoder = UTF_8.new_decoder();
-    let capacity = decoder.max_utf8_buffer_length(body.len());
-    let mut text = String::with_capacity(capacity.unwrap_or_default());
-    let (_, _, is_malformed) = decoder.decode_to_string(body, &mut text, !is_partial);
+    // Scripts cut logs in the middle of a character, which must not cost the whole alert.
+    let (text, _, _) = UTF_8.decode(body);
     let json = find_json(text.trim_start()).ok_or(ToolError::NO_JSON)?;
-    // The other fields of a form may be binary.
-    if is_malformed && json.contains(char::REPLACEMENT_CHARACTER) {
-        return Err(ToolError::NOT_UTF8);
-    }
     let payload = parse(json.trim_start_matches('\u{feff}'), is_partial);
     payload.filter(Value::is_object).ok_or(ToolError::NO_JSON)
 }

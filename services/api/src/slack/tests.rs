@@ -208,8 +208,9 @@ fn scripts_may_send_line_breaks() {
 }
 
 #[test]
-fn a_text_in_an_unknown_encoding_is_refused() {
-    assert_eq!(read(b"{\"text\": \"\xfcber\"}"), Err(ToolError::NOT_UTF8));
+fn bytes_that_are_not_utf8_become_replacement_characters() {
+    let posted = read(b"{\"text\": \"\xfcber, cut \xf0\x9f\"}").unwrap();
+    assert_eq!(posted.text, "\u{fffd}ber, cut \u{fffd}");
     let with_binary_file = b"--x\r\nContent-Disposition: form-data; name=file\r\n\r\n\xfc\r\n\
         --x\r\nContent-Disposition: form-data; name=payload\r\n\r\n{\"text\": \"a\"}\r\n--x--\r\n";
     assert_eq!(read(with_binary_file).unwrap().text, "a");
