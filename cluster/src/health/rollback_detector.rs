@@ -11,7 +11,7 @@ use std::time::Duration;
 
 use folkmoot_consensus::{LastEntry, Mark, Promise};
 use folkmoot_replication::placement::Shard;
-use folkmoot_wire::proto::KnownOfYou;
+use folkmoot_wire::proto::PeerState;
 use folkmoot_wire::{NodeId, ShardId, limits};
 
 /// The evidence that the data folder is an old one.
@@ -238,7 +238,7 @@ impl RollbackDetector {
         &mut self,
         from: NodeId,
         now: Duration,
-        known: &KnownOfYou,
+        known: &PeerState,
         here: impl Fn(ShardId) -> Option<Mark>,
     ) -> Option<Finding> {
         let told = known.promises.iter().map(|promise| {

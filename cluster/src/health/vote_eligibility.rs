@@ -16,7 +16,7 @@ use folkmoot_consensus::{
 };
 use folkmoot_replication::placement::{Placement, Shard};
 use folkmoot_storage::{Batch, Table, keys};
-use folkmoot_wire::proto::{self, AskOfMe, KnownOfYou, node_reply, node_request};
+use folkmoot_wire::proto::{self, PeerState, PeerStateRequest, node_reply, node_request};
 use folkmoot_wire::{Code, Fault, NodeId, ShardId, limits};
 use futures_util::StreamExt;
 use futures_util::stream::FuturesUnordered;
@@ -225,17 +225,17 @@ impl VoteEligibility {
         others
     }
 
-    async fn ask(&self, node: NodeId, shards: Vec<u32>) -> (NodeId, Option<KnownOfYou>) {
+    async fn ask(&self, node: NodeId, shards: Vec<u32>) -> (NodeId, Option<PeerState>) {
         let (start, before) = {
             let detector = &self.state.lock().detector;
             (detector.start(), detector.before())
         };
-        let asked = AskOfMe {
+        let asked = PeerStateRequest {
             start,
             shards,
             before,
         };
-        let request = node_request::Request::AskOfMe(asked);
+        let request = node_request::Request::PeerState(asked);
         let deadline = limits::ASK_DEADLINE;
         let answer = self
             .parts
@@ -243,7 +243,7 @@ impl VoteEligibility {
             .peers
             .call(node, Class::Live, request, deadline);
         let answer = match answer.await {
-            Ok(node_reply::Reply::KnownOfYou(known)) => Some(known),
+            Ok(node_reply::Reply::PeerState(known)) => Some(known),
             _ => None,
         };
         (node, answer)
@@ -253,7 +253,7 @@ impl VoteEligibility {
         self.begun.elapsed()
     }
 
-    async fn take(&self, from: NodeId, known: KnownOfYou) -> Result<(), StartError> {
+    async fn take(&self, from: NodeId, known: PeerState) -> Result<(), StartError> {
         let now = self.now();
         let found = {
             let detector = &mut self.state.lock().detector;
@@ -480,7 +480,7 @@ impl VoteEligibility {
     ///
     /// # Errors
     /// When the store fails.
-    pub async fn told(&self, from: NodeId, asked: &AskOfMe) -> Result<KnownOfYou, Fault> {
+    pub async fn told(&self, from: NodeId, asked: &PeerStateRequest) -> Result<PeerState, Fault> {
         // The marks must be read before the start is recorded: they must not contain
         // reports of the new start.
         let marks = self.progress.marks_of(from);
@@ -488,7 +488,7 @@ impl VoteEligibility {
         let start = start.map_err(|error| Fault::from(&error))?;
         let shards = asked.shards.iter().take(limits::ASK_SHARDS);
         let promises = shards.map(|shard| self.promise_of(ShardId(*shard)));
-        Ok(KnownOfYou {
+        Ok(PeerState {
             start,
             marks,
             promises: promises.collect::<Result<_, Fault>>()?,

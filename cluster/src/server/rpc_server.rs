@@ -381,7 +381,7 @@ impl RpcServer {
                 hand_over(raft, NodeId(lead.to)).await?;
                 Ok(node_reply::Reply::Done(Done {}))
             }
-            node_request::Request::AskOfMe(asked) => Ok(node_reply::Reply::KnownOfYou(
+            node_request::Request::PeerState(asked) => Ok(node_reply::Reply::PeerState(
                 self.vote_eligibility.told(from, &asked).await?,
             )),
             node_request::Request::ReadClock(_) => Ok(node_reply::Reply::Clock(Clock {

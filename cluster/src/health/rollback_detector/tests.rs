@@ -2,7 +2,7 @@ use std::time::Duration;
 
 use folkmoot_consensus::Mark;
 use folkmoot_replication::placement::Shard;
-use folkmoot_wire::proto::{self, KnownOfYou};
+use folkmoot_wire::proto::{self, PeerState};
 use folkmoot_wire::{NodeId, ShardId, limits};
 
 use super::{Finding, Older, RollbackDetector};
@@ -18,10 +18,10 @@ fn detector() -> RollbackDetector {
     RollbackDetector::new(ME, 10, 20, ZERO)
 }
 
-fn knows(start: u64) -> KnownOfYou {
-    KnownOfYou {
+fn knows(start: u64) -> PeerState {
+    PeerState {
         start,
-        ..KnownOfYou::default()
+        ..PeerState::default()
     }
 }
 
@@ -29,20 +29,20 @@ fn mark(term: u64, index: u64) -> Mark {
     Mark { term, index }
 }
 
-fn marked(term: u64, index: u64) -> KnownOfYou {
+fn marked(term: u64, index: u64) -> PeerState {
     let mark = proto::Mark {
         shard: SHARD.0,
         term,
         index,
     };
-    KnownOfYou {
+    PeerState {
         start: 10,
         marks: vec![mark],
-        ..KnownOfYou::default()
+        ..PeerState::default()
     }
 }
 
-fn promised(term: u64, last: (u64, u64), voters: &[NodeId]) -> KnownOfYou {
+fn promised(term: u64, last: (u64, u64), voters: &[NodeId]) -> PeerState {
     let promise = proto::Promise {
         shard: SHARD.0,
         term,
@@ -51,10 +51,10 @@ fn promised(term: u64, last: (u64, u64), voters: &[NodeId]) -> KnownOfYou {
         voters: voters.iter().map(|node| node.0).collect(),
         unsure: false,
     };
-    KnownOfYou {
+    PeerState {
         start: 20,
         promises: vec![promise],
-        ..KnownOfYou::default()
+        ..PeerState::default()
     }
 }
 
