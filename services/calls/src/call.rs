@@ -16,7 +16,7 @@ use prost::Message;
 
 use crate::api::{Joining, Rights, Roster};
 use crate::connection::Farewell;
-use crate::doors::Arrival;
+use crate::demux::Arrival;
 use crate::link::Link;
 use crate::load::Load;
 use crate::media::{Packet, Source};

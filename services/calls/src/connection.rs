@@ -12,7 +12,7 @@ use folkmoot_wire::proto::{FromForwarder, SeatEnd, from_forwarder::What};
 use prost::Message;
 
 use crate::batch::Batch;
-use crate::doors::{Arrival, Door, is_stun};
+use crate::demux::{Arrival, Door, is_stun};
 use crate::egress::Egress;
 use crate::load::{Allowance, LEAST_BYTES};
 use crate::peer::{Event, Peer};
@@ -56,7 +56,7 @@ impl Connection {
         client_password: &str,
         now: Instant,
     ) -> Self {
-        shared.doors.open(&door);
+        shared.demux.open(&door);
         let (media, control) = (
             Allowance::new(SEAT_BITS, now),
             Allowance::new(CONTROL_BITS, now),
@@ -223,7 +223,7 @@ impl Drop for Connection {
             self.change().close();
             self.run(Instant::now(), &mut Vec::new());
         }
-        self.shared.doors.close(&self.door);
+        self.shared.demux.close(&self.door);
     }
 }
 

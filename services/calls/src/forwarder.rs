@@ -16,7 +16,7 @@ use tokio::sync::oneshot;
 
 use crate::api::{CallId, Joining, Options, Rights, Roster, Stats};
 use crate::connection::Connection;
-use crate::doors::{Arrival, Door, Secrets, Way};
+use crate::demux::{Arrival, Door, Secrets, Way};
 use crate::inbox::{Command, Inbox};
 use crate::peer::{self, Peer};
 use crate::relay::Relay;
@@ -87,7 +87,7 @@ impl Forwarder {
     /// finds a full queue. Answers leave from `to`, the address at which the socket got it.
     pub fn receive(&self, from: SocketAddr, to: Option<IpAddr>, packet: &[u8]) {
         let from = plain(from);
-        self.deliver(self.shared.doors.find(from, packet).and_then(|door| {
+        self.deliver(self.shared.demux.find(from, packet).and_then(|door| {
             // Behind a router, `to` is none of our candidates, and any of the family will do.
             let ours = self.addresses.iter().min_by_key(|ours| {
                 (
@@ -119,7 +119,7 @@ impl Forwarder {
                 stream,
                 plain(from),
                 &self.addresses,
-                &self.shared.doors,
+                &self.shared.demux,
                 deliver,
             )
             .await

@@ -8,7 +8,7 @@ use parking_lot::{Condvar, Mutex};
 use tokio::sync::oneshot;
 
 use crate::api::{CallId, Joining, Rights, Roster};
-use crate::doors::Arrival;
+use crate::demux::Arrival;
 use crate::seat::Line;
 
 /// Packets that wait for one thread. Further ones are dropped.

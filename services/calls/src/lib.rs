@@ -8,7 +8,7 @@ mod call;
 mod clock;
 mod connection;
 mod crypto;
-mod doors;
+mod demux;
 mod egress;
 mod forwarder;
 mod inbox;

@@ -18,7 +18,7 @@ use str0m::rtp::{Extension, RtpPacket, Vp8Descriptor};
 use str0m::{Candidate, IceCreds, Input, Output, Rtc, RtcConfig, RtcError};
 
 use crate::crypto;
-use crate::doors::Secrets;
+use crate::demux::Secrets;
 use crate::egress::{ExtensionIds, Format, StreamId};
 use crate::media::{Numbers, Packet, RIDS, Track, key_frame_height};
 use crate::offer::Offer;

@@ -14,7 +14,7 @@ use tokio::io::{AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt};
 use tokio::sync::{OwnedSemaphorePermit, mpsc, oneshot};
 use tokio::time::{sleep, timeout};
 
-use crate::doors::{Arrival, Door, Doors, Way};
+use crate::demux::{Arrival, Demux, Door, Way};
 use crate::load::{Allowance, LEAST_BYTES};
 use crate::stun::{self, Draft, Message};
 
@@ -120,7 +120,7 @@ impl Relay {
         stream: S,
         from: SocketAddr,
         ours: &[SocketAddr],
-        doors: &Doors,
+        demux: &Demux,
         deliver: impl Fn(Option<Arrival>),
     ) -> io::Result<()> {
         let mut stranger = self.admit(from.ip());
@@ -128,7 +128,7 @@ impl Relay {
         let (door, _turn, request) = tokio::select! {
             biased;
             _ = &mut stranger.eviction => return Err(io::ErrorKind::ConnectionAborted.into()),
-            login = timeout(LOGIN, log_in(&mut frames, doors)) => login??,
+            login = timeout(LOGIN, log_in(&mut frames, demux)) => login??,
         };
         drop(stranger);
 
@@ -233,7 +233,7 @@ fn refusal(request: Message, code: u16, reason: &str) -> Draft {
 /// Waits for a request to allocate that bears the password of a door.
 async fn log_in<S: AsyncRead + AsyncWrite + Unpin>(
     frames: &mut Frames<S>,
-    doors: &Doors,
+    demux: &Demux,
 ) -> io::Result<(Arc<Door>, OwnedSemaphorePermit, Vec<u8>)> {
     let nonce = hex::encode(rand::random::<[u8; 12]>());
     for _ in 0..ATTEMPTS {
@@ -241,7 +241,7 @@ async fn log_in<S: AsyncRead + AsyncWrite + Unpin>(
         let request = Message::parse(&frame).ok_or(io::ErrorKind::InvalidData)?;
         let door = (request
             .text(stun::USERNAME)
-            .and_then(|name| doors.named(name)))
+            .and_then(|name| demux.named(name)))
         .filter(|door| {
             request.text(stun::NONCE) == Some(&nonce) && request.is_signed_with(&door.relay_key)
         });

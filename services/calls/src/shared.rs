@@ -13,7 +13,7 @@ use tokio::sync::mpsc;
 
 use crate::api::{CallId, Options, Stats};
 use crate::batch::Batch;
-use crate::doors::{Doors, Way};
+use crate::demux::{Demux, Way};
 use crate::load::{Load, Meter};
 use crate::users::Users;
 
@@ -25,7 +25,7 @@ pub type Traffic = (CallId, NodeId, CallTraffic);
 
 #[derive(Debug)]
 pub struct Shared {
-    pub doors: Doors,
+    pub demux: Demux,
     /// The seats of each thread.
     pub seats: Vec<AtomicUsize>,
     pub users: Users,
@@ -54,7 +54,7 @@ impl Shared {
         Ok(Self {
             traffic: traffic.into(),
             to_nodes,
-            doors: Doors::default(),
+            demux: Demux::default(),
             seats: (0..options.threads.max(1))
                 .map(|_| AtomicUsize::new(0))
                 .collect(),

@@ -13,7 +13,7 @@ use folkmoot_wire::proto::SeatEnd;
 use crate::api::CallId;
 use crate::call::Call;
 use crate::connection::Farewell;
-use crate::doors::Arrival;
+use crate::demux::Arrival;
 use crate::inbox::{Command, Inbox};
 use crate::load::{Load, Meter};
 use crate::shared::Shared;

@@ -7,7 +7,7 @@ use std::sync::Arc;
 use ring::hmac;
 
 use crate::batch::Batch;
-use crate::doors::{Arrival, Door, Way};
+use crate::demux::{Arrival, Door, Way};
 use crate::shared::Shared;
 use crate::stun::{self, Draft, Message, Transaction};
 
@@ -120,7 +120,7 @@ impl Routes {
     /// TCP is a proof by itself. An address that another connection has proven since is not ours.
     fn is_proven(&self, route: &Route) -> bool {
         matches!(route.way, Way::Relay(_))
-            || (self.shared.doors.is_admitted(route.theirs, &self.door)
+            || (self.shared.demux.is_admitted(route.theirs, &self.door)
                 && self.joins(route.theirs, route.ours))
     }
 
@@ -146,7 +146,7 @@ impl Routes {
         if self.challenges.len() >= CHALLENGES {
             self.end_challenge(0);
         }
-        self.shared.doors.expect_answer(transaction, &self.door);
+        self.shared.demux.expect_answer(transaction, &self.door);
         // The opposite of the client's role, so that it sees no conflict.
         let role = match check.get(stun::ICE_CONTROLLED) {
             Some(_) => stun::ICE_CONTROLLING,
@@ -180,14 +180,14 @@ impl Routes {
         })?;
         let challenge = self.end_challenge(index);
         self.keep(challenge.route).then(|| {
-            self.shared.doors.admit(route.theirs, &self.door);
+            self.shared.demux.admit(route.theirs, &self.door);
             Verdict::Passes(challenge.check)
         })
     }
 
     fn end_challenge(&mut self, index: usize) -> Challenge {
         let challenge = self.challenges.remove(index);
-        self.shared.doors.forget_answer(challenge.transaction);
+        self.shared.demux.forget_answer(challenge.transaction);
         challenge
     }
 }
@@ -195,10 +195,10 @@ impl Routes {
 impl Drop for Routes {
     fn drop(&mut self) {
         for route in &self.proven {
-            self.shared.doors.forget(route.theirs, &self.door);
+            self.shared.demux.forget(route.theirs, &self.door);
         }
         for challenge in &self.challenges {
-            self.shared.doors.forget_answer(challenge.transaction);
+            self.shared.demux.forget_answer(challenge.transaction);
         }
     }
 }

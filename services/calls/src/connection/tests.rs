@@ -6,7 +6,7 @@ use folkmoot_wire::{GroupId, RegionId, Slot};
 use super::streams::{REPLACEMENTS, STREAMS, TRIAL};
 use super::*;
 use crate::api::{CallId, Options};
-use crate::doors::{Secrets, Way};
+use crate::demux::{Secrets, Way};
 use crate::media::{Numbers, Packet, Track};
 use crate::offer;
 use crate::simple_client::{Client, Setup};
@@ -84,7 +84,7 @@ impl Node {
 
     /// Whether the packet reaches the library.
     fn passes(&self, ends: &mut Ends, from: SocketAddr, packet: &[u8]) -> bool {
-        let door = self.shared.doors.find(from, packet);
+        let door = self.shared.demux.find(from, packet);
         door.filter(|door| ends.connection.is_behind(door))
             .and_then(|door| Arrival::new(door, from, self.address, Way::Udp(None), packet))
             .is_some_and(|it| {
@@ -162,7 +162,7 @@ fn an_address_belongs_to_the_connection_that_proved_it_last() {
     node.prove(&mut present, &socket);
     for ends in [&mut former, &mut node.accept()] {
         assert!(!node.passes(ends, address, &ends.check()));
-        let door = node.shared.doors.find(address, &[22; 20]).unwrap();
+        let door = node.shared.demux.find(address, &[22; 20]).unwrap();
         assert!(present.connection.is_behind(&door));
     }
 }

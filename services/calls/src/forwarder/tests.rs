@@ -1,6 +1,6 @@
 //! Real clients on the loopback interface.
 
-mod doors;
+mod demux;
 mod media;
 mod nodes;
 mod seats;

@@ -22,10 +22,10 @@ fn a_further_stranger_replaces_the_oldest() {
 
 #[tokio::test]
 async fn an_evicted_connection_ends() {
-    let (relay, doors) = (Relay::default(), Doors::default());
+    let (relay, demux) = (Relay::default(), Demux::default());
     let (_ours, theirs) = tokio::io::duplex(64);
     let from = SocketAddr::from(([127, 0, 0, 1], 1));
-    let (result, _others) = tokio::join!(biased; relay.serve(theirs, from, &[], &doors, drop), async {
+    let (result, _others) = tokio::join!(biased; relay.serve(theirs, from, &[], &demux, drop), async {
         [(); STRANGERS_OF_ADDRESS].map(|()| relay.admit(from.ip()))
     });
     assert_eq!(result.unwrap_err().kind(), io::ErrorKind::ConnectionAborted);

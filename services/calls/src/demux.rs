@@ -149,15 +149,15 @@ impl Drop for Arrival {
     }
 }
 
-/// The open doors of a node.
+/// The demultiplexer of a node: it has the doors of all open connections.
 #[derive(Debug, Default)]
-pub struct Doors {
+pub struct Demux {
     by_name: RwLock<HashMap<String, Arc<Door>>>,
     by_address: RwLock<HashMap<SocketAddr, Arc<Door>>>,
     by_transaction: RwLock<HashMap<stun::Transaction, Arc<Door>>>,
 }
 
-impl Doors {
+impl Demux {
     pub fn open(&self, door: &Arc<Door>) {
         self.by_name.write().insert(door.name.clone(), door.clone());
     }
