@@ -16,7 +16,7 @@ use folkmoot_wire::{Code, Fault, GroupId, UserId};
 
 use super::credentials::Effect;
 use super::state::{Admin, Refusal};
-use super::{groups, laptops};
+use super::{device_login, groups};
 use crate::access::{self, Caller, Role, maker_name, role_of};
 use crate::api_keys::{self, METRICS};
 
@@ -146,7 +146,7 @@ pub(super) async fn revoke(
     let (cluster, name) = (&admin.running.node.cluster, key.name.clone());
     let op = Op::RevokeApiKey(RevokeApiKey { name });
     let paused = Effect::of(&op, cluster.view.placement().state(), cluster.wall_ms()).paused;
-    laptops::revoke(&admin.running, &key.name).await?;
+    device_login::revoke(&admin.running, &key.name).await?;
     tracing::info!(key = key.name, "an operator revoked a key");
     Ok(Json(RevokedKey {
         name: key.name,

@@ -14,7 +14,7 @@ use serde_json::json;
 use super::console_host::ConsoleHost;
 use super::login::Login;
 use super::node_files;
-use super::pending_laptops::PendingLaptops;
+use super::pending_logins::PendingLogins;
 
 /// The state that the handlers share.
 pub struct Admin {
@@ -25,7 +25,7 @@ pub struct Admin {
     /// `None`: the admin port demands no key.
     pub(super) login: Option<Login>,
     pub(super) console: ConsoleHost,
-    pub(super) laptops: Arc<PendingLaptops>,
+    pub(super) laptops: Arc<PendingLogins>,
 }
 
 impl Admin {
@@ -42,7 +42,7 @@ impl Admin {
             doctor_turn: tokio::sync::Mutex::default(),
             login: Login::of(config, running.identity.kind)?,
             console: ConsoleHost::of(config.text("console")),
-            laptops: PendingLaptops::served(&running.node.cluster),
+            laptops: PendingLogins::served(&running.node.cluster),
         }))
     }
 }

@@ -6,9 +6,9 @@ use super::console::words;
 use super::console::{self, connections, map, now, people, person_access, previews, storage, team};
 use super::route::Route;
 use super::{
-    audit, backup, console_passkeys, doctor, groups, holders, holds, homes, hooks, keys, laptops,
-    nodes, owner_link, packs, providers, regions, retention, roles, search_index, session, shards,
-    shared_config, views,
+    audit, backup, console_passkeys, device_login, doctor, groups, holders, holds, homes, hooks,
+    keys, nodes, owner_link, packs, providers, regions, retention, roles, search_index, session,
+    shards, shared_config, views,
 };
 use crate::access::Right;
 
@@ -236,10 +236,10 @@ fn sign_in() -> Vec<Route> {
         Route::read("/session", Right::SignedIn, "Shows the caller and its rights", session::show),
         Route::change("/session/passkeys", Right::SignedIn, "console.passkey", "Allows a further passkey of the caller for the console", console_passkeys::allow_another).hiding(&["passkey"]),
         Route::change("/console-link", Right::ManageAccess, "console.link", "Makes a link that opens the console of a development cluster", session::link),
-        Route::ask("/logins", Right::Public, "Asks for the key of a laptop, and tells whether a person has confirmed it", laptops::ask),
-        Route::read("/logins/{code}", Right::SignedIn, "Shows which laptop has this code", laptops::show),
-        Route::change("/logins/{code}/confirm", Right::SignedIn, "laptop.login", "Gives a laptop a key with the caller's role", laptops::confirm),
-        Route::change("/logout", Right::SignedIn, "laptop.logout", "Revokes the key of the laptop that calls", laptops::log_out),
+        Route::ask("/logins", Right::Public, "Asks for the key of a laptop, and tells whether a person has confirmed it", device_login::ask),
+        Route::read("/logins/{code}", Right::SignedIn, "Shows which laptop has this code", device_login::show),
+        Route::change("/logins/{code}/confirm", Right::SignedIn, "laptop.login", "Gives a laptop a key with the caller's role", device_login::confirm),
+        Route::change("/logout", Right::SignedIn, "laptop.logout", "Revokes the key of the laptop that calls", device_login::log_out),
     ]
 }
 

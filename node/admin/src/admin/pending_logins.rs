@@ -34,7 +34,7 @@ pub(super) struct Laptop {
 
 /// The laptops by their codes, each with the time of its last request.
 #[derive(Debug, Default)]
-pub(super) struct PendingLaptops(Mutex<BTreeMap<String, (Laptop, u64)>>);
+pub(super) struct PendingLogins(Mutex<BTreeMap<String, (Laptop, u64)>>);
 
 /// The code follows from the hash, so nobody can ask with the code of another laptop.
 pub(super) fn code_of(hash: &[u8; 32]) -> String {
@@ -59,7 +59,7 @@ pub(super) fn shown(code: &str) -> String {
     format!("{first}-{second}").to_uppercase()
 }
 
-impl PendingLaptops {
+impl PendingLogins {
     /// Answers the other nodes from now on.
     pub(super) fn served(cluster: &Cluster) -> Arc<Self> {
         let pending = Arc::new(Self::default());
@@ -129,7 +129,7 @@ mod tests {
 
     #[test]
     fn a_code_ends_and_one_address_cannot_fill_the_list() {
-        let pending = PendingLaptops::default();
+        let pending = PendingLogins::default();
         for number in 0..OF_ADDRESS_MAX as u8 {
             pending.add(laptop(number, 0)).unwrap();
         }

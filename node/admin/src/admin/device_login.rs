@@ -15,7 +15,7 @@ use folkmoot_wire::{Code, Fault, UserId};
 
 use super::callers::Address;
 use super::console_host::ConsoleHost;
-use super::pending_laptops::{Laptop, code_of, normalised, shown};
+use super::pending_logins::{Laptop, code_of, normalised, shown};
 use super::providers;
 use super::state::{Admin, Refusal};
 use crate::access::{self, Caller};
