@@ -15,8 +15,8 @@ use folkmoot_wire::{Code, GroupId, UserId, version};
 use prost::Message;
 
 use super::{
-    applicants, contacts, cut, expired_marks, holds, made, members, packets, reactions, roles,
-    scheduled, timers,
+    applicants, contacts, content_types, cut, expired_marks, holds, members, packets, reactions,
+    roles, scheduled, timers,
 };
 use crate::answer::{Answer, ApplyError, Checked, answer, invalid, refuse};
 use crate::state::group::Group;
@@ -76,7 +76,7 @@ pub(crate) fn recall_all(group: &mut Group, recall: RecallAll) -> Answer {
     {
         let user = UserId::from_slice(&recall.user).map_err(invalid)?;
         let held = holds::HeldItems::of(group, recall.hold_check.as_ref())?;
-        made::sweep(group, user, &(times.since_ms..=times.until_ms), &held)?;
+        content_types::sweep(group, user, &(times.since_ms..=times.until_ms), &held)?;
     }
     if !messages.is_empty() || !names.is_empty() {
         let limits = recall.hold_check.as_ref().and_then(|check| check.limits);
@@ -141,10 +141,10 @@ pub(crate) fn forget_user(group: &mut Group, forget: ForgetUser) -> Answer {
     if forget.if_present && !is_present(group, user)? {
         return swept(Swept::default());
     }
-    if made::is_personal(group, user, &value)? {
+    if content_types::is_personal(group, user, &value)? {
         cut::require_staying(group)?;
         let held = holds::HeldItems::of(group, forget.hold_check.as_ref())?;
-        made::empty_personal(group, &mut value, &held)?;
+        content_types::empty_personal(group, &mut value, &held)?;
     }
     if group.id().self_user().is_some_and(|other| other != user) {
         forget_contact(group, user, &forget.notices_in)?;

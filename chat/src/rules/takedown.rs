@@ -7,7 +7,7 @@ use folkmoot_wire::proto::{MemberStatus, Swept, TakeDown};
 use folkmoot_wire::row::RowKey;
 
 use super::erasure::swept;
-use super::{made, members, settings};
+use super::{content_types, members, settings};
 use crate::answer::{Answer, refuse};
 use crate::state::group::Group;
 
@@ -18,7 +18,7 @@ pub(crate) fn take_down(group: &mut Group, step: TakeDown) -> Answer {
         return refuse(Code::Invalid, "the group is not dissolved");
     }
     // First, because the lists of those who leave keep the name.
-    made::clear_value(group, &mut value)?;
+    content_types::clear_value(group, &mut value)?;
     settings::clear_texts(group)?;
     let from = RowKey::from_slice(&step.from).unwrap_or(RowKey::Group);
     let keys = group.row_keys_between(from, RowKey::Person, REMOVED_MEMBERS + 1)?;

@@ -2,8 +2,8 @@
 
 use folkmoot_crdt::note::Note;
 use folkmoot_ports::ClusterPort;
+use folkmoot_wire::content_types::ContentType;
 use folkmoot_wire::limits::reports::EVIDENCE_FILES;
-use folkmoot_wire::made::Made;
 use folkmoot_wire::proto::{Content, Evidence, ReportedItem, Sticker, row};
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Fault, GroupId, stickers};
@@ -32,19 +32,19 @@ pub(super) async fn shown_by(
     pictures.retain(|sticker| contents.iter().any(|content| shows(content, sticker)));
     pictures.truncate(EVIDENCE_FILES.saturating_sub(original_files(evidence).len()));
     let mut items = Vec::new();
-    for made in Made::ALL {
+    for made in ContentType::ALL {
         match made {
             // The case has these as entries, and as the profile of a reported group.
-            Made::Message | Made::WebhookPost | Made::GroupProfile => {}
+            ContentType::Message | ContentType::WebhookPost | ContentType::GroupProfile => {}
             // Nobody else sees it before it is a message.
-            Made::Scheduled => {}
-            Made::Note => {
+            ContentType::Scheduled => {}
+            ContentType::Note => {
                 if let Some(id) = contents.iter().find_map(note_id) {
                     items.extend(note(port, group, id).await?);
                 }
             }
-            Made::Sticker | Made::Emoji => {
-                let of_kind = pictures.extract_if(.., |one| Made::of_sticker(one) == *made);
+            ContentType::Sticker | ContentType::Emoji => {
+                let of_kind = pictures.extract_if(.., |one| ContentType::of_sticker(one) == *made);
                 items.extend(of_kind.map(|sticker| ReportedItem {
                     sticker: Some(sticker),
                     ..ReportedItem::default()

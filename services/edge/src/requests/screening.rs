@@ -1,8 +1,8 @@
 //! What the operator's rules say about a request before its handler runs.
 
 use folkmoot_ports::moderation::ModerationService;
+use folkmoot_wire::content_types::ContentType;
 use folkmoot_wire::error::Reason;
-use folkmoot_wire::made::Made;
 use folkmoot_wire::proto::Kind;
 use folkmoot_wire::proto::client_frame::Request;
 use folkmoot_wire::{Fault, GroupId, limits};
@@ -51,12 +51,21 @@ fn is_post(request: &Request) -> bool {
 }
 
 /// What word lists read of a new thing with this name, before its handler runs.
-fn name_of<'a>(made: Made, group: &'a [u8], name: &'a str) -> Option<(&'a [u8], Vec<&'a str>)> {
+fn name_of<'a>(
+    made: ContentType,
+    group: &'a [u8],
+    name: &'a str,
+) -> Option<(&'a [u8], Vec<&'a str>)> {
     match made {
         // The posts of a webhook are judged again, as messages.
-        Made::Sticker | Made::Emoji | Made::WebhookPost => Some((group, vec![name])),
+        ContentType::Sticker | ContentType::Emoji | ContentType::WebhookPost => {
+            Some((group, vec![name]))
+        }
         // These are judged with their commands. Of a note, only its announcing message is.
-        Made::Message | Made::Scheduled | Made::GroupProfile | Made::Note => None,
+        ContentType::Message
+        | ContentType::Scheduled
+        | ContentType::GroupProfile
+        | ContentType::Note => None,
     }
 }
 
@@ -71,13 +80,13 @@ fn texts(request: &Request) -> Option<(&[u8], Vec<&str>)> {
         Request::JoinBy(join) => Some((&join.group, vec![&join.nick, &join.reason])),
         Request::AddSticker(add) => {
             let sticker = add.sticker.as_ref()?;
-            name_of(Made::of_sticker(sticker), &add.group, &sticker.name)
+            name_of(ContentType::of_sticker(sticker), &add.group, &sticker.name)
         }
         Request::ReactTo(react) if react.remove || is_encrypted(&react.group) => None,
         Request::ReactTo(react) => Some((&react.group, vec![&react.emoji])),
         Request::TellMember(tell) => Some((&tell.group, vec![&tell.text])),
         Request::CreateWebhook(webhook) => {
-            name_of(Made::WebhookPost, &webhook.group, &webhook.name)
+            name_of(ContentType::WebhookPost, &webhook.group, &webhook.name)
         }
         // These are judged with their commands, so that a repetition keeps its answer.
         Request::Send(_)

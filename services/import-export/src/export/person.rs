@@ -9,8 +9,8 @@ use folkmoot_actions::erasure::names_all_groups;
 use folkmoot_crdt::hlc::Hlc;
 use folkmoot_crdt::note::Note;
 use folkmoot_ports::member_of;
+use folkmoot_wire::content_types::ContentType;
 use folkmoot_wire::id::Class;
-use folkmoot_wire::made::Made;
 use folkmoot_wire::proto::{Content, Kind, Row, row};
 use folkmoot_wire::row::{RowKey, RowKind};
 use folkmoot_wire::{GroupId, UserId};
@@ -292,14 +292,16 @@ impl Writer<'_, '_> {
         about: &mut Value,
     ) -> anyhow::Result<bool> {
         let mut has_items = false;
-        for made in Made::ALL {
+        for made in ContentType::ALL {
             let (field, items) = match made {
                 // The log has the first, and `about` the name. Other systems write the last.
-                Made::Message | Made::GroupProfile | Made::WebhookPost => continue,
-                Made::Scheduled => ("scheduled", json!(self.scheduled(id)?)),
-                Made::Note => ("notes", self.notes(id, is_member)?.into()),
-                Made::Sticker => ("stickers", self.pictures(id, *made)?.into()),
-                Made::Emoji => ("emoji", self.pictures(id, *made)?.into()),
+                ContentType::Message | ContentType::GroupProfile | ContentType::WebhookPost => {
+                    continue;
+                }
+                ContentType::Scheduled => ("scheduled", json!(self.scheduled(id)?)),
+                ContentType::Note => ("notes", self.notes(id, is_member)?.into()),
+                ContentType::Sticker => ("stickers", self.pictures(id, *made)?.into()),
+                ContentType::Emoji => ("emoji", self.pictures(id, *made)?.into()),
             };
             has_items |= !list(&items).is_empty();
             about[field] = items;
@@ -328,14 +330,14 @@ impl Writer<'_, '_> {
     }
 
     /// The stickers, or the emoji, that the person has added.
-    fn pictures(&mut self, id: GroupId, made: Made) -> anyhow::Result<Vec<Value>> {
+    fn pictures(&mut self, id: GroupId, made: ContentType) -> anyhow::Result<Vec<Value>> {
         let row = self.exporter.services.row(id, RowKey::Stickers)?;
         let Some(row::Value::Stickers(value)) = row else {
             return Ok(Vec::new());
         };
         let mut pictures = Vec::new();
         for sticker in value.stickers {
-            if sticker.by == self.user.to_bytes() && Made::of_sticker(&sticker) == made {
+            if sticker.by == self.user.to_bytes() && ContentType::of_sticker(&sticker) == made {
                 let file = self.exporter.file(id, &sticker.object)?;
                 pictures.push(json!({ "name": sticker.name, "file": file }));
             }

@@ -1,6 +1,6 @@
 //! What people make in a group, and what is owed for each kind.
 //!
-//! Each duty is a `match` on [`Made`] without a default arm, so the compiler asks about a new kind in
+//! Each duty is a `match` on [`ContentType`] without a default arm, so the compiler asks about a new kind in
 //! all of these places:
 //!
 //! | duty | where |
@@ -8,7 +8,7 @@
 //! | author | [`EntryHeader::author`] |
 //! | report | `cluster/actions/src/cases/items.rs` |
 //! | word list | `services/edge/src/requests/screening.rs` |
-//! | sweep, erasure | `chat/src/rules/made.rs` |
+//! | sweep, erasure | `chat/src/rules/content_types.rs` |
 //! | export | `services/import-export/src/export/person.rs` |
 
 use crate::limits::NOTE_WRITERS;
@@ -19,11 +19,11 @@ macro_rules! made {
     ($($(#[$doc:meta])* $kind:ident,)+) => {
         /// A kind of thing that a person makes.
         #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-        pub enum Made {
+        pub enum ContentType {
             $($(#[$doc])* $kind,)+
         }
 
-        impl Made {
+        impl ContentType {
             /// All kinds.
             pub const ALL: &[Self] = &[$(Self::$kind,)+];
         }
@@ -47,7 +47,7 @@ made! {
     GroupProfile,
 }
 
-impl Made {
+impl ContentType {
     /// The kind of a picture in the collection of a group.
     #[must_use]
     pub fn of_sticker(sticker: &Sticker) -> Self {
@@ -72,11 +72,14 @@ impl EntryHeader {
     /// The user who is responsible for a message. Empty: an application, or a bot.
     #[must_use]
     pub fn author(&self) -> &[u8] {
-        match Made::of_message(self) {
-            Made::Message | Made::Scheduled => &self.sender,
-            Made::WebhookPost => &self.webhook_by,
+        match ContentType::of_message(self) {
+            ContentType::Message | ContentType::Scheduled => &self.sender,
+            ContentType::WebhookPost => &self.webhook_by,
             // Their rows name the author: `creator`, `by` and `owner`.
-            Made::Note | Made::Sticker | Made::Emoji | Made::GroupProfile => &[],
+            ContentType::Note
+            | ContentType::Sticker
+            | ContentType::Emoji
+            | ContentType::GroupProfile => &[],
         }
     }
 }

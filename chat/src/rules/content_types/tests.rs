@@ -1,8 +1,8 @@
 use bytes::Bytes;
 use folkmoot_crdt::note::Note;
 use folkmoot_storage::log;
+use folkmoot_wire::content_types::ContentType;
 use folkmoot_wire::limits::erasure::REMOVED_MEMBERS;
-use folkmoot_wire::made::Made;
 use folkmoot_wire::proto::command::Op;
 use folkmoot_wire::proto::{
     AddScheduled, Append, CreateBody, EditNote, FenceCuts, ForApplication, ForgetUser, GroupKind,
@@ -68,10 +68,10 @@ fn set_sticker(by: UserId, emoji: bool, removed: bool) -> Op {
 }
 
 /// Ann makes one thing. A message gets the seq 3.
-fn make(home: &mut Home, id: GroupId, made: Made) {
+fn make(home: &mut Home, id: GroupId, made: ContentType) {
     let op = match made {
-        Made::Message => Op::Append(home.fresh(ann(), Kind::Message)),
-        Made::WebhookPost => Op::ForApplication(ForApplication {
+        ContentType::Message => Op::Append(home.fresh(ann(), Kind::Message)),
+        ContentType::WebhookPost => Op::ForApplication(ForApplication {
             append: Some(Append {
                 sender: Bytes::new(),
                 ..home.fresh(ann(), Kind::Message)
@@ -80,7 +80,7 @@ fn make(home: &mut Home, id: GroupId, made: Made) {
             webhook_by: ann().to_bytes(),
             ..ForApplication::default()
         }),
-        Made::Scheduled => Op::AddScheduled(AddScheduled {
+        ContentType::Scheduled => Op::AddScheduled(AddScheduled {
             user: ann().to_bytes(),
             message: Some(ScheduledMessage {
                 id: 1,
@@ -88,9 +88,11 @@ fn make(home: &mut Home, id: GroupId, made: Made) {
                 ..ScheduledMessage::default()
             }),
         }),
-        Made::Note => write_note(home, id, ann()),
-        Made::Sticker | Made::Emoji => set_sticker(ann(), made == Made::Emoji, false),
-        Made::GroupProfile => Op::SetInvite(SetInvite {
+        ContentType::Note => write_note(home, id, ann()),
+        ContentType::Sticker | ContentType::Emoji => {
+            set_sticker(ann(), made == ContentType::Emoji, false)
+        }
+        ContentType::GroupProfile => Op::SetInvite(SetInvite {
             user: ann().to_bytes(),
             invite: Some(Invite {
                 user: user(3).to_bytes(),
@@ -104,16 +106,16 @@ fn make(home: &mut Home, id: GroupId, made: Made) {
     assert!(is_there(home, id, made), "{made:?}");
 }
 
-fn is_there(home: &Home, id: GroupId, made: Made) -> bool {
+fn is_there(home: &Home, id: GroupId, made: ContentType) -> bool {
     let key = match made {
-        Made::Message | Made::WebhookPost => {
+        ContentType::Message | ContentType::WebhookPost => {
             let entry = log::read_entry(&*home.store, &id, 3).unwrap();
             return entry.is_some() && home.head(id).seq == 3;
         }
-        Made::Scheduled => RowKey::Scheduled(ann()),
-        Made::Note => RowKey::Note(7),
-        Made::Sticker | Made::Emoji => RowKey::Stickers,
-        Made::GroupProfile => RowKey::Invites,
+        ContentType::Scheduled => RowKey::Scheduled(ann()),
+        ContentType::Note => RowKey::Note(7),
+        ContentType::Sticker | ContentType::Emoji => RowKey::Stickers,
+        ContentType::GroupProfile => RowKey::Invites,
     };
     match home.row(id, key) {
         Some(row::Value::Scheduled(value)) => !value.messages.is_empty(),
@@ -144,13 +146,13 @@ fn sweep(home: &mut Home, of: UserId, since_ms: u64, is_held: bool) {
 #[test]
 fn a_sweep_removes_each_kind_of_its_user_from_its_apply_version_on() {
     for apply_version in [version::APPLY_16, version::APPLY_17] {
-        for &made in Made::ALL {
+        for &made in ContentType::ALL {
             let mut home = home(apply_version);
             make(&mut home, group(1), made);
             sweep(&mut home, user(2), 0, false);
             assert!(is_there(&home, group(1), made), "{made:?}");
             sweep(&mut home, ann(), 0, false);
-            let stays = apply_version < version::APPLY_17 && made != Made::Message;
+            let stays = apply_version < version::APPLY_17 && made != ContentType::Message;
             assert_eq!(is_there(&home, group(1), made), stays, "{made:?}");
         }
     }
@@ -159,7 +161,7 @@ fn a_sweep_removes_each_kind_of_its_user_from_its_apply_version_on() {
 #[test]
 fn a_sweep_spares_what_is_older_held_or_shared_and_a_moderator_removes_it() {
     let mut home = home(version::APPLY_17);
-    let kinds = [Made::Note, Made::Emoji];
+    let kinds = [ContentType::Note, ContentType::Emoji];
     let left = |home: &Home| kinds.map(|made| is_there(home, group(1), made));
     for made in kinds {
         make(&mut home, group(1), made);
@@ -173,7 +175,7 @@ fn a_sweep_spares_what_is_older_held_or_shared_and_a_moderator_removes_it() {
     sweep(&mut home, ann(), 0, false);
     assert_eq!(left(&home), [true, false]);
 
-    make(&mut home, group(1), Made::Emoji);
+    make(&mut home, group(1), ContentType::Emoji);
     // A hold of the group, of a member, and of a stranger.
     for (whole_group, held, stays) in [(true, 9, true), (false, 2, true), (false, 9, false)] {
         let remove = Op::RemoveItems(RemoveItems {
@@ -225,7 +227,9 @@ fn a_hold_keeps_the_items_of_an_author_whose_member_row_is_gone() {
     });
     for op in [sweep, remove] {
         assert_eq!(run(&mut home, id, op), Got::Done);
-        assert!(is_there(&home, id, Made::Note) && is_there(&home, id, Made::Sticker));
+        assert!(
+            is_there(&home, id, ContentType::Note) && is_there(&home, id, ContentType::Sticker)
+        );
     }
 }
 
@@ -238,8 +242,8 @@ fn either_side_of_a_direct_chat_deletes_also_after_an_erasure() {
     };
     let created = home.act(id, Kind::Create, ann(), user(2), &body);
     assert_eq!(created, Got::Seq(1));
-    make(&mut home, id, Made::Note);
-    make(&mut home, id, Made::Sticker);
+    make(&mut home, id, ContentType::Note);
+    make(&mut home, id, ContentType::Sticker);
     let forget = Op::ForgetUser(ForgetUser {
         user: ann().to_bytes(),
         ..ForgetUser::default()
@@ -251,8 +255,8 @@ fn either_side_of_a_direct_chat_deletes_also_after_an_erasure() {
         hold_check: None,
     });
     for (made, op) in [
-        (Made::Note, remove_note),
-        (Made::Sticker, set_sticker(user(2), false, true)),
+        (ContentType::Note, remove_note),
+        (ContentType::Sticker, set_sticker(user(2), false, true)),
     ] {
         assert_eq!(run(&mut home, id, op), Got::Done);
         assert!(!is_there(&home, id, made), "{made:?}");
@@ -268,9 +272,9 @@ fn holding(whole_group: bool, person: u8, meta_version: u64) -> HoldCheck {
     }
 }
 
-fn delete(home: &mut Home, id: GroupId, by: UserId, made: Made, check: HoldCheck) -> Got {
+fn delete(home: &mut Home, id: GroupId, by: UserId, made: ContentType, check: HoldCheck) -> Got {
     let op = match made {
-        Made::Note => Op::RemoveNote(RemoveNote {
+        ContentType::Note => Op::RemoveNote(RemoveNote {
             user: by.to_bytes(),
             id: 7,
             hold_check: Some(check),
@@ -300,7 +304,7 @@ fn members_delete_nothing_that_is_held() {
         let created = home.act(direct, Kind::Create, ann(), user(2), &body);
         assert_eq!(created, Got::Seq(1));
         home.quiet(None, Op::FenceCuts(FenceCuts { meta_version: 5 }));
-        for made in [Made::Note, Made::Sticker] {
+        for made in [ContentType::Note, ContentType::Sticker] {
             make(&mut home, id, made);
             // A hold of the group, of each member, and one that the proposer may not know.
             for (check, code) in [
@@ -322,7 +326,7 @@ fn members_delete_nothing_that_is_held() {
 #[test]
 fn an_earlier_apply_version_ignores_the_holds_of_items() {
     let mut home = home(version::APPLY_16);
-    for made in [Made::Note, Made::Sticker] {
+    for made in [ContentType::Note, ContentType::Sticker] {
         make(&mut home, group(1), made);
         let check = holding(true, 9, 0);
         assert_eq!(delete(&mut home, group(1), ann(), made, check), Got::Done);
@@ -332,7 +336,7 @@ fn an_earlier_apply_version_ignores_the_holds_of_items() {
 
 #[test]
 fn an_erasure_empties_a_personal_group_only_after_its_hold() {
-    for made in [Made::Note, Made::Sticker] {
+    for made in [ContentType::Note, ContentType::Sticker] {
         let (mut home, id) = (home(version::APPLY_17), group(2));
         let body = CreateBody {
             kind: GroupKind::Group as i32,

@@ -3,9 +3,9 @@
 use std::ops::RangeInclusive;
 
 use bytes::Bytes;
+use folkmoot_wire::content_types::ContentType;
 use folkmoot_wire::holds::KEEPS_ITEMS;
 use folkmoot_wire::limits::erasure::DELETED_ROWS;
-use folkmoot_wire::made::Made;
 use folkmoot_wire::proto::{GroupKind, GroupValue, NoteValue, RemoveItems, StickersValue};
 use folkmoot_wire::row::{RowKey, RowKind};
 use folkmoot_wire::{Code, UserId};
@@ -27,21 +27,23 @@ pub(super) fn sweep(
         return Ok(());
     }
     let id = user.to_bytes();
-    for made in Made::ALL {
+    for made in ContentType::ALL {
         match made {
             // The leader finds them in the log, and recalls them.
-            Made::Message | Made::WebhookPost => {}
-            Made::Scheduled => scheduled::cancel_all(group, user)?,
-            Made::Note => notes::delete_where(group, held, |_, note| {
+            ContentType::Message | ContentType::WebhookPost => {}
+            ContentType::Scheduled => scheduled::cancel_all(group, user)?,
+            ContentType::Note => notes::delete_where(group, held, |_, note| {
                 note.is_only_by(&id) && times.contains(&note.changed_ms)
             })?,
-            Made::Sticker | Made::Emoji => stickers::delete_where(group, held, |sticker| {
-                Made::of_sticker(sticker) == *made
-                    && sticker.by == id
-                    && times.contains(&sticker.added_ms)
-            })?,
+            ContentType::Sticker | ContentType::Emoji => {
+                stickers::delete_where(group, held, |sticker| {
+                    ContentType::of_sticker(sticker) == *made
+                        && sticker.by == id
+                        && times.contains(&sticker.added_ms)
+                })?
+            }
             // Invitations show it to outsiders. Members keep it until a moderator dissolves the group.
-            Made::GroupProfile => invites::end_where(group, &value, |invite| {
+            ContentType::GroupProfile => invites::end_where(group, &value, |invite| {
                 invite.by == id && times.contains(&invite.made_ms)
             })?,
         }
@@ -65,13 +67,13 @@ pub(super) fn is_personal(
 }
 
 /// The rows that an erasure deletes in a personal group. A group with other members keeps them.
-fn erased_rows(made: Made) -> &'static [RowKind] {
+fn erased_rows(made: ContentType) -> &'static [RowKind] {
     match made {
         // An erasure recalls and cancels the user's messages in all groups, and spares these posts.
-        Made::Message | Made::Scheduled | Made::WebhookPost => &[],
-        Made::Note => &[RowKind::Note, RowKind::NoteVersions],
-        Made::Sticker | Made::Emoji => &[RowKind::Stickers],
-        Made::GroupProfile => &[RowKind::Profile],
+        ContentType::Message | ContentType::Scheduled | ContentType::WebhookPost => &[],
+        ContentType::Note => &[RowKind::Note, RowKind::NoteVersions],
+        ContentType::Sticker | ContentType::Emoji => &[RowKind::Stickers],
+        ContentType::GroupProfile => &[RowKind::Profile],
     }
 }
 
@@ -91,7 +93,7 @@ pub(super) fn empty_personal(
     if waits {
         return refuse(Code::Forbidden, KEEPS_ITEMS);
     }
-    for kind in Made::ALL.iter().flat_map(|made| erased_rows(*made)) {
+    for kind in ContentType::ALL.iter().flat_map(|made| erased_rows(*made)) {
         for key in group.row_keys(&[*kind as u8], DELETED_ROWS)? {
             group.delete(key)?;
         }
