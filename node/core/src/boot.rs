@@ -61,7 +61,7 @@ use folkmoot_ports::ledger::Ledger;
 use folkmoot_ports::previews::PreviewService;
 use folkmoot_previews::Previews;
 use folkmoot_replication::reconcile::RowSums;
-use folkmoot_sign_in::{CopiedEndings, Providers, SignIn, StoredEndings};
+use folkmoot_sign_in::{Providers, ReplicatedRevocations, SignIn, StoredRevocations};
 use folkmoot_steering::Steering;
 use folkmoot_storage::{
     CheckpointOptions, CommitOptions, Indexed, RocksStore, Table, ThreadCommit, WriteBack, keys,
@@ -489,8 +489,8 @@ async fn open(
     let purges = Arc::clone(&erasures).run();
     finding.push(AbortOnDropHandle::new(tokio::spawn(purges)));
     repeated.run(&node.cluster, &erasures).await?;
-    let endings = Arc::new(StoredEndings::new(Arc::clone(&node.cluster.store)));
-    let copied = CopiedEndings::start(&node.cluster, &endings);
+    let endings = Arc::new(StoredRevocations::new(Arc::clone(&node.cluster.store)));
+    let copied = ReplicatedRevocations::start(&node.cluster, &endings);
     let renewals = Arc::clone(&copied).renew_copies();
     finding.push(AbortOnDropHandle::new(tokio::spawn(renewals)));
     let sign_in = SignIn::new(node.cluster.cluster_port.clone(), copied, accounts);

@@ -22,7 +22,7 @@ const SPLIT_OFF: [&str; 15] = [
     "folkmoot_backup::waiting_files",
     "folkmoot_archive",
     "folkmoot_erasure",
-    "folkmoot_sign_in::endings",
+    "folkmoot_sign_in::revocations",
     "folkmoot_sign_in::providers",
     "folkmoot_media::address_secrets",
 ];

@@ -24,7 +24,7 @@ use tokio::task::JoinSet;
 use tokio::time::{sleep, sleep_until, timeout};
 
 use crate::oidc::{Groups, Logout, Oidc, OidcError};
-use crate::{Ending, Refusal, Round, SignIn, round_ms};
+use crate::{Refusal, Revocation, Round, SignIn, round_ms};
 
 /// Time between two looks at the settings and at the shards that this node leads.
 const LOOK: Duration = Duration::from_secs(1);
@@ -98,7 +98,7 @@ impl Providers {
     }
 
     /// Retries the revocation until it succeeds or fails permanently.
-    pub async fn complete(self: Arc<Self>, ending: Ending) {
+    pub async fn complete(self: Arc<Self>, ending: Revocation) {
         let (what, searched) = (ending.what(), Searched::default());
         loop {
             sleep(ENDING_PAUSE).await;
@@ -113,31 +113,37 @@ impl Providers {
         }
     }
 
-    async fn attempt(self: &Arc<Self>, ending: &Ending, searched: &Searched) -> Result<(), Fault> {
+    async fn attempt(
+        self: &Arc<Self>,
+        ending: &Revocation,
+        searched: &Searched,
+    ) -> Result<(), Fault> {
         let (port, sign_in) = (&*self.cluster.cluster_port, &self.sign_in);
         match ending {
             // The mark on a role is an ending of its own.
-            Ending::Sessions { user, ids } => {
+            Revocation::Sessions { user, ids } => {
                 let (user, ids) = (id(user)?, ids.clone());
                 sign_in
                     .change(user, Change::EndSessions(EndSessions { ids }))
                     .await
             }
             // Once only at the home: an outage of the meta shard must not end each new session.
-            Ending::Everywhere { user } => {
+            Revocation::Everywhere { user } => {
                 let user = id(user)?;
                 sign_out_at_home(port, user).await?;
                 sign_in.mark_all_ended(user).await;
                 Ok(())
             }
-            Ending::Cookie {
+            Revocation::Cookie {
                 user,
                 hash,
                 with_consoles,
             } => sign_in.end_by_cookie(id(user)?, hash, *with_consoles).await,
-            Ending::SessionMarks { user, ids } => mark_sessions_ended(port, id(user)?, ids).await,
-            Ending::SignOutMark { user } => mark_signed_out(port, id(user)?).await,
-            Ending::Role {
+            Revocation::SessionMarks { user, ids } => {
+                mark_sessions_ended(port, id(user)?, ids).await
+            }
+            Revocation::SignOutMark { user } => mark_signed_out(port, id(user)?).await,
+            Revocation::Role {
                 user,
                 provider,
                 groups,
@@ -149,13 +155,13 @@ impl Providers {
                     false => Ok(()),
                 }
             }
-            Ending::Refused {
+            Revocation::Refused {
                 provider,
                 subject,
                 sub,
                 has_left,
             } => self.keep_out(provider, subject, sub, *has_left).await,
-            Ending::Logout { provider, logout } => {
+            Revocation::Logout { provider, logout } => {
                 let placement = port.placement();
                 match providers::named(placement.state(), provider) {
                     Some(provider) => self.end_for_logout(provider, logout, searched).await,
@@ -181,7 +187,7 @@ impl Providers {
         if stored.as_ref().is_err_and(|fault| fault.code.temporary())
             && self.has_lost_a_group(user, provider, &groups)
         {
-            let ending = Ending::Role {
+            let ending = Revocation::Role {
                 user: user.to_string(),
                 provider: provider.to_owned(),
                 groups,
@@ -246,7 +252,7 @@ impl Providers {
     /// That of `result`.
     pub async fn heed<T>(self: &Arc<Self>, result: Result<T, Refusal>) -> Result<T, Refusal> {
         if let Err(Refusal::Provider(OidcError::Outside(outsider))) = &result {
-            let ending = Ending::Refused {
+            let ending = Revocation::Refused {
                 provider: outsider.provider.clone(),
                 subject: outsider.person.subject.clone(),
                 sub: outsider.person.sub.clone(),
@@ -318,7 +324,7 @@ impl Providers {
         // Few providers repeat a logout.
         if ended.as_ref().is_err_and(|fault| fault.code.temporary()) {
             let provider = name.to_owned();
-            let ending = Ending::Logout { provider, logout };
+            let ending = Revocation::Logout { provider, logout };
             self.sign_in.endings.keep(ending).await;
         }
         Ok(ended?)

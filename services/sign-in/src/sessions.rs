@@ -15,10 +15,10 @@ use folkmoot_wire::{Code, Fault, UserId, limits};
 
 use crate::accounts::Proof;
 use crate::device::CONSOLE_DEVICE;
-use crate::endings::Ending;
 use crate::passwords;
 use crate::provider_identities::needs_provider;
 use crate::refusal::Refusal;
+use crate::revocations::Revocation;
 use crate::secret::Secret;
 use crate::state::{Account, SignIn, Source};
 use crate::url::PublicUrl;
@@ -313,7 +313,7 @@ impl SignIn {
         match self.end_sessions(user, ids.clone()).await {
             Err(fault) if fault.code.temporary() => {
                 let user = user.to_string();
-                let kept = self.endings.keep(Ending::Sessions { user, ids }).await;
+                let kept = self.endings.keep(Revocation::Sessions { user, ids }).await;
                 Err(kept.explain(fault))
             }
             ended => ended,
@@ -353,7 +353,7 @@ impl SignIn {
         };
         match ended {
             Err(fault) if fault.code.temporary() => {
-                let ending = Ending::Cookie {
+                let ending = Revocation::Cookie {
                     user: user.to_string(),
                     hash,
                     with_consoles,
@@ -364,7 +364,7 @@ impl SignIn {
         }
     }
 
-    /// Makes one attempt at an [`Ending::Cookie`].
+    /// Makes one attempt at a [`Revocation::Cookie`].
     ///
     /// # Errors
     /// When the home of the user is unreachable.
@@ -387,7 +387,9 @@ impl SignIn {
         let marked = mark_sessions_ended(&*self.cluster_port, user, &ids).await;
         if marked.is_err() {
             let user = user.to_string();
-            self.endings.keep(Ending::SessionMarks { user, ids }).await;
+            self.endings
+                .keep(Revocation::SessionMarks { user, ids })
+                .await;
         }
     }
 
@@ -423,7 +425,7 @@ impl SignIn {
         let marked = mark_signed_out(&*self.cluster_port, user).await;
         if marked.is_err() {
             let user = user.to_string();
-            self.endings.keep(Ending::SignOutMark { user }).await;
+            self.endings.keep(Revocation::SignOutMark { user }).await;
         }
     }
 

@@ -15,10 +15,10 @@ use folkmoot_wire::{Code, Fault, UserId, providers};
 use parking_lot::Mutex;
 use tokio::time::sleep;
 
-use crate::endings::Endings;
 use crate::guesses::Guesses;
 use crate::oidc::Oidc;
 use crate::passwords::{Hasher, SALT_LEN};
+use crate::revocations::RevocationQueue;
 use crate::tally::Tally;
 use crate::url::PublicUrl;
 
@@ -46,7 +46,7 @@ pub struct SignIn {
     /// Failed sign-ins and new accounts.
     pub tally: Tally,
     /// Ends of access that wait for a shard.
-    pub endings: Arc<dyn Endings>,
+    pub endings: Arc<dyn RevocationQueue>,
     /// Lets people sign in while the directory is unreachable. Only an erasure frees a name.
     pub(crate) known_names: Mutex<HashMap<String, UserId>>,
     /// Revokes the refresh tokens of sessions that end.
@@ -79,7 +79,7 @@ impl SignIn {
     #[must_use]
     pub fn new(
         cluster_port: Arc<dyn ClusterPort>,
-        endings: Arc<dyn Endings>,
+        endings: Arc<dyn RevocationQueue>,
         options: SignInOptions,
     ) -> Self {
         Self {

@@ -12,7 +12,7 @@ use folkmoot_ops::api::common::NodeName;
 use folkmoot_ops::api::nodes::{
     DrainRequest, GossipState, ListedNode, NodeDrain, NodeList, RemovedNode,
 };
-use folkmoot_sign_in::hand_over_endings;
+use folkmoot_sign_in::hand_over_revocations;
 use folkmoot_wire::duration::rounded;
 use folkmoot_wire::proto::{DrainNode, RemoveNode, meta_command::Op};
 use folkmoot_wire::{Code, Fault, NodeId};
@@ -173,7 +173,7 @@ pub(super) async fn remove(
 ) -> Result<Json<RemovedNode>, Refusal> {
     let node = find_node(&admin, &name)?;
     check_survival(&admin, node)?;
-    let handed_over = hand_over_endings(&admin.running.node.cluster, node).await;
+    let handed_over = hand_over_revocations(&admin.running.node.cluster, node).await;
     if !accept_loss {
         handed_over?;
         node_files::check_handed_over(&admin.running, node).await?;

@@ -12,7 +12,7 @@ use folkmoot_ops::api::people::{
     ChangedPerson, DisabledChange, DisabledPerson, EmailChange, PasswordLink, PersonKind,
     PersonKindChange, SignedOutPerson,
 };
-use folkmoot_sign_in::Ending;
+use folkmoot_sign_in::Revocation;
 use folkmoot_wire::{Code, Fault, UserId};
 
 use super::lookup::Lookup;
@@ -49,7 +49,7 @@ pub(in crate::admin) async fn sign_out(
     let ended = change(cluster_port, user, Change::SignOut, caller.by()).await;
     if ended.as_ref().is_err_and(|fault| fault.code.temporary()) {
         let user = user.to_string();
-        let ending = Ending::Everywhere { user };
+        let ending = Revocation::Everywhere { user };
         let kept = admin.running.sign_in.endings.keep(ending).await;
         let mut fault = kept.explain(Code::Unavailable.into());
         fault

@@ -1,4 +1,4 @@
-//! Keeps the ends of access that wait for an outage in the store of this node, and resumes them
+//! Keeps the revocations that are queued during an outage in the store of this node, and resumes them
 //! after a restart.
 
 use std::collections::BTreeSet;
@@ -13,9 +13,9 @@ use futures_util::stream::FuturesUnordered;
 use tokio::sync::Notify;
 use tokio::task::spawn_blocking;
 
-use super::Ending;
+use super::Revocation;
 
-/// Most endings in one queue. A further one is refused.
+/// Most revocations in one queue. A further one is refused.
 const WAITING_MAX: usize = 1_000;
 /// The numbers of the queues, which are part of the keys.
 const CHECKED: u8 = 0;
@@ -24,17 +24,17 @@ const SEARCHES: u8 = 1;
 /// Cookies that nobody could check. Anybody can invent them.
 const UNCHECKED: u8 = 2;
 
-/// The endings that wait at this node.
-pub struct StoredEndings {
+/// The revocations that wait at this node.
+pub struct StoredRevocations {
     store: Arc<dyn Store>,
     has_new: Notify,
 }
 
-/// Endings that can be many must not take the room of the others.
-fn queue_of(ending: &Ending) -> u8 {
+/// Revocations that can be many must not take the room of the others.
+fn queue_of(ending: &Revocation) -> u8 {
     match ending {
-        Ending::Cookie { .. } => UNCHECKED,
-        Ending::Logout { logout, .. } if logout.subject.is_none() => SEARCHES,
+        Revocation::Cookie { .. } => UNCHECKED,
+        Revocation::Logout { logout, .. } if logout.subject.is_none() => SEARCHES,
         _ => CHECKED,
     }
 }
@@ -44,14 +44,14 @@ fn waiting(store: &dyn Store, queue: u8) -> Result<Vec<Pair>, StoreError> {
     store.scan(Table::Node, &from, &to, WAITING_MAX, Direction::Forward)
 }
 
-/// The key of an ending in the store. A repeated one has the same.
-pub(crate) fn key_of(ending: &Ending) -> serde_json::Result<Bytes> {
+/// The key of a revocation in the store. A repeated one has the same.
+pub(crate) fn key_of(ending: &Revocation) -> serde_json::Result<Bytes> {
     let hash = blake3::hash(&serde_json::to_vec(ending)?);
     Ok(keys::node::ending(queue_of(ending), hash.as_bytes()))
 }
 
-/// Blocks until the endings are durable.
-fn write(store: &dyn Store, endings: &[Ending]) -> anyhow::Result<()> {
+/// Blocks until the revocations are durable.
+fn write(store: &dyn Store, endings: &[Revocation]) -> anyhow::Result<()> {
     for ending in endings {
         let (queue, json) = (queue_of(ending), serde_json::to_vec(ending)?);
         let key = key_of(ending)?;
@@ -66,7 +66,7 @@ fn write(store: &dyn Store, endings: &[Ending]) -> anyhow::Result<()> {
     Ok(store.sync()?)
 }
 
-impl StoredEndings {
+impl StoredRevocations {
     /// The node must also [`run`](Self::run) them.
     pub fn new(store: Arc<dyn Store>) -> Self {
         Self {
@@ -75,8 +75,8 @@ impl StoredEndings {
         }
     }
 
-    /// Returns when the endings are on disk.
-    pub(crate) async fn add(&self, endings: Vec<Ending>) -> Result<(), Fault> {
+    /// Returns when the revocations are on disk.
+    pub(crate) async fn add(&self, endings: Vec<Revocation>) -> Result<(), Fault> {
         let store = Arc::clone(&self.store);
         let written = spawn_blocking(move || write(&*store, &endings)).await;
         self.has_new.notify_one();
@@ -84,9 +84,9 @@ impl StoredEndings {
         written.map_err(|error| Fault::new(Code::Internal, error.to_string()))
     }
 
-    /// Calls `complete` once for each ending, and forgets the ending when that returns. Runs until
+    /// Calls `complete` once for each revocation, and forgets the revocation when that returns. Runs until
     /// it is dropped.
-    pub async fn run<F>(self: Arc<Self>, complete: impl Fn(Ending) -> F)
+    pub async fn run<F>(self: Arc<Self>, complete: impl Fn(Revocation) -> F)
     where
         F: Future<Output = ()>,
     {
@@ -113,7 +113,7 @@ impl StoredEndings {
         }
     }
 
-    pub(crate) fn all(&self) -> Vec<(Bytes, Ending)> {
+    pub(crate) fn all(&self) -> Vec<(Bytes, Revocation)> {
         let mut all = Vec::new();
         for queue in [CHECKED, SEARCHES, UNCHECKED] {
             let pairs = waiting(&*self.store, queue).unwrap_or_else(|error| {
@@ -121,7 +121,7 @@ impl StoredEndings {
                 Vec::new()
             });
             for (key, json) in pairs {
-                match serde_json::from_slice::<Ending>(&json) {
+                match serde_json::from_slice::<Revocation>(&json) {
                     Ok(ending) => all.push((key, ending)),
                     Err(error) => tracing::error!(%error, "cannot read a sign-out that waits"),
                 }
@@ -130,7 +130,7 @@ impl StoredEndings {
         all
     }
 
-    /// If a crash loses this write, the ending is only repeated.
+    /// If a crash loses this write, the revocation is only repeated.
     fn forget(&self, key: Bytes) {
         let mut batch = Batch::new();
         batch.delete(Table::Node, key);
@@ -150,8 +150,8 @@ mod tests {
 
     use super::*;
 
-    fn sign_out() -> Ending {
-        Ending::Sessions {
+    fn sign_out() -> Revocation {
+        Revocation::Sessions {
             user: "ann".into(),
             ids: vec![u64::MAX],
         }
@@ -160,14 +160,14 @@ mod tests {
     #[tokio::test]
     async fn an_ending_outlasts_a_crash_until_it_is_complete() {
         let store = Arc::new(MemStore::new());
-        let before = Arc::new(StoredEndings::new(store.clone()));
+        let before = Arc::new(StoredRevocations::new(store.clone()));
         for _ in 0..2 {
             before.add(vec![sign_out()]).await.unwrap();
         }
         assert!(before.run(|_| pending::<()>()).now_or_never().is_none());
 
         let store = Arc::new(store.crash(Crash::LoseUnsynced));
-        let after = Arc::new(StoredEndings::new(store));
+        let after = Arc::new(StoredRevocations::new(store));
         let completed = Mutex::new(Vec::new());
         let run = Arc::clone(&after).run(|ending| {
             completed.lock().push(ending);
@@ -181,7 +181,7 @@ mod tests {
     #[test]
     fn invented_cookies_take_no_room_from_other_endings() {
         let store = MemStore::new();
-        let cookie = |index: usize| Ending::Cookie {
+        let cookie = |index: usize| Revocation::Cookie {
             user: index.to_string(),
             hash: Vec::new(),
             with_consoles: false,

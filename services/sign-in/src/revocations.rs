@@ -1,6 +1,6 @@
-//! The ends of access that have failed in an outage, where no caller would repeat them.
+//! Revocations that are queued during an outage, because no caller would repeat them.
 
-pub(crate) mod copies;
+pub(crate) mod replicas;
 pub(crate) mod stored;
 
 use async_trait::async_trait;
@@ -9,11 +9,11 @@ use serde::{Deserialize, Serialize};
 
 use crate::oidc::Logout;
 
-/// An end of access that waits for a shard. Nodes store it as JSON, so its names never change.
+/// A revocation that waits for a shard. Nodes store it as JSON, so its names never change.
 /// `user` is the text of an id.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Ending {
+pub enum Revocation {
     /// A sign-out of these sessions.
     Sessions { user: String, ids: Vec<u64> },
     /// A sign-out with a cookie that nobody could check. `hash`: of its secret. `with_consoles`: the
@@ -46,7 +46,7 @@ pub enum Ending {
     Logout { provider: String, logout: Logout },
 }
 
-impl Ending {
+impl Revocation {
     /// Names it in the log, without secrets.
     #[must_use]
     pub fn what(&self) -> String {
@@ -69,7 +69,7 @@ impl Ending {
     }
 }
 
-/// How well an ending is stored.
+/// How well a revocation is stored.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Kept {
     /// On two nodes, or on the only one of the cluster.
@@ -80,7 +80,7 @@ pub enum Kept {
 }
 
 impl Kept {
-    /// Adds to the error of the first attempt what becomes of the ending.
+    /// Adds to the error of the first attempt what becomes of the revocation.
     #[must_use]
     pub fn explain(self, fault: Fault) -> Fault {
         let outlook = match self {
@@ -97,9 +97,9 @@ impl Kept {
     }
 }
 
-/// Completes endings after the outage, also if the node restarts or is lost meanwhile.
+/// Completes revocations after the outage, also if the node restarts or is lost meanwhile.
 #[async_trait]
-pub trait Endings: Send + Sync {
-    /// Returns when the ending is on disk. Each node that has it completes it, so it may run twice.
-    async fn keep(&self, ending: Ending) -> Kept;
+pub trait RevocationQueue: Send + Sync {
+    /// Returns when the revocation is on disk. Each node that has it completes it, so it may run twice.
+    async fn keep(&self, ending: Revocation) -> Kept;
 }

@@ -1,4 +1,4 @@
-//! Copies the ends of access that wait for an outage to other nodes, which complete them too.
+//! Replicates the revocations that are queued during an outage to other nodes, which complete them too.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -13,37 +13,37 @@ use folkmoot_wire::proto::NodeRecord;
 use folkmoot_wire::{Code, Fault, NodeId};
 use parking_lot::Mutex;
 
-use super::stored::{StoredEndings, key_of};
-use super::{Ending, Endings, Kept};
+use super::stored::{StoredRevocations, key_of};
+use super::{Kept, Revocation, RevocationQueue};
 
-/// The topics: store these endings; how many do you have; copy all of them to others.
+/// The topics: store these revocations; how many do you have; copy all of them to others.
 const KEEP: &str = "keep_endings";
 const COUNT: &str = "count_endings";
 const HAND_OVER: &str = "hand_over_endings";
-/// Most nodes that are asked to store one ending.
+/// Most nodes that are asked to store one revocation.
 const ASKED_MAX: usize = 4;
-/// Most endings in one question.
+/// Most revocations in one question.
 const PAGE: usize = 100;
 /// How long the removal of a node waits for its copies.
 const HAND_OVER_WAIT: Duration = Duration::from_secs(8);
-/// Pause between two searches for endings that have no copy on a living node.
+/// Pause between two searches for revocations that have no copy on a living node.
 const RENEW_PAUSE: Duration = Duration::from_secs(30);
 
-/// For the key of each waiting ending, another node that has taken it.
+/// For the key of each waiting revocation, another node that has taken it.
 type Holders = BTreeMap<Bytes, NodeId>;
-/// The question of [`KEEP`]: the endings, and the id of the sender if it has stored them too.
-type Copies = (Vec<Ending>, Option<u32>);
+/// The question of [`KEEP`]: the revocations, and the id of the sender if it has stored them too.
+type Copies = (Vec<Revocation>, Option<u32>);
 
-/// Keeps each ending on two nodes.
-pub struct CopiedEndings {
+/// Keeps each revocation on two nodes.
+pub struct ReplicatedRevocations {
     cluster: Opaque<Arc<Cluster>>,
-    stored: Arc<StoredEndings>,
+    stored: Arc<StoredRevocations>,
     holders: Arc<Mutex<Holders>>,
 }
 
-impl CopiedEndings {
+impl ReplicatedRevocations {
     /// Also answers the other nodes from now on.
-    pub fn start(cluster: &Arc<Cluster>, stored: &Arc<StoredEndings>) -> Arc<Self> {
+    pub fn start(cluster: &Arc<Cluster>, stored: &Arc<StoredRevocations>) -> Arc<Self> {
         let holders = Arc::new(Mutex::new(Holders::new()));
         let (own, known) = (Arc::clone(stored), Arc::clone(&holders));
         questions::serve(cluster, KEEP, move |(endings, sender): Copies| {
@@ -63,7 +63,7 @@ impl CopiedEndings {
             let (all, cluster) = (own.all(), weak.upgrade());
             async move {
                 let cluster = cluster.ok_or(Code::Unavailable)?;
-                let all: Vec<Ending> = all.into_iter().map(|(_, ending)| ending).collect();
+                let all: Vec<Revocation> = all.into_iter().map(|(_, ending)| ending).collect();
                 for page in all.chunks(PAGE) {
                     if copy(&cluster, page, 2, true).await.is_empty() {
                         return Err(Fault::from(Code::Unavailable));
@@ -80,23 +80,24 @@ impl CopiedEndings {
         })
     }
 
-    /// Copies an ending again if its other node is lost, or none could take it. Runs until it is
+    /// Copies a revocation again if its other node is lost, or none could take it. Runs until it is
     /// dropped.
     pub async fn renew_copies(self: Arc<Self>) {
         let cluster: &Cluster = &self.cluster;
         loop {
             tokio::time::sleep_until(cluster.view.next_beat(RENEW_PAUSE)).await;
             let lone = {
-                // A node that does not stay counts too, because it hands its endings over.
+                // A node that does not stay counts too, because it hands its revocations over.
                 let placement = cluster.view.placement();
                 let nodes = placement.nodes().map(|(id, _)| id);
                 let living: Vec<NodeId> = nodes.filter(|id| cluster.view.alive(*id)).collect();
-                // Locks first, or it would drop the holder of an ending that has just come.
+                // Locks first, or it would drop the holder of a revocation that has just come.
                 let mut holders = self.holders.lock();
                 without_copy(self.stored.all(), &mut holders, &living)
             };
             for page in lone.chunks(PAGE) {
-                let endings: Vec<Ending> = page.iter().map(|(_, ending)| ending.clone()).collect();
+                let endings: Vec<Revocation> =
+                    page.iter().map(|(_, ending)| ending.clone()).collect();
                 if let Some(node) = copy(cluster, &endings, 1, true).await.pop() {
                     note_holder(&mut self.holders.lock(), &endings, Some(node));
                 }
@@ -105,8 +106,8 @@ impl CopiedEndings {
     }
 }
 
-/// `None` forgets the holder of an equal, earlier ending, which may have completed it.
-fn note_holder(holders: &mut Holders, endings: &[Ending], holder: Option<NodeId>) {
+/// `None` forgets the holder of an equal, earlier revocation, which may have completed it.
+fn note_holder(holders: &mut Holders, endings: &[Revocation], holder: Option<NodeId>) {
     for key in endings.iter().filter_map(|ending| key_of(ending).ok()) {
         match holder {
             Some(node) => holders.insert(key, node),
@@ -115,13 +116,13 @@ fn note_holder(holders: &mut Holders, endings: &[Ending], holder: Option<NodeId>
     }
 }
 
-/// Those of the waiting endings that no living node has taken.
-/// A holder does not get an ending again, because it would sign the person out each time.
+/// Those of the waiting revocations that no living node has taken.
+/// A holder does not get a revocation again, because it would sign the person out each time.
 fn without_copy(
-    mut waiting: Vec<(Bytes, Ending)>,
+    mut waiting: Vec<(Bytes, Revocation)>,
     holders: &mut Holders,
     living: &[NodeId],
-) -> Vec<(Bytes, Ending)> {
+) -> Vec<(Bytes, Revocation)> {
     holders
         .retain(|key, node| living.contains(node) && waiting.iter().any(|(held, _)| held == key));
     waiting.retain(|(key, _)| !holders.contains_key(key));
@@ -129,8 +130,8 @@ fn without_copy(
 }
 
 #[async_trait]
-impl Endings for CopiedEndings {
-    async fn keep(&self, ending: Ending) -> Kept {
+impl RevocationQueue for ReplicatedRevocations {
+    async fn keep(&self, ending: Revocation) -> Kept {
         let cluster: &Cluster = &self.cluster;
         let what = ending.what();
         let stored = self.stored.add(vec![ending.clone()]).await;
@@ -179,10 +180,10 @@ fn living_keepers(cluster: &Cluster) -> Vec<NodeId> {
     keepers
 }
 
-/// Returns the other nodes that have stored the endings: at most `wanted`.
+/// Returns the other nodes that have stored the revocations: at most `wanted`.
 async fn copy(
     cluster: &Cluster,
-    endings: &[Ending],
+    endings: &[Revocation],
     wanted: usize,
     is_stored_here: bool,
 ) -> Vec<NodeId> {
@@ -198,11 +199,11 @@ async fn copy(
     copies
 }
 
-/// Lets a node copy its endings to others before it leaves. A silent one cannot: its endings have
+/// Lets a node copy its revocations to others before it leaves. A silent one cannot: its revocations have
 /// only their earlier copies.
 ///
 /// # Errors
-/// `invalid` if the node has endings that no other one has taken.
+/// `invalid` if the node has revocations that no other one has taken.
 pub async fn hand_over(cluster: &Cluster, node: NodeId) -> Result<(), Fault> {
     let Ok(count @ 1..) = questions::ask::<usize>(cluster, node, COUNT, &(), WAIT).await else {
         return Ok(());
@@ -241,8 +242,8 @@ mod tests {
 
     #[tokio::test]
     async fn a_stored_ending_whose_holder_is_noted_is_not_copied() {
-        let stored = StoredEndings::new(Arc::new(folkmoot_storage::MemStore::new()));
-        let endings = [Ending::Everywhere { user: "ann".into() }];
+        let stored = StoredRevocations::new(Arc::new(folkmoot_storage::MemStore::new()));
+        let endings = [Revocation::Everywhere { user: "ann".into() }];
         stored.add(endings.to_vec()).await.unwrap();
         let mut holders = Holders::new();
         for (holder, lone) in [(Some(NodeId(2)), 0), (None, 1)] {
@@ -255,7 +256,7 @@ mod tests {
     #[test]
     fn an_ending_is_copied_again_only_while_no_living_node_has_it() {
         let key = Bytes::from_static(b"key");
-        let waiting = vec![(key.clone(), Ending::Everywhere { user: "ann".into() })];
+        let waiting = vec![(key.clone(), Revocation::Everywhere { user: "ann".into() })];
         let (both, mut holders) = ([NodeId(2), NodeId(3)], BTreeMap::new());
         assert_eq!(without_copy(waiting.clone(), &mut holders, &both), waiting);
         holders.insert(key.clone(), NodeId(2));
