@@ -19,9 +19,9 @@ use folkmoot_wire::{Code, Fault, UserId, safeguard, version, without};
 
 use super::{encrypted, posting, reactions};
 use crate::answer::{Answer, ApplyError, Checked, TOO_NEW, done, invalid, refuse};
-use crate::state::authority::Actor;
 use crate::state::group::Group;
 use crate::state::order::Age;
+use crate::state::permissions::Actor;
 use crate::state::request::{Request, Source};
 
 /// The call `seq`, if it runs in this group.

@@ -11,9 +11,9 @@ use folkmoot_wire::{Code, limits, version};
 
 use super::{applicants, encrypted, group_list, invites, posting};
 use crate::answer::{Answer, ApplyError, Checked, done, refuse};
-use crate::state::authority::MemberState;
 use crate::state::group::Group;
 use crate::state::order::{Age, Stamp};
+use crate::state::permissions::MemberState;
 use crate::state::request::Request;
 use crate::state::sequence::{committed, cursor_at};
 

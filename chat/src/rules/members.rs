@@ -9,9 +9,9 @@ use folkmoot_wire::{Code, UserId, limits, version};
 
 use super::{applicants, bots, encrypted, group_list, invites, threads};
 use crate::answer::{Answer, ApplyError, done, refuse};
-use crate::state::authority::MemberState;
 use crate::state::group::Group;
 use crate::state::order::Age;
+use crate::state::permissions::MemberState;
 use crate::state::request::Request;
 use crate::state::sequence::committed;
 

@@ -8,8 +8,8 @@ use super::{
     streamed, threads,
 };
 use crate::answer::{Answer, ApplyError, refuse};
-use crate::state::authority::Actor;
 use crate::state::group::Group;
+use crate::state::permissions::Actor;
 use crate::state::request::Request;
 use crate::state::sequence::committed;
 

@@ -8,8 +8,8 @@ use folkmoot_wire::{Code, Fault, MessageId, UserId, limits, version};
 
 use super::freeze;
 use crate::answer::{Checked, refuse};
-use crate::state::authority::{Actor, MemberState};
 use crate::state::group::Group;
+use crate::state::permissions::{Actor, MemberState};
 use crate::state::request::Request;
 
 /// Whether a member with this role may post. `answers`: in a thread whose first message the member

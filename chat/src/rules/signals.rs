@@ -5,7 +5,7 @@ use folkmoot_wire::proto::{GroupValue, MemberAuthority, MemberSelf, MemberStatus
 use folkmoot_wire::{Code, Fault, bans, limits};
 
 use super::posting;
-use crate::state::authority::MemberState;
+use crate::state::permissions::MemberState;
 
 /// Checks that a viewer may send a count, or a value. One who is no member watches the group, and
 /// sends counts if they could post after joining. A block is a mute in the direct group.

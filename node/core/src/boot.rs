@@ -5,10 +5,10 @@
 //! can read the keys and the store.
 
 mod archive;
-mod authority;
 mod calls;
 mod certificate;
 mod client_keys;
+mod cluster_ca;
 mod empty_folder;
 pub mod for_restore;
 mod joining;
@@ -244,7 +244,7 @@ async fn open(
 ) -> anyhow::Result<(Running, HttpSockets)> {
     let ballast = Ballast::of(folder);
     ballast.drop_if_disk_is_full();
-    authority::finish_switch(folder)?;
+    cluster_ca::finish_switch(folder)?;
     older_nodes::check(folder, NodeId(identity.node), sockets.at.listen.ip()).await?;
     let store = RocksStore::open(folder.store(), &FileBudget::current().store_options())
         .with_context(|| format!("cannot open the store in {}", folder.store().display()))?;
@@ -295,7 +295,7 @@ async fn open(
         }
     }
     let node_identity = Arc::new(folder.node_identity()?);
-    let rotation = authority::Rotation::open(folder, &node_identity)?;
+    let rotation = cluster_ca::Rotation::open(folder, &node_identity)?;
     let accounts = sign_in::options(config, &node_identity)?;
     let announced = NodeRecord {
         key_fingerprint: Bytes::copy_from_slice(&node_identity.key_fingerprint().0),
@@ -391,7 +391,7 @@ async fn open(
             random: Arc::new(SystemRandom),
             blocking: Arc::new(Threads),
         },
-        joining: authority::joining(&rotation, &identity)?,
+        joining: cluster_ca::joining(&rotation, &identity)?,
         media: Some(media),
         search: Some(search),
         push: Some(push::options(config, &at)?),
@@ -594,7 +594,7 @@ impl Running {
             .placement()
             .nodes()
             .any(|(id, node)| node.has_ca && id != cluster.me() && cluster.view.alive(id));
-        match authority::give_up_key(&self.folder, has_other_holder) {
+        match cluster_ca::give_up_key(&self.folder, has_other_holder) {
             Ok(true) => tracing::info!("deleted ca.key, because this node was removed"),
             Ok(false) => {}
             Err(error) => tracing::warn!(%error, "cannot delete ca.key: wipe the data folder"),

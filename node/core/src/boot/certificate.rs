@@ -3,7 +3,7 @@
 //! when the configured file changes or before one of the others expires.
 
 mod acme;
-mod authority;
+mod acme_client;
 mod challenges;
 mod order;
 mod ordered;

@@ -7,7 +7,7 @@ use folkmoot_archive::bucket::Bucket;
 use folkmoot_backup::restored_folder::{LastNode, PlaceForFiles};
 use folkmoot_ops::{Folder, open_offline};
 
-use super::{archive, authority, media};
+use super::{archive, cluster_ca, media};
 use crate::config::Config;
 
 /// Opens the place for uploaded files that a configuration names, and tries it.
@@ -28,5 +28,5 @@ pub fn bucket(
 /// Opens the data folder of a stopped node. Fails if the node runs, or lacks a shard or the key of the
 /// CA.
 pub fn last_node(data: &Path) -> anyhow::Result<LastNode> {
-    LastNode::open(data, open_offline(data)?, authority::ca_after_switch)
+    LastNode::open(data, open_offline(data)?, cluster_ca::ca_after_switch)
 }

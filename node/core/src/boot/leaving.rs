@@ -30,7 +30,7 @@ const DATA: [&str; 16] = [
     "meta.first",
     folkmoot_backup::backups::absence::FILE,
     folkmoot_backup::folder_copies::FILE,
-    super::authority::PROGRESS_FILE,
+    super::cluster_ca::PROGRESS_FILE,
     "node.crt",
     "node.key",
     "identity.json",

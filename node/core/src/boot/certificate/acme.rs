@@ -11,7 +11,7 @@ use folkmoot_transport::EdgeCertificate;
 use parking_lot::Mutex;
 use tokio::time::{sleep, timeout};
 
-use super::authority::Authority;
+use super::acme_client::Authority;
 use super::order::{self, CheckFailed};
 use super::ordered::Ordered;
 use super::plan::{self, Decision, Plan};
