@@ -2,7 +2,7 @@
 
 use anyhow::{Context, bail, ensure};
 use clap::{Arg, ArgAction, ArgMatches, Command};
-use folkmoot_backup::calendar::second;
+use folkmoot_backup::calendar::format_rfc3339;
 use folkmoot_backup::catalog::{Catalog, Period};
 use folkmoot_backup::keys::RecoveryKey;
 use folkmoot_backup::location::Location;
@@ -23,9 +23,9 @@ use super::views::text;
 
 const PERIODS: &[Column<Period>] = &[
     ("every second from", |(from, until)| {
-        second(from.next_multiple_of(1_000).min(*until))
+        format_rfc3339(from.next_multiple_of(1_000).min(*until))
     }),
-    ("to", |(_, until)| second(*until)),
+    ("to", |(_, until)| format_rfc3339(*until)),
 ];
 const KEEP_SAFE: &str = "in a safe place outside the cluster. Nobody can restore the backup without the recovery key, and Folkmoot does not show it again";
 
@@ -84,7 +84,10 @@ pub(super) async fn run(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<
             let saved_ms = save_now(api, args.get_flag("state")).await?;
             match api.json {
                 true => json_lines(&json!({ "saved_ms": saved_ms })),
-                false => out!("The backup has everything up to {}", second(saved_ms)),
+                false => out!(
+                    "The backup has everything up to {}",
+                    format_rfc3339(saved_ms)
+                ),
             }
         }
         Some(("check", args)) => backup_check::run(api, args).await,
@@ -189,7 +192,7 @@ async fn begin(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<()> {
     let saved_ms = save_now(api, false).await?;
     note!(
         "The backup has everything up to {}. The nodes add what is new every minute",
-        second(saved_ms)
+        format_rfc3339(saved_ms)
     );
     Ok(())
 }
@@ -246,7 +249,10 @@ fn print_list(
         return Ok(());
     };
     if let Some(checked_ms) = status.checked_ms {
-        out!("The last successful check was at {}", second(checked_ms))?;
+        out!(
+            "The last successful check was at {}",
+            format_rfc3339(checked_ms)
+        )?;
     }
     if !status.on {
         out!("Backups are off")?;

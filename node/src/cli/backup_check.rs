@@ -9,7 +9,7 @@ use std::time::Duration;
 use anyhow::{Context, bail};
 use clap::{Arg, ArgAction, ArgMatches, Command};
 use folkmoot_backup::archive::{Missing, NamedPart, lacking};
-use folkmoot_backup::calendar::second;
+use folkmoot_backup::calendar::format_rfc3339;
 use folkmoot_backup::check::{Report, check};
 use folkmoot_backup::files::{self, losses};
 use folkmoot_backup::keys::RecoveryKey;
@@ -173,7 +173,7 @@ pub(super) async fn run(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<
     };
     out!(
         "A restore to {} gives {} logs (of groups, direct chats, users and internal records) with {} entries, and all their chains and digests hold",
-        second(restored.restored_ms),
+        format_rfc3339(restored.restored_ms),
         restored.groups,
         restored.entries
     )?;

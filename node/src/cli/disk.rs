@@ -1,7 +1,7 @@
 //! `disk`: the space on all nodes, and what takes it.
 
 use clap::Command;
-use folkmoot_backup::calendar::second;
+use folkmoot_backup::calendar::format_rfc3339;
 use folkmoot_node_admin::admin::size;
 use folkmoot_ops::AdminClient;
 use folkmoot_ops::api::overviews::{ClusterStorage, NodeStorage, SizedGroup};
@@ -51,6 +51,6 @@ pub(super) async fn run(api: &AdminClient) -> anyhow::Result<()> {
 fn reserve_reached(node: &NodeStorage) -> String {
     match node.free_bytes < node.reserve_bytes {
         true => "now".to_owned(),
-        false => node.full_ms.map(second).unwrap_or_default(),
+        false => node.full_ms.map(format_rfc3339).unwrap_or_default(),
     }
 }

@@ -1,6 +1,6 @@
 //! `user erase --status`.
 
-use folkmoot_backup::calendar::second;
+use folkmoot_backup::calendar::format_rfc3339;
 use folkmoot_ops::AdminClient;
 use folkmoot_ops::api::people::{Erasure, ErasureCertificate, ErasureState, PurgeTimes};
 
@@ -36,7 +36,7 @@ fn print_purges(id: &str, status: &Erasure) -> anyhow::Result<()> {
     for (node, purged) in &status.nodes {
         match purged.purged_ms {
             None => out!("  node {node}: not yet ({})", text(&purged.detail))?,
-            Some(ms) => out!("  node {node}: {}", second(ms))?,
+            Some(ms) => out!("  node {node}: {}", format_rfc3339(ms))?,
         }
     }
     match &status.backup_error {
@@ -47,11 +47,17 @@ fn print_purges(id: &str, status: &Erasure) -> anyhow::Result<()> {
 
 fn print_certificate(id: &str, certificate: &ErasureCertificate) -> anyhow::Result<()> {
     out!("Certificate of the erasure of {id}")?;
-    out!("  begun: {}", second(certificate.begun_ms))?;
-    out!("  gone from all groups: {}", second(certificate.swept_ms))?;
+    out!("  begun: {}", format_rfc3339(certificate.begun_ms))?;
+    out!(
+        "  gone from all groups: {}",
+        format_rfc3339(certificate.swept_ms)
+    )?;
     if let PurgeTimes::ByNode(times) = &certificate.purged_ms {
         for (node, ms) in times {
-            out!("  gone from the files of node {node}: {}", second(*ms))?;
+            out!(
+                "  gone from the files of node {node}: {}",
+                format_rfc3339(*ms)
+            )?;
         }
     }
     match certificate.noted_in_backup {

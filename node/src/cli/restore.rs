@@ -8,7 +8,7 @@ use std::time::Duration;
 use anyhow::{Context, anyhow, ensure};
 use clap::{Arg, ArgAction, ArgMatches, Command};
 use folkmoot_archive::restore as restored_archive;
-use folkmoot_backup::calendar::{parse_time, second};
+use folkmoot_backup::calendar::{format_rfc3339, parse_time};
 use folkmoot_backup::kit::Kit;
 use folkmoot_backup::named_files::NamedFiles;
 use folkmoot_backup::repository::{Damaged, Reader};
@@ -258,14 +258,17 @@ async fn restore(args: &ArgMatches, folder: &Folder) -> anyhow::Result<Config> {
     };
     let plan = Plan::make(&reader, wanted).await?;
     let kit = Kit::read(&reader).await?;
-    let (at, total) = (second(plan.at_ms), size(plan.bytes()));
+    let (at, total) = (format_rfc3339(plan.at_ms), size(plan.bytes()));
     note!("Restoring the cluster as it was at {at}: {total} of messages, then the uploaded files");
     for (shard, until_ms) in &plan.short_shards {
         match *until_ms {
             0 => note!(
                 "Shard {shard} may lose everything: its groups, its users, and who of them was disabled or banned"
             ),
-            ms => note!("Shard {shard} loses everything after {}", second(ms)),
+            ms => note!(
+                "Shard {shard} loses everything after {}",
+                format_rfc3339(ms)
+            ),
         }
     }
     note_lost_users(&plan);

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use anyhow::bail;
 use clap::{Arg, ArgMatches, Command};
-use folkmoot_backup::calendar::second;
+use folkmoot_backup::calendar::format_rfc3339;
 use folkmoot_ops::AdminClient;
 use folkmoot_ops::api::keys::CredentialNames;
 use folkmoot_ops::api::people::{
@@ -26,7 +26,9 @@ const PEOPLE: &[Column<Person>] = &[
     ("e-mail", |row| table::text(&row.email)),
     ("role", |row| table::text(&row.role)),
     ("kind", |row| table::text(&row.kind)),
-    ("access ends", |row| table::text(&row.until_ms.map(second))),
+    ("access ends", |row| {
+        table::text(&row.until_ms.map(format_rfc3339))
+    }),
     ("disabled", |row| table::text(&row.disabled)),
     ("region", |row| table::text(&row.region)),
 ];

@@ -7,7 +7,7 @@ mod tests;
 
 use std::time::Duration;
 
-use folkmoot_backup::calendar::{DAY_MS, second};
+use folkmoot_backup::calendar::{DAY_MS, format_rfc3339};
 use folkmoot_backup::cleanup::KEPT_MS;
 use folkmoot_cluster::read::part_object;
 use folkmoot_object_store::{Listed, ObjectError};
@@ -207,7 +207,7 @@ impl Collector<'_> {
 fn warn_of(claim: &Listed) {
     tracing::warn!(
         "deleted messages stay in the archive, because another cluster with this id used it at {}: a trial restore, a copy, or the cluster from before a restore. If nobody needs that cluster, stop it, and delete {} in `s3_bucket`",
-        second(claim.changed_ms),
+        format_rfc3339(claim.changed_ms),
         claim.name
     );
 }

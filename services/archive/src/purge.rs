@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use folkmoot_backup::archive::{Copies, PartCopy};
-use folkmoot_backup::calendar::second;
+use folkmoot_backup::calendar::format_rfc3339;
 use folkmoot_backup::settings::{Settings, live_since_ms};
 use folkmoot_cluster::Cluster;
 use folkmoot_object_store::ObjectError;
@@ -53,7 +53,7 @@ pub async fn purge(
         let examples = Vec::from_iter(groups.into_iter().take(NAMED_GROUPS)).join(", ");
         let detail = format!(
             "nothing has changed: this deletes up to {count} former objects, of groups such as {examples}, which restores to times before {} may need. The backup lacks {unsaved} of them, whose messages such a restore would lose. To delete them, repeat the command with --accept-loss",
-            second(now_ms)
+            format_rfc3339(now_ms)
         );
         return Err(Fault::new(Code::Conflict, detail));
     }

@@ -13,9 +13,9 @@ pub fn monday_of(ms: u64) -> u64 {
     ms - ms.saturating_sub(FIRST_MONDAY_MS) % WEEK_MS
 }
 
-/// The second in which a time is, such as `2026-03-01T02:59:30Z`.
+/// Formats a time in whole seconds, such as `2026-03-01T02:59:30Z`.
 #[must_use]
-pub fn second(ms: u64) -> String {
+pub fn format_rfc3339(ms: u64) -> String {
     date_time(ms).to_rfc3339_opts(SecondsFormat::Secs, true)
 }
 

@@ -10,7 +10,7 @@ use parking_lot::Mutex;
 use tokio::time::{Instant, sleep_until};
 use tokio_util::task::AbortOnDropHandle;
 
-use crate::calendar::{DAY_MS, second};
+use crate::calendar::{DAY_MS, format_rfc3339};
 use crate::folder_copies::{FOLDER, Place, Runs};
 use crate::settings::live_since_ms;
 
@@ -33,7 +33,11 @@ impl CopyWatch {
     #[must_use]
     pub fn copy(&self) -> Option<String> {
         let copy = self.copy.lock().clone()?;
-        Some(format!("{}, of {}", copy.name, second(copy.changed_ms)))
+        Some(format!(
+            "{}, of {}",
+            copy.name,
+            format_rfc3339(copy.changed_ms)
+        ))
     }
 
     /// Watches until the handle is dropped. Nothing is deleted before its first look.

@@ -26,7 +26,7 @@ use futures_util::TryStreamExt;
 use prost::Message;
 use serde_json::json;
 
-use crate::calendar::second;
+use crate::calendar::format_rfc3339;
 use crate::erased;
 use crate::files::{self, RestoredFiles};
 use crate::kit::Kit;
@@ -275,7 +275,7 @@ impl Restore<'_> {
             time_ms: now_ms,
             region: identity.region.clone(),
             node: identity.node,
-            target: second(self.plan.at_ms),
+            target: format_rfc3339(self.plan.at_ms),
             new: json!({ "beside": self.is_copy, "shards_with_loss": short_shards }),
             ..Entry::new(Way::Machine, "restore.run")
         }

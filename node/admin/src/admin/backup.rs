@@ -7,7 +7,7 @@ use std::time::Duration;
 use axum::extract::State;
 use axum::{Extension, Json};
 use folkmoot_backup::backups::{PROGRESS, Progress, Request, TRY_OUT, original};
-use folkmoot_backup::calendar::second;
+use folkmoot_backup::calendar::format_rfc3339;
 use folkmoot_backup::catalog::Catalog;
 use folkmoot_backup::check::{self, Report};
 use folkmoot_backup::keys::PublicKey;
@@ -386,7 +386,7 @@ pub(super) async fn go_live(
     let claimed_ms = take_over_backup(cluster, request.accept_loss).await?;
     let since_ms = claimed_ms.unwrap_or_else(|| next_live_ms(cluster));
     // After the last lease of the original, and before the new series.
-    let original_until = claimed_ms.map(|_| second(cluster.wall_ms().saturating_sub(1)));
+    let original_until = claimed_ms.map(|_| format_rfc3339(cluster.wall_ms().saturating_sub(1)));
     let settings = current(cluster)
         .ok()
         .filter(|settings| settings.series.is_some());

@@ -13,7 +13,7 @@ use tokio::task::spawn_blocking;
 use tokio::time::sleep_until;
 
 use super::Backups;
-use crate::calendar::second;
+use crate::calendar::format_rfc3339;
 
 /// The topic that asks a node when its cluster last served.
 pub(super) const SERVED: &str = "backup_served";
@@ -91,7 +91,7 @@ impl Served {
         let last_ms = self.last_ms.filter(|last_ms| *last_ms > claimed_ms)?;
         Some(format!(
             "this cluster took messages after it was replaced, until about {}. No other cluster has them: save their groups with `folkmoot group export`",
-            second(last_ms)
+            format_rfc3339(last_ms)
         ))
     }
 

@@ -8,7 +8,7 @@ use folkmoot_wire::ShardId;
 
 use super::Backups;
 use super::original::SILENCE;
-use crate::calendar::second;
+use crate::calendar::format_rfc3339;
 use crate::folder_copies::{FOLDER, Place};
 use crate::repository::Repository;
 use crate::settings::Settings;
@@ -38,7 +38,7 @@ impl Backups {
         if let Some(copy) = copies.running.iter().min_by_key(|copy| copy.changed_ms) {
             bail!(
                 "a node from a copy of a data folder used this backup at {}. Stop the copy, or run `folkmoot backup off` there: the backup goes on two minutes later",
-                second(copy.changed_ms)
+                format_rfc3339(copy.changed_ms)
             );
         }
         let Some(series) = settings.series else {

@@ -6,7 +6,7 @@ use std::time::Duration;
 use anyhow::{Context, ensure};
 use tokio::time::sleep;
 
-use crate::calendar::second;
+use crate::calendar::format_rfc3339;
 use crate::live::{Unclaimed, claimed_ms, compete, last_write_ms};
 use crate::repository::Repository;
 use crate::settings::Settings;
@@ -100,14 +100,14 @@ pub async fn check_unclaimed(
     ensure!(
         found_ms <= since_ms,
         "a restored cluster took this backup at {}: choose an empty place",
-        second(found_ms)
+        format_rfc3339(found_ms)
     );
     if found_ms < since_ms {
         let last_ms = last_write_ms(repository).await?;
         ensure!(
             Duration::from_millis(now_ms.saturating_sub(last_ms)) >= SILENCE,
             "the original cluster wrote this backup at {}, and would send its users away: choose an empty place, or stop it and repeat the command two minutes later",
-            second(last_ms)
+            format_rfc3339(last_ms)
         );
     }
     Ok(())
@@ -129,7 +129,7 @@ async fn check_silence<F: Future<Output = anyhow::Result<u64>>>(
     ensure!(
         last_ms <= restored_ms && last_ms <= first_ms,
         "another cluster wrote the backup at {}, after this restore began, and may still run",
-        second(last_ms)
+        format_rfc3339(last_ms)
     );
     Ok(())
 }

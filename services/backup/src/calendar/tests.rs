@@ -3,7 +3,7 @@ use super::*;
 #[test]
 fn all_forms_of_a_time_name_the_same_second() {
     let ms = 1_772_333_970_000;
-    assert_eq!(second(ms + 999), "2026-03-01T02:59:30Z");
+    assert_eq!(format_rfc3339(ms + 999), "2026-03-01T02:59:30Z");
     for text in [
         "2026-03-01T02:59:30Z",
         "2026-03-01 02:59:30",

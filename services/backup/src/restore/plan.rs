@@ -15,7 +15,7 @@ use folkmoot_wire::proto::{MetaCommand, MetaState, ShardRecord};
 use futures_util::TryStreamExt;
 use prost::Message;
 
-use crate::calendar::second;
+use crate::calendar::format_rfc3339;
 use crate::catalog::{CLOCKS_DIFFER_MS, Catalog, Chain, Dated, ShardObjects};
 use crate::contents::{Batches, Point};
 use crate::repository::Reader;
@@ -117,7 +117,7 @@ impl Plan {
         }
         let meta = planner.meta().await?;
         if !is_chosen && planner.at_ms + SILENT_LOSS_MS < newest_ms {
-            let (all, some) = (second(planner.at_ms), second(newest_ms));
+            let (all, some) = (format_rfc3339(planner.at_ms), format_rfc3339(newest_ms));
             let what = format!("the backup has all shards up to {all}, and some up to {some}");
             return Err(lacking(what));
         }
@@ -308,7 +308,7 @@ impl Planner<'_> {
             }
             (None, _) => bail!(Lacking(format!(
                 "the backup has no complete state of shard {id} from before {}",
-                second(self.at_ms)
+                format_rfc3339(self.at_ms)
             ))),
         };
         let log = objects.chain(after);
@@ -369,7 +369,10 @@ fn too_short(id: ShardId, objects: &ShardObjects, log: &Chain) -> String {
             "a piece of the log of shard {id} is missing after entry {}",
             log.last
         ),
-        Some(_) => format!("the backup of shard {id} ends at {}", second(log.until_ms)),
+        Some(_) => format!(
+            "the backup of shard {id} ends at {}",
+            format_rfc3339(log.until_ms)
+        ),
     }
 }
 

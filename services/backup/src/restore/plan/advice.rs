@@ -1,7 +1,7 @@
 //! What an operator can do if the backup lacks something for a restore.
 
 use super::{Lacking, Plan, Wanted};
-use crate::calendar::second;
+use crate::calendar::format_rfc3339;
 use crate::catalog::{Catalog, Period};
 use crate::repository::Reader;
 
@@ -49,8 +49,8 @@ fn advice(wanted: Wanted, periods: &[Period], with_loss: Option<Wanted>) -> Stri
         Some(period) => ("nearest earlier", Some(period.1)),
         None => ("earliest", periods.first().map(|period| period.0)),
     };
-    let time = match offered_ms.map(second) {
-        Some(offered) if wanted.at_ms.map(second).as_ref() == Some(&offered) => {
+    let time = match offered_ms.map(format_rfc3339) {
+        Some(offered) if wanted.at_ms.map(format_rfc3339).as_ref() == Some(&offered) => {
             "`folkmoot backup ls URL` shows the times that it has of all shards".to_owned()
         }
         Some(offered) => format!(
@@ -93,7 +93,7 @@ mod tests {
         let periods = [(5_000, 9_000), (20_000, 30_000)];
         for (at_ms, offered_ms) in [(1, 5_000), (15_000, 9_000), (40_000, 30_000)] {
             let text = advice(wanted(Some(at_ms), false), &periods, None);
-            assert!(text.contains(&second(offered_ms)), "{text}");
+            assert!(text.contains(&format_rfc3339(offered_ms)), "{text}");
         }
     }
 }
