@@ -18,7 +18,7 @@ const VALUES_MAX: usize = 8 * 1024;
 const FIELD_MAX: usize = 2_500;
 
 /// Hides the path in the URL of a hook or a bot. Entries of earlier releases still have it.
-pub fn hide_called_path(entry: &mut Entry) {
+pub fn redact_webhook_path(entry: &mut Entry) {
     if matches!(entry.action.as_str(), "hook.add" | "bot.set" | "check.set")
         && let Some(Value::String(url)) = entry.new.get_mut("url")
     {
@@ -48,7 +48,7 @@ fn hide_configured_secrets(entry: &mut Entry, is_public: fn(&str) -> bool) {
 
 /// Removes the secrets, and limits the size.
 pub(super) fn cleaned(mut entry: Entry, is_public: fn(&str) -> bool) -> Entry {
-    hide_called_path(&mut entry);
+    redact_webhook_path(&mut entry);
     hide_configured_secrets(&mut entry, is_public);
     for text in [&mut entry.target, &mut entry.reason, &mut entry.error] {
         *text = text.chars().take(TEXT_MAX).collect();

@@ -31,7 +31,7 @@ use tokio::time::{Instant, sleep, timeout};
 pub use api::{AccessWay as Way, AuditEntry as Entry, AuditOutcome as Outcome};
 use backlog::Backlog;
 use entry::cleaned;
-pub use entry::{HIDDEN, Notes, hide_called_path, without_path, without_secrets};
+pub use entry::{HIDDEN, Notes, redact_webhook_path, without_path, without_secrets};
 
 /// How long an action waits for the record, before its entry goes to the disk.
 const COMMIT_WAIT: Duration = Duration::from_secs(2);

@@ -13,7 +13,7 @@ use tokio::time::Instant;
 /// A page that is read once. Its members still have their private settings.
 pub(crate) struct SharedPage {
     created: Instant,
-    /// These two: of the head before the read.
+    /// The group's seq and version before the read.
     seq: u64,
     version: u64,
     pub(crate) members: OnceCell<Result<Members, Fault>>,

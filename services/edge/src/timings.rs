@@ -59,7 +59,7 @@ impl Histogram {
 
 /// The histograms of an edge.
 pub(crate) struct Timings {
-    /// Has the clock.
+    /// Used only to read the time.
     cluster_port: Arc<dyn ClusterPort>,
     commits: Histogram,
     deliveries: Histogram,

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use axum::extract::{Query, State};
 use axum::{Extension, Json};
 use folkmoot_audit::export::Line;
-use folkmoot_audit::hide_called_path;
+use folkmoot_audit::redact_webhook_path;
 use folkmoot_ops::api::audit::{AuditExport, AuditExportQuery, AuditFilter, AuditPage};
 use folkmoot_ports::LogRange;
 use folkmoot_wire::proto::LogSlice;
@@ -39,7 +39,7 @@ pub(super) async fn list(
     let mut page = running.audit.search(&filter).await?;
     let mut people = BTreeSet::new();
     for action in &mut page.entries {
-        hide_called_path(&mut action.entry);
+        redact_webhook_path(&mut action.entry);
         let person = action.entry.person.as_deref().unwrap_or_default();
         for text in action.entry.target.split(' ').chain([person]) {
             people.extend(text.parse::<UserId>());
