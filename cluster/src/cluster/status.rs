@@ -11,7 +11,7 @@ use folkmoot_wire::{NodeId, version};
 use tokio_util::sync::CancellationToken;
 
 use crate::deps::StatusSource;
-use crate::health::clock_sync::{ClockSync, Trouble};
+use crate::health::clock_sync::{ClockProblem, ClockSync};
 use crate::health::vote_eligibility::VoteEligibility;
 use crate::leader::event_stream::EventProgress;
 use crate::shared::Shared;
@@ -70,7 +70,7 @@ impl StatusReporter {
             must_not_lead: self
                 .clock_sync
                 .trouble(&self.shared.stamps)
-                .is_some_and(Trouble::bars_from_leading)
+                .is_some_and(ClockProblem::bars_from_leading)
                 || !self.vote_eligibility.troubles().is_empty()
                 || self.stopping.is_cancelled(),
             apply_version: version::APPLY,

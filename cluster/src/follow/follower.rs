@@ -26,7 +26,7 @@ use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
 
 use crate::follow::follow_stream::{FollowStreams, Subscription};
-use crate::follow::followers::{FollowHandle, FollowStatus, Wish};
+use crate::follow::followers::{FollowChange, FollowHandle, FollowStatus};
 use crate::peers::rpc_client::{Class, RpcClient};
 use crate::replica::change_feed::{Applied, FeedHandle};
 use crate::replica::leader_search::ask_leader;
@@ -157,7 +157,7 @@ struct Unannounced {
 impl FollowTask {
     async fn run(
         mut self,
-        mut wishes: mpsc::Receiver<Wish>,
+        mut wishes: mpsc::Receiver<FollowChange>,
         mut answers: mpsc::Receiver<Event>,
     ) -> Result<(), ApplyError> {
         loop {
@@ -184,7 +184,7 @@ impl FollowTask {
     /// upstream learns all of them when the stream opens.
     async fn wait(
         &mut self,
-        wishes: &mut mpsc::Receiver<Wish>,
+        wishes: &mut mpsc::Receiver<FollowChange>,
         answers: &mut mpsc::Receiver<Event>,
     ) -> Result<(), ApplyError> {
         let mut over = pin!(sleep(RETRY_PAUSE));
@@ -247,7 +247,7 @@ impl FollowTask {
     async fn stream(
         &mut self,
         mut upstream: Subscription,
-        wishes: &mut mpsc::Receiver<Wish>,
+        wishes: &mut mpsc::Receiver<FollowChange>,
         answers: &mut mpsc::Receiver<Event>,
     ) -> Result<End, ApplyError> {
         let mut retry = interval(FETCH_RETRY);
@@ -524,20 +524,20 @@ fn page_of(group: GroupId, shard: ShardId, entries: Entries) -> FetchLog {
 }
 
 impl FollowTask {
-    pub(crate) async fn wish(&mut self, wish: Wish) -> Result<FollowUpdate, ApplyError> {
+    pub(crate) async fn wish(&mut self, wish: FollowChange) -> Result<FollowUpdate, ApplyError> {
         let mut update = FollowUpdate::default();
         match wish {
-            Wish::Want(group) => {
+            FollowChange::Want(group) => {
                 if self.own.insert(group) && !self.relayed.contains(&group) {
                     self.want(group, &mut update).await?;
                 }
             }
-            Wish::Unwant(group) => {
+            FollowChange::Unwant(group) => {
                 if self.own.remove(&group) && !self.relayed.contains(&group) {
                     self.unwant(group, &mut update).await?;
                 }
             }
-            Wish::Check(group, head) => self.handle(Event::Check { group, head }).await?,
+            FollowChange::Check(group, head) => self.handle(Event::Check { group, head }).await?,
         }
         Ok(update)
     }

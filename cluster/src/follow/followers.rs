@@ -17,7 +17,7 @@ use crate::follow::named_groups::NamedGroups;
 use crate::replica::slot_ownership::SlotOwnership;
 
 /// What this node asks of a follower about a group.
-pub(crate) enum Wish {
+pub(crate) enum FollowChange {
     Want(GroupId),
     Unwant(GroupId),
     Check(GroupId, Box<Head>),
@@ -26,14 +26,14 @@ pub(crate) enum Wish {
 /// A handle on one follower.
 #[derive(Clone)]
 pub struct FollowHandle {
-    wishes: mpsc::Sender<Wish>,
+    wishes: mpsc::Sender<FollowChange>,
     status: watch::Receiver<FollowStatus>,
     /// The slots that it follows.
     pub slots: Slots,
     /// The part of these slots that the upstream has. When it shrinks, the follower has to
     /// start again.
     has: Arc<SlotOwnership>,
-    /// Whether it follows every group in full. Then it needs no [`Wish::Want`].
+    /// Whether it follows every group in full. Then it needs no [`FollowChange::Want`].
     all_groups: bool,
     /// The groups that it follows in full.
     wanted: Arc<Mutex<BTreeMap<GroupId, AnswersFrom>>>,
@@ -98,7 +98,7 @@ impl RowSessions {
 
 impl FollowHandle {
     pub(crate) fn new(
-        wishes: mpsc::Sender<Wish>,
+        wishes: mpsc::Sender<FollowChange>,
         status: watch::Receiver<FollowStatus>,
         has: Arc<SlotOwnership>,
         all_groups: bool,
@@ -121,13 +121,16 @@ impl FollowHandle {
     pub async fn want(&self, group: GroupId) {
         if !self.all_groups {
             self.wanted.lock().entry(group).or_default();
-            let _ = self.wishes.send(Wish::Want(group)).await;
+            let _ = self.wishes.send(FollowChange::Want(group)).await;
         }
     }
 
     /// Repairs the copy of a group that it follows, if it differs from this head of the leader.
     pub(crate) async fn check(&self, group: GroupId, head: Head) {
-        let _ = self.wishes.send(Wish::Check(group, Box::new(head))).await;
+        let _ = self
+            .wishes
+            .send(FollowChange::Check(group, Box::new(head)))
+            .await;
     }
 
     /// Allows the copy of a group to answer reads from this version on.
@@ -177,7 +180,7 @@ impl FollowHandle {
     pub fn unwant(&self, group: GroupId) {
         if !self.all_groups {
             self.wanted.lock().remove(&group);
-            let _ = self.wishes.try_send(Wish::Unwant(group));
+            let _ = self.wishes.try_send(FollowChange::Unwant(group));
         }
     }
 

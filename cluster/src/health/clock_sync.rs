@@ -167,18 +167,18 @@ impl ClockSync {
 
     /// The worst problem of the node's time.
     #[must_use]
-    pub fn trouble(&self, stamps: &Stamps) -> Option<Trouble> {
+    pub fn trouble(&self, stamps: &Stamps) -> Option<ClockProblem> {
         if let Some(off) = self.off().filter(|off| is_far(*off)) {
-            return Some(Trouble::Off(off));
+            return Some(ClockProblem::Off(off));
         }
         let ahead = stamps.ahead_ms();
         if ahead > limits::CLOCK_OFF_MS {
-            return Some(Trouble::Stamps(ahead));
+            return Some(ClockProblem::Stamps(ahead));
         }
         let system_off = self.system_off().filter(|off| is_far(*off));
         system_off
             .filter(|_| !self.is_confirmed())
-            .map(Trouble::System)
+            .map(ClockProblem::System)
     }
 
     /// Says for how long this node's time stays ahead, if the system clock was set back and no
@@ -247,7 +247,7 @@ impl ClockSync {
 
 /// A problem of a node's time. Values are milliseconds ahead of the peers' median.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Trouble {
+pub enum ClockProblem {
     /// The node's time is wrong.
     Off(i64),
     /// The node's time is right again. Its stamps never go back, and are still this far
@@ -257,7 +257,7 @@ pub enum Trouble {
     System(i64),
 }
 
-impl Trouble {
+impl ClockProblem {
     /// Whether the node must not lead where others can.
     #[must_use]
     pub const fn bars_from_leading(self) -> bool {
@@ -268,7 +268,7 @@ impl Trouble {
     }
 }
 
-impl fmt::Display for Trouble {
+impl fmt::Display for ClockProblem {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Off(off) => write!(
@@ -513,14 +513,14 @@ impl ClockWatcher {
         }
     }
 
-    async fn check(&self, before: &mut Option<Trouble>) {
+    async fn check(&self, before: &mut Option<ClockProblem>) {
         if let Some(by_ms) = self.clocks.settle() {
             tracing::warn!(by_ms, "corrected this node's time to agree with its peers");
         }
         let trouble = self.clocks.trouble(&self.shared.stamps);
         self.tell(trouble, *before);
         *before = trouble;
-        let is_barred = trouble.is_some_and(Trouble::bars_from_leading);
+        let is_barred = trouble.is_some_and(ClockProblem::bars_from_leading);
         if let Some(edge_port) = self.edge_port.upgrade() {
             edge_port.send_away(is_barred);
         }
@@ -535,8 +535,8 @@ impl ClockWatcher {
     }
 
     /// Logs a new problem, and the end of a problem.
-    fn tell(&self, now: Option<Trouble>, before: Option<Trouble>) {
-        let kind = |trouble: Option<Trouble>| trouble.map(|t| std::mem::discriminant(&t));
+    fn tell(&self, now: Option<ClockProblem>, before: Option<ClockProblem>) {
+        let kind = |trouble: Option<ClockProblem>| trouble.map(|t| std::mem::discriminant(&t));
         if kind(now) == kind(before) {
             return;
         }

@@ -63,7 +63,7 @@ pub enum Finding {
 
 /// Another voter's promise.
 #[derive(Debug, Clone, PartialEq, Eq)]
-struct Told {
+struct PeerPromise {
     promise: Promise,
     voters: Vec<NodeId>,
     unsure: bool,
@@ -71,7 +71,7 @@ struct Told {
 
 struct Answer {
     at: Duration,
-    told: BTreeMap<ShardId, Told>,
+    told: BTreeMap<ShardId, PeerPromise>,
 }
 
 /// Judges the data folder, for one start of the node.
@@ -242,7 +242,7 @@ impl RollbackDetector {
         here: impl Fn(ShardId) -> Option<Mark>,
     ) -> Option<Finding> {
         let told = known.promises.iter().map(|promise| {
-            let told = Told {
+            let told = PeerPromise {
                 promise: Promise {
                     term: promise.term,
                     last: LastEntry {

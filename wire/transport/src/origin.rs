@@ -19,7 +19,7 @@ pub struct Origins {
 
 /// A connection whose handshake is in progress. Dropping this ends the count.
 #[derive(Debug)]
-pub struct Coming {
+pub struct PendingHandshake {
     origins: Arc<Origins>,
     from: IpAddr,
 }
@@ -28,7 +28,7 @@ impl Origins {
     /// Counts a connection from this address. `None` if the address already has `most` of
     /// them. This machine itself has no limit.
     #[must_use]
-    pub fn enter(self: &Arc<Self>, from: IpAddr, most: usize) -> Option<Coming> {
+    pub fn enter(self: &Arc<Self>, from: IpAddr, most: usize) -> Option<PendingHandshake> {
         let from = network(from);
         let mut coming = self.coming.lock();
         let count = coming.entry(from).or_default();
@@ -36,7 +36,7 @@ impl Origins {
             return None;
         }
         *count += 1;
-        Some(Coming {
+        Some(PendingHandshake {
             origins: Arc::clone(self),
             from,
         })
@@ -56,7 +56,7 @@ impl Origins {
     }
 }
 
-impl Drop for Coming {
+impl Drop for PendingHandshake {
     fn drop(&mut self) {
         let mut coming = self.origins.coming.lock();
         if let Some(count) = coming.get_mut(&self.from) {

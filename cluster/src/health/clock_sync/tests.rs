@@ -8,7 +8,7 @@ use folkmoot_storage::{MemStore, Store};
 use folkmoot_wire::{NodeId, limits};
 use tokio::time::{Instant, advance};
 
-use super::{ClockSync, Trouble, median};
+use super::{ClockProblem, ClockSync, median};
 use crate::environment::tests::stamps;
 use crate::environment::{Clock, Stamps};
 
@@ -150,7 +150,7 @@ async fn a_wrong_step_of_the_system_clock_is_ignored() {
         assert_eq!(node.ahead(), 0);
         assert_eq!(node.clocks.settle(), None);
         let trouble = node.clocks.trouble(&node.stamps).expect("it is told");
-        assert!(matches!(trouble, Trouble::System(off) if (off - step).abs() < 10));
+        assert!(matches!(trouble, ClockProblem::System(off) if (off - step).abs() < 10));
         assert!(!trouble.bars_from_leading());
         assert!(node.clocks.civil_ms().abs_diff(NOW + 7_000) < 10);
         node.set(0);
@@ -178,13 +178,13 @@ async fn a_step_that_sets_the_clock_right_is_followed_and_stamps_do_not_go_back(
     node.hear(&[0, 0]);
     assert_eq!(
         node.clocks.trouble(&node.stamps),
-        Some(Trouble::Off(60_000))
+        Some(ClockProblem::Off(60_000))
     );
     assert_eq!(node.clocks.settle(), Some(-60_000));
     assert_eq!(node.ahead(), 0);
     assert!(node.stamps.tick().expect("a stamp") > before);
     let trouble = node.clocks.trouble(&node.stamps).expect("stamps are ahead");
-    assert_eq!(trouble, Trouble::Stamps(60_000));
+    assert_eq!(trouble, ClockProblem::Stamps(60_000));
     assert!(trouble.bars_from_leading());
     advance(Duration::from_secs(60)).await;
     node.hear(&[0, 0]);
@@ -199,7 +199,7 @@ async fn a_node_that_starts_with_a_wrong_clock_takes_its_peers_time() {
         assert_eq!(node.clocks.settle(), Some(10 - off));
         assert_eq!(node.ahead(), 10);
         let trouble = node.clocks.trouble(&node.stamps);
-        assert_eq!(trouble, Some(Trouble::System(off - 10)));
+        assert_eq!(trouble, Some(ClockProblem::System(off - 10)));
         // An operator corrects the system clock, and the node follows it.
         node.set(0);
         assert_eq!(node.ahead(), 0);
@@ -331,7 +331,10 @@ async fn a_step_of_half_of_the_clocks_or_fewer_is_not_followed() {
             heard[0] = (0, by);
             node.hear_both(&heard);
             assert_eq!((node.clocks.settle(), node.ahead()), (None, 0));
-            assert_eq!(node.clocks.trouble(&node.stamps), Some(Trouble::System(by)));
+            assert_eq!(
+                node.clocks.trouble(&node.stamps),
+                Some(ClockProblem::System(by))
+            );
 
             // Nor when the two are cut off from the others.
             advance(limits::CLOCK_SAMPLE_LIFE).await;

@@ -31,7 +31,7 @@ where
     T: AsyncRead + AsyncWrite + Unpin + Send,
     S: Send + 'static,
 {
-    type Stream = PutBack<FirstByteTimeout<T>>;
+    type Stream = PeekedStream<FirstByteTimeout<T>>;
     type Service = A::Service;
     type Future = BoxFuture<'static, io::Result<(Self::Stream, A::Service)>>;
 
@@ -42,7 +42,7 @@ where
             let (mut stream, service) = gate.accept(socket, service).await?;
             let Some(calls) = calls else {
                 return Ok((
-                    PutBack {
+                    PeekedStream {
                         first: None,
                         stream,
                     },
@@ -51,11 +51,11 @@ where
             };
             let first = Some(stream.read_u8().await?);
             if first != Some(0) {
-                return Ok((PutBack { first, stream }, service));
+                return Ok((PeekedStream { first, stream }, service));
             }
             let (stream, _file) = stream.into_inner()?;
             // In a box, so that the task of each client does not have the size of this future.
-            Box::pin(calls.forwarder.relay(PutBack { first, stream }, from)).await;
+            Box::pin(calls.forwarder.relay(PeekedStream { first, stream }, from)).await;
             // After an error, the HTTP server leaves the connection alone.
             Err(io::Error::other("the connection belonged to a call"))
         }
@@ -64,12 +64,12 @@ where
 }
 
 /// A stream whose first byte was read, and is read again.
-pub struct PutBack<S> {
+pub struct PeekedStream<S> {
     first: Option<u8>,
     stream: S,
 }
 
-impl<S: AsyncRead + Unpin> AsyncRead for PutBack<S> {
+impl<S: AsyncRead + Unpin> AsyncRead for PeekedStream<S> {
     fn poll_read(
         mut self: Pin<&mut Self>,
         cx: &mut Context<'_>,
@@ -85,7 +85,7 @@ impl<S: AsyncRead + Unpin> AsyncRead for PutBack<S> {
     }
 }
 
-impl<S: AsyncWrite + Unpin> AsyncWrite for PutBack<S> {
+impl<S: AsyncWrite + Unpin> AsyncWrite for PeekedStream<S> {
     fn poll_write(
         mut self: Pin<&mut Self>,
         cx: &mut Context<'_>,

@@ -25,7 +25,7 @@ impl Default for StreamWindow {
     }
 }
 
-pub(super) struct Flying {
+pub(super) struct InFlight {
     pub(super) at: Instant,
     pub(super) frame: Bytes,
     /// The used capacity, released when the frame is received.
@@ -35,14 +35,14 @@ pub(super) struct Flying {
 type FinishedAt = Arc<Mutex<Option<Instant>>>;
 
 pub(super) struct Out {
-    pub(super) queue: mpsc::Sender<Flying>,
+    pub(super) queue: mpsc::Sender<InFlight>,
     pub(super) room: Arc<Semaphore>,
     pub(super) window: StreamWindow,
     pub(super) finished_at: FinishedAt,
 }
 
 pub(super) struct Back {
-    pub(super) queue: mpsc::Receiver<Flying>,
+    pub(super) queue: mpsc::Receiver<InFlight>,
     pub(super) finished_at: FinishedAt,
 }
 

@@ -9,7 +9,7 @@ use tokio::sync::mpsc;
 
 use super::link::Side;
 use super::observe::Delivered;
-use super::pipe::{Arriving, Back, Flying, Half, Out};
+use super::pipe::{Arriving, Back, Half, InFlight, Out};
 use crate::error::{Result, TransportError};
 use crate::port::{FrameRecv, FrameSend};
 
@@ -68,7 +68,7 @@ impl SimSend {
                 };
                 let room = room.map_err(|_| stopped.clone())?;
                 let slot = out.queue.reserve().await.map_err(|_| stopped)?;
-                slot.send(Flying {
+                slot.send(InFlight {
                     at: side.link.net.arrival(from, to),
                     frame: frame.clone(),
                     _room: room,
@@ -144,7 +144,7 @@ pub(super) struct SimRecv {
     side: Arc<Side>,
     back: Back,
     /// Taken from the queue, but not arrived yet.
-    next: Option<Flying>,
+    next: Option<InFlight>,
     failed: Option<TransportError>,
 }
 
