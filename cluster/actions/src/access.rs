@@ -6,13 +6,13 @@
 //! until `authority_lease` ends.
 
 mod changes;
-mod makers;
+mod issued_links;
 mod sessions;
 #[cfg(test)]
 mod tests;
 
 use folkmoot_ports::ClusterPort;
-use folkmoot_replication::meta::{OWNER, is_disabling, loss_of, role_of_maker, role_record};
+use folkmoot_replication::meta::{OWNER, is_disabling, loss_of, role_of_creator, role_record};
 use folkmoot_wire::limits::ROLE_CLOCKS_DIFFER_MS;
 use folkmoot_wire::proto::{MetaState, PersonValue, PushDevice, Row, SessionsValue, row};
 use folkmoot_wire::row::RowKey;
@@ -22,7 +22,7 @@ pub use changes::{
     By, Change, change, complete_disablings, mark_disabled_roles, mark_if_disabled,
     mark_sessions_ended, mark_signed_out, return_after_loss, sign_out_at_home,
 };
-pub use makers::{Deed, maker_may};
+pub use issued_links::{IssuedLink, creator_may};
 pub use sessions::{SessionClaim, admits_password, is_live};
 
 /// Something that a person holds or has made. Times are in milliseconds since 1970; an unknown one
@@ -43,7 +43,7 @@ pub enum Credential<'a> {
     },
     /// One of these without a session. `password_ms`: when the password last changed or ended.
     Dated { made_ms: u64, password_ms: u64 },
-    /// A link, an invitation or a scheduled message. It outlasts the sessions of its maker.
+    /// A link, an invitation or a scheduled message. It outlasts the sessions of its creator.
     Made { made_ms: u64, could_make_now: bool },
     /// The token of a visitor, or the address of a file that it has got. It has no person.
     Visitor { ends_ms: u64 },
@@ -56,7 +56,7 @@ pub enum End {
     Disabled,
     /// It is from before its person was disabled or signed out, or its session is over.
     Outlived,
-    /// Its maker could not make it now.
+    /// Its creator could not make it now.
     RightLost,
 }
 
@@ -199,7 +199,7 @@ pub fn sessions_of(row: Option<Row>) -> SessionsValue {
 }
 
 /// Whether a link or an invitation that `user` made at `made_ms` has outlasted what has happened to
-/// its maker since. Only the home can say so: a copy may have missed the disabling.
+/// its creator since. Only the home can say so: a copy may have missed the disabling.
 pub(crate) async fn outlasts(
     cluster_port: &dyn ClusterPort,
     user: UserId,
@@ -243,7 +243,7 @@ pub async fn notified_devices(
     let person = with_mark(placement.state(), user, person);
     devices.retain(|device| {
         if let Some(creator) = &device.creator
-            && role_of_maker(placement.state(), creator, now_ms) != OWNER
+            && role_of_creator(placement.state(), creator, now_ms) != OWNER
         {
             return false;
         }

@@ -27,7 +27,7 @@ pub struct Entrance {
 ///
 /// # Errors
 /// `not_found` if the user has no valid invitation and the group is not open, as for a group that
-/// does not exist. `banned`, `dissolved`, or when the group or the maker of the invitation
+/// does not exist. `banned`, `dissolved`, or when the group or the creator of the invitation
 /// cannot be reached.
 pub async fn entrance(
     cluster_port: &dyn ClusterPort,
@@ -79,10 +79,10 @@ pub async fn entrance(
     })
 }
 
-/// Whether the maker of an invitation could make it now, and has not been disabled since.
+/// Whether the creator of an invitation could make it now, and has not been disabled since.
 ///
 /// # Errors
-/// When the home of the group or of the maker does not answer.
+/// When the home of the group or of the creator does not answer.
 pub async fn invite_holds(
     cluster_port: &dyn ClusterPort,
     group: GroupId,
@@ -136,8 +136,9 @@ pub async fn is_accepted_by_invitation(
     let Some(by) = invite.and_then(|invite| UserId::from_slice(&invite.by).ok()) else {
         return Ok(false);
     };
-    let maker = member_of(read(RowKey::Member(by)).await?);
-    Ok(maker.is_ok_and(|maker| maker.authority.unwrap_or_default().role >= Role::Admin as i32))
+    let creator = member_of(read(RowKey::Member(by)).await?);
+    Ok(creator
+        .is_ok_and(|creator| creator.authority.unwrap_or_default().role >= Role::Admin as i32))
 }
 
 /// The invitations in this row.

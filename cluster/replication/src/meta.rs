@@ -11,11 +11,11 @@ pub mod ca_change;
 mod challenges;
 mod checks;
 mod console_passkeys;
+mod creator_roles;
 pub mod creators;
 pub mod group_lists;
 mod hooks;
 mod lost_users;
-mod makers;
 mod owner_link;
 mod provider_roles;
 mod providers;
@@ -44,10 +44,10 @@ use crate::placement::{FOUNDER, plan};
 pub use bots::is_long_bot;
 pub use checks::{check_build, supports, voters_know_version_15};
 pub use console_passkeys::console_passkeys;
+pub use creator_roles::role_of_creator;
 pub use creators::OWNER;
 pub use hooks::is_held_for_hook;
 pub use lost_users::{id_in_lost_directory, lose_in_restore, loss_of, new_user_id};
-pub use makers::role_of_maker;
 pub use retention::PAUSED;
 pub use roles::{check_mark, is_disabling, role_record};
 pub use team::{ALL_KINDS, APPLICANT, BUILT_IN_KINDS, GUEST, MEMBER, NEARBY, PACKETS, UserRight};
@@ -73,7 +73,9 @@ const TOKEN_KEEP_MS: u64 = 24 * 3600 * 1000;
 /// the state.
 pub fn apply(state: &mut MetaState, index: u64, command: MetaCommand) -> MetaOutcome {
     let now = command.now_ms;
-    let op = command.op.map(|op| makers::as_all_voters_read(state, op));
+    let op = command
+        .op
+        .map(|op| creator_roles::as_all_voters_read(state, op));
     let paused_hooks = hooks::paused(state, now);
     let result = match op {
         None => Err(Fault::new(
@@ -225,7 +227,7 @@ fn register(state: &mut MetaState, now: u64, register: RegisterNode) -> Result<u
     if token.expires_ms <= now {
         return Err(Code::JoinTokenExpired.into());
     }
-    if !makers::is_still_owner(state, token.by.as_ref(), now) {
+    if !creator_roles::is_still_owner(state, token.by.as_ref(), now) {
         let detail = "its maker is no longer an owner";
         return Err(Fault::new(Code::JoinTokenExpired, detail));
     }

@@ -6,7 +6,7 @@ use bytes::Bytes;
 use folkmoot_replication::meta::supports;
 use folkmoot_replication::placement::Shard;
 use folkmoot_wire::proto::{
-    Command, Maker, MetaOutcome, NodeStatus, Outcome, meta_command, node_reply, node_request,
+    Command, Creator, MetaOutcome, NodeStatus, Outcome, meta_command, node_reply, node_request,
 };
 use folkmoot_wire::{Code, Fault, NodeId, limits};
 
@@ -87,7 +87,7 @@ impl Cluster {
         token: &JoinToken,
         region: &str,
         life: Duration,
-        by: Option<Maker>,
+        by: Option<Creator>,
     ) -> Result<(), Fault> {
         let op = token.registration(region, self.wall_ms() + life.as_millis() as u64, by);
         self.change_meta(op).await.map(drop)

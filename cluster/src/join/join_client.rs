@@ -10,7 +10,7 @@ use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use folkmoot_transport::{Dial, Fingerprint};
 use folkmoot_wire::proto::{
-    AddToken, JoinReply, JoinRequest, JoinToken as StoredToken, Maker, meta_command,
+    AddToken, Creator, JoinReply, JoinRequest, JoinToken as StoredToken, meta_command,
 };
 use folkmoot_wire::{Fault, limits};
 use prost::Message;
@@ -57,7 +57,7 @@ impl JoinToken {
         &self,
         region: &str,
         expires_ms: u64,
-        by: Option<Maker>,
+        by: Option<Creator>,
     ) -> meta_command::Op {
         meta_command::Op::AddToken(AddToken {
             token: Some(StoredToken {

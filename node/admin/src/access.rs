@@ -11,7 +11,7 @@ use folkmoot_actions::kinds;
 use folkmoot_audit::{Entry, Way};
 use folkmoot_node_core::boot::Running;
 use folkmoot_ports::ClusterPort;
-use folkmoot_wire::proto::{Maker, SetRole, meta_command::Op};
+use folkmoot_wire::proto::{Creator, SetRole, meta_command::Op};
 use folkmoot_wire::{Code, Fault, ShardId, UserId};
 
 pub use folkmoot_node_core::roles::{Right, Role, has_owner, role_of};
@@ -62,7 +62,7 @@ pub struct Caller {
     /// The session of the person's account in which they call.
     pub session: Option<u64>,
     /// The person who has made the key of this script.
-    pub key_maker: Option<UserId>,
+    pub key_creator: Option<UserId>,
     /// False while the home of the person does not answer: their session may have ended there.
     pub is_checked: bool,
 }
@@ -104,18 +104,18 @@ impl Caller {
         }
     }
 
-    /// The caller as the maker of a link, a key, a hook or a join token. `None`: the machine.
+    /// The caller as the creator of a link, a key, a hook or a join token. `None`: the machine.
     #[must_use]
-    pub fn maker(&self, running: &Running) -> Option<Maker> {
+    pub fn as_creator(&self, running: &Running) -> Option<Creator> {
         let key = self.key.clone().filter(|_| self.way == Way::Key);
-        let user = self.user.or(self.key_maker);
+        let user = self.user.or(self.key_creator);
         let cluster = &running.node.cluster;
         let placement = cluster.view.placement();
         let mut keys = placement.state().api_keys.iter();
         // The clock of the node that created the key may be ahead.
         let own_key = keys.find(|held| Some(&held.name) == key.as_ref());
         let at_ms = (cluster.wall_ms()).max(own_key.map_or(0, |held| held.created_ms));
-        (user.is_some() || key.is_some()).then(|| Maker {
+        (user.is_some() || key.is_some()).then(|| Creator {
             user: user.map(|user| user.to_bytes()).unwrap_or_default(),
             key: key.unwrap_or_default(),
             claimed: String::new(),
@@ -156,14 +156,14 @@ impl Caller {
     }
 }
 
-/// The maker of a key or a hook, as lists show it: the id of the person, or the name of the script's
+/// The creator of a key or a hook, as lists show it: the id of the person, or the name of the script's
 /// key if no person has made that. `null`: the machine, or an earlier release.
 #[must_use]
-pub fn maker_name(maker: Option<&Maker>) -> Option<String> {
-    let maker = maker.filter(|maker| !maker.user.is_empty() || !maker.key.is_empty());
-    maker.map(|maker| match UserId::from_slice(&maker.user) {
+pub fn creator_name(creator: Option<&Creator>) -> Option<String> {
+    let creator = creator.filter(|creator| !creator.user.is_empty() || !creator.key.is_empty());
+    creator.map(|creator| match UserId::from_slice(&creator.user) {
         Ok(user) => user.to_string(),
-        Err(_) => format!("key:{}", maker.key),
+        Err(_) => format!("key:{}", creator.key),
     })
 }
 

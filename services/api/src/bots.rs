@@ -13,7 +13,7 @@ use folkmoot_ports::bots::{
 };
 use folkmoot_wire::proto::change_bots::Change;
 use folkmoot_wire::proto::{
-    BotCommand, BotRecord, BotsValue, ChangeBots, IncomingWebhook, Maker, command, meta_command,
+    BotCommand, BotRecord, BotsValue, ChangeBots, Creator, IncomingWebhook, command, meta_command,
 };
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::text::clean_name;
@@ -344,15 +344,15 @@ fn webhook(one: IncomingWebhook, path: Option<String>) -> Webhook {
 
 impl Api {
     /// The creator of what this application creates now.
-    fn creator(&self, application: &Application) -> Maker {
+    fn creator(&self, application: &Application) -> Creator {
         let (placement, now_ms) = (self.cluster_port.placement(), self.cluster_port.wall_ms());
         let mut keys = placement.state().api_keys.iter();
         match keys.find(|key| key.name == application.name) {
             Some(key) => creator_with_key(key, now_ms),
             // The key was revoked during this request.
-            None => Maker {
+            None => Creator {
                 key: application.name.clone(),
-                ..Maker::default()
+                ..Creator::default()
             },
         }
     }

@@ -4,7 +4,7 @@ use folkmoot_cluster::{Cluster, questions};
 use folkmoot_ports::ClusterPort;
 use folkmoot_ports::restored::setting;
 use folkmoot_wire::proto::{
-    Maker, MetaState, ReplaceSetting, SetSetting, Setting, meta_command::Op,
+    Creator, MetaState, ReplaceSetting, SetSetting, Setting, meta_command::Op,
 };
 use folkmoot_wire::{Code, Fault};
 use serde::{Deserialize, Serialize};
@@ -47,7 +47,7 @@ impl Settings {
     }
 
     /// As [`Self::store`], and names their creator in the same command.
-    pub async fn store_as(&self, cluster: &Cluster, creator: &Maker) -> Result<(), Fault> {
+    pub async fn store_as(&self, cluster: &Cluster, creator: &Creator) -> Result<(), Fault> {
         let value = serde_json::to_string(self).map_err(|_| Code::Internal)?;
         let key = BACKUP.to_owned();
         let (setting, mut retries) = (Setting { key, value }, 0..RETRIES);

@@ -3,11 +3,13 @@
 
 use std::net::IpAddr;
 
-use folkmoot_actions::access::{Credential, Deed, judge, maker_may, mark_signed_out, with_mark};
+use folkmoot_actions::access::{
+    Credential, IssuedLink, creator_may, judge, mark_signed_out, with_mark,
+};
 use folkmoot_actions::kinds;
 use folkmoot_edge::auth::accounts::ACCOUNT_REALM;
 use folkmoot_wire::proto::change_sign_in::Change;
-use folkmoot_wire::proto::{Maker, OwnerLink, PasswordLink, SetPassword, meta_command};
+use folkmoot_wire::proto::{Creator, OwnerLink, PasswordLink, SetPassword, meta_command};
 use folkmoot_wire::{Code, Fault, UserId, limits};
 
 use crate::accounts::{NewAccount, Proof};
@@ -43,7 +45,7 @@ impl SignIn {
     ///
     /// # Errors
     /// Without `url`, or when the meta shard is unreachable.
-    pub async fn owner_link(&self, by: Option<Maker>) -> Result<Link, Fault> {
+    pub async fn owner_link(&self, by: Option<Creator>) -> Result<Link, Fault> {
         let secret = Secret::new(&*self.cluster_port);
         let link = self.new_link(&format!("owner={secret}"))?;
         self.check_key_is_known()?;
@@ -60,7 +62,7 @@ impl SignIn {
     /// Checks the secret of the owner's link, and does not use it.
     ///
     /// # Errors
-    /// [`Refusal::LinkEnded`], or when the home of its maker is unreachable.
+    /// [`Refusal::LinkEnded`], or when the home of its creator is unreachable.
     pub async fn check_owner_link(&self, link: &str) -> Result<(), Refusal> {
         self.open_owner_link(link).await.map(drop)
     }
@@ -73,12 +75,13 @@ impl SignIn {
             secret.has_hash(&held.hash) && held.user.is_empty() && held.until_ms > now_ms
         });
         let held = held.ok_or(Refusal::LinkEnded)?;
-        self.check_maker(held.by.as_ref(), Deed::OwnerLink).await?;
+        self.check_creator(held.by.as_ref(), IssuedLink::OwnerLink)
+            .await?;
         Ok(held)
     }
 
-    async fn check_maker(&self, by: Option<&Maker>, deed: Deed) -> Result<(), Refusal> {
-        match maker_may(&*self.cluster_port, by, deed).await? {
+    async fn check_creator(&self, by: Option<&Creator>, link: IssuedLink) -> Result<(), Refusal> {
+        match creator_may(&*self.cluster_port, by, link).await? {
             true => Ok(()),
             false => Err(Refusal::LinkEnded),
         }
@@ -136,7 +139,7 @@ impl SignIn {
     ///
     /// # Errors
     /// Without `url`; if the user has no account with a name; or when its home is unreachable.
-    pub async fn password_link(&self, user: UserId, by: Option<Maker>) -> Result<Link, Fault> {
+    pub async fn password_link(&self, user: UserId, by: Option<Creator>) -> Result<Link, Fault> {
         self.check_may_get_password(user).await?;
         let secret = Secret::new(&*self.cluster_port);
         let link = self.new_link(&format!("password={user}.{secret}"))?;
@@ -153,7 +156,7 @@ impl SignIn {
     /// The sign-in name of the account of a password link. Does not use the link.
     ///
     /// # Errors
-    /// [`Refusal::LinkEnded`], or when the home of the account or of the maker is unreachable.
+    /// [`Refusal::LinkEnded`], or when the home of the account or of the creator is unreachable.
     pub async fn check_password_link(&self, link: &str) -> Result<String, Refusal> {
         Ok(self.open_password_link(link).await?.2)
     }
@@ -168,7 +171,7 @@ impl SignIn {
         let person = with_mark(self.cluster_port.placement().state(), user, account.person);
         // Disabling has removed the link from before.
         judge(Credential::Standing, &person, now_ms).map_err(Fault::from)?;
-        self.check_maker(held.by.as_ref(), Deed::PasswordLink(user))
+        self.check_creator(held.by.as_ref(), IssuedLink::PasswordLink(user))
             .await?;
         Ok((user, secret, credentials.name))
     }

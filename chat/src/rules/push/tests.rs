@@ -3,7 +3,7 @@
 use folkmoot_wire::proto::outbox_delivery::Effect;
 use folkmoot_wire::proto::push_target::Service;
 use folkmoot_wire::proto::{
-    ChangePush, ClaimPushToken, CreateSelf, Maker, OutboxDelivery, PushTarget, PushValue,
+    ChangePush, ClaimPushToken, CreateSelf, Creator, OutboxDelivery, PushTarget, PushValue,
     SetAccess, command, outcome, row,
 };
 use folkmoot_wire::row::RowKey;
@@ -268,7 +268,7 @@ fn a_planned_retry_is_stored_and_changes_no_device() {
 #[test]
 fn a_device_has_the_creator_of_the_token_that_registered_it_last() {
     let mut home = home();
-    let register = |home: &mut Home, creator: Option<Box<Maker>>| {
+    let register = |home: &mut Home, creator: Option<Box<Creator>>| {
         let change = command::Op::ChangePush(ChangePush {
             device: 1,
             target: target("a"),
@@ -279,9 +279,9 @@ fn a_device_has_the_creator_of_the_token_that_registered_it_last() {
         assert_eq!(got(&home.quiet(own, change)), Got::Done);
         value(home).devices.remove(0).creator
     };
-    let owner = Some(Box::new(Maker {
+    let owner = Some(Box::new(Creator {
         user: user(2).to_bytes(),
-        ..Maker::default()
+        ..Creator::default()
     }));
     assert_eq!(register(&mut home, owner.clone()), None, "an older shard");
     home.raise(version::APPLY);

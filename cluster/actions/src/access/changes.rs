@@ -10,7 +10,7 @@ use std::time::Duration;
 use folkmoot_ports::ClusterPort;
 use folkmoot_replication::meta::{check_mark, is_disabling, role_record};
 use folkmoot_wire::proto::{
-    Maker, MarkPerson, MarkSessions, MetaState, PersonValue, SetAccess, command, meta_command,
+    Creator, MarkPerson, MarkSessions, MetaState, PersonValue, SetAccess, command, meta_command,
 };
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, Fault, UserId, limits};
@@ -351,12 +351,12 @@ async fn tell_meta(cluster_port: &dyn ClusterPort, op: meta_command::Op) -> Resu
 
 /// Whether a mark would change something. For most people it does not, and they need no meta shard.
 fn names(state: &MetaState, user: &[u8]) -> bool {
-    let is_maker = |by: &Option<Maker>| by.as_ref().is_some_and(|by| by.user[..] == *user);
+    let is_creator = |by: &Option<Creator>| by.as_ref().is_some_and(|by| by.user[..] == *user);
     role_record(state, user).is_some()
         || state
             .api_keys
             .iter()
-            .any(|key| key.user[..] == *user || is_maker(&key.by))
-        || state.tokens.iter().any(|token| is_maker(&token.by))
-        || state.owner_link.iter().any(|link| is_maker(&link.by))
+            .any(|key| key.user[..] == *user || is_creator(&key.by))
+        || state.tokens.iter().any(|token| is_creator(&token.by))
+        || state.owner_link.iter().any(|link| is_creator(&link.by))
 }

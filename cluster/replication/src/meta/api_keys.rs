@@ -4,8 +4,8 @@ use folkmoot_wire::proto::{ApiKey, MetaState};
 use folkmoot_wire::{Code, Fault, limits, version};
 
 use super::checks::supports;
+use super::creator_roles::outlasts_creator;
 use super::creators::{Credential, OWNER};
-use super::makers::outlasts_maker;
 use super::roles::role_record;
 
 /// Most keys of a cluster. All nodes keep them in memory.
@@ -40,17 +40,17 @@ pub(super) fn add(state: &mut MetaState, key: Option<ApiKey>) -> Result<u32, Fau
     if key.hash.is_empty() || allows_nothing {
         return Err(Fault::new(Code::Invalid, "a key needs a hash and scopes"));
     }
-    let maker = key.by.as_ref().and_then(|by| role_record(state, &by.user));
-    if maker.is_some_and(|maker| maker.disabled) {
+    let creator = key.by.as_ref().and_then(|by| role_record(state, &by.user));
+    if creator.is_some_and(|creator| creator.disabled) {
         return Err(Code::UserDisabled.into());
     }
-    // The node that took the request may not have known yet that the maker has lost the role.
+    // The node that took the request may not have known yet that the creator has lost the role.
     let is_by_person = key.by.as_ref().is_some_and(|by| !by.user.is_empty());
     let is_making_key = |held: &ApiKey| key.by.as_ref().is_some_and(|by| by.key == held.name);
     let has_left = match is_by_person {
-        true => maker.is_none_or(|maker| maker.role != OWNER),
+        true => creator.is_none_or(|creator| creator.role != OWNER),
         false => {
-            (state.api_keys.iter()).any(|held| is_making_key(held) && outlasts_maker(state, held))
+            (state.api_keys.iter()).any(|held| is_making_key(held) && outlasts_creator(state, held))
         }
     };
     // Before version 18, only the creator of a key with a role is checked (since 17). From then on,

@@ -7,7 +7,7 @@
 use std::fmt;
 
 use folkmoot_wire::proto::{
-    AdoptCredentials, ApiKey, BotRecord, Hook, IncomingWebhook, Maker, MetaState,
+    AdoptCredentials, ApiKey, BotRecord, Creator, Hook, IncomingWebhook, MetaState,
 };
 use folkmoot_wire::{Code, Fault, GroupId, version};
 
@@ -28,12 +28,12 @@ pub enum Credential<'a> {
     Hook(&'a Hook),
     Bot(&'a BotRecord),
     /// The moderation check, given by its creator, [`MetaState::check_by`].
-    Check(Option<&'a Maker>),
+    Check(Option<&'a Creator>),
     /// The backup, given by [`MetaState::backup_by`]. Whoever chooses its place and its key gets all data.
-    Backup(Option<&'a Maker>),
+    Backup(Option<&'a Creator>),
     /// All webhooks that applications created before apply version 18, given by
     /// [`MetaState::old_webhooks_by`]. They do not name their keys.
-    OldWebhooks(Option<&'a Maker>),
+    OldWebhooks(Option<&'a Creator>),
 }
 
 /// Why a credential is paused.
@@ -85,7 +85,7 @@ impl<'a> Credential<'a> {
 
     /// Who created or adopted it. `None`: the machine of a node, or an earlier release.
     #[must_use]
-    pub fn creator(self) -> Option<&'a Maker> {
+    pub fn creator(self) -> Option<&'a Creator> {
         match self {
             Self::Key(key) => key.by.as_ref(),
             Self::Hook(hook) => hook.by.as_ref(),
@@ -226,8 +226,8 @@ pub fn named_groups(hook: &Hook) -> impl Iterator<Item = GroupId> {
 
 /// The creator of what this key creates now.
 #[must_use]
-pub fn creator_with_key(key: &ApiKey, now_ms: u64) -> Maker {
-    Maker {
+pub fn creator_with_key(key: &ApiKey, now_ms: u64) -> Creator {
+    Creator {
         user: (key.by.as_ref().map(|by| by.user.clone())).unwrap_or_default(),
         key: key.name.clone(),
         claimed: String::new(),
@@ -239,7 +239,7 @@ pub fn creator_with_key(key: &ApiKey, now_ms: u64) -> Maker {
 /// The key that this creator used, unless it is revoked or has expired.
 pub(super) fn creating_key<'a>(
     state: &'a MetaState,
-    by: &Maker,
+    by: &Creator,
     now_ms: u64,
 ) -> Option<&'a ApiKey> {
     key_at(state, &by.key, by.at_ms).filter(|key| !is_expired(key, now_ms))

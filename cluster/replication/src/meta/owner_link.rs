@@ -3,7 +3,7 @@
 use folkmoot_wire::proto::{MetaState, OwnerLink};
 use folkmoot_wire::{Code, Fault, UserId};
 
-use super::makers::is_still_owner;
+use super::creator_roles::is_still_owner;
 
 /// Length of the hash of the secret, in bytes.
 const HASH_LEN: usize = 32;
@@ -27,10 +27,10 @@ pub(super) fn take(state: &mut MetaState, now: u64, used: OwnerLink) -> Result<u
         return Err(Fault::new(Code::Invalid, "the user is missing"));
     }
     let by = state.owner_link.as_ref().and_then(|link| link.by.as_ref());
-    let has_maker = is_still_owner(state, by, now);
+    let has_creator = is_still_owner(state, by, now);
     let link = state.owner_link.as_mut().filter(|link| {
         let is_free = link.user.is_empty() || link.user == used.user;
-        link.hash == used.hash && link.until_ms > now && is_free && has_maker
+        link.hash == used.hash && link.until_ms > now && is_free && has_creator
     });
     let link = link.ok_or_else(|| Fault::new(Code::NotFound, "the owner's link has ended"))?;
     link.user = used.user;

@@ -5,7 +5,7 @@ use folkmoot_wire::proto::{ClaimRole, ClaimedRole, MetaState, RoleRecord};
 use folkmoot_wire::{Code, Fault, providers, version};
 
 use super::checks::{invalid, supports};
-use super::makers::end_owner;
+use super::creator_roles::end_owner;
 
 /// The roles, with the most rights first.
 const RANKS: [&str; 4] = ["owner", "operator", "moderator", "auditor"];

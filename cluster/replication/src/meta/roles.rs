@@ -2,12 +2,12 @@
 //! or signed out.
 
 use bytes::Bytes;
-use folkmoot_wire::proto::{Maker, MarkPerson, MarkSessions, MetaState, RoleRecord, SetRole};
+use folkmoot_wire::proto::{Creator, MarkPerson, MarkSessions, MetaState, RoleRecord, SetRole};
 use folkmoot_wire::{Code, Fault, limits, providers, version};
 
 use super::checks::supports;
+use super::creator_roles::{end_owner, note_owner_left};
 use super::creators::OWNER;
-use super::makers::{end_owner, note_owner_left};
 
 /// Most people with a role. All nodes keep them in memory.
 const ROLES_MAX: usize = 500;
@@ -96,12 +96,12 @@ pub(super) fn mark(state: &mut MetaState, now: u64, mark: &MarkPerson) -> Result
         return Ok(0);
     }
     if mark.disabled == Some(true) {
-        let is_maker = |by: &Option<Maker>| by.as_ref().is_some_and(|by| by.user == mark.user);
+        let is_creator = |by: &Option<Creator>| by.as_ref().is_some_and(|by| by.user == mark.user);
         // An owner may also have made the link on the machine of a node.
         let is_owner = is_enabled_owner(state, &mark.user);
         state
             .owner_link
-            .take_if(|link| is_maker(&link.by) || (is_owner && link.by.is_none()));
+            .take_if(|link| is_creator(&link.by) || (is_owner && link.by.is_none()));
         if is_owner {
             note_owner_left(state, now);
         }
@@ -110,9 +110,13 @@ pub(super) fn mark(state: &mut MetaState, now: u64, mark: &MarkPerson) -> Result
         if !supports(state, version::APPLY_18) {
             state
                 .api_keys
-                .retain(|key| key.role.is_empty() || !is_maker(&key.by));
+                .retain(|key| key.role.is_empty() || !is_creator(&key.by));
         }
-        for token in state.tokens.iter_mut().filter(|token| is_maker(&token.by)) {
+        for token in state
+            .tokens
+            .iter_mut()
+            .filter(|token| is_creator(&token.by))
+        {
             token.expires_ms = token.expires_ms.min(now);
         }
         let has_room = state.disabling.len() < DISABLING_MAX;

@@ -31,7 +31,7 @@ pub(super) fn raise(state: &mut MetaState, key: &str, time_ms: u64) {
     state.settings.push(Setting { key, value });
 }
 
-/// Notes the rise to apply version 17, at a time that no key without a maker is dated after. The clock
+/// Notes the rise to apply version 17, at a time that no key without a creator is dated after. The clock
 /// of the node that made one may have been ahead: a date beyond the bound is set back to it.
 pub(super) fn note_upgrade(state: &mut MetaState, now: u64) {
     let mut upgraded = now;
@@ -71,7 +71,7 @@ mod tests {
 
     use super::*;
     use crate::meta::OWNER;
-    use crate::meta::makers::has_unknown_maker;
+    use crate::meta::creator_roles::has_unknown_creator;
 
     #[test]
     fn a_key_from_a_fast_clock_is_older_than_the_upgrade() {
@@ -84,7 +84,7 @@ mod tests {
             });
             note_upgrade(&mut state, 5);
             assert_eq!(upgraded_ms(&state), Some(upgraded));
-            assert!(has_unknown_maker(&state, &state.api_keys[0]));
+            assert!(has_unknown_creator(&state, &state.api_keys[0]));
         }
     }
 }

@@ -10,9 +10,9 @@ use folkmoot_node_core::boot::Running;
 use folkmoot_ports::ClusterPort;
 use folkmoot_ports::restored::setting;
 use folkmoot_replication::meta::{
-    OWNER, OWNER_LEFT, OWNERS_SEARCHED, began_before_18, role_of_maker, supports, upgraded_ms,
+    OWNER, OWNER_LEFT, OWNERS_SEARCHED, began_before_18, role_of_creator, supports, upgraded_ms,
 };
-use folkmoot_wire::proto::{Maker, MetaState, SetSetting, Setting, meta_command::Op};
+use folkmoot_wire::proto::{Creator, MetaState, SetSetting, Setting, meta_command::Op};
 use folkmoot_wire::{Fault, ShardId, UserId, limits, version};
 use tokio::time::sleep;
 
@@ -97,11 +97,11 @@ fn shows_former_owner(entry: &Entry, state: &MetaState) -> bool {
     let Some(user) = owner.and_then(|id| id.parse::<UserId>().ok()) else {
         return false;
     };
-    let person = Maker {
+    let person = Creator {
         user: user.to_bytes(),
-        ..Maker::default()
+        ..Creator::default()
     };
-    role_of_maker(state, &person, entry.time_ms) != OWNER
+    role_of_creator(state, &person, entry.time_ms) != OWNER
 }
 
 #[cfg(test)]

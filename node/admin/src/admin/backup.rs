@@ -135,7 +135,7 @@ pub(super) async fn set(
     if was_checked && !is_same {
         settings::set(cluster, CHECKED, String::new()).await?;
     }
-    let creator = caller.maker(&admin.running).unwrap_or_default();
+    let creator = caller.as_creator(&admin.running).unwrap_or_default();
     settings.store_as(cluster, &creator).await?;
     let in_data_folder = is_inside(&settings.location.url, admin.running.data_folder());
     Ok(Json(BackupPlace {

@@ -139,7 +139,7 @@ pub(super) async fn of_key(running: &Running, key: &ApiKey) -> Result<Caller, Fa
         }
         (Err(_), Some(role)) => Caller {
             role,
-            key_maker: key
+            key_creator: key
                 .by
                 .as_ref()
                 .and_then(|by| UserId::from_slice(&by.user).ok()),
@@ -189,7 +189,7 @@ pub(super) fn owner(way: Way, expires_ms: u64) -> Caller {
         address: None,
         expires_ms,
         session: None,
-        key_maker: None,
+        key_creator: None,
         is_checked: true,
     }
 }

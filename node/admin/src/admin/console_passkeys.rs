@@ -8,14 +8,14 @@ use axum::extract::{Path, State};
 use axum::http::HeaderMap;
 use axum::{Extension, Json};
 use bytes::Bytes;
-use folkmoot_actions::access::{Deed, judge_by_role, maker_may};
+use folkmoot_actions::access::{IssuedLink, creator_may, judge_by_role};
 use folkmoot_audit::{Entry, Way};
 use folkmoot_node_core::boot::Running;
 use folkmoot_ops::api::roles::{ChangedPasskeyRule, PasskeyLink, PasskeyRule};
 use folkmoot_ops::api::session::{AllowedPasskey, FurtherPasskey};
 use folkmoot_replication::meta::{console_passkeys, role_record};
 use folkmoot_sign_in::Proof;
-use folkmoot_wire::proto::{AllowPasskey, Maker, Passkey, meta_command::Op};
+use folkmoot_wire::proto::{AllowPasskey, Creator, Passkey, meta_command::Op};
 use folkmoot_wire::{Code, Fault, UserId};
 use prost::Message;
 use serde_json::Value;
@@ -43,7 +43,7 @@ struct Link {
     #[prost(uint64, tag = "3")]
     role_ms: u64,
     #[prost(message, optional, tag = "4")]
-    by: Option<Maker>,
+    by: Option<Creator>,
 }
 
 /// Hashes the public key, because the client can choose any id for a passkey.
@@ -137,7 +137,12 @@ async fn open_link(running: &Running, user: UserId, sealed: &str) -> Result<u64,
     });
     // Like the owner's link, this one needs an owner.
     if let Some(link) = link
-        && maker_may(&*cluster.cluster_port, link.by.as_ref(), Deed::OwnerLink).await?
+        && creator_may(
+            &*cluster.cluster_port,
+            link.by.as_ref(),
+            IssuedLink::OwnerLink,
+        )
+        .await?
     {
         return Ok(link.made_ms);
     }
@@ -174,7 +179,7 @@ pub(super) async fn make_link(
         user: user.to_bytes(),
         made_ms: running.node.cluster.wall_ms(),
         role_ms: record.since_ms,
-        by: caller.maker(running),
+        by: caller.as_creator(running),
     };
     let sealed = running.sign_in.seal(PURPOSE, &link.encode_to_vec())?;
     let url = format!("{}/console/#passkey={sealed}", running.console_origin);

@@ -11,7 +11,7 @@ use folkmoot_ops::api::people::{LeftBehind, LeftHook, WithoutMaker};
 use folkmoot_replication::meta;
 use folkmoot_replication::meta::creators::Credential;
 use folkmoot_wire::proto::meta_command::Op;
-use folkmoot_wire::proto::{AdoptCredentials, Maker, MarkPerson, MetaCommand, MetaState};
+use folkmoot_wire::proto::{AdoptCredentials, Creator, MarkPerson, MetaCommand, MetaState};
 use folkmoot_wire::{Code, Fault, UserId, version};
 
 use super::hooks::shown_url;
@@ -123,7 +123,7 @@ pub(super) async fn adopt_as(
         old_webhooks,
     } = names.clone();
     let adopt = AdoptCredentials {
-        by: caller.maker(running),
+        by: caller.as_creator(running),
         keys,
         hooks,
         bots,
@@ -165,7 +165,7 @@ pub(super) fn leaves_behind(
 
 /// What works, and depends on no person.
 fn without_person(state: &MetaState, now_ms: u64) -> WithoutMaker {
-    let has_no_person = |by: Option<&Maker>| by.is_none_or(|by| by.user.is_empty());
+    let has_no_person = |by: Option<&Creator>| by.is_none_or(|by| by.user.is_empty());
     let working = Credential::all(state, now_ms)
         .filter(|one| has_no_person(one.creator()) && one.pause(state, now_ms).is_none());
     let CredentialNames { keys, hooks, .. } = credential_names(working);
@@ -198,9 +198,9 @@ mod tests {
         let [ann, bob] = [3, 4].map(|number| UserId::new(RegionId(1), Slot(2), [number; 11]));
         let key = |name: &str, creator: Option<UserId>| ApiKey {
             name: name.into(),
-            by: creator.map(|user| Maker {
+            by: creator.map(|user| Creator {
                 user: user.to_bytes(),
-                ..Maker::default()
+                ..Creator::default()
             }),
             ..ApiKey::default()
         };

@@ -23,7 +23,7 @@ use futures_util::future::join_all;
 
 use super::nodes::run;
 use super::state::{Admin, Refusal};
-use crate::access::{Caller, Right, maker_name};
+use crate::access::{Caller, Right, creator_name};
 
 /// Adds a hook. Only this answer contains the secret that signs its calls.
 pub(super) async fn add(
@@ -43,7 +43,7 @@ pub(super) async fn add(
         return Err(Fault::new(Code::Invalid, detail).into());
     }
     let mut hook = admin.running.hooks.prepare(&url, kinds, &groups)?;
-    hook.by = caller.maker(&admin.running);
+    hook.by = caller.as_creator(&admin.running);
     hook.without_direct_chats = groups.is_empty() && !direct_chats.unwrap_or(false);
     check_may_manage(&caller, &hook)?;
     let direct_chats = gets_direct_chats(&hook);
@@ -235,7 +235,7 @@ pub(super) fn view(
         hook: hook.id,
         url: shown_url(caller, &hook.url),
         kinds: hook.kinds.clone(),
-        made_by: maker_name(hook.by.as_ref()),
+        made_by: creator_name(hook.by.as_ref()),
         groups: named_groups(hook).map(|group| group.to_string()).collect(),
         direct_chats: gets_direct_chats(hook),
         state: match paused {

@@ -17,7 +17,7 @@ use folkmoot_wire::{Code, Fault, GroupId, UserId};
 use super::credentials::Effect;
 use super::state::{Admin, Refusal};
 use super::{device_login, groups};
-use crate::access::{self, Caller, Role, maker_name, role_of};
+use crate::access::{self, Caller, Role, creator_name, role_of};
 use crate::api_keys::{self, METRICS};
 
 /// The longest life of a key that ends: 10 years, in seconds.
@@ -44,7 +44,7 @@ fn view(state: &MetaState, key: &ApiKey, now_ms: u64) -> KeyDetails {
         role: Role::named(&key.role).or_else(|| role_of(state, user?)),
         user: user.map(|user| user.to_string()),
         groups: groups.map(|group| group.to_string()).collect(),
-        made_by: maker_name(key.by.as_ref()),
+        made_by: creator_name(key.by.as_ref()),
         created: date(key.created_ms),
         created_ms: key.created_ms,
         expires: expires_ms.map(date),
@@ -119,7 +119,7 @@ pub(super) async fn create(
         role: new.role.unwrap_or_default(),
         expires_ms: new.seconds.map_or(0, |seconds| now_ms + seconds * 1_000),
         groups: group_ids,
-        by: caller.maker(running),
+        by: caller.as_creator(running),
         ..ApiKey::default()
     };
     let details = view(cluster.view.placement().state(), &key, now_ms);

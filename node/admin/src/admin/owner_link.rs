@@ -14,7 +14,7 @@ pub(super) async fn create(
     State(admin): State<Arc<Admin>>,
     Extension(caller): Extension<Caller>,
 ) -> Result<Json<OwnerLink>, Refusal> {
-    let by = caller.maker(&admin.running);
+    let by = caller.as_creator(&admin.running);
     let link = admin.running.sign_in.owner_link(by).await?;
     let confirmed = admin.running.confirm_new_cluster();
     confirmed.map_err(|error| Fault::new(Code::Internal, format!("{error:#}")))?;

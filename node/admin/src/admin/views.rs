@@ -140,7 +140,7 @@ pub(super) async fn join_token(
     let known = cluster.view.region_in_other_case(&request.region);
     let region = known.unwrap_or(request.region);
     cluster
-        .admit(&token, &region, life, caller.maker(running))
+        .admit(&token, &region, life, caller.as_creator(running))
         .await?;
     let addr = &running.at.advertise;
     let region = match region.as_str() {
@@ -191,7 +191,7 @@ pub(super) async fn client_token(
     if request.subject.is_some() == request.watch.is_some() {
         return Err(Fault::new(Code::Invalid, "use either `subject` or `watch`").into());
     }
-    let (groups, creator) = (request.watch.as_deref(), caller.maker(running));
+    let (groups, creator) = (request.watch.as_deref(), caller.as_creator(running));
     let token = issue_with_creator(&key, CLUSTER_KEY, &grant, groups, creator.as_ref())?;
     let Some(sub) = request.subject.as_deref() else {
         tracing::info!(seconds, "an operator created a token for visitors");

@@ -79,7 +79,7 @@ mod tests {
 
     use folkmoot_replication::meta::{OLD_WEBHOOK_REFUSED, OWNER_LEFT};
     use folkmoot_replication::placement::Placement;
-    use folkmoot_wire::proto::{ApiKey, Maker, RoleRecord, Setting};
+    use folkmoot_wire::proto::{ApiKey, Creator, RoleRecord, Setting};
     use folkmoot_wire::version;
 
     use super::*;
@@ -89,9 +89,9 @@ mod tests {
         let key = |name: &str, expires_ms| ApiKey {
             name: name.into(),
             expires_ms,
-            by: Some(Maker {
+            by: Some(Creator {
                 user: "bob".into(),
-                ..Maker::default()
+                ..Creator::default()
             }),
             ..ApiKey::default()
         };

@@ -4,8 +4,8 @@
 use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use folkmoot_ports::ClusterPort;
-use folkmoot_replication::meta::{OWNER, role_of_maker};
-use folkmoot_wire::proto::Maker;
+use folkmoot_replication::meta::{OWNER, role_of_creator};
+use folkmoot_wire::proto::Creator;
 use folkmoot_wire::{Code, Fault};
 use prost::Message;
 
@@ -14,7 +14,7 @@ use super::decode;
 pub(super) const CLAIM: &str = "folkmoot_creator";
 
 /// The value of the claim, in base64url.
-pub(super) fn claim_of(creator: &Maker) -> String {
+pub(super) fn claim_of(creator: &Creator) -> String {
     URL_SAFE_NO_PAD.encode(creator.encode_to_vec())
 }
 
@@ -22,11 +22,11 @@ pub(super) fn claim_of(creator: &Maker) -> String {
 ///
 /// # Errors
 /// `token_malformed`.
-pub(crate) fn creator_of(claim: &str) -> Result<Option<Maker>, Fault> {
+pub(crate) fn creator_of(claim: &str) -> Result<Option<Creator>, Fault> {
     if claim.is_empty() {
         return Ok(None);
     }
-    let creator = Maker::decode(&decode(claim, CLAIM)?[..]).map_err(|_| Code::TokenMalformed)?;
+    let creator = Creator::decode(&decode(claim, CLAIM)?[..]).map_err(|_| Code::TokenMalformed)?;
     Ok(Some(creator))
 }
 
@@ -40,7 +40,7 @@ pub(crate) fn check_creator(cluster_port: &dyn ClusterPort, claim: &str) -> Resu
         return Ok(());
     };
     let placement = cluster_port.placement();
-    if role_of_maker(placement.state(), &creator, cluster_port.wall_ms()) == OWNER {
+    if role_of_creator(placement.state(), &creator, cluster_port.wall_ms()) == OWNER {
         return Ok(());
     }
     let detail = "the person or key that has created this token is no longer an owner";

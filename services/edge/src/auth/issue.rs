@@ -3,7 +3,7 @@
 
 use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
-use folkmoot_wire::proto::Maker;
+use folkmoot_wire::proto::Creator;
 use folkmoot_wire::{Code, Fault};
 use ring::hmac;
 use ring::signature::{Ed25519KeyPair, KeyPair};
@@ -110,7 +110,7 @@ pub fn issue_with_creator(
     kid: &str,
     grant: &Grant<'_>,
     groups: Option<&[String]>,
-    creator: Option<&Maker>,
+    creator: Option<&Creator>,
 ) -> Result<String, Fault> {
     let mut claims = Map::new();
     if let Some(groups) = groups {

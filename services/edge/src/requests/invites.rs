@@ -30,8 +30,8 @@ use crate::session::send_queue::reply_to;
 
 /// Most applicants in one reply, so that they fit into a frame.
 const PAGE_APPLICANTS: u32 = 200;
-/// How long a list of invitations waits for the homes of their makers.
-const MAKER_WAIT: Duration = Duration::from_secs(1);
+/// How long a list of invitations waits for the homes of their creators.
+const CREATOR_WAIT: Duration = Duration::from_secs(1);
 
 pub(super) async fn preview(
     session: &Session,
@@ -271,8 +271,8 @@ pub(super) async fn list(
     Ok(server_frame::Body::Invites(answer))
 }
 
-/// Leaves out the invitations that have ended with their maker, so that nobody passes them on. Those
-/// whose maker's home does not answer stay.
+/// Leaves out the invitations that have ended with their creator, so that nobody passes them on. Those
+/// whose creator's home does not answer stay.
 async fn without_ended(
     session: &Session,
     group: GroupId,
@@ -289,7 +289,7 @@ async fn without_ended(
     let mut checks = Vec::new();
     for invite in &invites {
         checks.push(timeout(
-            MAKER_WAIT,
+            CREATOR_WAIT,
             invite_holds(cluster_port, group, &value, invite),
         ));
     }

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use folkmoot_replication::placement::Placement;
 use folkmoot_wire::proto::{
-    Bot, BotCommand, BotRecord, DirectoryRange, Maker, MetaState, RegionRecord, RoleRecord,
+    Bot, BotCommand, BotRecord, Creator, DirectoryRange, MetaState, RegionRecord, RoleRecord,
     ShardRecord,
 };
 
@@ -64,9 +64,9 @@ pub(super) fn with_creator_as(role: &str) -> Arc<Placement> {
 }
 
 pub(super) fn token_from_admin_api(subject: &str) -> String {
-    let creator = Maker {
+    let creator = Creator {
         user: CREATOR.into(),
-        ..Maker::default()
+        ..Creator::default()
     };
     token_with(subject, Some(&creator))
 }
@@ -75,7 +75,7 @@ pub(super) fn token(subject: &str) -> String {
     token_with(subject, None)
 }
 
-fn token_with(subject: &str, creator: Option<&Maker>) -> String {
+fn token_with(subject: &str, creator: Option<&Creator>) -> String {
     let grant = Grant {
         subject,
         issuer: "app",

@@ -6,7 +6,7 @@ use folkmoot_wire::proto::{
 };
 use folkmoot_wire::{RegionId, Slot, UserId};
 
-use super::super::{apply, is_held_for_hook, provider_roles, role_of_maker};
+use super::super::{apply, is_held_for_hook, provider_roles, role_of_creator};
 use super::*;
 
 const NOW: u64 = 50;
@@ -39,16 +39,16 @@ fn cluster(apply_version: u32) -> MetaState {
     }
 }
 
-fn by(user: &'static str, key: &str) -> Maker {
-    Maker {
+fn by(user: &'static str, key: &str) -> Creator {
+    Creator {
         user: user.into(),
         key: key.into(),
         at_ms: NOW,
-        ..Maker::default()
+        ..Creator::default()
     }
 }
 
-fn key(name: &str, by: Option<Maker>) -> ApiKey {
+fn key(name: &str, by: Option<Creator>) -> ApiKey {
     ApiKey {
         hash: name.to_owned().into(),
         name: name.into(),
@@ -59,11 +59,11 @@ fn key(name: &str, by: Option<Maker>) -> ApiKey {
     }
 }
 
-fn add_key(name: &str, by: Option<Maker>) -> Op {
+fn add_key(name: &str, by: Option<Creator>) -> Op {
     Op::AddLimitedKey(key(name, by))
 }
 
-fn add_application_key(name: &str, by: Option<Maker>) -> Op {
+fn add_application_key(name: &str, by: Option<Creator>) -> Op {
     let key = Some(ApiKey {
         role: String::new(),
         scopes: vec!["messages".into()],
@@ -72,7 +72,7 @@ fn add_application_key(name: &str, by: Option<Maker>) -> Op {
     Op::AddApiKey(AddApiKey { key })
 }
 
-fn add_hook(secret: &str, direct_chats: bool, by: Option<Maker>) -> Op {
+fn add_hook(secret: &str, direct_chats: bool, by: Option<Creator>) -> Op {
     Op::AddHook(Hook {
         url: "https://hook.example".into(),
         secret: secret.into(),
@@ -82,7 +82,7 @@ fn add_hook(secret: &str, direct_chats: bool, by: Option<Maker>) -> Op {
     })
 }
 
-fn set_bot(by: Maker) -> Op {
+fn set_bot(by: Creator) -> Op {
     let command = BotCommand {
         name: "roll".into(),
         hint: String::new(),
@@ -116,7 +116,7 @@ fn disable(user: &'static str) -> Op {
     })
 }
 
-fn adopt_keys(by: Maker, keys: &[&str]) -> Op {
+fn adopt_keys(by: Creator, keys: &[&str]) -> Op {
     Op::AdoptCredentials(AdoptCredentials {
         by: Some(by),
         keys: keys.iter().map(|name| (*name).to_owned()).collect(),
@@ -199,10 +199,10 @@ fn adoption_revives_only_what_it_names() {
     must(state, disable("bob"));
     must(state, adopt_keys(by("ann", ""), &["script"]));
     assert_eq!(paused(state), "shop 1 2 dice");
-    assert_eq!(role_of_maker(state, &by("bob", "script"), NOW), "");
-    assert_eq!(role_of_maker(state, &by("ann", "script"), NOW), OWNER);
+    assert_eq!(role_of_creator(state, &by("bob", "script"), NOW), "");
+    assert_eq!(role_of_creator(state, &by("ann", "script"), NOW), OWNER);
     let rest = AdoptCredentials {
-        by: Some(Maker::default()),
+        by: Some(Creator::default()),
         keys: vec!["shop".into()],
         hooks: vec![1, 2],
         bots: vec!["dice".into()],
@@ -258,7 +258,7 @@ fn credentials_of_unknown_creators_wait_for_adoption_once_an_owner_has_left() {
         must(state, leaves);
         assert_eq!(paused(state), "old 1 dice");
         assert_eq!(Credential::Key(&state.api_keys[1]).pause(state, NOW), None);
-        must(state, adopt_keys(Maker::default(), &["old"]));
+        must(state, adopt_keys(Creator::default(), &["old"]));
         assert_eq!(paused(state), "1 dice");
     }
 }
@@ -280,7 +280,7 @@ fn a_paused_hook_holds_its_groups_until_it_has_had_time_to_catch_up() {
     assert_eq!(held(state, NOW + HOOK_WAIT_MS), [false, false]);
 }
 
-fn set_check(state: &mut MetaState, check_by: Option<Maker>) {
+fn set_check(state: &mut MetaState, check_by: Option<Creator>) {
     let replace = ReplaceSetting {
         setting: Some(Setting {
             key: "moderation".into(),
@@ -315,7 +315,7 @@ fn the_check_pauses_until_an_owner_adopts_it_or_sets_its_url() {
     assert_eq!(run(state, adopt_check("eve")), Some(Code::Forbidden));
     assert_eq!(pause_of_check(state), Some(Pause::CreatorLeft));
     let set_again = &mut state.clone();
-    set_check(set_again, Some(Maker::default()));
+    set_check(set_again, Some(Creator::default()));
     assert_eq!(pause_of_check(set_again), None);
     must(state, adopt_check("ann"));
     assert_eq!(pause_of_check(state), None);

@@ -3,8 +3,8 @@ use folkmoot_wire::proto::{
     AddToken, ApiKey, ClaimedRole, JoinToken, MetaCommand, NodeRecord, OwnerLink, RegisterNode,
 };
 
-use super::super::makers::outlasts_maker;
-use super::super::{api_keys, apply, provider_roles, role_of_maker};
+use super::super::creator_roles::outlasts_creator;
+use super::super::{api_keys, apply, provider_roles, role_of_creator};
 use super::*;
 
 fn change(
@@ -88,10 +88,10 @@ fn set_disabled(
     mark(state, 5, &command).map_err(|fault| fault.code)
 }
 
-fn made_by(user: &'static str) -> Option<Maker> {
-    Some(Maker {
+fn made_by(user: &'static str) -> Option<Creator> {
+    Some(Creator {
         user: user.into(),
-        ..Maker::default()
+        ..Creator::default()
     })
 }
 
@@ -168,8 +168,8 @@ fn what_a_disabled_person_could_return_with_ends_for_good() {
         by: made_by("bob"),
         ..OwnerLink::default()
     });
-    for maker in ["ann", "bob", "eve"] {
-        add_token(state, maker);
+    for creator in ["ann", "bob", "eve"] {
+        add_token(state, creator);
     }
     for disabled in [true, false] {
         assert_eq!(set_disabled(state, "ann", "bob", disabled), Ok(0));
@@ -191,10 +191,10 @@ fn what_a_disabled_person_could_return_with_ends_for_good() {
 
 #[test]
 fn what_a_key_has_made_ends_with_that_key() {
-    let maker = Maker {
+    let creator = Creator {
         key: "deploy".into(),
         at_ms: 5,
-        ..Maker::default()
+        ..Creator::default()
     };
     let role_with = |created_ms, expires_ms| {
         let key = ApiKey {
@@ -208,7 +208,7 @@ fn what_a_key_has_made_ends_with_that_key() {
             api_keys: vec![key],
             ..MetaState::default()
         };
-        role_of_maker(&state, &maker, 9).to_owned()
+        role_of_creator(&state, &creator, 9).to_owned()
     };
     assert_eq!(role_with(1, 0), OWNER);
     assert_eq!(role_with(1, 9), "");
@@ -216,7 +216,7 @@ fn what_a_key_has_made_ends_with_that_key() {
 }
 
 #[test]
-fn makers_and_marks_wait_for_the_upgrade_of_all_voters() {
+fn creators_and_marks_wait_for_the_upgrade_of_all_voters() {
     let state = &mut with_owners(&["ann", "bob"]);
     assert_eq!(
         set_disabled(state, "ann", "bob", true),
@@ -277,14 +277,14 @@ fn the_role_of_a_group_counts_as_given_when_an_owner_first_sets_it() {
 }
 
 #[test]
-fn keys_with_a_role_end_with_the_role_of_their_maker() {
-    let key = |maker: &'static str, role: &str| ApiKey {
+fn keys_with_a_role_end_with_the_role_of_their_creator() {
+    let key = |creator: &'static str, role: &str| ApiKey {
         hash: vec![1].into(),
-        name: format!("{maker} {role}"),
+        name: format!("{creator} {role}"),
         role: role.into(),
-        by: Some(Maker {
-            user: maker.into(),
-            ..Maker::default()
+        by: Some(Creator {
+            user: creator.into(),
+            ..Creator::default()
         }),
         ..ApiKey::default()
     };
@@ -310,7 +310,7 @@ fn keys_with_a_role_end_with_the_role_of_their_maker() {
 }
 
 #[test]
-fn the_links_of_a_key_end_if_it_outlasts_its_maker() {
+fn the_links_of_a_key_end_if_it_outlasts_its_creator() {
     let role_with = |apply_version, by| {
         let key = ApiKey {
             name: "deploy".into(),
@@ -323,11 +323,11 @@ fn the_links_of_a_key_end_if_it_outlasts_its_maker() {
             api_keys: vec![key],
             ..with_owners(&["ann"])
         };
-        let maker = Maker {
+        let creator = Creator {
             key: "deploy".into(),
-            ..Maker::default()
+            ..Creator::default()
         };
-        role_of_maker(&state, &maker, 9).to_owned()
+        role_of_creator(&state, &creator, 9).to_owned()
     };
     assert_eq!(role_with(version::APPLY_17, made_by("bob")), "");
     assert_eq!(role_with(version::APPLY_16, made_by("bob")), OWNER);
@@ -337,21 +337,21 @@ fn the_links_of_a_key_end_if_it_outlasts_its_maker() {
 }
 
 #[test]
-fn keys_of_unknown_makers_are_limited_once_an_owner_leaves() {
+fn keys_of_unknown_creators_are_limited_once_an_owner_leaves() {
     let key = |name: &str, created_ms, by_key: Option<&str>| ApiKey {
         hash: vec![1].into(),
         name: name.into(),
         role: OWNER.into(),
         created_ms,
-        by: by_key.map(|key| Maker {
+        by: by_key.map(|key| Creator {
             key: key.into(),
-            ..Maker::default()
+            ..Creator::default()
         }),
         ..ApiKey::default()
     };
     let limited = |state: &MetaState| -> Vec<String> {
         let keys = state.api_keys.iter();
-        let keys = keys.filter(|key| outlasts_maker(state, key));
+        let keys = keys.filter(|key| outlasts_creator(state, key));
         keys.map(|key| key.name.clone()).collect()
     };
     for way in ["command", "provider", "disabling"] {

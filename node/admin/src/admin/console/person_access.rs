@@ -130,7 +130,7 @@ pub(in crate::admin) async fn password_link(
     Path(id): Path<String>,
 ) -> Result<Json<PasswordLink>, Refusal> {
     let user = target(&admin, &caller, &id).await?;
-    let by = caller.maker(&admin.running);
+    let by = caller.as_creator(&admin.running);
     let link = admin.running.sign_in.password_link(user, by).await?;
     Ok(Json(PasswordLink {
         link: link.url,

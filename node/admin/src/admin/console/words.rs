@@ -16,7 +16,7 @@ use folkmoot_ops::api::words::{
 use folkmoot_outgoing::SigningKey;
 use folkmoot_ports::ClusterPort;
 use folkmoot_wire::limits::words as limits;
-use folkmoot_wire::proto::{Maker, ReplaceSetting, meta_command::Op};
+use folkmoot_wire::proto::{Creator, ReplaceSetting, meta_command::Op};
 use folkmoot_wire::{Code, Fault, GroupId};
 use serde_json::json;
 use tokio::time::timeout;
@@ -50,7 +50,7 @@ async fn change<T>(
 /// Like [`change`]. If `check_by` is given, it becomes the creator of the check in the same command.
 async fn change_with_creator<T>(
     admin: &Admin,
-    check_by: Option<&Maker>,
+    check_by: Option<&Creator>,
     edit: impl Fn(&mut Settings) -> Result<T, Fault>,
 ) -> Result<T, Fault> {
     let node = &admin.running.node;
@@ -186,7 +186,7 @@ pub(in crate::admin) async fn set_list(
     Ok(Json(change(&admin, edit).await?))
 }
 
-/// With a common word, a list that reports from direct chats lets its maker read them.
+/// With a common word, a list that reports from direct chats lets its creator read them.
 fn check_may_change(caller: &Caller, list: &WordList) -> Result<(), Fault> {
     let mut groups = list
         .groups
@@ -313,7 +313,7 @@ pub(in crate::admin) async fn set_check(
         })
     };
     // Only naming the URL ends a pause: a new deadline must not resume calls to a former owner's server.
-    let creator = caller.maker(&admin.running).unwrap_or_default();
+    let creator = caller.as_creator(&admin.running).unwrap_or_default();
     let check_by = wanted.url.is_some().then_some(&creator);
     Ok(Json(change_with_creator(&admin, check_by, edit).await?))
 }

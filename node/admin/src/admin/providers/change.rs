@@ -186,7 +186,7 @@ fn tidy(provider: &mut Provider) -> Result<(), Fault> {
 mod tests {
     use folkmoot_replication::meta;
     use folkmoot_wire::proto::meta_command::Op;
-    use folkmoot_wire::proto::{ApiKey, ClaimRole, Maker, MetaCommand};
+    use folkmoot_wire::proto::{ApiKey, ClaimRole, Creator, MetaCommand};
     use folkmoot_wire::{RegionId, Slot, UserId, version};
     use serde_json::{Value, json};
 
@@ -291,9 +291,9 @@ mod tests {
         state.api_keys.push(ApiKey {
             name: "deploy".into(),
             role: "owner".into(),
-            by: Some(Maker {
+            by: Some(Creator {
                 user: user.clone(),
-                ..Maker::default()
+                ..Creator::default()
             }),
             ..ApiKey::default()
         });

@@ -66,7 +66,7 @@ pub(super) struct Current {
 /// Moderators do not see who has reported them, and do not judge themselves. An owner may be the
 /// only one who can decide.
 pub(super) fn may_see(caller: &Caller, case: &CaseValue) -> bool {
-    let person = caller.user.or(caller.key_maker);
+    let person = caller.user.or(caller.key_creator);
     person.is_none_or(|person| person.to_bytes() != case.author) || caller.may(Right::ManageAccess)
 }
 
@@ -285,11 +285,11 @@ mod tests {
             },
             parts: vec![(GroupId::reports(RegionId(1)), value)],
         };
-        let sees = |role, user, key_maker| {
+        let sees = |role, user, key_creator| {
             case.is_for(&Caller {
                 role,
                 user,
-                key_maker,
+                key_creator,
                 key: None,
                 way: Way::Key,
                 address: None,

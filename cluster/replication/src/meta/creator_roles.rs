@@ -4,14 +4,14 @@
 //! logs replay to the same state; `creators.rs` has the present rule.
 
 use folkmoot_wire::proto::meta_command::Op;
-use folkmoot_wire::proto::{AddApiKey, AddToken, ApiKey, Maker, MetaState};
+use folkmoot_wire::proto::{AddApiKey, AddToken, ApiKey, Creator, MetaState};
 use folkmoot_wire::version;
 
 use super::checks::supports;
 use super::creators::{Credential, OWNER, creating_key, role_of_person};
 use super::times;
 
-/// Drops the makers and sessions from a command while older voters, which do not know them, may
+/// Drops the creators and sessions from a command while older voters, which do not know them, may
 /// apply it too.
 pub(super) fn as_all_voters_read(state: &MetaState, mut op: Op) -> Op {
     // Before version 18, a bot does not record its creator. From then on, it does.
@@ -37,8 +37,8 @@ pub(super) fn as_all_voters_read(state: &MetaState, mut op: Op) -> Op {
 }
 
 /// Whether any owner may have made this key of a script, because it names no person. Only from apply
-/// version 17 on does a missing maker prove that the machine of a node has made the key.
-pub(super) fn has_unknown_maker(state: &MetaState, key: &ApiKey) -> bool {
+/// version 17 on does a missing creator prove that the machine of a node has made the key.
+pub(super) fn has_unknown_creator(state: &MetaState, key: &ApiKey) -> bool {
     let is_unknown = match &key.by {
         Some(by) => by.user.is_empty() && supports(state, version::APPLY_17),
         None => times::upgraded_ms(state).is_some_and(|upgraded| key.created_ms <= upgraded),
@@ -47,45 +47,50 @@ pub(super) fn has_unknown_maker(state: &MetaState, key: &ApiKey) -> bool {
 }
 
 /// Whether a person who is no longer an owner has made this key of a script, or may have. Only apply
-/// versions before 17 have left such keys with a known maker.
-pub(super) fn outlasts_maker(state: &MetaState, key: &ApiKey) -> bool {
-    if has_unknown_maker(state, key) {
+/// versions before 17 have left such keys with a known creator.
+pub(super) fn outlasts_creator(state: &MetaState, key: &ApiKey) -> bool {
+    if has_unknown_creator(state, key) {
         return times::get(state, times::OWNER_LEFT).is_some_and(|left| key.created_ms <= left);
     }
-    let maker = key.by.as_ref().filter(|by| !by.user.is_empty());
+    let creator = key.by.as_ref().filter(|by| !by.user.is_empty());
     let is_owner =
-        |by: &Maker| (state.roles.iter()).any(|held| held.user == by.user && held.role == OWNER);
-    key.user.is_empty() && !key.role.is_empty() && maker.is_some_and(|by| !is_owner(by))
+        |by: &Creator| (state.roles.iter()).any(|held| held.user == by.user && held.role == OWNER);
+    key.user.is_empty() && !key.role.is_empty() && creator.is_some_and(|by| !is_owner(by))
 }
 
 /// The role that a creator has now. Empty: the person has none or is disabled, or the key no longer
 /// works.
 #[must_use]
-pub fn role_of_maker<'a>(state: &'a MetaState, maker: &'a Maker, now_ms: u64) -> &'a str {
-    if !maker.key.is_empty() {
+pub fn role_of_creator<'a>(state: &'a MetaState, creator: &'a Creator, now_ms: u64) -> &'a str {
+    if !creator.key.is_empty() {
         let works = |key: &&ApiKey| {
             // Before version 18, a key fails only if it outlasts its creator (since 17). From then
             // on, it depends on its creator.
             if !supports(state, version::APPLY_18) {
-                return !(supports(state, version::APPLY_17) && outlasts_maker(state, key));
+                return !(supports(state, version::APPLY_17) && outlasts_creator(state, key));
             }
             // Adopting a key does not revive what its former creator has made with it.
-            let has_person = maker.user.is_empty() || role_of_person(state, &maker.user) == OWNER;
+            let has_person =
+                creator.user.is_empty() || role_of_person(state, &creator.user) == OWNER;
             has_person && Credential::Key(key).pause(state, now_ms).is_none()
         };
-        let key = creating_key(state, maker, now_ms).filter(works);
+        let key = creating_key(state, creator, now_ms).filter(works);
         return key.map_or("", |key| &key.role);
     }
-    match state.roles.iter().find(|record| record.user == maker.user) {
+    match state
+        .roles
+        .iter()
+        .find(|record| record.user == creator.user)
+    {
         Some(record) if record.disabled => "",
-        Some(record) if maker.claimed.is_empty() || record.role == OWNER => &record.role,
-        _ => &maker.claimed,
+        Some(record) if creator.claimed.is_empty() || record.role == OWNER => &record.role,
+        _ => &creator.claimed,
     }
 }
 
-/// Whether the maker of something that only owners make could make it now.
-pub(super) fn is_still_owner(state: &MetaState, maker: Option<&Maker>, now_ms: u64) -> bool {
-    maker.is_none_or(|maker| role_of_maker(state, maker, now_ms) == OWNER)
+/// Whether the creator of something that only owners make could make it now.
+pub(super) fn is_still_owner(state: &MetaState, creator: Option<&Creator>, now_ms: u64) -> bool {
+    creator.is_none_or(|creator| role_of_creator(state, creator, now_ms) == OWNER)
 }
 
 /// Notes that an owner has left, who may have created the credentials whose creator is unknown.
@@ -96,7 +101,7 @@ pub(super) fn note_owner_left(state: &mut MetaState, now: u64) {
         times::raise(state, times::OWNER_LEFT, now.max(upgraded));
         return;
     }
-    let unknown = (state.api_keys.iter()).filter(|key| has_unknown_maker(state, key));
+    let unknown = (state.api_keys.iter()).filter(|key| has_unknown_creator(state, key));
     // The clock of the node that made a key may be ahead.
     if let Some(newest) = unknown.map(|key| key.created_ms).max() {
         times::raise(state, times::OWNER_LEFT, now.max(newest));

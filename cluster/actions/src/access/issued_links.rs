@@ -1,0 +1,51 @@
+//! Whether the creator of a link could make it now.
+
+use folkmoot_ports::ClusterPort;
+use folkmoot_replication::meta::{OWNER, role_of_creator, role_record};
+use folkmoot_wire::proto::{Creator, MetaState};
+use folkmoot_wire::{Fault, UserId};
+
+const OPERATOR: &str = "operator";
+
+/// A link that somebody has issued with the rights of a role.
+#[derive(Debug, Clone, Copy)]
+pub enum IssuedLink {
+    OwnerLink,
+    /// A link that sets the password of this person.
+    PasswordLink(UserId),
+}
+
+impl IssuedLink {
+    /// Whether the role with this name may do it.
+    #[must_use]
+    pub fn is_open_to(self, role: &str, state: &MetaState) -> bool {
+        match self {
+            _ if role == OWNER => true,
+            Self::OwnerLink => false,
+            Self::PasswordLink(user) => {
+                role == OPERATOR && role_record(state, &user.to_bytes()).is_none()
+            }
+        }
+    }
+}
+
+/// Whether the link of this creator is valid. `None`: the machine of a node has made it.
+///
+/// # Errors
+/// `unavailable` when the home of the creator does not answer.
+pub async fn creator_may(
+    cluster_port: &dyn ClusterPort,
+    creator: Option<&Creator>,
+    link: IssuedLink,
+) -> Result<bool, Fault> {
+    let Some(creator) = creator else {
+        return Ok(true);
+    };
+    let placement = cluster_port.placement();
+    let role = role_of_creator(placement.state(), creator, cluster_port.wall_ms());
+    let may = link.is_open_to(role, placement.state());
+    match UserId::from_slice(&creator.user) {
+        Ok(user) if may => super::outlasts(cluster_port, user, creator.at_ms, |_| may).await,
+        _ => Ok(may),
+    }
+}
