@@ -15,7 +15,7 @@ use crate::limits::NOTE_WRITERS;
 use crate::proto::{EntryHeader, NoteValue, Sticker};
 
 /// Writes the enum with the list of its values, so that the list cannot lack one.
-macro_rules! made {
+macro_rules! content_types {
     ($($(#[$doc:meta])* $kind:ident,)+) => {
         /// A kind of thing that a person makes.
         #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -30,7 +30,7 @@ macro_rules! made {
     };
 }
 
-made! {
+content_types! {
     /// A message, with its edits and files.
     Message,
     /// A message that another system has posted through a webhook.

@@ -27,8 +27,8 @@ pub(super) fn sweep(
         return Ok(());
     }
     let id = user.to_bytes();
-    for made in ContentType::ALL {
-        match made {
+    for content_type in ContentType::ALL {
+        match content_type {
             // The leader finds them in the log, and recalls them.
             ContentType::Message | ContentType::WebhookPost => {}
             ContentType::Scheduled => scheduled::cancel_all(group, user)?,
@@ -37,7 +37,7 @@ pub(super) fn sweep(
             })?,
             ContentType::Sticker | ContentType::Emoji => {
                 stickers::delete_where(group, held, |sticker| {
-                    ContentType::of_sticker(sticker) == *made
+                    ContentType::of_sticker(sticker) == *content_type
                         && sticker.by == id
                         && times.contains(&sticker.added_ms)
                 })?
@@ -67,8 +67,8 @@ pub(super) fn is_personal(
 }
 
 /// The rows that an erasure deletes in a personal group. A group with other members keeps them.
-fn erased_rows(made: ContentType) -> &'static [RowKind] {
-    match made {
+fn erased_rows(content_type: ContentType) -> &'static [RowKind] {
+    match content_type {
         // An erasure recalls and cancels the user's messages in all groups, and spares these posts.
         ContentType::Message | ContentType::Scheduled | ContentType::WebhookPost => &[],
         ContentType::Note => &[RowKind::Note, RowKind::NoteVersions],
@@ -93,7 +93,10 @@ pub(super) fn empty_personal(
     if waits {
         return refuse(Code::Forbidden, KEEPS_ITEMS);
     }
-    for kind in ContentType::ALL.iter().flat_map(|made| erased_rows(*made)) {
+    for kind in ContentType::ALL
+        .iter()
+        .flat_map(|content_type| erased_rows(*content_type))
+    {
         for key in group.row_keys(&[*kind as u8], DELETED_ROWS)? {
             group.delete(key)?;
         }

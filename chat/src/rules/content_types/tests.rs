@@ -68,8 +68,8 @@ fn set_sticker(by: UserId, emoji: bool, removed: bool) -> Op {
 }
 
 /// Ann makes one thing. A message gets the seq 3.
-fn make(home: &mut Home, id: GroupId, made: ContentType) {
-    let op = match made {
+fn make(home: &mut Home, id: GroupId, content_type: ContentType) {
+    let op = match content_type {
         ContentType::Message => Op::Append(home.fresh(ann(), Kind::Message)),
         ContentType::WebhookPost => Op::ForApplication(ForApplication {
             append: Some(Append {
@@ -90,7 +90,7 @@ fn make(home: &mut Home, id: GroupId, made: ContentType) {
         }),
         ContentType::Note => write_note(home, id, ann()),
         ContentType::Sticker | ContentType::Emoji => {
-            set_sticker(ann(), made == ContentType::Emoji, false)
+            set_sticker(ann(), content_type == ContentType::Emoji, false)
         }
         ContentType::GroupProfile => Op::SetInvite(SetInvite {
             user: ann().to_bytes(),
@@ -103,11 +103,11 @@ fn make(home: &mut Home, id: GroupId, made: ContentType) {
         }),
     };
     run(home, id, op);
-    assert!(is_there(home, id, made), "{made:?}");
+    assert!(is_there(home, id, content_type), "{content_type:?}");
 }
 
-fn is_there(home: &Home, id: GroupId, made: ContentType) -> bool {
-    let key = match made {
+fn is_there(home: &Home, id: GroupId, content_type: ContentType) -> bool {
+    let key = match content_type {
         ContentType::Message | ContentType::WebhookPost => {
             let entry = log::read_entry(&*home.store, &id, 3).unwrap();
             return entry.is_some() && home.head(id).seq == 3;
@@ -146,14 +146,18 @@ fn sweep(home: &mut Home, of: UserId, since_ms: u64, is_held: bool) {
 #[test]
 fn a_sweep_removes_each_kind_of_its_user_from_its_apply_version_on() {
     for apply_version in [version::APPLY_16, version::APPLY_17] {
-        for &made in ContentType::ALL {
+        for &content_type in ContentType::ALL {
             let mut home = home(apply_version);
-            make(&mut home, group(1), made);
+            make(&mut home, group(1), content_type);
             sweep(&mut home, user(2), 0, false);
-            assert!(is_there(&home, group(1), made), "{made:?}");
+            assert!(is_there(&home, group(1), content_type), "{content_type:?}");
             sweep(&mut home, ann(), 0, false);
-            let stays = apply_version < version::APPLY_17 && made != ContentType::Message;
-            assert_eq!(is_there(&home, group(1), made), stays, "{made:?}");
+            let stays = apply_version < version::APPLY_17 && content_type != ContentType::Message;
+            assert_eq!(
+                is_there(&home, group(1), content_type),
+                stays,
+                "{content_type:?}"
+            );
         }
     }
 }
@@ -162,9 +166,9 @@ fn a_sweep_removes_each_kind_of_its_user_from_its_apply_version_on() {
 fn a_sweep_spares_what_is_older_held_or_shared_and_a_moderator_removes_it() {
     let mut home = home(version::APPLY_17);
     let kinds = [ContentType::Note, ContentType::Emoji];
-    let left = |home: &Home| kinds.map(|made| is_there(home, group(1), made));
-    for made in kinds {
-        make(&mut home, group(1), made);
+    let left = |home: &Home| kinds.map(|content_type| is_there(home, group(1), content_type));
+    for content_type in kinds {
+        make(&mut home, group(1), content_type);
     }
     sweep(&mut home, ann(), LATER_MS, false);
     sweep(&mut home, ann(), 0, true);
@@ -254,12 +258,12 @@ fn either_side_of_a_direct_chat_deletes_also_after_an_erasure() {
         id: 7,
         hold_check: None,
     });
-    for (made, op) in [
+    for (content_type, op) in [
         (ContentType::Note, remove_note),
         (ContentType::Sticker, set_sticker(user(2), false, true)),
     ] {
         assert_eq!(run(&mut home, id, op), Got::Done);
-        assert!(!is_there(&home, id, made), "{made:?}");
+        assert!(!is_there(&home, id, content_type), "{content_type:?}");
     }
 }
 
@@ -272,8 +276,14 @@ fn holding(whole_group: bool, person: u8, meta_version: u64) -> HoldCheck {
     }
 }
 
-fn delete(home: &mut Home, id: GroupId, by: UserId, made: ContentType, check: HoldCheck) -> Got {
-    let op = match made {
+fn delete(
+    home: &mut Home,
+    id: GroupId,
+    by: UserId,
+    content_type: ContentType,
+    check: HoldCheck,
+) -> Got {
+    let op = match content_type {
         ContentType::Note => Op::RemoveNote(RemoveNote {
             user: by.to_bytes(),
             id: 7,
@@ -304,8 +314,8 @@ fn members_delete_nothing_that_is_held() {
         let created = home.act(direct, Kind::Create, ann(), user(2), &body);
         assert_eq!(created, Got::Seq(1));
         home.quiet(None, Op::FenceCuts(FenceCuts { meta_version: 5 }));
-        for made in [ContentType::Note, ContentType::Sticker] {
-            make(&mut home, id, made);
+        for content_type in [ContentType::Note, ContentType::Sticker] {
+            make(&mut home, id, content_type);
             // A hold of the group, of each member, and one that the proposer may not know.
             for (check, code) in [
                 (holding(true, 9, 5), Code::Forbidden),
@@ -313,12 +323,18 @@ fn members_delete_nothing_that_is_held() {
                 (holding(false, 2, 5), Code::Forbidden),
                 (holding(false, 9, 4), Code::Busy),
             ] {
-                assert_eq!(delete(&mut home, id, by, made, check), Got::No(code));
-                assert!(is_there(&home, id, made), "{made:?}");
+                assert_eq!(
+                    delete(&mut home, id, by, content_type, check),
+                    Got::No(code)
+                );
+                assert!(is_there(&home, id, content_type), "{content_type:?}");
             }
             let of_stranger = holding(false, 9, 5);
-            assert_eq!(delete(&mut home, id, by, made, of_stranger), Got::Done);
-            assert!(!is_there(&home, id, made), "{made:?}");
+            assert_eq!(
+                delete(&mut home, id, by, content_type, of_stranger),
+                Got::Done
+            );
+            assert!(!is_there(&home, id, content_type), "{content_type:?}");
         }
     }
 }
@@ -326,17 +342,20 @@ fn members_delete_nothing_that_is_held() {
 #[test]
 fn an_earlier_apply_version_ignores_the_holds_of_items() {
     let mut home = home(version::APPLY_16);
-    for made in [ContentType::Note, ContentType::Sticker] {
-        make(&mut home, group(1), made);
+    for content_type in [ContentType::Note, ContentType::Sticker] {
+        make(&mut home, group(1), content_type);
         let check = holding(true, 9, 0);
-        assert_eq!(delete(&mut home, group(1), ann(), made, check), Got::Done);
-        assert!(!is_there(&home, group(1), made), "{made:?}");
+        assert_eq!(
+            delete(&mut home, group(1), ann(), content_type, check),
+            Got::Done
+        );
+        assert!(!is_there(&home, group(1), content_type), "{content_type:?}");
     }
 }
 
 #[test]
 fn an_erasure_empties_a_personal_group_only_after_its_hold() {
-    for made in [ContentType::Note, ContentType::Sticker] {
+    for content_type in [ContentType::Note, ContentType::Sticker] {
         let (mut home, id) = (home(version::APPLY_17), group(2));
         let body = CreateBody {
             kind: GroupKind::Group as i32,
@@ -345,7 +364,7 @@ fn an_erasure_empties_a_personal_group_only_after_its_hold() {
             ..CreateBody::default()
         };
         assert_eq!(home.act(id, Kind::Create, ann(), ann(), &body), Got::Seq(1));
-        make(&mut home, id, made);
+        make(&mut home, id, content_type);
         for (is_held, answer) in [(true, Got::No(Code::Forbidden)), (false, Got::Done)] {
             let forget = Op::ForgetUser(ForgetUser {
                 user: ann().to_bytes(),
@@ -353,7 +372,11 @@ fn an_erasure_empties_a_personal_group_only_after_its_hold() {
                 ..ForgetUser::default()
             });
             assert_eq!(run(&mut home, id, forget), answer);
-            assert_eq!(is_there(&home, id, made), is_held, "{made:?}");
+            assert_eq!(
+                is_there(&home, id, content_type),
+                is_held,
+                "{content_type:?}"
+            );
         }
     }
 }

@@ -271,12 +271,12 @@ fn a_lost_user_needs_a_decision_and_a_new_credential() {
 #[test]
 fn the_password_link_of_an_operator_opens_no_account_with_a_role() {
     let state = with_role(false, 0);
-    let deeds = [
+    let links = [
         IssuedLink::OwnerLink,
         IssuedLink::PasswordLink(user(1)),
         IssuedLink::PasswordLink(user(2)),
     ];
-    let open_to = |role| deeds.map(|link| link.is_open_to(role, &state));
+    let open_to = |role| links.map(|link| link.is_open_to(role, &state));
     assert_eq!(open_to("owner"), [true; 3]);
     assert_eq!(open_to("operator"), [false, false, true]);
     assert_eq!(open_to("moderator"), [false; 3]);

@@ -32,8 +32,8 @@ pub(super) async fn shown_by(
     pictures.retain(|sticker| contents.iter().any(|content| shows(content, sticker)));
     pictures.truncate(EVIDENCE_FILES.saturating_sub(original_files(evidence).len()));
     let mut items = Vec::new();
-    for made in ContentType::ALL {
-        match made {
+    for content_type in ContentType::ALL {
+        match content_type {
             // The case has these as entries, and as the profile of a reported group.
             ContentType::Message | ContentType::WebhookPost | ContentType::GroupProfile => {}
             // Nobody else sees it before it is a message.
@@ -44,7 +44,8 @@ pub(super) async fn shown_by(
                 }
             }
             ContentType::Sticker | ContentType::Emoji => {
-                let of_kind = pictures.extract_if(.., |one| ContentType::of_sticker(one) == *made);
+                let of_kind =
+                    pictures.extract_if(.., |one| ContentType::of_sticker(one) == *content_type);
                 items.extend(of_kind.map(|sticker| ReportedItem {
                     sticker: Some(sticker),
                     ..ReportedItem::default()

@@ -52,11 +52,11 @@ fn is_post(request: &Request) -> bool {
 
 /// What word lists read of a new thing with this name, before its handler runs.
 fn name_of<'a>(
-    made: ContentType,
+    content_type: ContentType,
     group: &'a [u8],
     name: &'a str,
 ) -> Option<(&'a [u8], Vec<&'a str>)> {
-    match made {
+    match content_type {
         // The posts of a webhook are judged again, as messages.
         ContentType::Sticker | ContentType::Emoji | ContentType::WebhookPost => {
             Some((group, vec![name]))

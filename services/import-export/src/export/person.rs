@@ -292,16 +292,16 @@ impl Writer<'_, '_> {
         about: &mut Value,
     ) -> anyhow::Result<bool> {
         let mut has_items = false;
-        for made in ContentType::ALL {
-            let (field, items) = match made {
+        for content_type in ContentType::ALL {
+            let (field, items) = match content_type {
                 // The log has the first, and `about` the name. Other systems write the last.
                 ContentType::Message | ContentType::GroupProfile | ContentType::WebhookPost => {
                     continue;
                 }
                 ContentType::Scheduled => ("scheduled", json!(self.scheduled(id)?)),
                 ContentType::Note => ("notes", self.notes(id, is_member)?.into()),
-                ContentType::Sticker => ("stickers", self.pictures(id, *made)?.into()),
-                ContentType::Emoji => ("emoji", self.pictures(id, *made)?.into()),
+                ContentType::Sticker => ("stickers", self.pictures(id, *content_type)?.into()),
+                ContentType::Emoji => ("emoji", self.pictures(id, *content_type)?.into()),
             };
             has_items |= !list(&items).is_empty();
             about[field] = items;
@@ -330,14 +330,16 @@ impl Writer<'_, '_> {
     }
 
     /// The stickers, or the emoji, that the person has added.
-    fn pictures(&mut self, id: GroupId, made: ContentType) -> anyhow::Result<Vec<Value>> {
+    fn pictures(&mut self, id: GroupId, content_type: ContentType) -> anyhow::Result<Vec<Value>> {
         let row = self.exporter.services.row(id, RowKey::Stickers)?;
         let Some(row::Value::Stickers(value)) = row else {
             return Ok(Vec::new());
         };
         let mut pictures = Vec::new();
         for sticker in value.stickers {
-            if sticker.by == self.user.to_bytes() && ContentType::of_sticker(&sticker) == made {
+            if sticker.by == self.user.to_bytes()
+                && ContentType::of_sticker(&sticker) == content_type
+            {
                 let file = self.exporter.file(id, &sticker.object)?;
                 pictures.push(json!({ "name": sticker.name, "file": file }));
             }
