@@ -14,7 +14,7 @@ use crate::phones::has_key;
 use crate::sealed::Payload;
 use crate::services::Sent;
 
-/// The names of the push services, without those of creators.
+/// The names of the push services, without those of phone makers.
 pub const SERVICES: [&str; 4] = ["web", "apns", "fcm", "other"];
 
 /// The attempts to push through one service. The report of a removed app counts as neither.

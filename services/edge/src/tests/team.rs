@@ -270,7 +270,7 @@ async fn customers_reach_agents_and_not_each_other_from_the_next_request_on() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_link_ends_with_the_right_of_its_maker_and_a_missing_row_gives_no_rights() {
+async fn a_link_ends_with_the_right_of_its_creator_and_a_missing_row_gives_no_rights() {
     let (world, mut ann, _) = cluster().await;
     turn_on(&world, &[]);
     let group = ann.create("staff", |new| new.open = false).await.to_bytes();
