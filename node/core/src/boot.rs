@@ -489,8 +489,8 @@ async fn open(
     let purges = Arc::clone(&erasures).run();
     finding.push(AbortOnDropHandle::new(tokio::spawn(purges)));
     repeated.run(&node.cluster, &erasures).await?;
-    let endings = Arc::new(StoredRevocations::new(Arc::clone(&node.cluster.store)));
-    let copied = ReplicatedRevocations::start(&node.cluster, &endings);
+    let revocations = Arc::new(StoredRevocations::new(Arc::clone(&node.cluster.store)));
+    let copied = ReplicatedRevocations::start(&node.cluster, &revocations);
     let renewals = Arc::clone(&copied).renew_copies();
     finding.push(AbortOnDropHandle::new(tokio::spawn(renewals)));
     let sign_in = SignIn::new(node.cluster.cluster_port.clone(), copied, accounts);
@@ -503,7 +503,7 @@ async fn open(
         audit: Arc::clone(&audit),
     });
     let completer = Arc::clone(&providers);
-    let waiting = endings.run(move |ending| Arc::clone(&completer).complete(ending));
+    let waiting = revocations.run(move |revocation| Arc::clone(&completer).complete(revocation));
     finding.push(AbortOnDropHandle::new(tokio::spawn(waiting)));
     let rechecks = Arc::clone(&providers).recheck();
     finding.push(AbortOnDropHandle::new(tokio::spawn(rechecks)));

@@ -24,13 +24,13 @@ mod provider_recheck;
 mod provider_sign_in;
 mod providers;
 mod refusal;
-mod revocation;
 mod revocations;
 mod seals;
 mod secret;
 mod sessions;
 mod state;
 mod tally;
+mod token_revocation;
 mod unsent_key;
 mod url;
 

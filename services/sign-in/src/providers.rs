@@ -98,11 +98,11 @@ impl Providers {
     }
 
     /// Retries the revocation until it succeeds or fails permanently.
-    pub async fn complete(self: Arc<Self>, ending: Revocation) {
-        let (what, searched) = (ending.what(), Searched::default());
+    pub async fn complete(self: Arc<Self>, revocation: Revocation) {
+        let (what, searched) = (revocation.what(), Searched::default());
         loop {
             sleep(ENDING_PAUSE).await;
-            match self.attempt(&ending, &searched).await {
+            match self.attempt(&revocation, &searched).await {
                 Err(fault) if fault.code.temporary() => continue,
                 Err(fault) => {
                     tracing::error!(%fault, what, "this access stays: sign the person out everywhere");
@@ -115,12 +115,12 @@ impl Providers {
 
     async fn attempt(
         self: &Arc<Self>,
-        ending: &Revocation,
+        revocation: &Revocation,
         searched: &Searched,
     ) -> Result<(), Fault> {
         let (port, sign_in) = (&*self.cluster.cluster_port, &self.sign_in);
-        match ending {
-            // The mark on a role is an ending of its own.
+        match revocation {
+            // The mark on a role is a revocation of its own.
             Revocation::Sessions { user, ids } => {
                 let (user, ids) = (id(user)?, ids.clone());
                 sign_in
@@ -187,12 +187,12 @@ impl Providers {
         if stored.as_ref().is_err_and(|fault| fault.code.temporary())
             && self.has_lost_a_group(user, provider, &groups)
         {
-            let ending = Revocation::Role {
+            let revocation = Revocation::Role {
                 user: user.to_string(),
                 provider: provider.to_owned(),
                 groups,
             };
-            self.sign_in.endings.keep(ending).await;
+            self.sign_in.revocations.keep(revocation).await;
         }
         stored
     }
@@ -252,16 +252,16 @@ impl Providers {
     /// That of `result`.
     pub async fn heed<T>(self: &Arc<Self>, result: Result<T, Refusal>) -> Result<T, Refusal> {
         if let Err(Refusal::Provider(OidcError::Outside(outsider))) = &result {
-            let ending = Revocation::Refused {
+            let revocation = Revocation::Refused {
                 provider: outsider.provider.clone(),
                 subject: outsider.person.subject.clone(),
                 sub: outsider.person.sub.clone(),
                 has_left: outsider.has_left(),
             };
             let searched = Searched::default();
-            let ended = self.attempt(&ending, &searched).await;
+            let ended = self.attempt(&revocation, &searched).await;
             if ended.is_err() {
-                self.sign_in.endings.keep(ending).await;
+                self.sign_in.revocations.keep(revocation).await;
             }
         }
         result
@@ -324,8 +324,8 @@ impl Providers {
         // Few providers repeat a logout.
         if ended.as_ref().is_err_and(|fault| fault.code.temporary()) {
             let provider = name.to_owned();
-            let ending = Revocation::Logout { provider, logout };
-            self.sign_in.endings.keep(ending).await;
+            let revocation = Revocation::Logout { provider, logout };
+            self.sign_in.revocations.keep(revocation).await;
         }
         Ok(ended?)
     }

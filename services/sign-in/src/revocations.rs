@@ -101,5 +101,5 @@ impl Kept {
 #[async_trait]
 pub trait RevocationQueue: Send + Sync {
     /// Returns when the revocation is on disk. Each node that has it completes it, so it may run twice.
-    async fn keep(&self, ending: Revocation) -> Kept;
+    async fn keep(&self, revocation: Revocation) -> Kept;
 }

@@ -313,7 +313,10 @@ impl SignIn {
         match self.end_sessions(user, ids.clone()).await {
             Err(fault) if fault.code.temporary() => {
                 let user = user.to_string();
-                let kept = self.endings.keep(Revocation::Sessions { user, ids }).await;
+                let kept = self
+                    .revocations
+                    .keep(Revocation::Sessions { user, ids })
+                    .await;
                 Err(kept.explain(fault))
             }
             ended => ended,
@@ -353,12 +356,12 @@ impl SignIn {
         };
         match ended {
             Err(fault) if fault.code.temporary() => {
-                let ending = Revocation::Cookie {
+                let revocation = Revocation::Cookie {
                     user: user.to_string(),
                     hash,
                     with_consoles,
                 };
-                Err(self.endings.keep(ending).await.explain(fault))
+                Err(self.revocations.keep(revocation).await.explain(fault))
             }
             ended => ended,
         }
@@ -387,7 +390,7 @@ impl SignIn {
         let marked = mark_sessions_ended(&*self.cluster_port, user, &ids).await;
         if marked.is_err() {
             let user = user.to_string();
-            self.endings
+            self.revocations
                 .keep(Revocation::SessionMarks { user, ids })
                 .await;
         }
@@ -425,7 +428,9 @@ impl SignIn {
         let marked = mark_signed_out(&*self.cluster_port, user).await;
         if marked.is_err() {
             let user = user.to_string();
-            self.endings.keep(Revocation::SignOutMark { user }).await;
+            self.revocations
+                .keep(Revocation::SignOutMark { user })
+                .await;
         }
     }
 

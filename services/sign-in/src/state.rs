@@ -46,7 +46,7 @@ pub struct SignIn {
     /// Failed sign-ins and new accounts.
     pub tally: Tally,
     /// Ends of access that wait for a shard.
-    pub endings: Arc<dyn RevocationQueue>,
+    pub revocations: Arc<dyn RevocationQueue>,
     /// Lets people sign in while the directory is unreachable. Only an erasure frees a name.
     pub(crate) known_names: Mutex<HashMap<String, UserId>>,
     /// Revokes the refresh tokens of sessions that end.
@@ -79,7 +79,7 @@ impl SignIn {
     #[must_use]
     pub fn new(
         cluster_port: Arc<dyn ClusterPort>,
-        endings: Arc<dyn RevocationQueue>,
+        revocations: Arc<dyn RevocationQueue>,
         options: SignInOptions,
     ) -> Self {
         Self {
@@ -88,7 +88,7 @@ impl SignIn {
             hasher: Hasher::new(),
             guesses: Guesses::default(),
             tally: Tally::default(),
-            endings,
+            revocations,
             known_names: Mutex::default(),
             revoker: OnceLock::new(),
         }

@@ -46,11 +46,11 @@ impl ReplicatedRevocations {
     pub fn start(cluster: &Arc<Cluster>, stored: &Arc<StoredRevocations>) -> Arc<Self> {
         let holders = Arc::new(Mutex::new(Holders::new()));
         let (own, known) = (Arc::clone(stored), Arc::clone(&holders));
-        questions::serve(cluster, KEEP, move |(endings, sender): Copies| {
+        questions::serve(cluster, KEEP, move |(revocations, sender): Copies| {
             let (own, known) = (Arc::clone(&own), Arc::clone(&known));
             async move {
-                let added = own.add(endings.clone()).await;
-                note_holder(&mut known.lock(), &endings, sender.map(NodeId));
+                let added = own.add(revocations.clone()).await;
+                note_holder(&mut known.lock(), &revocations, sender.map(NodeId));
                 added
             }
         });
@@ -63,7 +63,8 @@ impl ReplicatedRevocations {
             let (all, cluster) = (own.all(), weak.upgrade());
             async move {
                 let cluster = cluster.ok_or(Code::Unavailable)?;
-                let all: Vec<Revocation> = all.into_iter().map(|(_, ending)| ending).collect();
+                let all: Vec<Revocation> =
+                    all.into_iter().map(|(_, revocation)| revocation).collect();
                 for page in all.chunks(PAGE) {
                     if copy(&cluster, page, 2, true).await.is_empty() {
                         return Err(Fault::from(Code::Unavailable));
@@ -96,10 +97,12 @@ impl ReplicatedRevocations {
                 without_copy(self.stored.all(), &mut holders, &living)
             };
             for page in lone.chunks(PAGE) {
-                let endings: Vec<Revocation> =
-                    page.iter().map(|(_, ending)| ending.clone()).collect();
-                if let Some(node) = copy(cluster, &endings, 1, true).await.pop() {
-                    note_holder(&mut self.holders.lock(), &endings, Some(node));
+                let revocations: Vec<Revocation> = page
+                    .iter()
+                    .map(|(_, revocation)| revocation.clone())
+                    .collect();
+                if let Some(node) = copy(cluster, &revocations, 1, true).await.pop() {
+                    note_holder(&mut self.holders.lock(), &revocations, Some(node));
                 }
             }
         }
@@ -107,8 +110,11 @@ impl ReplicatedRevocations {
 }
 
 /// `None` forgets the holder of an equal, earlier revocation, which may have completed it.
-fn note_holder(holders: &mut Holders, endings: &[Revocation], holder: Option<NodeId>) {
-    for key in endings.iter().filter_map(|ending| key_of(ending).ok()) {
+fn note_holder(holders: &mut Holders, revocations: &[Revocation], holder: Option<NodeId>) {
+    for key in revocations
+        .iter()
+        .filter_map(|revocation| key_of(revocation).ok())
+    {
         match holder {
             Some(node) => holders.insert(key, node),
             None => holders.remove(&key),
@@ -131,18 +137,22 @@ fn without_copy(
 
 #[async_trait]
 impl RevocationQueue for ReplicatedRevocations {
-    async fn keep(&self, ending: Revocation) -> Kept {
+    async fn keep(&self, revocation: Revocation) -> Kept {
         let cluster: &Cluster = &self.cluster;
-        let what = ending.what();
-        let stored = self.stored.add(vec![ending.clone()]).await;
+        let what = revocation.what();
+        let stored = self.stored.add(vec![revocation.clone()]).await;
         if let Err(fault) = &stored {
             tracing::error!(%fault, what, "this node cannot store an end of access");
         }
         let placement = cluster.view.placement();
         let stays_here = stored.is_ok() && placement.node(cluster.me()).is_some_and(stays);
-        let (endings, wanted) = ([ending], 2 - usize::from(stays_here));
-        let copies = copy(cluster, &endings, wanted, stored.is_ok()).await;
-        note_holder(&mut self.holders.lock(), &endings, copies.first().copied());
+        let (revocations, wanted) = ([revocation], 2 - usize::from(stays_here));
+        let copies = copy(cluster, &revocations, wanted, stored.is_ok()).await;
+        note_holder(
+            &mut self.holders.lock(),
+            &revocations,
+            copies.first().copied(),
+        );
         let nodes = copies.len() + usize::from(stored.is_ok());
         if nodes == 0 {
             tracing::error!(what, "this access stays: sign the person out everywhere");
@@ -183,11 +193,14 @@ fn living_keepers(cluster: &Cluster) -> Vec<NodeId> {
 /// Returns the other nodes that have stored the revocations: at most `wanted`.
 async fn copy(
     cluster: &Cluster,
-    endings: &[Revocation],
+    revocations: &[Revocation],
     wanted: usize,
     is_stored_here: bool,
 ) -> Vec<NodeId> {
-    let question: Copies = (endings.to_vec(), is_stored_here.then_some(cluster.me().0));
+    let question: Copies = (
+        revocations.to_vec(),
+        is_stored_here.then_some(cluster.me().0),
+    );
     let mut copies = Vec::new();
     for node in living_keepers(cluster).into_iter().take(ASKED_MAX) {
         let answer = questions::ask::<()>(cluster, node, KEEP, &question, WAIT).await;
@@ -243,11 +256,11 @@ mod tests {
     #[tokio::test]
     async fn a_stored_ending_whose_holder_is_noted_is_not_copied() {
         let stored = StoredRevocations::new(Arc::new(folkmoot_storage::MemStore::new()));
-        let endings = [Revocation::Everywhere { user: "ann".into() }];
-        stored.add(endings.to_vec()).await.unwrap();
+        let revocations = [Revocation::Everywhere { user: "ann".into() }];
+        stored.add(revocations.to_vec()).await.unwrap();
         let mut holders = Holders::new();
         for (holder, lone) in [(Some(NodeId(2)), 0), (None, 1)] {
-            note_holder(&mut holders, &endings, holder);
+            note_holder(&mut holders, &revocations, holder);
             let found = without_copy(stored.all(), &mut holders, &[NodeId(2)]);
             assert_eq!(found.len(), lone);
         }

@@ -31,8 +31,8 @@ pub struct StoredRevocations {
 }
 
 /// Revocations that can be many must not take the room of the others.
-fn queue_of(ending: &Revocation) -> u8 {
-    match ending {
+fn queue_of(revocation: &Revocation) -> u8 {
+    match revocation {
         Revocation::Cookie { .. } => UNCHECKED,
         Revocation::Logout { logout, .. } if logout.subject.is_none() => SEARCHES,
         _ => CHECKED,
@@ -45,16 +45,16 @@ fn waiting(store: &dyn Store, queue: u8) -> Result<Vec<Pair>, StoreError> {
 }
 
 /// The key of a revocation in the store. A repeated one has the same.
-pub(crate) fn key_of(ending: &Revocation) -> serde_json::Result<Bytes> {
-    let hash = blake3::hash(&serde_json::to_vec(ending)?);
-    Ok(keys::node::ending(queue_of(ending), hash.as_bytes()))
+pub(crate) fn key_of(revocation: &Revocation) -> serde_json::Result<Bytes> {
+    let hash = blake3::hash(&serde_json::to_vec(revocation)?);
+    Ok(keys::node::ending(queue_of(revocation), hash.as_bytes()))
 }
 
 /// Blocks until the revocations are durable.
-fn write(store: &dyn Store, endings: &[Revocation]) -> anyhow::Result<()> {
-    for ending in endings {
-        let (queue, json) = (queue_of(ending), serde_json::to_vec(ending)?);
-        let key = key_of(ending)?;
+fn write(store: &dyn Store, revocations: &[Revocation]) -> anyhow::Result<()> {
+    for revocation in revocations {
+        let (queue, json) = (queue_of(revocation), serde_json::to_vec(revocation)?);
+        let key = key_of(revocation)?;
         if store.get(Table::Node, &key)?.is_none() {
             let has_room = waiting(store, queue)?.len() < WAITING_MAX;
             ensure!(has_room, "too much waits for the end of an outage");
@@ -76,9 +76,9 @@ impl StoredRevocations {
     }
 
     /// Returns when the revocations are on disk.
-    pub(crate) async fn add(&self, endings: Vec<Revocation>) -> Result<(), Fault> {
+    pub(crate) async fn add(&self, revocations: Vec<Revocation>) -> Result<(), Fault> {
         let store = Arc::clone(&self.store);
-        let written = spawn_blocking(move || write(&*store, &endings)).await;
+        let written = spawn_blocking(move || write(&*store, &revocations)).await;
         self.has_new.notify_one();
         let written = written.unwrap_or_else(|error| Err(error.into()));
         written.map_err(|error| Fault::new(Code::Internal, error.to_string()))
@@ -92,9 +92,9 @@ impl StoredRevocations {
     {
         let (mut begun, mut work) = (BTreeSet::new(), FuturesUnordered::new());
         loop {
-            for (key, ending) in self.all() {
+            for (key, revocation) in self.all() {
                 if begun.insert(key.clone()) {
-                    let completed = complete(ending);
+                    let completed = complete(revocation);
                     work.push(async move {
                         completed.await;
                         key
@@ -122,7 +122,7 @@ impl StoredRevocations {
             });
             for (key, json) in pairs {
                 match serde_json::from_slice::<Revocation>(&json) {
-                    Ok(ending) => all.push((key, ending)),
+                    Ok(revocation) => all.push((key, revocation)),
                     Err(error) => tracing::error!(%error, "cannot read a sign-out that waits"),
                 }
             }
@@ -169,8 +169,8 @@ mod tests {
         let store = Arc::new(store.crash(Crash::LoseUnsynced));
         let after = Arc::new(StoredRevocations::new(store));
         let completed = Mutex::new(Vec::new());
-        let run = Arc::clone(&after).run(|ending| {
-            completed.lock().push(ending);
+        let run = Arc::clone(&after).run(|revocation| {
+            completed.lock().push(revocation);
             ready(())
         });
         assert!(run.now_or_never().is_none());

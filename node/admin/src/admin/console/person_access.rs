@@ -49,8 +49,8 @@ pub(in crate::admin) async fn sign_out(
     let ended = change(cluster_port, user, Change::SignOut, caller.by()).await;
     if ended.as_ref().is_err_and(|fault| fault.code.temporary()) {
         let user = user.to_string();
-        let ending = Revocation::Everywhere { user };
-        let kept = admin.running.sign_in.endings.keep(ending).await;
+        let revocation = Revocation::Everywhere { user };
+        let kept = admin.running.sign_in.revocations.keep(revocation).await;
         let mut fault = kept.explain(Code::Unavailable.into());
         fault
             .detail
