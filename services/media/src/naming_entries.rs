@@ -49,12 +49,9 @@ impl NamingEntries {
         wanted: &BTreeSet<ObjectId>,
     ) -> Result<(), Fault> {
         let seq = self.searched + 1;
-        let header = entry
-            .decode_header()
-            .ok()
-            .filter(|header| header.seq == seq);
-        let header =
-            header.ok_or_else(|| unreadable("an entry of the log is missing or damaged"))?;
+        if !entry.decode_header().is_ok_and(|header| header.seq == seq) {
+            return Err(unreadable("an entry of the log is missing or damaged"));
+        }
         self.lacks_bodies |= entry.is_erased();
         let mut files = files_of(entry);
         if files.is_empty() && Content::decode(entry.body.clone()).is_err() {
