@@ -52,8 +52,11 @@ export declare class Folkmoot extends ClientRequests {
     /**
      * Reads the mentions of this user, the answers to their messages and the threads that they follow: all unread ones, and
      * some others of the latest conversations. Call it again when the counts in `conversations` change.
+     * With `cached`, it does not ask about a group that had no items when it was opened a moment ago.
      */
-    inbox(): Promise<InboxPage>;
+    inbox({ cached }?: {
+        cached?: boolean;
+    }): Promise<InboxPage>;
     /** The keys of this user, their devices, and who can read a conversation. Rejects without the option `encryption`. */
     encryption(): Promise<Encryption>;
     /**

@@ -53,12 +53,6 @@ export interface ConnectOptions {
      * no push notifications back, and gets neither bumps nor presence. It shares no session with tabs.
      */
     visit?: boolean;
-    /**
-     * For screens, which follow events. A group of more than 200 members does not download its members: `group.members` has
-     * this user, the admins, and those who have joined or changed lately. Just after a group was opened, its settings, inbox
-     * and scheduled messages are first read as they were at that moment.
-     */
-    saveRequests?: boolean;
     /** Name and version of the application. Nodes write it to their logs. */
     client?: string;
     /** Maximum number of messages in each timeline. It holds up to 5,000 edits and events beside them. Default: 5,000. */

@@ -9,6 +9,12 @@ export declare const LocalCode: {
     readonly Chain: 5;
     readonly Encryption: 6;
 };
+/** A case of an error code, which an application can show in its own words. */
+export interface ErrorReason {
+    readonly name: string;
+    /** The limit or the word that the message names. May be empty. */
+    readonly value: string;
+}
 /** An error of the protocol or of this client. */
 export declare class FolkmootError extends Error {
     /** One of `Code` for an error from the server; one of `LocalCode`, below 100, for an error of this client. */
@@ -17,8 +23,11 @@ export declare class FolkmootError extends Error {
     readonly temporary: boolean;
     /** Milliseconds to wait before a retry; 0 if the server does not say. */
     readonly retryAfterMs: number;
+    /** Only some errors of the server have one. */
+    readonly reason: ErrorReason | undefined;
     constructor(code: number, name: string, message: string, temporary: boolean, retryAfterMs?: number, options?: {
-        cause: unknown;
+        cause?: unknown;
+        reason?: ErrorReason | undefined;
     });
     /** Makes the error that an error frame describes. */
     static fromWire(error: WireError): FolkmootError;

@@ -13,7 +13,7 @@ export type { Card, Contact, Contacts, ContactsEvents, GroupInvitation, Relation
 export type { Conversation, Conversations, ConversationsEvents, LastLine } from "./conversations.js";
 export type { ConversationKeys, Encryption, EncryptionEvents, EncryptionModule, EncryptionState, KeyChange, KeyDevice, KeyEvent, KeyStorage, Safety, Addition, Newcomer, PushedMessage, } from "./encryption/types.js";
 export { genesis, type Entry, type EntryKind } from "./entry.js";
-export { Code, FolkmootError, LocalCode } from "./errors.js";
+export { Code, type ErrorReason, FolkmootError, LocalCode } from "./errors.js";
 export type { Face } from "./faces.js";
 export { Group } from "./group.js";
 export type { GroupEvents, GroupHead, OpenOptions, Post, SignalValue, TextEdit } from "./group_types.js";

@@ -61,7 +61,7 @@ export declare class Group extends GroupLive {
     get delivered(): ReadonlyMap<string, number>;
     /** Members by user id. Unless `hasAllMembers`, these are only some of them: use `findMembers`. */
     get members(): ReadonlyMap<string, Member>;
-    /** False until `members` is read, above 2,000 members, and with `saveRequests: true` above 200. */
+    /** False until `members` is read. Above 200 members, only `refreshMembers` reads them, and at most 2,000. */
     get hasAllMembers(): boolean;
     /** Number of members; undefined until the client knows it. */
     get memberCount(): number | undefined;
@@ -130,10 +130,12 @@ export declare class Group extends GroupLive {
      */
     vote(seq: number, choices: readonly number[]): Promise<void>;
     /**
-     * Reads the settings that are the same for all members. While the group is open, "settings" reports changes. With
-     * `saveRequests`, the first call just after the opening may miss another client's change, which follows as that event.
+     * Reads the settings that are the same for all members. While the group is open, "settings" reports changes.
+     * With `cached`, the first call just after the opening needs no request. A change that it misses follows as that event.
      */
-    settings(): Promise<GroupSettings>;
+    settings({ cached }?: {
+        cached?: boolean;
+    }): Promise<GroupSettings>;
     /** The settings as this client knows them; undefined before `settings()`. */
     get knownSettings(): GroupSettings | undefined;
     /** Changes settings of the group. Resolves when a server has accepted this. Rejects after 30 seconds without success. */

@@ -122,7 +122,6 @@ export type OwnChange = Partial<OwnSettings & {
 export interface GroupOptions {
     /** Maximum number of entries in the timeline. */
     maxEntries?: number | undefined;
-    saveRequests: boolean;
     random: () => number;
     store?: Store | undefined;
     own: Own;

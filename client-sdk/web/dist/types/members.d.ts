@@ -7,7 +7,7 @@ export interface MemberQuery {
     readonly prefix?: string;
     /** A `Role`. It cannot be combined with `prefix`. */
     readonly role?: number;
-    /** Up to 100 user ids: finds the members among them, on one page. It replaces `prefix` and `role`. An older server may miss some. */
+    /** Up to 100 user ids: finds the members among them, on one page. It replaces `prefix` and `role`. */
     readonly users?: readonly string[];
     readonly page?: Uint8Array;
     readonly limit?: number;

@@ -95,7 +95,7 @@ export interface Anchor {
     /** In hex. */
     readonly chain: string;
 }
-export type ErrorFields = Pick<FolkmootError, "code" | "name" | "message" | "temporary">;
+export type ErrorFields = Pick<FolkmootError, "code" | "name" | "message" | "temporary" | "reason">;
 export interface Progress {
     readonly id: string;
     readonly group: string;
@@ -113,8 +113,8 @@ export interface Progress {
     readonly error?: ErrorFields | undefined;
 }
 export type Waiting = Action & Progress;
-export declare const errorFields: ({ code, name, message, temporary }: ErrorFields) => ErrorFields;
-export declare const errorOf: ({ code, name, message, temporary }: ErrorFields) => FolkmootError;
+export declare const errorFields: ({ code, name, message, temporary, reason }: ErrorFields) => ErrorFields;
+export declare const errorOf: ({ code, name, message, temporary, reason }: ErrorFields) => FolkmootError;
 export declare const encode: (value: object) => string;
 export declare const decode: <T>(text: string) => T;
 /** Of the records of a group with the same subject, only the last one has to leave. Undefined: each has to. */

@@ -38,7 +38,6 @@ export interface PhonePushSettings extends PushSettings {
     readonly sandbox?: boolean;
     /**
      * With `apns`: the token of PushKit, in hex. Rings then arrive as VoIP pushes, and the app must report each to CallKit.
-     * While a cluster is upgraded to calls, `register` can fail with `unknown_request`, and an older edge ignores this token.
      */
     readonly call?: string;
 }
@@ -63,7 +62,7 @@ export declare class Push {
     subscribe(registration: PushRegistration, settings?: PushSettings): Promise<void>;
     /**
      * Registers a device that gets notifications through APNs, FCM or the push service of your application. It needs `key` or
-     * `unencrypted`. With `key`, `app` or `sandbox`, it fails with `unknown_request` until all nodes know them.
+     * `unencrypted`.
      */
     register(token: PushToken, { unencrypted, ...settings }?: PhonePushSettings): Promise<void>;
     /** Ends the notifications of this device. With a browser's registration, by default that of `subscribe`, it works without a connection too. */

@@ -27,8 +27,13 @@ export interface ScheduledMessage {
 export declare class Scheduled {
     #private;
     constructor(client: Folkmoot, group: string);
-    /** The messages of this user in the group, the earliest first. */
-    list(): Promise<readonly ScheduledMessage[]>;
+    /**
+     * The messages of this user in the group, the earliest first. With `cached`, the first call needs no request if there
+     * were none when the group was opened a moment ago.
+     */
+    list({ cached }?: {
+        cached?: boolean;
+    }): Promise<readonly ScheduledMessage[]>;
     /**
      * Lets the home post a message at `time`, at most a year ahead, if this user may post then. No device has to be connected.
      * A user can schedule 50 messages with 12 KiB in a group. After an unclear failure, repeat the call with the same random `id`.

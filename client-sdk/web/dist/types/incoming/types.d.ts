@@ -51,6 +51,8 @@ export interface HistoryPage {
 export interface AnswerReceipt {
     /** Undefined if the answer is not in the log: it waits for the group's home, or was a bot's command. */
     readonly seq: number | undefined;
+    /** Whether it was sent before, perhaps with other words. Nothing was added then, and `seq` is that of the first. */
+    readonly repeated: boolean;
 }
 /**
  * A message of somebody else, as it was first sent; a streamed one comes when it is finished, stopped or interrupted,
@@ -70,21 +72,14 @@ export interface IncomingMessage extends Message {
      * before the loop asks for the next message. If `work` rejects, the loop throws, and the message comes again.
      */
     waitUntil(work: Promise<unknown>): void;
-    /** As without `orEarlier`, but it also resolves with the seq of an answer that was sent before. */
-    answer(post: string | Omit<Post, "handoverId">, options: {
-        readonly key?: string;
-        readonly orEarlier: true;
-    }): Promise<AnswerReceipt & {
-        readonly repeated: boolean;
-    }>;
     /**
-     * Sends a message to its group, and into its thread if it is in one. Resolves with undefined if the answer with this
-     * `key` was sent before. Without keys, the order of the calls identifies the answers. Rejects if the group
+     * Sends a message to its group, and into its thread if it is in one. The answer with this `key` is sent only
+     * once. Without keys, the order of the calls identifies the answers. Rejects if the group
      * refuses the answer, or the client stops.
      */
     answer(post: string | Omit<Post, "handoverId">, options?: {
         readonly key?: string;
-    }): Promise<AnswerReceipt | undefined>;
+    }): Promise<AnswerReceipt>;
     /**
      * Begins an answer whose text grows, and which names this message in `replyTo`, so that its sender can stop it. `key`
      * is as for `answer`: a later run gets the same message, as `repeated`. The loop waits for an `end` that was called.

@@ -13,7 +13,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file folkmoot/v1/accounts.proto.
  */
 export const file_folkmoot_v1_accounts: GenFile = /*@__PURE__*/
-  fileDesc("Chpmb2xrbW9vdC92MS9hY2NvdW50cy5wcm90bxILZm9sa21vb3QudjEi0AIKEENyZWRlbnRpYWxzVmFsdWUSDgoGY2hhbmdlGAEgASgEEgwKBG5hbWUYAiABKAkSEAoIcGFzc3dvcmQYAyABKAkSJgoIcGFzc2tleXMYBCADKAsyFC5mb2xrbW9vdC52MS5QYXNza2V5Eg4KBmlzc3VlchgFIAEoCRILCgNzdWIYBiABKAkSDQoFZW1haWwYByABKAkSEgoKY3JlYXRlZF9tcxgIIAEoBBIUCgtpbXBvcnRlZF9hcxiMASABKAkSJwoEbGluaxgJIAEoCzIZLmZvbGttb290LnYxLlBhc3N3b3JkTGluaxIUCgxsaW5rX21hZGVfbXMYCiABKAQSGwoTcGFzc3dvcmRfY2hhbmdlZF9tcxgLIAEoBBIyCgppZGVudGl0aWVzGPoBIAMoCzIdLmZvbGttb290LnYxLlByb3ZpZGVySWRlbnRpdHkigAEKEFByb3ZpZGVySWRlbnRpdHkSDQoFcmVhbG0YASABKAkSCwoDc3ViGAIgASgJEhAKCHByb3ZpZGVyGAMgASgJEgwKBG5hbWUYBCABKAkSEQoJdXNlcl9uYW1lGAUgASgJEg0KBWVtYWlsGAYgASgJEg4KBnBhdXNlZBgHIAEoCCJdCgdQYXNza2V5EgoKAmlkGAEgASgMEhIKCnB1YmxpY19rZXkYAiABKAwSDQoFbGFiZWwYAyABKAkSEgoKY3JlYXRlZF9tcxgEIAEoBBIPCgd1c2VkX21zGAUgASgEIk8KDFBhc3N3b3JkTGluaxIMCgRoYXNoGAEgASgMEhAKCHVudGlsX21zGAIgASgEEh8KAmJ5GPABIAEoCzISLmZvbGttb290LnYxLk1ha2VyImkKDVNlc3Npb25zVmFsdWUSDgoGY2hhbmdlGAEgASgEEi0KCHNlc3Npb25zGAIgAygLMhsuZm9sa21vb3QudjEuQWNjb3VudFNlc3Npb24SGQoRZW5kZWRfYnlfcGFzc3dvcmQYJiADKAwiygEKDkFjY291bnRTZXNzaW9uEgoKAmlkGAEgASgGEgwKBGhhc2gYAiABKAwSDgoGZGV2aWNlGAMgASgJEhIKCmNyZWF0ZWRfbXMYBCABKAQSDwoHdXNlZF9tcxgFIAEoBBIQCghwcm92aWRlchgGIAEoCRIYChBwcm92aWRlcl9zZXNzaW9uGAcgASgJEhEKCHVudGlsX21zGPABIAEoBBIqCgVncmFudBj6ASABKAsyGi5mb2xrbW9vdC52MS5Qcm92aWRlckdyYW50InsKDVByb3ZpZGVyR3JhbnQSFQoNcmVmcmVzaF90b2tlbhgBIAEoCRIOCgZjbGllbnQYAiABKAwSEgoKY2hlY2tlZF9tcxgDIAEoBBIMCgR0dXJuGAQgASgEEg0KBWNsYWltGAUgASgGEhIKCmNsYWltZWRfbXMYBiABKAQiygUKDENoYW5nZVNpZ25JbhIvCgZjcmVhdGUYASABKAsyHS5mb2xrbW9vdC52MS5DcmVkZW50aWFsc1ZhbHVlSAASMAoMc2V0X3Bhc3N3b3JkGAIgASgLMhguZm9sa21vb3QudjEuU2V0UGFzc3dvcmRIABIuCgltYWtlX2xpbmsYAyABKAsyGS5mb2xrbW9vdC52MS5QYXNzd29yZExpbmtIABIrCgthZGRfcGFzc2tleRgEIAEoCzIULmZvbGttb290LnYxLlBhc3NrZXlIABIYCg5yZW1vdmVfcGFzc2tleRgFIAEoDEgAEi4KC3VzZV9wYXNza2V5GAYgASgLMhcuZm9sa21vb3QudjEuVXNlUGFzc2tleUgAEjIKDWJlZ2luX3Nlc3Npb24YByABKAsyGS5mb2xrbW9vdC52MS5CZWdpblNlc3Npb25IABIVCgt1c2Vfc2Vzc2lvbhgIIAEoBkgAEjAKDGVuZF9zZXNzaW9ucxgJIAEoCzIYLmZvbGttb290LnYxLkVuZFNlc3Npb25zSAASOQoPYXR0YWNoX2lkZW50aXR5GPoBIAEoCzIdLmZvbGttb290LnYxLlByb3ZpZGVySWRlbnRpdHlIABI7ChFkZXNjcmliZV9pZGVudGl0eRj7ASABKAsyHS5mb2xrbW9vdC52MS5Qcm92aWRlcklkZW50aXR5SAASNwoPZGV0YWNoX2lkZW50aXR5GPwBIAEoCzIbLmZvbGttb290LnYxLkRldGFjaElkZW50aXR5SAASLwoLY2xhaW1fZ3JhbnQY/QEgASgLMhcuZm9sa21vb3QudjEuQ2xhaW1HcmFudEgAEjEKDHJldHVybl9ncmFudBj+ASABKAsyGC5mb2xrbW9vdC52MS5SZXR1cm5HcmFudEgAEhQKCXNldF9lbWFpbBjeAiABKAlIAEIICgZjaGFuZ2UiWAoLU2V0UGFzc3dvcmQSEAoIcGFzc3dvcmQYASABKAkSDgoGZm9ybWVyGAIgASgJEhEKCWxpbmtfaGFzaBgDIAEoDBIUCgxrZXB0X3Nlc3Npb24YBCABKAYiLgoKVXNlUGFzc2tleRIKCgJpZBgBIAEoDBIUCgxjaGFsbGVuZ2VfbXMYAiABKAQinAEKDEJlZ2luU2Vzc2lvbhIsCgdzZXNzaW9uGAEgASgLMhsuZm9sa21vb3QudjEuQWNjb3VudFNlc3Npb24SEAoIcGFzc3dvcmQYAiABKAkSDwoHcGFzc2tleRgDIAEoDBIPCgZwYXJlbnQY8AEgASgGEioKBWdyYW50GPoBIAEoCzIaLmZvbGttb290LnYxLlByb3ZpZGVyR3JhbnQiGgoLRW5kU2Vzc2lvbnMSCwoDaWRzGAEgAygGIjIKDkRldGFjaElkZW50aXR5Eg4KBnJlYWxtcxgBIAMoCRIQCghwcm92aWRlchgCIAEoCSI6CgpDbGFpbUdyYW50Eg8KB3Nlc3Npb24YASABKAYSDAoEdHVybhgCIAEoBBINCgVjbGFpbRgDIAEoBiJXCgtSZXR1cm5HcmFudBIPCgdzZXNzaW9uGAEgASgGEg0KBWNsYWltGAIgASgGEhUKDXJlZnJlc2hfdG9rZW4YAyABKAkSEQoJY29uZmlybWVkGAQgASgIIloKCU93bmVyTGluaxIMCgRoYXNoGAEgASgMEhAKCHVudGlsX21zGAIgASgEEgwKBHVzZXIYAyABKAwSHwoCYnkY8AEgASgLMhIuZm9sa21vb3QudjEuTWFrZXIiQgoFTWFrZXISDAoEdXNlchgBIAEoDBILCgNrZXkYAiABKAkSDwoHY2xhaW1lZBgDIAEoCRINCgVhdF9tcxgEIAEoBGIGcHJvdG8z");
+  fileDesc("Chpmb2xrbW9vdC92MS9hY2NvdW50cy5wcm90bxILZm9sa21vb3QudjEi5AIKEENyZWRlbnRpYWxzVmFsdWUSDgoGY2hhbmdlGAEgASgEEgwKBG5hbWUYAiABKAkSEAoIcGFzc3dvcmQYAyABKAkSJgoIcGFzc2tleXMYBCADKAsyFC5mb2xrbW9vdC52MS5QYXNza2V5Eg4KBmlzc3VlchgFIAEoCRILCgNzdWIYBiABKAkSDQoFZW1haWwYByABKAkSEgoKY3JlYXRlZF9tcxgIIAEoBBIUCgtpbXBvcnRlZF9hcxiMASABKAkSJwoEbGluaxgJIAEoCzIZLmZvbGttb290LnYxLlBhc3N3b3JkTGluaxIUCgxsaW5rX21hZGVfbXMYCiABKAQSGwoTcGFzc3dvcmRfY2hhbmdlZF9tcxgLIAEoBBIyCgppZGVudGl0aWVzGPoBIAMoCzIdLmZvbGttb290LnYxLlByb3ZpZGVySWRlbnRpdHkSEgoKdW5zZW50X2tleRgMIAEoDCKAAQoQUHJvdmlkZXJJZGVudGl0eRINCgVyZWFsbRgBIAEoCRILCgNzdWIYAiABKAkSEAoIcHJvdmlkZXIYAyABKAkSDAoEbmFtZRgEIAEoCRIRCgl1c2VyX25hbWUYBSABKAkSDQoFZW1haWwYBiABKAkSDgoGcGF1c2VkGAcgASgIIl0KB1Bhc3NrZXkSCgoCaWQYASABKAwSEgoKcHVibGljX2tleRgCIAEoDBINCgVsYWJlbBgDIAEoCRISCgpjcmVhdGVkX21zGAQgASgEEg8KB3VzZWRfbXMYBSABKAQiUQoMUGFzc3dvcmRMaW5rEgwKBGhhc2gYASABKAwSEAoIdW50aWxfbXMYAiABKAQSIQoCYnkY8AEgASgLMhQuZm9sa21vb3QudjEuQ3JlYXRvciJpCg1TZXNzaW9uc1ZhbHVlEg4KBmNoYW5nZRgBIAEoBBItCghzZXNzaW9ucxgCIAMoCzIbLmZvbGttb290LnYxLkFjY291bnRTZXNzaW9uEhkKEWVuZGVkX2J5X3Bhc3N3b3JkGCYgAygMIsoBCg5BY2NvdW50U2Vzc2lvbhIKCgJpZBgBIAEoBhIMCgRoYXNoGAIgASgMEg4KBmRldmljZRgDIAEoCRISCgpjcmVhdGVkX21zGAQgASgEEg8KB3VzZWRfbXMYBSABKAQSEAoIcHJvdmlkZXIYBiABKAkSGAoQcHJvdmlkZXJfc2Vzc2lvbhgHIAEoCRIRCgh1bnRpbF9tcxjwASABKAQSKgoFZ3JhbnQY+gEgASgLMhouZm9sa21vb3QudjEuUHJvdmlkZXJHcmFudCJ7Cg1Qcm92aWRlckdyYW50EhUKDXJlZnJlc2hfdG9rZW4YASABKAkSDgoGY2xpZW50GAIgASgMEhIKCmNoZWNrZWRfbXMYAyABKAQSDAoEdHVybhgEIAEoBBINCgVjbGFpbRgFIAEoBhISCgpjbGFpbWVkX21zGAYgASgEIuQFCgxDaGFuZ2VTaWduSW4SLwoGY3JlYXRlGAEgASgLMh0uZm9sa21vb3QudjEuQ3JlZGVudGlhbHNWYWx1ZUgAEjAKDHNldF9wYXNzd29yZBgCIAEoCzIYLmZvbGttb290LnYxLlNldFBhc3N3b3JkSAASLgoJbWFrZV9saW5rGAMgASgLMhkuZm9sa21vb3QudjEuUGFzc3dvcmRMaW5rSAASKwoLYWRkX3Bhc3NrZXkYBCABKAsyFC5mb2xrbW9vdC52MS5QYXNza2V5SAASGAoOcmVtb3ZlX3Bhc3NrZXkYBSABKAxIABIuCgt1c2VfcGFzc2tleRgGIAEoCzIXLmZvbGttb290LnYxLlVzZVBhc3NrZXlIABIyCg1iZWdpbl9zZXNzaW9uGAcgASgLMhkuZm9sa21vb3QudjEuQmVnaW5TZXNzaW9uSAASFQoLdXNlX3Nlc3Npb24YCCABKAZIABIwCgxlbmRfc2Vzc2lvbnMYCSABKAsyGC5mb2xrbW9vdC52MS5FbmRTZXNzaW9uc0gAEjkKD2F0dGFjaF9pZGVudGl0eRj6ASABKAsyHS5mb2xrbW9vdC52MS5Qcm92aWRlcklkZW50aXR5SAASOwoRZGVzY3JpYmVfaWRlbnRpdHkY+wEgASgLMh0uZm9sa21vb3QudjEuUHJvdmlkZXJJZGVudGl0eUgAEjcKD2RldGFjaF9pZGVudGl0eRj8ASABKAsyGy5mb2xrbW9vdC52MS5EZXRhY2hJZGVudGl0eUgAEi8KC2NsYWltX2dyYW50GP0BIAEoCzIXLmZvbGttb290LnYxLkNsYWltR3JhbnRIABIxCgxyZXR1cm5fZ3JhbnQY/gEgASgLMhguZm9sa21vb3QudjEuUmV0dXJuR3JhbnRIABIUCglzZXRfZW1haWwY3gIgASgJSAASGAoOc2V0X3Vuc2VudF9rZXkYCiABKAxIAEIICgZjaGFuZ2UiWAoLU2V0UGFzc3dvcmQSEAoIcGFzc3dvcmQYASABKAkSDgoGZm9ybWVyGAIgASgJEhEKCWxpbmtfaGFzaBgDIAEoDBIUCgxrZXB0X3Nlc3Npb24YBCABKAYiLgoKVXNlUGFzc2tleRIKCgJpZBgBIAEoDBIUCgxjaGFsbGVuZ2VfbXMYAiABKAQinAEKDEJlZ2luU2Vzc2lvbhIsCgdzZXNzaW9uGAEgASgLMhsuZm9sa21vb3QudjEuQWNjb3VudFNlc3Npb24SEAoIcGFzc3dvcmQYAiABKAkSDwoHcGFzc2tleRgDIAEoDBIPCgZwYXJlbnQY8AEgASgGEioKBWdyYW50GPoBIAEoCzIaLmZvbGttb290LnYxLlByb3ZpZGVyR3JhbnQiGgoLRW5kU2Vzc2lvbnMSCwoDaWRzGAEgAygGIjIKDkRldGFjaElkZW50aXR5Eg4KBnJlYWxtcxgBIAMoCRIQCghwcm92aWRlchgCIAEoCSI6CgpDbGFpbUdyYW50Eg8KB3Nlc3Npb24YASABKAYSDAoEdHVybhgCIAEoBBINCgVjbGFpbRgDIAEoBiJXCgtSZXR1cm5HcmFudBIPCgdzZXNzaW9uGAEgASgGEg0KBWNsYWltGAIgASgGEhUKDXJlZnJlc2hfdG9rZW4YAyABKAkSEQoJY29uZmlybWVkGAQgASgIIlwKCU93bmVyTGluaxIMCgRoYXNoGAEgASgMEhAKCHVudGlsX21zGAIgASgEEgwKBHVzZXIYAyABKAwSIQoCYnkY8AEgASgLMhQuZm9sa21vb3QudjEuQ3JlYXRvciJECgdDcmVhdG9yEgwKBHVzZXIYASABKAwSCwoDa2V5GAIgASgJEg8KB2NsYWltZWQYAyABKAkSDQoFYXRfbXMYBCABKARiBnByb3RvMw");
 
 /**
  * How a person proves who they are. In the person's self group. The value with the higher `change`
@@ -107,6 +107,13 @@ export type CredentialsValue = Message<"folkmoot.v1.CredentialsValue"> & {
    * @generated from field: repeated folkmoot.v1.ProviderIdentity identities = 250;
    */
   identities: ProviderIdentity[];
+
+  /**
+   * Random. Browsers encrypt with it what they keep unsent after a new password. Empty: none yet.
+   *
+   * @generated from field: bytes unsent_key = 12;
+   */
+  unsentKey: Uint8Array;
 };
 
 /**
@@ -236,9 +243,9 @@ export type PasswordLink = Message<"folkmoot.v1.PasswordLink"> & {
   untilMs: bigint;
 
   /**
-   * @generated from field: folkmoot.v1.Maker by = 240;
+   * @generated from field: folkmoot.v1.Creator by = 240;
    */
-  by?: Maker;
+  by?: Creator;
 };
 
 /**
@@ -522,6 +529,14 @@ export type ChangeSignIn = Message<"folkmoot.v1.ChangeSignIn"> & {
      */
     value: string;
     case: "setEmail";
+  } | {
+    /**
+     * the first one stays. From apply version 18 on
+     *
+     * @generated from field: bytes set_unsent_key = 10;
+     */
+    value: Uint8Array;
+    case: "setUnsentKey";
   } | { case: undefined; value?: undefined };
 };
 
@@ -783,9 +798,9 @@ export type OwnerLink = Message<"folkmoot.v1.OwnerLink"> & {
   user: Uint8Array;
 
   /**
-   * @generated from field: folkmoot.v1.Maker by = 240;
+   * @generated from field: folkmoot.v1.Creator by = 240;
    */
-  by?: Maker;
+  by?: Creator;
 };
 
 /**
@@ -799,9 +814,9 @@ export const OwnerLinkSchema: GenMessage<OwnerLink> = /*@__PURE__*/
  * Who has made a link, a key, a hook or a join token; from apply version 16 on. Missing: a command on
  * the machine of a node, or an earlier release.
  *
- * @generated from message folkmoot.v1.Maker
+ * @generated from message folkmoot.v1.Creator
  */
-export type Maker = Message<"folkmoot.v1.Maker"> & {
+export type Creator = Message<"folkmoot.v1.Creator"> & {
   /**
    * the person, or the one who has made `key`; empty: nobody
    *
@@ -830,9 +845,9 @@ export type Maker = Message<"folkmoot.v1.Maker"> & {
 };
 
 /**
- * Describes the message folkmoot.v1.Maker.
- * Use `create(MakerSchema)` to create a new message.
+ * Describes the message folkmoot.v1.Creator.
+ * Use `create(CreatorSchema)` to create a new message.
  */
-export const MakerSchema: GenMessage<Maker> = /*@__PURE__*/
+export const CreatorSchema: GenMessage<Creator> = /*@__PURE__*/
   messageDesc(file_folkmoot_v1_accounts, 16);
 

@@ -1029,7 +1029,7 @@ export const ChangeDevicesSchema: GenMessage<ChangeDevices> = /*@__PURE__*/
  */
 export enum EncryptionMode {
   /**
-   * not all nodes support encryption
+   * the node has named no mode
    *
    * @generated from enum value: ENCRYPTION_MODE_UNSPECIFIED = 0;
    */

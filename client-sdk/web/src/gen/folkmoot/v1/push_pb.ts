@@ -6,13 +6,15 @@
 
 import type { GenFile, GenMessage } from "@bufbuild/protobuf/codegenv2";
 import { fileDesc, messageDesc } from "@bufbuild/protobuf/codegenv2";
+import type { Creator } from "./accounts_pb.ts";
+import { file_folkmoot_v1_accounts } from "./accounts_pb.ts";
 import type { Message } from "@bufbuild/protobuf";
 
 /**
  * Describes the file folkmoot/v1/push.proto.
  */
 export const file_folkmoot_v1_push: GenFile = /*@__PURE__*/
-  fileDesc("ChZmb2xrbW9vdC92MS9wdXNoLnByb3RvEgtmb2xrbW9vdC52MSLjAQoKUHVzaFRhcmdldBIjCgN3ZWIYASABKAsyFC5mb2xrbW9vdC52MS5XZWJQdXNoSAASDgoEYXBucxgCIAEoCUgAEg0KA2ZjbRgDIAEoCUgAEicKBW90aGVyGAQgASgLMhYuZm9sa21vb3QudjEuT3RoZXJQdXNoSAASEAoIbGFuZ3VhZ2UYBSABKAkSEQoJaGlkZV90ZXh0GAYgASgIEgsKA2tleRgHIAEoDBILCgNhcHAYCCABKAkSDwoHc2FuZGJveBgJIAEoCBINCgRjYWxsGL4BIAEoCUIJCgdzZXJ2aWNlIjgKB1dlYlB1c2gSEAoIZW5kcG9pbnQYASABKAkSCwoDa2V5GAIgASgMEg4KBnNlY3JldBgDIAEoDCIrCglPdGhlclB1c2gSDwoHc2VydmljZRgBIAEoCRINCgV0b2tlbhgCIAEoCSIJCgdHZXRQdXNoIlgKCVB1c2hPZmZlchILCgNrZXkYASABKAwSDAoEYXBucxgCIAEoCBILCgNmY20YAyABKAgSDQoFb3RoZXIYBCABKAgSFAoMYWNjZXB0c19rZXlzGAUgASgIIjIKB1NldFB1c2gSJwoGdGFyZ2V0GAEgASgLMhcuZm9sa21vb3QudjEuUHVzaFRhcmdldCJGCglQdXNoVmFsdWUSDwoHY2hhbmdlZBgBIAEoBhIoCgdkZXZpY2VzGAIgAygLMhcuZm9sa21vb3QudjEuUHVzaERldmljZSJnCgpQdXNoRGV2aWNlEg4KBmRldmljZRgBIAEoBhInCgZ0YXJnZXQYAiABKAsyFy5mb2xrbW9vdC52MS5QdXNoVGFyZ2V0Eg8KB2NsYWltZWQYAyABKAgSDwoHc2Vzc2lvbhgEIAEoBiJ2CgpDaGFuZ2VQdXNoEg4KBmRldmljZRgBIAEoBhInCgZ0YXJnZXQYAiABKAsyFy5mb2xrbW9vdC52MS5QdXNoVGFyZ2V0Eg0KBWVuZGVkGAMgASgIEg8KB2NsYWltZWQYBCABKAgSDwoHc2Vzc2lvbhgFIAEoBiJCCg5DbGFpbVB1c2hUb2tlbhISCgp0b2tlbl9oYXNoGAEgASgJEgwKBHVzZXIYAiABKAwSDgoGZm9ybWVyGAMgASgMYgZwcm90bzM");
+  fileDesc("ChZmb2xrbW9vdC92MS9wdXNoLnByb3RvEgtmb2xrbW9vdC52MSLjAQoKUHVzaFRhcmdldBIjCgN3ZWIYASABKAsyFC5mb2xrbW9vdC52MS5XZWJQdXNoSAASDgoEYXBucxgCIAEoCUgAEg0KA2ZjbRgDIAEoCUgAEicKBW90aGVyGAQgASgLMhYuZm9sa21vb3QudjEuT3RoZXJQdXNoSAASEAoIbGFuZ3VhZ2UYBSABKAkSEQoJaGlkZV90ZXh0GAYgASgIEgsKA2tleRgHIAEoDBILCgNhcHAYCCABKAkSDwoHc2FuZGJveBgJIAEoCBINCgRjYWxsGL4BIAEoCUIJCgdzZXJ2aWNlIjgKB1dlYlB1c2gSEAoIZW5kcG9pbnQYASABKAkSCwoDa2V5GAIgASgMEg4KBnNlY3JldBgDIAEoDCIrCglPdGhlclB1c2gSDwoHc2VydmljZRgBIAEoCRINCgV0b2tlbhgCIAEoCSIJCgdHZXRQdXNoIlgKCVB1c2hPZmZlchILCgNrZXkYASABKAwSDAoEYXBucxgCIAEoCBILCgNmY20YAyABKAgSDQoFb3RoZXIYBCABKAgSFAoMYWNjZXB0c19rZXlzGAUgASgIIjIKB1NldFB1c2gSJwoGdGFyZ2V0GAEgASgLMhcuZm9sa21vb3QudjEuUHVzaFRhcmdldCJgCglQdXNoVmFsdWUSDwoHY2hhbmdlZBgBIAEoBhIoCgdkZXZpY2VzGAIgAygLMhcuZm9sa21vb3QudjEuUHVzaERldmljZRIYChB3YWl0aW5nX3NpbmNlX21zGAMgASgEIo4BCgpQdXNoRGV2aWNlEg4KBmRldmljZRgBIAEoBhInCgZ0YXJnZXQYAiABKAsyFy5mb2xrbW9vdC52MS5QdXNoVGFyZ2V0Eg8KB2NsYWltZWQYAyABKAgSDwoHc2Vzc2lvbhgEIAEoBhIlCgdjcmVhdG9yGAUgASgLMhQuZm9sa21vb3QudjEuQ3JlYXRvciLRAQoKQ2hhbmdlUHVzaBIOCgZkZXZpY2UYASABKAYSJwoGdGFyZ2V0GAIgASgLMhcuZm9sa21vb3QudjEuUHVzaFRhcmdldBINCgVlbmRlZBgDIAEoCBIPCgdjbGFpbWVkGAQgASgIEg8KB3Nlc3Npb24YBSABKAYSHQoQd2FpdGluZ19zaW5jZV9tcxgGIAEoBEgAiAEBEiUKB2NyZWF0b3IYByABKAsyFC5mb2xrbW9vdC52MS5DcmVhdG9yQhMKEV93YWl0aW5nX3NpbmNlX21zIkIKDkNsYWltUHVzaFRva2VuEhIKCnRva2VuX2hhc2gYASABKAkSDAoEdXNlchgCIAEoDBIOCgZmb3JtZXIYAyABKAxiBnByb3RvMw", [file_folkmoot_v1_accounts]);
 
 /**
  * How a device receives push notifications.
@@ -70,7 +72,6 @@ export type PushTarget = Message<"folkmoot.v1.PushTarget"> & {
   hideText: boolean;
 
   /**
-   * These three need PushOffer.accepts_keys: an older edge ignores them.
    * 32 random bytes, or none; not for browsers. Nodes seal the notifications with it, and never
    * return it. The device then gets one notification for each conversation, and the number for its icon.
    *
@@ -93,7 +94,7 @@ export type PushTarget = Message<"folkmoot.v1.PushTarget"> & {
   sandbox: boolean;
 
   /**
-   * APNs: the token of PushKit, in hex. Rings go to it instead of `apns`. An older edge ignores it.
+   * APNs: the token of PushKit, in hex. Rings go to it instead of `apns`.
    *
    * @generated from field: string call = 190;
    */
@@ -208,7 +209,7 @@ export type PushOffer = Message<"folkmoot.v1.PushOffer"> & {
   other: boolean;
 
   /**
-   * the edge knows `key`, `app` and `sandbox` of PushTarget
+   * always true
    *
    * @generated from field: bool accepts_keys = 5;
    */
@@ -263,6 +264,14 @@ export type PushValue = Message<"folkmoot.v1.PushValue"> & {
    * @generated from field: repeated folkmoot.v1.PushDevice devices = 2;
    */
   devices: PushDevice[];
+
+  /**
+   * A device may lack a notification about the messages from this time on, in milliseconds since 1970.
+   * 0: none waits.
+   *
+   * @generated from field: uint64 waiting_since_ms = 3;
+   */
+  waitingSinceMs: bigint;
 };
 
 /**
@@ -299,6 +308,14 @@ export type PushDevice = Message<"folkmoot.v1.PushDevice"> & {
    * @generated from field: fixed64 session = 4;
    */
   session: bigint;
+
+  /**
+   * Who asked the admin API for the client token that registered it. The device gets notifications
+   * only while that person or key is an owner. From apply version 18 on.
+   *
+   * @generated from field: folkmoot.v1.Creator creator = 5;
+   */
+  creator?: Creator;
 };
 
 /**
@@ -346,6 +363,20 @@ export type ChangePush = Message<"folkmoot.v1.ChangePush"> & {
    * @generated from field: fixed64 session = 5;
    */
   session: bigint;
+
+  /**
+   * sets only this field of PushValue; from apply version 18 on
+   *
+   * @generated from field: optional uint64 waiting_since_ms = 6;
+   */
+  waitingSinceMs?: bigint;
+
+  /**
+   * as in PushDevice
+   *
+   * @generated from field: folkmoot.v1.Creator creator = 7;
+   */
+  creator?: Creator;
 };
 
 /**

@@ -84,6 +84,12 @@ export type CredentialsValue = Message<"folkmoot.v1.CredentialsValue"> & {
      * @generated from field: repeated folkmoot.v1.ProviderIdentity identities = 250;
      */
     identities: ProviderIdentity[];
+    /**
+     * Random. Browsers encrypt with it what they keep unsent after a new password. Empty: none yet.
+     *
+     * @generated from field: bytes unsent_key = 12;
+     */
+    unsentKey: Uint8Array;
 };
 /**
  * Describes the message folkmoot.v1.CredentialsValue.
@@ -192,9 +198,9 @@ export type PasswordLink = Message<"folkmoot.v1.PasswordLink"> & {
      */
     untilMs: bigint;
     /**
-     * @generated from field: folkmoot.v1.Maker by = 240;
+     * @generated from field: folkmoot.v1.Creator by = 240;
      */
-    by?: Maker;
+    by?: Creator;
 };
 /**
  * Describes the message folkmoot.v1.PasswordLink.
@@ -452,6 +458,14 @@ export type ChangeSignIn = Message<"folkmoot.v1.ChangeSignIn"> & {
         value: string;
         case: "setEmail";
     } | {
+        /**
+         * the first one stays. From apply version 18 on
+         *
+         * @generated from field: bytes set_unsent_key = 10;
+         */
+        value: Uint8Array;
+        case: "setUnsentKey";
+    } | {
         case: undefined;
         value?: undefined;
     };
@@ -674,9 +688,9 @@ export type OwnerLink = Message<"folkmoot.v1.OwnerLink"> & {
      */
     user: Uint8Array;
     /**
-     * @generated from field: folkmoot.v1.Maker by = 240;
+     * @generated from field: folkmoot.v1.Creator by = 240;
      */
-    by?: Maker;
+    by?: Creator;
 };
 /**
  * Describes the message folkmoot.v1.OwnerLink.
@@ -687,9 +701,9 @@ export declare const OwnerLinkSchema: GenMessage<OwnerLink>;
  * Who has made a link, a key, a hook or a join token; from apply version 16 on. Missing: a command on
  * the machine of a node, or an earlier release.
  *
- * @generated from message folkmoot.v1.Maker
+ * @generated from message folkmoot.v1.Creator
  */
-export type Maker = Message<"folkmoot.v1.Maker"> & {
+export type Creator = Message<"folkmoot.v1.Creator"> & {
     /**
      * the person, or the one who has made `key`; empty: nobody
      *
@@ -714,7 +728,7 @@ export type Maker = Message<"folkmoot.v1.Maker"> & {
     atMs: bigint;
 };
 /**
- * Describes the message folkmoot.v1.Maker.
- * Use `create(MakerSchema)` to create a new message.
+ * Describes the message folkmoot.v1.Creator.
+ * Use `create(CreatorSchema)` to create a new message.
  */
-export declare const MakerSchema: GenMessage<Maker>;
+export declare const CreatorSchema: GenMessage<Creator>;

@@ -1143,12 +1143,40 @@ export type Error = Message<"folkmoot.v1.Error"> & {
      * @generated from field: uint64 retry_after_ms = 5;
      */
     retryAfterMs: bigint;
+    /**
+     * only in some cases
+     *
+     * @generated from field: folkmoot.v1.ErrorReason reason = 6;
+     */
+    reason?: ErrorReason;
 };
 /**
  * Describes the message folkmoot.v1.Error.
  * Use `create(ErrorSchema)` to create a new message.
  */
 export declare const ErrorSchema: GenMessage<Error>;
+/**
+ * Names a case of an error code, so that an application can show it in its own words.
+ *
+ * @generated from message folkmoot.v1.ErrorReason
+ */
+export type ErrorReason = Message<"folkmoot.v1.ErrorReason"> & {
+    /**
+     * @generated from field: string name = 1;
+     */
+    name: string;
+    /**
+     * the limit or the word that the message names; may be empty
+     *
+     * @generated from field: string value = 2;
+     */
+    value: string;
+};
+/**
+ * Describes the message folkmoot.v1.ErrorReason.
+ * Use `create(ErrorReasonSchema)` to create a new message.
+ */
+export declare const ErrorReasonSchema: GenMessage<ErrorReason>;
 /**
  * @generated from message folkmoot.v1.Hello
  */

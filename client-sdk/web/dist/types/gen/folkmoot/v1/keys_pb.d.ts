@@ -855,7 +855,7 @@ export declare const ChangeDevicesSchema: GenMessage<ChangeDevices>;
  */
 export declare enum EncryptionMode {
     /**
-     * not all nodes support encryption
+     * the node has named no mode
      *
      * @generated from enum value: ENCRYPTION_MODE_UNSPECIFIED = 0;
      */

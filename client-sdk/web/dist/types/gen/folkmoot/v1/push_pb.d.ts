@@ -1,4 +1,5 @@
 import type { GenFile, GenMessage } from "@bufbuild/protobuf/codegenv2";
+import type { Creator } from "./accounts_pb.js";
 import type { Message } from "@bufbuild/protobuf";
 /**
  * Describes the file folkmoot/v1/push.proto.
@@ -60,7 +61,6 @@ export type PushTarget = Message<"folkmoot.v1.PushTarget"> & {
      */
     hideText: boolean;
     /**
-     * These three need PushOffer.accepts_keys: an older edge ignores them.
      * 32 random bytes, or none; not for browsers. Nodes seal the notifications with it, and never
      * return it. The device then gets one notification for each conversation, and the number for its icon.
      *
@@ -80,7 +80,7 @@ export type PushTarget = Message<"folkmoot.v1.PushTarget"> & {
      */
     sandbox: boolean;
     /**
-     * APNs: the token of PushKit, in hex. Rings go to it instead of `apns`. An older edge ignores it.
+     * APNs: the token of PushKit, in hex. Rings go to it instead of `apns`.
      *
      * @generated from field: string call = 190;
      */
@@ -175,7 +175,7 @@ export type PushOffer = Message<"folkmoot.v1.PushOffer"> & {
      */
     other: boolean;
     /**
-     * the edge knows `key`, `app` and `sandbox` of PushTarget
+     * always true
      *
      * @generated from field: bool accepts_keys = 5;
      */
@@ -223,6 +223,13 @@ export type PushValue = Message<"folkmoot.v1.PushValue"> & {
      * @generated from field: repeated folkmoot.v1.PushDevice devices = 2;
      */
     devices: PushDevice[];
+    /**
+     * A device may lack a notification about the messages from this time on, in milliseconds since 1970.
+     * 0: none waits.
+     *
+     * @generated from field: uint64 waiting_since_ms = 3;
+     */
+    waitingSinceMs: bigint;
 };
 /**
  * Describes the message folkmoot.v1.PushValue.
@@ -253,6 +260,13 @@ export type PushDevice = Message<"folkmoot.v1.PushDevice"> & {
      * @generated from field: fixed64 session = 4;
      */
     session: bigint;
+    /**
+     * Who asked the admin API for the client token that registered it. The device gets notifications
+     * only while that person or key is an owner. From apply version 18 on.
+     *
+     * @generated from field: folkmoot.v1.Creator creator = 5;
+     */
+    creator?: Creator;
 };
 /**
  * Describes the message folkmoot.v1.PushDevice.
@@ -293,6 +307,18 @@ export type ChangePush = Message<"folkmoot.v1.ChangePush"> & {
      * @generated from field: fixed64 session = 5;
      */
     session: bigint;
+    /**
+     * sets only this field of PushValue; from apply version 18 on
+     *
+     * @generated from field: optional uint64 waiting_since_ms = 6;
+     */
+    waitingSinceMs?: bigint;
+    /**
+     * as in PushDevice
+     *
+     * @generated from field: folkmoot.v1.Creator creator = 7;
+     */
+    creator?: Creator;
 };
 /**
  * Describes the message folkmoot.v1.ChangePush.

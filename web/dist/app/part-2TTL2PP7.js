@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-SYCE3RTG.js";import"./part-L64GE7LK.js";import"./part-7SIKQRDJ.js";import"./part-EDGVA2XE.js";import"./part-4RCMGIDR.js";import"./part-A6WWG3JF.js";export{o as Report,r as ReportMessage};

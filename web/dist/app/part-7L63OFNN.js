@@ -1,1 +1,0 @@
-import{a as o}from"./part-O3HGCKAQ.js";import"./part-QIQUZEII.js";import"./part-JKPLSGNK.js";import"./part-VP35HSTA.js";import"./part-GCESVIXV.js";import"./part-EDGVA2XE.js";import"./part-4RCMGIDR.js";import"./part-A6WWG3JF.js";export{o as Devices};

@@ -1,1 +1,0 @@
-import{c as o,d as r,e as m}from"./part-ABQTVU7Q.js";import"./part-4XETKFKO.js";import"./part-JIF2IB6R.js";import"./part-4RCMGIDR.js";import"./part-A6WWG3JF.js";export{r as beginStream,o as ending,m as streamInGroup};

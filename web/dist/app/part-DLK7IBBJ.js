@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m}from"./part-VUD3CUNN.js";import"./part-2LNA3SRJ.js";import"./part-4O3U5FHF.js";import"./part-4RCMGIDR.js";import"./part-A6WWG3JF.js";export{o as NAMED_MOST,r as membersFor,m as search};

@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m}from"./part-ZHJSEF4D.js";import"./part-L64GE7LK.js";import"./part-7SIKQRDJ.js";import"./part-33YLXI2X.js";import"./part-EDGVA2XE.js";import"./part-4RCMGIDR.js";import"./part-A6WWG3JF.js";export{o as NewNotices,m as Notices,r as NoticesSetting};

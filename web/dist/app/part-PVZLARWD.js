@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-ZWXGHD7Q.js";import"./part-HJYHLTNS.js";import"./part-KN5LXHJG.js";import"./part-KVF7LMJS.js";import"./part-INAC5FWY.js";import"./part-EDGVA2XE.js";import"./part-4RCMGIDR.js";import"./part-A6WWG3JF.js";export{r as EncryptionPanel,o as EncryptionSummary};

@@ -1,1 +1,0 @@
-import{a as i,b as e,c as f,d as x,e as a,f as b}from"./part-EDGVA2XE.js";import"./part-4RCMGIDR.js";import{he as o,ie as r,ke as m,le as p,ne as t}from"./part-A6WWG3JF.js";export{b as Confirm,a as Dialog,f as Menu,e as Popover,o as anchorOf,t as copy,r as pointOf,p as retract,m as tell,i as useBackCloses,x as useModal};

@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m,d as p}from"./part-4XETKFKO.js";import"./part-JIF2IB6R.js";import"./part-4RCMGIDR.js";import"./part-A6WWG3JF.js";export{p as CountSender,o as refuseEncrypted,r as sendValue,m as stopStream};

@@ -1,1 +1,0 @@
-import{g as o,h as r,i as m}from"./part-PZUBXUN4.js";import"./part-EDGVA2XE.js";import"./part-4RCMGIDR.js";import"./part-A6WWG3JF.js";export{r as setNotifications,o as showNotification,m as useNotifications};

@@ -1,1 +1,0 @@
-import{a as o}from"./part-PRT2GLZQ.js";import"./part-XGT72EOB.js";import"./part-MD7A24SC.js";import"./part-INIDPLL5.js";import"./part-MUFKRPT5.js";import"./part-TCPI5RCY.js";import"./part-IJT4GIZ6.js";import"./part-VJSDWH7X.js";import"./part-PYNHJIWC.js";import"./part-OZX4PD62.js";import"./part-4RCMGIDR.js";import"./part-A6WWG3JF.js";export{o as notebookOf};

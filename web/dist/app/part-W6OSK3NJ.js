@@ -1,1 +1,0 @@
-import{c as o,d as r,e as m,f as p}from"./part-VMEC5IAR.js";import"./part-EDGVA2XE.js";import"./part-4RCMGIDR.js";import"./part-A6WWG3JF.js";export{p as PacketCard,o as useEnded,m as useIsDirect,r as useStateOf};

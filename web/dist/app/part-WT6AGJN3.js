@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-R2G6RV4P.js";import"./part-WB7H3JR5.js";import"./part-3MSYEVN2.js";import"./part-JKPLSGNK.js";import"./part-VP35HSTA.js";import"./part-GCESVIXV.js";import"./part-EDGVA2XE.js";import"./part-4RCMGIDR.js";import"./part-A6WWG3JF.js";export{r as ApproveLink,o as PasteLink};
