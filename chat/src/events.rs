@@ -70,35 +70,6 @@ pub fn kept_positions(read: &dyn Read, shard: ShardId) -> Result<Vec<(u32, Posit
     pairs.into_iter().map(position).collect()
 }
 
-/// The id under which a shard keeps its push checkpoint among the positions. No consumer has it.
-const PUSH_CHECKPOINT: u32 = u32::MAX;
-
-/// The record of a push checkpoint: the time, in milliseconds since 1970, from which notifications
-/// may still wait in the memory of the shard's leader.
-#[must_use]
-pub fn push_checkpoint_at(ms: u64) -> KeptPosition {
-    // No entry lies after this index, so a group that moves owes the checkpoint nothing.
-    let at = Position {
-        index: u64::MAX,
-        hlc: Hlc::from_parts(ms, 0),
-        ..Position::default()
-    };
-    KeptPosition {
-        consumer: PUSH_CHECKPOINT,
-        position: Some(at.into()),
-    }
-}
-
-/// The time of a shard's push checkpoint.
-///
-/// # Errors
-/// As [`kept_positions`].
-pub fn push_checkpoint(read: &dyn Read, shard: ShardId) -> Result<Option<u64>, StoreError> {
-    let mut kept = kept_positions(read, shard)?.into_iter();
-    let found = kept.find(|(id, _)| *id == PUSH_CHECKPOINT);
-    Ok(found.map(|(_, at)| at.hlc.millis()))
-}
-
 /// The first entry of a group that a consumer may not have. If entries at the beginning of the log
 /// were deleted, and perhaps were new to the consumer, returns the last deleted one. `read` is the
 /// store as the shard sees it, `home` the shard's record of a group that moved.
@@ -113,7 +84,6 @@ pub fn first_missing(
     start: Start,
 ) -> Result<Option<u64>, StoreError> {
     let at = match start {
-        Start::Since(ms) if Hlc::from_u64(head.hlc).millis() < ms => return Ok(None),
         Start::Since(ms) => {
             return first_of(read, group, head, |entry| {
                 Hlc::from_u64(entry.hlc).millis() >= ms

@@ -1,12 +1,10 @@
 use std::sync::Arc;
 
 use folkmoot_storage::{Batch, Store};
-use folkmoot_wire::proto::{KeepPositions, KeptPosition, Kind, SplitOff, StoredHome, command};
+use folkmoot_wire::proto::{KeepPositions, KeptPosition, Kind, SplitOff, command};
 use folkmoot_wire::{ShardId, version};
 
-use super::{
-    Position, Start, first_missing, kept_positions, owed, push_checkpoint, push_checkpoint_at,
-};
+use super::{Position, Start, first_missing, kept_positions};
 use crate::At;
 use crate::testing::{Got, Home, SHARD, append, at, command, got, group, payload, user};
 
@@ -112,24 +110,4 @@ fn a_position_never_goes_back_and_a_new_shard_gets_it() {
     home.quiet(None, command::Op::KeepPositions(remove));
     assert_eq!(positions(SHARD), kept[1..]);
     assert_eq!(positions(ShardId(9)), kept);
-}
-
-#[test]
-fn the_push_checkpoint_only_advances_and_a_move_owes_it_nothing() {
-    let mut home = home();
-    let store = Arc::clone(&home.store);
-    let checkpoint = || push_checkpoint(&*store, SHARD).expect("reads");
-    assert_eq!(checkpoint(), None);
-    for (ms, expected) in [(7_000, 7_000), (5_000, 7_000), (9_000, 9_000)] {
-        let keep = KeepPositions {
-            positions: vec![push_checkpoint_at(ms)],
-            removed: Vec::new(),
-        };
-        home.quiet(None, command::Op::KeepPositions(keep));
-        assert_eq!(checkpoint(), Some(expected));
-    }
-    home.say(group(1), user(1));
-    let (head, record) = (home.head(group(1)), StoredHome::default());
-    let first = owed(&*store, SHARD, &group(1), &head, &record);
-    assert_eq!(first.expect("reads"), 0);
 }

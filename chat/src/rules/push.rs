@@ -37,9 +37,11 @@ fn change_devices(
         return refuse(Code::TooLarge, detail);
     }
     group.require_self_group()?;
-    // Before version 18, the time of a retry is ignored. From then on, it is noted.
-    if change.retry_at_ms > 0 && group.supports(version::APPLY_18) {
-        return note_retry(group, change.retry_at_ms);
+    // Before version 18, the start of a wait is ignored. From then on, it is stored.
+    if let Some(since_ms) = change.waiting_since_ms
+        && group.supports(version::APPLY_18)
+    {
+        return set_waiting(group, since_ms);
     }
     // Before version 15, the claim of a token is ignored. From then on, a token has one owner.
     change.claimed &= group.supports(version::APPLY_15);
@@ -57,10 +59,10 @@ fn change_devices(
     done()
 }
 
-fn note_retry(group: &mut Group, at_ms: u64) -> Answer {
+fn set_waiting(group: &mut Group, since_ms: u64) -> Answer {
     let mut value: PushValue = group.row_or_default(RowKey::Push)?;
-    if !value.devices.is_empty() && at_ms > value.retry_at_ms {
-        (value.changed, value.retry_at_ms) = (group.timestamp_after(value.changed), at_ms);
+    if !value.devices.is_empty() && since_ms != value.waiting_since_ms {
+        (value.changed, value.waiting_since_ms) = (group.timestamp_after(value.changed), since_ms);
         group.put(RowKey::Push, value)?;
     }
     done()
@@ -90,8 +92,11 @@ fn update_devices(
     }
     let value = PushValue {
         changed: group.timestamp_after(before.changed),
+        waiting_since_ms: match devices.is_empty() {
+            true => 0,
+            false => before.waiting_since_ms,
+        },
         devices,
-        retry_at_ms: before.retry_at_ms,
     };
     group.put(RowKey::Push, value)
 }

@@ -16,6 +16,7 @@ use folkmoot_wire::proto::{Content, EntryHeader, Kind, MetaState, SealedEntry, S
 use folkmoot_wire::{Fault, GroupId};
 use prost::Message;
 use tokio::sync::watch;
+use tokio::time::Instant;
 
 /// Checks that the hook with this id may get events.
 ///
@@ -153,6 +154,12 @@ pub trait Consumer: Send + Sync + 'static {
     /// The stream repeats the events that the consumer did not take, after a growing pause. Other
     /// groups do not wait for them.
     async fn take(&self, events: &[Event]) -> Result<(), NotTaken>;
+
+    /// When the consumer took the oldest events that it still has only in memory. No shard stores a
+    /// position after them, so the next leader delivers them again.
+    fn unfinished_since(&self) -> Option<Instant> {
+        None
+    }
 
     /// Entries of a group up to this seq were deleted before the consumer took them.
     ///

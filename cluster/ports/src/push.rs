@@ -45,8 +45,9 @@ pub trait PushService: Debug + Send + Sync + 'static {
     /// When the directory or the home of the former owner cannot be reached.
     async fn claim(&self, user: UserId, target: &PushTarget) -> Result<(), Fault>;
 
-    /// Takes news for users whose home this node leads. Does not wait.
-    fn absent(&self, news: AbsentNews);
+    /// Takes news for users whose home this node leads. Does not wait. Returns false if the sender
+    /// must repeat them: the end of this leader would still lose some of their notifications.
+    fn absent(&self, news: AbsentNews) -> bool;
 }
 
 /// What the service needs from the cluster, beyond [`crate::ClusterPort`].
@@ -71,24 +72,12 @@ pub trait PushPort: Send + Sync + 'static {
     /// When the store fails, or the shard is unknown.
     fn users(&self, shard: ShardId, from: Bytes) -> Result<(Vec<UserId>, Bytes), Fault>;
 
-    /// The checkpoint of a shard that this node stores: the time, in milliseconds since 1970, from
-    /// which notifications may still wait in the memory of its leader.
-    ///
-    /// # Errors
-    /// When the store fails.
-    fn checkpoint(&self, shard: ShardId) -> Result<Option<u64>, Fault>;
-
-    /// Stores the checkpoint of a shard, unless it has a later one.
-    ///
-    /// # Errors
-    /// When the shard has no leader.
-    async fn set_checkpoint(&self, shard: ShardId, ms: u64) -> Result<(), Fault>;
-
-    /// Sends news to the node that leads the home of these users.
+    /// Sends news to the node that leads the home of these users. Returns its answer, as
+    /// [`PushService::absent`].
     ///
     /// # Errors
     /// `unavailable` when no leader can be reached.
-    async fn tell_absent(&self, news: AbsentNews) -> Result<(), Fault>;
+    async fn tell_absent(&self, news: AbsentNews) -> Result<bool, Fault>;
 
     /// Makes the user the owner of a token, unless another user than `former` owns it. Returns the
     /// owner afterwards.

@@ -5,12 +5,11 @@ use std::sync::{Arc, OnceLock, Weak};
 
 use async_trait::async_trait;
 use bytes::Bytes;
-use folkmoot_chat::events::{push_checkpoint, push_checkpoint_at};
 use folkmoot_ports::push::{Connected, PUSH_TOKEN_REALM, PushPort, PushService};
 use folkmoot_storage::{Keyspace, keys, log};
 use folkmoot_wire::proto::{
-    AbsentNews, ClaimPushToken, Command, Done, KeepPositions, SetSetting, Setting, command,
-    meta_command, node_reply, node_request, outcome,
+    AbsentNews, ClaimPushToken, Command, Done, SetSetting, Setting, command, meta_command,
+    node_reply, node_request, outcome,
 };
 use folkmoot_wire::{Code, Fault, NodeId, ShardId, UserId, limits};
 
@@ -49,21 +48,21 @@ impl AbsentUsers {
     /// `unavailable` when this node sends no notifications.
     pub fn answer(&self, news: AbsentNews) -> Result<node_reply::Reply, Fault> {
         match self.take(news) {
-            Ok(()) => Ok(node_reply::Reply::Done(Done {})),
+            Ok(true) => Ok(node_reply::Reply::Done(Done {})),
+            Ok(false) => Ok(node_reply::Reply::NewsWait(Done {})),
             Err(NotDone::NotLeader(hint)) => Ok(node_reply::Reply::NotLeader(hint)),
             Err(NotDone::Fault(fault)) => Err(fault),
         }
     }
 
-    fn take(&self, news: AbsentNews) -> Result<(), NotDone> {
+    fn take(&self, news: AbsentNews) -> Result<bool, NotDone> {
         leading_term(&self.shared.local_replicas, ShardId(news.shard))?;
         let service = self.service();
         let service = service.ok_or_else(|| NotDone::Fault(Code::Unavailable.into()))?;
-        service.absent(news);
-        Ok(())
+        Ok(service.absent(news))
     }
 
-    async fn tell(&self, node: NodeId, news: &AbsentNews) -> Result<(), NotDone> {
+    async fn tell(&self, node: NodeId, news: &AbsentNews) -> Result<bool, NotDone> {
         if node == self.shared.peers.me() {
             return self.take(news.clone());
         }
@@ -73,7 +72,8 @@ impl AbsentUsers {
             .peers
             .call_living(node, Class::Bulk, request, limits::RPC_DEADLINE);
         match call.await.map_err(NotDone::Fault)? {
-            node_reply::Reply::Done(Done {}) => Ok(()),
+            node_reply::Reply::Done(Done {}) => Ok(true),
+            node_reply::Reply::NewsWait(Done {}) => Ok(false),
             node_reply::Reply::NotLeader(hint) => Err(NotDone::NotLeader(hint)),
             _ => Err(NotDone::Fault(Code::Internal.into())),
         }
@@ -111,29 +111,12 @@ impl PushPort for AbsentUsers {
         Ok((users.collect(), next.unwrap_or_default()))
     }
 
-    fn checkpoint(&self, shard: ShardId) -> Result<Option<u64>, Fault> {
-        push_checkpoint(&*self.shared.store, shard).map_err(storage)
-    }
-
-    async fn set_checkpoint(&self, shard: ShardId, ms: u64) -> Result<(), Fault> {
-        let placement = self.shared.view.placement();
-        let shard = placement.shard(shard).ok_or(Code::Unavailable)?;
-        let keep = Command {
-            op: Some(command::Op::KeepPositions(KeepPositions {
-                positions: vec![push_checkpoint_at(ms)],
-                removed: Vec::new(),
-            })),
-            ..Command::default()
-        };
-        let outcomes = self.shared.router.propose(shard, vec![keep]).await?;
-        outcomes.into_iter().try_for_each(|o| judged(o).map(drop))
-    }
-
-    async fn tell_absent(&self, news: AbsentNews) -> Result<(), Fault> {
+    async fn tell_absent(&self, news: AbsentNews) -> Result<bool, Fault> {
         let (shard, news) = (ShardId(news.shard), &news);
         let tell = |node| self.tell(node, news);
-        ask_leader(&self.shared.local_replicas, &self.shared.view, shard, tell).await?;
-        Ok(())
+        let (_, is_done) =
+            ask_leader(&self.shared.local_replicas, &self.shared.view, shard, tell).await?;
+        Ok(is_done)
     }
 
     async fn claim_token(

@@ -7,6 +7,7 @@
 //! only the number of groups costs memory, however much a slow consumer lacks.
 
 mod backlog;
+mod reached;
 mod stream;
 
 use std::cmp::Reverse;
@@ -209,12 +210,12 @@ struct Reported {
 }
 
 impl Progress {
-    fn set(&self, backlog: &mut Backlog, error: &str) {
+    fn set(&self, backlog: &Backlog, error: &str, keep: Option<Position>) {
         let mut reported = self.0.lock();
         (reported.waiting, reported.behind_ms) = backlog.status();
         (reported.stuck, reported.stuck_groups) = backlog.stuck();
         error.clone_into(&mut reported.error);
-        reported.keep = backlog.next_kept().or(reported.keep);
+        reported.keep = keep.or(reported.keep);
     }
 }
 

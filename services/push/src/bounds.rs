@@ -11,8 +11,10 @@ pub(crate) struct Bounds {
     /// Groups whose messages wait.
     pub groups: usize,
     pub groups_at_once: usize,
-    /// News on the way to the homes of users. Beyond it, news are dropped.
+    /// News on the way to the homes of users, or waiting there. Further ones are sent later.
     pub telling: usize,
+    /// Groups whose messages wait for one unreachable home.
+    pub unreached_groups: usize,
     /// Users whose messages wait.
     pub users: usize,
     /// Users whose notifications are prepared, or wait for a place at their service.
@@ -28,7 +30,8 @@ impl Bounds {
         Self {
             groups: scaled(50_000),
             groups_at_once: scaled(32),
-            telling: scaled(2_000),
+            telling: scaled(20_000),
+            unreached_groups: scaled(10_000),
             users: scaled(PEOPLE),
             users_at_once: scaled(1_024),
             calls: scaled(512),

@@ -1,106 +1,142 @@
-//! Rebuilds what the users of a shard have not seen, from their read cursors and the logs of their
-//! groups, after the leader has changed or news did not arrive.
+//! Rebuilds the notifications that waited in the memory of a former leader: for a session in use, a
+//! quiet time or a push service. Only the start of the wait is stored with the user. The messages come
+//! from the read cursors and the logs of the user's groups.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::convert::Infallible;
-use std::ops::Range;
+use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
-use folkmoot_actions::{all_messages, kinds};
+use folkmoot_actions::all_messages;
 use folkmoot_crdt::hlc::Hlc;
 use folkmoot_ports::calls::group_of;
 use folkmoot_ports::events::Event;
-use folkmoot_ports::push::PushService;
 use folkmoot_ports::{ReadState, member_of};
-use folkmoot_wire::proto::{AbsentNews, GroupKind, QuietTime, SealedEntry, row};
+use folkmoot_wire::proto::{AbsentNews, GroupKind, SealedEntry, row};
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, Fault, GroupId, ShardId, UserId, limits, retry};
-use futures_util::future::join_all;
 use tokio::task::yield_now;
-use tokio::time::sleep;
+use tokio::time::{Instant, sleep, sleep_until};
+use tokio_util::task::AbortOnDropHandle;
 
+use crate::Push;
 use crate::audience::{needs_mention, wanted};
 use crate::gathered::Message;
-use crate::unseen::MESSAGES;
-use crate::{Push, quiet};
+use crate::unseen::{MESSAGES, Unseen};
 
-/// Users of a shard whose groups are read at the same time.
-const AT_ONCE: usize = 16;
-/// The first and the longest pause before a pass over the users. During the first one, the
-/// replicas of a node that has just started become current.
-const PAUSE: (Duration, Duration) = (Duration::from_secs(10), Duration::from_mins(10));
+/// How often to look for shards that this node has begun to lead.
+const LOOK: Duration = Duration::from_secs(2);
+/// The longest pause before a search for waiting users. During it, the replicas of a node that has
+/// just started become current.
+const PAUSE: Duration = Duration::from_secs(10);
 
 impl Push {
-    /// Finds the unread messages since this time. Repeats that until all homes of groups have
-    /// answered, or the messages are too old.
-    pub(crate) async fn catch_up(&self, shard: ShardId, since_ms: u64) {
-        let times = since_ms..self.cluster_port.wall_ms();
-        let mut pause = PAUSE.0;
-        while times.end > self.oldest_ms() {
-            sleep(retry::pause(pause, Duration::ZERO, self.random())).await;
-            let Err(fault) = self.catch_up_all(shard, &times).await else {
-                return;
-            };
-            tracing::info!(shard = shard.0, %fault, "cannot find all waiting push notifications now: trying again");
-            pause = (pause * 2).min(PAUSE.1);
+    /// Searches for waiting users once for each shard and term in which this node leads.
+    pub(crate) async fn look_after_shards(self: &Arc<Self>) {
+        let mut searches = BTreeMap::new();
+        loop {
+            let led = self.cluster.led_shards();
+            for (shard, term) in led.iter().copied() {
+                searches.entry((shard, term)).or_insert_with(|| {
+                    AbortOnDropHandle::new(tokio::spawn(Arc::clone(self).take_over(shard)))
+                });
+            }
+            searches.retain(|key, _| led.contains(key));
+            self.tickets.lock().forget_abandoned(Instant::now());
+            sleep_until(self.cluster_port.next_beat(LOOK)).await;
         }
     }
 
-    /// A user who fails does not stop the others.
-    async fn catch_up_all(&self, shard: ShardId, times: &Range<u64>) -> Result<(), Fault> {
-        let (mut from, mut result) = (Bytes::new(), Ok(()));
+    async fn take_over(self: Arc<Self>, shard: ShardId) {
+        loop {
+            sleep(retry::pause(PAUSE, Duration::ZERO, self.random())).await;
+            let Err(fault) = self.find_waiting_users(shard).await else {
+                return;
+            };
+            tracing::info!(shard = shard.0, %fault, "cannot find the waiting push notifications now: trying again");
+        }
+    }
+
+    /// Reads one row of each user from this node's store.
+    async fn find_waiting_users(&self, shard: ShardId) -> Result<(), Fault> {
+        self.cluster.confirm_leader(shard).await?;
+        let mut from = Bytes::new();
         loop {
             let (users, next) = self.cluster.users(shard, from)?;
-            for part in users.chunks(AT_ONCE) {
-                let all = part.iter().map(|user| self.catch_up_user(*user, times));
-                result = join_all(all).await.into_iter().fold(result, Result::and);
+            for user in users {
+                if self.push_value(user).await?.waiting_since_ms > 0 {
+                    let mut inbox = self.inbox.lock();
+                    inbox.put(user, Unseen::default(), Instant::now());
+                }
             }
             if next.is_empty() {
-                return result;
+                return Ok(());
             }
             from = next;
             yield_now().await;
         }
     }
 
-    async fn catch_up_user(&self, user: UserId, times: &Range<u64>) -> Result<(), Fault> {
-        let row = self.cluster_port.row(user.self_group(), RowKey::Push);
-        let retry_at_ms = match row.await?.and_then(|row| row.value) {
-            Some(row::Value::Push(value)) if !value.devices.is_empty() => value.retry_at_ms,
-            _ => return Ok(()),
-        };
-        let person = kinds::person(&*self.cluster_port, user).await?;
-        let times = match was_waiting(person.quiet_time.as_ref(), retry_at_ms, times.start) {
-            true => self.oldest_ms()..times.end,
-            false => self.oldest_ms().max(times.start)..times.end,
-        };
+    /// Adds the messages of a stored wait, unless `unseen` has them. Returns false if some of them
+    /// cannot be read now.
+    pub(crate) async fn catch_up(&self, user: UserId, stored_ms: u64, unseen: &mut Unseen) -> bool {
+        if stored_ms == 0 || !unseen.begins_after(stored_ms) {
+            return true;
+        }
+        let since_ms = stored_ms.max(self.oldest_ms());
+        if let Err(fault) = self.catch_up_user(user, since_ms, unseen).await
+            && since_ms == stored_ms
+        {
+            tracing::debug!(%fault, "cannot read all waiting messages of a user now: trying again");
+            return false;
+        }
+        unseen.waiting_since_ms = Some(stored_ms);
+        true
+    }
+
+    /// A group that fails does not stop the others.
+    async fn catch_up_user(
+        &self,
+        user: UserId,
+        since_ms: u64,
+        unseen: &mut Unseen,
+    ) -> Result<(), Fault> {
         let groups = self.listed_groups(user).await?;
         let states = self.cluster_port.inboxes(user, &groups).await;
         let mut result = Ok(());
         for (group, state) in groups.into_iter().zip(states) {
-            result = result.and(match state {
-                Some(state) => self.catch_up_group(user, group, &state, &times).await,
+            let found = match state {
+                Some(state) => self.waiting_news(user, group, &state, since_ms).await,
                 None => Err(Code::Unavailable.into()),
-            });
+            };
+            match found {
+                Ok(Some(news)) => {
+                    if let Some(news) = self.rings.without_followed(user, group, &news) {
+                        unseen.add(Unseen::of(group, &news, Instant::now()));
+                    }
+                }
+                Ok(None) => {}
+                Err(fault) => result = Err(fault),
+            }
         }
         result
     }
 
-    async fn catch_up_group(
+    async fn waiting_news(
         &self,
         user: UserId,
         group: GroupId,
         state: &ReadState,
-        times: &Range<u64>,
-    ) -> Result<(), Fault> {
+        since_ms: u64,
+    ) -> Result<Option<AbsentNews>, Fault> {
         let newest = Hlc::from_u64(state.head.as_ref().map_or(0, |head| head.hlc));
-        if newest.millis() < times.start || candidates(state, true).is_empty() {
-            return Ok(());
+        if newest.millis() < since_ms || candidates(state, true).is_empty() {
+            return Ok(None);
         }
         let port = &*self.cluster_port;
         let Ok(member) = member_of(port.row(group, RowKey::Member(user)).await?) else {
-            return Ok(());
+            return Ok(None);
         };
         let value = group_of(port.row(group, RowKey::Group).await?);
         let with_newest = !needs_mention(&value) || state.unread_at_all() > 0;
@@ -108,7 +144,7 @@ impl Push {
         for seqs in candidates(state, with_newest).chunks(limits::MESSAGES) {
             entries.extend(all_messages(port, group, seqs.to_vec()).await?.entries);
         }
-        let messages = unread_messages(group, entries, read_seq(state), times);
+        let messages = unread_messages(group, entries, read_seq(state), since_ms);
         let mut chosen = wanted(&value, &user, (&member, None), &messages);
         if value.threads_apart {
             let row = port.row(group, RowKey::Followed(user)).await?;
@@ -120,25 +156,18 @@ impl Push {
         let seqs: BTreeSet<u64> = chosen.map(|message| message.seq).collect();
         let newest_seqs = seqs.into_iter().rev().take(MESSAGES).collect();
         let contents = self.contents(group, newest_seqs).await?;
-        if !contents.is_empty() {
-            self.absent(AbsentNews {
-                group: group.to_bytes(),
-                name: match value.kind() {
-                    GroupKind::Direct => String::new(),
-                    _ => value.name,
-                },
-                messages: contents.into_values().collect(),
-                users: vec![user.to_bytes()],
-                ..AbsentNews::default()
-            });
+        if contents.is_empty() {
+            return Ok(None);
         }
-        Ok(())
+        Ok(Some(AbsentNews {
+            name: match value.kind() {
+                GroupKind::Direct => String::new(),
+                _ => value.name,
+            },
+            messages: contents.into_values().collect(),
+            ..AbsentNews::default()
+        }))
     }
-}
-
-/// Whether a notification about older messages may still have waited at the time `at_ms`.
-fn was_waiting(quiet_time: Option<&QuietTime>, retry_at_ms: u64, at_ms: u64) -> bool {
-    retry_at_ms >= at_ms || quiet_time.is_some_and(|time| quiet::remaining(time, at_ms).is_some())
 }
 
 fn read_seq(state: &ReadState) -> u64 {
@@ -162,12 +191,12 @@ fn candidates(state: &ReadState, with_newest: bool) -> Vec<u64> {
     seqs.into_iter().collect()
 }
 
-/// The messages that these entries announced within `times`, unless the cursor `read` covers them.
+/// The messages that these entries announced from `since_ms` on, unless the cursor `read` covers them.
 fn unread_messages(
     group: GroupId,
     entries: Vec<SealedEntry>,
     read: u64,
-    times: &Range<u64>,
+    since_ms: u64,
 ) -> Vec<Message> {
     let with_seq = |entry: SealedEntry| Some((entry.decode_header().ok()?.seq, entry));
     let entries: BTreeMap<u64, SealedEntry> = entries.into_iter().filter_map(with_seq).collect();
@@ -175,7 +204,7 @@ fn unread_messages(
     let events = entries.values().cloned();
     events
         .filter_map(|entry| Event::of(group, entry, other).ok().flatten())
-        .filter(|event| times.contains(&event.time_ms()))
+        .filter(|event| event.time_ms() >= since_ms)
         .filter_map(|event| Message::of(&event.header))
         .filter(|message| message.in_thread || message.seq > read)
         .collect()

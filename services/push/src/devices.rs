@@ -10,7 +10,7 @@ use base64::prelude::BASE64_URL_SAFE_NO_PAD;
 use folkmoot_actions::access::notified_devices;
 use folkmoot_ports::push::PUSH_TOKEN_REALM;
 use folkmoot_wire::proto::push_target::Service;
-use folkmoot_wire::proto::{ChangePush, PushDevice, PushTarget, Row, command, row};
+use folkmoot_wire::proto::{ChangePush, PushDevice, PushTarget, PushValue, Row, command, row};
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, Fault, UserId, limits};
 use ring::digest::{SHA256, digest};
@@ -27,8 +27,7 @@ impl Push {
     /// The devices to notify: none of a disabled user or of a session that is over, and none that
     /// another user has taken over.
     pub(crate) async fn devices(&self, user: UserId) -> Result<Vec<PushDevice>, Fault> {
-        let own = user.self_group();
-        let registered = devices_in(self.cluster_port.row(own, RowKey::Push).await?);
+        let registered = self.push_value(user).await?.devices;
         let registered = notified_devices(&*self.cluster_port, user, registered).await?;
         let mut devices = Vec::new();
         for device in registered {
@@ -77,7 +76,7 @@ impl Push {
             let row = self
                 .cluster_port
                 .row_at_home(owner.self_group(), RowKey::Push);
-            for device in devices_in(row.await?) {
+            for device in value_in(row.await?).devices {
                 if device.target.as_ref().and_then(hash_of).as_ref() == Some(&hash) {
                     self.remove_device(owner, &device).await?;
                 }
@@ -102,18 +101,23 @@ impl Push {
         }
     }
 
-    /// Tries to store when a failed notification is retried. After a failure, that retry tries again.
-    pub(crate) async fn note_retry(&self, user: UserId, retry_at_ms: u64) {
+    /// The registered devices, and the stored wait for their notifications.
+    pub(crate) async fn push_value(&self, user: UserId) -> Result<PushValue, Fault> {
+        let row = self.cluster_port.row(user.self_group(), RowKey::Push);
+        Ok(value_in(row.await?))
+    }
+
+    /// Stores the time of the oldest message that a device may lack; 0: none.
+    pub(crate) async fn store_wait(&self, user: UserId, since_ms: u64) -> Result<(), Fault> {
         // A shard before apply version 18 finds no device with this target, and changes nothing.
         let change = command::Op::ChangePush(ChangePush {
             target: Some(PushTarget::default()),
             ended: true,
-            retry_at_ms,
+            waiting_since_ms: Some(since_ms),
             ..ChangePush::default()
         });
-        if let Err(fault) = self.cluster_port.propose(user.self_group(), change).await {
-            tracing::debug!(%fault, "cannot store the time of a retry now");
-        }
+        self.cluster_port.propose(user.self_group(), change).await?;
+        Ok(())
     }
 
     /// Removes a device, unless it has registered another target since.
@@ -133,10 +137,10 @@ fn end_of(device: &PushDevice) -> ChangePush {
     }
 }
 
-fn devices_in(row: Option<Row>) -> Vec<PushDevice> {
+fn value_in(row: Option<Row>) -> PushValue {
     match row.and_then(|row| row.value) {
-        Some(row::Value::Push(value)) => value.devices,
-        _ => Vec::new(),
+        Some(row::Value::Push(value)) => value,
+        _ => PushValue::default(),
     }
 }
 

@@ -2,6 +2,7 @@
 //! reading get no notification, and several messages become one.
 
 use std::collections::{BTreeMap, VecDeque};
+use std::sync::Arc;
 
 use folkmoot_ports::events::shown_seq;
 use folkmoot_wire::proto::{EntryHeader, Kind};
@@ -19,6 +20,8 @@ const EDITED_MENTIONS: usize = 4 * limits::MENTIONS_MAX;
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub(crate) struct Message {
     pub seq: u64,
+    /// Of its entry, in milliseconds since 1970.
+    pub time_ms: u64,
     pub sender: Option<UserId>,
     pub mentions: Vec<UserId>,
     pub mentions_all: bool,
@@ -28,6 +31,8 @@ pub(crate) struct Message {
     pub in_thread: bool,
     /// An edit has added `mentions`, and notifies nobody else.
     pub is_edited: bool,
+    /// While it exists, the next leader of the group gets this message again.
+    pub hold: Option<Arc<()>>,
 }
 
 impl Message {
@@ -45,6 +50,7 @@ impl Message {
             } else {
                 header.target
             },
+            time_ms: header.hlc_ms(),
             thread: header.thread,
             in_thread: header.in_thread,
             is_edited: !is_news,
@@ -54,6 +60,7 @@ impl Message {
                 .collect(),
             mentions_all: header.mentions_all,
             is_scheduled: header.scheduled,
+            hold: None,
         })
     }
 

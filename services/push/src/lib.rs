@@ -5,13 +5,13 @@
 //! notification for all of it to each device, when the user has no session in use, or reads
 //! nothing in it for some minutes. A phone with a key gets a sealed one for each conversation.
 //!
-//! All of this waits in memory. A new leader rebuilds it from the log and the read cursors.
+//! All of this waits in memory. So that no change of a leader loses it, the home of a group stores no
+//! position after a message until the homes of the users have notified them, or stored that they wait.
 
 mod audience;
 mod badge;
 mod bounds;
 mod catch_up;
-mod checkpoint;
 mod devices;
 mod encrypted;
 mod gathered;
@@ -28,13 +28,14 @@ mod sealed;
 mod services;
 mod shown;
 mod token;
+mod unfinished;
 mod unseen;
 mod web_push;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 use std::sync::Arc;
-use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::atomic::AtomicU64;
 use std::time::Duration;
 
 use async_trait::async_trait;
@@ -53,11 +54,12 @@ use tokio::time::{Instant, sleep, sleep_until, timeout};
 use tokio_util::task::AbortOnDropHandle;
 
 use bounds::Bounds;
-use gathered::{Gathered, Message};
+use gathered::{GATHER, Gathered, Message};
 use recalls::Texts;
 use rings::Rings;
 use services::Services;
 use shown::Shown;
+use unfinished::{Holds, Tickets};
 use unseen::Inbox;
 use web_push::ClusterKey;
 
@@ -73,6 +75,10 @@ const KEY: &str = "push_key";
 const LOOK: Duration = Duration::from_millis(250);
 /// Users whose silent pushes are prepared at the same time; the same for recalls.
 const CHECKS_AT_ONCE: usize = 128;
+/// How often to ask the homes that news did not reach whether they are back.
+const PROBE: Duration = Duration::from_secs(5);
+/// A shard that has no position for notifications yet begins with the messages of this time.
+const FIRST_MS: u64 = 600_000;
 /// How long a new key may take to reach this node, and how often to look for it.
 const KEY_WAIT: (Duration, Duration) = (Duration::from_secs(5), Duration::from_millis(50));
 
@@ -89,6 +95,8 @@ pub struct Push {
     recalled: Mutex<Gathered>,
     texts: Mutex<Texts>,
     inbox: Mutex<Inbox>,
+    /// The users whom a task has taken out of the inbox.
+    looked_after: Mutex<BTreeSet<UserId>>,
     shown: Mutex<Shown>,
     rings: Rings,
     /// Limits the news that are sent to the homes of users at the same time.
@@ -98,12 +106,10 @@ pub struct Push {
     attempts: Mutex<BTreeMap<&'static str, Attempts>>,
     /// Number of users whose news did not reach their home.
     untold: AtomicU64,
-    /// The homes that this node must ask to catch up, each with the time since which they lack news.
-    unreached: Mutex<BTreeMap<ShardId, u64>>,
-    /// The same requests of other nodes, for the shards that this node leads.
-    missed: Mutex<BTreeMap<ShardId, u64>>,
-    /// When this node last took news or sent a notification.
-    active_ms: AtomicU64,
+    /// The messages of these news, by home.
+    unreached: Mutex<BTreeMap<ShardId, Gathered>>,
+    holds: Mutex<Holds>,
+    tickets: Mutex<Tickets>,
     is_paused: watch::Sender<bool>,
 }
 
@@ -142,6 +148,7 @@ impl Push {
             recalled: Mutex::new(Gathered::new(bounds.groups)),
             texts: Mutex::default(),
             inbox: Mutex::new(Inbox::new(bounds.users)),
+            looked_after: Mutex::default(),
             shown: Mutex::default(),
             rings: Rings::new(),
             telling: Arc::new(Semaphore::new(bounds.telling)),
@@ -150,8 +157,8 @@ impl Push {
             attempts: Mutex::default(),
             untold: AtomicU64::new(0),
             unreached: Mutex::default(),
-            missed: Mutex::default(),
-            active_ms: AtomicU64::new(0),
+            holds: Mutex::default(),
+            tickets: Mutex::default(),
             is_paused: watch::Sender::new(false),
         }))
     }
@@ -191,16 +198,51 @@ impl Push {
         let mut running = JoinSet::new();
         loop {
             sleep_until(self.cluster_port.next_beat(LOOK)).await;
-            while let Some((group, messages)) = self.next_group() {
-                make_room(&mut running, self.bounds.groups_at_once).await;
-                let push = Arc::clone(self);
-                running.spawn(async move {
-                    if let Err(fault) = push.tell_members(group, messages).await {
-                        tracing::info!(%group, %fault, "members of a group get no push notifications for some messages");
-                    }
-                });
+            while let Some(waiting) = self.next_group() {
+                self.start_telling(&mut running, waiting, None).await;
             }
         }
+    }
+
+    /// Gives the homes that answer again what their users still have not read.
+    async fn look_after_unreached(self: &Arc<Self>) {
+        let mut running = JoinSet::new();
+        loop {
+            sleep_until(self.cluster_port.next_beat(PROBE)).await;
+            let homes: Vec<ShardId> = self.unreached.lock().keys().copied().collect();
+            for home in homes {
+                let nothing = AbsentNews {
+                    shard: home.0,
+                    ..AbsentNews::default()
+                };
+                let exists = self.cluster_port.placement().shard(home).is_some();
+                if exists && self.cluster.tell_absent(nothing).await.is_err() {
+                    continue;
+                }
+                let groups = self.unreached.lock().remove(&home);
+                let Some(mut groups) = groups.filter(|_| exists) else {
+                    continue;
+                };
+                while let Some(waiting) = groups.take(Instant::now() + GATHER) {
+                    self.start_telling(&mut running, waiting, Some(home)).await;
+                }
+            }
+        }
+    }
+
+    async fn start_telling(
+        self: &Arc<Self>,
+        running: &mut JoinSet<()>,
+        (group, messages): (GroupId, Vec<Message>),
+        only_for: Option<ShardId>,
+    ) {
+        make_room(running, self.bounds.groups_at_once).await;
+        let push = Arc::clone(self);
+        running.spawn(async move {
+            if let Err(fault) = push.tell_members(group, messages, only_for).await {
+                tracing::info!(%group, %fault, "members of a group get no push notifications for some messages");
+            }
+        });
     }
 
     async fn look_after_users(self: &Arc<Self>) {
@@ -265,11 +307,6 @@ impl Push {
         }
     }
 
-    fn note_activity(&self) {
-        let now_ms = self.cluster_port.wall_ms();
-        self.active_ms.store(now_ms, Ordering::Relaxed);
-    }
-
     /// Older messages cause no notification.
     fn oldest_ms(&self) -> u64 {
         let keep_ms = unseen::KEEP.as_millis() as u64;
@@ -332,13 +369,6 @@ async fn make_room(running: &mut JoinSet<()>, at_once: usize) {
     }
 }
 
-/// Notes a time for a shard, unless it has an earlier one.
-fn note_earliest(times: &Mutex<BTreeMap<ShardId, u64>>, shard: ShardId, ms: u64) {
-    let mut times = times.lock();
-    let earliest = times.entry(shard).or_insert(ms);
-    *earliest = ms.min(*earliest);
-}
-
 #[async_trait]
 impl PushService for Push {
     async fn offer(&self) -> Result<PushOffer, Fault> {
@@ -360,14 +390,15 @@ impl PushService for Push {
         self.take_token(user, target).await
     }
 
-    fn absent(&self, news: AbsentNews) {
-        self.note_activity();
-        if news.missed_since_ms > 0 {
-            return note_earliest(&self.missed, ShardId(news.shard), news.missed_since_ms);
-        }
+    fn absent(&self, news: AbsentNews) -> bool {
         let Ok(group) = GroupId::from_slice(&news.group) else {
-            return;
+            return true;
         };
+        if let Some(is_finished) = self.tickets.lock().ask(news.ticket, Instant::now()) {
+            return is_finished;
+        }
+        let ticket =
+            (news.ticket != 0).then(|| self.tickets.lock().add(news.ticket, Instant::now()));
         let mut inbox = self.inbox.lock();
         for user in news
             .users
@@ -379,6 +410,7 @@ impl PushService for Push {
             } else if news.recalled.is_empty() {
                 if let Some(news) = self.rings.without_followed(user, group, &news) {
                     inbox.tell(user, group, &news, Instant::now());
+                    inbox.keep_ticket(&user, ticket.clone());
                 }
             } else {
                 inbox.forget(&user, &group, &news.recalled);
@@ -386,6 +418,7 @@ impl PushService for Push {
                 texts.recalled(user, group, &news.recalled, Instant::now());
             }
         }
+        ticket.is_none()
     }
 }
 
@@ -393,16 +426,19 @@ impl PushService for Push {
 #[async_trait]
 impl Consumer for Push {
     fn since_ms(&self) -> u64 {
-        (self.cluster_port.wall_ms()).saturating_sub(checkpoint::LAG_MS)
+        self.cluster_port.wall_ms().saturating_sub(FIRST_MS)
+    }
+
+    fn unfinished_since(&self) -> Option<Instant> {
+        self.holds.lock().oldest(Instant::now())
     }
 
     fn wants(&self, _: &GroupId, header: &EntryHeader) -> bool {
         Message::of(header).is_some() || matches!(header.kind(), Kind::Recall | Kind::Edit)
     }
 
-    /// The messages wait in memory, so a new leader gets those since the checkpoint again.
     async fn take(&self, events: &[Event]) -> Result<(), NotTaken> {
-        self.note_activity();
+        let hold = self.holds.lock().hold(Instant::now());
         let since = self.oldest_ms();
         let new = |header: &EntryHeader| Hlc::from_u64(header.hlc).millis() >= since;
         let mut gathered = self.gathered.lock();
@@ -412,6 +448,7 @@ impl Consumer for Push {
                 Kind::Recall => {
                     let message = Message {
                         seq: event.header.target,
+                        hold: Some(Arc::clone(&hold)),
                         ..Message::default()
                     };
                     let mut recalled = self.recalled.lock();
@@ -420,7 +457,8 @@ impl Consumer for Push {
                 _ => {}
             }
             self.rings.note_entry(event.group, &event.header);
-            if let Some(message) = Message::of(&event.header) {
+            if let Some(mut message) = Message::of(&event.header) {
+                message.hold = Some(Arc::clone(&hold));
                 gathered.add(event.group, message, Instant::now());
             }
         }

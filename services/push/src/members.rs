@@ -15,11 +15,11 @@ use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Fault, GroupId, ShardId, UserId, limits, retry};
 use prost::Message as _;
 use tokio::task::yield_now;
-use tokio::time::sleep;
+use tokio::time::{Instant, sleep};
 
 use crate::Push;
 use crate::audience::{needs_mention, possibly_shown, wanted};
-use crate::gathered::Message;
+use crate::gathered::{GATHER, Gathered, Message};
 use crate::unseen::KEEP;
 
 /// Longest text in a notification, in bytes.
@@ -33,6 +33,8 @@ const AGAIN: [Duration; 4] = [
     Duration::from_secs(20),
     Duration::from_secs(60),
 ];
+/// The first and the longest pause before news are repeated to a home that has them only in memory.
+const REPEAT: (Duration, Duration) = (Duration::from_secs(2), Duration::from_secs(30));
 
 /// The news for members of one group.
 struct News {
@@ -44,19 +46,24 @@ struct News {
     /// Users by home, and by the messages that they should see.
     users: BTreeMap<(ShardId, Vec<usize>), Vec<Bytes>>,
     count: usize,
+    /// If set, other homes have got these news already.
+    only_for: Option<ShardId>,
 }
 
 impl Push {
-    /// Tells the members who have not read these messages.
+    /// Tells the members who have not read these messages, or only those with one home.
     pub(crate) async fn tell_members(
         self: &Arc<Self>,
         group: GroupId,
         mut messages: Vec<Message>,
+        only_for: Option<ShardId>,
     ) -> Result<(), Fault> {
         let row = self.cluster_port.row(group, RowKey::Group).await?;
         let Some(row::Value::Group(value)) = row.and_then(|row| row.value) else {
             return Ok(());
         };
+        let oldest_ms = self.oldest_ms();
+        messages.retain(|message| message.time_ms >= oldest_ms);
         if needs_mention(&value) {
             messages
                 .retain(|one| one.mentions_somebody() || (value.threads_apart && one.thread > 0));
@@ -68,8 +75,8 @@ impl Push {
         for (message, content) in messages.iter_mut().zip(contents.values()) {
             (message.thread, message.in_thread) = (content.thread, content.in_thread);
         }
-        self.tell(group, value, messages, contents.into_values().collect())
-            .await
+        let contents = contents.into_values().collect();
+        self.tell(group, value, messages, contents, only_for).await
     }
 
     /// Tells the members whom these recalled messages may have notified, unless they have read them.
@@ -93,7 +100,7 @@ impl Push {
         let recent = headers.filter(|header| header.hlc_ms() >= since_ms);
         let mut messages: Vec<Message> = recent.filter_map(|header| Message::of(&header)).collect();
         messages.sort_by_key(|message| message.seq);
-        self.tell(group, value, messages, Vec::new()).await
+        self.tell(group, value, messages, Vec::new(), None).await
     }
 
     async fn tell(
@@ -102,6 +109,7 @@ impl Push {
         value: GroupValue,
         messages: Vec<Message>,
         contents: Vec<NewMessage>,
+        only_for: Option<ShardId>,
     ) -> Result<(), Fault> {
         let for_readers = messages
             .iter()
@@ -119,6 +127,7 @@ impl Push {
             contents,
             users: BTreeMap::new(),
             count: 0,
+            only_for,
         };
         match is_for_all {
             true => self.find_all(&mut news, newest).await?,
@@ -263,6 +272,7 @@ impl Push {
         let home = placement.shard_of_slot(user.region(), user.slot());
         if let Some(home) = home
             && !wanted.is_empty()
+            && news.only_for.is_none_or(|only| only == home.id)
         {
             let users = news.users.entry((home.id, wanted)).or_default();
             users.push(user.to_bytes());
@@ -273,10 +283,10 @@ impl Push {
     /// Sends the collected news. Does not wait.
     fn send(self: &Arc<Self>, news: &mut News) {
         news.count = 0;
-        for ((home, messages), users) in std::mem::take(&mut news.users) {
-            let recalled = messages.iter().filter(|_| news.contents.is_empty());
-            let recalled = recalled.filter_map(|at| Some(news.messages.get(*at)?.seq));
-            let messages = messages.iter().filter_map(|at| news.contents.get(*at));
+        for ((home, chosen), users) in std::mem::take(&mut news.users) {
+            let messages = chosen.iter().filter_map(|at| news.messages.get(*at));
+            let messages: Vec<Message> = messages.cloned().collect();
+            let contents = chosen.iter().filter_map(|at| news.contents.get(*at));
             let name = match news.value.kind() {
                 GroupKind::Direct => String::new(),
                 _ => news.value.name.clone(),
@@ -285,17 +295,21 @@ impl Push {
                 shard: home.0,
                 group: news.group.to_bytes(),
                 name,
-                messages: messages.cloned().collect(),
-                recalled: recalled.collect(),
+                messages: contents.cloned().collect(),
+                time_ms: messages.iter().map(|one| one.time_ms).min().unwrap_or(0),
                 users,
                 ..AbsentNews::default()
             };
+            match news.contents.is_empty() {
+                true => told.recalled = messages.iter().map(|one| one.seq).collect(),
+                false => told.ticket = self.random(),
+            }
             // Only the newest message is ever shown.
             for earlier in told.messages.iter_mut().rev().skip(1) {
                 (earlier.header, earlier.body) = Default::default();
             }
             let Ok(place) = Arc::clone(&self.telling).try_acquire_owned() else {
-                self.note_unreached(news.group, &told);
+                self.note_unreached(news.group, &told, messages);
                 tracing::info!(
                     shard = home.0,
                     "users get push notifications late: too much news waits for unreachable homes"
@@ -304,23 +318,32 @@ impl Push {
             };
             let (push, group) = (Arc::clone(self), news.group);
             tokio::spawn(async move {
-                push.tell_home(group, told).await;
+                push.tell_home(group, told, messages).await;
                 drop(place);
             });
         }
     }
 
-    async fn tell_home(&self, group: GroupId, mut news: AbsentNews) {
-        let mut pauses = AGAIN.iter();
-        while let Err(fault) = self.cluster.tell_absent(news.clone()).await {
-            let Some(pause) = pauses.next() else {
-                let users = news.users.len();
-                self.note_unreached(group, &news);
-                tracing::info!(shard = news.shard, users, %fault, "users get push notifications late: their home is unreachable");
-                return;
+    /// Repeats news until the home has sent their notifications, or has stored that they wait.
+    async fn tell_home(&self, group: GroupId, mut news: AbsentNews, messages: Vec<Message>) {
+        let (mut pauses, start) = (AGAIN.iter(), Instant::now());
+        while start.elapsed() < KEEP {
+            let answer = self.cluster.tell_absent(news.clone()).await;
+            let is_recent = answer.is_ok() && start.elapsed() < GATHER;
+            let pause = match answer {
+                Ok(true) => return,
+                Ok(false) => (start.elapsed() / 2).clamp(REPEAT.0, REPEAT.1),
+                Err(fault) => {
+                    let Some(pause) = pauses.next() else {
+                        let users = news.users.len();
+                        tracing::info!(shard = news.shard, users, %fault, "users get push notifications late: their home is unreachable");
+                        return self.note_unreached(group, &news, messages);
+                    };
+                    retry::pause(*pause, Duration::ZERO, self.random())
+                }
             };
-            sleep(retry::pause(*pause, Duration::ZERO, self.random())).await;
-            if !news.recalled.is_empty() {
+            sleep(pause).await;
+            if is_recent || !news.recalled.is_empty() {
                 continue;
             }
             // The senders may have recalled or edited the messages in this time.
@@ -329,6 +352,19 @@ impl Push {
                 Ok(current) if current.is_empty() => return,
                 Ok(current) => news.messages = current.into_values().collect(),
                 Err(_) => {}
+            }
+        }
+    }
+
+    /// Keeps the messages of news that did not reach their home, until it answers again.
+    fn note_unreached(&self, group: GroupId, news: &AbsentNews, messages: Vec<Message>) {
+        self.note_untold(news.users.len());
+        if news.recalled.is_empty() {
+            let mut homes = self.unreached.lock();
+            let groups = homes.entry(ShardId(news.shard));
+            let groups = groups.or_insert_with(|| Gathered::new(self.bounds.unreached_groups));
+            for message in messages {
+                groups.add(group, message, Instant::now());
             }
         }
     }

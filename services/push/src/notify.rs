@@ -28,6 +28,8 @@ use crate::unseen::{Conversation, Failure, KEEP, Unseen};
 const LOOK_AGAIN: Duration = Duration::from_secs(5);
 /// How often to check whether a quiet time still lasts: the user may end it early.
 pub(crate) const QUIET_CHECK: Duration = Duration::from_mins(5);
+/// How often to look for waiting messages again while the home of a group is unreachable.
+const CATCH_UP_AGAIN: Duration = Duration::from_mins(1);
 /// News that arrived within this time come from the home of the group, which knows that the user
 /// has not read them.
 const FRESH: Duration = Duration::from_secs(3);
@@ -35,34 +37,75 @@ const FRESH: Duration = Duration::from_secs(3);
 /// no further attempt.
 const PAUSE: (Duration, Duration) = (Duration::from_secs(5), Duration::from_hours(1));
 const GIVE_UP: Duration = Duration::from_hours(24);
-/// The checkpoint covers the retries of this time after the first failure. Later ones are stored.
-const EARLY_RETRIES: Duration = Duration::from_secs(30);
 
 impl Push {
     /// Notifies a user, unless they use a session or have read everything. Puts back what counts
     /// for later notifications.
     pub(crate) async fn look_after(&self, user: UserId, mut unseen: Unseen) {
         let now = Instant::now();
-        let latest = unseen.latest().unwrap_or(now);
-        if now >= latest + KEEP {
-            return;
-        }
         let is_connected = match self.cluster.connected(&user) {
             Connected::Elsewhere => return,
             Connected::Away => false,
             Connected::InUse | Connected::Unknown => true,
         };
-        if is_connected && unseen.waits_for_session(now) {
+        if is_connected && unseen.is_stored && unseen.waits_for_session(now) {
             return self.inbox.lock().put(user, unseen, now + LOOK_AGAIN);
         }
-        match self.notify(user, &mut unseen, is_connected).await {
+        let is_alone = self.looked_after.lock().insert(user);
+        match self
+            .notify_or_store(user, &mut unseen, is_connected, is_alone)
+            .await
+        {
             Ok(Some(again)) => self.inbox.lock().put(user, unseen, again),
             Ok(None) => {}
             Err(fault) => {
-                tracing::debug!(%fault, "cannot read the devices of a user now: trying again");
+                tracing::debug!(%fault, "cannot look after the notifications of a user now: trying again");
                 self.inbox.lock().put(user, unseen, now + LOOK_AGAIN);
             }
         }
+        if is_alone {
+            self.looked_after.lock().remove(&user);
+        }
+    }
+
+    /// As [`Push::notify`]. Continues the wait that a former leader has stored, and stores when a wait
+    /// begins or ends. A notification that leaves at once costs no write.
+    async fn notify_or_store(
+        &self,
+        user: UserId,
+        unseen: &mut Unseen,
+        is_connected: bool,
+        is_alone: bool,
+    ) -> Result<Option<Instant>, Fault> {
+        unseen.is_stored = false;
+        let stored = self.push_value(user).await?;
+        if !is_alone && stored.waiting_since_ms > 0 {
+            // Another task has the messages of this wait, and may be sending them.
+            return Ok(Some(Instant::now() + LOOK_AGAIN));
+        }
+        let is_complete = self.catch_up(user, stored.waiting_since_ms, unseen).await;
+        let now = Instant::now();
+        let mut again = if unseen.latest().is_none_or(|latest| now >= latest + KEEP) {
+            None
+        } else if is_connected && unseen.waits_for_session(now) {
+            Some(now + LOOK_AGAIN)
+        } else {
+            self.notify(user, unseen, is_connected).await?
+        };
+        if again.is_none() {
+            *unseen = Unseen::default();
+        }
+        unseen.waiting_since_ms = unseen.waiting_since_ms.filter(|_| unseen.is_waiting());
+        let since_ms = unseen.waiting_since_ms.unwrap_or(0);
+        if !is_complete {
+            // The stored wait stays, and it includes all later messages.
+            again = again.into_iter().chain([now + CATCH_UP_AGAIN]).min();
+        } else if since_ms != stored.waiting_since_ms && !stored.devices.is_empty() {
+            self.store_wait(user, since_ms).await?;
+        }
+        unseen.is_stored = true;
+        unseen.tickets.clear();
+        Ok(again)
     }
 
     /// Returns when to look after the user again. `None`: there is nothing to tell.
@@ -106,12 +149,6 @@ impl Push {
         let now = Instant::now();
         let failures = self.send_all(user, &devices, &readers, &shown, &unseen.failures);
         let failures = failures.await;
-        self.note_activity();
-        if let Some(at) = retry_to_store(&unseen.failures, &failures) {
-            let pause_ms = at.saturating_duration_since(now).as_millis() as u64;
-            self.note_retry(user, self.cluster_port.wall_ms() + pause_ms)
-                .await;
-        }
         let again = failures.values().map(|failure| failure.again).min();
         unseen.notified(failures);
         let forgets = unseen.latest().unwrap_or(now) + KEEP;
@@ -331,18 +368,6 @@ fn is_read(message: &NewMessage, state: &ReadState) -> bool {
         true => thread.is_some_and(|thread| thread.off && thread.last >= message.seq),
         false => state.cursor.is_some_and(|cursor| cursor.seq >= message.seq),
     }
-}
-
-/// The last of the newly planned retries that a new leader would not know of.
-fn retry_to_store(
-    before: &BTreeMap<u64, Failure>,
-    after: &BTreeMap<u64, Failure>,
-) -> Option<Instant> {
-    let new = after.iter().filter(|(device, failure)| {
-        let is_known = (before.get(*device)).is_some_and(|known| known.again == failure.again);
-        !is_known && failure.again > failure.first + EARLY_RETRIES
-    });
-    new.map(|(_, failure)| failure.again).max()
 }
 
 /// When to try again; `None`: the device needs no further attempt.

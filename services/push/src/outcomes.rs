@@ -52,6 +52,10 @@ impl Push {
         }
     }
 
+    pub(crate) fn note_untold(&self, users: usize) {
+        self.untold.fetch_add(users as u64, Ordering::Relaxed);
+    }
+
     /// The numbers for metrics.
     #[must_use]
     pub fn stats(&self) -> PushStats {

@@ -42,8 +42,8 @@ const COPY_WAIT: (Duration, usize) = (Duration::from_millis(100), 30);
 const LOOK: Duration = Duration::from_secs(2);
 
 enum Step {
-    /// At the home of the group: its message, and whom it mentions.
-    Started(GroupId, u64, Vec<Bytes>),
+    /// At the home of the group: the seq and the time of its message, and whom it mentions.
+    Started(GroupId, (u64, u64), Vec<Bytes>),
     /// At the home of the user.
     Rung(UserId, GroupId, AbsentNews),
 }
@@ -68,7 +68,11 @@ impl Rings {
     /// Takes each new entry of the groups that this node leads.
     pub fn note_entry(&self, group: GroupId, header: &EntryHeader) {
         if header.kind() == Kind::Message && header.holds & holds::CALL != 0 {
-            let started = Step::Started(group, header.seq, header.mentions.clone());
+            let started = Step::Started(
+                group,
+                (header.seq, header.hlc_ms()),
+                header.mentions.clone(),
+            );
             _ = self.steps.try_send(started);
         }
     }
@@ -77,6 +81,7 @@ impl Rings {
         let news = AbsentNews {
             name: news.name.clone(),
             messages: news.messages.clone(),
+            time_ms: news.time_ms,
             ..AbsentNews::default()
         };
         _ = self.steps.try_send(Step::Rung(user, group, news));
@@ -108,7 +113,7 @@ impl Push {
             let push = Arc::clone(self);
             running.spawn(async move {
                 let done = match step {
-                    Step::Started(group, seq, users) => push.tell_rung(group, seq, users).await,
+                    Step::Started(group, at, users) => push.tell_rung(group, at, users).await,
                     Step::Rung(user, group, news) => push.ring(user, group, news).await,
                 };
                 if let Err(fault) = done {
@@ -118,7 +123,12 @@ impl Push {
         }
     }
 
-    async fn tell_rung(&self, group: GroupId, seq: u64, users: Vec<Bytes>) -> Result<(), Fault> {
+    async fn tell_rung(
+        &self,
+        group: GroupId,
+        (seq, time_ms): (u64, u64),
+        users: Vec<Bytes>,
+    ) -> Result<(), Fault> {
         let value = group_of(self.cluster_port.row(group, RowKey::Group).await?);
         if value
             .call
@@ -141,6 +151,7 @@ impl Push {
             },
             messages: Vec::from_iter(self.contents(group, vec![seq]).await?.into_values()),
             is_ring: true,
+            time_ms,
             ..AbsentNews::default()
         };
         let told = homes.into_iter().map(|(home, users)| {
@@ -150,7 +161,8 @@ impl Push {
                 ..news.clone()
             })
         });
-        join_all(told).await.into_iter().collect()
+        let answers = join_all(told).await;
+        answers.into_iter().try_for_each(|answer| answer.map(drop))
     }
 
     async fn ring(&self, user: UserId, group: GroupId, news: AbsentNews) -> Result<(), Fault> {

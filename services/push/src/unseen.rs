@@ -3,6 +3,7 @@
 //! from there.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
 use std::time::Duration;
 
 use folkmoot_wire::proto::{AbsentNews, NewMessage};
@@ -118,9 +119,42 @@ pub(crate) struct Unseen {
     pub failures: BTreeMap<u64, Failure>,
     /// Since when a session of the user holds the next notification back.
     pub held_since: Option<Instant>,
+    /// The time of the oldest message that a device may still lack, in milliseconds since 1970.
+    pub waiting_since_ms: Option<u64>,
+    /// The home has stored that time since the last news.
+    pub is_stored: bool,
+    /// While one exists, the home of a group repeats its news to the next leader.
+    pub tickets: Vec<Arc<()>>,
 }
 
 impl Unseen {
+    pub fn of(group: GroupId, news: &AbsentNews, now: Instant) -> Self {
+        let messages = news.messages.iter();
+        let conversation = Conversation {
+            name: news.name.clone(),
+            messages: messages.map(|one| (one.seq, one.clone())).collect(),
+            at: Some(now),
+            notified: 0,
+        };
+        let mut unseen = Self {
+            waiting_since_ms: Some(news.time_ms).filter(|ms| *ms > 0),
+            ..Self::default()
+        };
+        let conversations = &mut unseen.conversations;
+        conversations.entry(group).or_default().add(conversation);
+        unseen
+    }
+
+    /// Whether a device still lacks a notification.
+    pub fn is_waiting(&self) -> bool {
+        !self.failures.is_empty() || self.conversations.values().any(Conversation::has_news)
+    }
+
+    /// Whether a wait that is stored with this time includes messages that this leader lacks.
+    pub fn begins_after(&self, stored_ms: u64) -> bool {
+        self.waiting_since_ms.is_none_or(|ms| ms > stored_ms)
+    }
+
     /// When the newest message arrived here.
     pub fn latest(&self) -> Option<Instant> {
         self.conversations.values().filter_map(|one| one.at).max()
@@ -146,7 +180,7 @@ impl Unseen {
         self.held_since = None;
     }
 
-    fn add(&mut self, newer: Self) {
+    pub fn add(&mut self, newer: Self) {
         for (group, conversation) in newer.conversations {
             self.conversations
                 .entry(group)
@@ -162,6 +196,10 @@ impl Unseen {
         }
         self.held_since = self.held_since.or(newer.held_since);
         self.failures.extend(newer.failures);
+        let times = [self.waiting_since_ms, newer.waiting_since_ms];
+        self.waiting_since_ms = times.into_iter().flatten().min();
+        self.is_stored &= newer.is_stored;
+        self.tickets.extend(newer.tickets);
     }
 }
 
@@ -197,17 +235,14 @@ impl Inbox {
 
     /// Takes news for one user.
     pub fn tell(&mut self, user: UserId, group: GroupId, news: &AbsentNews, now: Instant) {
-        let messages = news.messages.iter();
-        let conversation = Conversation {
-            name: news.name.clone(),
-            messages: messages.map(|one| (one.seq, one.clone())).collect(),
-            at: Some(now),
-            notified: 0,
-        };
-        let mut unseen = Unseen::default();
-        let conversations = &mut unseen.conversations;
-        conversations.entry(group).or_default().add(conversation);
-        self.put(user, unseen, now + GATHER);
+        self.put(user, Unseen::of(group, news, now), now + GATHER);
+    }
+
+    /// Keeps the ticket of a user's news until they are sent, or their wait is stored.
+    pub fn keep_ticket(&mut self, user: &UserId, ticket: Option<Arc<()>>) {
+        if let Some((_, unseen)) = self.people.get_mut(user) {
+            unseen.tickets.extend(ticket);
+        }
     }
 
     /// Forgets recalled messages, so that later notifications neither show nor count them.
@@ -254,8 +289,7 @@ impl Inbox {
             && let Some((_, user)) = self.due.pop_last()
             && let Some((_, unseen)) = self.people.remove(&user)
         {
-            let has_news = unseen.conversations.values().any(Conversation::has_news);
-            self.dropped += u64::from(has_news || !unseen.failures.is_empty());
+            self.dropped += u64::from(unseen.is_waiting());
         }
     }
 }

@@ -266,7 +266,7 @@ fn value(key: RowKey) -> impl Strategy<Value = Value> {
                 }),
                 RowKey::Push => Value::Push(PushValue {
                     changed: seq,
-                    retry_at_ms: other,
+                    waiting_since_ms: other,
                     devices: vec![PushDevice {
                         device: other,
                         ..PushDevice::default()

@@ -244,25 +244,29 @@ fn a_device_is_claimed_when_it_registers_after_the_upgrade() {
 }
 
 #[test]
-fn a_planned_retry_is_stored_and_changes_no_device() {
+fn a_wait_is_stored_until_it_ends_or_no_device_is_left() {
     let mut home = home();
-    let note = |home: &mut Home, retry_at_ms| {
-        let retry = command::Op::ChangePush(ChangePush {
+    let wait = |home: &mut Home, since_ms: u64| {
+        let op = command::Op::ChangePush(ChangePush {
             target: Some(PushTarget::default()),
             ended: true,
-            retry_at_ms,
+            waiting_since_ms: Some(since_ms),
             ..ChangePush::default()
         });
         let own = Some(user(1).self_group());
-        assert_eq!(got(&home.quiet(own, retry)), Got::Done);
-        (value(home).retry_at_ms, devices(home))
+        assert_eq!(got(&home.quiet(own, op)), Got::Done);
+        (value(home).waiting_since_ms, devices(home))
     };
     assert_eq!(change(&mut home, 0, target("a"), false), Got::Done);
-    assert_eq!(note(&mut home, 7), (0, vec![0]), "an older shard");
+    assert_eq!(wait(&mut home, 7), (0, vec![0]), "an older shard");
     home.raise(version::APPLY);
-    assert_eq!(note(&mut home, 7), (7, vec![0]));
-    assert_eq!(change(&mut home, 2, target("b"), false), Got::Done);
-    assert_eq!(note(&mut home, 5), (7, vec![0, 2]), "a late command");
+    for since_ms in [7, 0, 5] {
+        assert_eq!(wait(&mut home, since_ms), (since_ms, vec![0]));
+    }
+    assert_eq!(change(&mut home, 0, target("b"), false), Got::Done);
+    assert_eq!(value(&home).waiting_since_ms, 5);
+    assert_eq!(change(&mut home, 0, None, false), Got::Done);
+    assert_eq!(wait(&mut home, 7), (0, Vec::new()));
 }
 
 #[test]

@@ -3,9 +3,9 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use folkmoot_chat::events::{Start, first_missing, kept_positions, push_checkpoint};
+use folkmoot_chat::events::{Start, first_missing, kept_positions};
 use folkmoot_chat::{away, home_record};
-use folkmoot_ports::events::{Consumer, ConsumerId, Event, NotTaken, PUSH};
+use folkmoot_ports::events::{Consumer, ConsumerId, Event, NotTaken};
 use folkmoot_storage::keys::slots::has_slot;
 use folkmoot_storage::{Keyspace, StoreError, keys, log};
 use folkmoot_wire::proto::EventPlace;
@@ -16,6 +16,7 @@ use tokio::sync::broadcast::error::RecvError;
 use tokio::time::{Instant, interval, sleep_until};
 
 use super::backlog::{Backlog, Failure};
+use super::reached::Reached;
 use super::{EventStream, Progress};
 use crate::read::local_reads::storage;
 use crate::replica::change_feed::NewEntries;
@@ -83,13 +84,6 @@ impl Stream {
     }
 
     fn start(&self) -> Result<Start, StoreError> {
-        // Entries before the position may have waited in the memory of the former leader. The
-        // checkpoint is too late only if that leader's clock was ahead.
-        if self.id == PUSH
-            && let Some(ms) = push_checkpoint(&*self.of.store, self.of.voter.id)?
-        {
-            return Ok(Start::Since(ms.min(self.consumer.since_ms())));
-        }
         let kept = kept_positions(&*self.of.store, self.of.voter.id)?;
         let mut kept = kept.into_iter();
         Ok(match kept.find(|(id, _)| *id == self.id) {
@@ -106,7 +100,7 @@ impl Stream {
     async fn work(&self, mut news: broadcast::Receiver<Arc<NewEntries>>, mut backlog: Backlog) {
         let mut deliveries = FuturesUnordered::new();
         let mut report = interval(REPORT_EVERY);
-        let mut error = String::new();
+        let (mut error, mut reached) = (String::new(), Reached::default());
         loop {
             while let Some((group, entries)) = backlog.next(Instant::now()) {
                 deliveries.push(self.deliver(group, entries));
@@ -126,7 +120,11 @@ impl Stream {
                     for event in self.skipped(|_| true) {
                         backlog.skipped(&event);
                     }
-                    self.progress.set(&mut backlog, &error);
+                    if let Some(position) = backlog.next_kept() {
+                        reached.add(position, Instant::now());
+                    }
+                    let keep = reached.take_before(self.consumer.unfinished_since());
+                    self.progress.set(&backlog, &error, keep);
                 }
                 () = async {}, if backlog.scan().is_some() => {
                     if let Err(error) = self.scan(&mut backlog) {

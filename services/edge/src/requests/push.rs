@@ -41,7 +41,7 @@ pub(super) async fn set(session: &Session, request: SetPush) -> Result<server_fr
         ended: false,
         claimed,
         session: session.recipient.account_session.map_or(0, |own| own.id),
-        retry_at_ms: 0,
+        waiting_since_ms: None,
         creator: creator_of(&session.token_creator)?.map(Box::new),
     });
     let own = session.user.self_group();

@@ -5,20 +5,6 @@ use prost::Message as _;
 use super::*;
 
 #[test]
-fn a_quiet_time_or_a_planned_retry_reaches_back_before_the_checkpoint() {
-    let hour_ms = 3_600_000;
-    let night = QuietTime {
-        from_minute: 60,
-        to_minute: 7 * 60,
-        ..QuietTime::default()
-    };
-    assert!(was_waiting(Some(&night), 0, 6 * hour_ms));
-    assert!(!was_waiting(Some(&night), 0, 8 * hour_ms));
-    assert!(was_waiting(None, 9 * hour_ms, 8 * hour_ms));
-    assert!(!was_waiting(None, 7 * hour_ms, 8 * hour_ms));
-}
-
-#[test]
 fn only_unread_entries_are_read_and_their_number_is_bounded() {
     let state = |read| ReadState {
         head: Some(Head {
@@ -48,7 +34,7 @@ fn only_unread_entries_are_read_and_their_number_is_bounded() {
 }
 
 #[test]
-fn only_unread_news_since_the_checkpoint_are_found() {
+fn only_unread_news_since_the_start_of_the_wait_are_found() {
     let message = |seq| EntryHeader {
         seq,
         hlc: Hlc::from_parts(seq * 10, 0).as_u64(),
@@ -67,7 +53,7 @@ fn only_unread_news_since_the_checkpoint_are_found() {
         ..SealedEntry::default()
     });
     let group = GroupId::new(RegionId(1), Slot(1), [1; 11]);
-    let found = unread_messages(group, entries.collect(), 4, &(20..70));
+    let found = unread_messages(group, entries.collect(), 4, 20);
     let seqs: Vec<u64> = found.iter().map(|message| message.seq).collect();
-    assert_eq!(seqs, [3, 6]);
+    assert_eq!(seqs, [3, 6, 7]);
 }

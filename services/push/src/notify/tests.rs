@@ -58,22 +58,3 @@ fn a_reply_is_read_in_its_thread_and_not_by_the_cursor() {
     assert!(is_read(&reply(false), &state(20, 8, false)));
     assert!(!is_read(&reply(false), &state(1, 8, true)));
 }
-
-#[test]
-fn only_a_new_and_late_retry_is_stored() {
-    let first = Instant::now();
-    let planned = |again| {
-        let failure = Failure {
-            first,
-            count: 1,
-            again,
-            missed: None,
-        };
-        BTreeMap::from([(7, failure)])
-    };
-    let (early, late) = (first + EARLY_RETRIES, first + EARLY_RETRIES * 2);
-    assert_eq!(retry_to_store(&BTreeMap::new(), &planned(early)), None);
-    assert_eq!(retry_to_store(&planned(early), &planned(late)), Some(late));
-    assert_eq!(retry_to_store(&planned(late), &planned(late)), None);
-    assert_eq!(retry_to_store(&planned(late), &BTreeMap::new()), None);
-}

@@ -121,3 +121,25 @@ fn a_replaced_user_counts_as_dropped_unless_notified() {
     inbox.tell(user(3), group(1), &news([1]), start);
     assert_eq!(inbox.dropped, 1);
 }
+
+#[test]
+fn further_news_keep_the_start_of_the_wait_and_have_to_be_stored() {
+    let (mut inbox, start) = (Inbox::new(10), Instant::now());
+    let at = |time_ms: u64| AbsentNews {
+        time_ms,
+        ..news([time_ms])
+    };
+    let stored = Unseen {
+        is_stored: true,
+        ..Unseen::of(group(1), &at(50), start)
+    };
+    inbox.put(user(1), stored, start + KEEP);
+    let ticket = Arc::new(());
+    inbox.tell(user(1), group(1), &at(70), start);
+    inbox.keep_ticket(&user(1), Some(Arc::clone(&ticket)));
+    let (_, unseen) = inbox.take(start + GATHER).expect("news");
+    assert!(unseen.is_waiting() && !unseen.is_stored);
+    assert_eq!(Arc::strong_count(&ticket), 2);
+    assert!(unseen.begins_after(49) && !unseen.begins_after(50));
+    assert!(Unseen::default().begins_after(50));
+}

@@ -1,4 +1,4 @@
-//! Notifications that wait in memory survive the end of a leader.
+//! Notifications that wait in memory survive the end of a leader, and sent ones are not repeated.
 
 use super::super::people::{self, builder};
 use super::away::count;
@@ -36,18 +36,21 @@ fn a_waiting_notification_survives_a_restart_of_either_home() {
         let desk = connect(eu, "bob", Carrier::Quic).await;
         tea.send("are you there?").await.expect("committed");
         notified("cat", 1).await;
+        // The home stores that Bob waits, and the home of the group learns that its news are done.
+        sleep(Duration::from_secs(6)).await;
         assert_eq!(count(got, "bob"), 0);
         us.kill();
         desk.close().await;
         us.again();
         notified("bob", 1).await;
 
-        // The group's home has stored its position after this message, and still gathers news.
+        // The group's home has had the time to store a position, and still gathers news.
         tea.send("hello?").await.expect("committed");
         sleep(Duration::from_millis(3_200)).await;
         eu.kill();
         eu.again();
         notified("bob", 2).await;
-        assert_eq!(count(got, "bob"), 2);
+        notified("cat", 2).await;
+        assert_eq!((count(got, "bob"), count(got, "cat")), (2, 2));
     });
 }

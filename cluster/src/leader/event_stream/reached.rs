@@ -1,0 +1,31 @@
+//! The positions that a consumer has reached. Each waits until the consumer no longer has an event
+//! from before it only in memory.
+
+use std::collections::VecDeque;
+
+use folkmoot_chat::events::Position;
+use tokio::time::Instant;
+
+/// Positions that wait. A further one replaces the newest.
+const MOST: usize = 64;
+
+#[derive(Debug, Default)]
+pub(super) struct Reached(VecDeque<(Instant, Position)>);
+
+impl Reached {
+    pub(super) fn add(&mut self, position: Position, now: Instant) {
+        self.0.truncate(MOST - 1);
+        self.0.push_back((now, position));
+    }
+
+    /// The last position that was reached before the consumer took its oldest unfinished event.
+    pub(super) fn take_before(&mut self, unfinished_since: Option<Instant>) -> Option<Position> {
+        let is_finished = |at: Instant| unfinished_since.is_none_or(|since| at < since);
+        let finished = self.0.partition_point(|(at, _)| is_finished(*at));
+        let (_, position) = self.0.drain(..finished).next_back()?;
+        Some(position)
+    }
+}
+
+#[cfg(test)]
+mod tests;

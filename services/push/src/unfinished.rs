@@ -1,0 +1,73 @@
+//! Tracks the work that is only in this node's memory. Each piece of it owns an `Arc`, so it is
+//! finished when the last one is dropped, for whatever reason.
+
+use std::collections::{BTreeMap, VecDeque};
+use std::sync::{Arc, Weak};
+use std::time::Duration;
+
+use tokio::time::Instant;
+
+use crate::unseen::KEEP;
+
+/// Events that are taken within this time share a hold.
+const SHARED: Duration = Duration::from_millis(500);
+/// A ticket is forgotten when its sender has not asked for this long.
+const ABANDONED: Duration = Duration::from_mins(5);
+
+/// At the home of groups: when it took the events whose news are not finished, the oldest first.
+#[derive(Debug, Default)]
+pub(crate) struct Holds(VecDeque<(Instant, Weak<()>)>);
+
+impl Holds {
+    pub fn hold(&mut self, now: Instant) -> Arc<()> {
+        let recent = self.0.back().filter(|(at, _)| now < *at + SHARED);
+        if let Some(hold) = recent.and_then(|(_, hold)| hold.upgrade()) {
+            return hold;
+        }
+        let hold = Arc::new(());
+        self.0.push_back((now, Arc::downgrade(&hold)));
+        hold
+    }
+
+    /// The time of the oldest hold whose events can still notify somebody.
+    pub fn oldest(&mut self, now: Instant) -> Option<Instant> {
+        loop {
+            let (at, hold) = self.0.front()?;
+            if hold.strong_count() > 0 && now < *at + KEEP {
+                return Some(*at);
+            }
+            self.0.pop_front();
+        }
+    }
+}
+
+/// At the home of users: the news that it has taken, by the tickets of their senders, each with the
+/// time at which its sender asked last.
+#[derive(Debug, Default)]
+pub(crate) struct Tickets(BTreeMap<u64, (Instant, Weak<()>)>);
+
+impl Tickets {
+    pub fn add(&mut self, id: u64, now: Instant) -> Arc<()> {
+        let ticket = Arc::new(());
+        self.0.insert(id, (now, Arc::downgrade(&ticket)));
+        ticket
+    }
+
+    /// Whether the news are finished, in which case they are forgotten. `None`: they are unknown.
+    pub fn ask(&mut self, id: u64, now: Instant) -> Option<bool> {
+        let (asked, ticket) = self.0.get_mut(&id)?;
+        *asked = now;
+        let is_finished = ticket.strong_count() == 0;
+        if is_finished {
+            self.0.remove(&id);
+        }
+        Some(is_finished)
+    }
+
+    pub fn forget_abandoned(&mut self, now: Instant) {
+        self.0.retain(|_, (asked, _)| now < *asked + ABANDONED);
+    }
+}
+
+#[cfg(test)]
+mod tests;
