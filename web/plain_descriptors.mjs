@@ -11,6 +11,8 @@ const wkt = require("@bufbuild/protobuf/wkt");
 
 /** Only nodes read the rows of these files. The app takes such a row like one of a newer version. */
 export const NODE_FILES = ["accounts", "archive", "erasure"];
+/** Only nodes read who created a credential, such as a device for push notifications. */
+const CREATOR = ".folkmoot.v1.Creator";
 const generated = new URL("../client-sdk/web/src/gen/folkmoot/v1/", import.meta.url);
 const DESCRIPTOR = /(?<=fileDesc\()"([^"]+)"/;
 
@@ -38,7 +40,9 @@ const camelCase = (name) => name.replace(/_+(.)/g, (_, letter) => letter.toUpper
 function plain(message) {
   if (message.nestedType.length > 0 || message.field.some(({ options }) => options !== undefined))
     throw new Error(`${message.name} has a map, a nested message or options: teach them to read_schema.ts`);
-  const fields = message.field.filter(({ typeName }) => message.name !== "Row" || !nodeTypes.has(typeName));
+  /** @param {string} type */
+  const isForNodes = (type) => type === CREATOR || (message.name === "Row" && nodeTypes.has(type));
+  const fields = message.field.filter(({ typeName }) => !isForNodes(typeName));
   const texts = fields.map((field, at) => {
     if (nodeTypes.has(field.typeName)) throw new Error(`the app needs ${field.typeName}: change NODE_FILES`);
     const name = camelCase(field.name);

@@ -103,7 +103,7 @@ test("the app's schema writes and reads each field as the SDK's does", async () 
     assert.deepEqual({ ...create(ours) }, { ...create(theirs) });
     for (const field of theirs.fields) {
       const own = ours.fields.find(({ number }) => number === field.number);
-      if (own === undefined && theirs.name === "Row") continue;
+      if (own === undefined && (theirs.name === "Row" || field.message?.name === "Creator")) continue;
       for (const value of field.fieldKind === "list" ? [valuesOf(field)] : valuesOf(field)) {
         const made = create(theirs, field.oneof ? { [field.oneof.localName]: { case: field.localName, value } } : { [field.localName]: value });
         const bytes = toBinary(theirs, made);
