@@ -112,7 +112,10 @@ impl Push {
             };
             match found {
                 Ok(Some(news)) => {
-                    if let Some(news) = self.rings.without_followed(user, group, &news) {
+                    // A replaced conversation would be news again at each further attempt.
+                    if unseen.has_room_for(&group)
+                        && let Some(news) = self.rings.without_followed(user, group, &news)
+                    {
                         unseen.add(Unseen::of(group, &news, Instant::now()));
                     }
                 }

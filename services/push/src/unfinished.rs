@@ -24,6 +24,10 @@ impl Holds {
         if let Some(hold) = recent.and_then(|(_, hold)| hold.upgrade()) {
             return hold;
         }
+        // Finished holds must not pile up behind an old one.
+        if (self.0.back()).is_some_and(|(_, hold)| hold.strong_count() == 0) {
+            self.0.pop_back();
+        }
         let hold = Arc::new(());
         self.0.push_back((now, Arc::downgrade(&hold)));
         hold

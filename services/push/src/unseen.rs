@@ -67,11 +67,15 @@ impl Conversation {
     }
 
     /// The first message that no notification has covered, here or in `other`. An edit that mentions
-    /// the user arrives under the seq of its message, which can be below `notified`.
+    /// the user arrives under the seq of its message, which can be below `notified`. Without a
+    /// mention, an earlier message that arrives late or again is covered.
     fn first_news(&self, other: &Self) -> Option<u64> {
         let is_covered = |seq: u64, message: &NewMessage| {
-            let known = other.messages.get(&seq).filter(|_| seq <= other.notified);
-            seq <= self.notified || known.is_some_and(|known| !adds_mentions(message, known))
+            let has_new_mention = match other.messages.get(&seq) {
+                Some(known) => adds_mentions(message, known),
+                None => !message.mentions.is_empty(),
+            };
+            seq <= self.notified || (seq <= other.notified && !has_new_mention)
         };
         let mut messages = self.messages.iter();
         let news = messages.find(|(seq, message)| !is_covered(**seq, message));
@@ -153,6 +157,11 @@ impl Unseen {
     /// Whether a wait that is stored with this time includes messages that this leader lacks.
     pub fn begins_after(&self, stored_ms: u64) -> bool {
         self.waiting_since_ms.is_none_or(|ms| ms > stored_ms)
+    }
+
+    /// Whether messages of this group replace no other conversation.
+    pub fn has_room_for(&self, group: &GroupId) -> bool {
+        self.conversations.len() < CONVERSATIONS || self.conversations.contains_key(group)
     }
 
     /// When the newest message arrived here.

@@ -14,6 +14,16 @@ fn the_oldest_hold_counts_until_it_is_dropped_or_a_day_old() {
 }
 
 #[test]
+fn holds_that_end_at_once_do_not_pile_up() {
+    let (mut holds, start) = (Holds::default(), Instant::now());
+    let _old = holds.hold(start);
+    for _ in 0..10 {
+        drop(holds.hold(start + SHARED));
+    }
+    assert_eq!(holds.0.len(), 2);
+}
+
+#[test]
 fn news_are_finished_when_no_user_has_their_ticket() {
     let (mut tickets, now) = (Tickets::default(), Instant::now());
     assert_eq!(tickets.ask(7, now), None);

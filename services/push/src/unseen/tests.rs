@@ -68,6 +68,7 @@ fn everything_has_a_limit() {
     let (_, unseen) = inbox.take(start + GATHER * 2).expect("news");
     assert_eq!(unseen.conversations.len(), CONVERSATIONS);
     assert!(!unseen.conversations.contains_key(&group(1)));
+    assert!(unseen.has_room_for(&group(2)) && !unseen.has_room_for(&group(1)));
     inbox.tell(user(1), group(1), &news(1..=MESSAGES as u64 + 1), start);
     let (_, unseen) = inbox.take(start + GATHER).expect("news");
     assert_eq!(texts(&unseen, 1).len(), MESSAGES);
@@ -101,6 +102,7 @@ fn an_edit_that_mentions_the_user_notifies_after_a_later_message() {
     };
     assert!(notifies(&news([5, 9])));
     assert!(!notifies(&news([5, 9])), "a repetition");
+    assert!(!notifies(&news([2, 5, 9])), "with an earlier message");
     for seq in [3, 5] {
         let mut edited = news([seq]);
         edited.messages[0].mentions = vec![user(1).to_bytes()];
