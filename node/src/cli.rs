@@ -55,7 +55,7 @@ use std::time::Duration;
 
 use anyhow::{Context, bail};
 use clap::parser::ValueSource;
-use clap::{Arg, ArgAction, ArgMatches, Command};
+use clap::{Arg, ArgAction, ArgMatches, Command, Subcommand};
 use folkmoot_node_core::node::Removed;
 use folkmoot_ops::AdminClient;
 use folkmoot_wire::limits;
@@ -217,7 +217,7 @@ fn sections() -> Vec<Section> {
         ]),
         ("Other systems", vec![
             keys::command(),
-            hooks::commands(listing("hook", "Other systems that receive the events of groups")),
+            hooks::command(),
             adopt::command(),
         ]),
         ("Help in the shell", vec![completions::command(), completions::man_command()]),
@@ -241,6 +241,14 @@ fn token_command() -> Command {
         .about("Join tokens")
         .subcommand_required(true)
         .subcommand(create)
+}
+
+/// A command whose subcommands are the variants of `S`. Their doc comments are the help.
+///
+/// `#[group(skip)]` keeps clap's implicit group out of the usage in errors, and
+/// `value_name = None` shows a value under the name of its field, in small letters.
+fn with_subcommands<S: Subcommand>(name: &'static str) -> Command {
+    S::augment_subcommands(Command::new(name)).subcommand_required(true)
 }
 
 fn listing(name: &'static str, about: &'static str) -> Command {

@@ -1,12 +1,10 @@
 //! `hook add`, `hook ls`, `hook skip` and `hook rm`.
 
-use anyhow::{Context, bail};
 use clap::builder::BoolishValueParser;
-use clap::{Arg, ArgAction, ArgMatches, Command, value_parser};
+use clap::{ArgMatches, Args, Command, FromArgMatches, Subcommand};
 
 use super::output::{json_lines, note, out};
 use super::table::{self, Column};
-use super::views::text;
 use folkmoot_ops::AdminClient;
 use folkmoot_ops::api::connections::{
     AddedHook, EventToSkip, HookList, HookStatus, NewHook, RemovedHook, SkippedEvent, StuckDelivery,
@@ -32,72 +30,74 @@ const STUCK: &[Column<StuckDelivery>] = &[
     ("last error", |row| table::text(&row.error)),
 ];
 
-pub(super) fn commands(hook: Command) -> Command {
-    let several = |name: &'static str, value: &'static str, help: &'static str| {
-        let arg = Arg::new(name).long(name).value_name(value);
-        arg.action(ArgAction::Append).help(help)
-    };
-    hook.subcommand(
-        Command::new("add")
-            .about("Send the events of groups to another system")
-            .long_about(
-                "Send the events of groups to another system: new messages, edits, recalls, changes of \
-                 members and others. Each event is a CloudEvent in JSON. The events of a group arrive in \
-                 order, and at least once; a repetition has the same id. To an https:// or http:// URL, \
-                 each event is a signed call (Standard Webhooks); the command prints the secret once. \
-                 Answer 2xx within 10 seconds, otherwise the call is repeated; 410 switches the hook off. \
-                 nats://HOST/SUBJECT publishes in JetStream, and kafka://HOST/TOPIC writes records with \
-                 the group as key; with +tls, such as kafka+tls://, the connection is encrypted. \
-                 USER:PASSWORD@ logs in; for SCRAM, end the URL with ?mechanism=scram-sha-512 or \
-                 ?mechanism=scram-sha-256.",
-            )
-            .arg(Arg::new("url").required(true).help("Address of the other system"))
-            .arg(several(
-                "kind",
-                "KIND",
-                "Only events of this kind, such as `message` or `joined`; can be repeated [default: all]",
-            ))
-            .arg(several(
-                "group",
-                "GROUP",
-                "Only events of the group with this id; can be repeated [default: all]",
-            ))
-            .arg(
-                Arg::new("direct_chats")
-                    .long("direct-chats")
-                    .value_name("yes|no")
-                    .value_parser(BoolishValueParser::new())
-                    .hide_possible_values(true)
-                    .conflicts_with("group")
-                    .help("Also the events of direct chats, which only an owner may ask for [default: no]"),
-            ),
-    )
-    .subcommand(
-        Command::new("skip")
-            .about("Give up a stuck event, so that the later events of its group follow")
-            .arg(Arg::new("hook").required(true).help("Number of the hook"))
-            .arg(Arg::new("group").required(true).help("Id of the group, as in `hook ls`"))
-            .arg(
-                Arg::new("seq")
-                    .required(true)
-                    .value_parser(value_parser!(u64))
-                    .help("Number of the event in its group, as in `hook ls`"),
-            ),
-    )
-    .subcommand(
-        Command::new("rm")
-            .about("Remove a hook")
-            .arg(Arg::new("hook").required(true).help("Number of the hook")),
-    )
+/// Other systems that receive the events of groups
+#[derive(Subcommand)]
+enum Action {
+    /// List all
+    Ls,
+    /// Send the events of groups to another system
+    #[command(
+        long_about = "Send the events of groups to another system: new messages, edits, \
+        recalls, changes of members and others. Each event is a CloudEvent in JSON. The events \
+        of a group arrive in order, and at least once; a repetition has the same id. To an \
+        https:// or http:// URL, each event is a signed call (Standard Webhooks); the command \
+        prints the secret once. Answer 2xx within 10 seconds, otherwise the call is repeated; \
+        410 switches the hook off. nats://HOST/SUBJECT publishes in JetStream, and \
+        kafka://HOST/TOPIC writes records with the group as key; with +tls, such as \
+        kafka+tls://, the connection is encrypted. USER:PASSWORD@ logs in; for SCRAM, end the \
+        URL with ?mechanism=scram-sha-512 or ?mechanism=scram-sha-256."
+    )]
+    Add(AddFlags),
+    /// Give up a stuck event, so that the later events of its group follow
+    #[group(skip)]
+    Skip {
+        /// Number of the hook
+        #[arg(value_name = None)]
+        hook: String,
+        /// Id of the group, as in `hook ls`
+        #[arg(value_name = None)]
+        group: String,
+        /// Number of the event in its group, as in `hook ls`
+        #[arg(value_name = None)]
+        seq: u64,
+    },
+    /// Remove a hook
+    #[group(skip)]
+    Rm {
+        /// Number of the hook
+        #[arg(value_name = None)]
+        hook: String,
+    },
+}
+
+#[derive(Args)]
+#[group(skip)]
+struct AddFlags {
+    /// Address of the other system
+    #[arg(value_name = None)]
+    url: String,
+    /// Only events of this kind, such as `message` or `joined`; can be repeated [default: all]
+    #[arg(long)]
+    kind: Vec<String>,
+    /// Only events of the group with this id; can be repeated [default: all]
+    #[arg(long)]
+    group: Vec<String>,
+    /// Also the events of direct chats, which only an owner may ask for [default: no]
+    #[arg(long, value_name = "yes|no", conflicts_with = "group")]
+    #[arg(value_parser = BoolishValueParser::new(), hide_possible_values = true)]
+    direct_chats: Option<bool>,
+}
+
+pub(super) fn command() -> Command {
+    super::with_subcommands::<Action>("hook")
 }
 
 pub(super) async fn run(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<()> {
-    match args.subcommand() {
-        Some(("ls", _)) => list(api).await,
-        Some(("skip", args)) => skip(api, args).await,
-        Some(("add", args)) => add(api, args).await,
-        Some(("rm", args)) => {
-            let hook = text(args, "hook");
+    match Action::from_arg_matches(args)? {
+        Action::Ls => list(api).await,
+        Action::Add(flags) => add(api, flags).await,
+        Action::Skip { hook, group, seq } => skip(api, &hook, &EventToSkip { group, seq }).await,
+        Action::Rm { hook } => {
             let path = format!("/v1/hooks/{hook}/remove");
             let reply = api.submit::<RemovedHook>(&path, &()).await?;
             match api.json {
@@ -105,7 +105,6 @@ pub(super) async fn run(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<
                 false => out!("removed hook {hook}"),
             }
         }
-        _ => bail!("unknown command"),
     }
 }
 
@@ -128,27 +127,22 @@ async fn list(api: &AdminClient) -> anyhow::Result<()> {
     Ok(())
 }
 
-async fn skip(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<()> {
-    let (hook, group) = (text(args, "hook"), text(args, "group"));
-    let event = EventToSkip {
-        group: group.to_owned(),
-        seq: *args.get_one::<u64>("seq").context("a seq")?,
-    };
+async fn skip(api: &AdminClient, hook: &str, event: &EventToSkip) -> anyhow::Result<()> {
+    let group = &event.group;
     let path = format!("/v1/hooks/{hook}/skip");
-    let reply = api.submit::<SkippedEvent>(&path, &event).await?;
+    let reply = api.submit::<SkippedEvent>(&path, event).await?;
     match api.json {
         true => json_lines(&reply.json),
         false => out!("hook {hook} skips event {} of {group}", reply.body.seq),
     }
 }
 
-async fn add(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<()> {
-    let all = |name| args.get_many::<String>(name).unwrap_or_default().cloned();
+async fn add(api: &AdminClient, flags: AddFlags) -> anyhow::Result<()> {
     let request = NewHook {
-        url: text(args, "url").to_owned(),
-        kinds: all("kind").collect(),
-        groups: all("group").collect(),
-        direct_chats: args.get_one::<bool>("direct_chats").copied(),
+        url: flags.url,
+        kinds: flags.kind,
+        groups: flags.group,
+        direct_chats: flags.direct_chats,
     };
     let reply = api.submit::<AddedHook>("/v1/hooks", &request).await?;
     if api.json {
