@@ -210,7 +210,7 @@ fn sections() -> Vec<Section> {
         ("Access", vec![
             owner::command(),
             roles::commands(listing("role", "The people who run and moderate the cluster")),
-            providers::commands(listing("provider", "OpenID Connect providers at which people sign in")),
+            providers::command(),
             login,
             logout,
             audit::command(),

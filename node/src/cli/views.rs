@@ -95,10 +95,13 @@ pub(super) struct WithReason<'a, T> {
     pub reason: &'a str,
 }
 
+/// The help of the argument that names a person.
+pub(super) const PERSON_HELP: &str =
+    "The id or sign-in name of the person, mail:ADDRESS, sub:SUB or provider:NAME:SUB";
+
 /// The person to whom a command applies.
 pub(super) fn person() -> Arg {
-    let help = "The id or sign-in name of the person, mail:ADDRESS, sub:SUB or provider:NAME:SUB";
-    Arg::new("person").required(true).help(help)
+    Arg::new("person").required(true).help(PERSON_HELP)
 }
 
 /// The route of the admin API for that person.
