@@ -1,7 +1,7 @@
 //! `key create`, `key ls` and `key revoke`.
 
-use anyhow::bail;
-use clap::{Arg, ArgAction, ArgMatches, Command};
+use clap::builder::PossibleValuesParser;
+use clap::{ArgMatches, Args, Command, FromArgMatches, Subcommand};
 use folkmoot_node_admin::access::Role;
 use folkmoot_node_admin::api_keys;
 use folkmoot_ops::api::keys::{KeyDetails, KeyList, KeyName, NewKey, RevokedKey};
@@ -24,71 +24,64 @@ const KEYS: &[Column<KeyDetails>] = &[
     ("paused", |row| table::text(&row.paused)),
 ];
 
+/// Keys with which application servers use the HTTP API, and scripts the admin API
+#[derive(Subcommand)]
+enum Action {
+    /// List all
+    Ls,
+    /// Create a key, and print its secret once
+    Create(CreateFlags),
+    /// Revoke a key: all nodes refuse it within seconds, and what it has created pauses
+    #[group(skip)]
+    Revoke {
+        /// Name of the key
+        #[arg(value_name = None)]
+        name: String,
+    },
+}
+
+#[derive(Args)]
+#[group(skip)]
+struct CreateFlags {
+    /// Name of the key. Users see it as the author of what the application does
+    #[arg(long, value_name = None)]
+    name: String,
+    /// What the key allows, separated by commas. `messages` contains `read`, `post`, `as` (act as a
+    /// user) and `direct` (also in direct chats). `metrics` is for Prometheus
+    #[arg(long, value_name = None, required_unless_present = "role")]
+    #[arg(value_delimiter = ',', value_parser = PossibleValuesParser::new(api_keys::scopes()))]
+    scope: Vec<String>,
+    #[arg(
+        help = "Create a key for a script that runs commands with this role. The \
+        script sets FOLKMOOT_KEY"
+    )]
+    #[arg(long, value_name = None, conflicts_with_all = ["scope", "group"])]
+    #[arg(value_parser = PossibleValuesParser::new(Role::ALL.map(Role::name)))]
+    role: Option<String>,
+    /// Limit the scopes to this group, given by id or name; up to 50 times [default: all groups]
+    #[arg(long, value_name = None)]
+    group: Vec<String>,
+    /// How long the key works, such as 12h or 90d [default: until you revoke it]
+    #[arg(long, value_name = None, value_parser = views::seconds)]
+    expires: Option<u64>,
+}
+
 pub(super) fn command() -> Command {
-    let name = || Arg::new("name").required(true).help("Name of the key");
-    let scopes = api_keys::scopes();
-    Command::new("key")
-        .about("Keys with which application servers use the HTTP API, and scripts the admin API")
-        .subcommand_required(true)
-        .subcommand(Command::new("ls").about("List all"))
-        .subcommand(
-            Command::new("create")
-                .about("Create a key, and print its secret once")
-                .arg(name().long("name").help(
-                    "Name of the key. Users see it as the author of what the application does",
-                ))
-                .arg(
-                    Arg::new("scope")
-                        .long("scope")
-                        .required_unless_present("role")
-                        .value_delimiter(',')
-                        .action(ArgAction::Append)
-                        .value_parser(clap::builder::PossibleValuesParser::new(scopes))
-                        .help("What the key allows, separated by commas. `messages` contains `read`, `post`, `as` (act as a user) and `direct` (also in direct chats). `metrics` is for Prometheus"),
-                )
-                .arg(
-                    Arg::new("role")
-                        .long("role")
-                        .conflicts_with_all(["scope", "group"])
-                        .value_parser(clap::builder::PossibleValuesParser::new(Role::ALL.map(Role::name)))
-                        .help("Create a key for a script that runs commands with this role. The script sets FOLKMOOT_KEY"),
-                )
-                .arg(
-                    Arg::new("group")
-                        .long("group")
-                        .action(ArgAction::Append)
-                        .help("Limit the scopes to this group, given by id or name; up to 50 times [default: all groups]"),
-                )
-                .arg(
-                    Arg::new("expires")
-                        .long("expires")
-                        .value_parser(views::seconds)
-                        .help("How long the key works, such as 12h or 90d [default: until you revoke it]"),
-                ),
-        )
-        .subcommand(
-            Command::new("revoke")
-                .about("Revoke a key: all nodes refuse it within seconds, and what it has created pauses")
-                .arg(name()),
-        )
+    super::with_subcommands::<Action>("key")
 }
 
 pub(super) async fn run(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<()> {
-    match args.subcommand() {
-        Some(("ls", _)) => {
-            views::list(api, "/v1/keys", "keys", |list: KeyList| list.keys, KEYS).await
-        }
-        Some(("create", args)) => create(api, args).await,
-        Some(("revoke", args)) => {
-            let name = views::text(args, "name");
-            let reply = revoke(api, name).await?;
+    match Action::from_arg_matches(args)? {
+        Action::Ls => views::list(api, "/v1/keys", "keys", |list: KeyList| list.keys, KEYS).await,
+        Action::Create(flags) => create(api, flags).await,
+        Action::Revoke { name } => {
+            let reply = revoke(api, &name).await?;
             if api.json {
                 return json_lines(&reply.json);
             }
             out!("revoked the key {name}")?;
             adopt::print_paused(reply.body.paused.as_ref())
         }
-        _ => bail!("unknown command"),
     }
 }
 
@@ -104,20 +97,17 @@ struct Secret {
     key: String,
 }
 
-async fn create(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<()> {
-    let scopes = args.get_many::<String>("scope").into_iter().flatten();
-    let scopes = scopes.cloned().collect();
+async fn create(api: &AdminClient, flags: CreateFlags) -> anyhow::Result<()> {
     let mut groups = Vec::new();
-    for group in args.get_many::<String>("group").into_iter().flatten() {
+    for group in &flags.group {
         groups.push(find_group(api, group).await?.to_string());
     }
-    let name = views::text(args, "name");
     let request = NewKey {
-        name: name.to_owned(),
-        scopes,
-        role: args.get_one::<String>("role").cloned(),
+        name: flags.name,
+        scopes: flags.scope,
+        role: flags.role,
         groups,
-        seconds: args.get_one::<u64>("expires").copied(),
+        seconds: flags.expires,
     };
     let reply = api.submit::<Secret>("/v1/keys", &request).await?;
     if api.json {
