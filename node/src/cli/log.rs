@@ -2,12 +2,11 @@
 
 use std::time::Duration;
 
-use clap::{Arg, ArgAction, ArgMatches, Command};
+use clap::{ArgMatches, Args, Command, FromArgMatches};
 use folkmoot_node_core::config::expand_home;
 use folkmoot_wire::limits;
 
 use super::output::{json_line, note, out, printable};
-use super::{groups, views};
 use folkmoot_ops::api::groups::GroupLog;
 use folkmoot_ops::{
     AdminClient, EntryLine, find_group, find_group_offline, open_offline, read_offline,
@@ -16,49 +15,38 @@ use folkmoot_ops::{
 /// How often `--follow` asks for new entries.
 const EVERY: Duration = Duration::from_millis(500);
 
+/// Print the log of a group, from a running node or from the folder of a stopped one
+#[derive(Args)]
+#[group(skip)]
+struct Flags {
+    /// Id or name of the group
+    #[arg(value_name = None)]
+    group: String,
+    /// Read the copy of this node, given by number or name [default: the nearest copy]
+    #[arg(long, value_name = "NODE", default_value = "")]
+    at: String,
+    /// Print only entries after this seq
+    #[arg(long, value_name = "SEQ", default_value = "0")]
+    after: u64,
+    /// Keep printing new entries
+    #[arg(long)]
+    follow: bool,
+    /// Why you read the group, for the audit log; needed except on the node's machine
+    #[arg(long, value_name = None)]
+    reason: Option<String>,
+    /// Read the data folder of a stopped node
+    #[arg(long, value_name = "DIR", conflicts_with_all = ["at", "follow"])]
+    data: Option<String>,
+}
+
 pub(super) fn command() -> Command {
-    Command::new("log")
-        .about("Print the log of a group, from a running node or from the folder of a stopped one")
-        .arg(groups::name())
-        .arg(
-            Arg::new("at")
-                .long("at")
-                .value_name("NODE")
-                .default_value("")
-                .help("Read the copy of this node, given by number or name [default: the nearest copy]"),
-        )
-        .arg(
-            Arg::new("after")
-                .long("after")
-                .value_name("SEQ")
-                .value_parser(clap::value_parser!(u64))
-                .default_value("0")
-                .help("Print only entries after this seq"),
-        )
-        .arg(
-            Arg::new("follow")
-                .long("follow")
-                .action(ArgAction::SetTrue)
-                .help("Keep printing new entries"),
-        )
-        .arg(
-            Arg::new("reason")
-                .long("reason")
-                .help("Why you read the group, for the audit log; needed except on the node's machine"),
-        )
-        .arg(
-            Arg::new("data")
-                .long("data")
-                .value_name("DIR")
-                .conflicts_with_all(["at", "follow"])
-                .help("Read the data folder of a stopped node"),
-        )
+    Flags::augment_args(Command::new("log"))
 }
 
 pub(super) async fn run(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<()> {
-    let group = views::text(args, "group");
-    let mut after = *args.get_one::<u64>("after").unwrap_or(&0);
-    if let Some(data) = args.get_one::<String>("data") {
+    let flags = Flags::from_arg_matches(args)?;
+    let (group, at, mut after) = (flags.group.as_str(), flags.at.as_str(), flags.after);
+    if let Some(data) = &flags.data {
         let data = expand_home(data);
         let store = open_offline(&data)?;
         // A clean stop deletes this file.
@@ -77,14 +65,12 @@ pub(super) async fn run(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<
         return Ok(());
     }
     let group = find_group(api, group).await?;
-    let at = views::text(args, "at");
-    let follow = args.get_flag("follow");
     loop {
         let path = format!(
             "/v1/groups/{group}/log?after={after}&limit={}&node={at}",
             limits::PAGE_ENTRIES
         );
-        let query = [("reason", views::text(args, "reason"))];
+        let query = [("reason", flags.reason.as_deref().unwrap_or_default())];
         let page: GroupLog = api.read(&path, &query).await?.body;
         let archived = page.archived.unwrap_or(0);
         if !at.is_empty() && after < archived {
@@ -95,7 +81,7 @@ pub(super) async fn run(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<
             after = line.seq;
         }
         if after >= page.head || page.entries.is_empty() {
-            if !follow {
+            if !flags.follow {
                 return Ok(());
             }
             tokio::time::sleep(EVERY).await;
