@@ -188,7 +188,7 @@ fn sections() -> Vec<Section> {
             token_command(),
             ca::command(),
             regions::commands(listing("region", "The regions of the cluster")),
-            shards::commands(listing("shard", "The shards of the cluster")),
+            shards::command(),
             shared_config::commands(listing("config", "The configuration that all nodes share")),
         ]),
         ("Backup and retention", vec![

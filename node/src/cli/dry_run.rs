@@ -8,12 +8,13 @@ use folkmoot_ops::api::plans::{PlannedChange, Preview};
 use super::output::{json_lines, out, printable};
 
 const FLAG: &str = "dry-run";
+pub(super) const HELP: &str = "Only show what would move, and whether the disks have room";
 
 pub(super) fn flag() -> Arg {
     Arg::new(FLAG)
         .long(FLAG)
         .action(ArgAction::SetTrue)
-        .help("Only show what would move, and whether the disks have room")
+        .help(HELP)
 }
 
 pub(super) fn is_wanted(args: &ArgMatches) -> bool {

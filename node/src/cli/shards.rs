@@ -2,8 +2,8 @@
 
 use std::time::Duration;
 
-use anyhow::{Context, bail};
-use clap::{Arg, ArgAction, ArgMatches, Command};
+use anyhow::bail;
+use clap::{ArgMatches, Args, Command, FromArgMatches, Subcommand};
 
 use super::dry_run;
 use super::output::{json_lines, out};
@@ -49,73 +49,71 @@ const POLL: Duration = Duration::from_millis(200);
 /// Number of requests after which the command stops waiting.
 const POLLS_MAX: u32 = 150;
 
-pub(super) fn commands(shard: Command) -> Command {
-    let show = Command::new("show")
-        .about("Show a shard on all nodes: which node leads, votes or follows, and how far each is behind")
-        .arg(
-            Arg::new("shard")
-                .required(true)
-                .value_parser(clap::value_parser!(u32))
-                .help("Number of the shard"),
-        );
-    shard.subcommand(show).subcommand(
-        Command::new("split")
-            .about("Split an overloaded shard: a part of its slots gets its own leader")
-            .long_about(
-                "Split an overloaded shard. The upper part of its slots becomes a new shard with its own \
-                 leader. The new shard starts on the same voters, and the cluster then distributes it \
-                 like any other. Nothing is copied; the groups of the new shard pause for about an \
-                 election. The command waits for that. You cannot undo a split.",
-            )
-            .arg(
-                Arg::new("shard")
-                    .required(true)
-                    .value_parser(clap::value_parser!(u32))
-                    .help("Number of the shard"),
-            )
-            .arg(
-                Arg::new("at")
-                    .long("at")
-                    .value_name("SLOT")
-                    .value_parser(clap::value_parser!(u16))
-                    .help("First slot of the new shard [default: the middle]"),
-            )
-            .arg(
-                Arg::new("no-wait")
-                    .long("no-wait")
-                    .action(ArgAction::SetTrue)
-                    .help("Do not wait for the new shard"),
-            )
-            .arg(dry_run::flag()),
-    )
+/// The shards of the cluster
+#[derive(Subcommand)]
+enum Action {
+    /// List all
+    Ls,
+    /// Show a shard on all nodes: which node leads, votes or follows, and how far each is behind
+    #[group(skip)]
+    Show {
+        /// Number of the shard
+        #[arg(value_name = None)]
+        shard: u32,
+    },
+    /// Split an overloaded shard: a part of its slots gets its own leader
+    #[command(
+        long_about = "Split an overloaded shard. The upper part of its slots becomes a new \
+        shard with its own leader. The new shard starts on the same voters, and the cluster then \
+        distributes it like any other. Nothing is copied; the groups of the new shard pause for \
+        about an election. The command waits for that. You cannot undo a split."
+    )]
+    Split(SplitFlags),
+}
+
+#[derive(Args)]
+#[group(skip)]
+struct SplitFlags {
+    /// Number of the shard
+    #[arg(value_name = None)]
+    shard: u32,
+    /// First slot of the new shard [default: the middle]
+    #[arg(long, value_name = "SLOT")]
+    at: Option<u16>,
+    /// Do not wait for the new shard
+    #[arg(long)]
+    no_wait: bool,
+    #[arg(long, help = dry_run::HELP)]
+    dry_run: bool,
+}
+
+pub(super) fn command() -> Command {
+    super::with_subcommands::<Action>("shard")
 }
 
 pub(super) async fn run(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<()> {
-    match args.subcommand() {
-        Some(("ls", _)) => {
+    match Action::from_arg_matches(args)? {
+        Action::Ls => {
             let rows = |all: ShardList| all.shards;
             list(api, "/v1/shards", "shards", rows, SHARDS).await
         }
-        Some(("show", args)) => {
-            let shard = args.get_one::<u32>("shard").context("a shard")?;
+        Action::Show { shard } => {
             let rows = |holders: ShardHolders| holders.nodes;
             list(api, &format!("/v1/shards/{shard}"), "nodes", rows, HOLDERS).await
         }
-        Some(("split", args)) => split(api, args).await,
-        _ => bail!("unknown command"),
+        Action::Split(flags) => split(api, &flags).await,
     }
 }
 
-async fn split(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<()> {
-    let shard = *args.get_one::<u32>("shard").context("a shard")?;
-    let at = args.get_one::<u16>("at").copied();
-    if dry_run::is_wanted(args) {
+async fn split(api: &AdminClient, flags: &SplitFlags) -> anyhow::Result<()> {
+    let (shard, at) = (flags.shard, flags.at);
+    if flags.dry_run {
         return dry_run::show(api, &PlannedChange::Split { shard, at }).await;
     }
     let (path, request) = (format!("/v1/shards/{shard}/split"), SplitRequest { at });
     let reply = api.submit::<ShardSplit>(&path, &request).await?;
     let split = &reply.body;
-    if !args.get_flag("no-wait") {
+    if !flags.no_wait {
         wait(api, split.new_shard).await?;
     }
     if api.json {
