@@ -4,7 +4,8 @@ use std::collections::HashSet;
 use std::path::PathBuf;
 
 use anyhow::{Context, bail};
-use clap::{Arg, ArgAction, ArgMatches, Command, value_parser};
+use clap::builder::RangedU64ValueParser;
+use clap::{ArgAction, ArgMatches, Args, Command, FromArgMatches, value_parser};
 use folkmoot_wire::limits;
 
 use super::replay::Log;
@@ -16,130 +17,89 @@ const PER_REGION_MAX: u64 = 8;
 /// Describes the command `folkmoot demo`.
 #[must_use]
 pub fn command() -> Command {
-    let flag = |name: &'static str, help: &'static str| {
-        Arg::new(name)
-            .long(name)
-            .action(ArgAction::SetTrue)
-            .help(help)
-    };
-    let value = |name: &'static str, of: &'static str, help: &'static str| {
-        Arg::new(name).long(name).value_name(of).help(help)
-    };
-    Command::new("demo")
-        .about("Start several regions on this machine, replay a chat log in them, and show a web page")
-        .long_about(
-            "Starts several regions as real processes on this machine, with the network delays of \
-             real regions between them, and replays logs of a real chat channel. Each log becomes \
-             a group, and each speaker becomes a user in one region; half of them connect over \
-             QUIC and half over WebSocket. Prints the address of a web page with one pane per \
-             region. If you kill a node, the demo starts it again. Ctrl-C stops everything and \
-             deletes all temporary files.",
-        )
-        .arg(flag("headless", "Do not serve the web page"))
-        .arg(
-            value("regions", "N", "Number of regions")
-                .default_value("3")
-                .value_parser(value_parser!(u64).range(1..=regions::NAMES.len() as u64)),
-        )
-        .arg(
-            value("nodes-per-region", "M", "Number of nodes in each region")
-                .default_value("1")
-                .value_parser(value_parser!(u64).range(1..=PER_REGION_MAX)),
-        )
-        .arg(
-            value("replay", "FILE", "Logs to replay, each as a group [default: a built-in log]")
-                .num_args(1..)
-                .value_parser(value_parser!(PathBuf)),
-        )
-        .arg(
-            value("export", "DIR", "With --exit: write the log of each group in each region to DIR/<region>/<group>.jsonl, and a report to DIR/report.json")
-                .requires("exit")
-                .value_parser(value_parser!(PathBuf)),
-        )
-        .arg(flag("exit", "Stop after the replay and check the logs of all regions. The exit code is 0 only if they are complete and equal"))
-        .arg(flag("pipelined", "Let speakers send at the same time instead of line by line"))
-        .arg(
-            value("wan", "SCALE", "Factor for the delays between regions; 0: no delays")
-                .default_value("1")
-                .value_parser(value_parser!(f64)),
-        )
-        .arg(
-            value("data", "DIR", "Folder for the data and the logs of the nodes, which the demo then keeps [default: a temporary folder]")
-                .value_parser(value_parser!(PathBuf)),
-        )
-        .arg(
-            value("port", "PORT", "Port of the web page; 0: any free port")
-                .default_value("0")
-                .value_parser(value_parser!(u16)),
-        )
-        .arg(
-            value("shards", "N", "Number of shards in each region")
-                .default_value("4")
-                .value_parser(value_parser!(u32).range(1..=64)),
-        )
-        .arg(
-            value("members", "N", "Also create a group with this many members, some of whom chat [default: no such group]")
-                .value_parser(value_parser!(u32).range(1..=i64::from(limits::MEMBER_CAP_MAX))),
-        )
-        .arg(
-            value("as-node", "PID", "Internal: become a node of the demo with this process id")
-                .hide(true)
-                .value_parser(value_parser!(u32)),
-        )
-        .arg(Arg::new("node").last(true).num_args(0..).hide(true))
+    Options::augment_args(Command::new("demo"))
 }
 
 /// With `--as-node`, this process becomes a node of a demo. Returns only if that fails, or
 /// without the flag.
 pub(super) fn as_node(args: &ArgMatches) -> Option<anyhow::Error> {
-    let demo = *args.get_one::<u32>("as-node")?;
-    let node: Vec<String> = args.get_many("node").unwrap_or_default().cloned().collect();
-    Some(supervisor::become_node(demo, &node))
+    let options = Options::from_arg_matches(args).ok()?;
+    Some(supervisor::become_node(options.as_node?, &options.node))
 }
 
-/// The flags of the command.
-#[derive(Debug)]
+/// Start several regions on this machine, replay a chat log in them, and show a web page
+#[derive(Debug, Args)]
+#[group(skip)]
+#[command(
+    long_about = "Starts several regions as real processes on this machine, with the \
+    network delays of real regions between them, and replays logs of a real chat channel. Each \
+    log becomes a group, and each speaker becomes a user in one region; half of them connect \
+    over QUIC and half over WebSocket. Prints the address of a web page with one pane per \
+    region. If you kill a node, the demo starts it again. Ctrl-C stops everything and deletes \
+    all temporary files."
+)]
 pub(super) struct Options {
+    /// Do not serve the web page
+    #[arg(long)]
     pub(super) headless: bool,
+    /// Number of regions
+    #[arg(long, value_name = "N", default_value = "3")]
+    #[arg(value_parser = count_up_to(regions::NAMES.len() as u64))]
     pub(super) regions: usize,
+    /// Number of nodes in each region
+    #[arg(long = "nodes-per-region", value_name = "M", default_value = "1")]
+    #[arg(value_parser = count_up_to(PER_REGION_MAX))]
     pub(super) per_region: usize,
+    /// Logs to replay, each as a group [default: a built-in log]
+    #[arg(long = "replay", value_name = "FILE", num_args = 1.., action = ArgAction::Set)]
     pub(super) files: Vec<PathBuf>,
+    #[arg(long, value_name = "DIR", requires = "exit")]
+    #[arg(help = "With --exit: write the log of each group in each region to \
+        DIR/<region>/<group>.jsonl, and a report to DIR/report.json")]
     pub(super) export: Option<PathBuf>,
+    /// Stop after the replay and check the logs of all regions. The exit code is 0 only if they are
+    /// complete and equal
+    #[arg(long)]
     pub(super) exit: bool,
+    /// Let speakers send at the same time instead of line by line
+    #[arg(long)]
     pub(super) pipelined: bool,
+    /// Factor for the delays between regions; 0: no delays
+    #[arg(long, value_name = "SCALE", default_value = "1")]
     pub(super) wan: f64,
+    /// Folder for the data and the logs of the nodes, which the demo then keeps [default: a
+    /// temporary folder]
+    #[arg(long, value_name = "DIR")]
     pub(super) data: Option<PathBuf>,
+    /// Port of the web page; 0: any free port
+    #[arg(long, default_value = "0")]
     pub(super) port: u16,
+    /// Number of shards in each region
+    #[arg(long, value_name = "N", default_value = "4")]
+    #[arg(value_parser = value_parser!(u32).range(1..=64))]
     pub(super) shards: u32,
+    /// Also create a group with this many members, some of whom chat [default: no such group]
+    #[arg(long, value_name = "N")]
+    #[arg(value_parser = value_parser!(u32).range(1..=i64::from(limits::MEMBER_CAP_MAX)))]
     pub(super) members: Option<u32>,
+    /// Internal: become a node of the demo with this process id
+    #[arg(long, value_name = "PID", hide = true)]
+    as_node: Option<u32>,
+    #[arg(value_name = None, last = true, num_args = 0.., hide = true)]
+    node: Vec<String>,
+}
+
+fn count_up_to(most: u64) -> RangedU64ValueParser<usize> {
+    RangedU64ValueParser::new().range(1..=most)
 }
 
 impl Options {
     pub(super) fn of(args: &ArgMatches) -> anyhow::Result<Self> {
-        let count = |name: &str| args.get_one::<u64>(name).map_or(1, |n| *n as usize);
-        let path = |name: &str| args.get_one::<PathBuf>(name).cloned();
-        let wan = args.get_one::<f64>("wan").copied().unwrap_or(1.0);
-        if !(0.0..=20.0).contains(&wan) {
+        let options = Self::from_arg_matches(args)?;
+        if !(0.0..=20.0).contains(&options.wan) {
             bail!("--wan must be a number from 0 to 20");
         }
-        Ok(Self {
-            headless: args.get_flag("headless"),
-            regions: count("regions"),
-            per_region: count("nodes-per-region"),
-            files: args
-                .get_many("replay")
-                .unwrap_or_default()
-                .cloned()
-                .collect(),
-            export: path("export"),
-            exit: args.get_flag("exit"),
-            pipelined: args.get_flag("pipelined"),
-            wan,
-            data: path("data"),
-            port: args.get_one::<u16>("port").copied().unwrap_or(0),
-            shards: args.get_one::<u32>("shards").copied().unwrap_or(4),
-            members: args.get_one::<u32>("members").copied(),
-        })
+        Ok(options)
     }
 
     /// Messages for the large group, from the built-in log.
