@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use anyhow::{Context, bail};
-use clap::{Arg, ArgAction, ArgMatches, Command, value_parser};
+use clap::{ArgMatches, Args, Command, FromArgMatches};
 use folkmoot_ops::api::people::PasswordLink;
 use folkmoot_ops::{AdminClient, Reply};
 use folkmoot_packs::convert::{self, Draft, Guests, Limits, Origin};
@@ -55,54 +55,42 @@ const ABOUT_GUESTS: &str = "`keep` leaves guests in their channels, and makes al
 const POLL: Duration = Duration::from_secs(1);
 const PROGRESS_EVERY: Duration = Duration::from_secs(10);
 
-fn with_archive(command: Command) -> Command {
-    let path = |name: &'static str| {
-        Arg::new(name)
-            .value_name("FILE")
-            .value_parser(value_parser!(PathBuf))
-    };
-    let flag = |name: &'static str| Arg::new(name).long(name).action(ArgAction::SetTrue);
-    command
-        .arg(
-            path("file")
-                .required(true)
-                .help("The archive, or its unpacked folder"),
-        )
-        .arg(
-            path("map")
-                .long("map")
-                .help("Maps people to users: lines such as ada@example.org,account:ada"),
-        )
-        .arg(path("links").long("links").help(
-            "Write a password link for each imported account without a password into this CSV file",
-        ))
-        .arg(Arg::new("source").long("source").value_name("NAME").help(
-            "Keep this archive apart from imports with another name, although their ids are equal",
-        ))
-        .arg(
-            Arg::new("guests")
-                .long("guests")
-                .value_parser(GUESTS.map(|(name, _)| name))
-                .help(ABOUT_GUESTS),
-        )
-        .arg(
-            Arg::new("lost-rights")
-                .long("lost-rights")
-                .value_parser(["revoke", "keep"])
-                .help("Decides about rights of an earlier import that this archive does not give"),
-        )
-        .arg(flag("allow-unread").help("Succeed although some folders with messages are not read"))
-        .arg(flag("bring-back").help("Give direct chats the messages that a period has deleted"))
-        .arg(
-            Arg::new("dry_run")
-                .long("dry-run")
-                .action(ArgAction::SetTrue)
-                .help("Check the archive, show who its people would be, and change nothing"),
-        )
+#[derive(Args)]
+#[group(skip)]
+struct Flags {
+    /// The archive, or its unpacked folder
+    file: PathBuf,
+    /// Maps people to users: lines such as ada@example.org,account:ada
+    #[arg(long, value_name = "FILE")]
+    map: Option<PathBuf>,
+    /// Write a password link for each imported account without a password into this CSV file
+    #[arg(long, value_name = "FILE")]
+    links: Option<PathBuf>,
+    /// Keep this archive apart from imports with another name, although their ids are equal
+    #[arg(long, value_name = "NAME")]
+    source: Option<String>,
+    #[arg(long, value_name = None, value_parser = GUESTS.map(|(name, _)| name), help = ABOUT_GUESTS)]
+    guests: Option<String>,
+    /// Decides about rights of an earlier import that this archive does not give
+    #[arg(long, id = "lost-rights", value_name = None, value_parser = ["revoke", "keep"])]
+    lost_rights: Option<String>,
+    /// Succeed although some folders with messages are not read
+    #[arg(long)]
+    allow_unread: bool,
+    /// Give direct chats the messages that a period has deleted
+    #[arg(long)]
+    bring_back: bool,
+    /// Check the archive, show who its people would be, and change nothing
+    #[arg(long)]
+    dry_run: bool,
+}
+
+fn with_archive(name: &'static str, about: &'static str) -> Command {
+    Flags::augment_args(Command::new(name)).about(about)
 }
 
 pub(super) fn command() -> Command {
-    let origins = ORIGINS.map(|(name, _, about)| with_archive(Command::new(name).about(about)));
+    let origins = ORIGINS.map(|(name, _, about)| with_archive(name, about));
     Command::new("import")
         .about("Import people, groups and messages from another chat. A second run adds only what is new")
         .subcommand_required(true)
@@ -110,7 +98,7 @@ pub(super) fn command() -> Command {
 }
 
 pub(super) fn group_command() -> Command {
-    with_archive(Command::new("import").about("Import a pack of `group export`, under a new id"))
+    with_archive("import", "Import a pack of `group export`, under a new id")
 }
 
 pub(super) async fn run(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<()> {
@@ -130,8 +118,9 @@ async fn status(api: &AdminClient) -> anyhow::Result<ImportStatus> {
 }
 
 async fn import(api: &AdminClient, origin: Origin, args: &ArgMatches) -> anyhow::Result<()> {
+    let flags = Flags::from_arg_matches(args)?;
     let node = status(api).await?;
-    let mut draft = block_in_place(|| read(origin, args, &node))?;
+    let mut draft = block_in_place(|| read(origin, &flags, &node))?;
     let totals = draft.totals();
     note!(
         "the archive has {} people, {} groups and {} messages",
@@ -161,9 +150,9 @@ async fn import(api: &AdminClient, origin: Origin, args: &ArgMatches) -> anyhow:
         spool(|file| draft.write_people(file))?,
     )
     .await?;
-    let is_real = !args.get_flag("dry_run");
+    let is_real = !flags.dry_run;
     if is_real {
-        check_decisions(&draft, &report, args)?;
+        check_decisions(&draft, &report, &flags)?;
         let pack = spool(|file| draft.write(file))?;
         report = tokio::select! {
             report = send(api, "/v1/imports", pack) => report?,
@@ -171,7 +160,7 @@ async fn import(api: &AdminClient, origin: Origin, args: &ArgMatches) -> anyhow:
         };
     }
     draft.add_to(&mut report);
-    let links = args.get_one::<PathBuf>("links").filter(|_| is_real);
+    let links = flags.links.as_ref().filter(|_| is_real);
     if api.json {
         let mut answer = json!(report);
         answer["archive"] = json!(totals);
@@ -185,7 +174,7 @@ async fn import(api: &AdminClient, origin: Origin, args: &ArgMatches) -> anyhow:
         written.with_context(|| format!("--links {}", path.display()))?;
     }
     // The trial first shows who the guests are.
-    check_decisions(&draft, &report, args)?;
+    check_decisions(&draft, &report, &flags)?;
     if !report.held_back.is_empty() {
         bail!(
             "these groups got no messages, because their owners may no longer read them: {}. Give each \
@@ -193,7 +182,7 @@ async fn import(api: &AdminClient, origin: Origin, args: &ArgMatches) -> anyhow:
             printable(&report.held_back.join(", "))
         );
     }
-    if !draft.unread.is_empty() && !args.get_flag("allow-unread") {
+    if !draft.unread.is_empty() && !flags.allow_unread {
         bail!(
             "the import lacks the messages in the {} places that are named as \"not read\". Import each \
              export by itself, and give each folder the name or the id of its channel. To do without \
@@ -204,9 +193,9 @@ async fn import(api: &AdminClient, origin: Origin, args: &ArgMatches) -> anyhow:
     Ok(())
 }
 
-fn check_decisions(draft: &Draft, report: &Report, args: &ArgMatches) -> anyhow::Result<()> {
+fn check_decisions(draft: &Draft, report: &Report, flags: &Flags) -> anyhow::Result<()> {
     let guests = draft.totals().guests;
-    if guests > 0 && !args.contains_id("guests") {
+    if guests > 0 && flags.guests.is_none() {
         bail!(
             "nothing has changed: the archive has {guests} guests, whom --dry-run marks, and here every \
              user can join every open group. Decide with --guests: {ABOUT_GUESTS}"
@@ -218,27 +207,22 @@ fn check_decisions(draft: &Draft, report: &Report, args: &ArgMatches) -> anyhow:
     }
 }
 
-fn read(origin: Origin, args: &ArgMatches, node: &ImportStatus) -> anyhow::Result<Draft> {
+fn read(origin: Origin, flags: &Flags, node: &ImportStatus) -> anyhow::Result<Draft> {
     let limits = Limits {
         largest_file: node.largest_file,
         kept_since_ms: node.kept_since_ms,
     };
-    let file = args
-        .get_one::<PathBuf>("file")
-        .context("name the archive")?;
-    let mut draft = convert::read(origin, file, limits)?;
-    draft.revoke = args
-        .get_one::<String>("lost-rights")
-        .map(|word| word == "revoke");
-    draft.bring_back = args.get_flag("bring-back");
-    let decision = args.get_one::<String>("guests").map(String::as_str);
+    let mut draft = convert::read(origin, &flags.file, limits)?;
+    draft.revoke = flags.lost_rights.as_deref().map(|word| word == "revoke");
+    draft.bring_back = flags.bring_back;
+    let decision = flags.guests.as_deref();
     if let Some((_, guests)) = GUESTS.iter().find(|(name, _)| Some(*name) == decision) {
         draft.decide(*guests);
     }
-    if let Some(name) = args.get_one::<String>("source") {
+    if let Some(name) = &flags.source {
         draft.source += &format!("/{name}");
     }
-    if let Some(map) = args.get_one::<PathBuf>("map") {
+    if let Some(map) = &flags.map {
         for name in draft.map(map)? {
             note!("--map: the archive has no {name}");
         }
