@@ -1,47 +1,46 @@
 //! `adopt`, and what other commands print about paused and adopted credentials.
 
-use clap::{Arg, ArgAction, ArgGroup, ArgMatches, Command, value_parser};
+use clap::{Arg, ArgAction, ArgMatches, Args, Command, FromArgMatches};
 use folkmoot_ops::AdminClient;
 use folkmoot_ops::api::keys::{Adoption, CredentialNames};
 
 use super::output::{json_lines, out, printable};
 
+/// Become the creator of keys, hooks and bots, so that paused ones work again
+#[derive(Args)]
+#[group(required = true)]
+#[command(arg_required_else_help = true)]
+#[command(
+    long_about = "Become the creator of keys, hooks and bots. They work only while their \
+    creator could create them, and are paused otherwise. Adopting changes no secret and no URL: \
+    replace what the former creator may still know or control."
+)]
+struct Flags {
+    /// A key; can be repeated
+    #[arg(long, value_name = "NAME")]
+    key: Vec<String>,
+    /// A hook; can be repeated
+    #[arg(long, value_name = "NUMBER")]
+    hook: Vec<u32>,
+    /// A bot; can be repeated
+    #[arg(long, value_name = "NAME")]
+    bot: Vec<String>,
+    /// The moderation check
+    #[arg(long)]
+    check: bool,
+    /// The backup; `folkmoot backup ls` shows its place
+    #[arg(long)]
+    backup: bool,
+    /// All incoming webhooks that applications created before apply version 18
+    #[arg(long)]
+    old_webhooks: bool,
+    /// Everything that is paused; `folkmoot doctor` lists it
+    #[arg(long)]
+    all_paused: bool,
+}
+
 pub(super) fn command() -> Command {
-    let several = |name: &'static str, value: &'static str, help: &'static str| {
-        let arg = Arg::new(name).long(name).value_name(value);
-        arg.action(ArgAction::Append).help(help)
-    };
-    let switch = |id: &'static str, name: &'static str, help: &'static str| {
-        let arg = Arg::new(id).long(name);
-        arg.action(ArgAction::SetTrue).help(help)
-    };
-    let wanted = ArgGroup::new("wanted").args([
-        "key",
-        "hook",
-        "bot",
-        "check",
-        "backup",
-        "old_webhooks",
-        "all_paused",
-    ]);
-    Command::new("adopt")
-        .about("Become the creator of keys, hooks and bots, so that paused ones work again")
-        .long_about(
-            "Become the creator of keys, hooks and bots. They work only while their creator could create \
-             them, and are paused otherwise. Adopting changes no secret and no URL: replace what the \
-             former creator may still know or control.",
-        )
-        .arg_required_else_help(true)
-        .args([
-            several("key", "NAME", "A key; can be repeated"),
-            several("hook", "NUMBER", "A hook; can be repeated").value_parser(value_parser!(u32)),
-            several("bot", "NAME", "A bot; can be repeated"),
-            switch("check", "check", "The moderation check"),
-            switch("backup", "backup", "The backup; `folkmoot backup ls` shows its place"),
-            switch("old_webhooks", "old-webhooks", "All incoming webhooks that applications created before apply version 18"),
-            switch("all_paused", "all-paused", "Everything that is paused; `folkmoot doctor` lists it"),
-        ])
-        .group(wanted.multiple(true).required(true))
+    Flags::augment_args(Command::new("adopt"))
 }
 
 /// The flag `--adopt` of the commands that end a person's rights.
@@ -53,16 +52,15 @@ pub(super) fn flag() -> Arg {
 }
 
 pub(super) async fn run(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<()> {
-    let names = |name| args.get_many::<String>(name).unwrap_or_default().cloned();
-    let hooks = args.get_many::<u32>("hook").unwrap_or_default();
+    let flags = Flags::from_arg_matches(args)?;
     let request = Adoption {
-        keys: names("key").collect(),
-        hooks: hooks.copied().collect(),
-        bots: names("bot").collect(),
-        check: args.get_flag("check"),
-        backup: args.get_flag("backup"),
-        old_webhooks: args.get_flag("old_webhooks"),
-        all_paused: args.get_flag("all_paused"),
+        keys: flags.key,
+        hooks: flags.hook,
+        bots: flags.bot,
+        check: flags.check,
+        backup: flags.backup,
+        old_webhooks: flags.old_webhooks,
+        all_paused: flags.all_paused,
     };
     let reply = api
         .submit::<CredentialNames>("/v1/credentials/adopt", &request)
