@@ -3,14 +3,13 @@
 use std::time::Duration;
 
 use anyhow::bail;
-use clap::{Arg, ArgAction, ArgMatches, Command};
+use clap::{Arg, ArgMatches, Args, Command, FromArgMatches, Subcommand};
 use folkmoot_actions::people::PersonName;
 use folkmoot_wire::{GroupId, limits};
 
 use super::dry_run;
 use super::output::{json_lines, note, out};
 use super::table::{self, Column};
-use super::views::text;
 use folkmoot_ops::api::groups::{
     BegunMove, CreatedGroup, GroupCopy, GroupCreation, GroupHome, GroupOrCopy, GroupSummary,
     MovePhase, Rehome,
@@ -63,93 +62,91 @@ const POLL: Duration = Duration::from_millis(300);
 /// Number of failed requests in a row after which the command gives up.
 const FAILURES_MAX: u32 = 100;
 
+const NAME_HELP: &str = "Id or name of the group";
+
 /// The group to which a command applies.
 pub(super) fn name() -> Arg {
-    Arg::new("group")
-        .required(true)
-        .help("Id or name of the group")
+    Arg::new("group").required(true).help(NAME_HELP)
+}
+
+/// Groups
+#[derive(Subcommand)]
+enum Action {
+    /// List the groups that the node has a copy of
+    Ls,
+    /// Show one group
+    #[group(skip)]
+    Show {
+        #[arg(value_name = None, help = NAME_HELP)]
+        group: String,
+        /// Show the copy of this node, given by number or name
+        #[arg(long, value_name = "NODE", default_value = "")]
+        at: String,
+    },
+    /// Create a group
+    Create(CreateFlags),
+    /// Let nobody post, react or join. Members can still read and leave
+    #[group(skip)]
+    Freeze {
+        #[arg(value_name = None, help = NAME_HELP)]
+        group: String,
+        /// End the freeze
+        #[arg(long)]
+        undo: bool,
+    },
+    /// Move a group to another home region
+    #[command(
+        long_about = "Move a group to another home region, which then orders its messages. \
+        Users can keep chatting; at the end, messages wait for a moment. The command waits until \
+        the group has moved. If you interrupt the command, the move continues, and the same \
+        command waits again."
+    )]
+    #[group(skip)]
+    Rehome {
+        #[arg(value_name = None, help = NAME_HELP)]
+        group: String,
+        /// Name of the region
+        #[arg(value_name = None)]
+        region: String,
+        #[arg(long, help = dry_run::HELP)]
+        dry_run: bool,
+    },
+}
+
+#[derive(Args)]
+#[group(skip)]
+struct CreateFlags {
+    /// Name of the group
+    #[arg(value_name = None)]
+    name: String,
+    /// Home region [default: the node's]
+    #[arg(long, value_name = None, default_value = "")]
+    region: String,
+    /// The id or sign-in name of the owner, mail:ADDRESS or sub:SUB. Without accounts, a plain name
+    /// is the `sub` [default: an operator]
+    #[arg(long, value_name = None, default_value = "")]
+    owner: String,
+    /// The owner's nick in the group [default: their name]
+    #[arg(long, value_name = None, default_value = "")]
+    nick: String,
+    /// Every user can join the group and read its history
+    #[arg(long)]
+    open: bool,
+    /// Only those who are added or invited can join; this is the default
+    #[arg(long = "closed", conflicts_with = "open")]
+    _closed: bool,
 }
 
 pub(super) fn command() -> Command {
-    Command::new("group")
-        .about("Groups")
-        .subcommand_required(true)
-        .subcommand(Command::new("ls").about("List the groups that the node has a copy of"))
-        .subcommand(
-            Command::new("show")
-                .about("Show one group")
-                .arg(name())
-                .arg(
-                    Arg::new("at")
-                        .long("at")
-                        .value_name("NODE")
-                        .default_value("")
-                        .help("Show the copy of this node, given by number or name"),
-                ),
-        )
-        .subcommand(
-            Command::new("create")
-                .about("Create a group")
-                .arg(Arg::new("name").required(true).help("Name of the group"))
-                .arg(
-                    Arg::new("region")
-                        .long("region")
-                        .default_value("")
-                        .help("Home region [default: the node's]"),
-                )
-                .arg(
-                    Arg::new("owner")
-                        .long("owner")
-                        .default_value("")
-                        .help("The id or sign-in name of the owner, mail:ADDRESS or sub:SUB. Without accounts, a plain name is the `sub` [default: an operator]"),
-                )
-                .arg(
-                    Arg::new("nick")
-                        .long("nick")
-                        .default_value("")
-                        .help("The owner's nick in the group [default: their name]"),
-                )
-                .arg(
-                    Arg::new("open")
-                        .long("open")
-                        .action(ArgAction::SetTrue)
-                        .help("Every user can join the group and read its history"),
-                )
-                .arg(
-                    Arg::new("closed")
-                        .long("closed")
-                        .action(ArgAction::SetTrue)
-                        .conflicts_with("open")
-                        .help("Only those who are added or invited can join; this is the default"),
-                ),
-        )
-        .subcommand(
-            Command::new("freeze")
-                .about("Let nobody post, react or join. Members can still read and leave")
-                .arg(name())
-                .arg(Arg::new("undo").long("undo").action(ArgAction::SetTrue).help("End the freeze")),
-        )
-        .subcommand(
-            Command::new("rehome")
-                .about("Move a group to another home region")
-                .long_about(
-                    "Move a group to another home region, which then orders its messages. Users can \
-                     keep chatting; at the end, messages wait for a moment. The command waits until \
-                     the group has moved. If you interrupt the command, the move continues, and the \
-                     same command waits again.",
-                )
-                .arg(name())
-                .arg(Arg::new("region").required(true).help("Name of the region"))
-                .arg(dry_run::flag()),
-        )
+    super::with_subcommands::<Action>("group")
 }
 
 pub(super) async fn run(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<()> {
-    match args.subcommand() {
-        Some(("ls", _)) => list(api).await,
-        Some(("freeze", args)) => {
-            let group = find_group(api, text(args, "group")).await?;
-            let (path, frozen) = (format!("/v1/groups/{group}/freeze"), !args.get_flag("undo"));
+    match Action::from_arg_matches(args)? {
+        Action::Ls => list(api).await,
+        Action::Freeze { group, undo } => {
+            let group = find_group(api, &group).await?;
+            let (path, frozen) = (format!("/v1/groups/{group}/freeze"), !undo);
             let request = GroupFreeze { frozen };
             let reply = api.submit::<GroupFreeze>(&path, &request).await?;
             match (api.json, frozen) {
@@ -158,9 +155,8 @@ pub(super) async fn run(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<
                 (false, false) => out!("The group is not frozen."),
             }
         }
-        Some(("show", args)) => {
-            let group = find_group(api, text(args, "group")).await?;
-            let at = text(args, "at");
+        Action::Show { group, at } => {
+            let group = find_group(api, &group).await?;
             let path = format!("/v1/groups/{group}?node={at}");
             let reply = api.read::<GroupOrCopy>(&path, &[]).await?;
             match &reply.body {
@@ -169,19 +165,19 @@ pub(super) async fn run(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<
                 GroupOrCopy::Copy(copy) => table::print_one(COPY, copy),
             }
         }
-        Some(("create", args)) => {
-            let owner = text(args, "owner");
+        Action::Create(flags) => {
+            let owner = flags.owner.as_str();
             let is_plain = matches!(PersonName::parse(owner), Ok(PersonName::Plain(_)));
-            let nick = match text(args, "nick") {
+            let nick = match flags.nick.as_str() {
                 "" if is_plain && owner.chars().count() <= limits::NICK_MAX => owner,
                 nick => nick,
             };
             let new = GroupCreation {
-                name: text(args, "name").to_owned(),
-                region: text(args, "region").to_owned(),
+                name: flags.name,
+                region: flags.region,
                 owner: owner.to_owned(),
                 nick: nick.to_owned(),
-                open: args.get_flag("open"),
+                open: flags.open,
                 member_cap: 0,
             };
             let reply = api.submit::<CreatedGroup>("/v1/groups", &new).await?;
@@ -190,16 +186,18 @@ pub(super) async fn run(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<
             }
             out!("{}", reply.body.group)
         }
-        Some(("rehome", args)) => {
-            let group = find_group(api, text(args, "group")).await?;
-            let region = text(args, "region");
-            if dry_run::is_wanted(args) {
-                let (group, region) = (group.to_string(), region.to_owned());
+        Action::Rehome {
+            group,
+            region,
+            dry_run,
+        } => {
+            let group = find_group(api, &group).await?;
+            if dry_run {
+                let group = group.to_string();
                 return dry_run::show(api, &PlannedChange::Move { group, region }).await;
             }
-            rehome(api, group, region).await
+            rehome(api, group, &region).await
         }
-        _ => bail!("unknown command"),
     }
 }
 
