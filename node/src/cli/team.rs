@@ -73,7 +73,7 @@ pub(super) fn command() -> Command {
             Arg::new("provider_group")
                 .long("provider-group")
                 .value_name("NAME")
-                .help("Only the members of this group of a provider; whoever leaves it there is removed here"),
+                .help("Only members of this provider group join. A user who leaves the provider group is removed from the chat group"),
         )
         .arg(
             Arg::new("yes")

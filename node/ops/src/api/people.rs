@@ -163,8 +163,8 @@ pub struct LeftHook {
     pub url: String,
 }
 
-/// What goes on working, because no person is recorded as its creator. The person may know it if they
-/// had access to the machine of a node.
+/// Credentials that stay valid because they have no recorded creator. The person may know them if
+/// they had access to the machine of a node.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct WithoutMaker {
     pub keys: Vec<String>,

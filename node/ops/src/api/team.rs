@@ -132,7 +132,8 @@ pub struct TeamDetails {
 pub struct GroupOfTeam {
     #[serde(flatten)]
     pub group: GroupName,
-    /// Only the members of this group of a provider join. Whoever leaves it there is removed here.
+    /// Only members of this provider group join. A user who leaves the provider group is removed
+    /// from the chat group.
     #[schema(required)]
     pub provider_group: Option<String>,
 }
@@ -159,7 +160,8 @@ pub struct TeamChange {
 #[serde(deny_unknown_fields)]
 pub struct NewTeamGroup {
     pub group: String,
-    /// Only the members of this group of a provider join. Whoever leaves it there is removed here.
+    /// Only members of this provider group join. A user who leaves the provider group is removed
+    /// from the chat group.
     #[serde(default)]
     pub provider_group: String,
     /// Also if former members of a closed group may return.
