@@ -138,12 +138,14 @@ impl Part {
         recalled.dedup();
     }
 
-    /// The seq and the running counts of each recalled entry, the newest first.
-    pub fn recalled_entries(&self) -> impl Iterator<Item = MentionHeader> {
+    /// The seq and the running counts of each recalled entry, the newest first. `before` has the
+    /// counts of the entry before the part: the first step does not tell whether its entry raised them.
+    pub fn recalled_entries(&self, before: &Floor) -> impl Iterator<Item = MentionHeader> {
         let (mut count, mut at_all) = (self.value.count, self.value.at_all);
         let newest_first = (1..=self.last).rev().zip(self.value.steps.iter().rev());
         newest_first.filter_map(move |(seq, step)| {
-            let (countable, mentions_all) = (step & COUNTABLE != 0, step & MENTIONS_ALL != 0);
+            let countable = step & COUNTABLE != 0 && count > before.count;
+            let mentions_all = step & MENTIONS_ALL != 0 && at_all > before.at_all;
             let is_recalled = self.value.recalled.binary_search(&seq).is_ok();
             let header = is_recalled.then(|| MentionHeader {
                 seq,

@@ -57,6 +57,29 @@ fn lost_entries_keep_the_positions_and_the_last_chain() {
 }
 
 #[test]
+fn a_recalled_entry_has_only_its_own_counts_wherever_its_part_begins() {
+    for first in 1..=20 {
+        let entries = Vec::from_iter((first..=20).map(|seq| sealed(&position(seq))));
+        let mut value = AddPart::of(&entries).unwrap().part.unwrap();
+        value.recalled = (first..=20).collect();
+        let part = Part { last: 20, value };
+        let before = Floor::at(&position(first - 1), &entries[0]);
+        let recalled = part.recalled_entries(&before);
+        let found = recalled.map(|it| (it.count, it.countable, it.at_all, it.mentions_all));
+        let expected = (first..=20).rev().map(|seq| {
+            let (former, it) = (position(seq - 1), position(seq));
+            (
+                it.count,
+                it.count > former.count,
+                it.at_all,
+                it.at_all > former.at_all,
+            )
+        });
+        assert_eq!(Vec::from_iter(found), Vec::from_iter(expected), "{first}");
+    }
+}
+
+#[test]
 fn a_part_knows_its_positions_wherever_it_begins() {
     let entries = Vec::from_iter((11..=20).map(|seq| sealed(&position(seq))));
     let add = AddPart::of(&entries).unwrap();

@@ -415,6 +415,38 @@ fn unread_counts_know_the_mentions_and_recalls_in_the_archive() {
 }
 
 #[test]
+fn a_recalled_reply_at_the_start_of_a_part_leaves_earlier_messages_unread() {
+    let mut chat = Chat::new();
+    let apart = SettingsChange {
+        threads_apart: true,
+        ..SettingsChange::default()
+    };
+    assert_eq!(set(&mut chat.home, 1, apart), Got::Seq(13));
+    let reply = Append {
+        thread: 5,
+        ..chat.home.fresh(user(3), Kind::Message)
+    };
+    assert_eq!(chat.home.one(group(1), reply), Got::Seq(14));
+    let entry = |seq| log::read_entry(&*chat.home.store, &group(1), seq).unwrap();
+    chat.entries = (1..=14).filter_map(entry).collect();
+    assert!(!chat.entries[13].decode_header().unwrap().countable);
+    chat.home.say(group(1), user(1));
+    for (after, last) in [(0, 13), (13, 14)] {
+        chat.accepts(Op::AddPart(AddPart {
+            read_to: 15,
+            ..chat.part(after, last)
+        }));
+    }
+    assert_eq!(chat.recall(3, 14, chat.with_header(14)), Got::Seq(16));
+    for read_to in [0, 13] {
+        let (place, head) = (Place::of_origin(group(1)), chat.home.head(group(1)));
+        let (store, mut recalls) = (&*chat.home.store, Recalls::default());
+        archived_unread(store, &place, head, (&user(2), read_to), &mut recalls).unwrap();
+        assert_eq!(recalls, Recalls::default());
+    }
+}
+
+#[test]
 fn a_followed_thread_counts_its_archived_replies() {
     let mut chat = Chat::new();
     let apart = SettingsChange {

@@ -4,7 +4,7 @@
 use folkmoot_wire::UserId;
 use folkmoot_wire::archive::Part;
 use folkmoot_wire::limits::retention::UNREAD_PARTS;
-use folkmoot_wire::proto::{Head, Recalls, Row, row};
+use folkmoot_wire::proto::{Floor, Head, Recalls, Row, row};
 use folkmoot_wire::row::RowKey;
 
 use super::runs;
@@ -33,22 +33,33 @@ pub fn archived_unread(
 ) -> Result<ArchivedUnread, StoreError> {
     let (keyspace, group) = (place.keyspace(read), &place.group);
     let (read_to, last) = (read_to.max(head.floor_seq()), head.seq_before_stored());
-    let (mut parts, mut mentions) = (Vec::new(), Vec::new());
+    let (mut rows, mut parts, mut mentions) = (Vec::new(), Vec::new(), Vec::new());
     if read_to < last {
-        let from = keys::rows::key(group, &RowKey::Part(read_to + 1));
+        // A part whose first entry is unread needs the counts at the end of the part before it.
+        let from = keys::rows::key(group, &RowKey::Part(read_to));
         let to = keys::rows::key(group, &RowKey::Part(last + 1));
-        parts = keyspace.scan(Table::Rows, &from, &to, UNREAD_PARTS, Direction::Backward)?;
+        rows = keyspace.scan(
+            Table::Rows,
+            &from,
+            &to,
+            UNREAD_PARTS + 1,
+            Direction::Backward,
+        )?;
     }
-    for (key, stored) in parts {
-        let (RowKey::Part(last), Some(row::Value::Part(value))) = (
+    for (key, stored) in rows {
+        if let (RowKey::Part(last), Some(row::Value::Part(value))) = (
             keys::rows::parse(&key)?.1,
             value::decode_value::<Row>(stored)?.value,
-        ) else {
-            continue;
-        };
-        let mut part = Part { last, value };
-        part.note_recalls(&archive::recalls_of(&keyspace, group, last)?);
-        for message in part.recalled_entries().take_while(|it| it.seq > read_to) {
+        ) {
+            parts.push(Part { last, value });
+        }
+    }
+    let mut starts: Vec<Floor> = parts.iter().skip(1).map(Part::end).collect();
+    starts.push(head.floor.clone().unwrap_or_default());
+    for (mut part, before) in parts.into_iter().zip(starts).take(UNREAD_PARTS) {
+        part.note_recalls(&archive::recalls_of(&keyspace, group, part.last)?);
+        let recalled = part.recalled_entries(&before);
+        for message in recalled.take_while(|it| it.seq > read_to) {
             runs::add_counts(recalls, &message);
         }
         let own = part
