@@ -15,10 +15,12 @@ export interface components {
         };
         Adoption: {
             all_paused?: boolean;
+            backup?: boolean;
             bots?: string[];
             check?: boolean;
             hooks?: number[];
             keys?: string[];
+            old_webhooks?: boolean;
         };
         AgeLimits: {
             at_least_seconds: number;
@@ -304,6 +306,7 @@ export interface components {
             url?: string | null;
         };
         CheckConnection: components["schemas"]["CheckSettings"] & components["schemas"]["RecentRequests"] & {
+            paused: string | null;
             unanswered: number;
         };
         CheckSettings: {
@@ -367,10 +370,12 @@ export interface components {
             key: string;
         };
         CredentialNames: {
+            backup: boolean;
             bots: string[];
             check: boolean;
             hooks: number[];
             keys: string[];
+            old_webhooks: boolean;
         };
         CurrentAuthor: components["schemas"]["CaseAuthor"] & {
             disabled: boolean | null;
@@ -790,10 +795,12 @@ export interface components {
             turned_away: number;
         };
         LeftBehind: {
+            backup: boolean;
             bots: string[];
             check: boolean;
             hooks: components["schemas"]["LeftHook"][];
             keys: string[];
+            old_webhooks: boolean;
             revoked_keys: string[];
             without_maker: components["schemas"]["WithoutMaker"];
         };
@@ -1608,6 +1615,7 @@ export interface components {
             until_ms: number | null;
         };
         WithoutMaker: {
+            backup: string | null;
             hooks: number[];
             join_tokens: number;
             keys: string[];
