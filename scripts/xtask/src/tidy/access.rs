@@ -14,8 +14,8 @@ const PLACES: &[&str] = &[
     "node/core/src/",
 ];
 
-/// The rule itself.
-const ALLOWED: &[&str] = &["cluster/actions/src/access"];
+/// The rule itself, and imports and exports, which carry the marks along and check no credential.
+const ALLOWED: &[&str] = &["cluster/actions/src/access", "services/import-export/src/"];
 
 const MARKS: &[&str] = &["disabled", "disabled_ms", "signed_out_ms"];
 
