@@ -69,6 +69,7 @@ export type PartValue = Message<"folkmoot.v1.PartValue"> & {
   /**
    * For each entry: 16 times the milliseconds since the entry before it (the first: since 1970),
    * plus 1 if it is countable, 2 if it mentions all, 4 if it can begin a thread, and 8 if it is an imported message.
+   * The first step can have 1 and 2 because of entries before the part.
    *
    * @generated from field: repeated uint64 steps = 8;
    */
