@@ -8,7 +8,7 @@ use std::time::Duration;
 use anyhow::{Context, bail};
 use folkmoot_transport::{Trust, tls};
 use reqwest::Url;
-use reqwest::header::CONTENT_LENGTH;
+use reqwest::header::{CONTENT_LENGTH, CONTENT_TYPE};
 use reqwest::redirect::Policy;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
@@ -18,6 +18,9 @@ use crate::admin_key;
 
 /// How long to wait for a connection to another machine.
 const CONNECT_WAIT: Duration = Duration::from_secs(10);
+/// The largest body that is sent before the node has demanded its key. A node that refuses a request
+/// closes the connection, so the sender of a larger body could get an error instead of the refusal.
+const UNKEYED_BODY_MAX: usize = 4 * 1024;
 
 /// A client of a node's admin API.
 #[derive(Clone)]
@@ -174,8 +177,14 @@ impl AdminClient {
     /// # Errors
     /// As [`AdminClient::get`].
     pub async fn post(&self, path: &str, body: &Value) -> anyhow::Result<Value> {
-        self.answer(self.http.post(format!("{}{path}", self.base)).json(body))
-            .await
+        let body = body.to_string();
+        let is_large = body.len() > UNKEYED_BODY_MAX;
+        let request = self.http.post(format!("{}{path}", self.base));
+        let request = request.header(CONTENT_TYPE, "application/json").body(body);
+        match is_large {
+            true => self.keyed().await?.answer(request).await,
+            false => self.answer(request).await,
+        }
     }
 
     /// Sends a `POST` request whose body is a file, and returns the JSON response.
@@ -303,3 +312,6 @@ fn reason(refusal: &Value) -> &str {
 fn is_on_this_machine(addr: SocketAddr) -> bool {
     std::net::UdpSocket::bind((addr.ip(), 0)).is_ok()
 }
+
+#[cfg(test)]
+mod tests;
