@@ -2,6 +2,8 @@
 
 use std::collections::BTreeSet;
 
+use folkmoot_backup::settings::Settings as BackupSettings;
+
 use super::finding::{Area, Finding};
 use crate::survey::Survey;
 
@@ -27,9 +29,24 @@ pub(super) fn of_files(survey: &Survey) -> Option<Finding> {
             losses.push(format!("node {} misses {count}", survey.name(*id)));
         }
     }
+    let has_backup = BackupSettings::of(survey.placement.state()).is_some();
+    let (meaning, command) = advice_for_files(has_backup, &uploaders);
     let text = "Uploaded files are lost";
-    let meaning = "Nobody can download them. Bring them back from the backup on a node that misses them, or give them up with `folkmoot backup now --accept-loss`. Without a backup, this finding ends after 30 days.";
     let lost = Finding::new(Area::Backup, "files_lost", text, meaning).critical();
+    let lost = lost.next(&command);
+    (!losses.is_empty()).then(|| lost.because(&losses.join("; ")))
+}
+
+/// What the loss of files means, and the command to run next.
+pub(super) fn advice_for_files(
+    has_backup: bool,
+    uploaders: &BTreeSet<u32>,
+) -> (&'static str, String) {
+    if !has_backup {
+        let meaning = "Nobody can download them, and the cluster has no backup. If the `media` folder is only unmounted, mount it and restart the node. Otherwise begin a backup, and then give the files up with `folkmoot backup now --accept-loss`. If you do nothing, this finding ends after 30 days.";
+        return (meaning, "folkmoot backup URL".to_owned());
+    }
+    let meaning = "Nobody can download them. Bring them back from the backup on a node that misses them, or give them up with `folkmoot backup now --accept-loss`.";
     let numbers: Vec<String> = uploaders.iter().map(u32::to_string).collect();
     let command = match numbers.is_empty() {
         // A node of an earlier release names the uploaders only in the error of this command.
@@ -39,6 +56,5 @@ pub(super) fn of_files(survey: &Survey) -> Option<Finding> {
             numbers.join(",")
         ),
     };
-    let lost = lost.next(&command);
-    (!losses.is_empty()).then(|| lost.because(&losses.join("; ")))
+    (meaning, command)
 }

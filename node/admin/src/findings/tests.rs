@@ -299,16 +299,18 @@ fn a_failing_archive_is_a_warning_but_not_in_readyz() {
 }
 
 #[test]
-fn the_command_for_lost_files_names_the_nodes_that_took_the_uploads() {
+fn lost_files_are_restored_by_their_uploaders_only_if_there_is_a_backup() {
     let report = NodeReport {
         lost_files: 3,
         uploaders_of_lost_files: [7, 9].into(),
         ..NodeReport::default()
     };
     assert_eq!(
-        only_finding(report).unwrap().command.unwrap(),
+        losses::advice_for_files(true, &[7, 9].into()).1,
         "folkmoot restore URL --key FILE --config FILE --files-of 7,9"
     );
+    let without_backup = only_finding(report).unwrap();
+    assert_eq!(without_backup.command.unwrap(), "folkmoot backup URL");
 }
 
 #[test]
