@@ -29,7 +29,7 @@ pub enum Credential<'a> {
     Bot(&'a BotRecord),
     /// The moderation check, given by its creator, [`MetaState::check_by`].
     Check(Option<&'a Creator>),
-    /// The backup, given by [`MetaState::backup_by`]. Whoever chooses its place and its key gets all data.
+    /// The backup, given by [`MetaState::backup_by`]. The owner who sets it up can read all data.
     Backup(Option<&'a Creator>),
     /// All webhooks that applications created before apply version 18, given by
     /// [`MetaState::old_webhooks_by`]. They do not name their keys.

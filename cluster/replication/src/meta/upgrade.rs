@@ -1,4 +1,4 @@
-//! What may be proposed to a meta shard that is older than the last release. Its leader raises the
+//! The commands that a meta shard accepts while it is older than the last release. Its leader raises the
 //! apply version once all voters run a newer build. Until then, a voter could drop what it does not
 //! know, and differ from the others.
 
