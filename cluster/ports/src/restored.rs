@@ -1,6 +1,7 @@
 //! What the services must know about a cluster that was restored from a backup.
 
 pub use folkmoot_replication::meta::PAUSED;
+use folkmoot_replication::meta::UPGRADED_TO_18;
 use folkmoot_replication::placement::FOUNDER;
 use folkmoot_wire::proto::MetaState;
 use folkmoot_wire::{Code, Fault, NodeId};
@@ -51,11 +52,19 @@ pub fn check_own_files(state: &MetaState) -> Result<(), Fault> {
     Ok(())
 }
 
-/// Whether the cluster was restored after `time_ms`. Seqs that were noted before then may belong to
-/// other entries now, because a restore can shorten a log.
+/// Whether the cluster may have been restored after `time_ms`. Seqs that were noted before then may
+/// belong to other entries now, because a restore can shorten a log.
 #[must_use]
 pub fn is_restored_after(state: &MetaState, time_ms: u64) -> bool {
-    time_ms < setting(state, RESTORED_AT).parse().unwrap_or(0)
+    let time_in = |key| setting(state, key).parse::<u64>().ok();
+    match time_in(RESTORED_AT) {
+        Some(restored_ms) => time_ms < restored_ms,
+        // Earlier releases did not note the time, and cannot restore a cluster with apply version 18.
+        None => {
+            first_new_node(state) > 0
+                && time_in(UPGRADED_TO_18).is_none_or(|upgraded_ms| time_ms < upgraded_ms)
+        }
+    }
 }
 
 fn first_new_node(state: &MetaState) -> u32 {
@@ -79,4 +88,36 @@ pub fn inherited_files(state: &MetaState, me: NodeId) -> impl Iterator<Item = No
         false => 0,
     };
     (FOUNDER.0 + 1..end).map(NodeId)
+}
+
+#[cfg(test)]
+mod tests {
+    use folkmoot_wire::proto::Setting;
+
+    use super::*;
+
+    /// Whether a cluster with these settings was restored after the times 4 and 6.
+    fn is_restored(settings: &[(&str, &str)]) -> [bool; 2] {
+        let settings = settings.iter().map(|&(key, value)| Setting {
+            key: key.to_owned(),
+            value: value.to_owned(),
+        });
+        let state = MetaState {
+            settings: settings.collect(),
+            ..MetaState::default()
+        };
+        [4, 6].map(|time_ms| is_restored_after(&state, time_ms))
+    }
+
+    #[test]
+    fn a_restore_without_a_time_can_have_been_at_any_time_before_the_upgrade() {
+        let (restored, upgraded) = ((FIRST_NEW_NODE, "2"), (UPGRADED_TO_18, "5"));
+        assert_eq!(is_restored(&[]), [false, false]);
+        assert_eq!(is_restored(&[upgraded]), [false, false]);
+        assert_eq!(is_restored(&[restored]), [true, true]);
+        assert_eq!(is_restored(&[restored, upgraded]), [true, false]);
+        assert_eq!(is_restored(&[restored, (RESTORED_AT, "5")]), [true, false]);
+        let restored_again = [restored, upgraded, (RESTORED_AT, "7")];
+        assert_eq!(is_restored(&restored_again), [true, true]);
+    }
 }

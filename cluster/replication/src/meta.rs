@@ -52,8 +52,8 @@ pub use retention::PAUSED;
 pub use roles::{check_mark, is_disabling, role_record};
 pub use team::{ALL_KINDS, APPLICANT, BUILT_IN_KINDS, GUEST, MEMBER, NEARBY, PACKETS, UserRight};
 pub use times::{
-    OLD_WEBHOOK_REFUSED, OWNER_LEFT, OWNERS_SEARCHED, began_before_18, has_refused_old_webhook,
-    upgraded_ms,
+    OLD_WEBHOOK_REFUSED, OWNER_LEFT, OWNERS_SEARCHED, UPGRADED_TO_18, began_before_18,
+    has_refused_old_webhook, upgraded_ms,
 };
 
 /// The setting with the time of the last `restore --go-live`, in milliseconds since 1970. It only

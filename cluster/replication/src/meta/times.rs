@@ -16,7 +16,7 @@ pub const OLD_WEBHOOK_REFUSED: &str = "old_webhook_refused";
 /// How long such a refusal shows that these webhooks are in use.
 const REFUSAL_LASTS_MS: u64 = 7 * 24 * 3_600_000;
 /// When the cluster rose to apply version 18.
-pub(super) const UPGRADED_TO_18: &str = "upgraded_to_18";
+pub const UPGRADED_TO_18: &str = "upgraded_to_18";
 
 pub(super) fn get(state: &MetaState, key: &str) -> Option<u64> {
     let setting = state.settings.iter().find(|held| held.key == key)?;
