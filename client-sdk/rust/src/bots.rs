@@ -3,10 +3,9 @@
 use bytes::Bytes;
 use folkmoot_wire::UserId;
 use folkmoot_wire::proto::client_frame::Request;
-use folkmoot_wire::proto::server_frame::Body;
-use folkmoot_wire::proto::{CreateWebhook, GetBots, GroupBots, RevokeWebhook};
+use folkmoot_wire::proto::{CreateWebhook, GetBots, GroupBots, NewWebhook, RevokeWebhook};
 
-use crate::error::{Result, unexpected_answer};
+use crate::error::Result;
 use crate::group::Group;
 
 /// A URL with which another system posts into a group.
@@ -50,10 +49,8 @@ impl Group {
             name: name.into(),
             ..CreateWebhook::default()
         });
-        match self.client.call(request).await? {
-            Body::NewWebhook(new) => self.client.files().url(&new.path).await,
-            other => Err(unexpected_answer(&other)),
-        }
+        let new: NewWebhook = self.client.request(request).await?;
+        self.client.files().url(&new.path).await
     }
 
     /// The webhooks that post into this group. Empty if this user is no admin.
@@ -80,10 +77,7 @@ impl Group {
             group: self.id.to_bytes(),
             hash: webhook.id.clone(),
         });
-        match self.client.call(request).await? {
-            Body::Ok(_) => Ok(()),
-            other => Err(unexpected_answer(&other)),
-        }
+        self.client.request(request).await
     }
 
     /// The commands of the bots that serve this group.
@@ -105,13 +99,8 @@ impl Group {
 
     async fn bots(&self) -> Result<GroupBots> {
         let group = self.id.to_bytes();
-        match self
-            .client
-            .call(Request::GetBots(GetBots { group }))
-            .await?
-        {
-            Body::GroupBots(bots) => Ok(bots),
-            other => Err(unexpected_answer(&other)),
-        }
+        self.client
+            .request(Request::GetBots(GetBots { group }))
+            .await
     }
 }

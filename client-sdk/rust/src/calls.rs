@@ -4,14 +4,13 @@
 use bytes::Bytes;
 use folkmoot_wire::UserId;
 use folkmoot_wire::proto::client_frame::Request;
-use folkmoot_wire::proto::server_frame::Body;
 use folkmoot_wire::proto::{
-    AnswerRing, CallInfo, CallSeat, FromForwarder, GetCall, JoinCall, LeaveCall, StartCall,
+    AnswerRing, CallInfo, CallSeat, FromForwarder, GetCall, JoinCall, LeaveCall, Sent, StartCall,
     ToForwarder, from_forwarder, to_forwarder,
 };
 use prost::Message;
 
-use crate::error::{ClientError, Result, unexpected_answer};
+use crate::error::{ClientError, Result};
 use crate::group::Group;
 
 impl Group {
@@ -29,10 +28,8 @@ impl Group {
             ring: ring.iter().map(UserId::to_bytes).collect(),
             ..StartCall::default()
         });
-        match self.client.call(request).await? {
-            Body::Sent(sent) => Ok(sent.seq),
-            other => Err(unexpected_answer(&other)),
-        }
+        let sent: Sent = self.client.request(request).await?;
+        Ok(sent.seq)
     }
 
     /// The running call, who is in it, and how long it still rings for this user.
@@ -41,14 +38,9 @@ impl Group {
     /// When this user is not a member, or no edge answered in time.
     pub async fn running_call(&self) -> Result<CallInfo> {
         let group = self.id.to_bytes();
-        match self
-            .client
-            .call(Request::GetCall(GetCall { group }))
-            .await?
-        {
-            Body::Call(info) => Ok(info),
-            other => Err(unexpected_answer(&other)),
-        }
+        self.client
+            .request(Request::GetCall(GetCall { group }))
+            .await
     }
 
     /// Ends the ringing on all devices of this user. Declining ends a direct call.
@@ -81,10 +73,7 @@ impl Group {
             seals: false,
             seat: seat.unwrap_or(0),
         });
-        match self.client.call(request).await? {
-            Body::CallSeat(seat) => Ok(seat),
-            other => Err(unexpected_answer(&other)),
-        }
+        self.client.request(request).await
     }
 
     /// Keeps a seat, which otherwise ends a minute after the token of an application. Call it after

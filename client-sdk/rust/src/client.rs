@@ -4,15 +4,16 @@ use std::fmt;
 use std::sync::{Arc, OnceLock, Weak};
 
 use bytes::Bytes;
-use folkmoot_wire::proto::Notes;
 use folkmoot_wire::proto::client_frame::Request;
 use folkmoot_wire::proto::server_frame::Body;
 use folkmoot_wire::proto::{Contacts, GetUnread, GroupSummary, ListGroups, Unread};
+use folkmoot_wire::proto::{Groups, Notes};
 use folkmoot_wire::{DeviceId, GroupId, UserId, limits};
 use tokio::sync::{Semaphore, broadcast, mpsc, oneshot};
 
+use crate::answer::Answer;
 use crate::commands::Command;
-use crate::error::{ClientError, Result, unexpected_answer};
+use crate::error::{ClientError, Result};
 use crate::event::{Event, Events};
 use crate::expiry::Expiry;
 use crate::faces::Faces;
@@ -135,13 +136,9 @@ impl Client {
                 limit: limits::PAGE_ROWS,
                 ..ListGroups::default()
             });
-            match self.call(request).await? {
-                Body::Groups(answer) => {
-                    groups.extend(answer.groups);
-                    page = answer.next;
-                }
-                other => return Err(unexpected_answer(&other)),
-            }
+            let answer: Groups = self.request(request).await?;
+            groups.extend(answer.groups);
+            page = answer.next;
             if page.is_empty() {
                 return Ok(groups);
             }
@@ -160,14 +157,10 @@ impl Client {
         let mut all = Unread::default();
         let mut page = Bytes::new();
         for _ in 0..limits::PAGE_ROWS {
-            match self.call(Request::GetUnread(GetUnread { page })).await? {
-                Body::Unread(answer) => {
-                    all.groups.extend(answer.groups);
-                    all.unknown.extend(answer.unknown);
-                    page = answer.next;
-                }
-                other => return Err(unexpected_answer(&other)),
-            }
+            let answer: Unread = self.request(Request::GetUnread(GetUnread { page })).await?;
+            all.groups.extend(answer.groups);
+            all.unknown.extend(answer.unknown);
+            page = answer.next;
             if page.is_empty() {
                 return Ok(all);
             }
@@ -305,6 +298,11 @@ impl Client {
         self.command(Command::EncryptedCall { request, reply })
             .await?;
         answer.await.unwrap_or_else(|_| Err(self.ended()))
+    }
+
+    /// A call whose answer must be an `A`.
+    pub(crate) async fn request<A: Answer>(&self, request: Request) -> Result<A> {
+        A::from_body(self.call(request).await?)
     }
 
     pub(crate) async fn call(&self, request: Request) -> Result<Body> {

@@ -323,10 +323,7 @@ impl Contacts {
         for _ in 0..limits::PAGE_ROWS {
             let since = self.since;
             let request = Request::GetContacts(GetContacts { since, page });
-            let answer = match self.client.call(request).await? {
-                Body::Contacts(answer) => answer,
-                other => return Err(unexpected_answer(&other)),
-            };
+            let answer: proto::Contacts = self.client.request(request).await?;
             latest = latest.max(answer.since);
             self.update(answer.contacts);
             page = answer.next;

@@ -7,8 +7,7 @@ use bytes::Bytes;
 use folkmoot_crdt::hlc::Hlc;
 use folkmoot_wire::hiding::is_hidden;
 use folkmoot_wire::proto::client_frame::Request;
-use folkmoot_wire::proto::server_frame::Body;
-use folkmoot_wire::proto::{GroupSummary, LastMessage, ListGroups, NotifyAbout};
+use folkmoot_wire::proto::{GroupSummary, Groups, LastMessage, ListGroups, NotifyAbout};
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{GroupId, UserId, limits};
 use futures_util::FutureExt;
@@ -19,7 +18,7 @@ use tokio::time::{Instant, sleep_until};
 use crate::app_data::{self, AppData};
 use crate::client::Client;
 use crate::core::own::Owned;
-use crate::error::{ClientError, Result, unexpected_answer};
+use crate::error::{ClientError, Result};
 use crate::event::{Event, Events};
 use crate::faces::FaceChanges;
 use crate::open_groups::RowChange;
@@ -380,10 +379,8 @@ impl Conversations {
             threads: true,
             ..ListGroups::default()
         };
-        match self.client.call(Request::ListGroups(request)).await? {
-            Body::Groups(answer) => Ok((answer.groups, answer.next)),
-            other => Err(unexpected_answer(&other)),
-        }
+        let answer: Groups = self.client.request(Request::ListGroups(request)).await?;
+        Ok((answer.groups, answer.next))
     }
 
     fn update(&mut self, groups: Vec<GroupSummary>, before: &Summaries) {

@@ -3,12 +3,11 @@
 use bytes::Bytes;
 use folkmoot_wire::limits::team::DIRECTORY_PAGE_MAX;
 use folkmoot_wire::proto::client_frame::Request;
-use folkmoot_wire::proto::server_frame::Body;
-use folkmoot_wire::proto::{DirectoryEntry, GetDirectory};
+use folkmoot_wire::proto::{Directory, DirectoryEntry, GetDirectory};
 use folkmoot_wire::{GroupId, UserId};
 
 use crate::client::Client;
-use crate::error::{Result, unexpected_answer};
+use crate::error::Result;
 
 impl Client {
     /// The colleagues whose name contains `search`, by name. The list can be a minute old.
@@ -40,10 +39,7 @@ impl Client {
                 page,
                 limit: DIRECTORY_PAGE_MAX as u32,
             });
-            let answer = match self.call(request).await? {
-                Body::Directory(answer) => answer,
-                other => return Err(unexpected_answer(&other)),
-            };
+            let answer: Directory = self.request(request).await?;
             let is_last = answer.next.is_empty() || answer.entries.is_empty();
             entries.extend(answer.entries);
             if is_last {

@@ -4,9 +4,9 @@ use bytes::Bytes;
 use folkmoot_wire::proto::client_frame::Request;
 use folkmoot_wire::proto::server_frame::Body;
 use folkmoot_wire::proto::{
-    Activated, CreateGroup, Cursors, Digest, DigestRows, GetCursors, GetGroup, GetMembers,
-    GetProfile, GroupInfo, History, JoinBody, Kind, LogSlice, MarkRead, MemberOrder, MemberSelf,
-    Members, OpenDirect, ProfileBody, RenameBody, Role, UpdateSelf,
+    self, Activated, CreateGroup, Cursors, Digest, DigestRows, GetCursors, GetGroup, GetMembers,
+    GetProfile, GroupCreated, GroupInfo, History, JoinBody, Kind, LogSlice, MarkRead, MemberOrder,
+    MemberSelf, Members, OpenDirect, ProfileBody, RenameBody, Role, UpdateSelf,
 };
 use folkmoot_wire::{GroupId, UserId, limits};
 use prost::Message;
@@ -102,14 +102,10 @@ impl Client {
     }
 
     pub(crate) async fn group_made(&self, request: Request) -> Result<Group> {
-        match self.call(request).await? {
-            Body::GroupCreated(created) => {
-                let group = GroupId::from_slice(&created.group)
-                    .map_err(|error| ClientError::Protocol(error.to_string()))?;
-                Ok(self.group(group))
-            }
-            other => Err(unexpected_answer(&other)),
-        }
+        let created: GroupCreated = self.request(request).await?;
+        let group = GroupId::from_slice(&created.group)
+            .map_err(|error| ClientError::Protocol(error.to_string()))?;
+        Ok(self.group(group))
     }
 }
 
@@ -335,10 +331,7 @@ impl Group {
             limit: page(range.limit, limits::PAGE_ENTRIES),
             backward: range.backward,
         });
-        match self.client.call(request).await? {
-            Body::Log(slice) => Ok(slice),
-            other => Err(unexpected_answer(&other)),
-        }
+        self.client.request(request).await
     }
 
     /// One page of the members. Pass `next` of the previous page as `after`;
@@ -413,10 +406,7 @@ impl Group {
             limit: page(ask.limit, limits::PAGE_ROWS),
             ..ask
         });
-        match self.client.call(request).await? {
-            Body::Members(members) => Ok(members),
-            other => Err(unexpected_answer(&other)),
-        }
+        self.client.request(request).await
     }
 
     /// The read cursors of `users`. If `users` is empty, the cursors of all
@@ -429,10 +419,7 @@ impl Group {
             group: self.id.to_bytes(),
             users: users.iter().map(UserId::to_bytes).collect(),
         });
-        match self.client.call(request).await? {
-            Body::Cursors(cursors) => Ok(cursors),
-            other => Err(unexpected_answer(&other)),
-        }
+        self.client.request(request).await
     }
 
     /// The settings and the head of the group, and the membership of this user.
@@ -441,14 +428,9 @@ impl Group {
     /// When the group does not exist for this user.
     pub async fn info(&self) -> Result<GroupInfo> {
         let group = self.id.to_bytes();
-        match self
-            .client
-            .call(Request::GetGroup(GetGroup { group }))
-            .await?
-        {
-            Body::Group(info) => Ok(info),
-            other => Err(unexpected_answer(&other)),
-        }
+        self.client
+            .request(Request::GetGroup(GetGroup { group }))
+            .await
     }
 
     /// The profile of the group, an Automerge document.
@@ -457,14 +439,11 @@ impl Group {
     /// When the group does not exist for this user.
     pub async fn profile(&self) -> Result<Bytes> {
         let group = self.id.to_bytes();
-        match self
+        let profile: proto::Profile = self
             .client
-            .call(Request::GetProfile(GetProfile { group }))
-            .await?
-        {
-            Body::Profile(profile) => Ok(profile.document),
-            other => Err(unexpected_answer(&other)),
-        }
+            .request(Request::GetProfile(GetProfile { group }))
+            .await?;
+        Ok(profile.document)
     }
 
     /// Adds Automerge changes to the profile. Because changes can be merged,
@@ -493,14 +472,10 @@ impl Group {
             group: self.id.to_bytes(),
             self_: Some(own),
         });
-        match self.client.call(request).await? {
-            Body::Ok(_) => {
-                // An error means that nobody has a list of conversations.
-                let _ = self.client.changed_groups().send(RowChange::Other(self.id));
-                Ok(())
-            }
-            other => Err(unexpected_answer(&other)),
-        }
+        self.client.request::<()>(request).await?;
+        // An error means that nobody has a list of conversations.
+        let _ = self.client.changed_groups().send(RowChange::Other(self.id));
+        Ok(())
     }
 
     /// The digest of the group's rows. Two edges have the same digest if and
@@ -510,14 +485,9 @@ impl Group {
     /// When the group does not exist for this user.
     pub async fn digests(&self) -> Result<Digest> {
         let group = self.id.to_bytes();
-        match self
-            .client
-            .call(Request::DigestRows(DigestRows { group }))
-            .await?
-        {
-            Body::Digest(digest) => Ok(digest),
-            other => Err(unexpected_answer(&other)),
-        }
+        self.client
+            .request(Request::DigestRows(DigestRows { group }))
+            .await
     }
 }
 

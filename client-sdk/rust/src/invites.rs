@@ -7,7 +7,6 @@ use std::time::Duration;
 use bytes::Bytes;
 use folkmoot_wire::limits::SECRET_LEN;
 use folkmoot_wire::proto::client_frame::Request;
-use folkmoot_wire::proto::server_frame::Body;
 use folkmoot_wire::proto::{
     self, AnswerApplicant, ChangeInvite, GetInvites, JoinBy, PreviewGroup, UpdateContact,
 };
@@ -15,7 +14,7 @@ use folkmoot_wire::{GroupId, UserId, id_text, limits};
 
 use crate::client::Client;
 use crate::contacts::Contact;
-use crate::error::{ClientError, Result, unexpected_answer};
+use crate::error::{ClientError, Result};
 use crate::files::Download;
 use crate::group::Group;
 use crate::people::People;
@@ -209,17 +208,15 @@ impl Client {
             group: link.group.to_bytes(),
             secret: link.secret.clone(),
         });
-        match self.call(request).await? {
-            Body::GroupPreview(found) => Ok(Preview {
-                name: found.name,
-                picture: found.picture,
-                members: found.members,
-                approval: found.approval,
-                member: found.member,
-                asked: found.asked,
-            }),
-            other => Err(unexpected_answer(&other)),
-        }
+        let found: proto::GroupPreview = self.request(request).await?;
+        Ok(Preview {
+            name: found.name,
+            picture: found.picture,
+            members: found.members,
+            approval: found.approval,
+            member: found.member,
+            asked: found.asked,
+        })
     }
 
     /// Reads the picture of a group before this user joins it: that of the [`Preview`].
@@ -250,10 +247,10 @@ impl Client {
             nick: nick.into(),
             reason: reason.into(),
         });
-        match self.call(request).await? {
-            Body::Joined(joined) if joined.asked => Ok(Joined::Asked),
-            Body::Joined(_) => Ok(Joined::Member(self.group(link.group))),
-            other => Err(unexpected_answer(&other)),
+        let joined: proto::Joined = self.request(request).await?;
+        match joined.asked {
+            true => Ok(Joined::Asked),
+            false => Ok(Joined::Member(self.group(link.group))),
         }
     }
 }
@@ -327,10 +324,7 @@ impl Group {
             group: self.id.to_bytes(),
             ..change
         });
-        match self.client.call(request).await? {
-            Body::Invites(invites) => Ok(invites),
-            other => Err(unexpected_answer(&other)),
-        }
+        self.client.request(request).await
     }
 
     /// The valid invitations: those of this user, or of all members if this user is an admin.
@@ -371,10 +365,7 @@ impl Group {
             user: user.to_bytes(),
             add,
         });
-        match self.client.call(request).await? {
-            Body::Ok(_) => Ok(()),
-            other => Err(unexpected_answer(&other)),
-        }
+        self.client.request(request).await
     }
 
     /// Reads the invitations, and all pages of applicants unless `first` is true.
@@ -384,10 +375,7 @@ impl Group {
         for _ in 0..=limits::APPLICANTS {
             let group = self.id.to_bytes();
             let request = Request::GetInvites(GetInvites { group, page });
-            let answer = match self.client.call(request).await? {
-                Body::Invites(answer) => answer,
-                other => return Err(unexpected_answer(&other)),
-            };
+            let answer: proto::Invites = self.client.request(request).await?;
             invites.extend(answer.invites);
             applicants.extend(answer.applicants);
             page = answer.next;

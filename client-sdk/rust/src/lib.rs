@@ -37,6 +37,7 @@
 //! Inside, [`core`] has the protocol without I/O, an engine combines its parts,
 //! and one task per client does the I/O.
 
+mod answer;
 mod app_data;
 mod badge;
 mod bots;

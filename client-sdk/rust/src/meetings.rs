@@ -4,12 +4,11 @@ use std::time::Duration;
 
 use folkmoot_wire::UserId;
 use folkmoot_wire::proto::client_frame::Request;
-use folkmoot_wire::proto::server_frame::Body;
 use folkmoot_wire::proto::{self, EnterMeeting, LeaveMeeting, Meet};
 use tokio::time::sleep;
 
 use crate::client::Client;
-use crate::error::{Result, unexpected_answer};
+use crate::error::Result;
 use crate::group::Group;
 
 /// The time between two questions who is there.
@@ -133,10 +132,7 @@ impl Meeting {
             digits: self.digits,
             place: Some(self.place.0),
         });
-        match self.client.call(request).await? {
-            Body::Ok(_) => Ok(()),
-            other => Err(unexpected_answer(&other)),
-        }
+        self.client.request(request).await
     }
 
     async fn ask(&mut self) -> Result<()> {
@@ -144,10 +140,7 @@ impl Meeting {
             digits: self.digits.clone(),
             place: Some(self.place.0),
         });
-        let meeting = match self.client.call(request).await? {
-            Body::Meeting(meeting) => meeting,
-            other => return Err(unexpected_answer(&other)),
-        };
+        let meeting: proto::Meeting = self.client.request(request).await?;
         let attendee = |one: proto::Attendee| {
             Some(Attendee {
                 user: UserId::from_slice(&one.user).ok()?,

@@ -3,12 +3,11 @@
 use std::time::Duration;
 
 use folkmoot_wire::proto::client_frame::Request;
-use folkmoot_wire::proto::server_frame::Body;
 use folkmoot_wire::proto::{Ban, GetBan, JoinBody, Kind, MuteBody, Role, RoleBody, SlowBody};
 use folkmoot_wire::{Code, UserId};
 use prost::Message;
 
-use crate::error::{ClientError, Result, unexpected_answer};
+use crate::error::{ClientError, Result};
 use crate::group::Group;
 use crate::message::SendOptions;
 use crate::receipt::Sent;
@@ -106,9 +105,8 @@ impl Group {
     /// When no edge answered in time.
     pub async fn own_ban(&self) -> Result<Option<Ban>> {
         let group = self.id.to_bytes();
-        match self.client.call(Request::GetBan(GetBan { group })).await {
-            Ok(Body::Ban(ban)) => Ok(Some(ban)),
-            Ok(other) => Err(unexpected_answer(&other)),
+        match self.client.request(Request::GetBan(GetBan { group })).await {
+            Ok(ban) => Ok(Some(ban)),
             Err(ClientError::Fault(fault)) if fault.code == Code::NotFound => Ok(None),
             Err(error) => Err(error),
         }

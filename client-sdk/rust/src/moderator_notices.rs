@@ -2,13 +2,12 @@
 
 use bytes::Bytes;
 use folkmoot_wire::proto::client_frame::Request;
-use folkmoot_wire::proto::server_frame::Body;
 use folkmoot_wire::proto::{AnswerNotice, CaseDecision, PrivateNotice, ReportReason};
 use folkmoot_wire::{Code, Fault, GroupId, UserId};
 use tokio::sync::watch;
 
 use crate::client::Client;
-use crate::error::{Result, unexpected_answer};
+use crate::error::Result;
 use crate::event::Events;
 use crate::reports::check_length;
 
@@ -157,9 +156,6 @@ impl Client {
     async fn send_answer(&self, id: &[u8], text: String) -> Result<()> {
         let id = Bytes::copy_from_slice(id);
         let request = Request::AnswerNotice(AnswerNotice { id, text });
-        match self.call(request).await? {
-            Body::Ok(_) => Ok(()),
-            other => Err(unexpected_answer(&other)),
-        }
+        self.request(request).await
     }
 }

@@ -6,14 +6,13 @@ use std::time::Duration;
 
 use folkmoot_crdt::note::NoteError;
 use folkmoot_wire::proto::client_frame::Request;
-use folkmoot_wire::proto::server_frame::Body;
 use folkmoot_wire::proto::{DeleteNote, GetNote, GetNotes, NoteState, Notes, WriteNote};
 use folkmoot_wire::{Code, Fault, UserId};
 use tokio::sync::broadcast::{self, error::RecvError};
 use tokio::time::timeout;
 
 use crate::core::note_draft::NoteDraft;
-use crate::error::{ClientError, Result, unexpected_answer};
+use crate::error::{ClientError, Result};
 use crate::group::Group;
 use unsent::Claim;
 pub(crate) use unsent::send_stored;
@@ -123,10 +122,8 @@ impl Group {
     }
 
     async fn ask_notes(&self, request: Request) -> Result<Vec<NoteState>> {
-        match self.client.call(request).await? {
-            Body::Notes(notes) => Ok(notes.notes),
-            other => Err(unexpected_answer(&other)),
-        }
+        let notes: Notes = self.client.request(request).await?;
+        Ok(notes.notes)
     }
 }
 

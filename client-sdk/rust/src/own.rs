@@ -7,12 +7,11 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use folkmoot_wire::proto::client_frame::Request;
-use folkmoot_wire::proto::server_frame::Body;
-use folkmoot_wire::proto::{TellMember, UpdateOwn};
+use folkmoot_wire::proto::{OwnStates, TellMember, UpdateOwn};
 use folkmoot_wire::{UserId, limits};
 
 use crate::client::Client;
-use crate::error::{Result, unexpected_answer};
+use crate::error::Result;
 use crate::group::Group;
 use crate::own_state::{Notice, Own};
 
@@ -90,10 +89,7 @@ impl Group {
             user: user.to_bytes(),
             text: text.into(),
         });
-        match self.client.call(request).await? {
-            Body::Ok(_) => Ok(()),
-            other => Err(unexpected_answer(&other)),
-        }
+        self.client.request(request).await
     }
 
     /// The private notices for this user, the oldest one first.
@@ -106,13 +102,9 @@ impl Group {
     async fn update_own(&self, update: UpdateOwn) -> Result<()> {
         let group = self.id.to_bytes();
         let request = Request::UpdateOwn(UpdateOwn { group, ..update });
-        match self.client.call(request).await? {
-            Body::Own(states) => {
-                self.client.own().take(states);
-                Ok(())
-            }
-            other => Err(unexpected_answer(&other)),
-        }
+        let states: OwnStates = self.client.request(request).await?;
+        self.client.own().take(states);
+        Ok(())
     }
 }
 

@@ -4,11 +4,10 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use folkmoot_wire::proto::client_frame::Request;
-use folkmoot_wire::proto::server_frame::Body;
-use folkmoot_wire::proto::{GetBalance, SendPacket, TakeShare};
+use folkmoot_wire::proto::{Balance, GetBalance, SendPacket, Sent, TakeShare, Taken};
 
 use crate::client::Client;
-use crate::error::{Result, unexpected_answer};
+use crate::error::Result;
 use crate::group::Group;
 
 /// Money for the members of a group, for [`Group::send_packet`]. Each member can
@@ -65,10 +64,8 @@ impl Group {
             client_msg_id: Bytes::new(), // the client assigns it
             ..packet.request
         });
-        match self.client.call(request).await? {
-            Body::Sent(sent) => Ok(sent.seq),
-            other => Err(unexpected_answer(&other)),
-        }
+        let sent: Sent = self.client.request(request).await?;
+        Ok(sent.seq)
     }
 
     /// Takes a share out of the red packet of a message. Returns its content in
@@ -81,10 +78,8 @@ impl Group {
     pub async fn take(&self, seq: u64) -> Result<Option<u64>> {
         let group = self.id.to_bytes();
         let request = Request::TakeShare(TakeShare { group, seq });
-        match self.client.call(request).await? {
-            Body::Taken(taken) => Ok(Some(taken.cents).filter(|cents| *cents > 0)),
-            other => Err(unexpected_answer(&other)),
-        }
+        let taken: Taken = self.client.request(request).await?;
+        Ok(Some(taken.cents).filter(|cents| *cents > 0))
     }
 }
 
@@ -95,9 +90,7 @@ impl Client {
     /// # Errors
     /// When no edge answered in time.
     pub async fn balance(&self) -> Result<Option<u64>> {
-        match self.call(Request::GetBalance(GetBalance {})).await? {
-            Body::Balance(balance) => Ok(balance.cents),
-            other => Err(unexpected_answer(&other)),
-        }
+        let balance: Balance = self.request(Request::GetBalance(GetBalance {})).await?;
+        Ok(balance.cents)
     }
 }

@@ -4,15 +4,14 @@ use std::collections::BTreeMap;
 
 use bytes::Bytes;
 use folkmoot_wire::proto::client_frame::Request;
-use folkmoot_wire::proto::server_frame::Body;
 use folkmoot_wire::proto::{
-    Attachment, FindUser, GetDetails, GetPeople, QuietTime, SetCard, UpdateDetails,
+    self, Attachment, FindUser, GetDetails, GetPeople, QuietTime, SetCard, UpdateDetails,
 };
 use folkmoot_wire::{UserId, limits, text};
 
 use crate::app_data::{self, AppData};
 use crate::client::Client;
-use crate::error::{Result, unexpected_answer};
+use crate::error::Result;
 use crate::faces::{Face, FaceChanges};
 use crate::files::{Download, Upload};
 
@@ -152,10 +151,8 @@ impl People {
         for users in users.chunks(limits::PEOPLE) {
             let users = users.iter().map(UserId::to_bytes).collect();
             let request = Request::GetDetails(GetDetails { users });
-            let people = match self.client.call(request).await? {
-                Body::People(found) => found.people,
-                other => return Err(unexpected_answer(&other)),
-            };
+            let found: proto::People = self.client.request(request).await?;
+            let people = found.people;
             all.extend(people.into_iter().filter_map(|person| {
                 let details = Details {
                     name: person.name,
@@ -265,23 +262,17 @@ impl People {
     }
 
     async fn update(&self, request: Request) -> Result<()> {
-        match self.client.call(request).await? {
-            Body::Ok(_) => {
-                self.client.faces().forget(self.client.user());
-                Ok(())
-            }
-            other => Err(unexpected_answer(&other)),
-        }
+        self.client.request::<()>(request).await?;
+        self.client.faces().forget(self.client.user());
+        Ok(())
     }
 
     async fn request(&self, request: Request) -> Result<Vec<(UserId, String)>> {
-        match self.client.call(request).await? {
-            Body::People(found) => Ok(found
-                .people
-                .into_iter()
-                .filter_map(|one| Some((UserId::from_slice(&one.user).ok()?, one.name)))
-                .collect()),
-            other => Err(unexpected_answer(&other)),
-        }
+        let found: proto::People = self.client.request(request).await?;
+        Ok(found
+            .people
+            .into_iter()
+            .filter_map(|one| Some((UserId::from_slice(&one.user).ok()?, one.name)))
+            .collect())
     }
 }

@@ -2,11 +2,10 @@
 
 use folkmoot_wire::proto;
 use folkmoot_wire::proto::client_frame::Request;
-use folkmoot_wire::proto::server_frame::Body;
 use folkmoot_wire::proto::{EndPoll, VoteIn};
 use folkmoot_wire::{Code, Fault};
 
-use crate::error::{Result, unexpected_answer};
+use crate::error::Result;
 use crate::group::Group;
 use crate::keys::require_trusted_key;
 
@@ -106,9 +105,6 @@ impl Group {
     }
 
     async fn change_poll(&self, request: Request) -> Result<()> {
-        match self.client.call(request).await? {
-            Body::Ok(_) => Ok(()),
-            other => Err(unexpected_answer(&other)),
-        }
+        self.client.request(request).await
     }
 }

@@ -3,11 +3,10 @@
 use folkmoot_wire::UserId;
 use folkmoot_wire::proto::Typing;
 use folkmoot_wire::proto::client_frame::Request;
-use folkmoot_wire::proto::server_frame::Body;
 use tokio::sync::oneshot;
 
 use crate::commands::Command;
-use crate::error::{ClientError, Result, unexpected_answer};
+use crate::error::{ClientError, Result};
 use crate::group::Group;
 
 impl Group {
@@ -60,9 +59,6 @@ impl Group {
         }
         let group = self.id.to_bytes();
         let request = Request::Typing(Typing { group, stopped });
-        match self.client.call(request).await? {
-            Body::Ok(_) => Ok(()),
-            other => Err(unexpected_answer(&other)),
-        }
+        self.client.request(request).await
     }
 }

@@ -1,11 +1,10 @@
 //! Previews of links.
 
 use folkmoot_wire::proto::client_frame::Request;
-use folkmoot_wire::proto::server_frame::Body;
 use folkmoot_wire::proto::{LinkPreview, PreviewLink};
 
 use crate::client::Client;
-use crate::error::{Result, unexpected_answer};
+use crate::error::Result;
 
 impl Client {
     /// Asks the edge to read a page, for [`Post::preview`](crate::Post::preview). `None` if the
@@ -16,9 +15,7 @@ impl Client {
     /// minute.
     pub async fn preview_link(&self, url: impl Into<String>) -> Result<Option<LinkPreview>> {
         let request = Request::PreviewLink(PreviewLink { url: url.into() });
-        match self.call(request).await? {
-            Body::LinkPreview(preview) => Ok(Some(preview).filter(|found| !found.url.is_empty())),
-            other => Err(unexpected_answer(&other)),
-        }
+        let preview: LinkPreview = self.request(request).await?;
+        Ok(Some(preview).filter(|found| !found.url.is_empty()))
     }
 }

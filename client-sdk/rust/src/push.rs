@@ -2,12 +2,11 @@
 
 use folkmoot_wire::proto::client_frame::Request;
 use folkmoot_wire::proto::push_target::Service;
-use folkmoot_wire::proto::server_frame::Body;
 use folkmoot_wire::proto::{GetPush, OtherPush, PushOffer, PushTarget, SetPush, WebPush};
 use folkmoot_wire::{Code, Fault};
 
 use crate::client::Client;
-use crate::error::{Result, unexpected_answer};
+use crate::error::Result;
 use crate::push_key::PushKey;
 
 /// How a device receives push notifications.
@@ -105,10 +104,7 @@ impl Client {
     /// # Errors
     /// When no edge answered in time, or the server is older.
     pub async fn push_offer(&self) -> Result<PushOffer> {
-        match self.call(Request::GetPush(GetPush {})).await? {
-            Body::PushOffer(offer) => Ok(offer),
-            other => Err(unexpected_answer(&other)),
-        }
+        self.request(Request::GetPush(GetPush {})).await
     }
 
     /// Registers this device: while the user has no session in use, it gets
@@ -146,9 +142,6 @@ impl Client {
     }
 
     async fn set_push(&self, target: Option<PushTarget>) -> Result<()> {
-        match self.call(Request::SetPush(SetPush { target })).await? {
-            Body::Ok(_) => Ok(()),
-            other => Err(unexpected_answer(&other)),
-        }
+        self.request(Request::SetPush(SetPush { target })).await
     }
 }

@@ -4,12 +4,11 @@ use std::collections::BTreeMap;
 
 use bytes::Bytes;
 use folkmoot_wire::proto::client_frame::Request;
-use folkmoot_wire::proto::server_frame::Body;
 use folkmoot_wire::proto::{GetReaders, GetReceipts, Readers, Receipts, row};
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{UserId, limits};
 
-use crate::error::{Result, unexpected_answer};
+use crate::error::Result;
 use crate::group::Group;
 
 impl Group {
@@ -46,10 +45,7 @@ impl Group {
             group: self.id.to_bytes(),
             seqs: seqs.to_vec(),
         });
-        match self.client.call(request).await? {
-            Body::Receipts(receipts) => Ok(receipts),
-            other => Err(unexpected_answer(&other)),
-        }
+        self.client.request(request).await
     }
 
     /// One page of the members who have read an entry, in groups with up to 200
@@ -80,9 +76,6 @@ impl Group {
             page: after,
             limit: limits::PAGE_ROWS,
         });
-        match self.client.call(request).await? {
-            Body::Readers(readers) => Ok(readers),
-            other => Err(unexpected_answer(&other)),
-        }
+        self.client.request(request).await
     }
 }

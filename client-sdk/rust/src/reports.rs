@@ -2,12 +2,11 @@
 
 use folkmoot_wire::limits::reports::{QUOTE_MAX, REPORT_TEXT_MAX};
 use folkmoot_wire::proto::client_frame::Request;
-use folkmoot_wire::proto::server_frame::Body;
 use folkmoot_wire::proto::{ReportReason, SendReport};
 use folkmoot_wire::{Code, Fault, GroupId, UserId};
 
 use crate::client::Client;
-use crate::error::{Result, unexpected_answer};
+use crate::error::Result;
 
 /// What [`Client::report`] sends.
 #[derive(Debug, Clone, PartialEq)]
@@ -97,10 +96,7 @@ impl Client {
                 report = report.quote(&text);
             }
         }
-        match self.call(Request::SendReport(report.request)).await? {
-            Body::Ok(_) => Ok(()),
-            other => Err(unexpected_answer(&other)),
-        }
+        self.request(Request::SendReport(report.request)).await
     }
 }
 

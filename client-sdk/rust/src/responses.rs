@@ -6,7 +6,9 @@ use bytes::Bytes;
 use folkmoot_wire::hiding::is_hidden;
 use folkmoot_wire::proto::client_frame::Request;
 use folkmoot_wire::proto::server_frame::Body;
-use folkmoot_wire::proto::{GetMessages, GetReactors, GetResponses, ReactTo, Reactors, Responses};
+use folkmoot_wire::proto::{
+    GetMessages, GetReactors, GetResponses, Messages, ReactTo, Reactors, Responses,
+};
 use folkmoot_wire::{Code, GroupId, limits, text};
 use tokio::sync::broadcast::error::RecvError;
 use tokio::sync::{broadcast, mpsc};
@@ -91,10 +93,8 @@ impl Group {
             emoji: String::new(),
             page: after,
         });
-        match self.client.call(request).await? {
-            Body::Reactors(reactors) => self.open_reactors(seq, reactors).await,
-            other => Err(unexpected_answer(&other)),
-        }
+        let reactors: Reactors = self.client.request(request).await?;
+        self.open_reactors(seq, reactors).await
     }
 
     /// The latest replies in the thread that begins with the message `root`, or
@@ -132,10 +132,8 @@ impl Group {
             at_ms: time_ms.max(1),
             ..GetMessages::default()
         });
-        match self.client.call(request).await? {
-            Body::Messages(found) => Ok(Some(found.seq_at_time).filter(|seq| *seq > 0)),
-            other => Err(unexpected_answer(&other)),
-        }
+        let found: Messages = self.client.request(request).await?;
+        Ok(Some(found.seq_at_time).filter(|seq| *seq > 0))
     }
 
     pub(crate) async fn look_up(&self, wanted: GetMessages) -> Result<Found> {
@@ -148,10 +146,7 @@ impl Group {
             group: self.id.to_bytes(),
             ..wanted
         });
-        let found = match self.client.call(request).await? {
-            Body::Messages(found) => found,
-            other => return Err(unexpected_answer(&other)),
-        };
+        let found: Messages = self.client.request(request).await?;
         let entries = |sealed: &[_]| {
             let entries = sealed.iter().map(|sealed| Entry::unproven(self.id, sealed));
             entries.collect::<std::result::Result<Vec<_>, _>>()

@@ -2,11 +2,12 @@
 
 use folkmoot_wire::Code;
 use folkmoot_wire::proto::client_frame::Request;
-use folkmoot_wire::proto::server_frame::Body;
-use folkmoot_wire::proto::{Content, GetScheduled, Reschedule, Schedule, ScheduledMessage};
+use folkmoot_wire::proto::{
+    Content, GetScheduled, Reschedule, Schedule, ScheduledMessage, ScheduledValue,
+};
 use prost::Message;
 
-use crate::error::{Result, unexpected_answer};
+use crate::error::Result;
 use crate::group::Group;
 use crate::post::Post;
 
@@ -55,10 +56,8 @@ impl Group {
     pub async fn scheduled(&self) -> Result<Vec<Scheduled>> {
         let group = self.id.to_bytes();
         let request = Request::GetScheduled(GetScheduled { group });
-        let messages = match self.client.call(request).await? {
-            Body::Scheduled(value) => value.messages.into_iter(),
-            other => return Err(unexpected_answer(&other)),
-        };
+        let value: ScheduledValue = self.client.request(request).await?;
+        let messages = value.messages.into_iter();
         let messages = messages.map(|message| Scheduled {
             id: message.id,
             at_ms: message.at_ms,

@@ -5,7 +5,6 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use folkmoot_wire::proto::client_frame::Request;
-use folkmoot_wire::proto::server_frame::Body;
 use folkmoot_wire::proto::{self, SearchHit};
 use folkmoot_wire::{GroupId, UserId, limits, text};
 use tokio::sync::oneshot;
@@ -14,7 +13,7 @@ use crate::client::Client;
 use crate::commands::Command;
 use crate::core::messages::Message;
 use crate::entry::Entry;
-use crate::error::{ClientError, Result, unexpected_answer};
+use crate::error::{ClientError, Result};
 use crate::group::Group;
 use crate::keys::Showing;
 
@@ -103,10 +102,7 @@ impl Client {
             limit: search.limit,
             ..proto::Search::default()
         });
-        let found = match self.call(request).await? {
-            Body::SearchResults(found) => found,
-            other => return Err(unexpected_answer(&other)),
-        };
+        let found: proto::SearchResults = self.request(request).await?;
         let hits: Option<Vec<Hit>> = found.hits.into_iter().map(hit_of).collect();
         Ok(SearchPage {
             hits: hits.ok_or_else(|| ClientError::Protocol("an unreadable hit".into()))?,

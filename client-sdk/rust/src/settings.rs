@@ -6,7 +6,6 @@ use std::time::Duration;
 use bytes::Bytes;
 use folkmoot_wire::app_data::check_size;
 use folkmoot_wire::proto::client_frame::Request;
-use folkmoot_wire::proto::server_frame::Body;
 use folkmoot_wire::proto::{
     self, Attachment, Callers, ChangeSettings, GetSettings, GroupFeature, GroupKind, GroupRules,
     SetGroupData, SettingsChange,
@@ -14,7 +13,7 @@ use folkmoot_wire::proto::{
 use folkmoot_wire::{Code, Fault, limits};
 
 use crate::app_data::{self, AppData};
-use crate::error::{Result, unexpected_answer};
+use crate::error::Result;
 use crate::group::Group;
 use crate::open_groups::RowChange;
 
@@ -284,10 +283,8 @@ impl Group {
     pub async fn settings(&self) -> Result<GroupSettings> {
         let group = self.id.to_bytes();
         let request = Request::GetSettings(GetSettings { group });
-        match self.client.call(request).await? {
-            Body::Settings(found) => Ok(self.settings_in(found)),
-            other => Err(unexpected_answer(&other)),
-        }
+        let found: proto::Settings = self.client.request(request).await?;
+        Ok(self.settings_in(found))
     }
 
     /// The settings for a screen, which can call this after each change in its [view](Group::view):
@@ -384,13 +381,9 @@ impl Group {
     }
 
     async fn request_change(&self, request: Request) -> Result<()> {
-        match self.client.call(request).await? {
-            Body::Sent(_) => {
-                // An error means that nobody has a list of conversations.
-                let _ = self.client.changed_groups().send(RowChange::Other(self.id));
-                Ok(())
-            }
-            other => Err(unexpected_answer(&other)),
-        }
+        self.client.request::<proto::Sent>(request).await?;
+        // An error means that nobody has a list of conversations.
+        let _ = self.client.changed_groups().send(RowChange::Other(self.id));
+        Ok(())
     }
 }

@@ -5,14 +5,13 @@ use std::collections::BTreeMap;
 use folkmoot_wire::app_data::check_size;
 use folkmoot_wire::limits::live::{SIGNAL_COUNT_MAX, SIGNAL_NAME_MAX, SIGNAL_VALUE_MAX};
 use folkmoot_wire::proto::client_frame::Request;
-use folkmoot_wire::proto::server_frame::Body;
 use folkmoot_wire::proto::{self, SendSignal, send_signal};
 use folkmoot_wire::{Code, Fault, UserId};
 use tokio::sync::broadcast::error::RecvError;
 
 use crate::commands::Command;
 use crate::core::guard;
-use crate::error::{ClientError, Result, unexpected_answer};
+use crate::error::{ClientError, Result};
 use crate::group::Group;
 use crate::rooms::Pushes;
 
@@ -137,10 +136,7 @@ impl Group {
             name,
             signal: Some(send_signal::Signal::Value(value)),
         });
-        match self.client.call(request).await? {
-            Body::Ok(_) => Ok(()),
-            other => Err(unexpected_answer(&other)),
-        }
+        self.client.request(request).await
     }
 
     fn check_signal(&self, name: &str) -> std::result::Result<(), Fault> {

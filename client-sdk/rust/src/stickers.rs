@@ -1,11 +1,12 @@
 //! The own emoji and stickers of a group.
 
 use folkmoot_wire::proto::client_frame::Request;
-use folkmoot_wire::proto::server_frame::Body;
-use folkmoot_wire::proto::{AddSticker, Attachment, GetStickers, RemoveSticker, Sticker};
+use folkmoot_wire::proto::{
+    AddSticker, Attachment, GetStickers, RemoveSticker, Sticker, StickersValue,
+};
 use folkmoot_wire::stickers;
 
-use crate::error::{Result, unexpected_answer};
+use crate::error::Result;
 use crate::group::Group;
 use crate::post::Post;
 
@@ -25,10 +26,8 @@ impl Group {
     pub async fn stickers(&self) -> Result<Vec<Sticker>> {
         let group = self.id.to_bytes();
         let request = Request::GetStickers(GetStickers { group });
-        match self.client.call(request).await? {
-            Body::Stickers(value) => Ok(value.stickers),
-            other => Err(unexpected_answer(&other)),
-        }
+        let value: StickersValue = self.client.request(request).await?;
+        Ok(value.stickers)
     }
 
     /// Makes a sticker of a picture that this user has [uploaded](Group::upload) to the group.

@@ -18,7 +18,7 @@ use tokio::time::{sleep, timeout};
 
 use crate::core::guard;
 use crate::core::messages::Message;
-use crate::error::{ClientError, Result, unexpected_answer};
+use crate::error::{ClientError, Result};
 use crate::group::Group;
 use crate::message::SendOptions;
 use crate::post::Post;
@@ -150,10 +150,7 @@ impl Group {
     pub async fn stop_stream(&self, seq: u64) -> Result<()> {
         let group = self.id.to_bytes();
         let request = Request::StopStream(StopStream { group, seq });
-        match self.client.call(request).await? {
-            Body::Ok(_) => Ok(()),
-            other => Err(unexpected_answer(&other)),
-        }
+        self.client.request(request).await
     }
 
     /// The first entry of a streamed message, and its content.
@@ -433,11 +430,7 @@ async fn send_pieces(group: &Group, seq: u64, draft: &watch::Sender<Draft>) {
             offset: u32::try_from(piece.offset).unwrap_or(u32::MAX),
             text,
         });
-        let answer = match group.client.call(request).await {
-            Ok(Body::Appended(answer)) => Ok(answer),
-            Ok(other) => Err(unexpected_answer(&other)),
-            Err(error) => Err(error),
-        };
+        let answer = group.client.request::<Appended>(request).await;
         drop(permit);
         idle_pause = ASK_EVERY;
         has_failed = answer.as_ref().is_err_and(may_pass);

@@ -3,12 +3,11 @@
 use std::collections::BTreeMap;
 
 use folkmoot_wire::proto::client_frame::Request;
-use folkmoot_wire::proto::server_frame::Body;
-use folkmoot_wire::proto::{GetInbox, GroupInbox, MarkThread};
+use folkmoot_wire::proto::{self, GetInbox, GroupInbox, MarkThread};
 use folkmoot_wire::{GroupId, limits};
 
 use crate::client::Client;
-use crate::error::{Result, unexpected_answer};
+use crate::error::Result;
 use crate::group::Group;
 
 /// What concerns the user in some groups, from [`Client::inbox`].
@@ -31,10 +30,7 @@ impl Client {
         let mut inbox = Inbox::default();
         for groups in groups.chunks(limits::threads::INBOX_GROUPS) {
             let groups = groups.iter().map(GroupId::to_bytes).collect();
-            let answer = match self.call(Request::GetInbox(GetInbox { groups })).await? {
-                Body::Inbox(answer) => answer,
-                other => return Err(unexpected_answer(&other)),
-            };
+            let answer: proto::Inbox = self.request(Request::GetInbox(GetInbox { groups })).await?;
             let with_id = |one: GroupInbox| Some((GroupId::from_slice(&one.group).ok()?, one));
             (inbox.groups).extend(answer.groups.into_iter().filter_map(with_id));
             let unknown = answer.unknown.iter();

@@ -5,7 +5,6 @@ use std::time::Duration;
 use bytes::Bytes;
 use folkmoot_keys::{About, Device, Error as KeysError, Id, Rows, Standing, Write};
 use folkmoot_wire::proto::client_frame::Request;
-use folkmoot_wire::proto::server_frame::Body;
 use folkmoot_wire::proto::{self, DevicesValue, GetOwnKeys, OwnKeys, SetDevices};
 use folkmoot_wire::{Code, DeviceId, Fault, UserId};
 use tokio::time::sleep;
@@ -14,7 +13,7 @@ use super::Keyring;
 use super::requests::no_devices_yet;
 use super::values::{KeyDevice, KeyState, SafetyNumber};
 use super::vault::{DAMAGED, Writes};
-use crate::error::{ClientError, Result, unexpected_answer};
+use crate::error::{ClientError, Result};
 
 /// How often other devices may be first. All ten renew their packages after a new history key.
 const ATTEMPTS: usize = 12;
@@ -129,10 +128,7 @@ impl Keyring {
     }
 
     async fn ask_for_own(&self, request: Request) -> Result<OwnKeys> {
-        match self.call(request).await? {
-            Body::OwnKeys(own) => Ok(own),
-            other => Err(unexpected_answer(&other)),
-        }
+        self.request(request).await
     }
 
     /// Returns the repair that the rows need.

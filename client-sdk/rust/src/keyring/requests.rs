@@ -7,16 +7,17 @@ use folkmoot_keys::{Id, Listed};
 use folkmoot_wire::proto::client_frame::Request;
 use folkmoot_wire::proto::server_frame::Body;
 use folkmoot_wire::proto::{
-    GetDevices, GetGroupKeys, GetKeyCopies, GetMembers, GetMessages, GroupKeys, Head, Kind,
-    ListGroups, OwnKeyCopy, RekeyBody,
+    Devices, GetDevices, GetGroupKeys, GetKeyCopies, GetMembers, GetMessages, GroupKeys, Groups,
+    Head, KeyCopies, Kind, ListGroups, Members, Messages, OwnKeyCopy, RekeyBody,
 };
 use folkmoot_wire::{Code, Fault, GroupId, limits};
 use prost::Message;
 use tokio::sync::oneshot;
 
 use super::{Keyring, ids};
+use crate::answer::Answer;
 use crate::commands::Command;
-use crate::error::{ClientError, Result, unexpected_answer};
+use crate::error::{ClientError, Result};
 
 /// A list with more pages is endless.
 const PAGES: u32 = limits::PAGE_ROWS;
@@ -54,15 +55,15 @@ impl Keyring {
         answer.await.unwrap_or(Err(ClientError::Closed))
     }
 
+    /// A call whose answer must be an `A`.
+    pub(super) async fn request<A: Answer>(&self, request: Request) -> Result<A> {
+        A::from_body(self.call(request).await?)
+    }
+
     pub(super) async fn group_keys(&self, group: GroupId, with_tree: bool) -> Result<GroupKeys> {
         let group = group.to_bytes();
-        match self
-            .call(Request::GetGroupKeys(GetGroupKeys { group, with_tree }))
-            .await?
-        {
-            Body::GroupKeys(keys) => Ok(keys),
-            other => Err(unexpected_answer(&other)),
-        }
+        self.request(Request::GetGroupKeys(GetGroupKeys { group, with_tree }))
+            .await
     }
 
     /// This user's copies of the keys `from` to `to`.
@@ -78,16 +79,11 @@ impl Keyring {
                 return Ok(copies);
             }
             let group = group.to_bytes();
-            match self
-                .call(Request::GetKeyCopies(GetKeyCopies { group, from, to }))
-                .await?
-            {
-                Body::KeyCopies(page) => {
-                    copies.extend(page.copies);
-                    from = page.next;
-                }
-                other => return Err(unexpected_answer(&other)),
-            }
+            let page: KeyCopies = self
+                .request(Request::GetKeyCopies(GetKeyCopies { group, from, to }))
+                .await?;
+            copies.extend(page.copies);
+            from = page.next;
         }
         Err(endless())
     }
@@ -106,10 +102,7 @@ impl Keyring {
                 seqs: seqs.clone(),
                 ..GetMessages::default()
             };
-            let found = match self.call(Request::GetMessages(wanted)).await? {
-                Body::Messages(found) => found,
-                other => return Err(unexpected_answer(&other)),
-            };
+            let found: Messages = self.request(Request::GetMessages(wanted)).await?;
             for entry in found.entries {
                 if let (Ok(header), Ok(body)) =
                     (entry.decode_header(), RekeyBody::decode(entry.body))
@@ -137,10 +130,9 @@ impl Keyring {
                     .iter()
                     .map(|user| Bytes::copy_from_slice(user))
                     .collect();
-                let answer = match self.call(Request::GetDevices(GetDevices { users })).await? {
-                    Body::Devices(answer) => answer,
-                    other => return Err(unexpected_answer(&other)),
-                };
+                let answer: Devices = self
+                    .request(Request::GetDevices(GetDevices { users }))
+                    .await?;
                 for &user in &wanted {
                     if let Some(found) = answer.users.iter().find(|found| found.user == user[..]) {
                         let signed = found.value.as_ref().map(|value| value.signed.to_vec());
@@ -170,10 +162,7 @@ impl Keyring {
                 limit: limits::PAGE_ROWS,
                 ..GetMembers::default()
             };
-            let answer = match self.call(Request::GetMembers(wanted)).await? {
-                Body::Members(answer) => answer,
-                other => return Err(unexpected_answer(&other)),
-            };
+            let answer: Members = self.request(Request::GetMembers(wanted)).await?;
             members.extend(answer.members.into_iter().map(|member| member.user));
             page = answer.next;
             if page.is_empty() {
@@ -192,10 +181,7 @@ impl Keyring {
                 limit: limits::PAGE_ROWS,
                 ..ListGroups::default()
             };
-            let answer = match self.call(Request::ListGroups(wanted)).await? {
-                Body::Groups(answer) => answer,
-                other => return Err(unexpected_answer(&other)),
-            };
+            let answer: Groups = self.request(Request::ListGroups(wanted)).await?;
             for summary in answer.groups {
                 let group = GroupId::from_slice(&summary.group)
                     .ok()
