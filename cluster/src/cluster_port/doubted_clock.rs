@@ -5,7 +5,7 @@ use folkmoot_actions::watching::group_of;
 use folkmoot_ports::ClusterPort;
 use folkmoot_wire::error::Reason;
 use folkmoot_wire::expiry::Period;
-use folkmoot_wire::proto::{Head, command};
+use folkmoot_wire::proto::{GroupValue, Head, RetentionLimits, Row, command};
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, Fault, GroupId, limits};
 
@@ -17,6 +17,20 @@ pub(crate) fn clock_is_doubted() -> Fault {
     Fault::new(Code::Busy, Reason::CLOCK_JUMPED.detail).retry_after(limits::CLOCK_RETRY_MS)
 }
 
+/// Whether the messages of the group with this row may expire. An unreadable row may have a period.
+fn may_have_period(
+    group: &GroupId,
+    row: Result<Option<Row>, Fault>,
+    retention: &RetentionLimits,
+) -> bool {
+    let value = match row {
+        Ok(row) => group_of(row).unwrap_or_default(),
+        Err(fault) if fault.code == Code::NotFound => GroupValue::default(),
+        Err(_) => return true,
+    };
+    Period::of(group, &value, &Head::default(), retention).keep_ms() > 0
+}
+
 impl NodePort {
     /// The position of the first command that has to wait for the clock, and the reason.
     pub(super) async fn first_that_expires(
@@ -24,15 +38,30 @@ impl NodePort {
         group: GroupId,
         ops: &[command::Op],
     ) -> Option<(usize, Fault)> {
-        // If the home does not answer, it stamps the message only when it is back.
-        let row = self.row(group, RowKey::Group).await.ok().flatten();
-        let value = group_of(row).unwrap_or_default();
+        // A copy may lack a period that was set a moment ago.
+        let row = self.row_at_home(group, RowKey::Group).await;
         let retention = self.view.placement().retention_limits();
-        let has_period = Period::of(&group, &value, &Head::default(), &retention).keep_ms() > 0;
+        let has_period = may_have_period(&group, row, &retention);
         let expires = |op: &command::Op| {
             op.append()
                 .is_some_and(|append| append.keep_ms > 0 || (has_period && adds_content(op)))
         };
         Some((ops.iter().position(expires)?, clock_is_doubted()))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use folkmoot_wire::{RegionId, Slot};
+
+    use super::*;
+
+    #[test]
+    fn a_group_whose_row_cannot_be_read_may_have_a_period() {
+        let group = GroupId::new(RegionId(1), Slot(5), [1; 11]);
+        let may_expire = |row| may_have_period(&group, row, &RetentionLimits::default());
+        assert!(may_expire(Err(Code::Unavailable.into())));
+        assert!(!may_expire(Err(Code::NotFound.into())));
+        assert!(!may_expire(Ok(None)));
     }
 }
