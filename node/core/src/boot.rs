@@ -41,6 +41,7 @@ use folkmoot_backup::backups::Backups;
 use folkmoot_backup::copy_watch::CopyWatch;
 use folkmoot_backup::folder_copies::Runs;
 use folkmoot_backup::{restored_folder, waiting_files};
+use folkmoot_certificates::{self as certificates, Acme, CertificateState};
 use folkmoot_chat::rows::digest_key;
 use folkmoot_cluster::deps::{GossipParts, Parts, next_start};
 use folkmoot_cluster::environment::{Clock, SystemClock, SystemRandom, Threads};
@@ -90,7 +91,6 @@ use joining::{follows_all, record};
 use sockets::{Sockets, SystemNames};
 
 pub use calls::NodeForwarder;
-pub use certificate::CertificateState;
 pub use empty_folder::AWAITS_OWNER;
 pub use running_file::RunningFile;
 pub use sockets::{Addresses, Advertised, HttpSockets};
@@ -136,7 +136,7 @@ pub struct Running {
     /// Admits new nodes without a token.
     pub join_secret: Option<JoinSecret>,
     folder: Folder,
-    acme: certificate::Acme,
+    acme: Acme,
     has_certificate_file: bool,
     commit: Arc<ThreadCommit>,
     journal_commit: Arc<ThreadCommit>,
@@ -285,13 +285,14 @@ async fn open(
     at.gossip.recall(last.map(|node| node.gossip_addr.as_str()));
     warn_of_fixed(config, &identity);
     let host = at.advertise.host();
-    let certificate = certificate::current(folder, config, &host, now())?;
+    let certificate_options = certificate::options(config);
+    let certificate = certificates::current(folder, &certificate_options, &host, now())?;
     let advertised = (host.as_str(), at.advertise.addr.port());
-    let acme = certificate::Acme::new(config, folder, &certificate, advertised)?;
+    let acme = Acme::new(&certificate_options, folder, &certificate, advertised)?;
     if identity.kind == Kind::Cluster {
         at.warn();
         if config.optional("certificate").is_some() {
-            certificate::check_host(&certificate, &host);
+            certificates::check_host(&certificate, &host);
         }
     }
     let node_identity = Arc::new(folder.node_identity()?);
@@ -612,7 +613,8 @@ impl Running {
     /// Keeps the certificate for clients up to date. Runs until it is dropped.
     pub async fn keep_certificate(&self, config: Config) {
         let (folder, host) = (self.folder.clone(), self.at.advertise.host());
-        let files = certificate::keep(self.certificate.clone(), folder, config, host, now);
+        let options = certificate::options(&config);
+        let files = certificates::keep(self.certificate.clone(), folder, options, host, now);
         tokio::join!(files, self.acme.run(&self.node.cluster, now));
     }
 
@@ -621,7 +623,7 @@ impl Running {
     pub fn certificate_state(&self) -> CertificateState {
         let source = if self.has_certificate_file {
             "file"
-        } else if certificate::is_self_signed(&self.certificate) {
+        } else if certificates::is_self_signed(&self.certificate) {
             "self-signed"
         } else {
             "acme"
@@ -636,7 +638,7 @@ impl Running {
     /// Chooses the certificate for an authority that checks a name.
     #[must_use]
     pub fn challenge_answers(&self) -> Arc<dyn rustls::server::ResolvesServerCert> {
-        Arc::new(certificate::Answers(Arc::clone(&self.node.cluster)))
+        Arc::new(certificates::Answers(Arc::clone(&self.node.cluster)))
     }
 
     /// The path of the data folder.

@@ -9,7 +9,7 @@ use tracing_subscriber::filter::ParseError;
 /// The crate that was split.
 const NODE: &str = "folkmoot_node";
 /// The crates and modules that were a part of it.
-const SPLIT_OFF: [&str; 15] = [
+const SPLIT_OFF: [&str; 16] = [
     "folkmoot_ports",
     "folkmoot_actions",
     "folkmoot_edge",
@@ -22,6 +22,7 @@ const SPLIT_OFF: [&str; 15] = [
     "folkmoot_backup::waiting_files",
     "folkmoot_archive",
     "folkmoot_erasure",
+    "folkmoot_certificates",
     "folkmoot_sign_in::revocations",
     "folkmoot_sign_in::providers",
     "folkmoot_media::address_secrets",

@@ -6,7 +6,7 @@ use std::time::Duration;
 use anyhow::ensure;
 use folkmoot_cluster::Cluster;
 use folkmoot_cluster::environment::{Random, SystemRandom};
-use folkmoot_ops::Folder;
+use folkmoot_data_folder::Folder;
 use folkmoot_transport::EdgeCertificate;
 use parking_lot::Mutex;
 use tokio::time::{sleep, timeout};
@@ -15,7 +15,7 @@ use super::acme_client::Authority;
 use super::order::{self, CheckFailed};
 use super::ordered::Ordered;
 use super::plan::{self, Decision, Plan};
-use crate::config::Config;
+use crate::options::Options;
 
 /// The longest time between two looks at the clock.
 const LOOK_EVERY: Duration = Duration::from_secs(3600);
@@ -33,7 +33,7 @@ pub struct OrderProblem {
 }
 
 /// The orders of this node.
-pub(in crate::boot) struct Acme {
+pub struct Acme {
     decision: Decision,
     authority: Authority,
     folder: Folder,
@@ -46,15 +46,15 @@ impl Acme {
     ///
     /// # Errors
     /// When a setting for the authority is unusable.
-    pub(in crate::boot) fn new(
-        config: &Config,
+    pub fn new(
+        options: &Options,
         folder: &Folder,
         served: &EdgeCertificate,
         (host, port): (&str, u16),
     ) -> anyhow::Result<Self> {
         Ok(Self {
-            decision: plan::decide(config, host, port),
-            authority: Authority::of(config, folder)?,
+            decision: plan::decide(options, host, port),
+            authority: Authority::of(options, folder)?,
             folder: folder.clone(),
             served: served.clone(),
             problem: Mutex::default(),
@@ -62,12 +62,12 @@ impl Acme {
     }
 
     /// Why the node has no new certificate from the authority, or one that lacks a name.
-    pub(in crate::boot) fn problem(&self) -> Option<OrderProblem> {
+    pub fn problem(&self) -> Option<OrderProblem> {
         self.problem.lock().clone()
     }
 
     /// Orders and renews the certificate. Returns at once if there is nothing to order.
-    pub(in crate::boot) async fn run(&self, cluster: &Cluster, now: fn() -> Duration) {
+    pub async fn run(&self, cluster: &Cluster, now: fn() -> Duration) {
         let plan = match &self.decision {
             Decision::NotWanted => return,
             Decision::Impossible(why) => {

@@ -1,15 +1,17 @@
 //! These tests only decide. They order nothing.
 
 use super::*;
-use crate::config::Layers;
 
-fn decided(flags: &[(&'static str, &str)], own_host: &str, own_port: u16) -> Decision {
-    let flags = flags.iter().map(|(key, text)| (*key, (*text).to_owned()));
-    let config = Config::load(Layers {
-        flags: flags.collect(),
-        ..Layers::default()
-    });
-    decide(&config.expect("valid"), own_host, own_port)
+const LETS_ENCRYPT: &str = "https://acme-v02.api.letsencrypt.org/directory";
+
+fn options(url: &str, acme: &str) -> Options {
+    let url: Url = url.parse().expect("a URL");
+    let host = url.host_str().map(str::to_owned);
+    Options {
+        url: host.zip(url.port_or_known_default()),
+        acme: acme.to_owned(),
+        ..Options::default()
+    }
 }
 
 fn names(decision: Decision) -> Vec<String> {
@@ -45,8 +47,8 @@ fn lets_encrypt_is_never_asked_for_what_it_cannot_check() {
         "chat.folkmoot.org:7443",
     ] {
         let url = format!("https://{host}");
-        for flags in [&[("url", &*url)][..], &[("url", &*url), ("acme", staging)]] {
-            let decision = decided(flags, "n1.folkmoot.org", 443);
+        for acme in [LETS_ENCRYPT, staging] {
+            let decision = decide(&options(&url, acme), "n1.folkmoot.org", 443);
             assert!(matches!(decision, Decision::Impossible(_)), "{host}");
         }
     }
@@ -54,31 +56,41 @@ fn lets_encrypt_is_never_asked_for_what_it_cannot_check() {
 
 #[test]
 fn nothing_is_ordered_without_an_address_or_against_the_operator() {
-    let url = ("url", "https://chat.folkmoot.org");
-    let files = [url, ("certificate", "a.crt"), ("certificate_key", "a.key")];
-    for flags in [&[][..], &[url, ("acme", "off")], &files] {
-        assert_eq!(decided(flags, "n1.folkmoot.org", 443), Decision::NotWanted);
+    let url = "https://chat.folkmoot.org";
+    let without_url = Options {
+        url: None,
+        ..options(url, LETS_ENCRYPT)
+    };
+    let with_files = Options {
+        certificate: Some("a.crt".into()),
+        certificate_key: Some("a.key".into()),
+        ..options(url, LETS_ENCRYPT)
+    };
+    for options in [without_url, options(url, "off"), with_files] {
+        assert_eq!(
+            decide(&options, "n1.folkmoot.org", 443),
+            Decision::NotWanted
+        );
     }
 }
 
 #[test]
 fn the_own_host_is_added_if_the_authority_can_check_it() {
-    let public = [("url", "https://chat.latest.org")];
-    let both = names(decided(&public, "N1.latest.org", 443));
+    let public = options("https://chat.latest.org", LETS_ENCRYPT);
+    let both = names(decide(&public, "N1.latest.org", 443));
     assert_eq!(both, ["chat.latest.org", "n1.latest.org"]);
     for (host, port) in [
         ("n1.latest.org", 7443),
         ("10.0.0.1", 443),
         ("chat.latest.org", 443),
     ] {
-        assert_eq!(names(decided(&public, host, port)), ["chat.latest.org"]);
+        assert_eq!(names(decide(&public, host, port)), ["chat.latest.org"]);
     }
-    let private = [
-        ("url", "https://chat.test:7443"),
-        ("acme", "https://ca.test/directory"),
-        ("console", "console.test"),
-    ];
-    let all = names(decided(&private, "n1.test", 7443));
+    let private = Options {
+        console: Some("console.test".into()),
+        ..options("https://chat.test:7443", "https://ca.test/directory")
+    };
+    let all = names(decide(&private, "n1.test", 7443));
     assert_eq!(all, ["chat.test", "console.test", "n1.test"]);
 }
 

@@ -7,7 +7,7 @@ use std::time::Duration;
 use folkmoot_outgoing::is_public;
 use reqwest::Url;
 
-use crate::config::Config;
+use crate::options::Options;
 
 /// The only port at which public authorities check a name.
 const HTTPS_PORT: u16 = 443;
@@ -61,9 +61,9 @@ pub(super) struct Plan {
 }
 
 /// The host and the port of `url`, if browsers use TLS there.
-pub(super) fn url_host(config: &Config) -> Option<(String, u16)> {
-    let url = config.url().ok()??;
-    url.is_https().then(|| (plain_host(url.host()), url.port()))
+pub(super) fn url_host(options: &Options) -> Option<(String, u16)> {
+    let (host, port) = options.url.as_ref()?;
+    Some((plain_host(host), *port))
 }
 
 /// A host as certificates name it.
@@ -72,10 +72,10 @@ fn plain_host(host: &str) -> String {
 }
 
 /// Decides for a node that advertises `own_host` and `own_port`.
-pub(super) fn decide(config: &Config, own_host: &str, own_port: u16) -> Decision {
-    let directory = config.text("acme");
-    let is_wanted = directory != "off" && config.optional("certificate").is_none();
-    let Some((host, port)) = url_host(config).filter(|_| is_wanted) else {
+pub(super) fn decide(options: &Options, own_host: &str, own_port: u16) -> Decision {
+    let directory = options.acme.as_str();
+    let is_wanted = directory != "off" && options.certificate.is_none();
+    let Some((host, port)) = url_host(options).filter(|_| is_wanted) else {
         return Decision::NotWanted;
     };
     let is_public_authority = is_lets_encrypt(directory);
@@ -89,7 +89,7 @@ pub(super) fn decide(config: &Config, own_host: &str, own_port: u16) -> Decision
     }
     let own_host = (own_port == port).then(|| plain_host(own_host));
     let mut names = vec![host];
-    for name in config.console_host().into_iter().chain(own_host) {
+    for name in options.console.iter().cloned().chain(own_host) {
         let is_checkable = if is_public_authority {
             is_public_name(&name)
         } else {

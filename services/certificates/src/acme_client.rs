@@ -11,7 +11,7 @@ use axum::http::{Request, Response};
 use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use bytes::Bytes;
-use folkmoot_ops::Folder;
+use folkmoot_data_folder::Folder;
 use folkmoot_outgoing::{ANSWER_MAX, Answer};
 use instant_acme::{
     Account, BodyWrapper, BytesResponse, Error, ExternalAccountKey, HttpClient, Key, NewAccount,
@@ -23,7 +23,7 @@ use zeroize::Zeroizing;
 
 use super::ordered::Ordered;
 use super::plan;
-use crate::config::Config;
+use crate::options::Options;
 
 /// The file in the data folder with the key by which authorities know this node.
 const ACCOUNT_KEY: &str = "acme-account.key";
@@ -46,14 +46,14 @@ pub(super) struct Authority {
 
 impl Authority {
     /// An unusable setting stops the start, while the operator is watching.
-    pub(super) fn of(config: &Config, folder: &Folder) -> anyhow::Result<Self> {
-        let ca = config.optional("acme_ca");
+    pub(super) fn of(options: &Options, folder: &Folder) -> anyhow::Result<Self> {
+        let ca = options.acme_ca.as_deref();
         if ca.is_some() {
             Http::new(ca, Arc::default())?;
         }
-        let binding = match config.optional("acme_eab_kid") {
+        let binding = match options.acme_eab_kid.as_deref() {
             Some(id) => {
-                let key = URL_SAFE_NO_PAD.decode(config.text("acme_eab_key").trim_end_matches('='));
+                let key = URL_SAFE_NO_PAD.decode(options.acme_eab_key.trim_end_matches('='));
                 // The error of the decoder names a character of the secret.
                 let key = key.ok().map(Zeroizing::new);
                 let key =
@@ -63,9 +63,9 @@ impl Authority {
             None => None,
         };
         Ok(Self {
-            directory: config.text("acme").to_owned(),
+            directory: options.acme.clone(),
             ca: ca.map(str::to_owned),
-            email: config.optional("acme_email").map(str::to_owned),
+            email: options.acme_email.clone(),
             binding,
             folder: folder.clone(),
             retry_after: Arc::default(),

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use folkmoot_ops::Folder;
+use folkmoot_data_folder::Folder;
 use folkmoot_transport::EdgeCertificate;
 use instant_acme::CertificateIdentifier;
 use serde::{Deserialize, Serialize};

@@ -28,7 +28,7 @@ const SPREAD_WAIT: Duration = Duration::from_secs(3);
 const ASKED_AT_ONCE: usize = 16;
 
 /// Gives an authority the certificate that proves the challenge for a name.
-pub(in crate::boot) struct Answers(pub(in crate::boot) Arc<Cluster>);
+pub struct Answers(pub Arc<Cluster>);
 
 impl fmt::Debug for Answers {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {

@@ -1,19 +1,11 @@
 use std::time::Duration;
 
-use super::{DAY, EVERY, current, keep};
-use crate::config::{Config, Layers};
-use folkmoot_ops::Folder;
+use folkmoot_data_folder::Folder;
+
+use super::{DAY, EVERY, Options, current, keep};
 
 const HOST: &str = "chat.example.org";
 const NOW: Duration = Duration::from_secs(1_700_000_000);
-
-fn config(flags: Vec<(&'static str, String)>) -> Config {
-    Config::load(Layers {
-        flags,
-        ..Layers::default()
-    })
-    .expect("fits")
-}
 
 fn folder() -> (tempfile::TempDir, Folder) {
     let held = tempfile::tempdir().expect("a folder");
@@ -24,11 +16,11 @@ fn folder() -> (tempfile::TempDir, Folder) {
 #[test]
 fn a_self_signed_certificate_is_kept_and_renewed_before_it_expires() {
     let (_held, folder) = folder();
-    let config = config(Vec::new());
-    let first = current(&folder, &config, HOST, NOW).expect("made");
-    let later = current(&folder, &config, HOST, NOW + 8 * DAY).expect("kept");
+    let options = Options::default();
+    let first = current(&folder, &options, HOST, NOW).expect("made");
+    let later = current(&folder, &options, HOST, NOW + 8 * DAY).expect("kept");
     assert_eq!(first.fingerprint(), later.fingerprint());
-    let renewed = current(&folder, &config, HOST, NOW + 10 * DAY).expect("renewed");
+    let renewed = current(&folder, &options, HOST, NOW + 10 * DAY).expect("renewed");
     assert_ne!(first.fingerprint(), renewed.fingerprint());
     assert!(renewed.ends().expect("a date") > NOW + 20 * DAY);
 }
@@ -36,12 +28,12 @@ fn a_self_signed_certificate_is_kept_and_renewed_before_it_expires() {
 #[test]
 fn a_damaged_self_signed_certificate_is_replaced() {
     let (held, folder) = folder();
-    let config = config(Vec::new());
-    let first = current(&folder, &config, HOST, NOW).expect("made");
+    let options = Options::default();
+    let first = current(&folder, &options, HOST, NOW).expect("made");
     std::fs::write(held.path().join("edge.crt"), "").expect("written");
-    let second = current(&folder, &config, HOST, NOW).expect("made again");
+    let second = current(&folder, &options, HOST, NOW).expect("made again");
     assert_ne!(first.fingerprint(), second.fingerprint());
-    let kept = current(&folder, &config, HOST, NOW).expect("kept");
+    let kept = current(&folder, &options, HOST, NOW).expect("kept");
     assert_eq!(second.fingerprint(), kept.fingerprint());
 }
 
@@ -49,22 +41,18 @@ fn a_damaged_self_signed_certificate_is_replaced() {
 async fn a_changed_file_replaces_the_configured_certificate() {
     let (held, made) = folder();
     let (other, made_later) = folder();
-    let config = config(vec![
-        (
-            "certificate",
-            held.path().join("edge.crt").display().to_string(),
-        ),
-        (
-            "certificate_key",
-            held.path().join("edge.key").display().to_string(),
-        ),
-    ]);
-    let own = self::config(Vec::new());
+    let path = |name: &str| Some(held.path().join(name).display().to_string());
+    let options = Options {
+        certificate: path("edge.crt"),
+        certificate_key: path("edge.key"),
+        ..Options::default()
+    };
+    let own = Options::default();
     current(&made, &own, HOST, NOW).expect("made");
     let later = current(&made_later, &own, HOST, NOW).expect("made");
-    let served = current(&made, &config, HOST, NOW).expect("read");
+    let served = current(&made, &options, HOST, NOW).expect("read");
     assert_ne!(served.fingerprint(), later.fingerprint());
-    let keeping = tokio::spawn(keep(served.clone(), made, config, HOST.into(), || NOW));
+    let keeping = tokio::spawn(keep(served.clone(), made, options, HOST.into(), || NOW));
     // The file of the key still contains the old one.
     let copy = |name: &str| std::fs::copy(other.path().join(name), held.path().join(name));
     let before = served.fingerprint();
@@ -83,7 +71,7 @@ fn a_self_signed_certificate_is_valid_for_the_advertised_host() {
     use rustls::pki_types::ServerName;
     use rustls::server::ParsedCertificate;
     let (_held, folder) = folder();
-    let made = current(&folder, &config(Vec::new()), HOST, NOW).expect("made");
+    let made = current(&folder, &Options::default(), HOST, NOW).expect("made");
     let der = made.certificate();
     let certificate = ParsedCertificate::try_from(&der).expect("a certificate");
     for (name, is_valid) in [(HOST, true), ("127.0.0.1", true), ("example.org", false)] {

@@ -1,0 +1,182 @@
+//! The certificate for clients: the configured one, one from an ACME authority, or a self-signed
+//! one in the data folder, which clients can pin. The node switches to a new one while it runs,
+//! when the configured file changes or before one of the others expires.
+
+mod acme;
+mod acme_client;
+mod challenges;
+mod options;
+mod order;
+mod ordered;
+mod plan;
+
+use std::fs;
+use std::time::Duration;
+
+use anyhow::Context;
+use folkmoot_data_folder::Folder;
+use folkmoot_transport::EdgeCertificate;
+use folkmoot_transport::pki::edge_subject;
+use rustls::client::verify_server_name;
+use rustls::pki_types::ServerName;
+use rustls::server::ParsedCertificate;
+use x509_parser::parse_x509_certificate;
+use zeroize::Zeroizing;
+
+pub use acme::{Acme, OrderProblem};
+pub use challenges::Answers;
+pub use options::Options;
+use ordered::Ordered;
+
+const DAY: Duration = Duration::from_secs(24 * 3600);
+/// How long a self-signed certificate is valid. Together with the day by which it is backdated,
+/// this is less than 14 days: browsers accept only such certificates by their hash for
+/// WebTransport.
+const LIFE: Duration = Duration::from_secs(12 * 24 * 3600);
+/// The node replaces a self-signed certificate this long before it expires.
+const RENEW: Duration = Duration::from_secs(3 * 24 * 3600);
+/// How often to check the files.
+const EVERY: Duration = Duration::from_secs(60);
+
+/// What operators want to know about the certificate for clients.
+#[derive(Debug, Clone)]
+pub struct CertificateState {
+    /// Where it comes from: `file`, `acme` or `self-signed`.
+    pub source: &'static str,
+    /// The end of its validity, as time since 1970.
+    pub ends: Duration,
+    /// Why the node has no new certificate from the ACME authority, or one that lacks a name.
+    pub problem: Option<OrderProblem>,
+}
+
+/// The current certificate. Creates a self-signed one if necessary, for loopback, the advertised
+/// `host` and the host of `url`.
+pub fn current(
+    folder: &Folder,
+    options: &Options,
+    host: &str,
+    now: Duration,
+) -> anyhow::Result<EdgeCertificate> {
+    if let (Some(chain), Some(key)) = (&options.certificate, &options.certificate_key) {
+        let chain = fs::read_to_string(chain).with_context(|| chain.to_owned())?;
+        let key = Zeroizing::new(fs::read_to_string(key).with_context(|| key.to_owned())?);
+        return Ok(EdgeCertificate::from_pem(&chain, &key)?);
+    }
+    let url_host = plan::url_host(options).map(|(host, _)| host);
+    let url_host = url_host.as_deref();
+    if let Some(ordered) = url_host.and_then(|host| Ordered::kept(folder, host, now)) {
+        return Ok(ordered.certificate);
+    }
+    let fits_url = |held: &EdgeCertificate| url_host.is_none_or(|host| is_valid_for(held, host));
+    if folder.path().join("edge.key").exists() {
+        match kept(folder).and_then(|held| Ok((held.ends()?, held))) {
+            Ok((ends, held)) if ends > now + RENEW && fits_url(&held) => return Ok(held),
+            Ok(_) => {}
+            Err(error) => {
+                let why = format!("{error:#}");
+                tracing::warn!(
+                    why,
+                    "cannot use the self-signed certificate: making a new one"
+                );
+            }
+        }
+    }
+    let (chain, key) = self_signed(&[host, url_host.unwrap_or(host)], now)?;
+    folder.write("edge.crt", chain.as_bytes())?;
+    folder.write("edge.key", key.as_bytes())?;
+    kept(folder)
+}
+
+fn kept(folder: &Folder) -> anyhow::Result<EdgeCertificate> {
+    let key = Zeroizing::new(folder.read("edge.key")?);
+    Ok(EdgeCertificate::from_pem(&folder.read("edge.crt")?, &key)?)
+}
+
+/// Keeps the `served` certificate up to date, for as long as this future runs.
+pub async fn keep(
+    served: EdgeCertificate,
+    folder: Folder,
+    options: Options,
+    host: String,
+    now: fn() -> Duration,
+) {
+    let mut failed = String::new();
+    loop {
+        tokio::time::sleep(EVERY).await;
+        match current(&folder, &options, &host, now()) {
+            Ok(certificate) if certificate.fingerprint() == served.fingerprint() => {}
+            Ok(certificate) => {
+                served.replace(&certificate);
+                let fingerprint = certificate.fingerprint();
+                tracing::info!(%fingerprint, "using a new certificate for clients");
+            }
+            // A file may be incomplete while it is being replaced. Keep the old certificate, and
+            // log each reason once.
+            Err(error) => {
+                let why = format!("{error:#}");
+                if why != failed {
+                    tracing::warn!(
+                        why,
+                        "cannot read the certificate for clients: keeping the old one"
+                    );
+                    failed = why;
+                }
+            }
+        }
+    }
+}
+
+/// Whether the issuer of the certificate is its subject.
+pub fn is_self_signed(certificate: &EdgeCertificate) -> bool {
+    let der = certificate.certificate();
+    parse_x509_certificate(&der).is_ok_and(|(_, parsed)| parsed.issuer() == parsed.subject())
+}
+
+fn is_valid_for(certificate: &EdgeCertificate, host: &str) -> bool {
+    let der = certificate.certificate();
+    match (
+        ParsedCertificate::try_from(&der),
+        ServerName::try_from(host),
+    ) {
+        (Ok(certificate), Ok(name)) => verify_server_name(&certificate, &name).is_ok(),
+        _ => false,
+    }
+}
+
+/// Warns if clients cannot verify this node at the address that `/v1/edges` gives them.
+pub fn check_host(certificate: &EdgeCertificate, host: &str) {
+    if !is_valid_for(certificate, host) {
+        tracing::warn!(
+            "the certificate for clients is not valid for {host}: clients that find this node through \
+             /v1/edges cannot connect. Set `advertise` to a name in the certificate"
+        );
+    }
+}
+
+/// A certificate for development.
+fn self_signed(hosts: &[&str], now: Duration) -> anyhow::Result<(String, Zeroizing<String>)> {
+    let key = rcgen::KeyPair::generate()?;
+    let mut names = ["localhost", "127.0.0.1", "::1"]
+        .map(str::to_owned)
+        .to_vec();
+    for host in hosts {
+        if !names.iter().any(|name| name == host) {
+            names.push((*host).to_owned());
+        }
+    }
+    let mut params = rcgen::CertificateParams::new(names)?;
+    params.distinguished_name = edge_subject(&key);
+    params.not_before = time(now.saturating_sub(DAY))?;
+    params.not_after = time(now + LIFE)?;
+    let certificate = params.self_signed(&key)?;
+    Ok((certificate.pem(), Zeroizing::new(key.serialize_pem())))
+}
+
+fn time(since: Duration) -> anyhow::Result<time::OffsetDateTime> {
+    Ok(time::OffsetDateTime::from_unix_timestamp(
+        since.as_secs() as i64
+    )?)
+}
+
+#[cfg(test)]
+mod tests;
