@@ -1,6 +1,7 @@
 //! Reads the parts of a request. Every error has the same form.
 
 use axum::Json;
+use axum::extract::rejection::JsonRejection;
 use axum::extract::{FromRequest, FromRequestParts, Request};
 use bytes::Bytes;
 use folkmoot_actions::people::{Asker, find_person};
@@ -14,6 +15,7 @@ use serde_json::{Map, Value};
 use utoipa::IntoParams;
 
 use crate::app_data::{self, AppData};
+use crate::surrogates::with_whole_pairs;
 use crate::{Api, Application, Failure};
 
 /// A JSON object.
@@ -23,6 +25,10 @@ impl<S: Send + Sync, T: DeserializeOwned> FromRequest<S> for Body<T> {
     type Rejection = Failure;
 
     async fn from_request(request: Request, state: &S) -> Result<Self, Failure> {
+        let (parts, body) = request.into_parts();
+        let json = Bytes::from_request(Request::from_parts(parts.clone(), body), state).await;
+        let json = with_whole_pairs(&json.map_err(JsonRejection::from)?);
+        let request = Request::from_parts(parts, json.into());
         // Without this step, a list of the values would be valid too.
         let fields = Json::<Map<String, Value>>::from_request(request, state);
         let Json(fields) = fields.await?;
@@ -142,5 +148,18 @@ impl Api {
             Some(row::Value::Person(person)) => person,
             _ => PersonValue::default(),
         })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[tokio::test]
+    async fn half_an_emoji_in_a_body_becomes_a_replacement_character() {
+        let request = Request::builder().header("content-type", "application/json");
+        let request: Request = request.body(r#"{"text": "a\ud83c"}"#.into()).unwrap();
+        let Body(body) = Body::<Value>::from_request(request, &()).await.unwrap();
+        assert_eq!(body["text"], "a\u{fffd}");
     }
 }

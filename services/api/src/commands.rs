@@ -18,6 +18,7 @@ use tokio::time::timeout;
 
 use crate::attempt::{self, number};
 use crate::messages::message;
+use crate::surrogates::with_whole_pairs;
 
 const TOO_LONG: &str = "The answer of the bot is too long.";
 
@@ -205,7 +206,7 @@ async fn answer(caller: &Caller, call: &CommandCall, ids: &Ids) -> Result<Answer
             text: String::new(),
             only_me: false,
         }),
-        false => serde_json::from_slice(&body)
+        false => serde_json::from_slice(&with_whole_pairs(&body))
             .map_err(|_| NoAnswer::from("The answer of the bot is invalid.".to_owned())),
     }
 }

@@ -28,6 +28,7 @@ mod signals;
 mod slack;
 mod streamed;
 mod subs;
+mod surrogates;
 mod tool_error;
 mod unread;
 mod users;
@@ -57,6 +58,7 @@ pub use slack::{
     card_markdown, emoji as slack_emoji, enclosed_address, escape_markdown, finish_lines,
     markdown as slack_markdown, with_address, with_emoji,
 };
+pub use surrogates::WholePairs;
 
 /// Size of the largest request with JSON, in bytes.
 pub const REQUEST_MAX: usize = 256 * 1024;

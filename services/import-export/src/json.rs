@@ -1,18 +1,15 @@
 //! Reads JSON files of any size one record at a time, and writes lines of JSON.
 
-mod surrogates;
-
 use std::cell::Cell;
 use std::fmt;
 use std::io::{self, BufRead, BufReader, Read, Write};
 
 use anyhow::{Context, bail};
+use folkmoot_api::WholePairs;
 use folkmoot_wire::limits::packs::{PACK_RECORDS, RECORD_BYTES};
 use serde::de::{self, DeserializeOwned, DeserializeSeed, MapAccess, SeqAccess, Visitor};
 use serde::{Deserializer, Serialize};
 use serde_json::{Map, Value};
-
-use surrogates::WholePairs;
 
 const BYTE_ORDER_MARK: &[u8] = b"\xef\xbb\xbf";
 /// Most fields beside the list in a document.

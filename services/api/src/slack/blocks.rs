@@ -6,12 +6,15 @@ use serde_json::Value;
 use super::addresses::{enclosed, is_plain, stands_apart};
 use super::emoji::emoji;
 use super::marks::{self, Converter, is_address, link};
+use crate::surrogates::with_whole_pairs;
 
 /// The items of a list. Some tools send the list as a string with JSON.
 pub(super) fn items(list: &Value) -> Vec<Value> {
     match list {
         Value::Array(items) => items.clone(),
-        Value::String(json) => serde_json::from_str(json).unwrap_or_default(),
+        Value::String(json) => {
+            serde_json::from_slice(&with_whole_pairs(json.as_bytes())).unwrap_or_default()
+        }
         _ => Vec::new(),
     }
 }

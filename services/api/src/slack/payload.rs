@@ -6,6 +6,7 @@ use std::borrow::Cow;
 use encoding_rs::UTF_8;
 use serde_json::Value;
 
+use crate::surrogates::with_whole_pairs;
 use crate::tool_error::ToolError;
 
 /// The JSON object in a body, which is in UTF-8 unless a byte order mark says otherwise.
@@ -43,7 +44,8 @@ fn multipart_field(form: &str) -> Option<&str> {
 
 fn parse(json: &str, is_partial: bool) -> Option<Value> {
     let whole = serde_json::from_str(json);
-    let repaired = |_| serde_json::from_str(&repair(json, is_partial));
+    let repaired =
+        |_| serde_json::from_slice(&with_whole_pairs(repair(json, is_partial).as_bytes()));
     whole.or_else(repaired).ok()
 }
 

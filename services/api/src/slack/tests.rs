@@ -217,6 +217,17 @@ fn bytes_that_are_not_utf8_become_replacement_characters() {
 }
 
 #[test]
+fn half_an_emoji_becomes_a_replacement_character() {
+    for body in [
+        r#"{"text": "a\ud83c b"}"#,
+        r#"{"text": "a\udf89 b"}"#,
+        r#"{"attachments": "[{\"text\": \"a\\ud83c b\"}]"}"#,
+    ] {
+        assert!(text(body).unwrap().contains("a\u{fffd} b"), "{body}");
+    }
+}
+
+#[test]
 fn a_long_text_is_cut_and_says_so() {
     let posted = |text: String| self::text(&json!({ "text": text }).to_string()).unwrap();
     assert_eq!(posted("a".repeat(TEXT_MAX)), "a".repeat(TEXT_MAX));

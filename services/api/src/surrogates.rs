@@ -1,5 +1,5 @@
 //! JSON allows one half of a surrogate pair, which a program leaves when it cuts a text within an
-//! emoji. A Rust string cannot contain it, so the parser would refuse the whole file.
+//! emoji. A Rust string cannot contain it, so the parser would refuse the whole request or file.
 
 use std::io::{self, Read};
 
@@ -8,8 +8,16 @@ const CHUNK: usize = 16 * 1024;
 /// Length of an escape such as `\ud83d`.
 const ESCAPE: usize = 6;
 
+/// This JSON with the replacement character for each half of a pair that stands alone.
+pub(crate) fn with_whole_pairs(mut json: &[u8]) -> Vec<u8> {
+    let mut whole = Vec::with_capacity(json.len());
+    // Reading from memory cannot fail.
+    let _ = WholePairs::new(&mut json).read_to_end(&mut whole);
+    whole
+}
+
 /// Reads JSON, and gives the replacement character for each half of a pair that stands alone.
-pub(super) struct WholePairs<'a> {
+pub struct WholePairs<'a> {
     file: &'a mut dyn Read,
     buffer: Vec<u8>,
     /// The part of the buffer that is checked, and not read yet.
@@ -17,7 +25,8 @@ pub(super) struct WholePairs<'a> {
 }
 
 impl<'a> WholePairs<'a> {
-    pub(super) fn new(file: &'a mut dyn Read) -> Self {
+    /// Reads the JSON in `file`.
+    pub fn new(file: &'a mut dyn Read) -> Self {
         Self {
             file,
             buffer: Vec::new(),
