@@ -16,7 +16,6 @@ mod machine_load;
 mod machine_memory;
 pub mod node;
 pub mod roles;
-pub mod search;
 mod shared_round_trips;
 pub mod survival;
 

@@ -21,13 +21,12 @@ use folkmoot_ports::push::{PushPort, PushService};
 use folkmoot_ports::signals::SignalPort;
 use folkmoot_ports::{ClusterPort, MediaService};
 use folkmoot_push::{Push, PushOptions};
+use folkmoot_search::{NodeSearch, SearchOptions};
 use folkmoot_storage::StoreError;
 use folkmoot_transport::{Listener, PeerKind};
 use folkmoot_wire::{Code, Fault, NodeId, UserId};
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::{AbortOnDropHandle, TaskTracker};
-
-use crate::search::{NodeSearch, SearchOptions};
 
 /// The parts from which a node is built.
 pub struct NodeParts {

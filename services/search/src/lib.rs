@@ -3,6 +3,7 @@
 //!
 //! A module uses only the modules below it in this list:
 //!
+//! - `node_search`: starts the search on a node, and connects it to the cluster
 //! - `service`: asks the indexing nodes for a reader, and merges their hits
 //! - `answer`: searches the index of this node for another one
 //! - `nodes`: which nodes index a shard
@@ -17,6 +18,7 @@ mod document;
 mod feed;
 mod index;
 mod indexer;
+mod node_search;
 mod nodes;
 mod position;
 mod query;
@@ -26,5 +28,6 @@ mod words;
 pub use answer::LocalSearch;
 pub use feed::Area;
 pub use indexer::{Changes, IndexOptions, IndexState, IndexStatus, Indexer};
+pub use node_search::{INDEX, IndexRequest, NodeSearch, SearchOptions};
 pub use nodes::{Nodes, indexing_nodes};
 pub use service::ClusterSearch;

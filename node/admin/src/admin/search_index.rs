@@ -5,9 +5,8 @@ use std::sync::Arc;
 use axum::Json;
 use axum::extract::State;
 use folkmoot_cluster::questions::ask_all;
-use folkmoot_node_core::search::{INDEX, IndexRequest};
 use folkmoot_ops::api::nodes::{IndexList, NodeIndex, NodeIndexState};
-use folkmoot_search::{IndexState, IndexStatus};
+use folkmoot_search::{INDEX, IndexRequest, IndexState, IndexStatus};
 
 use super::state::Admin;
 

@@ -4,12 +4,11 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use folkmoot_ops::Folder;
-use folkmoot_search::{Changes, IndexOptions};
+use folkmoot_search::{Changes, IndexOptions, SearchOptions};
 use folkmoot_storage::Store;
 use folkmoot_wire::limits;
 
 use crate::config::{Config, ConfigError};
-use crate::search::SearchOptions;
 
 /// Also returns the store that all writers must use.
 pub(super) fn options(

@@ -12,14 +12,17 @@ use folkmoot_cluster::questions;
 use folkmoot_ports::ClusterPort;
 use folkmoot_ports::search::SearchService;
 use folkmoot_replication::placement::Shard;
-use folkmoot_search::{
-    Area, ClusterSearch, IndexOptions, IndexStatus, Indexer, LocalSearch, Nodes, indexing_nodes,
-};
 use folkmoot_wire::{Code, Fault, GroupId, NodeId, limits};
 use futures_util::future::FutureExt;
 use parking_lot::RwLock;
 use serde::{Deserialize, Serialize};
 use tokio_util::task::AbortOnDropHandle;
+
+use crate::answer::LocalSearch;
+use crate::feed::Area;
+use crate::indexer::{IndexOptions, IndexStatus, Indexer};
+use crate::nodes::{Nodes, indexing_nodes};
+use crate::service::ClusterSearch;
 
 /// The topic of searches.
 const SEARCH: &str = "search";
@@ -93,7 +96,7 @@ impl NodeSearch {
     }
 
     /// Removes the words of deleted messages from the files of the index now.
-    pub(crate) async fn purge(&self) -> Result<(), Fault> {
+    pub async fn purge(&self) -> Result<(), Fault> {
         if let Some(indexer) = &self.indexer
             && !indexer.purge().await
         {
