@@ -29,7 +29,6 @@ mod nodes;
 mod openapi;
 mod owner_link;
 mod packs;
-mod pending_logins;
 mod providers;
 #[cfg(test)]
 mod reference;

@@ -17,6 +17,7 @@ mod passkey_sign_in;
 mod passkeys;
 mod password_policy;
 mod passwords;
+pub mod pending_logins;
 mod provider_accounts;
 mod provider_identities;
 mod provider_newcomers;

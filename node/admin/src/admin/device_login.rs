@@ -10,12 +10,12 @@ use folkmoot_audit::{Notes, Way};
 use folkmoot_node_core::boot::Running;
 use folkmoot_ops::api::keys::RevokedKey;
 use folkmoot_ops::api::session::{LaptopKey, LoginCode, LoginRequest, NewLogin};
+use folkmoot_sign_in::pending_logins::{Laptop, code_of, normalised, shown};
 use folkmoot_wire::proto::{ApiKey, RevokeApiKey, meta_command::Op};
 use folkmoot_wire::{Code, Fault, UserId};
 
 use super::callers::Address;
 use super::console_host::ConsoleHost;
-use super::pending_logins::{Laptop, code_of, normalised, shown};
 use super::providers;
 use super::state::{Admin, Refusal};
 use crate::access::{self, Caller};

@@ -8,13 +8,13 @@ use axum::response::{IntoResponse, Response};
 use folkmoot_cluster::Opaque;
 use folkmoot_node_core::boot::Running;
 use folkmoot_node_core::config::Config;
+use folkmoot_sign_in::pending_logins::PendingLogins;
 use folkmoot_wire::{Code, Fault};
 use serde_json::json;
 
 use super::console_host::ConsoleHost;
 use super::login::Login;
 use super::node_files;
-use super::pending_logins::PendingLogins;
 
 /// The state that the handlers share.
 pub struct Admin {

@@ -23,27 +23,27 @@ const CODE_LEN: usize = 10;
 
 /// A laptop that asks for a key.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub(super) struct Laptop {
+pub struct Laptop {
     /// The hash of the secret that the laptop has made itself.
-    pub(super) hash: [u8; 32],
+    pub hash: [u8; 32],
     /// What it calls itself.
-    pub(super) device: String,
-    pub(super) address: Option<IpAddr>,
-    pub(super) asked_ms: u64,
+    pub device: String,
+    pub address: Option<IpAddr>,
+    pub asked_ms: u64,
 }
 
 /// The laptops by their codes, each with the time of its last request.
 #[derive(Debug, Default)]
-pub(super) struct PendingLogins(Mutex<BTreeMap<String, (Laptop, u64)>>);
+pub struct PendingLogins(Mutex<BTreeMap<String, (Laptop, u64)>>);
 
 /// The code follows from the hash, so nobody can ask with the code of another laptop.
-pub(super) fn code_of(hash: &[u8; 32]) -> String {
+pub fn code_of(hash: &[u8; 32]) -> String {
     let derived = blake3::derive_key("folkmoot v1 login code", hash);
     id_text::encode(&derived).chars().take(CODE_LEN).collect()
 }
 
 /// A code as a person typed it.
-pub(super) fn normalised(typed: &str) -> String {
+pub fn normalised(typed: &str) -> String {
     let characters = typed.chars().filter(char::is_ascii_alphanumeric);
     let character = |c: char| match c.to_ascii_lowercase() {
         'o' => '0',
@@ -54,14 +54,14 @@ pub(super) fn normalised(typed: &str) -> String {
 }
 
 /// A code as a person reads it.
-pub(super) fn shown(code: &str) -> String {
+pub fn shown(code: &str) -> String {
     let (first, second) = code.split_at(code.len() / 2);
     format!("{first}-{second}").to_uppercase()
 }
 
 impl PendingLogins {
     /// Answers the other nodes from now on.
-    pub(super) fn served(cluster: &Cluster) -> Arc<Self> {
+    pub fn served(cluster: &Cluster) -> Arc<Self> {
         let pending = Arc::new(Self::default());
         let shared = Arc::clone(&pending);
         questions::serve(cluster, TOPIC, move |(code, now_ms): (String, u64)| {
@@ -71,7 +71,7 @@ impl PendingLogins {
     }
 
     /// Remembers a laptop, or that it still waits.
-    pub(super) fn add(&self, laptop: Laptop) -> Result<(), Fault> {
+    pub fn add(&self, laptop: Laptop) -> Result<(), Fault> {
         let (code, now_ms) = (code_of(&laptop.hash), laptop.asked_ms);
         let mut pending = self.0.lock();
         if let Some((known, last_ms)) = pending.get_mut(&code) {
@@ -96,7 +96,7 @@ impl PendingLogins {
     }
 
     /// Finds a laptop here or at another node.
-    pub(super) async fn find(&self, cluster: &Cluster, code: &str) -> Option<Laptop> {
+    pub async fn find(&self, cluster: &Cluster, code: &str) -> Option<Laptop> {
         let now_ms = cluster.wall_ms();
         if let Some(laptop) = self.get(code, now_ms) {
             return Some(laptop);
