@@ -17,23 +17,21 @@ use crate::core::outbox::OutboxOptions;
 use crate::driver::Driver;
 use crate::driver::dial::{Dialers, QuicDialer, host};
 use crate::driver::edge_list::EdgeList;
-use crate::engine::{Engine, EngineOptions, Shared};
+use crate::engine::{Engine, EngineOptions};
 use crate::error::{ClientError, Result};
 use crate::event::{EVENT_QUEUE, Event, Events};
 use crate::expiry::Expiry;
-use crate::faces::Faces;
 use crate::feed::Wakers;
 use crate::file_requests::FileRequests;
 #[cfg(feature = "encryption")]
 use crate::keyring::{Keyring, Parts};
 use crate::keys::Keys;
 use crate::notes::send_stored;
-use crate::open_groups::OpenGroups;
 use crate::own_state::Own;
 use crate::rooms::Rooms;
+use crate::shared::Shared;
 use crate::store::{LocalStore, MemoryStore};
 use crate::token::{StaticToken, TokenError, TokenFn, TokenProvider};
-use crate::unsent::Unsents;
 
 /// The port of the edges if the application names none.
 const PORT: u16 = 7443;
@@ -460,17 +458,9 @@ impl ClientBuilder {
         };
         let mut failures = events.subscribe();
         let weak_events = events.downgrade();
-        let unsents = Arc::new(Unsents::default());
         let (changed, _) = broadcast::channel(EVENT_QUEUE);
-        let (responses, _) = broadcast::channel(EVENT_QUEUE);
-        let (notes, _) = broadcast::channel(EVENT_QUEUE);
-        let (called, _) = broadcast::channel(EVENT_QUEUE);
-        let (contacts, _) = broadcast::channel(EVENT_QUEUE);
         let archive = self.store.archive();
         let expiry = Arc::<Expiry>::default();
-        let open = Arc::<OpenGroups>::default();
-        let faces = Arc::<Faces>::default();
-        let rooms = Arc::new(Rooms::new(self.wants_signals));
         #[cfg(feature = "encryption")]
         let keyring = match self.encryption {
             Some(name) => {
@@ -500,23 +490,22 @@ impl ClientBuilder {
             keyring.start_upkeep(Events::new(events.subscribe()), own.clone());
         }
         let shared = Shared {
-            expiry: Arc::clone(&expiry),
-            events,
             wakers: wakers.clone(),
-            unsents: unsents.clone(),
-            changed: changed.clone(),
-            responses: responses.clone(),
-            notes: notes.clone(),
-            called: called.clone(),
-            contacts: contacts.clone(),
-            own: own.clone(),
-            open_groups: Arc::clone(&open),
-            faces: Arc::clone(&faces),
-            rooms: Arc::clone(&rooms),
-            archive: archive.clone(),
-            keys: keys.clone(),
+            unsents: Arc::default(),
+            changed,
+            responses: broadcast::Sender::new(EVENT_QUEUE),
+            notes: broadcast::Sender::new(EVENT_QUEUE),
+            called: broadcast::Sender::new(EVENT_QUEUE),
+            contacts: broadcast::Sender::new(EVENT_QUEUE),
+            own,
+            expiry,
+            open_groups: Arc::default(),
+            faces: Arc::default(),
+            rooms: Arc::new(Rooms::new(self.wants_signals)),
+            archive,
+            keys,
         };
-        let engine = Engine::new(options, device, saved, rng, shared);
+        let engine = Engine::new(options, device, saved, rng, events, shared.clone());
         let known: Option<UserId> = engine.identity().map(|identity| identity.user);
         let (ready, readiness) = oneshot::channel();
         let (edge, current_edge) = watch::channel(None);
@@ -528,7 +517,7 @@ impl ClientBuilder {
             edges,
             token,
             commands,
-            wakers: wakers.clone(),
+            wakers,
             backoff: self.backoff,
             ready: Some(ready),
             ended: Arc::clone(&ended),
@@ -536,7 +525,7 @@ impl ClientBuilder {
         };
         tokio::spawn(driver.run());
         // With an archive, the application has something to show at once.
-        let patience = match (&archive, known) {
+        let patience = match (&shared.archive, known) {
             (Some(_), Some(_)) => Duration::ZERO,
             _ => self.connect_deadline,
         };
@@ -550,22 +539,9 @@ impl ClientBuilder {
         let client = Client::new(Inner {
             commands: tx,
             events: weak_events,
-            wakers,
-            unsents,
-            changed,
-            responses,
-            notes,
+            shared,
             note_claims: Arc::default(),
-            called,
-            contacts,
-            own,
-            expiry,
-            open,
-            faces,
-            rooms,
-            archive,
             files,
-            keys,
             #[cfg(feature = "encryption")]
             keyring,
             user,

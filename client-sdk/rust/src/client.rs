@@ -6,8 +6,7 @@ use std::sync::{Arc, OnceLock, Weak};
 use bytes::Bytes;
 use folkmoot_wire::proto::client_frame::Request;
 use folkmoot_wire::proto::server_frame::Body;
-use folkmoot_wire::proto::{Contacts, GetUnread, GroupSummary, ListGroups, Unread};
-use folkmoot_wire::proto::{Groups, Notes};
+use folkmoot_wire::proto::{Contacts, GetUnread, GroupSummary, Groups, ListGroups, Notes, Unread};
 use folkmoot_wire::{DeviceId, GroupId, UserId, limits};
 use tokio::sync::{Semaphore, broadcast, mpsc, oneshot};
 
@@ -26,6 +25,7 @@ use crate::note_claims::NoteClaims;
 use crate::open_groups::{OpenGroups, ResponseNews, RowChange};
 use crate::own_state::Own;
 use crate::rooms::Rooms;
+use crate::shared::Shared;
 use crate::store::{Archive, StoreError};
 use crate::unsent::Unsents;
 
@@ -42,28 +42,10 @@ pub struct Client {
 pub(crate) struct Inner {
     pub(crate) commands: mpsc::Sender<Command>,
     pub(crate) events: broadcast::WeakSender<Event>,
-    pub(crate) wakers: Arc<Wakers>,
-    pub(crate) unsents: Arc<Unsents>,
-    /// Active groups with new entries, or with another read position.
-    pub(crate) changed: broadcast::Sender<RowChange>,
-    /// Changed reactions in active groups.
-    pub(crate) responses: broadcast::Sender<ResponseNews>,
-    /// Changed notes in active groups.
-    pub(crate) notes: broadcast::Sender<Notes>,
+    pub(crate) shared: Shared,
     pub(crate) note_claims: Arc<NoteClaims>,
-    /// Active groups with a call that mentions this user.
-    pub(crate) called: broadcast::Sender<GroupId>,
-    /// Changed contacts; empty if some changes were missed.
-    pub(crate) contacts: broadcast::Sender<Contacts>,
-    pub(crate) own: Arc<Own>,
-    pub(crate) expiry: Arc<Expiry>,
-    pub(crate) open: Arc<OpenGroups>,
-    pub(crate) faces: Arc<Faces>,
-    pub(crate) rooms: Arc<Rooms>,
-    pub(crate) archive: Option<Arc<dyn Archive>>,
     pub(crate) files: FileRequests,
-    pub(crate) keys: Option<Arc<dyn Keys>>,
-    /// The same value.
+    /// The same value as the keys in `shared`.
     #[cfg(feature = "encryption")]
     pub(crate) keyring: Option<Arc<Keyring>>,
     pub(crate) user: UserId,
@@ -194,19 +176,19 @@ impl Client {
     }
 
     pub(crate) fn wakers(&self) -> Arc<Wakers> {
-        self.inner.wakers.clone()
+        self.inner.shared.wakers.clone()
     }
 
     pub(crate) fn changed_groups(&self) -> &broadcast::Sender<RowChange> {
-        &self.inner.changed
+        &self.inner.shared.changed
     }
 
     pub(crate) fn responses(&self) -> &broadcast::Sender<ResponseNews> {
-        &self.inner.responses
+        &self.inner.shared.responses
     }
 
     pub(crate) fn changed_notes(&self) -> &broadcast::Sender<Notes> {
-        &self.inner.notes
+        &self.inner.shared.notes
     }
 
     pub(crate) fn note_claims(&self) -> &Arc<NoteClaims> {
@@ -214,16 +196,16 @@ impl Client {
     }
 
     pub(crate) fn called_groups(&self) -> &broadcast::Sender<GroupId> {
-        &self.inner.called
+        &self.inner.shared.called
     }
 
     pub(crate) fn changed_contacts(&self) -> &broadcast::Sender<Contacts> {
-        &self.inner.contacts
+        &self.inner.shared.contacts
     }
 
     /// Use [`Client::own`](crate::own) instead, which also follows it.
     pub(crate) fn own_state(&self) -> &Arc<Own> {
-        &self.inner.own
+        &self.inner.shared.own
     }
 
     pub(crate) fn commands(&self) -> mpsc::WeakSender<Command> {
@@ -231,24 +213,24 @@ impl Client {
     }
 
     pub(crate) fn expiry(&self) -> &Expiry {
-        &self.inner.expiry
+        &self.inner.shared.expiry
     }
 
     /// The groups with a view. `open_groups` lists those that everybody can join.
     pub(crate) fn viewed_groups(&self) -> &OpenGroups {
-        &self.inner.open
+        &self.inner.shared.open_groups
     }
 
     pub(crate) fn faces(&self) -> &Faces {
-        &self.inner.faces
+        &self.inner.shared.faces
     }
 
     pub(crate) fn rooms(&self) -> &Rooms {
-        &self.inner.rooms
+        &self.inner.shared.rooms
     }
 
     pub(crate) fn unsents(&self) -> &Arc<Unsents> {
-        &self.inner.unsents
+        &self.inner.shared.unsents
     }
 
     pub(crate) fn files(&self) -> &FileRequests {
@@ -256,11 +238,11 @@ impl Client {
     }
 
     pub(crate) fn archive(&self) -> Option<&Arc<dyn Archive>> {
-        self.inner.archive.as_ref()
+        self.inner.shared.archive.as_ref()
     }
 
     pub(crate) fn keys(&self) -> Option<Arc<dyn Keys>> {
-        self.inner.keys.clone()
+        self.inner.shared.keys.clone()
     }
 
     #[cfg(feature = "encryption")]

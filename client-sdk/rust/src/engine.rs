@@ -17,14 +17,12 @@ mod sends;
 mod watches;
 
 use std::collections::BTreeMap;
-use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
 use folkmoot_crdt::hlc::Hlc;
-use folkmoot_wire::proto::Notes;
 use folkmoot_wire::proto::client_frame::Request;
-use folkmoot_wire::proto::{ClientFrame, Contacts, Edges, FindEdges, Goodbye, RoundTrip, Settled};
+use folkmoot_wire::proto::{ClientFrame, Edges, FindEdges, Goodbye, RoundTrip, Settled};
 use folkmoot_wire::{DeviceId, GroupId};
 use prost::Message;
 use rand::RngCore;
@@ -38,16 +36,10 @@ use crate::core::session::Session;
 use crate::core::timeline::Point;
 use crate::error::ClientError;
 use crate::event::Event;
-use crate::expiry::Expiry;
-use crate::faces::Faces;
-use crate::feed::Wakers;
-use crate::keys::{KeyNews, Keys};
-use crate::open_groups::{OpenGroups, ResponseNews, RowChange};
-use crate::own_state::Own;
+use crate::keys::KeyNews;
 use crate::receipt::Outcome;
-use crate::rooms::Rooms;
-use crate::store::{Archive, Identity, Record, Saved};
-use crate::unsent::Unsents;
+use crate::shared::Shared;
+use crate::store::{Identity, Record, Saved};
 use actions::Actions;
 use away::AwayReport;
 use calls::Calls;
@@ -83,30 +75,6 @@ pub(crate) struct EngineOptions {
     pub(crate) wants_faces: bool,
     /// The time between two keepalive packets of the transport.
     pub(crate) keep_alive: Duration,
-}
-
-/// What the engine shares with the handles of the application.
-pub(crate) struct Shared {
-    pub(crate) events: broadcast::Sender<Event>,
-    pub(crate) wakers: Arc<Wakers>,
-    pub(crate) unsents: Arc<Unsents>,
-    /// Active groups with new entries.
-    pub(crate) changed: broadcast::Sender<RowChange>,
-    /// Changed reactions in active groups.
-    pub(crate) responses: broadcast::Sender<ResponseNews>,
-    /// Changed notes in active groups.
-    pub(crate) notes: broadcast::Sender<Notes>,
-    /// Active groups with a call that mentions this user.
-    pub(crate) called: broadcast::Sender<GroupId>,
-    /// Changed contacts; empty if some changes were missed.
-    pub(crate) contacts: broadcast::Sender<Contacts>,
-    pub(crate) own: Arc<Own>,
-    pub(crate) expiry: Arc<Expiry>,
-    pub(crate) open_groups: Arc<OpenGroups>,
-    pub(crate) faces: Arc<Faces>,
-    pub(crate) rooms: Arc<Rooms>,
-    pub(crate) archive: Option<Arc<dyn Archive>>,
-    pub(crate) keys: Option<Arc<dyn Keys>>,
 }
 
 /// The purpose of an open request.
@@ -194,20 +162,7 @@ pub(crate) struct Engine {
     is_paused: bool,
     saved_points: BTreeMap<GroupId, Point>,
     events: broadcast::Sender<Event>,
-    wakers: Arc<Wakers>,
-    unsents: Arc<Unsents>,
-    changed: broadcast::Sender<RowChange>,
-    responses: broadcast::Sender<ResponseNews>,
-    notes: broadcast::Sender<Notes>,
-    called: broadcast::Sender<GroupId>,
-    contacts: broadcast::Sender<Contacts>,
-    own: Arc<Own>,
-    expiry: Arc<Expiry>,
-    open_groups: Arc<OpenGroups>,
-    faces: Arc<Faces>,
-    rooms: Arc<Rooms>,
-    archive: Option<Arc<dyn Archive>>,
-    keys: Option<Arc<dyn Keys>>,
+    shared: Shared,
     encrypting: Encrypting,
     output: Output,
 }
@@ -219,25 +174,9 @@ impl Engine {
         device: DeviceId,
         saved: Saved,
         rng: Box<dyn RngCore + Send>,
+        events: broadcast::Sender<Event>,
         shared: Shared,
     ) -> Self {
-        let Shared {
-            events,
-            wakers,
-            unsents,
-            changed,
-            responses,
-            notes,
-            called,
-            contacts,
-            own,
-            expiry,
-            open_groups,
-            faces,
-            rooms,
-            archive,
-            keys,
-        } = shared;
         let (outbox, actions) = (Outbox::new(options.outbox), Actions::new(options.outbox));
         let mut output = Output::default();
         if saved.device != Some(device) {
@@ -267,20 +206,7 @@ impl Engine {
             is_paused: false,
             saved_points: saved.read,
             events,
-            wakers,
-            unsents,
-            changed,
-            responses,
-            notes,
-            called,
-            contacts,
-            own,
-            expiry,
-            open_groups,
-            faces,
-            rooms,
-            archive,
-            keys,
+            shared,
             encrypting: Encrypting::default(),
             output,
         };
@@ -302,7 +228,7 @@ impl Engine {
 
     /// The time of the cluster during a session, in milliseconds since 1970.
     pub(crate) fn cluster_ms(&self) -> u64 {
-        self.expiry.now_ms()
+        self.shared.expiry.now_ms()
     }
 
     pub(crate) fn rng(&mut self) -> &mut dyn RngCore {
@@ -363,7 +289,7 @@ impl Engine {
 
     /// Notes that readers have taken entries.
     pub(crate) fn readers_woke(&mut self) {
-        for group in self.wakers.take() {
+        for group in self.shared.wakers.take() {
             self.reader_woke(group);
         }
     }
@@ -496,7 +422,7 @@ impl Engine {
         self.actions.shut(reason);
         self.calls.shut(reason);
         self.follows.shut(reason);
-        self.rooms.shut();
+        self.shared.rooms.shut();
     }
 
     fn pump(&mut self, now: Duration) {

@@ -97,6 +97,7 @@ mod rooms;
 mod scheduled;
 mod search;
 mod settings;
+mod shared;
 mod signals;
 mod stickers;
 mod store;

@@ -105,9 +105,9 @@ impl Engine {
             Some(Request::MarkRead(mark)) => self.restore_mark(group, local, mark.seq),
             Some(_) => self.actions.queue.restore(local, group, None, send),
             None => {
-                self.unsents.queued(group, local, &send);
+                self.shared.unsents.queued(group, local, &send);
                 if let Some(id) = id {
-                    self.unsents.assigned(group, local, id);
+                    self.shared.unsents.assigned(group, local, id);
                 }
                 self.outbox.restore(local, group, id, send);
             }

@@ -47,7 +47,7 @@ impl Engine {
     pub(super) fn pump_away(&mut self, now: Duration) {
         let away = self.is_away();
         let is_due = self.away.retry_at.is_none_or(|at| at <= now);
-        if is_due && self.away.sent != Some(away) && !self.rooms.is_visitor() {
+        if is_due && self.away.sent != Some(away) && !self.shared.rooms.is_visitor() {
             if away {
                 // Otherwise the user would be notified of what they have seen.
                 self.send_marks(now);

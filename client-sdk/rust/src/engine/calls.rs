@@ -121,7 +121,9 @@ impl Engine {
             if let Request::GetSettings(get) = &call.request
                 && let Ok(group) = GroupId::from_slice(&get.group)
             {
-                self.open_groups.with(group, |open| open.ask_settings(id));
+                self.shared
+                    .open_groups
+                    .with(group, |open| open.ask_settings(id));
             }
             if let Some(field) = msg_id(&mut call.request)
                 && field.is_empty()
@@ -159,7 +161,8 @@ impl Engine {
             }
             (Request::GetSettings(get), Body::Settings(settings)) => {
                 if let Ok(group) = GroupId::from_slice(&get.group) {
-                    self.open_groups
+                    self.shared
+                        .open_groups
                         .with(group, |open| open.take_settings(id, settings));
                 }
             }

@@ -29,7 +29,7 @@ pub(super) struct Encrypting {
 
 impl Engine {
     pub(super) fn tell_keys(&self, news: KeyNews) {
-        if let Some(keys) = &self.keys {
+        if let Some(keys) = &self.shared.keys {
             keys.note(news);
         }
     }
@@ -47,7 +47,7 @@ impl Engine {
         group: GroupId,
         send: &mut SendRequest,
     ) -> Result<(), Fault> {
-        match (&self.keys, encrypted_send::needs_key(group, send)) {
+        match (&self.shared.keys, encrypted_send::needs_key(group, send)) {
             (None, _) => Err(turned_off()),
             (Some(_), true) => encrypted_send::prepare(send),
             (Some(_), false) => guard::check_send(send),
@@ -65,7 +65,7 @@ impl Engine {
                 Err(fault) => self.send_failed(local, fault, now),
             };
         }
-        let Some(keys) = &self.keys else {
+        let Some(keys) = &self.shared.keys else {
             return self.send_failed(local, turned_off(), now);
         };
         self.encrypting.given_up.remove(&local);
@@ -139,7 +139,7 @@ impl Engine {
     ) -> Option<TentativeEntry> {
         let header = prost::Message::decode(sealed.header.clone()).ok()?;
         let mut entry = Entry::received(group, header, sealed, [0; 32], false);
-        self.keys.as_ref()?.open_at_once(&mut entry);
+        self.shared.keys.as_ref()?.open_at_once(&mut entry);
         let needs_mark = entry
             .signed_with()
             .is_some_and(|keys| keys != SignedWith::Current);

@@ -198,7 +198,7 @@ impl Engine {
             follow.feed = Some(feed);
             // Otherwise the activation tells the view. An error means that the view has gone.
             if follow.timeline.is_active() {
-                let _ = self.responses.send(ResponseNews::Begun(group, None));
+                let _ = self.shared.responses.send(ResponseNews::Begun(group, None));
             }
         }
     }
@@ -233,13 +233,13 @@ impl Engine {
 
     pub(super) fn access_lost(&mut self, group: GroupId, fault: Fault) {
         self.drop_follow(group, &ClientError::Fault(fault.clone()));
-        self.rooms.end_readers(group);
+        self.shared.rooms.end_readers(group);
         self.emit(Event::AccessLost { group, fault });
     }
 
     /// Only members get bumps, so a watcher who gets one was added, or has joined elsewhere.
     pub(super) fn bumped(&mut self, group: GroupId, bump: Bump) {
-        if self.rooms.is_watching(group) {
+        if self.shared.rooms.is_watching(group) {
             self.joined(group);
         }
         self.emit(Event::Bump {
@@ -254,13 +254,13 @@ impl Engine {
     /// under way may still be that of a watcher.
     pub(super) fn joined(&mut self, group: GroupId) {
         if let Some(follow) = self.follows.groups.get_mut(&group)
-            && self.rooms.may_watch(group)
+            && self.shared.rooms.may_watch(group)
             && follow.activation.as_ref().is_none_or(|last| last.watching)
         {
             (follow.asked, follow.awaits_hello) = (false, false);
             follow.timeline.disconnected();
             self.follows.due.now(group);
-            self.rooms.set_watching(group, false);
+            self.shared.rooms.set_watching(group, false);
             self.abandon_requests(group);
         }
     }
@@ -268,9 +268,9 @@ impl Engine {
     fn drop_follow(&mut self, group: GroupId, reason: &ClientError) -> bool {
         self.abandon_requests(group);
         self.watches.forget(&group);
-        self.rooms.deactivated(group);
-        self.expiry.set(group, Kept::default());
-        self.open_groups.replace(group, |_| None);
+        self.shared.rooms.deactivated(group);
+        self.shared.expiry.set(group, Kept::default());
+        self.shared.open_groups.replace(group, |_| None);
         self.follows.due.forget(&group);
         let follow = self.follows.groups.remove(&group);
         let was_there = follow.is_some();
@@ -314,12 +314,15 @@ impl Engine {
         follow.asked = false;
         follow.not_before = None;
         follow.activation = Some(answer.clone());
-        self.rooms.set_watching(group, answer.watching);
+        self.shared.rooms.set_watching(group, answer.watching);
         let open = |before| OpenGroup::new(group, identity.user, answer, before);
-        self.open_groups.replace(group, open);
+        self.shared.open_groups.replace(group, open);
         if follow.view_from().is_some() {
             // An error means that the view has just gone.
-            let _ = self.responses.send(ResponseNews::begun(group, answer));
+            let _ = self
+                .shared
+                .responses
+                .send(ResponseNews::begun(group, answer));
         }
         let output = follow.timeline.activated(answer, &identity.cluster);
         for waiter in follow.waiters.drain(..) {
@@ -341,8 +344,8 @@ impl Engine {
 
     /// Tells the view of a group and the archive which entries the group still has.
     fn note_kept(&self, group: GroupId, kept: Kept) {
-        self.expiry.set(group, kept);
-        if let Some(archive) = &self.archive {
+        self.shared.expiry.set(group, kept);
+        if let Some(archive) = &self.shared.archive {
             archive.expire(group, kept.floor, kept.keep_ms);
         }
     }
@@ -375,12 +378,15 @@ impl Engine {
     /// An active group gets no bumps, so lists and streams learn of its entries here.
     pub(super) fn report_change(&self, group: GroupId) {
         // An error means that there is neither.
-        let _ = self.changed.send(RowChange::Progress(group));
+        let _ = self.shared.changed.send(RowChange::Progress(group));
     }
 
     /// The same for [`Rings`](crate::Rings). They ask a node, so the entries need no proof.
     fn report_calls(&self, group: GroupId, entries: &[SealedEntry]) {
-        let Some(identity) = self.identity.filter(|_| self.called.receiver_count() > 0) else {
+        let Some(identity) = self
+            .identity
+            .filter(|_| self.shared.called.receiver_count() > 0)
+        else {
             return;
         };
         let user = identity.user.to_bytes();
@@ -390,12 +396,13 @@ impl Engine {
         if headers.any(|header| header.holds & holds::CALL != 0 && header.mentions.contains(&user))
         {
             // An error means that the last reader has just gone.
-            let _ = self.called.send(group);
+            let _ = self.shared.called.send(group);
         }
     }
 
     pub(super) fn delivered(&mut self, group: GroupId, deliver: Deliver) {
-        self.open_groups
+        self.shared
+            .open_groups
             .with(group, |open| open.take_entries(&deliver.entries));
         // Also if no reader takes the entries.
         self.report_change(group);
@@ -407,9 +414,9 @@ impl Engine {
     }
 
     pub(super) fn gap(&mut self, group: GroupId, head: &Head) {
-        self.open_groups.with(group, |open| open.gap(head));
+        self.shared.open_groups.with(group, |open| open.gap(head));
         // Changed rows may be lost too. An error means that there is neither a list nor a stream.
-        let _ = self.changed.send(RowChange::Other(group));
+        let _ = self.shared.changed.send(RowChange::Other(group));
         if let Some(follow) = self.follows.groups.get_mut(&group) {
             follow.timeline.gap(head);
             self.follows.due.now(group);
@@ -427,7 +434,7 @@ impl Engine {
         } else {
             self.delay_fetch(group, Duration::ZERO, now);
         }
-        let kept = self.expiry.of(&group);
+        let kept = self.shared.expiry.of(&group);
         let floor = slice.head.as_ref().map_or(0, Head::floor_seq);
         if floor > kept.floor {
             self.note_kept(group, Kept { floor, ..kept });
@@ -511,11 +518,11 @@ impl Engine {
                         self.output.records.push(Record::Read { group, point });
                     }
                     // After a restored backup, the user's lists are older too.
-                    if let Some(archive) = &self.archive {
+                    if let Some(archive) = &self.shared.archive {
                         archive.forget(group);
                         archive.keep_contacts(Contacts::default());
                     }
-                    self.own.read_again();
+                    self.shared.own.read_again();
                     self.forget_mark(group);
                     self.emit(Event::HistoryReset { group });
                 }
@@ -556,8 +563,9 @@ impl Engine {
                 follow.asked = true;
                 follow.awaits_hello = false;
                 let groups = vec![
-                    self.rooms
-                        .with_watch(follow.resume(group, &self.open_groups)),
+                    self.shared
+                        .rooms
+                        .with_watch(follow.resume(group, &self.shared.open_groups)),
                 ];
                 self.request(
                     Request::Activate(Activate { groups }),

@@ -136,8 +136,8 @@ impl Engine {
                     self.prepared.own.answer = None;
                     self.prepared.contacts.answer = None;
                     self.prepared.keys = None;
-                    let _ = self.contacts.send(Contacts::default());
-                    self.own.missed();
+                    let _ = self.shared.contacts.send(Contacts::default());
+                    self.shared.own.missed();
                     self.tell_keys(KeyNews::Changed(id));
                 }
                 self.gap(id, &gap.head.unwrap_or_default());
@@ -155,39 +155,49 @@ impl Engine {
             }
             Body::RowsChanged(changed) => {
                 let (group, rows) = (group(&changed.group)?, changed.rows);
-                if self.open_groups.with(group, |open| open.take_rows(&rows)) == Some(true) {
+                if self
+                    .shared
+                    .open_groups
+                    .with(group, |open| open.take_rows(&rows))
+                    == Some(true)
+                {
                     // An error means that nobody has a list of conversations.
-                    let _ = self.changed.send(RowChange::Other(group));
+                    let _ = self.shared.changed.send(RowChange::Other(group));
                 }
                 self.emit(Event::RowsChanged { group, rows });
             }
-            Body::Faces(push) => self.faces.take(push.people),
+            Body::Faces(push) => self.shared.faces.take(push.people),
             Body::Signals(push) => {
                 let group = group(&push.group)?;
-                self.rooms.take(group, push, self.follows.has(&group));
+                self.shared
+                    .rooms
+                    .take(group, push, self.follows.has(&group));
             }
             Body::ResponsesChanged(push) => {
                 // An error means that nobody has a view.
-                let _ = self.responses.send(ResponseNews::Pushed(push));
+                let _ = self.shared.responses.send(ResponseNews::Pushed(push));
             }
             Body::NotesChanged(push) => {
                 // An error means that nobody has a note open.
-                let _ = self.notes.send(push);
+                let _ = self.shared.notes.send(push);
             }
             Body::ContactsChanged(push) => {
                 self.prepared.contacts.answer = None;
                 // An error means that nobody has a list.
-                let _ = self.contacts.send(push);
+                let _ = self.shared.contacts.send(push);
             }
             Body::ThreadsChanged(push) => {
                 let group = group(&push.group)?;
-                self.open_groups.with(group, OpenGroup::threads_changed);
+                self.shared
+                    .open_groups
+                    .with(group, OpenGroup::threads_changed);
                 // An error means that nobody has a list of conversations.
-                let _ = self.changed.send(RowChange::Other(group));
+                let _ = self.shared.changed.send(RowChange::Other(group));
             }
             Body::ProfileChanged(profile) => {
                 let group = group(&profile.group)?;
-                self.open_groups
+                self.shared
+                    .open_groups
                     .with(group, |open| open.profile_changed(&profile));
             }
             Body::KeysChanged(push) => {
@@ -200,7 +210,7 @@ impl Engine {
             }
             Body::OwnChanged(push) => {
                 self.prepared.own.answer = None;
-                self.own.take(push);
+                self.shared.own.take(push);
             }
             Body::Tentative(push) => {
                 let group = group(&push.group)?;

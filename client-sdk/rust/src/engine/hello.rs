@@ -30,14 +30,14 @@ impl Engine {
         let asks = self.options.asks_for_edges;
         let features = version::FEATURES.iter();
         let features = features.filter(|feature| asks || **feature != version::EDGES);
-        let has_keys = self.keys.is_some();
+        let has_keys = self.shared.keys.is_some();
         let features = features.filter(|feature| has_keys || **feature != version::ENCRYPTED);
         let wants_faces = self.options.wants_faces;
         let features = features.filter(|feature| wants_faces || **feature != version::FACES);
-        let wants_signals = self.rooms.wants_signals;
+        let wants_signals = self.shared.rooms.wants_signals;
         let features = features.filter(|feature| wants_signals || **feature != version::SIGNALS);
         self.away = AwayReport::sent(self.is_away());
-        let has_contacts = self.contacts.receiver_count() > 0;
+        let has_contacts = self.shared.contacts.receiver_count() > 0;
         let contacts = self.prepared.contacts.ask().filter(|_| has_contacts);
         Hello {
             version_min: version::CLIENT.min,
@@ -49,9 +49,9 @@ impl Engine {
             changed_since: self.changed_since.clone(),
             active: self
                 .follows
-                .resume(limits::ACTIVE_GROUPS_MAX, &self.open_groups)
+                .resume(limits::ACTIVE_GROUPS_MAX, &self.shared.open_groups)
                 .into_iter()
-                .map(|resume| self.rooms.with_watch(resume))
+                .map(|resume| self.shared.rooms.with_watch(resume))
                 .collect(),
             away: self.is_away(),
             visit: self.options.is_visit,
@@ -85,11 +85,13 @@ impl Engine {
         match self.identity {
             // A visitor is another user in each session, and no store belongs to one.
             Some(ours)
-                if welcome.visitor && self.rooms.is_visitor() && ours.cluster == cluster.0 => {}
+                if welcome.visitor
+                    && self.shared.rooms.is_visitor()
+                    && ours.cluster == cluster.0 => {}
             None if welcome.visitor => {
                 self.identity = Some(identity);
-                self.rooms.set_visitor();
-                self.own.stay_empty();
+                self.shared.rooms.set_visitor();
+                self.shared.own.stay_empty();
             }
             Some(ours) if ours != identity => {
                 return Err(End::new(ClientError::WrongStore {
@@ -106,7 +108,7 @@ impl Engine {
         // Do not use the highest stamp of all edges: after one edge with a
         // wrong clock, every other edge would refuse the client's messages.
         self.stamp = Hlc::from_u64(welcome.stamp);
-        self.expiry.set_time(self.stamp.millis());
+        self.shared.expiry.set_time(self.stamp.millis());
         self.tell_keys(KeyNews::Connected(user, welcome.encryption()));
         if let Some(session) = &mut self.session {
             session.welcomed(welcome.heartbeat_ms);
@@ -150,6 +152,6 @@ impl Engine {
     /// Within a session, stamps only rise.
     pub(super) fn note_stamp(&mut self, stamp: u64) {
         self.stamp = self.stamp.max(Hlc::from_u64(stamp));
-        self.expiry.set_time(self.stamp.millis());
+        self.shared.expiry.set_time(self.stamp.millis());
     }
 }

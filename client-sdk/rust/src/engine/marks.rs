@@ -74,7 +74,12 @@ impl Marks {
 impl Engine {
     /// Returns false if there is no room for the mark.
     pub(super) fn mark_seen(&mut self, group: GroupId, seq: u64) -> bool {
-        if self.open_groups.with(group, |open| open.has_read(seq)) == Some(true) {
+        if self
+            .shared
+            .open_groups
+            .with(group, |open| open.has_read(seq))
+            == Some(true)
+        {
             return true;
         }
         if self.marks.0.len() >= GROUPS_MAX && !self.marks.0.contains_key(&group) {
@@ -106,7 +111,7 @@ impl Engine {
         if let Some((local, _)) = mark.stored.replace((local, seq)) {
             self.output.records.push(Record::Settled { local });
         }
-        self.unsents.set_mark(group, Some(seq));
+        self.shared.unsents.set_mark(group, Some(seq));
         self.report_change(group);
     }
 
@@ -114,15 +119,15 @@ impl Engine {
     pub(super) fn forget_mark(&mut self, group: GroupId) {
         if let Some((local, _)) = self.marks.0.remove(&group).and_then(|mark| mark.stored) {
             self.output.records.push(Record::Refused { local });
-            self.unsents.set_mark(group, None);
+            self.shared.unsents.set_mark(group, None);
             // An error means that nobody has a list of conversations.
-            let _ = self.changed.send(RowChange::Other(group));
+            let _ = self.shared.changed.send(RowChange::Other(group));
         }
     }
 
     /// Moves the cursor of an open group. Returns false if only the edge can count what is unread.
     pub(super) fn read_to(&self, group: GroupId, seq: u64) -> bool {
-        let has_read = self.open_groups.with(group, |open| {
+        let has_read = self.shared.open_groups.with(group, |open| {
             open.read_to(seq);
             open.has_read(seq)
         });
@@ -136,7 +141,7 @@ impl Engine {
             false => RowChange::Other(group),
         };
         // An error means that nobody has a list of conversations.
-        let _ = self.changed.send(change);
+        let _ = self.shared.changed.send(change);
     }
 
     pub(super) fn pump_marks(&mut self, now: Duration) {
@@ -176,7 +181,7 @@ impl Engine {
             (mark.is_open, mark.not_before) = (false, not_before);
             if let Some((local, _)) = mark.stored.take_if(|(_, stored)| *stored <= seq) {
                 self.output.records.push(Record::Settled { local });
-                self.unsents.set_mark(group, None);
+                self.shared.unsents.set_mark(group, None);
             }
         }
         self.report_read(group, seq);

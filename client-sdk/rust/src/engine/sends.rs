@@ -52,7 +52,7 @@ impl Engine {
         }
         match self.outbox.push(group, send.clone()) {
             Ok(local) => {
-                self.unsents.queued(group, local, &send);
+                self.shared.unsents.queued(group, local, &send);
                 self.output.records.push(Record::Queued {
                     local,
                     group,
@@ -68,7 +68,9 @@ impl Engine {
         while let Some(attempt) = self.outbox.next(now, self.stamp, &mut *self.rng) {
             if attempt.first {
                 if let Some(group) = self.outbox.group(attempt.local) {
-                    self.unsents.assigned(group, attempt.local, attempt.id);
+                    self.shared
+                        .unsents
+                        .assigned(group, attempt.local, attempt.id);
                 }
                 self.output.records.push(Record::Assigned {
                     local: attempt.local,
@@ -203,7 +205,8 @@ impl Engine {
         }
         self.settled_early.remove(&local);
         let seq = result.as_ref().ok().map(|sent| sent.seq);
-        self.unsents
+        self.shared
+            .unsents
             .settled(item.group, local, seq.filter(|seq| *seq > 0));
         let record = match &result {
             Ok(_) => Record::Settled { local },

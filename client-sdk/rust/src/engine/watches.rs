@@ -68,7 +68,7 @@ impl Engine {
     pub(super) fn pump_watches(&mut self, now: Duration) {
         let mut inactive = Vec::new();
         while let Some(group) = self.watches.due.pop(now) {
-            let is_member = self.follows.is_active(&group) && !self.rooms.is_watching(group);
+            let is_member = self.follows.is_active(&group) && !self.shared.rooms.is_watching(group);
             if !is_member && Some(group) != self.own_group() {
                 inactive.push(group);
                 continue;

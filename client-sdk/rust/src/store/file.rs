@@ -18,6 +18,8 @@ const COMPACT_BYTES: u64 = 1024 * 1024;
 /// The file is rewritten when it is this many times larger than necessary.
 const COMPACT_FACTOR: u64 = 4;
 
+/// The ending of the file of edges.
+const EDGES: &str = ".edges";
 /// Most edges to read from the file of edges.
 const EDGES_MAX: usize = 8;
 
@@ -54,12 +56,6 @@ impl FileStore {
     pub(super) fn read(path: &Path) -> Result<Saved, StoreError> {
         Ok(Inner::open(path.to_owned())?.saved)
     }
-
-    fn edges_path(&self) -> PathBuf {
-        let mut path = self.path.clone().into_os_string();
-        path.push(".edges");
-        path.into()
-    }
 }
 
 #[async_trait]
@@ -92,7 +88,7 @@ impl LocalStore for FileStore {
     }
 
     async fn edges(&mut self) -> Vec<String> {
-        let text = tokio::fs::read_to_string(self.edges_path()).await;
+        let text = tokio::fs::read_to_string(beside(&self.path, EDGES)).await;
         let text = text.unwrap_or_default();
         text.lines().take(EDGES_MAX).map(str::to_owned).collect()
     }
@@ -100,7 +96,7 @@ impl LocalStore for FileStore {
     /// The next client finds the edges without this file too, so errors do not
     /// matter.
     async fn remember_edges(&mut self, edges: &[String]) {
-        let _ = tokio::fs::write(self.edges_path(), edges.join("\n")).await;
+        let _ = tokio::fs::write(beside(&self.path, EDGES), edges.join("\n")).await;
     }
 }
 
@@ -186,9 +182,7 @@ impl Inner {
         for record in self.saved.records() {
             encode(&record, &mut bytes);
         }
-        let mut next = self.path.clone().into_os_string();
-        next.push(".new");
-        let next = PathBuf::from(next);
+        let next = beside(&self.path, ".new");
         let fail = |what| failed(&next, what);
         let mut options = OpenOptions::new();
         options.read(true).write(true).create(true).truncate(true);
@@ -206,6 +200,12 @@ impl Inner {
         self.compact_at = (self.len * COMPACT_FACTOR).max(COMPACT_BYTES);
         Ok(())
     }
+}
+
+pub(super) fn beside(path: &Path, ending: &str) -> PathBuf {
+    let mut name = path.as_os_str().to_owned();
+    name.push(ending);
+    name.into()
 }
 
 fn failed(path: &Path, what: &'static str) -> impl Fn(io::Error) -> StoreError {

@@ -24,7 +24,7 @@ use tracing::warn;
 use super::{Archive, KeyStore, LocalStore, Record, Saved, StoreError};
 use crate::core::messages::Message;
 use crate::entry::Entry;
-use database::Database;
+use database::{CONTACTS, Database, OWN, responses_name};
 
 const MAX_BYTES: u64 = 500 * 1024 * 1024;
 const MAX_AGE: Duration = Duration::from_secs(365 * 24 * 3600);
@@ -58,7 +58,7 @@ pub struct SqliteStore {
 /// The connection to the thread that owns the database.
 #[derive(Debug)]
 struct Shelf {
-    jobs: Mutex<Sender<Job>>,
+    jobs: Sender<Job>,
     problem: Arc<Mutex<Option<StoreError>>>,
 }
 
@@ -93,7 +93,7 @@ impl SqliteStore {
                 max_age: MAX_AGE,
             },
             shelf: Arc::new(Shelf {
-                jobs: Mutex::new(jobs),
+                jobs,
                 problem: Arc::default(),
             }),
         }
@@ -163,40 +163,33 @@ impl LocalStore for SqliteStore {
 
     async fn append(&mut self, records: Vec<Record>) -> Result<(), StoreError> {
         let problem = self.shelf.problem.clone();
-        let write = move |database: &mut Option<Database>| {
-            let written = database.as_mut()?.write(records);
-            if let Err(error) = written {
+        let write = move |database: &mut Database| {
+            if let Err(error) = database.write(records) {
                 warn!(%error, "the local store cannot write: unsent messages are only in memory");
                 set(&problem, Some(error));
             }
-            Some(())
         };
-        let written = self.shelf.run(write).await.flatten();
+        let written = self.shelf.run_if_open(write).await;
         written.ok_or_else(|| self.closed())
     }
 
     async fn edges(&mut self) -> Vec<String> {
-        let read = |database: &mut Option<Database>| Some(database.as_ref()?.edges());
-        self.shelf.run(read).await.flatten().unwrap_or_default()
+        self.shelf.read(|database| Ok(database.edges())).await
     }
 
     async fn remember_edges(&mut self, edges: &[String]) {
         let edges = edges.to_vec();
-        self.shelf.post(Box::new(move |database| {
-            if let Some(database) = database {
-                database.remember_edges(&edges);
-            }
-        }));
+        self.shelf
+            .post(move |database| database.remember_edges(&edges));
     }
 
     async fn pause(&mut self) {
-        let pause = |database: &mut Option<Database>| set_paused(database, true);
-        self.shelf.run(pause).await;
+        let pause = |database: &mut Database| database.is_paused = true;
+        self.shelf.run_if_open(pause).await;
     }
 
     fn resume(&mut self) {
-        let resume = |database: &mut Option<Database>| set_paused(database, false);
-        self.shelf.post(Box::new(resume));
+        self.shelf.post(|database| database.is_paused = false);
     }
 
     fn archive(&self) -> Option<Arc<dyn Archive>> {
@@ -220,37 +213,33 @@ struct KeyShelf {
 #[async_trait]
 impl KeyStore for KeyShelf {
     async fn load(&self) -> Result<BTreeMap<String, Bytes>, StoreError> {
-        let read = |database: &mut Option<Database>| {
-            let database = database.as_ref()?;
-            Some(
-                database
-                    .keys()
-                    .map_err(|error| database.failed("read its keys", &error)),
-            )
+        let read = |database: &mut Database| {
+            let keys = database.keys();
+            keys.map_err(|error| database.failed("read its keys", &error))
         };
-        let read = self.shelf.run(read).await.flatten();
+        let read = self.shelf.run_if_open(read).await;
         read.unwrap_or_else(|| Err(self.closed.clone()))
     }
 
     async fn write(&self, changes: Vec<(String, Option<Bytes>)>) -> Result<(), StoreError> {
-        let write =
-            move |database: &mut Option<Database>| Some(database.as_ref()?.write_keys(changes));
-        let written = self.shelf.run(write).await.flatten();
+        let write = move |database: &mut Database| database.write_keys(changes);
+        let written = self.shelf.run_if_open(write).await;
         written.unwrap_or_else(|| Err(self.closed.clone()))
     }
 }
 
 impl Shelf {
-    /// Runs `job` on the thread of the store, without waiting for it.
-    fn post(&self, job: Job) {
+    /// Runs `work` on the thread of the store, without waiting for it. A closed store skips it.
+    fn post(&self, work: impl FnOnce(&mut Database) + Send + 'static) {
         let problem = self.problem.clone();
-        self.send(Box::new(move |database| with_file(database, &problem, job)));
+        self.send(Box::new(move |database| {
+            with_file(database, &problem, |database| database.as_mut().map(work));
+        }));
     }
 
     fn send(&self, job: Job) {
-        let jobs = self.jobs.lock().unwrap_or_else(PoisonError::into_inner);
         // An error means that the thread did not start. Waiting callers notice.
-        let _ = jobs.send(job);
+        let _ = self.jobs.send(job);
     }
 
     /// Runs `work` on the thread of the store. `None` if there is no thread.
@@ -267,18 +256,27 @@ impl Shelf {
         answer.await.ok()
     }
 
+    /// The same for work on the database. `None` also if the store is closed.
+    async fn run_if_open<T: Send + 'static>(
+        &self,
+        work: impl FnOnce(&mut Database) -> T + Send + 'static,
+    ) -> Option<T> {
+        let work = |database: &mut Option<Database>| database.as_mut().map(work);
+        self.run(work).await.flatten()
+    }
+
     /// Reads from the log. After an error, returns what there is without it.
     async fn read<T: Default + Send + 'static>(
         &self,
         work: impl FnOnce(&Database) -> rusqlite::Result<T> + Send + 'static,
     ) -> T {
-        let read = |database: &mut Option<Database>| {
-            let answer = work(database.as_ref()?);
+        let read = |database: &mut Database| {
+            let answer = work(&*database);
             answer
                 .inspect_err(|error| warn!(%error, "the local store cannot read"))
                 .ok()
         };
-        self.run(read).await.flatten().unwrap_or_default()
+        self.run_if_open(read).await.flatten().unwrap_or_default()
     }
 }
 
@@ -286,8 +284,7 @@ impl Shelf {
 impl Archive for Shelf {
     fn keep(&self, entries: Vec<Entry>) {
         let problem = self.problem.clone();
-        self.post(Box::new(move |database| {
-            let Some(database) = database else { return };
+        self.post(move |database| {
             if let Err(error) = database.keep(&entries) {
                 let error = database.failed("write to it", &error);
                 // Entries come often, and the first error says enough.
@@ -296,27 +293,23 @@ impl Archive for Shelf {
                 }
                 set(&problem, Some(error));
             }
-        }));
+        });
     }
 
     fn forget(&self, group: GroupId) {
-        self.post(Box::new(move |database| {
-            if let Some(database) = database
-                && let Err(error) = database.forget_history(&group)
-            {
+        self.post(move |database| {
+            if let Err(error) = database.forget_history(&group) {
                 warn!(%error, "the local store cannot delete a replaced history");
             }
-        }));
+        });
     }
 
     fn expire(&self, group: GroupId, floor: u64, keep_ms: u64) {
-        self.post(Box::new(move |database| {
-            if let Some(database) = database
-                && let Err(error) = database.set_kept(&group, floor, keep_ms)
-            {
+        self.post(move |database| {
+            if let Err(error) = database.set_kept(&group, floor, keep_ms) {
                 warn!(%error, "the local store cannot delete expired messages");
             }
-        }));
+        });
     }
 
     async fn unchecked(&self, group: GroupId, limit: usize) -> Vec<u64> {
@@ -325,13 +318,11 @@ impl Archive for Shelf {
     }
 
     fn checked(&self, group: GroupId, seqs: Vec<u64>, recalled: Vec<Entry>) {
-        self.post(Box::new(move |database| {
-            if let Some(database) = database
-                && let Err(error) = database.checked(&group, &seqs, &recalled)
-            {
+        self.post(move |database| {
+            if let Err(error) = database.checked(&group, &seqs, &recalled) {
                 warn!(%error, "the local store cannot delete recalled texts");
             }
-        }));
+        });
     }
 
     async fn page(&self, group: GroupId, before: Option<u64>, limit: usize) -> Vec<Entry> {
@@ -346,12 +337,10 @@ impl Archive for Shelf {
     }
 
     fn keep_groups(&self, groups: Vec<GroupSummary>) {
-        self.post(Box::new(move |database| {
-            if let Some(database) = database {
-                database.expect_last_messages(&groups);
-                database.keep_groups(groups);
-            }
-        }));
+        self.post(move |database| {
+            database.expect_last_messages(&groups);
+            database.keep_groups(groups);
+        });
     }
 
     async fn groups(&self) -> Vec<GroupSummary> {
@@ -359,11 +348,7 @@ impl Archive for Shelf {
     }
 
     fn keep_draft(&self, group: GroupId, text: Option<String>) {
-        self.post(Box::new(move |database| {
-            if let Some(database) = database {
-                database.keep_draft(group, text);
-            }
-        }));
+        self.post(move |database| database.keep_draft(group, text));
     }
 
     async fn drafts(&self) -> Vec<(GroupId, String)> {
@@ -372,15 +357,13 @@ impl Archive for Shelf {
 
     async fn keep_note_edits(&self, key: u64, edits: Option<Bytes>) {
         let problem = self.problem.clone();
-        let write = move |database: &mut Option<Database>| {
-            if let Some(database) = database
-                && let Err(error) = database.keep_note_edits(key, edits)
-            {
+        let write = move |database: &mut Database| {
+            if let Err(error) = database.keep_note_edits(key, edits) {
                 warn!(%error, "the local store cannot write: edits of a note are only in memory");
                 set(&problem, Some(database.failed("write to it", &error)));
             }
         };
-        self.run(write).await;
+        self.run_if_open(write).await;
     }
 
     async fn note_edits(&self) -> BTreeMap<u64, Bytes> {
@@ -388,11 +371,7 @@ impl Archive for Shelf {
     }
 
     fn keep_own(&self, own: OwnStates) {
-        self.post(Box::new(move |database| {
-            if let Some(database) = database {
-                database.keep_own(&own);
-            }
-        }));
+        self.post(move |database| database.cache(OWN, &own));
     }
 
     async fn own(&self) -> OwnStates {
@@ -400,28 +379,20 @@ impl Archive for Shelf {
     }
 
     fn keep_responses(&self, group: GroupId, newest: Responses) {
-        self.post(Box::new(move |database| {
-            if let Some(database) = database {
-                database.keep_responses(group, &newest);
-            }
-        }));
+        self.post(move |database| database.cache(&responses_name(group), &newest));
     }
 
     async fn responses(&self, group: GroupId) -> Responses {
-        self.read(move |database| Ok(database.responses(group)))
+        self.read(move |database| Ok(database.cached(&responses_name(group))))
             .await
     }
 
     fn keep_contacts(&self, contacts: Contacts) {
-        self.post(Box::new(move |database| {
-            if let Some(database) = database {
-                database.keep_contacts(&contacts);
-            }
-        }));
+        self.post(move |database| database.cache(CONTACTS, &contacts));
     }
 
     async fn contacts(&self) -> Contacts {
-        self.read(|database| Ok(database.contacts())).await
+        self.read(|database| Ok(database.cached(CONTACTS))).await
     }
 
     fn problem(&self) -> Option<StoreError> {
@@ -444,12 +415,6 @@ fn with_file<T>(
         warn!(%error, "the local store cannot close its file for the pause");
     }
     result
-}
-
-fn set_paused(database: &mut Option<Database>, is_paused: bool) {
-    if let Some(database) = database {
-        database.is_paused = is_paused;
-    }
 }
 
 fn lock<T>(mutex: &Mutex<T>) -> std::sync::MutexGuard<'_, T> {

@@ -27,10 +27,11 @@ use crate::commands::Command;
 use crate::core::backoff::Backoff;
 use crate::core::messages::{Message, Messages};
 use crate::core::outbox::OutboxOptions;
-use crate::engine::{Engine, EngineOptions, Shared};
+use crate::engine::{Engine, EngineOptions};
 use crate::feed::{Entries, Wakers, feed};
 use crate::message::SendOptions;
 use crate::own_state::Own;
+use crate::shared::Shared;
 use crate::store::Saved;
 
 const DEVICE: DeviceId = DeviceId(7);
@@ -83,7 +84,6 @@ pub(super) fn engine(wakers: &Arc<Wakers>) -> Engine {
         keep_alive: Duration::from_secs(5),
     };
     let shared = Shared {
-        events: broadcast::Sender::new(1),
         wakers: wakers.clone(),
         unsents: Arc::default(),
         changed: broadcast::Sender::new(1),
@@ -100,7 +100,8 @@ pub(super) fn engine(wakers: &Arc<Wakers>) -> Engine {
         archive: None,
     };
     let rng = Box::new(StdRng::seed_from_u64(1));
-    Engine::new(options, DEVICE, Saved::default(), rng, shared)
+    let events = broadcast::Sender::new(1);
+    Engine::new(options, DEVICE, Saved::default(), rng, events, shared)
 }
 
 /// A client with a view of one group, and its edge.

@@ -7,14 +7,14 @@ use std::cell::Cell;
 use std::collections::BTreeMap;
 use std::fs::OpenOptions;
 use std::io::ErrorKind;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 use std::str::FromStr;
 use std::sync::{Mutex, PoisonError};
 use std::time::Duration;
 
 use bytes::Bytes;
 use folkmoot_wire::entry::chain_from;
-use folkmoot_wire::proto::{Contacts, GroupSummary, Groups, OwnStates, Responses, Send};
+use folkmoot_wire::proto::{GroupSummary, Groups, OwnStates, Send};
 use folkmoot_wire::{ClientMsgId, DeviceId, GroupId, UserId};
 use prost::Message;
 use rusqlite::{Connection, ErrorCode, MAIN_DB, OptionalExtension, params};
@@ -23,7 +23,7 @@ use tracing::warn;
 use super::Settings;
 use super::seal::Seal;
 use crate::core::timeline::Point;
-use crate::store::file::{FileStore, private};
+use crate::store::file::{FileStore, beside, private};
 use crate::store::{Identity, Record, Saved, SavedMessage, StoreError};
 
 /// Marks the file as a store of this client (`PRAGMA application_id`).
@@ -34,12 +34,12 @@ const VERSION: i32 = 2;
 const OLD_INDEX: i32 = 1;
 /// The value of `PRAGMA auto_vacuum` with which a file can shrink.
 const INCREMENTAL: i32 = 2;
-/// The place of the list of groups, for its seal.
-const GROUPS: &[u8] = b"groups";
+/// The name of the list of groups.
+const GROUPS: &str = "groups";
 /// The same for the contacts.
-const CONTACTS: &[u8] = b"contacts";
+pub(super) const CONTACTS: &str = "contacts";
 /// The same for what the user keeps about groups.
-const OWN: &[u8] = b"own";
+pub(super) const OWN: &str = "own";
 /// The start of the names of drafts. The group's id follows.
 const DRAFT: &str = "draft ";
 /// The same for unsent edits of notes. Their key follows.
@@ -122,7 +122,7 @@ impl Database {
         match opened {
             Ok(mut database) => {
                 if let Some(old) = old {
-                    database.restore(old)?;
+                    database.write(old.records())?;
                 }
                 Ok((database, None))
             }
@@ -297,22 +297,29 @@ impl Database {
         let _ = self.set("edges", edges.join("\n").as_bytes());
     }
 
-    /// The next client reads the list from the edge, so errors do not matter.
+    /// Keeps a message that the next client can also get from the edge, so errors do not matter.
+    pub(super) fn cache(&self, name: &str, message: &impl Message) {
+        let _ = self.set_sealed(name, Some(message.encode_to_vec()));
+    }
+
+    /// An empty message if the value is missing or damaged.
+    pub(super) fn cached<M: Message + Default>(&self, name: &str) -> M {
+        let sealed = self.value(name).unwrap_or_default();
+        let value = self.seal.open(name.as_bytes(), sealed);
+        let message = value.and_then(|value| M::decode(&value[..]).ok());
+        message.unwrap_or_default()
+    }
+
     pub(super) fn keep_groups(&self, groups: Vec<GroupSummary>) {
         let list = Groups {
             groups,
             ..Groups::default()
         };
-        if let Some(sealed) = self.seal.seal(GROUPS, list.encode_to_vec()) {
-            let _ = self.set("groups", &sealed);
-        }
+        self.cache(GROUPS, &list);
     }
 
     pub(super) fn groups(&self) -> Vec<GroupSummary> {
-        let sealed = self.value("groups").unwrap_or_default();
-        let list = self.seal.open(GROUPS, sealed);
-        let list = list.and_then(|list| Groups::decode(&list[..]).ok());
-        list.unwrap_or_default().groups
+        self.cached::<Groups>(GROUPS).groups
     }
 
     /// Seals a value and stores it, or deletes it with `None`.
@@ -364,55 +371,12 @@ impl Database {
         self.sealed_values(NOTE_EDITS)
     }
 
-    /// The next client asks the edge for it, so errors do not matter.
-    pub(super) fn keep_own(&self, own: &OwnStates) {
-        if let Some(sealed) = self.seal.seal(OWN, own.encode_to_vec()) {
-            let _ = self.set("own", &sealed);
-        }
-    }
-
     pub(super) fn own(&self) -> OwnStates {
-        let sealed = self.value("own").unwrap_or_default();
-        let own = self.seal.open(OWN, sealed);
-        let own = own.and_then(|own| OwnStates::decode(&own[..]).ok());
-        own.unwrap_or_default()
-    }
-
-    /// The next client asks the edge for them, so errors do not matter.
-    pub(super) fn keep_contacts(&self, contacts: &Contacts) {
-        if let Some(sealed) = self.seal.seal(CONTACTS, contacts.encode_to_vec()) {
-            let _ = self.set("contacts", &sealed);
-        }
-    }
-
-    pub(super) fn contacts(&self) -> Contacts {
-        let sealed = self.value("contacts").unwrap_or_default();
-        let contacts = self.seal.open(CONTACTS, sealed);
-        let contacts = contacts.and_then(|contacts| Contacts::decode(&contacts[..]).ok());
-        contacts.unwrap_or_default()
-    }
-
-    /// The next client asks the edge for them, so errors do not matter.
-    pub(super) fn keep_responses(&self, group: GroupId, newest: &Responses) {
-        let name = format!("responses {group}");
-        if let Some(sealed) = self.seal.seal(name.as_bytes(), newest.encode_to_vec()) {
-            let _ = self.set(&name, &sealed);
-        }
+        self.cached(OWN)
     }
 
     pub(super) fn forget_responses(&self, group: &GroupId) -> rusqlite::Result<()> {
-        let sql = "DELETE FROM state WHERE name = ?1";
-        self.db
-            .execute(sql, [format!("responses {group}")])
-            .map(drop)
-    }
-
-    pub(super) fn responses(&self, group: GroupId) -> Responses {
-        let name = format!("responses {group}");
-        let sealed = self.value(&name).unwrap_or_default();
-        let newest = self.seal.open(name.as_bytes(), sealed);
-        let newest = newest.and_then(|newest| Responses::decode(&newest[..]).ok());
-        newest.unwrap_or_default()
+        self.set_sealed(&responses_name(*group), None)
     }
 
     /// Stores records. After an error they are in memory, and the next call
@@ -534,11 +498,10 @@ impl Database {
         }
         Ok(saved)
     }
+}
 
-    /// Takes over the state of another store.
-    fn restore(&mut self, old: Saved) -> Result<(), StoreError> {
-        self.write(old.records())
-    }
+pub(super) fn responses_name(group: GroupId) -> String {
+    format!("responses {group}")
 }
 
 fn create(db: &Connection) -> rusqlite::Result<()> {
@@ -586,12 +549,6 @@ fn move_away(path: &Path) -> std::io::Result<()> {
         let _ = std::fs::rename(beside(path, log), beside(path, &format!(".damaged{log}")));
     }
     std::fs::rename(path, beside(path, ".damaged"))
-}
-
-fn beside(path: &Path, ending: &str) -> PathBuf {
-    let mut name = path.as_os_str().to_owned();
-    name.push(ending);
-    name.into()
 }
 
 fn failed(path: &Path, what: &'static str, error: &dyn std::error::Error) -> StoreError {

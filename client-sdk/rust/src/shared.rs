@@ -1,0 +1,40 @@
+//! What the engine shares with the handles of the application.
+
+use std::sync::Arc;
+
+use folkmoot_wire::GroupId;
+use folkmoot_wire::proto::{Contacts, Notes};
+use tokio::sync::broadcast;
+
+use crate::expiry::Expiry;
+use crate::faces::Faces;
+use crate::feed::Wakers;
+use crate::keys::Keys;
+use crate::open_groups::{OpenGroups, ResponseNews, RowChange};
+use crate::own_state::Own;
+use crate::rooms::Rooms;
+use crate::store::Archive;
+use crate::unsent::Unsents;
+
+#[derive(Clone)]
+pub(crate) struct Shared {
+    pub(crate) wakers: Arc<Wakers>,
+    pub(crate) unsents: Arc<Unsents>,
+    /// Active groups with new entries, or with another read position.
+    pub(crate) changed: broadcast::Sender<RowChange>,
+    /// Changed reactions in active groups.
+    pub(crate) responses: broadcast::Sender<ResponseNews>,
+    /// Changed notes in active groups.
+    pub(crate) notes: broadcast::Sender<Notes>,
+    /// Active groups with a call that mentions this user.
+    pub(crate) called: broadcast::Sender<GroupId>,
+    /// Changed contacts; empty if some changes were missed.
+    pub(crate) contacts: broadcast::Sender<Contacts>,
+    pub(crate) own: Arc<Own>,
+    pub(crate) expiry: Arc<Expiry>,
+    pub(crate) open_groups: Arc<OpenGroups>,
+    pub(crate) faces: Arc<Faces>,
+    pub(crate) rooms: Arc<Rooms>,
+    pub(crate) archive: Option<Arc<dyn Archive>>,
+    pub(crate) keys: Option<Arc<dyn Keys>>,
+}
