@@ -8,14 +8,11 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use async_trait::async_trait;
-use folkmoot_ports::events::{Consumer, Event, NotTaken};
-use folkmoot_wire::proto::EntryHeader;
+use folkmoot_ports::events::{Event, NotTaken};
 use folkmoot_wire::{Code, Fault, GroupId};
 use serde_json::Value;
 use tokio::sync::Mutex;
 
-use crate::Wanted;
-use crate::event_json::lost_event;
 use crate::server::{Server, in_time, unavailable};
 use crate::subs::Subs;
 use crate::target::Target;
@@ -31,8 +28,6 @@ const LARGE_FIELDS: [&str; 5] = ["text", "files", "mentions", "topic", "announce
 
 /// A topic.
 pub(crate) struct Kafka {
-    wanted: Wanted,
-    subs: Arc<Subs>,
     server: Server,
     metadata: Mutex<Metadata>,
     /// The connections that carry events, by the address of their broker.
@@ -53,10 +48,8 @@ struct Metadata {
 }
 
 impl Kafka {
-    pub(crate) fn new(wanted: Wanted, subs: Arc<Subs>, server: Server) -> Self {
+    pub(crate) fn new(server: Server) -> Self {
         Self {
-            wanted,
-            subs,
             server,
             metadata: Mutex::default(),
             writers: Mutex::default(),
@@ -191,34 +184,16 @@ impl Target for Kafka {
     async fn send(&self, group: &GroupId, id: &str, event: Value) -> Result<(), Fault> {
         self.write(group, vec![(id.to_owned(), event)]).await
     }
-}
 
-#[async_trait]
-impl Consumer for Kafka {
-    fn since_ms(&self) -> u64 {
-        self.wanted.since_ms
-    }
-
-    fn wants(&self, group: &GroupId, header: &EntryHeader) -> bool {
-        self.wanted.has(group, header)
-    }
-
-    async fn take(&self, events: &[Event]) -> Result<(), NotTaken> {
+    async fn send_all(&self, events: &[Event], subs: &Subs) -> Result<(), NotTaken> {
         let Some(first) = events.first() else {
             return Ok(());
         };
         let mut records = Vec::with_capacity(events.len());
         for event in events {
-            records.push((event.id(), self.subs.cloud_event(event).await));
+            records.push((event.id(), subs.cloud_event(event).await));
         }
         write_in_batches(records, |batch| self.write(&first.group, batch)).await
-    }
-
-    async fn lost(&self, group: &GroupId, up_to: u64) -> Result<(), Fault> {
-        if !self.wanted.has_group(group) {
-            return Ok(());
-        }
-        self.write(group, vec![lost_event(group, up_to)]).await
     }
 }
 

@@ -158,7 +158,8 @@ impl Hooks {
 
     fn consumer(&self, hook: &Hook) -> Result<Logged, Fault> {
         Ok(Logged {
-            hook: hook.id,
+            wanted: Wanted::of(hook),
+            subs: Arc::clone(&self.subs),
             target: self.target(hook)?,
             calls: Arc::clone(&self.calls),
             cluster_port: Arc::clone(&self.cluster_port),
@@ -167,16 +168,15 @@ impl Hooks {
 
     fn target(&self, hook: &Hook) -> Result<Arc<dyn Target>, Fault> {
         let invalid = |why: &dyn std::fmt::Display| Fault::new(Code::Invalid, why.to_string());
-        let (wanted, subs) = (Wanted::of(hook), Arc::clone(&self.subs));
         let url: Url = hook.url.parse().map_err(|_| invalid(&EXPECTED))?;
         match url.scheme() {
             "nats" | "nats+tls" => {
                 let server = Server::parse(&url, nats::PORT, &self.networks)?;
-                return Ok(Arc::new(Nats::new(wanted, subs, server)));
+                return Ok(Arc::new(Nats::new(hook.id, server)));
             }
             "kafka" | "kafka+tls" => {
                 let server = Server::parse(&url, kafka::PORT, &self.networks)?;
-                return Ok(Arc::new(Kafka::new(wanted, subs, server)));
+                return Ok(Arc::new(Kafka::new(server)));
             }
             "https" | "http" => {}
             _ => return Err(invalid(&EXPECTED)),
@@ -188,8 +188,7 @@ impl Hooks {
         Ok(Arc::new(Webhook::new(
             cluster_port,
             caller,
-            wanted,
-            subs,
+            hook.id,
             url,
             key,
         )))

@@ -1,8 +1,6 @@
 //! Publishes events in NATS JetStream. The server drops a message whose id it has seen in the
 //! stream, whatever the subject. So the id names the hook as well as the event.
 
-use std::sync::Arc;
-
 use async_nats::connection::State;
 use async_nats::jetstream::context::PublishErrorKind;
 use async_nats::jetstream::message::PublishMessage;
@@ -10,16 +8,12 @@ use async_nats::jetstream::{self, Context};
 use async_nats::{Client, ConnectOptions};
 use async_trait::async_trait;
 use folkmoot_outgoing::CLOUD_EVENT;
-use folkmoot_ports::events::{Consumer, Event, NotTaken};
-use folkmoot_wire::proto::EntryHeader;
+use folkmoot_ports::events::ConsumerId;
 use folkmoot_wire::{Fault, GroupId};
 use serde_json::Value;
 use tokio::sync::Mutex;
 
-use crate::Wanted;
-use crate::event_json::lost_event;
 use crate::server::{Login, Server, in_time, unavailable};
-use crate::subs::Subs;
 use crate::target::Target;
 
 /// The port of a NATS server.
@@ -29,17 +23,15 @@ const GROUP: &str = "Folkmoot-Group";
 
 /// A subject on a NATS server, from which a stream takes the events.
 pub(crate) struct Nats {
-    wanted: Wanted,
-    subs: Arc<Subs>,
+    hook: ConsumerId,
     server: Server,
     connection: Mutex<Option<(Client, Context)>>,
 }
 
 impl Nats {
-    pub(crate) fn new(wanted: Wanted, subs: Arc<Subs>, server: Server) -> Self {
+    pub(crate) fn new(hook: ConsumerId, server: Server) -> Self {
         Self {
-            wanted,
-            subs,
+            hook,
             server,
             connection: Mutex::default(),
         }
@@ -69,11 +61,14 @@ impl Nats {
         *connection = Some((client, context.clone()));
         Ok(context)
     }
+}
 
-    async fn publish(&self, group: &GroupId, id: &str, event: &Value) -> Result<(), Fault> {
+#[async_trait]
+impl Target for Nats {
+    async fn send(&self, group: &GroupId, id: &str, event: Value) -> Result<(), Fault> {
         let context = in_time(self.context()).await?;
         let message = PublishMessage::build()
-            .message_id(format!("{id}-hook-{}", self.wanted.hook))
+            .message_id(format!("{id}-hook-{}", self.hook))
             .header("Content-Type", CLOUD_EVENT)
             .header(GROUP, group.to_string())
             .payload(event.to_string().into());
@@ -91,42 +86,6 @@ impl Nats {
                 _ => error.to_string(),
             })
         })
-    }
-}
-
-#[async_trait]
-impl Target for Nats {
-    async fn send(&self, group: &GroupId, id: &str, event: Value) -> Result<(), Fault> {
-        self.publish(group, id, &event).await
-    }
-}
-
-#[async_trait]
-impl Consumer for Nats {
-    fn since_ms(&self) -> u64 {
-        self.wanted.since_ms
-    }
-
-    fn wants(&self, group: &GroupId, header: &EntryHeader) -> bool {
-        self.wanted.has(group, header)
-    }
-
-    async fn take(&self, events: &[Event]) -> Result<(), NotTaken> {
-        // One after the other: otherwise a later event could be stored without an earlier one.
-        for (taken, event) in events.iter().enumerate() {
-            let json = self.subs.cloud_event(event).await;
-            let published = self.publish(&event.group, &event.id(), &json).await;
-            published.map_err(|why| NotTaken { taken, why })?;
-        }
-        Ok(())
-    }
-
-    async fn lost(&self, group: &GroupId, up_to: u64) -> Result<(), Fault> {
-        if !self.wanted.has_group(group) {
-            return Ok(());
-        }
-        let (id, event) = lost_event(group, up_to);
-        self.publish(group, &id, &event).await
     }
 }
 

@@ -1,4 +1,5 @@
-//! The parts that all kinds of hooks share: a test event, and the result of the last delivery.
+//! The parts that all kinds of hooks share: the choice of events, a test event, and the result of
+//! the last delivery.
 
 use std::sync::Arc;
 
@@ -10,18 +11,32 @@ use folkmoot_wire::proto::EntryHeader;
 use folkmoot_wire::{Fault, GroupId, RegionId, Slot};
 use serde_json::Value;
 
-use crate::event_json::test_event;
+use crate::Wanted;
+use crate::event_json::{lost_event, test_event};
+use crate::subs::Subs;
 
 /// The other system of a hook.
 #[async_trait]
-pub(crate) trait Target: Consumer {
+pub(crate) trait Target: Send + Sync {
     /// Sends one event. Brokers sort it by `group`.
     async fn send(&self, group: &GroupId, id: &str, event: Value) -> Result<(), Fault>;
+
+    /// Sends events of one group.
+    async fn send_all(&self, events: &[Event], subs: &Subs) -> Result<(), NotTaken> {
+        // One after the other: otherwise a later event could be stored without an earlier one.
+        for (taken, event) in events.iter().enumerate() {
+            let json = subs.cloud_event(event).await;
+            let sent = self.send(&event.group, &event.id(), json).await;
+            sent.map_err(|why| NotTaken { taken, why })?;
+        }
+        Ok(())
+    }
 }
 
 /// A hook that notes how its deliveries end.
 pub(crate) struct Logged {
-    pub hook: ConsumerId,
+    pub wanted: Wanted,
+    pub subs: Arc<Subs>,
     pub target: Arc<dyn Target>,
     pub calls: Arc<CallLog<ConsumerId>>,
     pub cluster_port: Arc<dyn ClusterPort>,
@@ -32,7 +47,11 @@ impl Logged {
     /// delete no entry that it lacks.
     fn check_not_paused(&self) -> Result<(), Fault> {
         let placement = self.cluster_port.placement();
-        check_hook(placement.state(), self.hook, self.cluster_port.wall_ms())
+        check_hook(
+            placement.state(),
+            self.wanted.hook,
+            self.cluster_port.wall_ms(),
+        )
     }
 
     pub(crate) async fn test(&self) -> Result<(), Fault> {
@@ -47,30 +66,34 @@ impl Logged {
     fn note(&self, fault: Option<&Fault>) {
         let error = fault.map(|fault| fault.detail.as_str());
         let now_ms = self.cluster_port.wall_ms();
-        self.calls.note(self.hook, now_ms, error);
+        self.calls.note(self.wanted.hook, now_ms, error);
     }
 }
 
 #[async_trait]
 impl Consumer for Logged {
     fn since_ms(&self) -> u64 {
-        self.target.since_ms()
+        self.wanted.since_ms
     }
 
     fn wants(&self, group: &GroupId, header: &EntryHeader) -> bool {
-        self.target.wants(group, header)
+        self.wanted.has(group, header)
     }
 
     async fn take(&self, events: &[Event]) -> Result<(), NotTaken> {
         self.check_not_paused()
             .map_err(|why| NotTaken { taken: 0, why })?;
-        let taken = self.target.take(events).await;
+        let taken = self.target.send_all(events, &self.subs).await;
         self.note(taken.as_ref().err().map(|failure| &failure.why));
         taken
     }
 
     async fn lost(&self, group: &GroupId, up_to: u64) -> Result<(), Fault> {
         self.check_not_paused()?;
-        self.target.lost(group, up_to).await
+        if !self.wanted.has_group(group) {
+            return Ok(());
+        }
+        let (id, event) = lost_event(group, up_to);
+        self.target.send(group, &id, event).await
     }
 }

@@ -1,18 +1,8 @@
-use folkmoot_wire::{RegionId, Slot, UserId};
+use folkmoot_wire::{RegionId, Slot};
 use tokio::io::{AsyncBufReadExt, AsyncWriteExt, BufReader};
 use tokio::net::TcpListener;
 
 use super::*;
-use crate::subs::SubStore;
-
-struct NoUsers;
-
-#[async_trait]
-impl SubStore for NoUsers {
-    async fn read(&self, _: UserId, _: u64) -> Result<Option<String>, Fault> {
-        Ok(None)
-    }
-}
 
 /// Plays a server until the first message has arrived. Returns the lines that the client wrote.
 async fn listen(listener: TcpListener) -> Vec<String> {
@@ -36,19 +26,12 @@ async fn written_by(hook: u32) -> Vec<String> {
     let url = format!("nats://secret@{}/chat", listener.local_addr().unwrap());
     let networks = "127.0.0.1".parse().unwrap();
     let server = Server::parse(&url.parse().unwrap(), PORT, &networks).unwrap();
-    let wanted = Wanted {
-        hook,
-        since_ms: 0,
-        kinds: Vec::new(),
-        groups: Vec::new(),
-        without_direct_chats: false,
-    };
-    let nats = Nats::new(wanted, Arc::new(Subs::new(NoUsers)), server);
+    let nats = Nats::new(hook, server);
     let group = GroupId::new(RegionId(1), Slot(1), [1; 11]);
     tokio::select! {
         biased;
         lines = listen(listener) => lines,
-        ended = nats.publish(&group, "7", &Value::Null) => panic!("without an answer: {ended:?}"),
+        ended = nats.send(&group, "7", Value::Null) => panic!("without an answer: {ended:?}"),
     }
 }
 
