@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 use bytes::Bytes;
-use folkmoot_ports::{ClusterPort, HeadCounters, ReadState};
+use folkmoot_ports::{HeadCounters, ReadPort, ReadState};
 use folkmoot_wire::limits::{MENTIONS_KEPT, PAGE_ROWS};
 use folkmoot_wire::proto::{GetMessages, GroupInbox, ThreadState, row};
 use folkmoot_wire::row::{RowKey, RowKind};
@@ -22,7 +22,7 @@ const THREADS_READ: usize = 10;
 
 /// Takes the unread mentions and answers of those whom `user` has blocked out of these states.
 pub async fn hide_mentions<H: HeadCounters>(
-    cluster_port: &dyn ClusterPort,
+    cluster_port: &dyn ReadPort,
     user: UserId,
     mut states: Vec<(GroupId, &mut ReadState<H>)>,
 ) {
@@ -45,7 +45,7 @@ pub async fn hide_mentions<H: HeadCounters>(
     join_all(reads).await;
 }
 
-async fn blocked_users(cluster_port: &dyn ClusterPort, own: GroupId) -> BTreeSet<UserId> {
+async fn blocked_users(cluster_port: &dyn ReadPort, own: GroupId) -> BTreeSet<UserId> {
     let (mut users, mut after) = (BTreeSet::new(), Bytes::new());
     while let Ok((rows, next)) = cluster_port
         .rows(own, Some(RowKind::Contact), after, PAGE_ROWS)
@@ -88,7 +88,7 @@ fn unread_mentions(inbox: &GroupInbox, counted: usize) -> BTreeSet<u64> {
 }
 
 async fn hide_in<H: HeadCounters>(
-    cluster_port: &dyn ClusterPort,
+    cluster_port: &dyn ReadPort,
     user: UserId,
     blocked: &BTreeSet<UserId>,
     group: GroupId,
@@ -137,7 +137,7 @@ async fn hide_in<H: HeadCounters>(
 
 /// Counts a thread as if the blocked users had not replied.
 async fn hide_replies(
-    cluster_port: &dyn ClusterPort,
+    cluster_port: &dyn ReadPort,
     user: UserId,
     blocked: &BTreeSet<UserId>,
     group: GroupId,

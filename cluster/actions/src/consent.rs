@@ -1,6 +1,6 @@
 //! What a user allows another one: to write to them, to add them to groups, and to ring them.
 
-use folkmoot_ports::ClusterPort;
+use folkmoot_ports::ReadPort;
 use folkmoot_wire::proto::{ContactHalf, ContactValue, row};
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, Fault, GroupId, UserId};
@@ -28,7 +28,7 @@ pub fn is_friend(value: &ContactValue) -> bool {
 /// # Errors
 /// When no copy of it can be reached.
 pub async fn contact_in(
-    cluster_port: &dyn ClusterPort,
+    cluster_port: &dyn ReadPort,
     own: GroupId,
     user: UserId,
 ) -> Result<Option<ContactValue>, Fault> {
@@ -47,7 +47,7 @@ pub async fn contact_in(
 /// # Errors
 /// When no copy of the user's settings can be reached.
 pub async fn consent_of(
-    cluster_port: &dyn ClusterPort,
+    cluster_port: &dyn ReadPort,
     user: UserId,
     from: UserId,
 ) -> Result<Consent, Fault> {

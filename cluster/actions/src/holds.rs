@@ -4,7 +4,7 @@ use std::collections::btree_map::Entry;
 use std::collections::{BTreeMap, BTreeSet};
 
 use bytes::Bytes;
-use folkmoot_ports::{ClusterPort, LogRange};
+use folkmoot_ports::{LogRange, ReadPort};
 use folkmoot_replication::placement::Placement;
 use folkmoot_wire::limits::retention::DROPPED_COPIES;
 use folkmoot_wire::proto::{
@@ -28,7 +28,7 @@ pub struct GroupsOfPerson {
 /// # Errors
 /// When the home of the person does not answer.
 pub async fn groups_of_person(
-    cluster_port: &dyn ClusterPort,
+    cluster_port: &dyn ReadPort,
     user: UserId,
 ) -> Result<GroupsOfPerson, Fault> {
     let (own, mut groups) = (user.self_group(), GroupsOfPerson::default());
@@ -65,7 +65,7 @@ pub async fn groups_of_person(
 /// # Errors
 /// As [`groups_of_person`].
 pub async fn left_groups(
-    cluster_port: &dyn ClusterPort,
+    cluster_port: &dyn ReadPort,
     hold: &RetentionHold,
 ) -> Result<Vec<Bytes>, Fault> {
     let mut left = BTreeSet::new();
@@ -80,7 +80,7 @@ pub async fn left_groups(
 /// # Errors
 /// As [`groups_of_person`].
 pub async fn groups_of_hold(
-    cluster_port: &dyn ClusterPort,
+    cluster_port: &dyn ReadPort,
     hold: &RetentionHold,
 ) -> Result<BTreeSet<GroupId>, Fault> {
     let mut groups = BTreeSet::new();
@@ -135,7 +135,7 @@ impl HeldCopy {
 /// # Errors
 /// When no node that has the entries answers, or a copy is damaged.
 pub async fn copies(
-    cluster_port: &dyn ClusterPort,
+    cluster_port: &dyn ReadPort,
     record: GroupId,
     after: u64,
     last: u64,
@@ -196,7 +196,7 @@ impl Coverage {
     /// When the home of a group or of a held person does not answer.
     pub async fn uncovered(
         &mut self,
-        port: &dyn ClusterPort,
+        port: &dyn ReadPort,
         copies: Vec<HeldCopy>,
     ) -> Result<Vec<HeldCopy>, Fault> {
         let (mut uncovered, mut groups) = (Vec::new(), BTreeMap::new());
@@ -221,7 +221,7 @@ impl Coverage {
 
     async fn has_held_person(
         &mut self,
-        port: &dyn ClusterPort,
+        port: &dyn ReadPort,
         group: GroupId,
     ) -> Result<bool, Fault> {
         let people: BTreeSet<_> = self.retention.held_people().collect();

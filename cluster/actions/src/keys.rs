@@ -6,7 +6,7 @@
 use std::collections::BTreeMap;
 
 use bytes::Bytes;
-use folkmoot_ports::ClusterPort;
+use folkmoot_ports::ReadPort;
 use folkmoot_wire::limits::BUSY_RETRY_MS;
 use folkmoot_wire::limits::keys::COPIES_PAGE;
 use folkmoot_wire::proto::row::Value;
@@ -18,11 +18,7 @@ use futures_util::future::{try_join, try_join_all};
 /// How often two rows that change together are read until they match.
 const ATTEMPTS: usize = 3;
 
-async fn at_home(
-    port: &dyn ClusterPort,
-    group: GroupId,
-    key: RowKey,
-) -> Result<Option<Value>, Fault> {
+async fn at_home(port: &dyn ReadPort, group: GroupId, key: RowKey) -> Result<Option<Value>, Fault> {
     Ok((port.row_at_home(group, key).await?).and_then(|row| row.value))
 }
 
@@ -32,7 +28,7 @@ fn changing() -> Fault {
 
 /// The first member of a group brings this row, so only a voter that is behind lacks it. An empty
 /// value would tell a member that nobody has let them in.
-async fn keys_value(port: &dyn ClusterPort, group: GroupId) -> Result<GroupKeysValue, Fault> {
+async fn keys_value(port: &dyn ReadPort, group: GroupId) -> Result<GroupKeysValue, Fault> {
     match at_home(port, group, RowKey::GroupKeys).await? {
         Some(Value::GroupKeys(value)) => Ok(value),
         _ => {
@@ -47,7 +43,7 @@ async fn keys_value(port: &dyn ClusterPort, group: GroupId) -> Result<GroupKeysV
 /// # Errors
 /// When the home does not answer; `busy` while rekeys follow each other too fast.
 pub async fn group_keys(
-    port: &dyn ClusterPort,
+    port: &dyn ReadPort,
     group: GroupId,
     with_tree: bool,
 ) -> Result<GroupKeys, Fault> {
@@ -79,7 +75,7 @@ pub async fn group_keys(
 /// # Errors
 /// When no node that can tell answers.
 pub async fn key_copies(
-    port: &dyn ClusterPort,
+    port: &dyn ReadPort,
     group: GroupId,
     user: UserId,
     from: u64,
@@ -131,7 +127,7 @@ pub async fn key_copies(
 ///
 /// # Errors
 /// When the home of the user does not answer.
-pub async fn devices(port: &dyn ClusterPort, user: UserId) -> Result<Option<DevicesValue>, Fault> {
+pub async fn devices(port: &dyn ReadPort, user: UserId) -> Result<Option<DevicesValue>, Fault> {
     Ok(
         match at_home(port, user.self_group(), RowKey::Devices).await? {
             Some(Value::Devices(value)) => Some(value),
@@ -144,7 +140,7 @@ pub async fn devices(port: &dyn ClusterPort, user: UserId) -> Result<Option<Devi
 ///
 /// # Errors
 /// As [`group_keys`].
-pub async fn own_keys(port: &dyn ClusterPort, user: UserId) -> Result<OwnKeys, Fault> {
+pub async fn own_keys(port: &dyn ReadPort, user: UserId) -> Result<OwnKeys, Fault> {
     for _ in 0..ATTEMPTS {
         let own = at_home(port, user.self_group(), RowKey::OwnKeys);
         match try_join(devices(port, user), own).await? {
@@ -165,11 +161,7 @@ pub async fn own_keys(port: &dyn ClusterPort, user: UserId) -> Result<OwnKeys, F
 ///
 /// # Errors
 /// When that home does not answer.
-pub async fn is_listed(
-    port: &dyn ClusterPort,
-    user: UserId,
-    group: GroupId,
-) -> Result<bool, Fault> {
+pub async fn is_listed(port: &dyn ReadPort, user: UserId, group: GroupId) -> Result<bool, Fault> {
     match at_home(port, user.self_group(), RowKey::Listed(group)).await {
         Ok(value) => Ok(matches!(value, Some(Value::Listed(value)) if value.listed)),
         // The self group is created a moment after its user.
@@ -184,7 +176,7 @@ pub async fn is_listed(
 /// # Errors
 /// When no node answers.
 pub async fn has_devices_here(
-    port: &dyn ClusterPort,
+    port: &dyn ReadPort,
     user: UserId,
     change: u64,
 ) -> Result<bool, Fault> {

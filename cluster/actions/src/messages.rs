@@ -1,16 +1,16 @@
 //! Reads messages that may not fit into one answer.
 
-use folkmoot_ports::ClusterPort;
+use folkmoot_ports::ReadPort;
 use folkmoot_wire::proto::{GetMessages, Messages};
 use folkmoot_wire::{Fault, GroupId};
 
 /// Reads the messages with these seqs, at most 100, and their latest changes. Unlike
-/// [`ClusterPort::messages`], it leaves out none because of their size.
+/// [`ReadPort::messages`], it leaves out none because of their size.
 ///
 /// # Errors
 /// When no node that has the entries can be reached.
 pub async fn all_messages(
-    cluster_port: &dyn ClusterPort,
+    cluster_port: &dyn ReadPort,
     group: GroupId,
     mut seqs: Vec<u64>,
 ) -> Result<Messages, Fault> {

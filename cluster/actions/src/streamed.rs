@@ -30,7 +30,7 @@ impl StreamedMessage {
     /// Reads a message for somebody who sees the log from the entry `visible_from` on.
     ///
     /// # Errors
-    /// `target_not_found`, `invalid` for an ordinary entry, or as [`ClusterPort::messages`].
+    /// `target_not_found`, `invalid` for an ordinary entry, or as [`folkmoot_ports::ReadPort::messages`].
     pub async fn read(
         cluster_port: &dyn ClusterPort,
         group: GroupId,
@@ -70,7 +70,7 @@ impl StreamedMessage {
     /// `stopped_by`: the member whose right the home must check.
     ///
     /// # Errors
-    /// As [`ClusterPort::stamp`].
+    /// As [`folkmoot_ports::ClockPort::stamp`].
     pub fn edit(
         &self,
         cluster_port: &dyn ClusterPort,

@@ -42,7 +42,7 @@ impl Visitor {
         )?)
     }
 
-    /// Checks that the token names this group. `find`: as [`ClusterPort::group_by_key`].
+    /// Checks that the token names this group. `find`: as [`folkmoot_ports::DirectoryPort::group_by_key`].
     ///
     /// # Errors
     /// `forbidden`, whether the group exists or not. A temporary code if the directory cannot tell.

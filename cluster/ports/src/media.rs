@@ -13,7 +13,7 @@ use folkmoot_wire::{Code, Fault, GroupId, ObjectId, entry, limits};
 use futures_util::stream::BoxStream;
 use prost::Message;
 
-use crate::ClusterPort;
+use crate::ReadPort;
 
 /// The record of a file has the [`object_name`] of the file with this ending.
 pub const RECORD: &str = ".about";
@@ -168,7 +168,7 @@ pub fn files_of_row(row: Row) -> Vec<ObjectId> {
 /// The seqs of a message and of its latest edit, as far as they name files, and these files. `None`:
 /// there are none, or the message cannot be read now.
 pub async fn files_of_message(
-    cluster_port: &dyn ClusterPort,
+    cluster_port: &dyn ReadPort,
     group: GroupId,
     seq: u64,
 ) -> Option<(Vec<u64>, Vec<ObjectId>)> {

@@ -9,7 +9,7 @@ use folkmoot_wire::proto::command::Op;
 use folkmoot_wire::proto::{Append, MetaState, Outcome, RuleReport};
 use folkmoot_wire::{Code, Fault, GroupId, UserId};
 
-use crate::ClusterPort;
+use crate::WritePort;
 
 /// Decides whether this node may send messages to the URL of the check.
 ///
@@ -66,7 +66,7 @@ pub trait ModerationService: Debug + Send + Sync + 'static {
     /// Whether these commands must go through [`ModerationService::propose_many`].
     fn must_review(&self, group: GroupId, ops: &[Op]) -> bool;
 
-    /// As [`ClusterPort::propose_many`], for commands of one sender. Refused ones get `forbidden`,
+    /// As [`WritePort::propose_many`], for commands of one sender. Refused ones get `forbidden`,
     /// unless an earlier attempt has another answer. One that must wait gets `busy`, and so do all
     /// behind it.
     async fn propose_many(
@@ -113,9 +113,9 @@ pub trait ModerationService: Debug + Send + Sync + 'static {
 /// Proposes one command, through the service if it has to see it.
 ///
 /// # Errors
-/// As [`ClusterPort::propose`] and [`ModerationService::propose_many`].
+/// As [`WritePort::propose`] and [`ModerationService::propose_many`].
 pub async fn propose(
-    cluster_port: &dyn ClusterPort,
+    cluster_port: &dyn WritePort,
     moderation: Option<&Arc<dyn ModerationService>>,
     group: GroupId,
     sub: &str,

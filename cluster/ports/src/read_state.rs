@@ -127,7 +127,7 @@ pub struct ReadState<H = Head> {
     pub mentions: u64,
     /// The recalled messages after the cursor.
     pub recalls: Recalls,
-    /// Only from [`ClusterPort::inboxes`]. `None`: it is empty, or the user is no member.
+    /// Only from [`crate::ReadPort::inboxes`]. `None`: it is empty, or the user is no member.
     pub inbox: Option<Box<GroupInbox>>,
 }
 

@@ -8,7 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use bytes::Bytes;
-use folkmoot_ports::ClusterPort;
+use folkmoot_ports::ReadPort;
 use folkmoot_wire::limits::retention::HEADERS_WAIT_MS;
 use folkmoot_wire::proto::command::Op;
 use folkmoot_wire::proto::{Append, EntryHeader, Kind};

@@ -2,7 +2,7 @@
 //! their stamp, so they would expire early by the size of the step if it turns out to be right.
 
 use folkmoot_actions::watching::group_of;
-use folkmoot_ports::ClusterPort;
+use folkmoot_ports::ReadPort;
 use folkmoot_wire::error::Reason;
 use folkmoot_wire::expiry::Period;
 use folkmoot_wire::proto::{GroupValue, Head, RetentionLimits, Row, command};

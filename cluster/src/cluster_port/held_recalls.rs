@@ -8,7 +8,7 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use folkmoot_actions::evidence;
-use folkmoot_ports::{ClusterPort, EdgePort, LogRange, MediaService};
+use folkmoot_ports::{EdgePort, LogRange, MediaService, PlacementPort, ReadPort, WritePort};
 use folkmoot_wire::archive::NEEDS_HEADERS;
 use folkmoot_wire::holds::NOT_COPIED;
 use folkmoot_wire::proto::command::Op;
@@ -79,7 +79,7 @@ impl NodePort {
         Ok(self.edge_port()?.media())
     }
 
-    /// As [`ClusterPort::propose_many`]. A recall that needs a copy comes after the other commands.
+    /// As [`WritePort::propose_many`]. A recall that needs a copy comes after the other commands.
     pub(super) async fn propose_recalls(
         &self,
         group: GroupId,

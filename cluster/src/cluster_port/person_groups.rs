@@ -9,7 +9,7 @@ use std::sync::Arc;
 use bytes::Bytes;
 use folkmoot_actions::holds;
 use folkmoot_chat::applied;
-use folkmoot_ports::ClusterPort;
+use folkmoot_ports::{ClusterPort, ReadPort};
 use folkmoot_replication::placement::Shard;
 use folkmoot_storage::{Direction, Store, Table, keys, value};
 use folkmoot_wire::proto::outbox_delivery::Effect;

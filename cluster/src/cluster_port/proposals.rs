@@ -3,7 +3,7 @@
 use std::pin::pin;
 
 use folkmoot_chat::refuse_plain;
-use folkmoot_ports::ClusterPort;
+use folkmoot_ports::WritePort;
 use folkmoot_wire::proto::{Outcome, command, outcome};
 use folkmoot_wire::{Code, Fault, GroupId, limits};
 

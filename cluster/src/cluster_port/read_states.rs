@@ -1,7 +1,7 @@
 //! Reads the heads of many groups, and how far a user has read in each: with one request to
 //! each shard that has no local copy.
 
-use folkmoot_ports::{ClusterPort, HeadCounters, ReadState};
+use folkmoot_ports::{HeadCounters, ReadPort, ReadState};
 use folkmoot_replication::placement::Shard;
 use folkmoot_wire::proto::{self, FetchStandings, node_reply, node_request};
 use folkmoot_wire::{Code, Fault, GroupId, UserId, limits};

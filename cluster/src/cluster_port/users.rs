@@ -7,7 +7,7 @@ use bytes::Bytes;
 use folkmoot_actions::erasure;
 use folkmoot_actions::people::ACCOUNT_REALM;
 use folkmoot_chat::{check_token_age, directory_place};
-use folkmoot_ports::ClusterPort;
+use folkmoot_ports::DirectoryPort;
 use folkmoot_replication::meta::{id_in_lost_directory, new_user_id};
 use folkmoot_wire::proto::{
     Command, LookUpUser, ResolveUser, command, node_reply, node_request, outcome,

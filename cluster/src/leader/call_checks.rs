@@ -1,8 +1,8 @@
 //! Asks the forwarder of a call whether it still has it. Apply ends a call that no forwarder has.
 
 use folkmoot_chat::running_call;
-use folkmoot_ports::ClusterPort;
 use folkmoot_ports::calls::{CallId, group_of};
+use folkmoot_ports::{PeerPort, ReadPort, WritePort};
 use folkmoot_wire::proto::CheckCall;
 use folkmoot_wire::proto::change_call::Change;
 use folkmoot_wire::row::RowKey;

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use folkmoot_actions::holds::{self, Coverage};
-use folkmoot_ports::{ClusterPort, media, restored};
+use folkmoot_ports::{ReadPort, WritePort, media, restored};
 use folkmoot_wire::proto::{DropCopies, command};
 use folkmoot_wire::{Fault, GroupId};
 use tokio::time::timeout_at;

@@ -9,7 +9,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
-use folkmoot_ports::{ClusterPort, GroupsWanted, LogRange};
+use folkmoot_ports::{ClusterPort, GroupsWanted, LogRange, PlacementPort};
 use folkmoot_replication::meta::{group_lists, supports};
 use folkmoot_wire::proto::command::Op;
 use folkmoot_wire::proto::{CollectRows, Kind, SetSetting, meta_command, row};

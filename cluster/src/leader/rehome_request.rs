@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use folkmoot_ports::ClusterPort;
+use folkmoot_ports::ReadPort;
 use folkmoot_replication::placement::plan::takes_votes;
 use folkmoot_replication::placement::{Placement, Shard};
 use folkmoot_wire::id::Class;

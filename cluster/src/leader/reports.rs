@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use folkmoot_actions::cases::{self, awaited_files};
 use folkmoot_chat::REPORTS_MS;
-use folkmoot_ports::{ClusterPort, restored};
+use folkmoot_ports::{ClockPort, restored};
 use folkmoot_wire::limits::reports::{CASE_KEEP_MS, QUEUE_FULL_RETRY_MS};
 use folkmoot_wire::proto::{Evidence, RuleReport, StoredDue};
 use folkmoot_wire::{Code, Fault, GroupId, ObjectId};

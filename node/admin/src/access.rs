@@ -10,7 +10,7 @@ use folkmoot_actions::access::{By, complete_disablings, mark_disabled_roles, mar
 use folkmoot_actions::kinds;
 use folkmoot_audit::{Entry, Way};
 use folkmoot_node_core::boot::Running;
-use folkmoot_ports::ClusterPort;
+use folkmoot_ports::{ClockPort, PlacementPort};
 use folkmoot_wire::proto::{Creator, SetRole, meta_command::Op};
 use folkmoot_wire::{Code, Fault, ShardId, UserId};
 

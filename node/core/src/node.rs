@@ -19,7 +19,7 @@ use folkmoot_moderation::Moderation;
 use folkmoot_ports::moderation::ModerationService;
 use folkmoot_ports::push::{PushPort, PushService};
 use folkmoot_ports::signals::SignalPort;
-use folkmoot_ports::{ClusterPort, MediaService};
+use folkmoot_ports::{ClockPort, ClusterPort, MediaService, PlacementPort};
 use folkmoot_push::{Push, PushOptions};
 use folkmoot_search::{NodeSearch, SearchOptions};
 use folkmoot_storage::StoreError;

@@ -6,7 +6,7 @@ use bytes::Bytes;
 use folkmoot_backup::archive::NamedPart;
 use folkmoot_cluster::Cluster;
 use folkmoot_cluster::questions;
-use folkmoot_ports::ClusterPort;
+use folkmoot_ports::ReadPort;
 use folkmoot_replication::placement::Shard;
 use folkmoot_storage::{Keyspace, keys, log};
 use folkmoot_wire::row::{RowKey, RowKind};

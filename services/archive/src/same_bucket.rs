@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use folkmoot_cluster::Cluster;
 use folkmoot_cluster::questions;
-use folkmoot_ports::ClusterPort;
+use folkmoot_ports::ClockPort;
 use folkmoot_ports::archive::setting_of;
 use folkmoot_wire::{Code, Fault};
 use futures_util::future::join_all;

@@ -7,7 +7,7 @@ use async_trait::async_trait;
 use bytes::Bytes;
 use folkmoot_cluster::Cluster;
 use folkmoot_ports::archive::PartName;
-use folkmoot_ports::{ClusterPort, LogRange};
+use folkmoot_ports::{LogRange, ReadPort};
 use folkmoot_wire::archive::Part;
 use folkmoot_wire::limits;
 use folkmoot_wire::proto::{Head, Row, row};

@@ -15,7 +15,7 @@ use std::time::Duration;
 use folkmoot_cluster::Cluster;
 use folkmoot_data_folder::Folder;
 use folkmoot_object_store::{Listed, ObjectError, Objects};
-use folkmoot_ports::ClusterPort;
+use folkmoot_ports::ClockPort;
 use folkmoot_wire::NodeId;
 use futures_util::TryStreamExt;
 use parking_lot::Mutex;

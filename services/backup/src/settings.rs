@@ -1,7 +1,7 @@
 //! Where the cluster keeps its backup. All nodes read this from the meta state.
 
 use folkmoot_cluster::{Cluster, questions};
-use folkmoot_ports::ClusterPort;
+use folkmoot_ports::PlacementPort;
 use folkmoot_ports::restored::setting;
 use folkmoot_wire::proto::{
     Creator, MetaState, ReplaceSetting, SetSetting, Setting, meta_command::Op,

@@ -10,7 +10,7 @@ use folkmoot_actions::access::{mark_sessions_ended, mark_signed_out, sign_out_at
 use folkmoot_actions::{provider_people, team};
 use folkmoot_audit::{AuditLog, Entry, Way};
 use folkmoot_cluster::{Cluster, Opaque, questions};
-use folkmoot_ports::{ClusterPort, restored};
+use folkmoot_ports::{ClockPort, PlacementPort, restored};
 use folkmoot_replication::meta::{role_record, upgraded_ms};
 use folkmoot_replication::placement::Shard;
 use folkmoot_storage::keys;

@@ -3,7 +3,7 @@
 use std::fmt;
 
 use bytes::Bytes;
-use folkmoot_ports::ClusterPort;
+use folkmoot_ports::ClockPort;
 use folkmoot_wire::{UserId, id_text};
 
 /// In bytes.
@@ -12,7 +12,7 @@ const LEN: usize = 20;
 pub(crate) struct Secret([u8; LEN]);
 
 impl Secret {
-    pub(crate) fn new(cluster_port: &dyn ClusterPort) -> Self {
+    pub(crate) fn new(cluster_port: &dyn ClockPort) -> Self {
         let mut secret = [0; LEN];
         cluster_port.random(&mut secret);
         Self(secret)

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use anyhow::Context;
-use folkmoot_ports::ClusterPort;
+use folkmoot_ports::{ClusterPort, FollowPort, PlacementPort, ReadPort};
 use folkmoot_storage::log;
 use folkmoot_wire::proto::change_retention::Change;
 use folkmoot_wire::proto::{

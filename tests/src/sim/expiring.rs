@@ -8,7 +8,7 @@ use std::time::Duration;
 use anyhow::{Context, bail};
 use bytes::Bytes;
 use folkmoot_cluster::environment::Clock;
-use folkmoot_ports::ClusterPort;
+use folkmoot_ports::{ClusterPort, FollowPort, PlacementPort};
 use folkmoot_wire::expiry::kind_with_timer;
 use folkmoot_wire::proto::change_retention::Change;
 use folkmoot_wire::proto::{

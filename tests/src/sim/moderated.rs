@@ -12,7 +12,7 @@ use bytes::Bytes;
 use folkmoot_actions::access::By;
 use folkmoot_actions::erasure;
 use folkmoot_cluster::Cluster;
-use folkmoot_ports::ClusterPort;
+use folkmoot_ports::PlacementPort;
 use folkmoot_ports::moderation::ModerationService;
 use folkmoot_wire::proto::change_retention::Change;
 use folkmoot_wire::proto::{

@@ -23,7 +23,7 @@ use folkmoot_node_admin::app::Pages;
 use folkmoot_node_admin::http::{self, Socket};
 use folkmoot_node_core::boot::{self, Running};
 use folkmoot_node_core::config::{Config, Layers};
-use folkmoot_ports::ClusterPort;
+use folkmoot_ports::ClockPort;
 use folkmoot_transport::{Trust, tls};
 use folkmoot_wire::proto::client_frame::Request;
 use folkmoot_wire::proto::server_frame::Body;

@@ -10,7 +10,7 @@ use folkmoot_node_admin::app::Pages;
 use folkmoot_node_admin::http;
 use folkmoot_node_core::boot;
 use folkmoot_node_core::config::{Config, Layers};
-use folkmoot_ports::{ClusterPort, MediaService};
+use folkmoot_ports::{ClockPort, MediaService, WritePort};
 use folkmoot_wire::ObjectId;
 use prost::Message;
 

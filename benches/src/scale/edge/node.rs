@@ -10,7 +10,8 @@ use bytes::Bytes;
 use folkmoot_crdt::hlc::Hlc;
 use folkmoot_ports::presence::{Answer, PresenceUpdate};
 use folkmoot_ports::{
-    ClusterPort, FoundMembers, LogRange, MembersWanted, Progress, ReadState, Readers, ReadersWanted,
+    ClockPort, ClusterPort, DirectoryPort, FollowPort, FoundMembers, LogRange, MembersWanted,
+    PeerPort, PlacementPort, Progress, ReadPort, ReadState, Readers, ReadersWanted, WritePort,
 };
 use folkmoot_replication::placement::{Placement, Shard};
 use folkmoot_wire::page::LogPage;
@@ -49,8 +50,23 @@ fn nobody_asks() -> Fault {
     Fault::new(Code::Unavailable, "the replay accepts no commands")
 }
 
-#[async_trait]
-impl ClusterPort for OneGroup {
+impl ClusterPort for OneGroup {}
+
+impl ClockPort for OneGroup {
+    fn stamp(&self) -> Result<Hlc, Fault> {
+        Ok(Hlc::from_u64(self.stamps.fetch_add(1, Ordering::Relaxed)))
+    }
+
+    fn wall_ms(&self) -> u64 {
+        START_MS
+    }
+
+    fn random(&self, out: &mut [u8]) {
+        out.fill(7);
+    }
+}
+
+impl PlacementPort for OneGroup {
     fn node(&self) -> NodeId {
         NodeId(1)
     }
@@ -63,18 +79,6 @@ impl ClusterPort for OneGroup {
         "07".repeat(16)
     }
 
-    fn stamp(&self) -> Result<Hlc, Fault> {
-        Ok(Hlc::from_u64(self.stamps.fetch_add(1, Ordering::Relaxed)))
-    }
-
-    fn wall_ms(&self) -> u64 {
-        START_MS
-    }
-
-    fn random(&self, out: &mut [u8]) {
-        out.fill(7);
-    }
-
     fn placement(&self) -> Arc<Placement> {
         Arc::default()
     }
@@ -82,11 +86,10 @@ impl ClusterPort for OneGroup {
     fn home_of(&self, _: &GroupId) -> Option<Shard> {
         None
     }
+}
 
-    async fn propose(&self, _: GroupId, _: command::Op) -> Result<Outcome, Fault> {
-        Err(nobody_asks())
-    }
-
+#[async_trait]
+impl WritePort for OneGroup {
     async fn propose_many(
         &self,
         _: GroupId,
@@ -100,6 +103,13 @@ impl ClusterPort for OneGroup {
         Vec::new()
     }
 
+    fn move_cursor(&self, _: GroupId, _: UserId, _: Progress) -> bool {
+        true
+    }
+}
+
+#[async_trait]
+impl DirectoryPort for OneGroup {
     fn known_user(&self, _: &str, subject: &str) -> Option<UserId> {
         subject.parse().ok().map(user)
     }
@@ -109,6 +119,13 @@ impl ClusterPort for OneGroup {
         number.map(user).map_err(|_| Code::NotFound.into())
     }
 
+    async fn find_user(&self, _: &str, _: &str) -> Result<Option<UserId>, Fault> {
+        Err(nobody_asks())
+    }
+}
+
+#[async_trait]
+impl ReadPort for OneGroup {
     async fn head(&self, group: GroupId) -> Result<Option<Head>, Fault> {
         Ok(self.head_of(&group))
     }
@@ -197,24 +214,22 @@ impl ClusterPort for OneGroup {
         Err(nobody_asks())
     }
 
-    async fn find_user(&self, _: &str, _: &str) -> Result<Option<UserId>, Fault> {
-        Err(nobody_asks())
-    }
-
     async fn log(&self, _: GroupId, _: LogRange) -> Result<LogPage, Fault> {
         Err(Code::NotFound.into())
     }
+}
 
+#[async_trait]
+impl FollowPort for OneGroup {
     async fn want(&self, _: GroupId) -> Result<(), Fault> {
         Ok(())
     }
 
     fn unwant(&self, _: GroupId) {}
+}
 
-    fn move_cursor(&self, _: GroupId, _: UserId, _: Progress) -> bool {
-        true
-    }
-
+#[async_trait]
+impl PeerPort for OneGroup {
     async fn presence(&self, _: ShardId, _: &PresenceUpdate) -> Result<(NodeId, Answer), Fault> {
         Err(nobody_asks())
     }

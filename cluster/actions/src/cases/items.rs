@@ -1,7 +1,7 @@
 //! Finds what a reported message shows without containing it: a note, a sticker, emoji.
 
 use folkmoot_crdt::note::Note;
-use folkmoot_ports::ClusterPort;
+use folkmoot_ports::ReadPort;
 use folkmoot_wire::content_types::ContentType;
 use folkmoot_wire::limits::reports::EVIDENCE_FILES;
 use folkmoot_wire::proto::{Content, Evidence, ReportedItem, Sticker, row};
@@ -17,7 +17,7 @@ const NOTE_KIND: &str = "folkmoot.note";
 
 /// The items of the versions in `evidence`, with as many pictures as it still has room for.
 pub(super) async fn shown_by(
-    port: &dyn ClusterPort,
+    port: &dyn ReadPort,
     group: GroupId,
     evidence: &Evidence,
 ) -> Result<Vec<ReportedItem>, Fault> {
@@ -70,11 +70,7 @@ fn note_id(content: &Content) -> Option<u64> {
 }
 
 /// The present text, which all members see.
-async fn note(
-    port: &dyn ClusterPort,
-    group: GroupId,
-    id: u64,
-) -> Result<Option<ReportedItem>, Fault> {
+async fn note(port: &dyn ReadPort, group: GroupId, id: u64) -> Result<Option<ReportedItem>, Fault> {
     let row = port.row(group, RowKey::Note(id)).await?;
     Ok(match row.and_then(|row| row.value) {
         Some(row::Value::Note(value)) if !value.deleted => Some(ReportedItem {

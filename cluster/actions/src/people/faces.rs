@@ -1,7 +1,7 @@
 //! Notices that the face of a user changes: their name or picture, or that they are erased.
 
 use bytes::Bytes;
-use folkmoot_ports::{ClusterPort, FaceChange};
+use folkmoot_ports::{FaceChange, ReadPort};
 use folkmoot_wire::limits::faces::{CHANGE_GROUPS, CHANGE_WAIT};
 use folkmoot_wire::proto::command::Op;
 use folkmoot_wire::proto::{PersonValue, row};
@@ -23,7 +23,7 @@ pub fn may_change(op: &Op) -> bool {
 
 /// Whether these commands, which are about to go to the user's self group, change the user's face.
 /// A first name does not count, so that a crowd of new users causes no messages between nodes.
-pub async fn would_change(port: &dyn ClusterPort, user: UserId, ops: &[Op]) -> bool {
+pub async fn would_change(port: &dyn ReadPort, user: UserId, ops: &[Op]) -> bool {
     if !ops.iter().any(may_change) {
         return false;
     }
@@ -52,7 +52,7 @@ fn changes(op: &Op, held: &PersonValue) -> bool {
 }
 
 /// Reads the face of a user after a change. `None`: the home does not answer.
-pub async fn read_change(port: &dyn ClusterPort, user: UserId) -> Option<FaceChange> {
+pub async fn read_change(port: &dyn ReadPort, user: UserId) -> Option<FaceChange> {
     let read = port.row_at_home(user.self_group(), RowKey::Person);
     let held = person_of(timeout(CHANGE_WAIT, read).await.ok()?.ok()?);
     let mut person = PersonValue {
@@ -74,7 +74,7 @@ pub async fn read_change(port: &dyn ClusterPort, user: UserId) -> Option<FaceCha
 }
 
 async fn add_groups(
-    port: &dyn ClusterPort,
+    port: &dyn ReadPort,
     user: UserId,
     groups: &mut Vec<Bytes>,
 ) -> Result<(), Fault> {

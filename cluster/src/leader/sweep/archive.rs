@@ -1,7 +1,7 @@
 //! An erasure ends only when the leaders have rewritten its parts of the archive.
 
 use bytes::Bytes;
-use folkmoot_ports::{ClusterPort, restored};
+use folkmoot_ports::{PlacementPort, ReadPort, restored};
 use folkmoot_replication::placement::Shard;
 use folkmoot_wire::proto::{FetchRows, Row, node_reply, node_request, row};
 use folkmoot_wire::row::RowKind;

@@ -7,7 +7,9 @@ use folkmoot_actions::access::{Credential, judge, person_of, with_mark};
 use folkmoot_chat::is_swept;
 use folkmoot_crdt::hlc::Hlc;
 use folkmoot_ports::media::files_of;
-use folkmoot_ports::{ClusterPort, LogRange, MembersWanted, Sorted, member_of};
+use folkmoot_ports::{
+    ClockPort, LogRange, MembersWanted, PlacementPort, ReadPort, Sorted, WritePort, member_of,
+};
 use folkmoot_wire::holds::KEEPS_ITEMS;
 use folkmoot_wire::limits::erasure::RECALLS;
 use folkmoot_wire::proto::command::Op;

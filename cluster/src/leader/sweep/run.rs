@@ -9,7 +9,7 @@ use folkmoot_actions::access::{self, By, Change, person_of};
 use folkmoot_actions::erasure;
 use folkmoot_chat::{Due, SWEEPS_MS};
 use folkmoot_ports::media::files_of_row;
-use folkmoot_ports::{ClusterPort, GroupsWanted};
+use folkmoot_ports::{ClockPort, DirectoryPort, GroupsWanted, PlacementPort, ReadPort, WritePort};
 use folkmoot_replication::meta::{group_lists, role_record};
 use folkmoot_wire::holds::KEEPS_ITEMS;
 use folkmoot_wire::proto::advance_sweep::Step;

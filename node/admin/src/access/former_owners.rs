@@ -7,7 +7,7 @@ use std::time::Duration;
 use folkmoot_audit::api::AuditFilter;
 use folkmoot_audit::{Entry, Outcome};
 use folkmoot_node_core::boot::Running;
-use folkmoot_ports::ClusterPort;
+use folkmoot_ports::PlacementPort;
 use folkmoot_ports::restored::setting;
 use folkmoot_replication::meta::{
     OWNER, OWNER_LEFT, OWNERS_SEARCHED, began_before_18, role_of_creator, supports, upgraded_ms,

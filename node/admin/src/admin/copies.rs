@@ -9,7 +9,7 @@ use super::state::Admin;
 use folkmoot_actions::row_digests::RowDigests;
 use folkmoot_cluster::peers::rpc_client::Class;
 use folkmoot_ops::api::groups::{GroupCopy, GroupHead};
-use folkmoot_ports::ClusterPort;
+use folkmoot_ports::ReadPort;
 
 /// The copy of node `at`, with its digests.
 ///

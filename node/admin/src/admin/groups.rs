@@ -16,7 +16,7 @@ use folkmoot_ops::api::groups::{
     GroupPage, GroupPageQuery, GroupSummary,
 };
 use folkmoot_ops::entry_line::EntryLine;
-use folkmoot_ports::{ClusterPort, LogRange};
+use folkmoot_ports::{ClockPort, DirectoryPort, LogRange, PlacementPort, ReadPort, WritePort};
 use folkmoot_wire::proto::{
     Append, FetchLog, GroupHeads, Head, ListGroupsOnNode, LogSlice, command, node_reply,
     node_request, row,

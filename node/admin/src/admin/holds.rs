@@ -9,7 +9,7 @@ use folkmoot_audit::{Notes, Way};
 use folkmoot_cluster::Cluster;
 use folkmoot_ops::api::groups::ExportReason;
 use folkmoot_ops::api::retention::{AddedHold, EndedHold, Hold, HoldList, NewHold};
-use folkmoot_ports::ClusterPort;
+use folkmoot_ports::ReadPort;
 use folkmoot_wire::limits::retention::{HOLD_GROUPS, HOLD_USERS};
 use folkmoot_wire::proto::RetentionHold;
 use folkmoot_wire::proto::change_retention::Change;

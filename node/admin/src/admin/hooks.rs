@@ -10,7 +10,7 @@ use folkmoot_node_core::node::Node;
 use folkmoot_ops::api::connections::{
     AddedHook, EventToSkip, HookList, HookStatus, NewHook, RemovedHook, SkippedEvent, StuckDelivery,
 };
-use folkmoot_ports::ClusterPort;
+use folkmoot_ports::PlacementPort;
 use folkmoot_replication::meta::creators::{
     Credential, gets_direct_chats, named_groups, needs_owner,
 };

@@ -15,7 +15,7 @@ use folkmoot_ops::api::providers::{
     ProviderAttachment, ProviderChange, ProviderDetachment, ProviderList, ProviderRemoval,
     ProviderSettings, RemovedProvider,
 };
-use folkmoot_ports::ClusterPort;
+use folkmoot_ports::ClockPort;
 use folkmoot_replication::meta::role_record;
 use folkmoot_sign_in::oidc::{self, Addresses};
 use folkmoot_sign_in::{Arrival, PublicUrl};

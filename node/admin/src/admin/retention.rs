@@ -12,7 +12,7 @@ use folkmoot_cluster::Cluster;
 use folkmoot_ops::api::retention::{
     AgeLimits, AgeProposal, ArchiveAge, ConfirmedLimits, RetentionReport, RetentionSettings,
 };
-use folkmoot_ports::{ClusterPort, restored};
+use folkmoot_ports::{PlacementPort, restored};
 use folkmoot_replication::placement::Shard;
 use folkmoot_wire::proto::change_retention::Change;
 use folkmoot_wire::proto::{

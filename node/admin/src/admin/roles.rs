@@ -10,7 +10,7 @@ use folkmoot_actions::people::{self, Asker};
 use folkmoot_audit::Notes;
 use folkmoot_node_core::boot::Running;
 use folkmoot_ops::api::roles::{ChangedRole, NewRole, ReturningRole, RoleHolder, RoleList};
-use folkmoot_ports::ClusterPort;
+use folkmoot_ports::ReadPort;
 use folkmoot_replication::meta::{console_passkeys, role_record};
 use folkmoot_wire::proto::meta_command::Op;
 use folkmoot_wire::proto::{MetaState, SetRole, row};

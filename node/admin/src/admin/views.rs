@@ -17,7 +17,7 @@ use folkmoot_ops::api::status::{
     ClientTokenRequest, JoinTokenRequest, NewClientToken, NewJoinToken, NodeStatus, SessionCounts,
     StatusQuery,
 };
-use folkmoot_ports::ClusterPort;
+use folkmoot_ports::DirectoryPort;
 use folkmoot_wire::{Code, Fault, NodeId, ShardId};
 
 use super::regions;

@@ -13,7 +13,7 @@ use folkmoot_actions::erasure;
 use folkmoot_audit::Entry;
 use folkmoot_node_core::boot::Running;
 use folkmoot_node_core::roles::{Role, has_owner};
-use folkmoot_ports::{ClusterPort, GroupsWanted};
+use folkmoot_ports::{DirectoryPort, GroupsWanted};
 use folkmoot_sign_in::{NewAccount, Refusal, SignIn};
 use folkmoot_wire::proto::meta_command::Op;
 use folkmoot_wire::proto::{AccountSession, Team, TeamGroup};

@@ -10,7 +10,7 @@ use axum::response::{IntoResponse, Response};
 use folkmoot_node_core::boot::Running;
 use folkmoot_node_core::roles::{Role, role_of};
 use folkmoot_outgoing::Networks;
-use folkmoot_ports::ClusterPort;
+use folkmoot_ports::{ClockPort, PlacementPort};
 use folkmoot_sign_in::{Proof, Refusal, SignIn, Signed, device_name};
 use folkmoot_wire::error::Reason;
 use folkmoot_wire::{Code, Fault, UserId, limits};

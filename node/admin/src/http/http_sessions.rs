@@ -26,7 +26,7 @@ use folkmoot_cluster::deps::HttpSessions;
 use folkmoot_cluster::environment::{Random, SystemRandom};
 use folkmoot_cluster::peers::rpc_client::Class;
 use folkmoot_node_core::node::Node;
-use folkmoot_ports::ClusterPort;
+use folkmoot_ports::PlacementPort;
 use folkmoot_transport::{WsOptions, ws};
 use folkmoot_wire::proto::http_session_request::What;
 use folkmoot_wire::proto::{HttpSessionRequest, node_reply, node_request};

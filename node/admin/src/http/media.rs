@@ -16,7 +16,7 @@ use folkmoot_media::address_secrets::KEY_MS;
 use folkmoot_media::{Media, Refusal};
 use folkmoot_node_core::boot::Running;
 use folkmoot_node_core::node::Node;
-use folkmoot_ports::ClusterPort;
+use folkmoot_ports::{ClockPort, DirectoryPort, PlacementPort};
 use folkmoot_replication::meta::supports;
 use folkmoot_wire::{Code, Fault, GroupId, UserId, version};
 

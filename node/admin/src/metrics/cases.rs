@@ -3,7 +3,7 @@
 use folkmoot_actions::cases;
 use folkmoot_cluster::questions::WAIT;
 use folkmoot_node_core::boot::Running;
-use folkmoot_ports::ClusterPort;
+use folkmoot_ports::PlacementPort;
 use metrics::gauge;
 use tokio::time::timeout;
 

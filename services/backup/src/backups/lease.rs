@@ -5,7 +5,7 @@ use std::pin::pin;
 use std::time::Duration;
 
 use folkmoot_cluster::environment::{Clock, SystemClock};
-use folkmoot_ports::ClusterPort;
+use folkmoot_ports::ClockPort;
 use futures_util::future::join_all;
 use tokio::sync::OnceCell;
 use tokio::time::{Instant, sleep, sleep_until, timeout};

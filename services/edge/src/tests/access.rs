@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use folkmoot_ports::ClusterPort;
+use folkmoot_ports::{ClockPort, PlacementPort, ReadPort, WritePort};
 use folkmoot_replication::placement::Placement;
 use folkmoot_wire::Code;
 use folkmoot_wire::proto::server_frame::Body;

@@ -7,8 +7,8 @@ use std::time::Duration;
 
 use async_trait::async_trait;
 use bytes::Bytes;
-use folkmoot_ports::ClusterPort;
 use folkmoot_ports::calls::{CallId, Forwarder, Joining, Roster, SeatRights};
+use folkmoot_ports::{ClockPort, ReadPort, WritePort};
 use folkmoot_wire::limits::calls::{
     FIRST_PAUSE_MS, MESSAGE_BYTES, MOVE_PAUSE_MS, ONLY_LISTENERS, RING_MS, SEAT_KEPT,
     STARTS_PER_MINUTE, TEST_TIME, UNCONFIRMED,

@@ -2,8 +2,8 @@
 
 use std::sync::Arc;
 
-use folkmoot_ports::ClusterPort;
 use folkmoot_ports::bots::{CommandCall, CommandService};
+use folkmoot_ports::{ClusterPort, WritePort};
 use folkmoot_wire::proto::change_bots::Change;
 use folkmoot_wire::proto::client_frame::Request;
 use folkmoot_wire::proto::{ChangeBots, GroupRules, Kind, Send, SettingsChange, command};

@@ -27,7 +27,7 @@ pub(super) fn talkative() -> EdgeOptions {
 
 #[tokio::test(start_paused = true)]
 async fn a_message_after_the_end_of_the_lease_waits_for_the_next_one() {
-    use folkmoot_ports::ClusterPort;
+    use folkmoot_ports::{ClockPort, ReadPort};
 
     for is_renewed in [true, false] {
         let world = World::new();

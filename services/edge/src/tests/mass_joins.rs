@@ -14,7 +14,7 @@ use tokio::time::timeout;
 
 use super::client::Client;
 use super::world::World;
-use folkmoot_ports::ClusterPort;
+use folkmoot_ports::WritePort;
 
 /// Longer than the interval between two such pushes.
 const WHILE: Duration = Duration::from_millis(2_500);

@@ -1,7 +1,7 @@
 //! Red packets.
 
 use bytes::Bytes;
-use folkmoot_ports::ClusterPort;
+use folkmoot_ports::WritePort;
 use folkmoot_wire::proto::client_frame::Request;
 use folkmoot_wire::proto::server_frame::Body;
 use folkmoot_wire::proto::{

@@ -4,7 +4,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
-use folkmoot_ports::{ClusterPort, EdgePort};
+use folkmoot_ports::{EdgePort, ReadPort};
 use folkmoot_wire::proto::client_frame::Request;
 use folkmoot_wire::proto::server_frame::Body;
 use folkmoot_wire::proto::{
@@ -48,7 +48,7 @@ impl Room {
         }
         let push = GroupPush {
             group: group.to_bytes(),
-            head: ClusterPort::head(&*world, group).await.unwrap(),
+            head: ReadPort::head(&*world, group).await.unwrap(),
             rows: vec![grown],
             ..GroupPush::default()
         };

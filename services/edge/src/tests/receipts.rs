@@ -13,7 +13,7 @@ use folkmoot_wire::{Code, GroupId, limits, version};
 
 use super::client::{Client, error};
 use super::world::World;
-use folkmoot_ports::ClusterPort;
+use folkmoot_ports::WritePort;
 
 async fn ask(client: &mut Client, group: GroupId, seqs: &[u64]) -> Body {
     let (group, seqs) = (group.to_bytes(), seqs.to_vec());

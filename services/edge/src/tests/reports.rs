@@ -2,7 +2,7 @@
 
 use bytes::Bytes;
 use folkmoot_actions::{all_messages, cases, evidence};
-use folkmoot_ports::ClusterPort;
+use folkmoot_ports::WritePort;
 use folkmoot_wire::proto::client_frame::Request;
 use folkmoot_wire::proto::server_frame::Body;
 use folkmoot_wire::proto::{

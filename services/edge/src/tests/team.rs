@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use folkmoot_actions::{kinds, team};
-use folkmoot_ports::ClusterPort;
+use folkmoot_ports::{ClockPort, DirectoryPort, PlacementPort, ReadPort, WritePort};
 use folkmoot_replication::placement::Placement;
 use folkmoot_wire::limits::team::{DIRECTORY, DIRECTORY_PAGE_MAX};
 use folkmoot_wire::proto::client_frame::Request;

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use folkmoot_ports::ClusterPort;
+use folkmoot_ports::ClockPort;
 use folkmoot_wire::limits::threads::{INBOX_GROUPS, UNREAD_REPLIES};
 use folkmoot_wire::proto::client_frame::Request;
 use folkmoot_wire::proto::server_frame::Body;

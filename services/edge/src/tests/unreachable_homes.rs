@@ -15,7 +15,7 @@ use tokio::time::Instant;
 use super::client::{Client, hello, said};
 use super::world::World;
 use crate::EdgeOptions;
-use folkmoot_ports::{ClusterPort, EdgePort};
+use folkmoot_ports::{EdgePort, ReadPort};
 
 /// The node has no copy of the group.
 fn whole(group: GroupId) -> Resume {

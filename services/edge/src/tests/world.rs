@@ -29,7 +29,7 @@ pub(super) use super::fixtures::{EPOCH_MS, SECRET, token};
 use super::merged_pushes::merged;
 use crate::auth::Auth;
 use crate::{Edge, EdgeOptions};
-use folkmoot_ports::{ClusterPort, EdgePort};
+use folkmoot_ports::{ClockPort, ClusterPort, EdgePort};
 
 const CLUSTER: [u8; 16] = [3; 16];
 

@@ -1,5 +1,5 @@
 //! A cluster with one group and two regions. A test decides how far the nearest copy is behind, and
-//! which log does not answer.
+//! which log does not answer. Methods that files do not need are unreachable.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Weak};
@@ -9,8 +9,9 @@ use bytes::Bytes;
 use folkmoot_crdt::hlc::Hlc;
 use folkmoot_ports::presence::{Answer, PresenceUpdate};
 use folkmoot_ports::{
-    ClusterPort, FoundMembers, LogRange, MediaService, MembersWanted, Progress, ReadState, Readers,
-    ReadersWanted,
+    ClockPort, ClusterPort, DirectoryPort, FollowPort, FoundMembers, LogRange, MediaService,
+    MembersWanted, PeerPort, PlacementPort, Progress, ReadPort, ReadState, Readers, ReadersWanted,
+    WritePort,
 };
 use folkmoot_replication::placement::{Placement, Shard};
 use folkmoot_wire::page::LogPage;
@@ -99,42 +100,30 @@ fn head_of(log: &[SealedEntry]) -> Head {
     }
 }
 
+impl ClusterPort for Cluster {}
+
+impl ClockPort for Cluster {
+    fn random(&self, bytes: &mut [u8]) {
+        SystemRandom::new().fill(bytes).unwrap();
+    }
+
+    fn wall_ms(&self) -> u64 {
+        self.0.lock().now_ms
+    }
+
+    fn stamp(&self) -> Result<Hlc, Fault> {
+        unreachable!()
+    }
+}
+
 #[async_trait]
-impl ClusterPort for Cluster {
+impl PlacementPort for Cluster {
     fn node(&self) -> NodeId {
         NodeId(self.1)
     }
 
     fn is_alive(&self, node: NodeId) -> bool {
         !self.0.lock().down.contains(&node.0)
-    }
-
-    fn random(&self, bytes: &mut [u8]) {
-        SystemRandom::new().fill(bytes).unwrap();
-    }
-
-    async fn media(&self, to: NodeId, request: MediaRequest) -> Result<media_reply::What, Fault> {
-        let node = {
-            let state = &mut *self.0.lock();
-            state.requests.extend(request.what.clone());
-            let is_read = matches!(request.what, Some(media_request::What::Read(_)));
-            match &mut state.dies_after {
-                Some((node, 0)) => state.down.extend([*node]),
-                Some((node, parts)) if is_read && *node == to.0 => *parts -= 1,
-                _ => {}
-            }
-            let node = state.nodes.get(&to.0).and_then(Weak::upgrade);
-            node.filter(|_| !state.down.contains(&to.0) && !state.down.contains(&self.1))
-        };
-        let node = node.ok_or(Code::Unavailable)?;
-        // In its own task, as on a real node.
-        tokio::spawn(async move { node.answer(request).await })
-            .await
-            .unwrap()
-    }
-
-    fn wall_ms(&self) -> u64 {
-        self.0.lock().now_ms
     }
 
     fn placement(&self) -> Arc<Placement> {
@@ -178,10 +167,52 @@ impl ClusterPort for Cluster {
         }))
     }
 
+    fn region(&self) -> String {
+        unreachable!()
+    }
+
+    fn cluster(&self) -> String {
+        unreachable!()
+    }
+}
+
+#[async_trait]
+impl WritePort for Cluster {
     fn tentative(&self, _: &GroupId) -> Vec<SealedEntry> {
         self.0.lock().tentative.clone()
     }
 
+    async fn propose_many(
+        &self,
+        _: GroupId,
+        _: Vec<command::Op>,
+        _: bool,
+    ) -> Vec<Result<Outcome, Fault>> {
+        unreachable!()
+    }
+
+    fn move_cursor(&self, _: GroupId, _: UserId, _: Progress) -> bool {
+        unreachable!()
+    }
+}
+
+#[async_trait]
+impl DirectoryPort for Cluster {
+    fn known_user(&self, _: &str, _: &str) -> Option<UserId> {
+        unreachable!()
+    }
+
+    async fn resolve_user(&self, _: &str, _: &str) -> Result<UserId, Fault> {
+        unreachable!()
+    }
+
+    async fn find_user(&self, _: &str, _: &str) -> Result<Option<UserId>, Fault> {
+        unreachable!()
+    }
+}
+
+#[async_trait]
+impl ReadPort for Cluster {
     async fn head(&self, _: GroupId) -> Result<Option<Head>, Fault> {
         let state = self.0.lock();
         let floor = Floor {
@@ -270,45 +301,6 @@ impl ClusterPort for Cluster {
         }))
     }
 
-    // The end of a file needs none of the rest.
-
-    fn region(&self) -> String {
-        unreachable!()
-    }
-
-    fn cluster(&self) -> String {
-        unreachable!()
-    }
-
-    fn stamp(&self) -> Result<Hlc, Fault> {
-        unreachable!()
-    }
-
-    async fn propose(&self, _: GroupId, _: command::Op) -> Result<Outcome, Fault> {
-        unreachable!()
-    }
-
-    async fn propose_many(
-        &self,
-        _: GroupId,
-        _: Vec<command::Op>,
-        _: bool,
-    ) -> Vec<Result<Outcome, Fault>> {
-        unreachable!()
-    }
-
-    fn known_user(&self, _: &str, _: &str) -> Option<UserId> {
-        unreachable!()
-    }
-
-    async fn resolve_user(&self, _: &str, _: &str) -> Result<UserId, Fault> {
-        unreachable!()
-    }
-
-    async fn find_user(&self, _: &str, _: &str) -> Result<Option<UserId>, Fault> {
-        unreachable!()
-    }
-
     async fn read_states(&self, _: UserId, _: &[GroupId]) -> Vec<Option<ReadState>> {
         unreachable!()
     }
@@ -328,7 +320,10 @@ impl ClusterPort for Cluster {
     async fn threads(&self, _: GroupId, _: u64, _: u64) -> Result<Threads, Fault> {
         unreachable!()
     }
+}
 
+#[async_trait]
+impl FollowPort for Cluster {
     async fn want(&self, _: GroupId) -> Result<(), Fault> {
         unreachable!()
     }
@@ -336,9 +331,28 @@ impl ClusterPort for Cluster {
     fn unwant(&self, _: GroupId) {
         unreachable!()
     }
+}
 
-    fn move_cursor(&self, _: GroupId, _: UserId, _: Progress) -> bool {
-        unreachable!()
+#[async_trait]
+impl PeerPort for Cluster {
+    async fn media(&self, to: NodeId, request: MediaRequest) -> Result<media_reply::What, Fault> {
+        let node = {
+            let state = &mut *self.0.lock();
+            state.requests.extend(request.what.clone());
+            let is_read = matches!(request.what, Some(media_request::What::Read(_)));
+            match &mut state.dies_after {
+                Some((node, 0)) => state.down.extend([*node]),
+                Some((node, parts)) if is_read && *node == to.0 => *parts -= 1,
+                _ => {}
+            }
+            let node = state.nodes.get(&to.0).and_then(Weak::upgrade);
+            node.filter(|_| !state.down.contains(&to.0) && !state.down.contains(&self.1))
+        };
+        let node = node.ok_or(Code::Unavailable)?;
+        // In its own task, as on a real node.
+        tokio::spawn(async move { node.answer(request).await })
+            .await
+            .unwrap()
     }
 
     async fn presence(&self, _: ShardId, _: &PresenceUpdate) -> Result<(NodeId, Answer), Fault> {

@@ -13,7 +13,7 @@ use folkmoot_ops::api::team::{
     DissolvedGroup, FoundGroups, GroupDetails, GroupFreeze, GroupMember, GroupMemberList,
     GroupOwner, GroupSettings, GroupTraffic, GroupWebhook, NewGroupOwner,
 };
-use folkmoot_ports::{ClusterPort, MembersWanted, Sorted, member_of};
+use folkmoot_ports::{ClockPort, MembersWanted, ReadPort, Sorted, WritePort, member_of};
 use folkmoot_wire::proto::{
     Append, BotsValue, Freeze, GroupValue, HomePhase, JoinBody, Kind, MemberValue, PersonValue,
     Role, RoleBody, Row, TakeDown, command, outcome, row,

@@ -10,7 +10,7 @@ use folkmoot_cluster::Cluster;
 use folkmoot_cluster::questions::{self, WAIT};
 use folkmoot_node_core::boot::Running;
 use folkmoot_ops::api::common::{GroupName, NodeName, Unreached};
-use folkmoot_ports::ClusterPort;
+use folkmoot_ports::{ReadPort, WritePort};
 use folkmoot_replication::placement::{Placement, Shard};
 use folkmoot_wire::proto::{GroupValue, command, row};
 use folkmoot_wire::row::RowKey;

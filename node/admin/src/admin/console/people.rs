@@ -14,7 +14,7 @@ use folkmoot_ops::api::people::{
     Person, PersonDetails, PersonIdentity, PersonList, PersonPresence, PushTest, SignedInDevice,
     TestedDevice,
 };
-use folkmoot_ports::ClusterPort;
+use folkmoot_ports::ReadPort;
 use folkmoot_push::{notifies_about, service_of};
 use folkmoot_wire::proto::push_target::Service;
 use folkmoot_wire::proto::{

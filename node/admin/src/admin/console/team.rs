@@ -11,7 +11,7 @@ use folkmoot_ops::api::team::{
     GroupOfTeam, KindChange, KindList, KindOfUsers, NewTeamGroup, TeamChange, TeamDetails,
     TeamPreview,
 };
-use folkmoot_ports::{ClusterPort, GroupsWanted};
+use folkmoot_ports::{DirectoryPort, GroupsWanted};
 use folkmoot_wire::proto::meta_command::Op;
 use folkmoot_wire::proto::{
     Append, MetaState, ProfileBody, SettingsChange, Team, TeamGroup, UserKind, UserKinds,

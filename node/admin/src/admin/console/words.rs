@@ -14,7 +14,7 @@ use folkmoot_ops::api::words::{
     WordListChange, WordMatch, WordTest, WordVerdict, WordsOfFile,
 };
 use folkmoot_outgoing::SigningKey;
-use folkmoot_ports::ClusterPort;
+use folkmoot_ports::{ClockPort, PlacementPort};
 use folkmoot_wire::limits::words as limits;
 use folkmoot_wire::proto::{Creator, ReplaceSetting, meta_command::Op};
 use folkmoot_wire::{Code, Fault, GroupId};

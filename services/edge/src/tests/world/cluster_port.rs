@@ -27,24 +27,14 @@ use folkmoot_wire::{Code, Fault, GroupId, NodeId, RegionId, ShardId, Slot, UserI
 use super::super::fixtures::EPOCH_MS;
 use super::{CLUSTER, World};
 use folkmoot_ports::{
-    ClusterPort, EdgePort, FoundMembers, GroupsWanted, LogRange, MembersWanted, Progress,
-    ReadState, Readers, ReadersWanted,
+    ClockPort, ClusterPort, DirectoryPort, EdgePort, FollowPort, FoundMembers, GroupsWanted,
+    LogRange, MembersWanted, PeerPort, PlacementPort, Progress, ReadPort, ReadState, Readers,
+    ReadersWanted, WritePort,
 };
 
-#[async_trait]
-impl ClusterPort for World {
-    fn node(&self) -> NodeId {
-        NodeId(1)
-    }
+impl ClusterPort for World {}
 
-    fn region(&self) -> String {
-        "here".into()
-    }
-
-    fn cluster(&self) -> String {
-        "03".repeat(16)
-    }
-
+impl ClockPort for World {
     fn stamp(&self) -> Result<Hlc, Fault> {
         if self.no_stamp.load(Ordering::SeqCst) {
             return Err(Code::StorageFailed.into());
@@ -66,26 +56,32 @@ impl ClusterPort for World {
             .finalize_xof()
             .fill(out);
     }
+}
+
+impl PlacementPort for World {
+    fn node(&self) -> NodeId {
+        NodeId(1)
+    }
+
+    fn region(&self) -> String {
+        "here".into()
+    }
+
+    fn cluster(&self) -> String {
+        "03".repeat(16)
+    }
 
     fn home_of(&self, group: &GroupId) -> Option<Shard> {
         self.placement.lock().birth_shard(group).cloned()
     }
 
-    fn has_lease(&self, _: &GroupId) -> bool {
-        !self.refuses_rows.load(Ordering::Relaxed)
-    }
-
     fn placement(&self) -> Arc<Placement> {
         Arc::clone(&self.placement.lock())
     }
+}
 
-    async fn propose(&self, group: GroupId, op: command::Op) -> Result<Outcome, Fault> {
-        self.propose_many(group, vec![op], false)
-            .await
-            .pop()
-            .unwrap()
-    }
-
+#[async_trait]
+impl WritePort for World {
     async fn propose_many(
         &self,
         group: GroupId,
@@ -124,6 +120,23 @@ impl ClusterPort for World {
             .unwrap_or_default()
     }
 
+    fn move_cursor(&self, group: GroupId, user: UserId, progress: Progress) -> bool {
+        if self.fail.lock().take().is_some() {
+            return false;
+        }
+        let op = command::Op::Cursors(CursorBatch {
+            changes: vec![progress.change_of(user)],
+        });
+        self.apply(vec![Command {
+            group: group.to_bytes(),
+            op: Some(op),
+        }]);
+        true
+    }
+}
+
+#[async_trait]
+impl DirectoryPort for World {
     fn known_user(&self, _: &str, subject: &str) -> Option<UserId> {
         self.users.lock().get(subject).copied()
     }
@@ -152,6 +165,57 @@ impl ClusterPort for World {
         }
     }
 
+    async fn scan_groups(&self, wanted: &GroupsWanted) -> Result<ScannedGroups, Fault> {
+        let mut groups = Vec::new();
+        for (Place { group, .. }, _) in log::read_heads(&*self.store, None, usize::MAX).unwrap() {
+            let value = |key| log::read_row(&*self.store, &group, &key).unwrap()?.value;
+            let mut found = ScannedGroup {
+                group: group.to_bytes(),
+                ..ScannedGroup::default()
+            };
+            match (group.class(), value(RowKey::Group), value(RowKey::Person)) {
+                (Class::Group, Some(row::Value::Group(value)), _) if !wanted.users => {
+                    found.value = Some(value);
+                }
+                (Class::SelfGroup, _, Some(row::Value::Person(person))) if wanted.users => {
+                    found.person = Some(person);
+                }
+                _ => continue,
+            }
+            groups.push(found);
+        }
+        let next = Bytes::new();
+        Ok(ScannedGroups { groups, next })
+    }
+
+    async fn find_user(&self, _: &str, subject: &str) -> Result<Option<UserId>, Fault> {
+        Ok(self.users.lock().get(subject).copied())
+    }
+
+    async fn group_by_key(&self, key: &str) -> Result<Option<GroupId>, Fault> {
+        let (slot, hash) = directory_place(GROUP_KEY_REALM, key);
+        let held = self.store.get(Table::Users, &keys::users::key(slot, &hash));
+        let held = held
+            .unwrap()
+            .map(|bytes| value::decode_value::<StoredUser>(bytes).unwrap());
+        let held = held.filter(|held| held.is_ready);
+        Ok(held.map(|held| GroupId::from_slice(&held.user).unwrap()))
+    }
+
+    async fn claim_group_key(&self, claim: ClaimGroupKey) -> Result<Resolved, Fault> {
+        let claim = Command {
+            group: Bytes::new(),
+            op: Some(command::Op::ClaimGroupKey(claim)),
+        };
+        match self.apply(vec![claim]).pop().unwrap().result {
+            Some(outcome::Result::Resolved(resolved)) => Ok(resolved),
+            _ => Err(Code::Internal.into()),
+        }
+    }
+}
+
+#[async_trait]
+impl ReadPort for World {
     async fn head(&self, group: GroupId) -> Result<Option<Head>, Fault> {
         let old = self.head_here.lock().clone();
         let head = old.or_else(|| self.head_of(&group));
@@ -337,60 +401,12 @@ impl ClusterPort for World {
         Ok(messages(&*self.store, &place, &wanted, visible_from).unwrap())
     }
 
-    async fn scan_groups(&self, wanted: &GroupsWanted) -> Result<ScannedGroups, Fault> {
-        let mut groups = Vec::new();
-        for (Place { group, .. }, _) in log::read_heads(&*self.store, None, usize::MAX).unwrap() {
-            let value = |key| log::read_row(&*self.store, &group, &key).unwrap()?.value;
-            let mut found = ScannedGroup {
-                group: group.to_bytes(),
-                ..ScannedGroup::default()
-            };
-            match (group.class(), value(RowKey::Group), value(RowKey::Person)) {
-                (Class::Group, Some(row::Value::Group(value)), _) if !wanted.users => {
-                    found.value = Some(value);
-                }
-                (Class::SelfGroup, _, Some(row::Value::Person(person))) if wanted.users => {
-                    found.person = Some(person);
-                }
-                _ => continue,
-            }
-            groups.push(found);
-        }
-        let next = Bytes::new();
-        Ok(ScannedGroups { groups, next })
-    }
-
     async fn threads(&self, group: GroupId, from: u64, to: u64) -> Result<Threads, Fault> {
         let place = Place::of_origin(group);
         Ok(Threads {
             threads: threads(&*self.store, &place, from, to).unwrap(),
             counted_to: self.head_of(&group).map_or(0, |head| head.seq),
         })
-    }
-
-    async fn find_user(&self, _: &str, subject: &str) -> Result<Option<UserId>, Fault> {
-        Ok(self.users.lock().get(subject).copied())
-    }
-
-    async fn group_by_key(&self, key: &str) -> Result<Option<GroupId>, Fault> {
-        let (slot, hash) = directory_place(GROUP_KEY_REALM, key);
-        let held = self.store.get(Table::Users, &keys::users::key(slot, &hash));
-        let held = held
-            .unwrap()
-            .map(|bytes| value::decode_value::<StoredUser>(bytes).unwrap());
-        let held = held.filter(|held| held.is_ready);
-        Ok(held.map(|held| GroupId::from_slice(&held.user).unwrap()))
-    }
-
-    async fn claim_group_key(&self, claim: ClaimGroupKey) -> Result<Resolved, Fault> {
-        let claim = Command {
-            group: Bytes::new(),
-            op: Some(command::Op::ClaimGroupKey(claim)),
-        };
-        match self.apply(vec![claim]).pop().unwrap().result {
-            Some(outcome::Result::Resolved(resolved)) => Ok(resolved),
-            _ => Err(Code::Internal.into()),
-        }
     }
 
     async fn log(&self, group: GroupId, range: LogRange) -> Result<LogPage, Fault> {
@@ -436,6 +452,13 @@ impl ClusterPort for World {
             gone: false,
         }))
     }
+}
+
+#[async_trait]
+impl FollowPort for World {
+    fn has_lease(&self, _: &GroupId) -> bool {
+        !self.refuses_rows.load(Ordering::Relaxed)
+    }
 
     async fn want(&self, group: GroupId) -> Result<(), Fault> {
         *self.wanted.lock().entry(group).or_default() += 1;
@@ -445,21 +468,10 @@ impl ClusterPort for World {
     fn unwant(&self, group: GroupId) {
         *self.wanted.lock().entry(group).or_default() -= 1;
     }
+}
 
-    fn move_cursor(&self, group: GroupId, user: UserId, progress: Progress) -> bool {
-        if self.fail.lock().take().is_some() {
-            return false;
-        }
-        let op = command::Op::Cursors(CursorBatch {
-            changes: vec![progress.change_of(user)],
-        });
-        self.apply(vec![Command {
-            group: group.to_bytes(),
-            op: Some(op),
-        }]);
-        true
-    }
-
+#[async_trait]
+impl PeerPort for World {
     async fn presence(
         &self,
         _shard: ShardId,

@@ -11,7 +11,7 @@ use folkmoot_actions::erasure;
 use folkmoot_actions::evidence::one_message;
 use folkmoot_ops::api::cases::{DecidedCase, NewDecision};
 use folkmoot_ports::media::files_of_message;
-use folkmoot_ports::{ClusterPort, MediaService};
+use folkmoot_ports::{ClockPort, ClusterPort, MediaService};
 use folkmoot_wire::limits::reports::{DAY_MS, REPORT_TEXT_MAX};
 use folkmoot_wire::limits::retention::KEEP_MS;
 use folkmoot_wire::proto::command::Op;

@@ -3,7 +3,7 @@
 use bytes::Bytes;
 use folkmoot_actions::evidence::original_files;
 use folkmoot_ports::media::files_of_row;
-use folkmoot_ports::{ClusterPort, MediaService};
+use folkmoot_ports::{ClockPort, ClusterPort, MediaService, ReadPort};
 use folkmoot_wire::proto::command::Op;
 use folkmoot_wire::proto::{PersonValue, SetDetails, SetPerson, row};
 use folkmoot_wire::row::RowKey;

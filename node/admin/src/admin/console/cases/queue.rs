@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use folkmoot_actions::cases::{self, OPEN_PLACES};
 use folkmoot_ops::api::cases::CaseRecord;
-use folkmoot_ports::ClusterPort;
+use folkmoot_ports::ReadPort;
 use folkmoot_wire::proto::{CaseValue, row};
 use folkmoot_wire::row::{RowKey, RowKind};
 use folkmoot_wire::{Fault, GroupId};

@@ -1,0 +1,127 @@
+//! Finds users and groups by something other than their id.
+
+use std::collections::BTreeSet;
+
+use async_trait::async_trait;
+use bytes::Bytes;
+use folkmoot_wire::proto::{ClaimGroupKey, Resolved, ScannedGroups};
+use folkmoot_wire::{Code, Fault, GroupId, UserId};
+
+/// Selects a page of the ordinary groups of the cluster, or of its users.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct GroupsWanted {
+    /// Lists the self groups of users instead of ordinary groups.
+    pub users: bool,
+    /// A part of the name, or of the `sub` of a user, in any case. Empty: all.
+    pub search: String,
+    /// `next` of the previous page. Empty: the first page.
+    pub from: Bytes,
+    pub limit: u32,
+}
+
+/// Looks up and lists the users and groups of the whole cluster.
+#[async_trait]
+pub trait DirectoryPort: Send + Sync + 'static {
+    /// The user of `(realm, subject)` if this node has it cached. Never sends a request.
+    fn known_user(&self, realm: &str, subject: &str) -> Option<UserId>;
+
+    /// Finds or creates the user of `(realm, subject)`. A new user is created in the region of
+    /// this node. Unless the user is cached, this asks the directory.
+    ///
+    /// # Errors
+    /// As [`crate::WritePort::propose`].
+    async fn resolve_user(&self, realm: &str, subject: &str) -> Result<UserId, Fault>;
+
+    /// As [`DirectoryPort::resolve_user`], for a token that was issued at this time, in milliseconds
+    /// since 1970. The default suits a port that erases nobody.
+    ///
+    /// # Errors
+    /// Also `token_expired`, in place of a new user, if the token may be that of an erased one.
+    async fn resolve_token(&self, realm: &str, sub: &str, _ms: u64) -> Result<UserId, Fault> {
+        self.resolve_user(realm, sub).await
+    }
+
+    /// Gives `(realm, subject)` to an existing user, unless it has a user. Returns the user that it
+    /// has afterwards. Without a cluster, this always fails.
+    ///
+    /// # Errors
+    /// As [`crate::WritePort::propose`].
+    async fn link_user(&self, _realm: &str, _subject: &str, _: UserId) -> Result<UserId, Fault> {
+        Err(Code::Unavailable.into())
+    }
+
+    /// The value of the claim with which a token proves that `user` is the user of `(realm,
+    /// subject)`. Call it only with an answer of the directory. `None` without a cluster.
+    fn user_claim(&self, _realm: &str, _subject: &str, _user: UserId) -> Option<String> {
+        None
+    }
+
+    /// The user whom a [claim](DirectoryPort::user_claim) names, if it is valid for `(realm,
+    /// subject)`. Never sends a request.
+    async fn claimed_user(&self, _realm: &str, _subject: &str, _claim: &str) -> Option<UserId> {
+        None
+    }
+
+    /// Finds the user of `(realm, subject)`, and creates none.
+    ///
+    /// # Errors
+    /// When the directory cannot be reached.
+    async fn find_user(&self, realm: &str, subject: &str) -> Result<Option<UserId>, Fault>;
+
+    /// The same without the cache, which can still have an erased user of this subject.
+    ///
+    /// # Errors
+    /// When the directory cannot be reached.
+    async fn find_user_uncached(
+        &self,
+        realm: &str,
+        subject: &str,
+    ) -> Result<Option<UserId>, Fault> {
+        self.find_user(realm, subject).await
+    }
+
+    /// The group that has this key of the application, once it is ready. Without a cluster, this
+    /// always fails.
+    ///
+    /// # Errors
+    /// When the key is not cached, and the directory cannot be reached.
+    async fn group_by_key(&self, _key: &str) -> Result<Option<GroupId>, Fault> {
+        Err(Code::Unavailable.into())
+    }
+
+    /// Proposes this claim to the directory. Without a cluster, this always fails.
+    ///
+    /// # Errors
+    /// As [`crate::WritePort::propose`].
+    async fn claim_group_key(&self, _: ClaimGroupKey) -> Result<Resolved, Fault> {
+        Err(Code::Unavailable.into())
+    }
+
+    /// Lists groups or users, shard by shard. A page may be short or empty although more pages
+    /// follow; `next` is empty after the last one. Without a cluster, this always fails.
+    ///
+    /// # Errors
+    /// When a shard cannot be reached.
+    async fn scan_groups(&self, _: &GroupsWanted) -> Result<ScannedGroups, Fault> {
+        Err(Code::Unavailable.into())
+    }
+
+    /// Reads all accounts, and returns the first ones that a name fits, by `PersonName::fits`.
+    /// Without a cluster, this always fails.
+    ///
+    /// # Errors
+    /// When a shard cannot be reached, or the cluster has too many groups.
+    async fn scan_accounts(&self, _name: &str) -> Result<Vec<UserId>, Fault> {
+        Err(Code::Unavailable.into())
+    }
+
+    /// The groups in which these people are or have been, also those of which their lists have not
+    /// heard yet. Without people: the groups of which anybody's list has not. A shard whose leader has
+    /// an older release adds nothing to the lists. Without a cluster, this always fails.
+    ///
+    /// # Errors
+    /// While any shard does not answer.
+    async fn confirmed_groups(&self, _people: &[UserId]) -> Result<BTreeSet<GroupId>, Fault> {
+        Err(Code::Unavailable.into())
+    }
+}

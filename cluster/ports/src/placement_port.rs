@@ -1,0 +1,45 @@
+//! Where this node is in the cluster, and the state of the meta shard.
+
+use std::sync::Arc;
+
+use async_trait::async_trait;
+use folkmoot_replication::placement::{Placement, Shard};
+use folkmoot_wire::proto::{MetaOutcome, meta_command};
+use folkmoot_wire::{Code, Fault, GroupId, NodeId};
+
+/// The nodes, shards and settings of the cluster.
+#[async_trait]
+pub trait PlacementPort: Send + Sync + 'static {
+    /// The id of this node.
+    fn node(&self) -> NodeId;
+
+    /// The region of this node.
+    fn region(&self) -> String;
+
+    /// The id of the cluster, in hex.
+    fn cluster(&self) -> String;
+
+    /// The nodes and shards of the cluster.
+    fn placement(&self) -> Arc<Placement>;
+
+    /// Whether it is worth calling this node: gossip does not report it as dead.
+    fn is_alive(&self, _: NodeId) -> bool {
+        true
+    }
+
+    /// Waits until the state in the placement has a higher version. Without a cluster, it never has.
+    async fn placement_newer_than(&self, _version: u64) {
+        std::future::pending().await
+    }
+
+    /// The home of the group, as far as this node knows.
+    fn home_of(&self, group: &GroupId) -> Option<Shard>;
+
+    /// Changes the state of the meta shard. Without a cluster, this always fails.
+    ///
+    /// # Errors
+    /// The refusal, or when the meta shard has no leader.
+    async fn change_cluster(&self, _: meta_command::Op) -> Result<MetaOutcome, Fault> {
+        Err(Code::Unavailable.into())
+    }
+}
