@@ -58,9 +58,6 @@ pub struct Removed;
 /// Why a node of a replaced cluster serves nobody.
 pub const REPLACED: &str = "a restored cluster has replaced this one, so no backup would have what is written here: `folkmoot doctor` says what to do";
 
-/// Why a node serves nobody until it has read the backup.
-pub const AWAITS_BACKUP: &str = "this node cannot read the backup, which shows whether a restored cluster has replaced this one while it was down. Repair the backup (`folkmoot backup ls`). If nobody has restored the cluster, `folkmoot backup off` lets it serve without one";
-
 /// How long an answer of the backup proves that no restored cluster has replaced this one.
 const PROOF_MS: u64 = 60_000;
 
@@ -83,7 +80,6 @@ pub struct Node {
     listeners: Vec<Arc<dyn Listener>>,
     removed: CancellationToken,
     replaced: CancellationToken,
-    awaits_backup: AtomicBool,
     is_unconfirmed: Arc<AtomicBool>,
     /// When the backup last showed that this cluster is not replaced.
     confirmed_ms: Arc<AtomicU64>,
@@ -157,7 +153,6 @@ impl Node {
             listeners: parts.listeners,
             removed: CancellationToken::new(),
             replaced: CancellationToken::new(),
-            awaits_backup: AtomicBool::new(false),
             is_unconfirmed: Arc::new(AtomicBool::new(parts.is_unconfirmed)),
             confirmed_ms,
             stop: CancellationToken::new(),
@@ -186,7 +181,6 @@ impl Node {
         match self.removed.is_cancelled() {
             true => vec![Removed.to_string()],
             false if self.is_replaced() => vec![REPLACED.to_owned()],
-            false if self.awaits_backup() => vec![AWAITS_BACKUP.to_owned()],
             false => self.cluster.unready(),
         }
     }
@@ -195,12 +189,6 @@ impl Node {
     #[must_use]
     pub fn is_replaced(&self) -> bool {
         self.replaced.is_cancelled()
-    }
-
-    /// Whether this node may have been replaced, and cannot read the backup that would tell.
-    #[must_use]
-    pub fn awaits_backup(&self) -> bool {
-        self.awaits_backup.load(Ordering::Relaxed)
     }
 
     pub(crate) fn is_unconfirmed(&self) -> bool {
@@ -254,17 +242,6 @@ impl Node {
 
 #[async_trait]
 impl Serving for Node {
-    fn awaits_backup(&self) -> bool {
-        Node::awaits_backup(self)
-    }
-
-    fn set_awaits_backup(&self, awaits: bool) {
-        let awaited = self.awaits_backup.swap(awaits, Ordering::Relaxed);
-        if awaits && !awaited {
-            tracing::warn!(why = AWAITS_BACKUP, "this node serves no users");
-        }
-    }
-
     fn confirm(&self, at_ms: u64) {
         self.confirmed_ms.store(at_ms, Ordering::Relaxed);
     }

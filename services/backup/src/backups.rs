@@ -2,7 +2,6 @@
 //! the kit if it is the first node with the key of the CA. Logs, states, files, the archive and the
 //! cleanup each have a task, so that a large state or file does not delay the logs.
 
-pub mod absence;
 mod archive;
 mod cleanup;
 mod copies;
@@ -11,6 +10,7 @@ mod kept_logs;
 mod last_round;
 mod lease;
 pub mod original;
+pub mod served;
 mod states;
 mod waiting_folders;
 
@@ -42,8 +42,8 @@ use crate::names::Series;
 use crate::repository::Repository;
 use crate::settings::{self, Settings};
 use crate::shard_writer::{Diverged, ShardWriter};
-use absence::Served;
 use file_replicas::Replicas;
+use served::Served;
 
 /// The topic that asks a node for its [`Progress`], with an optional [`Request`].
 pub const PROGRESS: &str = "backup_progress";
@@ -184,10 +184,6 @@ impl Backups {
         questions::serve(cluster, last_round::SAVE_LOGS, move |(): ()| {
             last_round::answer(Weak::clone(&weak))
         });
-        let weak = Arc::downgrade(&backups);
-        questions::serve(cluster, absence::SERVED, move |(): ()| {
-            absence::answer(Weak::clone(&weak))
-        });
         let me = cluster.me();
         questions::serve(cluster, TRY_OUT, move |settings: Settings| {
             try_out(settings, me)
@@ -252,7 +248,7 @@ impl Backups {
 
     /// Writes backups whenever the cluster has a place for them. Runs until it is dropped.
     pub async fn run(self: Arc<Self>) {
-        tokio::join!(self.follow_settings(), self.track_absence());
+        tokio::join!(self.follow_settings(), self.save_served());
     }
 
     async fn follow_settings(&self) {
@@ -262,7 +258,6 @@ impl Backups {
             let work = async {
                 let Some((settings, series)) = &active else {
                     *self.served.lock() = Served::default();
-                    self.node.serving.set_awaits_backup(false);
                     self.node.serving.set_lease(u64::MAX);
                     self.release_logs();
                     return self.remove_deletion_notes().await;

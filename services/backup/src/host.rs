@@ -41,12 +41,6 @@ pub trait Archive: Send + Sync {
 /// own. Times are in milliseconds since 1970.
 #[async_trait]
 pub trait Serving: Send + Sync {
-    /// Whether this node may have been replaced, and cannot read the backup that would tell.
-    fn awaits_backup(&self) -> bool;
-
-    /// Changes what [`awaits_backup`](Self::awaits_backup) returns.
-    fn set_awaits_backup(&self, awaits: bool);
-
     /// Notes that the backup had no newer claim at `at_ms`.
     fn confirm(&self, at_ms: u64);
 

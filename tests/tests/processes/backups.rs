@@ -302,7 +302,7 @@ fn no_time_is_lost_when_a_new_node_takes_the_lead() {
 }
 
 #[test]
-fn a_cluster_that_returns_without_its_backup_waits_for_the_operator() {
+fn a_cluster_that_returns_without_its_backup_serves_unless_it_was_replaced() {
     let mut cluster = Cluster::start(&["eu"], &["--shards=1"]);
     let node = &mut cluster.nodes[0];
     let backup = Backup::begin(node);
@@ -313,17 +313,22 @@ fn a_cluster_that_returns_without_its_backup_waits_for_the_operator() {
     fs::write(&served, r#"{"last_ms": 1}"#).expect("a file");
 
     node.again();
-    until("the refusal", || {
-        let status = node.ask(&["status"]).stdout;
-        (String::from_utf8_lossy(&status).contains("cannot read the backup")).then_some(())
-    });
-    assert!(!node.at.ready());
-    until("the override", || {
-        node.ask(&["backup", "off"]).status.success().then_some(())
-    });
     until("the node", || node.at.ready().then_some(()));
     let runtime = runtime();
-    let _ann = runtime.block_on(connect(node, "ann", Carrier::Quic));
+    let ann = runtime.block_on(connect(node, "ann", Carrier::Quic));
+    runtime.block_on(ann.close());
+    until("the finding", || {
+        let status = node.ask(&["status"]).stdout;
+        (String::from_utf8_lossy(&status).contains("the backup fails")).then_some(())
+    });
+
+    node.kill();
+    fs::write(&served, r#"{"is_replaced": true}"#).expect("a file");
+    node.again();
+    until("the refusal", || {
+        node.log().contains("sends its users away").then_some(())
+    });
+    assert!(!node.at.ready());
 }
 
 #[test]

@@ -12,7 +12,7 @@ use axum::response::{IntoResponse, Response};
 use folkmoot_api::{Application, Failure, LiveSignals, PersonExports, Scope};
 use folkmoot_edge::Edge;
 use folkmoot_node_core::boot::Running;
-use folkmoot_node_core::node::{AWAITS_BACKUP, Node, REPLACED};
+use folkmoot_node_core::node::{Node, REPLACED};
 use folkmoot_ports::call_log::CallLog;
 use folkmoot_ports::streamed::StreamPort;
 use folkmoot_ports::{ClusterPort, MediaService};
@@ -122,9 +122,6 @@ async fn refuse_changes_if_replaced(
     next: Next,
 ) -> Response {
     if request.method() != Method::GET {
-        if node.awaits_backup() {
-            return Failure::from(Fault::new(Code::Unavailable, AWAITS_BACKUP)).into_response();
-        }
         node.edge.leased().await;
         if node.is_replaced() {
             return Failure::from(Fault::new(Code::Unavailable, REPLACED)).into_response();

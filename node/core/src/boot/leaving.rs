@@ -28,7 +28,7 @@ const DATA: [&str; 16] = [
     super::shared_config::BUCKET_FILE,
     "media.keys",
     "meta.first",
-    folkmoot_backup::backups::absence::FILE,
+    folkmoot_backup::backups::served::FILE,
     folkmoot_backup::folder_copies::FILE,
     super::cluster_ca::PROGRESS_FILE,
     "node.crt",

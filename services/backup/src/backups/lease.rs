@@ -4,7 +4,6 @@
 use std::pin::pin;
 use std::time::Duration;
 
-use folkmoot_cluster::environment::{Clock, SystemClock};
 use folkmoot_ports::ClockPort;
 use futures_util::future::join_all;
 use tokio::sync::OnceCell;
@@ -18,7 +17,6 @@ use crate::settings::{Settings, live_since_ms};
 /// Time between two looks, of one request each. With [`LOOK_WAIT`], it is shorter than the lease.
 const LOOK_EVERY: Duration = Duration::from_secs(5);
 /// After this time without an answer, the node serves anyway: a broken bucket must not stop the chat.
-/// The exception is a cluster that returns after an [absence](super::absence).
 const LOOK_WAIT: Duration = Duration::from_secs(3);
 /// Time for a node to learn that its cluster has moved the backup or gone live itself.
 const CATCH_UP: Duration = Duration::from_secs(2);
@@ -32,23 +30,28 @@ impl Backups {
         let own_ms = || live_since_ms(node.cluster.view.placement().state());
         let now_ms = || node.cluster.cluster_port.wall_ms();
         let look = || async move {
-            let (began_ms, uptime) = (now_ms(), SystemClock.uptime());
-            let repository = opened.get_or_try_init(|| settings.open()).await.ok()?;
-            // The rounds report failures.
-            let found_ms = claimed_ms(repository).await.ok()?;
+            let (began_ms, was_replaced) = (now_ms(), self.served.lock().is_replaced);
+            let read = async {
+                let repository = opened.get_or_try_init(|| settings.open()).await.ok()?;
+                // The rounds report failures.
+                claimed_ms(repository).await.ok()
+            };
+            let found_ms = match was_replaced {
+                // Only an answer of the backup undoes a replacement from before the restart.
+                true => (timeout(LOOK_WAIT, read).await.ok().flatten()).unwrap_or(u64::MAX),
+                false => read.await?,
+            };
             if found_ms > own_ms() {
                 return Some(found_ms);
             }
-            self.served.lock().confirm(began_ms, uptime);
+            self.served.lock().is_replaced = false;
             node.serving.confirm(began_ms);
             None
         };
         let mut has_served = false;
         let found_ms = loop {
             let set_lease = |end_ms: u64| {
-                let uptime = SystemClock.uptime();
-                let is_refused = end_ms > 0 && !self.served.lock().renew(end_ms - LEASE_MS, uptime);
-                node.serving.set_awaits_backup(is_refused);
+                let is_refused = end_ms > 0 && !self.served.lock().renew(end_ms - LEASE_MS);
                 let end_ms = if is_refused { 0 } else { end_ms };
                 has_served |= end_ms > 0;
                 node.serving.set_lease(end_ms);
@@ -60,7 +63,7 @@ impl Backups {
                 break found_ms;
             }
         };
-        self.served.lock().replace();
+        self.served.lock().is_replaced = true;
         node.serving.give_way_to_restored();
         tracing::error!(
             "a restored cluster has replaced this one, so this node sends its users away"
