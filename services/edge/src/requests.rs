@@ -51,18 +51,3 @@ mod streamed;
 pub(crate) mod table;
 mod threads;
 mod watching;
-
-use folkmoot_wire::proto::{Ok as Done, Outcome, outcome, server_frame};
-use folkmoot_wire::{Code, Fault};
-
-/// The answer to a request that changes rows and makes no entry.
-pub(crate) fn ok_or_refusal(outcome: Outcome) -> Result<server_frame::Body, Fault> {
-    match outcome.result {
-        Some(outcome::Result::Rejected(rejected)) => {
-            let code = Code::from_u32(rejected.code).unwrap_or(Code::Internal);
-            let fault = Fault::new(code, rejected.detail);
-            Err(fault.retry_after(rejected.retry_after_ms))
-        }
-        _ => Ok(server_frame::Body::Ok(Done {})),
-    }
-}

@@ -19,8 +19,9 @@ use folkmoot_actions::access::SessionClaim;
 use folkmoot_actions::watching::Visitor;
 use folkmoot_crdt::hlc::Hlc;
 use folkmoot_transport::{Carrier, Connection};
-use folkmoot_wire::proto::{Hello, Place};
-use folkmoot_wire::{Code, DeviceId, Fault, UserId, limits, version};
+use folkmoot_wire::proto::server_frame::Body;
+use folkmoot_wire::proto::{Hello, Ok as Done, Outcome, Place, command, outcome};
+use folkmoot_wire::{Code, DeviceId, Fault, GroupId, UserId, limits, version};
 use tokio::sync::Semaphore;
 use tokio::time::Instant;
 use tokio_util::sync::CancellationToken;
@@ -242,4 +243,33 @@ impl Session {
     pub(crate) fn retry_within(&self, spread: Duration, code: Code) -> Fault {
         self.core.retry_within(spread, code)
     }
+
+    /// Proposes a command that changes rows and makes no entry, and returns the reply to its request.
+    pub(crate) async fn change(&self, group: GroupId, op: command::Op) -> Result<Body, Fault> {
+        let outcome = self.core.cluster_port.propose(group, op).await?;
+        refuse_rejected(outcome).map(|_| Body::Ok(Done {}))
+    }
+
+    /// As [`Session::change`], in the self group. That is created a moment after its user, so the
+    /// client has to try again while it is missing.
+    pub(crate) async fn change_own(&self, op: command::Op) -> Result<Body, Fault> {
+        match self.change(self.user.self_group(), op).await {
+            Err(fault) if fault.code == Code::NotFound => Err(not_yet()),
+            answer => answer,
+        }
+    }
+}
+
+/// Tells the client to repeat its request in a moment.
+pub(crate) fn not_yet() -> Fault {
+    Fault::from(Code::Unavailable).retry_after(limits::BUSY_RETRY_MS)
+}
+
+/// Turns the refusal of a command into an error.
+pub(crate) fn refuse_rejected(outcome: Outcome) -> Result<Outcome, Fault> {
+    let Some(outcome::Result::Rejected(rejected)) = outcome.result else {
+        return Ok(outcome);
+    };
+    let code = Code::from_u32(rejected.code).unwrap_or(Code::Internal);
+    Err(Fault::new(code, rejected.detail).retry_after(rejected.retry_after_ms))
 }

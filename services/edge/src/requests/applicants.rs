@@ -7,7 +7,6 @@ use folkmoot_wire::proto::{Role, command, server_frame};
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Fault, GroupId, UserId};
 
-use super::ok_or_refusal;
 use crate::session::Session;
 use crate::session::send_queue::reply_to;
 
@@ -48,7 +47,7 @@ pub(super) async fn accept(
     // Last: a user whom the group has refused must not become a colleague.
     if waits {
         let op = kinds::change(cluster_port, user, Some(String::new()), None)?;
-        ok_or_refusal(cluster_port.propose(own, op).await?)?;
+        session.change(own, op).await?;
     }
     Ok(sent)
 }

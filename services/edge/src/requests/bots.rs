@@ -11,7 +11,6 @@ use folkmoot_wire::{Fault, limits};
 
 use super::arguments::{group_id, invalid};
 use super::contacts::text_line;
-use super::ok_or_refusal;
 use crate::session::Session;
 
 pub(super) async fn get(session: &Session, request: &GetBots) -> Result<server_frame::Body, Fault> {
@@ -48,12 +47,11 @@ pub(super) async fn create_webhook(
         created_ms: session.core.cluster_port.wall_ms(),
         ..IncomingWebhook::default()
     };
-    let change = ChangeBots {
+    let change = command::Op::ChangeBots(ChangeBots {
         user: session.user.to_bytes(),
         change: Some(Change::AddWebhook(new)),
-    };
-    let change = command::Op::ChangeBots(change);
-    ok_or_refusal(session.core.cluster_port.propose(group, change).await?)?;
+    });
+    session.change(group, change).await?;
     let path = webhook_path(group, &request.secret);
     Ok(server_frame::Body::NewWebhook(NewWebhook { path }))
 }
@@ -67,5 +65,5 @@ pub(super) async fn revoke_webhook(
         user: session.user.to_bytes(),
         change: Some(Change::RevokeWebhook(request.hash)),
     });
-    ok_or_refusal(session.core.cluster_port.propose(group, change).await?)
+    session.change(group, change).await
 }

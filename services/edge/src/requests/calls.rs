@@ -26,7 +26,6 @@ use prost::Message;
 use tokio::time::{Instant, sleep, timeout};
 
 use super::arguments::{check_count, group_id, invalid, too_many, user_id};
-use super::ok_or_refusal;
 use super::send::{check_id, new_append};
 use crate::calls::Calls;
 use crate::session::Session;
@@ -166,12 +165,7 @@ async fn forwarder_of(session: &Session, call: CallId) -> Result<NodeId, Fault> 
 }
 
 async fn propose(session: &Session, call: CallId, change: Change) -> Result<Body, Fault> {
-    let cluster_port = &session.core.cluster_port;
-    ok_or_refusal(
-        cluster_port
-            .propose(call.group, call.change(change))
-            .await?,
-    )
+    session.change(call.group, call.change(change)).await
 }
 
 fn answer_of(session: &Session, answer: AnswerCall) -> Change {

@@ -19,7 +19,6 @@ use tokio::time::{Instant, sleep};
 
 use super::arguments::{invalid, user_id};
 use super::create::exists;
-use super::ok_or_refusal;
 use super::people::person;
 use crate::fanout::contact;
 use crate::session::Session;
@@ -71,13 +70,7 @@ pub(super) async fn update(
         blocked: request.blocked,
         decline: request.decline,
     });
-    match cluster_port.propose(own, set).await.and_then(ok_or_refusal) {
-        // The self group is created a moment after its user.
-        Err(fault) if fault.code == Code::NotFound => {
-            return Err(Fault::from(Code::Unavailable).retry_after(limits::BUSY_RETRY_MS));
-        }
-        answer => drop(answer?),
-    }
+    session.change_own(set).await?;
     let now = cluster_port.row_at_home(own, RowKey::Contact(user)).await?;
     let now = now.and_then(value).unwrap_or_default();
     Ok(server_frame::Body::Contacts(Contacts {

@@ -17,9 +17,9 @@ use tokio::time::{Instant, sleep};
 use super::arguments::{invalid, too_many, user_id};
 use super::send::{check_id, new_append};
 use crate::overload::newcomer::Newcomer;
-use crate::session::Session;
 use crate::session::additions::unwanted;
 use crate::session::rights::no_such_user;
+use crate::session::{Session, refuse_rejected};
 
 /// Pauses before a missing user is looked up again.
 const NEW_USER: [Duration; 3] = [
@@ -148,17 +148,13 @@ fn group_id_from(home: RegionId, bytes: &[u8; 32], is_encrypted: bool) -> GroupI
 }
 
 fn created(group: GroupId, outcome: Outcome) -> Result<server_frame::Body, Fault> {
-    match outcome.result {
+    match refuse_rejected(outcome)?.result {
         Some(outcome::Result::Committed(committed)) => {
             Ok(server_frame::Body::GroupCreated(GroupCreated {
                 group: group.to_bytes(),
                 seq: committed.seq,
             }))
         }
-        Some(outcome::Result::Rejected(rejected)) => Err(Fault::new(
-            Code::from_u32(rejected.code).unwrap_or(Code::Internal),
-            rejected.detail,
-        )),
         _ => Err(Fault::new(Code::Internal, "unexpected outcome")),
     }
 }

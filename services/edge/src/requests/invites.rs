@@ -22,7 +22,6 @@ use super::applicants::{accept, is_admin, is_invited};
 use super::arguments::{group_id, invalid, user_id};
 use super::contacts::{text, text_line};
 use super::create::exists;
-use super::ok_or_refusal;
 use super::send::new_append;
 use crate::session::Session;
 use crate::session::rights::no_such_user;
@@ -87,7 +86,7 @@ pub(super) async fn join(session: &Session, request: JoinBy) -> Result<server_fr
             name: nick,
             reason,
         });
-        ok_or_refusal(session.core.cluster_port.propose(group, ask).await?)?;
+        session.change(group, ask).await?;
     } else if !found.member {
         let pass = request.secret;
         seq = add(session, group, nick, |append| Append { pass, ..append }).await?;
@@ -209,7 +208,7 @@ pub(super) async fn change(
         invite: Some(invite.clone()),
         withdrawn: request.withdraw,
     });
-    ok_or_refusal(cluster_port.propose(group, set).await?)?;
+    session.change(group, set).await?;
     Ok(server_frame::Body::Invites(Invites {
         invites: if request.withdraw {
             Vec::new()
@@ -323,7 +322,7 @@ pub(super) async fn answer(
             by: session.user.to_bytes(),
             user: request.user,
         });
-        return ok_or_refusal(cluster_port.propose(group, turn).await?);
+        return session.change(group, turn).await;
     }
     if !is_admin(session, group).await? {
         return Err(Fault::new(Code::Forbidden, "only admins answer applicants"));

@@ -20,10 +20,9 @@ use tokio::time::{Instant, sleep, timeout};
 
 use super::arguments::{check_count, group_id, invalid, user_id};
 use super::contacts::followed;
-use super::ok_or_refusal;
 use super::send::{check_id, new_append};
-use crate::session::Session;
 use crate::session::send_queue::reply_to;
+use crate::session::{Session, not_yet};
 
 /// Users whose devices are read at the same time.
 const AT_ONCE: usize = 16;
@@ -32,10 +31,6 @@ const HOME_WAIT: Duration = Duration::from_secs(4);
 
 /// The pauses while a change is on its way to a list or a copy, in milliseconds.
 const PAUSES_MS: [u64; 9] = [5, 10, 20, 40, 80, 160, 320, 640, 1_280];
-
-fn not_yet() -> Fault {
-    Fault::from(Code::Unavailable).retry_after(limits::BUSY_RETRY_MS)
-}
 
 async fn wait_until<F>(look: impl Fn() -> F) -> Result<(), Fault>
 where
@@ -125,7 +120,7 @@ pub(super) async fn give_up_leaves(
         user: session.user.to_bytes(),
         number: request.number,
     });
-    ok_or_refusal(session.core.cluster_port.propose(group, op).await?)
+    session.change(group, op).await
 }
 
 pub(super) async fn get_group_keys(
@@ -219,21 +214,12 @@ pub(super) async fn set_devices(session: &Session, request: SetDevices) -> Resul
         devices.signed.clone(),
         request.own_keys.clone(),
     );
-    let port = &*session.core.cluster_port;
     let op = command::Op::ChangeDevices(ChangeDevices {
         set: Some(request),
         device: session.device.0,
         session: session.recipient.account_session.map_or(0, |own| own.id),
     });
-    match port
-        .propose(session.user.self_group(), op)
-        .await
-        .and_then(ok_or_refusal)
-    {
-        // The self group is created a moment after its user.
-        Err(fault) if fault.code == Code::NotFound => return Err(not_yet()),
-        answer => drop(answer?),
-    }
+    session.change_own(op).await?;
     let stored = current_own_keys(session).await?;
     // A voter that is behind has the earlier rows. The device would take them for a restored backup.
     let is_current = stored.devices.as_ref().is_some_and(|value| {

@@ -18,7 +18,7 @@ use tokio::time::{Instant, sleep};
 use super::arguments::group_id;
 use super::create::{create, home, random_group_id};
 use super::invites;
-use crate::session::Session;
+use crate::session::{Session, not_yet};
 
 /// Pauses before a user tries again to join. The link is created a moment after the group.
 const LINK: [Duration; 4] = [
@@ -124,7 +124,7 @@ async fn join(session: &Session, door: &Door) -> Result<(), Fault> {
             joined => return joined.map(|_| ()),
         }
     }
-    Err(Fault::from(Code::Unavailable).retry_after(limits::BUSY_RETRY_MS))
+    Err(not_yet())
 }
 
 async fn visit(

@@ -9,7 +9,6 @@ use folkmoot_wire::row::{RowKey, RowKind};
 use folkmoot_wire::{Code, Fault, GroupId, limits};
 
 use super::arguments::group_id;
-use super::ok_or_refusal;
 use crate::fanout::note_state;
 use crate::session::Session;
 
@@ -65,8 +64,7 @@ fn is_hidden(row: Option<&Row>, member: &MemberAuthority) -> bool {
 async fn restart(session: &Session, group: GroupId, id: u64) -> Result<(), Fault> {
     let user = session.user.to_bytes();
     let op = command::Op::RestartNote(RestartNote { user, id });
-    let outcome = session.core.cluster_port.propose(group, op).await;
-    outcome.and_then(ok_or_refusal).map(drop)
+    session.change(group, op).await.map(drop)
 }
 
 async fn versions(session: &Session, group: GroupId, id: u64) -> Result<Vec<NoteVersion>, Fault> {
@@ -104,7 +102,7 @@ pub(super) async fn write(
         user: session.user.to_bytes(),
         write: Some(request),
     });
-    ok_or_refusal(session.core.cluster_port.propose(group, op).await?)
+    session.change(group, op).await
 }
 
 pub(super) async fn delete(
@@ -117,5 +115,5 @@ pub(super) async fn delete(
         id: request.id,
         hold_check: None,
     });
-    ok_or_refusal(session.core.cluster_port.propose(group, op).await?)
+    session.change(group, op).await
 }

@@ -13,10 +13,9 @@ use folkmoot_wire::{Code, Fault, limits};
 use prost::Message;
 
 use super::arguments::{group_id, invalid};
-use super::ok_or_refusal;
 use super::send::{check_id, new_append};
-use crate::session::Session;
 use crate::session::send_queue::reply_to;
+use crate::session::{Session, refuse_rejected};
 
 /// Reserves the money, and then sends the message.
 pub(super) async fn send(
@@ -139,9 +138,9 @@ pub(super) async fn take(
         subject: session.subject.clone(),
     });
     let outcome = session.core.cluster_port.propose(group, op).await?;
-    match outcome.result {
+    match refuse_rejected(outcome)?.result {
         Some(outcome::Result::Taken(taken)) => Ok(server_frame::Body::Taken(taken)),
-        _ => ok_or_refusal(outcome).and(Err(Code::Internal.into())),
+        _ => Err(Code::Internal.into()),
     }
 }
 

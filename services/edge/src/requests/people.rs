@@ -24,7 +24,6 @@ use tokio::time::{Instant, sleep};
 use super::arguments::{invalid, too_many, user_id};
 use super::blocks::shown_status;
 use super::files::check_form;
-use super::ok_or_refusal;
 use crate::session::Session;
 use crate::session::files::FileUse;
 
@@ -227,7 +226,7 @@ pub(super) async fn set_card(
         friends_only: request.friends_only.unwrap_or(held.friends_only),
         ..PersonValue::default()
     };
-    unavailable_for_new_user(store_person(session, card, false).await)
+    store_person(session, card, false).await
 }
 
 pub(super) async fn update_details(
@@ -242,12 +241,7 @@ pub(super) async fn update_details(
         check_quiet_time(&quiet_time)?;
         let quiet_time = Some(quiet_time);
         let op = command::Op::SetQuietTime(SetQuietTime { hlc, quiet_time });
-        unavailable_for_new_user(
-            cluster_port
-                .propose(self_group, op)
-                .await
-                .and_then(ok_or_refusal),
-        )?;
+        session.change_own(op).await?;
     }
     let picture = match request.picture {
         None => None,
@@ -271,8 +265,7 @@ pub(super) async fn update_details(
         data: None,
         hides_receipts: request.hides_receipts,
     });
-    let outcome = cluster_port.propose(self_group, op).await;
-    let answer = unavailable_for_new_user(outcome.and_then(ok_or_refusal))?;
+    let answer = session.change_own(op).await?;
     if let Some(hides) = request.hides_receipts {
         // The row can reach this node after the next request of the session.
         session
@@ -296,16 +289,6 @@ fn check_quiet_time(time: &QuietTime) -> Result<(), Fault> {
     Ok(())
 }
 
-fn unavailable_for_new_user<T>(answer: Result<T, Fault>) -> Result<T, Fault> {
-    match answer {
-        // The self group is created a moment after its user.
-        Err(fault) if fault.code == Code::NotFound => {
-            Err(Fault::from(Code::Unavailable).retry_after(limits::BUSY_RETRY_MS))
-        }
-        answer => answer,
-    }
-}
-
 async fn store_person(
     session: &Session,
     person: PersonValue,
@@ -321,7 +304,7 @@ async fn store_person(
         }),
         by_token,
     });
-    let answer = ok_or_refusal(cluster_port.propose(session.user.self_group(), op).await?)?;
+    let answer = session.change_own(op).await?;
     session.core.faces.expire(session.user);
     *session.recipient.name.lock() = name;
     Ok(answer)
@@ -339,8 +322,7 @@ pub(crate) async fn store_sub(session: &Session) {
         let Ok(op) = commands::set_sub(&session.subject) else {
             return;
         };
-        let outcome = cluster_port.propose(session.user.self_group(), op).await;
-        match outcome.and_then(ok_or_refusal) {
+        match session.change(session.user.self_group(), op).await {
             // The self group is created a moment after its user. A leader of the last release
             // serves a new shard before it has raised the apply version.
             Err(fault) if [Code::NotFound, Code::UnknownRequest].contains(&fault.code) => {}
@@ -373,9 +355,8 @@ pub(crate) async fn learn_name(session: &Arc<Session>) {
                     ..held.unwrap_or_default()
                 };
                 // For the same reasons as in `store_sub`.
-                let later = [Code::NotFound, Code::UnknownRequest];
                 match store_person(session, named, true).await {
-                    Err(fault) if fault.code.temporary() || later.contains(&fault.code) => {}
+                    Err(fault) if fault.code.temporary() || fault.code == Code::UnknownRequest => {}
                     _ => return,
                 }
             }

@@ -7,7 +7,6 @@ use folkmoot_wire::text::check_length;
 use folkmoot_wire::{Code, Fault, limits};
 
 use super::arguments::{group_id, invalid};
-use super::ok_or_refusal;
 use crate::session::Session;
 
 /// Checks the form of a poll in an entry of this kind.
@@ -58,14 +57,13 @@ pub(super) async fn vote(session: &Session, request: VoteIn) -> Result<server_fr
         let detail = format!("choices: {}, at most {most}", request.choices.len());
         return Err(Fault::new(Code::TooLarge, detail));
     }
-    let cluster_port = &session.core.cluster_port;
     let op = command::Op::Vote(Vote {
         user: session.user.to_bytes(),
         seq: request.seq,
         choices: request.choices,
-        hlc: cluster_port.stamp()?.as_u64(),
+        hlc: session.core.cluster_port.stamp()?.as_u64(),
     });
-    ok_or_refusal(cluster_port.propose(group, op).await?)
+    session.change(group, op).await
 }
 
 pub(super) async fn end(session: &Session, request: &EndPoll) -> Result<server_frame::Body, Fault> {
@@ -75,5 +73,5 @@ pub(super) async fn end(session: &Session, request: &EndPoll) -> Result<server_f
         seq: request.seq,
         ..ClosePoll::default()
     });
-    ok_or_refusal(session.core.cluster_port.propose(group, op).await?)
+    session.change(group, op).await
 }

@@ -20,7 +20,6 @@ use tokio::time::Instant;
 use super::arguments::{group_id, invalid, user_id};
 use super::contacts::{followed, since_before};
 use super::history::history;
-use super::ok_or_refusal;
 use crate::fanout::own_state;
 use crate::session::Session;
 
@@ -79,13 +78,7 @@ pub(super) async fn update(
         marked_unread: request.marked_unread,
         unread_from: request.unread_from,
     });
-    match cluster_port.propose(own, set).await.and_then(ok_or_refusal) {
-        // The self group is created a moment after its user.
-        Err(fault) if fault.code == Code::NotFound => {
-            return Err(Fault::from(Code::Unavailable).retry_after(limits::BUSY_RETRY_MS));
-        }
-        answer => drop(answer?),
-    }
+    session.change_own(set).await?;
     if request.clear_to > 0 {
         Box::pin(read_cleared(
             session,
@@ -127,7 +120,7 @@ async fn read_cleared(
             read: seq,
             ..SetThread::default()
         });
-        ok_or_refusal(core.cluster_port.propose(group, mark).await?)?;
+        session.change(group, mark).await?;
         core.own_state_changed(user, group, None);
     }
     Ok(())
@@ -228,7 +221,7 @@ pub(super) async fn tell(
         text: text.to_owned(),
         ..Tell::default()
     });
-    ok_or_refusal(session.core.cluster_port.propose(group, tell).await?)
+    session.change(group, tell).await
 }
 
 /// Reads a page of what the user keeps about groups. Also returns whether there is more.

@@ -9,7 +9,6 @@ use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, Fault};
 
 use super::arguments::{group_id, invalid};
-use super::ok_or_refusal;
 use crate::session::Session;
 
 pub(super) async fn get_profile(
@@ -59,7 +58,7 @@ pub(super) async fn update_self(
             self_: Some(own),
         }],
     });
-    let changed = ok_or_refusal(cluster_port.propose(group, op).await?)?;
+    let changed = session.change(group, op).await?;
     (session.core).own_state_changed(session.user, group, None);
     Ok(changed)
 }

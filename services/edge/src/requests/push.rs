@@ -4,9 +4,8 @@ use std::sync::Arc;
 
 use folkmoot_ports::push::PushService;
 use folkmoot_wire::proto::{ChangePush, SetPush, command, server_frame};
-use folkmoot_wire::{Code, Fault, limits};
+use folkmoot_wire::{Code, Fault};
 
-use super::ok_or_refusal;
 use crate::auth::creator_of;
 use crate::session::Session;
 
@@ -44,18 +43,5 @@ pub(super) async fn set(session: &Session, request: SetPush) -> Result<server_fr
         waiting_since_ms: None,
         creator: creator_of(&session.token_creator)?.map(Box::new),
     });
-    let own = session.user.self_group();
-    match session
-        .core
-        .cluster_port
-        .propose(own, change)
-        .await
-        .and_then(ok_or_refusal)
-    {
-        // The self group is created a moment after its user.
-        Err(fault) if fault.code == Code::NotFound => {
-            Err(Fault::from(Code::Unavailable).retry_after(limits::BUSY_RETRY_MS))
-        }
-        answer => answer,
-    }
+    session.change_own(change).await
 }

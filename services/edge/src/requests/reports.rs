@@ -16,7 +16,6 @@ use folkmoot_wire::{Code, Fault, GroupId};
 use futures_util::stream::{FuturesUnordered, StreamExt};
 
 use super::arguments::{check_count, group_id, invalid, too_many, user_id};
-use super::ok_or_refusal;
 use crate::session::Session;
 
 pub(super) async fn report(
@@ -175,7 +174,7 @@ pub(super) async fn answer(
     }
     let id = request.id;
     let op = command::Op::MarkNotice(MarkNotice { id, answered });
-    ok_or_refusal(cluster_port.propose(session.user.self_group(), op).await?)
+    session.change(session.user.self_group(), op).await
 }
 
 async fn find_notice(session: &Session, id: &Bytes) -> Result<Option<CaseNotice>, Fault> {

@@ -15,7 +15,7 @@ use futures_util::stream::{self, StreamExt, TryStreamExt};
 use ring::aead::NONCE_LEN;
 
 use super::arguments::{group_id, invalid, user_id};
-use super::{encrypted, ok_or_refusal, stickers};
+use super::{encrypted, stickers};
 use crate::fanout::{message_reactions, own_reactions};
 use crate::page_tokens::PageTokenKey;
 use crate::session::Session;
@@ -38,17 +38,16 @@ pub(super) async fn react(
     {
         check_reaction(&emoji)?;
     }
-    let cluster_port = &session.core.cluster_port;
     let op = command::Op::React(React {
         user: session.user.to_bytes(),
         seq: request.seq,
         reaction: Some(Reaction {
             emoji,
-            hlc: cluster_port.stamp()?.as_u64(),
+            hlc: session.core.cluster_port.stamp()?.as_u64(),
             removed: request.remove,
         }),
     });
-    ok_or_refusal(cluster_port.propose(group, op).await?)
+    session.change(group, op).await
 }
 
 pub(super) async fn get_responses(

@@ -11,7 +11,6 @@ use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{ClientMsgId, Fault, GroupId};
 
 use super::arguments::{group_id, invalid};
-use super::ok_or_refusal;
 use super::send::{checked, new_append};
 use crate::session::Session;
 use crate::session::files::FileUse;
@@ -52,7 +51,7 @@ pub(super) async fn add(session: &Session, request: Schedule) -> Result<server_f
         user: session.user.to_bytes(),
         message: Some(message),
     });
-    ok_or_refusal(session.core.cluster_port.propose(group, op).await?)
+    session.change(group, op).await
 }
 
 pub(super) async fn edit(
@@ -65,7 +64,7 @@ pub(super) async fn edit(
         user: session.user.to_bytes(),
         message: Some(message),
     });
-    ok_or_refusal(session.core.cluster_port.propose(group, op).await?)
+    session.change(group, op).await
 }
 
 /// Applies the word lists and the check now, because the home posts the message without an edge.
@@ -138,5 +137,5 @@ pub(super) async fn reschedule(
         id: request.id,
         at_ms: request.at_ms,
     });
-    ok_or_refusal(session.core.cluster_port.propose(group, op).await?)
+    session.change(group, op).await
 }

@@ -7,7 +7,6 @@ use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Fault, GroupId, limits, stickers};
 
 use super::arguments::{group_id, invalid};
-use super::ok_or_refusal;
 use crate::session::Session;
 use crate::session::files::FileUse;
 
@@ -62,7 +61,7 @@ async fn set(
         removed,
         hold_check: None,
     });
-    ok_or_refusal(session.core.cluster_port.propose(group, op).await?)
+    session.change(group, op).await
 }
 
 /// Whether a reaction is `:name:` of an emoji of the group.

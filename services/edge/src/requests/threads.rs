@@ -8,7 +8,6 @@ use prost::Message;
 
 use super::arguments::{group_id, invalid};
 use super::groups::newest;
-use super::ok_or_refusal;
 use super::private::hidden_in_groups;
 use crate::session::Session;
 
@@ -20,15 +19,14 @@ pub(super) async fn mark(
     if request.root == 0 && request.follow.is_some() {
         return Err(invalid("root: following needs one thread"));
     }
-    let cluster_port = &session.core.cluster_port;
     let op = command::Op::SetThread(SetThread {
         user: session.user.to_bytes(),
         root: request.root,
         read: request.read,
         follow: request.follow,
-        hlc: cluster_port.stamp()?.as_u64(),
+        hlc: session.core.cluster_port.stamp()?.as_u64(),
     });
-    let answer = ok_or_refusal(cluster_port.propose(group, op).await?)?;
+    let answer = session.change(group, op).await?;
     // Edges that do not follow the group do not get the changed row.
     session.core.own_state_changed(session.user, group, None);
     Ok(answer)
