@@ -10,6 +10,7 @@ pub mod follow;
 pub mod health;
 pub mod join;
 pub mod leader;
+pub mod lookup;
 pub mod meetings;
 mod opaque;
 pub mod peers;

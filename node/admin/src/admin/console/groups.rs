@@ -239,7 +239,7 @@ pub(in crate::admin) async fn set_owner(
                 body: body.encode_to_vec().into(),
                 ..Append::default()
             };
-            act(&lookup, group, join).await?;
+            lookup.append_as_operator(group, join).await?;
         }
     }
     let role = Role::Owner as u32;
@@ -249,7 +249,7 @@ pub(in crate::admin) async fn set_owner(
         body: RoleBody { role }.encode_to_vec().into(),
         ..Append::default()
     };
-    act(&lookup, group, append).await?;
+    lookup.append_as_operator(group, append).await?;
     Ok(Json(GroupOwner {
         group: group.to_string(),
         owner: user.to_string(),
@@ -271,7 +271,7 @@ pub(in crate::admin) async fn dissolve(
 
 /// Dissolves a group, and takes it away from its members. It can be repeated after a failure.
 pub(super) async fn take_down(lookup: &Lookup<'_>, group: GroupId) -> Result<(), Fault> {
-    match act(lookup, group, commands::dissolve()).await {
+    match lookup.append_as_operator(group, commands::dissolve()).await {
         Err(fault) if fault.code == Code::Dissolved => {}
         dissolved => dissolved?,
     }
@@ -298,12 +298,6 @@ pub(in crate::admin) async fn freeze(
     let op = command::Op::Freeze(Freeze { frozen, hlc });
     lookup.change(group, op).await?;
     Ok(Json(GroupFreeze { frozen }))
-}
-
-/// Appends an entry with the rights of an application, which are those of an owner.
-pub(super) async fn act(lookup: &Lookup<'_>, group: GroupId, append: Append) -> Result<(), Fault> {
-    let op = team::as_application(&*lookup.cluster.cluster_port, team::OPERATOR, append)?;
-    lookup.change(group, op).await
 }
 
 #[cfg(test)]

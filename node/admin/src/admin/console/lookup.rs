@@ -1,65 +1,52 @@
 //! Reads for one answer of the console. No read waits long, and the answer names what is missing.
 
 use std::collections::BTreeSet;
+use std::ops::Deref;
 use std::sync::Arc;
-use std::time::Duration;
 
 use bytes::Bytes;
 use folkmoot_actions::people::{Asker, find_person};
-use folkmoot_cluster::Cluster;
+use folkmoot_cluster::lookup::GroupLookup;
 use folkmoot_cluster::questions::{self, WAIT};
 use folkmoot_node_core::boot::Running;
 use folkmoot_ops::api::common::{GroupName, NodeName, Unreached};
-use folkmoot_ports::{ReadPort, WritePort};
-use folkmoot_replication::placement::{Placement, Shard};
-use folkmoot_wire::proto::{GroupValue, command, row};
-use folkmoot_wire::row::RowKey;
-use folkmoot_wire::{Code, Fault, GroupId, NodeId, RegionId, UserId};
+use folkmoot_replication::placement::Shard;
+use folkmoot_wire::proto::GroupValue;
+use folkmoot_wire::{Code, Fault, GroupId, NodeId, UserId};
 use futures_util::stream::{FuturesUnordered, StreamExt};
 use parking_lot::Mutex;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
-use tokio::time::timeout;
 
 use crate::admin::nodes;
 use crate::admin::state::Admin;
 use crate::report::answers::Wanted;
 use crate::survey::Survey;
 
-/// How long to wait for a region that has already missed a read of this answer. A local copy needs
-/// no longer.
-const WAIT_AGAIN: Duration = Duration::from_millis(100);
-
 pub(super) struct Lookup<'a> {
+    groups: GroupLookup<'a>,
     running: &'a Running,
-    pub cluster: &'a Cluster,
     /// The realm of the application's users.
     realm: &'a str,
-    pub placement: Arc<Placement>,
-    silent_homes: Mutex<BTreeSet<RegionId>>,
     silent_nodes: Mutex<BTreeSet<NodeId>>,
+}
+
+impl<'a> Deref for Lookup<'a> {
+    type Target = GroupLookup<'a>;
+
+    fn deref(&self) -> &Self::Target {
+        &self.groups
+    }
 }
 
 impl<'a> Lookup<'a> {
     pub(super) fn new(admin: &'a Admin) -> Self {
-        let cluster = &admin.running.node.cluster;
         Self {
+            groups: GroupLookup::new(&admin.running.node.cluster),
             running: &admin.running,
-            cluster,
             realm: &admin.running.issuer,
-            placement: cluster.view.placement(),
-            silent_homes: Mutex::default(),
             silent_nodes: Mutex::default(),
         }
-    }
-
-    pub(super) fn region_name(&self, region: RegionId) -> &str {
-        self.placement.region_name(region).unwrap_or_default()
-    }
-
-    pub(super) fn home_region(&self, group: &GroupId) -> RegionId {
-        let home = self.cluster.view.home_in(group, &self.placement);
-        home.map_or(group.region(), |home| home.region)
     }
 
     pub(super) fn missed_node(&self, node: NodeId) {
@@ -77,74 +64,6 @@ impl<'a> Lookup<'a> {
         survey
     }
 
-    /// Waits for a read in a shard of this region.
-    pub(super) async fn in_region<T>(
-        &self,
-        region: RegionId,
-        read: impl Future<Output = Result<T, Fault>>,
-    ) -> Result<T, Fault> {
-        let has_missed = self.silent_homes.lock().contains(&region);
-        match timeout(if has_missed { WAIT_AGAIN } else { WAIT }, read).await {
-            Ok(Ok(value)) => return Ok(value),
-            Ok(Err(fault)) if !fault.code.temporary() => return Err(fault),
-            _ => {}
-        }
-        self.silent_homes.lock().insert(region);
-        let name = self.region_name(region);
-        let detail = format!("this is at home in region {name}, which does not answer");
-        Err(Fault::new(Code::Unavailable, detail))
-    }
-
-    /// Waits for a read in a group.
-    pub(super) async fn in_group<T>(
-        &self,
-        group: GroupId,
-        read: impl Future<Output = Result<T, Fault>>,
-    ) -> Result<T, Fault> {
-        let read = self.in_region(self.home_region(&group), read).await?;
-        // A copy has answered, which may be old.
-        if let Some(home) = self.cluster.view.home_in(&group, &self.placement)
-            && !home.voters.iter().any(|node| self.cluster.reaches(*node))
-        {
-            self.silent_homes.lock().insert(home.region);
-        }
-        Ok(read)
-    }
-
-    /// Changes a group. Refuses at once if its home is known to be unreachable, because a command
-    /// would wait for it.
-    pub(super) async fn change(&self, group: GroupId, op: command::Op) -> Result<(), Fault> {
-        let name = self.region_name(self.home_region(&group));
-        let home = self.cluster.view.home_in(&group, &self.placement);
-        if home.is_some_and(|home| self.cluster.outage().stopped_shards().contains(&home.id)) {
-            let detail = format!(
-                "nothing has changed: this is at home in region {name}, which does not answer"
-            );
-            return Err(Fault::new(Code::Unavailable, detail));
-        }
-        match self.cluster.cluster_port.propose(group, op).await {
-            Err(fault) if fault.code.temporary() => {
-                let detail =
-                    format!("region {name} has not confirmed the change ({fault}): try again");
-                Err(Fault::new(Code::Unavailable, detail))
-            }
-            outcome => outcome.map(drop),
-        }
-    }
-
-    pub(super) async fn row(
-        &self,
-        group: GroupId,
-        key: RowKey,
-    ) -> Result<Option<row::Value>, Fault> {
-        let read = self.cluster.cluster_port.row_at_home(group, key);
-        match self.in_group(group, read).await {
-            Ok(row) => Ok(row.and_then(|row| row.value)),
-            Err(fault) if fault.code == Code::NotFound => Ok(None),
-            Err(fault) => Err(fault),
-        }
-    }
-
     /// The person with this name. An id is taken as it is.
     pub(super) async fn person(&self, name: &str) -> Result<UserId, Fault> {
         match name.parse() {
@@ -157,13 +76,6 @@ impl<'a> Lookup<'a> {
                 )
                 .await
             }
-        }
-    }
-
-    pub(super) async fn group(&self, group: GroupId) -> Result<GroupValue, Fault> {
-        match self.row(group, RowKey::Group).await? {
-            Some(row::Value::Group(value)) => Ok(value),
-            _ => Err(Fault::new(Code::NotFound, "there is no such group")),
         }
     }
 
@@ -227,7 +139,7 @@ impl<'a> Lookup<'a> {
                 regions.insert(record.region.as_str());
             }
         }
-        let homes = self.silent_homes.lock();
+        let homes = self.silent_homes();
         regions.extend(homes.iter().map(|region| self.region_name(*region)));
         let regions = regions.into_iter().map(str::to_owned).collect();
         Unreached { regions, nodes }

@@ -19,7 +19,7 @@ use folkmoot_wire::proto::{
 use folkmoot_wire::{Code, Fault, GroupId, limits, text};
 use prost::Message;
 
-use super::groups::{act, ordinary};
+use super::groups::ordinary;
 use super::lookup::Lookup;
 use crate::access;
 use crate::admin::state::{Admin, Refusal};
@@ -157,7 +157,7 @@ pub(in crate::admin) async fn add_group(
             body: body.encode_to_vec().into(),
             ..Append::default()
         };
-        act(&lookup, group, append).await?;
+        lookup.append_as_operator(group, append).await?;
     }
     show(State(Arc::clone(&admin))).await
 }

@@ -29,7 +29,7 @@ use tokio::time::timeout;
 use super::found::{Case, Current, Subject};
 use super::{profile, queue, removals, shown};
 use crate::access::{Caller, Right};
-use crate::admin::console::groups::{act, take_down};
+use crate::admin::console::groups::take_down;
 use crate::admin::console::lookup::Lookup;
 use crate::admin::state::{Admin, Refusal};
 
@@ -468,7 +468,11 @@ impl Measures<'_> {
             body: body.encode_to_vec().into(),
             ..Append::default()
         };
-        match act(self.lookup, self.case.subject.group, append).await {
+        match self
+            .lookup
+            .append_as_operator(self.case.subject.group, append)
+            .await
+        {
             Err(fault) if fault.code == Code::Forbidden => {
                 let detail = "the author owns this group: give it another owner first, or disable the author";
                 Err(Fault::new(Code::Invalid, detail))
@@ -515,7 +519,10 @@ impl Measures<'_> {
             target: seq,
             ..Append::default()
         };
-        match (act(self.lookup, group, recall).await, self.case.author()) {
+        match (
+            self.lookup.append_as_operator(group, recall).await,
+            self.case.author(),
+        ) {
             // It has expired.
             (recalled, _) if stored.is_empty() => {
                 unless(&[Code::Dissolved, Code::TargetNotFound], recalled)?;
