@@ -9,7 +9,7 @@ use tracing_subscriber::filter::ParseError;
 /// The crate that was split.
 const NODE: &str = "folkmoot_node";
 /// The crates and modules that were a part of it.
-const SPLIT_OFF: [&str; 17] = [
+const SPLIT_OFF: [&str; 18] = [
     "folkmoot_ports",
     "folkmoot_actions",
     "folkmoot_edge",
@@ -26,6 +26,7 @@ const SPLIT_OFF: [&str; 17] = [
     "folkmoot_sign_in::revocations",
     "folkmoot_sign_in::providers",
     "folkmoot_media::address_secrets",
+    "folkmoot_moderation::cases",
     "folkmoot_search::node_search",
 ];
 /// The crates that have its other modules, under the same names. Their names begin with that of the

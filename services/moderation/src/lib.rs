@@ -1,6 +1,8 @@
 //! Stops texts before anybody sees them: by the operator's word lists, and by asking the
-//! application's server. Each node judges what its own clients send.
+//! application's server. Each node judges what its own clients send. [`cases`] has the
+//! reports that moderators decide afterwards.
 
+pub mod cases;
 mod check;
 mod markup;
 mod matcher;

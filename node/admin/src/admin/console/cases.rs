@@ -1,10 +1,5 @@
-//! The moderators' queue. Each region keeps the cases of its reporters, and these routes join them.
+//! The routes of the moderators' queue.
 
-mod decisions;
-mod found;
-mod profile;
-mod queue;
-mod removals;
 mod shown;
 
 use std::collections::BTreeSet;
@@ -13,34 +8,78 @@ use std::sync::Arc;
 use axum::Json;
 use axum::extract::{Extension, Path, Query, State};
 use folkmoot_actions::evidence;
-use folkmoot_ops::api::cases::{CaseDetails, CaseList, CaseQuery, CaseSummary, CurrentAuthor};
+use folkmoot_moderation::cases::Moderator;
+use folkmoot_moderation::cases::decisions::{self, DecisionRequest};
+use folkmoot_moderation::cases::found::{self, Case};
+use folkmoot_moderation::cases::queue::{self, Places};
+use folkmoot_ops::api::cases::{
+    CaseDetails, CaseList, CaseQuery, CaseRecord, CaseSummary, CurrentAuthor, DecidedCase,
+    NewDecision,
+};
 use folkmoot_ports::MediaService;
-use folkmoot_wire::{Code, Fault, ObjectId};
+use folkmoot_wire::{Code, Fault, GroupId, ObjectId, UserId};
+use serde_json::json;
 
-use super::lookup::Lookup;
-use crate::access::Caller;
+use super::lookup::{Lookup, bad_page, next_page, page_start};
+use crate::access::{Caller, Right};
 use crate::admin::contract::Download;
 use crate::admin::state::{Admin, Refusal};
-pub(in crate::admin) use decisions::{close_swept_cases, decide};
-use found::Case;
+
+fn as_moderator(caller: &Caller) -> Moderator {
+    let name = caller.user.map(|user| user.to_string());
+    let person = caller.user.or(caller.key_creator);
+    Moderator {
+        name: name.or_else(|| caller.key.clone()).unwrap_or_default(),
+        by: caller.by(),
+        // Moderators do not see who has reported them, and do not judge themselves. An owner may be
+        // the only one who can decide.
+        hidden_author: person.filter(|_| !caller.may(Right::ManageAccess)),
+    }
+}
+
+fn may_act_on_author(admin: &Admin, caller: &Caller, case: &Case) -> bool {
+    case.author().is_some_and(|author| {
+        caller.user != Some(author)
+            && caller.may(Right::ManagePeople)
+            && caller.check_acts_on(&admin.running, author).is_ok()
+    })
+}
+
+fn media_service(admin: &Admin) -> Option<&dyn MediaService> {
+    let (media, _) = admin.running.node.media.as_ref()?;
+    Some(&**media)
+}
 
 pub(in crate::admin) async fn list(
     State(admin): State<Arc<Admin>>,
     Extension(caller): Extension<Caller>,
     Query(query): Query<CaseQuery>,
 ) -> Result<Json<CaseList>, Refusal> {
-    let lookup = Lookup::new(&admin);
+    let (lookup, moderator) = (Lookup::new(&admin), as_moderator(&caller));
     let (mut found, open, records, next) = match query.author.as_str() {
         "" => {
-            let page = queue::read(&lookup, &caller, &query.page).await?;
-            (page.cases, Some(page.open), Some(page.records), page.next)
+            let places: Places = match query.page.as_str() {
+                "" => Places::new(),
+                page => serde_json::from_slice(&page_start(page)?).map_err(|_| bad_page())?,
+            };
+            let page = queue::read(&lookup, &moderator, places).await?;
+            let record = |(record, open): (GroupId, Option<u32>)| CaseRecord {
+                region: lookup.region_name(record.region()).to_owned(),
+                id: record.to_string(),
+                open,
+            };
+            let records = Vec::from_iter(page.records.into_iter().map(record));
+            let next = page
+                .next
+                .and_then(|places| next_page(json!(places).to_string().as_bytes()));
+            (page.cases, Some(page.open), Some(records), next)
         }
         author => {
             let found = found::of_author(&lookup, lookup.person(author).await?).await;
             (found, None, None, None)
         }
     };
-    found.retain(|case| case.is_for(&caller));
+    found.retain(|case| case.is_for(&moderator));
     let summaries = found.iter().map(|case| shown::summary(&lookup, case));
     Ok(Json(CaseList {
         cases: summaries.collect(),
@@ -57,7 +96,7 @@ pub(in crate::admin) async fn show(
     Path((group, seq)): Path<(String, String)>,
 ) -> Result<Json<CaseDetails>, Refusal> {
     let lookup = Lookup::new(&admin);
-    let case = Case::find(&lookup, &caller, &group, &seq).await?;
+    let case = Case::find(&lookup, &as_moderator(&caller), &group, &seq).await?;
     let earlier = match case.author() {
         Some(author) => found::of_author(&lookup, author).await,
         None => Vec::new(),
@@ -78,7 +117,8 @@ pub(in crate::admin) async fn show(
     }
     let CaseSummary { facts, author } = shown::summary(&lookup, &case);
     let person = current.author.as_ref();
-    let allowed = decisions::allowed(&admin, &caller, &case, &current).into_iter();
+    let may_act = may_act_on_author(&admin, &caller, &case);
+    let allowed = decisions::allowed(&case, &current, may_act).into_iter();
     Ok(Json(CaseDetails {
         facts,
         author: CurrentAuthor {
@@ -103,7 +143,7 @@ pub(in crate::admin) async fn file(
     let (media, _) = admin.running.node.media.as_ref().ok_or_else(missing)?;
     let file: ObjectId = file.parse().map_err(|_| missing())?;
     let lookup = Lookup::new(&admin);
-    let case = Case::find(&lookup, &caller, &group, &seq).await?;
+    let case = Case::find(&lookup, &as_moderator(&caller), &group, &seq).await?;
     let mut source = None;
     for (record, evidence) in case.evidence(&lookup).await? {
         let copy = evidence::copy_of(&evidence, &file.to_bytes());
@@ -119,4 +159,99 @@ pub(in crate::admin) async fn file(
         media.describe(group, file).await?;
     }
     Ok(Download(media.response(group, file).await?))
+}
+
+pub(in crate::admin) async fn decide(
+    State(admin): State<Arc<Admin>>,
+    Extension(caller): Extension<Caller>,
+    Path((group, seq)): Path<(String, String)>,
+    Json(wanted): Json<NewDecision>,
+) -> Result<Json<DecidedCase>, Refusal> {
+    let (lookup, moderator) = (Lookup::new(&admin), as_moderator(&caller));
+    let case = Case::find(&lookup, &moderator, &group, &seq).await?;
+    let NewDecision {
+        decision,
+        reason,
+        seconds,
+        disable,
+        dissolve,
+        items,
+        version,
+    } = wanted;
+    let wanted = DecisionRequest {
+        decision,
+        reason,
+        seconds,
+        disable,
+        dissolve,
+        items,
+        version,
+    };
+    let (media, may_act) = (
+        media_service(&admin),
+        may_act_on_author(&admin, &caller, &case),
+    );
+    let decided = decisions::decide(&lookup, media, &moderator, &case, may_act, wanted);
+    let (decision, open) = Box::pin(decided).await?;
+    Ok(Json(DecidedCase {
+        id: case.subject.to_string(),
+        decision: shown::decision(decision),
+        open,
+        unreached: lookup.unreached(),
+    }))
+}
+
+/// For a sweep that has begun outside a case.
+pub(super) async fn close_swept_cases(
+    admin: &Admin,
+    caller: &Caller,
+    author: UserId,
+    since_ms: u64,
+) -> Result<(), Fault> {
+    let (cluster, media) = (&admin.running.node.cluster, media_service(admin));
+    decisions::close_swept_cases(cluster, media, &as_moderator(caller), author, since_ms).await
+}
+
+#[cfg(test)]
+mod tests {
+    use folkmoot_audit::Way;
+    use folkmoot_moderation::cases::found::Subject;
+    use folkmoot_wire::proto::CaseValue;
+    use folkmoot_wire::{RegionId, Slot};
+
+    use super::*;
+    use crate::access::Role;
+
+    #[test]
+    fn only_an_owner_sees_a_case_about_themselves() {
+        let [author, other] = [1, 2].map(|unique| UserId::new(RegionId(1), Slot(1), [unique; 11]));
+        let value = CaseValue {
+            author: author.to_bytes(),
+            ..CaseValue::default()
+        };
+        let case = Case {
+            subject: Subject {
+                group: author.self_group(),
+                seq: 0,
+            },
+            parts: vec![(GroupId::reports(RegionId(1)), value)],
+        };
+        let sees = |role, user, key_creator| {
+            case.is_for(&as_moderator(&Caller {
+                role,
+                user,
+                key_creator,
+                key: None,
+                way: Way::Key,
+                address: None,
+                expires_ms: 0,
+                session: None,
+                is_checked: true,
+            }))
+        };
+        assert!(!sees(Role::Moderator, Some(author), None));
+        assert!(!sees(Role::Moderator, None, Some(author)));
+        assert!(sees(Role::Moderator, Some(other), None));
+        assert!(sees(Role::Owner, Some(author), None));
+    }
 }

@@ -5,18 +5,19 @@ use std::sync::Arc;
 use axum::Json;
 use axum::extract::{Extension, Path, Query, State};
 use folkmoot_actions::access::{Credential, judge};
-use folkmoot_actions::{commands, kinds, team};
+use folkmoot_actions::{kinds, team};
 use folkmoot_audit::Notes;
 use folkmoot_crdt::hlc::Hlc;
+use folkmoot_moderation::cases::take_down;
 use folkmoot_ops::api::people::{GroupRole, NameSearch, PersonName};
 use folkmoot_ops::api::team::{
     DissolvedGroup, FoundGroups, GroupDetails, GroupFreeze, GroupMember, GroupMemberList,
     GroupOwner, GroupSettings, GroupTraffic, GroupWebhook, NewGroupOwner,
 };
-use folkmoot_ports::{ClockPort, MembersWanted, ReadPort, Sorted, WritePort, member_of};
+use folkmoot_ports::{ClockPort, MembersWanted, ReadPort, Sorted, member_of};
 use folkmoot_wire::proto::{
     Append, BotsValue, Freeze, GroupValue, HomePhase, JoinBody, Kind, MemberValue, PersonValue,
-    Role, RoleBody, Row, TakeDown, command, outcome, row,
+    Role, RoleBody, Row, command, row,
 };
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, Fault, GroupId, UserId};
@@ -267,25 +268,6 @@ pub(in crate::admin) async fn dissolve(
         group: group.to_string(),
         dissolved: true,
     }))
-}
-
-/// Dissolves a group, and takes it away from its members. It can be repeated after a failure.
-pub(super) async fn take_down(lookup: &Lookup<'_>, group: GroupId) -> Result<(), Fault> {
-    match lookup.append_as_operator(group, commands::dissolve()).await {
-        Err(fault) if fault.code == Code::Dissolved => {}
-        dissolved => dissolved?,
-    }
-    let mut step = TakeDown::default();
-    loop {
-        let op = command::Op::TakeDown(step);
-        let outcome = lookup.cluster.cluster_port.propose(group, op).await?;
-        match outcome.result {
-            Some(outcome::Result::Swept(swept)) if !swept.next.is_empty() => {
-                step = TakeDown { from: swept.next };
-            }
-            _ => return Ok(()),
-        }
-    }
 }
 
 pub(in crate::admin) async fn freeze(

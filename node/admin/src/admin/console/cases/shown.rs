@@ -6,6 +6,7 @@ use base64::Engine;
 use base64::prelude::BASE64_STANDARD;
 use folkmoot_actions::evidence::copy_of;
 use folkmoot_crdt::hlc::Hlc;
+use folkmoot_moderation::cases::found::{Case, Subject};
 use folkmoot_ops::api::cases::{
     AuthorAnswer, CaseAttachment, CaseAuthor, CaseComment, CaseEvidence, CaseFacts, CaseFile,
     CaseGroup, CaseHistory, CaseItem, CaseKind, CaseMessage, CaseProfile, CaseSummary, Decision,
@@ -18,7 +19,6 @@ use folkmoot_wire::proto::{
 use folkmoot_wire::{GroupId, ObjectId, UserId, stickers};
 use prost::Message;
 
-use super::found::{Case, Subject};
 use crate::admin::console::lookup::Lookup;
 
 type Names = BTreeMap<UserId, String>;

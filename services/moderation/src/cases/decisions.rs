@@ -1,15 +1,13 @@
 //! Carries out a decision, and only then notes it in the case. After a failure the case stays open,
 //! and each step can be repeated.
 
-use std::sync::Arc;
 use std::time::Duration;
 
-use axum::Json;
-use axum::extract::{Extension, Path, State};
 use folkmoot_actions::access::{self, Change};
 use folkmoot_actions::erasure;
 use folkmoot_actions::evidence::one_message;
-use folkmoot_ops::api::cases::{DecidedCase, NewDecision};
+use folkmoot_cluster::Cluster;
+use folkmoot_cluster::lookup::GroupLookup;
 use folkmoot_ports::media::files_of_message;
 use folkmoot_ports::{ClockPort, ClusterPort, MediaService};
 use folkmoot_wire::limits::reports::{DAY_MS, REPORT_TEXT_MAX};
@@ -27,14 +25,31 @@ use prost::Message;
 use tokio::time::timeout;
 
 use super::found::{Case, Current, Subject};
-use super::{profile, queue, removals, shown};
-use crate::access::{Caller, Right};
-use crate::admin::console::groups::take_down;
-use crate::admin::console::lookup::Lookup;
-use crate::admin::state::{Admin, Refusal};
+use super::moderator::Moderator;
+use super::queue::{self, Places};
+use super::{profile, removals};
 
 /// How long the start of a sweep goes through the queue for other cases of its author.
 const OTHER_CASES_WAIT: Duration = Duration::from_secs(10);
+
+/// A decision to carry out, as the moderator has sent it.
+#[derive(Debug, Clone)]
+pub struct DecisionRequest {
+    /// The name of the decision, such as `mute`.
+    pub decision: String,
+    /// For the author.
+    pub reason: Option<String>,
+    /// How long a mute or a ban lasts, or how far `remove_all` goes back.
+    pub seconds: Option<u64>,
+    /// With `remove_all`: also disables the author.
+    pub disable: bool,
+    /// With `remove_all`: also dissolves the groups that the author owns.
+    pub dissolve: bool,
+    /// Also deletes the note, sticker and emoji that the message shows.
+    pub items: bool,
+    /// The version of the case that the moderator has seen.
+    pub version: Option<u64>,
+}
 
 /// The decisions of this case that `lift` would end.
 fn in_force(case: &Case) -> Vec<&CaseVerdict> {
@@ -50,13 +65,8 @@ fn in_force(case: &Case) -> Vec<&CaseVerdict> {
     since_lift.filter(lasts).collect()
 }
 
-/// What this caller can decide about this case.
-pub(super) fn allowed(
-    admin: &Admin,
-    caller: &Caller,
-    case: &Case,
-    current: &Current,
-) -> Vec<Decision> {
+/// What a moderator can decide about this case.
+pub fn allowed(case: &Case, current: &Current, may_act_on_author: bool) -> Vec<Decision> {
     let Subject { group, seq } = case.subject;
     let (is_message, in_group) = (seq > 0, group.is_group());
     let is_erased = current
@@ -66,12 +76,7 @@ pub(super) fn allowed(
     let place = current.group.as_ref();
     let is_live = in_group && place.is_none_or(|place| !place.dissolved);
     let is_owner = place.is_some_and(|place| place.owner == case.newest().author);
-    let acts_on_author = case.author().is_some_and(|author| {
-        !is_erased
-            && caller.user != Some(author)
-            && caller.may(Right::ManagePeople)
-            && caller.check_acts_on(&admin.running, author).is_ok()
-    });
+    let acts_on_author = may_act_on_author && !is_erased;
     let on_member = is_message && is_live && !is_owner && acts_on_author;
     let lasting = in_force(case);
     let lifts_all = acts_on_author || lasting.iter().all(|one| one.decision() == Decision::Freeze);
@@ -102,7 +107,7 @@ fn decision_name(decision: Decision) -> String {
 }
 
 /// The decision, and `seconds` in milliseconds.
-fn check(wanted: &NewDecision, allowed: &[Decision]) -> Result<(Decision, Option<u64>), Fault> {
+fn check(wanted: &DecisionRequest, allowed: &[Decision]) -> Result<(Decision, Option<u64>), Fault> {
     let invalid = |detail: &str| Err(Fault::new(Code::Invalid, detail));
     let names: Vec<String> = allowed.iter().copied().map(decision_name).collect();
     let Some(position) = names.iter().position(|name| *name == wanted.decision) else {
@@ -139,26 +144,27 @@ fn check(wanted: &NewDecision, allowed: &[Decision]) -> Result<(Decision, Option
     Ok((decision, ms))
 }
 
-pub(in crate::admin) async fn decide(
-    State(admin): State<Arc<Admin>>,
-    Extension(caller): Extension<Caller>,
-    Path((group, seq)): Path<(String, String)>,
-    Json(wanted): Json<NewDecision>,
-) -> Result<Json<DecidedCase>, Refusal> {
-    let lookup = Lookup::new(&admin);
-    let case = Case::find(&lookup, &caller, &group, &seq).await?;
+/// Returns the decision, and whether news keeps the case open.
+pub async fn decide(
+    lookup: &GroupLookup<'_>,
+    media: Option<&dyn MediaService>,
+    moderator: &Moderator,
+    case: &Case,
+    may_act_on_author: bool,
+    wanted: DecisionRequest,
+) -> Result<(Decision, bool), Fault> {
     if wanted.version.is_some_and(|seen| seen < case.version()) {
         let detail = "the case has a newer decision, answer or copy: look at it again";
-        return Err(Fault::new(Code::Conflict, detail).into());
+        return Err(Fault::new(Code::Conflict, detail));
     }
-    let current = case.current(&lookup).await;
-    let (decision, ms) = check(&wanted, &allowed(&admin, &caller, &case, &current))?;
+    let current = case.current(lookup).await;
+    let (decision, ms) = check(&wanted, &allowed(case, &current, may_act_on_author))?;
     let now_ms = lookup.cluster.wall_ms();
     let measures = Measures {
-        admin: &admin,
-        lookup: &lookup,
-        caller: &caller,
-        case: &case,
+        media,
+        lookup,
+        moderator,
+        case,
     };
     let until_ms = match decision {
         Decision::Mute => {
@@ -173,17 +179,17 @@ pub(in crate::admin) async fn decide(
         id: lookup.cluster.cluster_port.stamp()?.as_u64(),
         decision: decision as i32,
         text: wanted.reason.unwrap_or_default().trim().to_owned(),
-        by: name_of(&caller),
+        by: moderator.name.clone(),
         until_ms,
         disables: decision == Decision::Disable || wanted.disable,
     };
     let since_ms = ms.map_or(0, |ms| now_ms.saturating_sub(ms));
     Box::pin(measures.take(&verdict, since_ms)).await?;
     if wanted.items {
-        Box::pin(removals::remove_items(&lookup, &case)).await?;
+        Box::pin(removals::remove_items(lookup, case)).await?;
     }
     if wanted.dissolve {
-        Box::pin(removals::dissolve_groups(&lookup, measures.author()?)).await?;
+        Box::pin(removals::dissolve_groups(lookup, measures.author()?)).await?;
     }
     if decision == Decision::RemoveAll {
         // These come first, so that they do not push this case out of the author's history.
@@ -192,32 +198,25 @@ pub(in crate::admin) async fn decide(
             since_ms,
             except: Some(case.subject),
         };
-        swept.close_cases(&admin, &caller, &verdict).await;
+        swept
+            .close_cases(lookup.cluster, media, moderator, &verdict)
+            .await;
     }
-    let open = note(&lookup, &case, &verdict, true).await?;
-    Ok(Json(DecidedCase {
-        id: case.subject.to_string(),
-        decision: shown::decision(decision),
-        open,
-        unreached: lookup.unreached(),
-    }))
-}
-
-fn name_of(caller: &Caller) -> String {
-    let person = caller.user.map(|user| user.to_string());
-    person.or_else(|| caller.key.clone()).unwrap_or_default()
+    let open = note(lookup, case, &verdict, true).await?;
+    Ok((decision, open))
 }
 
 /// For a sweep that has begun outside a case.
-pub(in crate::admin) async fn close_swept_cases(
-    admin: &Admin,
-    caller: &Caller,
+pub async fn close_swept_cases(
+    cluster: &Cluster,
+    media: Option<&dyn MediaService>,
+    moderator: &Moderator,
     author: UserId,
     since_ms: u64,
 ) -> Result<(), Fault> {
     let verdict = CaseVerdict {
-        id: admin.running.node.cluster.cluster_port.stamp()?.as_u64(),
-        by: name_of(caller),
+        id: cluster.cluster_port.stamp()?.as_u64(),
+        by: moderator.name.clone(),
         ..CaseVerdict::default()
     };
     let swept = Swept {
@@ -225,7 +224,7 @@ pub(in crate::admin) async fn close_swept_cases(
         since_ms,
         except: None,
     };
-    swept.close_cases(admin, caller, &verdict).await;
+    swept.close_cases(cluster, media, moderator, &verdict).await;
     Ok(())
 }
 
@@ -240,26 +239,32 @@ struct Swept {
 impl Swept {
     /// Closes the cases about these messages. One that fails stays in the queue, and so does one with
     /// an answer, which somebody has to read.
-    async fn close_cases(&self, admin: &Admin, caller: &Caller, verdict: &CaseVerdict) {
+    async fn close_cases(
+        &self,
+        cluster: &Cluster,
+        media: Option<&dyn MediaService>,
+        moderator: &Moderator,
+        verdict: &CaseVerdict,
+    ) {
         let removal = CaseVerdict {
             decision: Decision::Remove as i32,
             disables: false,
             ..verdict.clone()
         };
-        let lookup = &Lookup::new(admin);
+        let lookup = &GroupLookup::new(cluster);
         let closing = Box::pin(async {
-            let mut next = Some(String::new());
-            while let Some(page) = next {
-                let page = queue::read(lookup, caller, &page).await?;
+            let mut next = Some(Places::new());
+            while let Some(places) = next {
+                let page = queue::read(lookup, moderator, places).await?;
                 let mut closings = Vec::new();
                 for case in &page.cases {
                     if !self.closes(case) {
                         continue;
                     }
                     let measures = Measures {
-                        admin,
+                        media,
                         lookup,
-                        caller,
+                        moderator,
                         case,
                     };
                     closings.push(measures.close_swept(&removal, self.since_ms));
@@ -286,7 +291,7 @@ impl Swept {
 
 /// Notes the decision in each region. Returns whether news keeps the case open.
 async fn note(
-    lookup: &Lookup<'_>,
+    lookup: &GroupLookup<'_>,
     case: &Case,
     verdict: &CaseVerdict,
     tells_author: bool,
@@ -320,9 +325,9 @@ async fn note(
 }
 
 struct Measures<'a> {
-    admin: &'a Admin,
-    lookup: &'a Lookup<'a>,
-    caller: &'a Caller,
+    media: Option<&'a dyn MediaService>,
+    lookup: &'a GroupLookup<'a>,
+    moderator: &'a Moderator,
     case: &'a Case,
 }
 
@@ -358,7 +363,7 @@ impl Measures<'_> {
                 erasure::begin_sweep(self.port(), self.author()?, since_ms).await?;
                 if verdict.disables {
                     let cleared = Box::pin(profile::clear_picture_and_status(
-                        self.admin,
+                        self.media,
                         self.lookup,
                         self.case,
                         self.author()?,
@@ -371,7 +376,7 @@ impl Measures<'_> {
             }
             Decision::Remove if seq == 0 => {
                 Box::pin(profile::clear(
-                    self.admin,
+                    self.media,
                     self.lookup,
                     self.case,
                     self.author()?,
@@ -380,7 +385,7 @@ impl Measures<'_> {
             }
             Decision::Remove | Decision::Disable => {}
             Decision::Freeze => self.set_frozen(true).await?,
-            Decision::Dissolve => take_down(self.lookup, group).await?,
+            Decision::Dissolve => removals::take_down(self.lookup, group).await?,
             Decision::Lift => return self.lift().await,
             Decision::Dismiss | Decision::Acted | Decision::Unspecified => return Ok(()),
         }
@@ -483,7 +488,7 @@ impl Measures<'_> {
 
     async fn set_disabled(&self, disabled: bool) -> Result<(), Fault> {
         let wanted = Change::to_disabled(disabled);
-        access::change(self.port(), self.author()?, wanted, self.caller.by()).await?;
+        access::change(self.port(), self.author()?, wanted, self.moderator.by).await?;
         Ok(())
     }
 
@@ -545,7 +550,7 @@ impl Measures<'_> {
             }
             (recalled, _) => recalled?,
         }
-        if let (Some((media, _)), Some((seqs, files))) = (&self.admin.running.node.media, files) {
+        if let (Some(media), Some((seqs, files))) = (self.media, files) {
             media.recalled(seqs, files);
         }
         Ok(())

@@ -3,17 +3,15 @@
 use std::collections::BTreeMap;
 
 use folkmoot_actions::cases::{self, OPEN_PLACES};
-use folkmoot_ops::api::cases::CaseRecord;
+use folkmoot_cluster::lookup::GroupLookup;
 use folkmoot_ports::ReadPort;
 use folkmoot_wire::proto::{CaseValue, row};
 use folkmoot_wire::row::{RowKey, RowKind};
 use folkmoot_wire::{Fault, GroupId};
 use futures_util::future::{join_all, try_join_all};
-use serde_json::json;
 
 use super::found::{self, Case, Subject};
-use crate::access::Caller;
-use crate::admin::console::lookup::{Lookup, bad_page, next_page, page_start};
+use super::moderator::Moderator;
 
 /// Cases in a page of the queue.
 const PAGE: usize = 50;
@@ -27,21 +25,24 @@ struct Queued {
     value: CaseValue,
 }
 
+/// For each region, the last place that earlier pages have shown.
+pub type Places = BTreeMap<u16, u64>;
+
 /// A page of the open cases, the oldest first.
-pub(super) struct Page {
+pub struct Page {
     pub cases: Vec<Case>,
     /// The number of open cases in all pages.
     pub open: u32,
-    pub records: Vec<CaseRecord>,
-    pub next: Option<String>,
+    /// Each record with its number of open cases. `None`: its region does not answer.
+    pub records: Vec<(GroupId, Option<u32>)>,
+    pub next: Option<Places>,
 }
 
-pub(super) async fn read(lookup: &Lookup<'_>, caller: &Caller, page: &str) -> Result<Page, Fault> {
-    // For each region, the last place that earlier pages have shown.
-    let mut places: BTreeMap<u16, u64> = match page {
-        "" => BTreeMap::new(),
-        page => serde_json::from_slice(&page_start(page)?).map_err(|_| bad_page())?,
-    };
+pub async fn read(
+    lookup: &GroupLookup<'_>,
+    moderator: &Moderator,
+    mut places: Places,
+) -> Result<Page, Fault> {
     let records = cases::records(&*lookup.cluster.cluster_port);
     let mut reads = Vec::new();
     for record in &records {
@@ -51,31 +52,27 @@ pub(super) async fn read(lookup: &Lookup<'_>, caller: &Caller, page: &str) -> Re
     let (mut all, mut counts, mut total) = (Vec::new(), Vec::new(), 0);
     for (record, read) in records.iter().zip(join_all(reads).await) {
         let open = found::unless_silent(read)?.map(|(open, queued)| {
-            // The count must not give away a case about the caller.
+            // The count must not give away a case about the moderator.
             let hidden = queued
                 .iter()
-                .filter(|one| !found::may_see(caller, &one.value))
+                .filter(|one| !moderator.may_see(&one.value))
                 .count();
             all.extend(queued);
             open.saturating_sub(hidden as u32)
         });
         total += open.unwrap_or(0);
-        counts.push(CaseRecord {
-            region: lookup.region_name(record.region()).to_owned(),
-            id: record.to_string(),
-            open,
-        });
+        counts.push((*record, open));
     }
     all.sort_by_key(|queued| queued.value.copied_ms);
     let has_more = all.len() > PAGE;
     let mut joined: Vec<Case> = Vec::new();
     for queued in all.into_iter().take(PAGE) {
         places.insert(queued.record.region().0, queued.entry);
-        if queued.value.open && found::may_see(caller, &queued.value) {
+        if queued.value.open && moderator.may_see(&queued.value) {
             found::join(&mut joined, queued.subject, queued.record, queued.value);
         }
     }
-    let next = next_page(json!(places).to_string().as_bytes()).filter(|_| has_more);
+    let next = has_more.then_some(places);
     // A case that several regions have counts once, as far as this page shows it.
     let repeated: usize = joined.iter().map(|case| case.parts.len() - 1).sum();
     let open = total.saturating_sub(repeated as u32);
@@ -89,7 +86,7 @@ pub(super) async fn read(lookup: &Lookup<'_>, caller: &Caller, page: &str) -> Re
 
 /// The number of open cases in a record, and a little more than a page of them.
 async fn queue_of(
-    lookup: &Lookup<'_>,
+    lookup: &GroupLookup<'_>,
     record: GroupId,
     after: u64,
 ) -> Result<(u32, Vec<Queued>), Fault> {

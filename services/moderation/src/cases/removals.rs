@@ -1,16 +1,16 @@
 //! What a moderator can remove together with a decision.
 
-use folkmoot_ports::ClusterPort;
-use folkmoot_wire::proto::RemoveItems;
+use folkmoot_actions::commands;
+use folkmoot_cluster::lookup::GroupLookup;
+use folkmoot_ports::{ClusterPort, WritePort};
 use folkmoot_wire::proto::command::Op;
-use folkmoot_wire::{Code, Fault, UserId};
+use folkmoot_wire::proto::{RemoveItems, TakeDown, outcome};
+use folkmoot_wire::{Code, Fault, GroupId, UserId};
 
 use super::found::Case;
-use crate::admin::console::groups::take_down;
-use crate::admin::console::lookup::Lookup;
 
 /// Deletes the notes, stickers and emoji that the case has copied.
-pub(super) async fn remove_items(lookup: &Lookup<'_>, case: &Case) -> Result<(), Fault> {
+pub(super) async fn remove_items(lookup: &GroupLookup<'_>, case: &Case) -> Result<(), Fault> {
     let (copies, mut remove) = (case.evidence(lookup).await?, RemoveItems::default());
     for item in copies.into_iter().flat_map(|(_, copy)| copy.items) {
         match item.sticker {
@@ -23,7 +23,7 @@ pub(super) async fn remove_items(lookup: &Lookup<'_>, case: &Case) -> Result<(),
 }
 
 /// Dissolves the groups that a person owns, apart from those for one person.
-pub(super) async fn dissolve_groups(lookup: &Lookup<'_>, owner: UserId) -> Result<(), Fault> {
+pub(super) async fn dissolve_groups(lookup: &GroupLookup<'_>, owner: UserId) -> Result<(), Fault> {
     let port: &dyn ClusterPort = &*lookup.cluster.cluster_port;
     let all = port.confirmed_groups(&[owner]).await?;
     for group in all.into_iter().filter(|group| group.is_group()) {
@@ -36,4 +36,23 @@ pub(super) async fn dissolve_groups(lookup: &Lookup<'_>, owner: UserId) -> Resul
         }
     }
     Ok(())
+}
+
+/// Dissolves a group, and takes it away from its members. It can be repeated after a failure.
+pub async fn take_down(lookup: &GroupLookup<'_>, group: GroupId) -> Result<(), Fault> {
+    match lookup.append_as_operator(group, commands::dissolve()).await {
+        Err(fault) if fault.code == Code::Dissolved => {}
+        dissolved => dissolved?,
+    }
+    let mut step = TakeDown::default();
+    loop {
+        let op = Op::TakeDown(step);
+        let outcome = lookup.cluster.cluster_port.propose(group, op).await?;
+        match outcome.result {
+            Some(outcome::Result::Swept(swept)) if !swept.next.is_empty() => {
+                step = TakeDown { from: swept.next };
+            }
+            _ => return Ok(()),
+        }
+    }
 }

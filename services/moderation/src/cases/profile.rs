@@ -2,6 +2,7 @@
 
 use bytes::Bytes;
 use folkmoot_actions::evidence::original_files;
+use folkmoot_cluster::lookup::GroupLookup;
 use folkmoot_ports::media::files_of_row;
 use folkmoot_ports::{ClockPort, ClusterPort, MediaService, ReadPort};
 use folkmoot_wire::proto::command::Op;
@@ -10,15 +11,13 @@ use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Fault, ObjectId, UserId};
 
 use super::found::Case;
-use crate::admin::console::lookup::Lookup;
-use crate::admin::state::Admin;
 
 /// Also ends the files of the present picture and of the reported ones. Their owner could otherwise
 /// read them for a day, and so could all who have one of the owner's links. A file that a message
 /// has, also a scheduled one, stays with that message.
 pub(super) async fn clear_picture_and_status(
-    admin: &Admin,
-    lookup: &Lookup<'_>,
+    media: Option<&dyn MediaService>,
+    lookup: &GroupLookup<'_>,
     case: &Case,
     user: UserId,
 ) -> Result<(), Fault> {
@@ -35,18 +34,21 @@ pub(super) async fn clear_picture_and_status(
     set_details(None, Some(String::new())).await?;
     let person = lookup.in_group(own, port.row_at_home(own, RowKey::Person));
     // The row keeps the picture until its file has ended, so that a repetition finds it.
-    end_pictures(admin, person.await?.map(files_of_row).unwrap_or_default()).await?;
+    end_pictures(media, person.await?.map(files_of_row).unwrap_or_default()).await?;
     set_details(Some(Bytes::new()), None).await?;
     if case.subject.group == own {
         for (_, copy) in case.evidence(lookup).await? {
-            end_pictures(admin, Vec::from_iter(original_files(&copy))).await?;
+            end_pictures(media, Vec::from_iter(original_files(&copy))).await?;
         }
     }
     Ok(())
 }
 
-async fn end_pictures(admin: &Admin, pictures: Vec<ObjectId>) -> Result<(), Fault> {
-    let Some((media, _)) = &admin.running.node.media else {
+async fn end_pictures(
+    media: Option<&dyn MediaService>,
+    pictures: Vec<ObjectId>,
+) -> Result<(), Fault> {
+    let Some(media) = media else {
         return Ok(());
     };
     let detail = "all is removed but a picture, whose node does not answer: decide it again";
@@ -60,8 +62,8 @@ async fn end_pictures(admin: &Admin, pictures: Vec<ObjectId>) -> Result<(), Faul
 /// Removes picture and status, and gives the person a neutral name. Nicks stay: only an entry of
 /// the member changes one, and it would show the old nick to the group once more.
 pub(super) async fn clear(
-    admin: &Admin,
-    lookup: &Lookup<'_>,
+    media: Option<&dyn MediaService>,
+    lookup: &GroupLookup<'_>,
     case: &Case,
     user: UserId,
 ) -> Result<(), Fault> {
@@ -81,5 +83,5 @@ pub(super) async fn clear(
         });
         lookup.change(own, rename).await?;
     }
-    clear_picture_and_status(admin, lookup, case, user).await
+    clear_picture_and_status(media, lookup, case, user).await
 }

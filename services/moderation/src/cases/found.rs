@@ -6,6 +6,7 @@ use std::fmt;
 
 use folkmoot_actions::evidence::{evidence_of, one_message};
 use folkmoot_actions::{all_messages, cases};
+use folkmoot_cluster::lookup::GroupLookup;
 use folkmoot_ports::{ClusterPort, member_of};
 use folkmoot_wire::limits::reports::CASE_HISTORY;
 use folkmoot_wire::proto::{
@@ -15,12 +16,11 @@ use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, Fault, GroupId, UserId};
 use futures_util::future::join_all;
 
-use crate::access::{Caller, Right};
-use crate::admin::console::lookup::Lookup;
+use super::moderator::Moderator;
 
 /// What a case is about: a message, or with `seq` 0 a group, or the person of a self group.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) struct Subject {
+pub struct Subject {
     pub group: GroupId,
     pub seq: u64,
 }
@@ -33,7 +33,7 @@ impl Subject {
 
     pub(super) async fn read(
         self,
-        lookup: &Lookup<'_>,
+        lookup: &GroupLookup<'_>,
         record: GroupId,
     ) -> Result<Option<CaseValue>, Fault> {
         let read = cases::read(&*lookup.cluster.cluster_port, record, self.group, self.seq);
@@ -47,27 +47,20 @@ impl fmt::Display for Subject {
     }
 }
 
-pub(super) struct Case {
+pub struct Case {
     pub subject: Subject,
     /// Each record that has the case, with its row. Never empty.
     pub parts: Vec<(GroupId, CaseValue)>,
 }
 
 /// The author and the group of a case as they are now. `None`: unknown.
-pub(super) struct Current {
+pub struct Current {
     pub author: Option<PersonValue>,
     pub group: Option<GroupValue>,
     /// The author of the message is known to be no member of its group.
     pub has_left: bool,
     /// The message is known to be recalled, or to have expired.
     pub is_deleted: bool,
-}
-
-/// Moderators do not see who has reported them, and do not judge themselves. An owner may be the
-/// only one who can decide.
-pub(super) fn may_see(caller: &Caller, case: &CaseValue) -> bool {
-    let person = caller.user.or(caller.key_creator);
-    person.is_none_or(|person| person.to_bytes() != case.author) || caller.may(Right::ManageAccess)
 }
 
 /// `None` for a region that does not answer. The lookup names it in `unreached`.
@@ -90,10 +83,10 @@ pub(super) fn join(cases: &mut Vec<Case>, subject: Subject, record: GroupId, val
 }
 
 impl Case {
-    /// The case with this path, if the caller may see it.
-    pub(super) async fn find(
-        lookup: &Lookup<'_>,
-        caller: &Caller,
+    /// The case with this path, if the moderator may see it.
+    pub async fn find(
+        lookup: &GroupLookup<'_>,
+        moderator: &Moderator,
         group: &str,
         seq: &str,
     ) -> Result<Self, Fault> {
@@ -113,17 +106,17 @@ impl Case {
             }
         }
         let case = Self { subject, parts };
-        match !case.parts.is_empty() && case.is_for(caller) {
+        match !case.parts.is_empty() && case.is_for(moderator) {
             true => Ok(case),
             false => Err(missing),
         }
     }
 
-    pub(super) fn is_for(&self, caller: &Caller) -> bool {
-        may_see(caller, self.newest())
+    pub fn is_for(&self, moderator: &Moderator) -> bool {
+        moderator.may_see(self.newest())
     }
 
-    pub(super) async fn current(&self, lookup: &Lookup<'_>) -> Current {
+    pub async fn current(&self, lookup: &GroupLookup<'_>) -> Current {
         let author = async {
             match lookup
                 .row(self.author()?.self_group(), RowKey::Person)
@@ -166,42 +159,42 @@ impl Case {
         }
     }
 
-    pub(super) fn values(&self) -> impl Iterator<Item = &CaseValue> {
+    pub fn values(&self) -> impl Iterator<Item = &CaseValue> {
         self.parts.iter().map(|(_, value)| value)
     }
 
     /// The row with the newest evidence.
-    pub(super) fn newest(&self) -> &CaseValue {
+    pub fn newest(&self) -> &CaseValue {
         let newest = self.values().max_by_key(|value| value.copied_ms);
         newest.unwrap_or(&self.parts[0].1)
     }
 
-    pub(super) fn author(&self) -> Option<UserId> {
+    pub fn author(&self) -> Option<UserId> {
         UserId::from_slice(&self.newest().author).ok()
     }
 
     /// Rises with each copy, answer and decision, but not with further reports.
-    pub(super) fn version(&self) -> u64 {
+    pub fn version(&self) -> u64 {
         self.values().map(|value| value.news_ms).max().unwrap_or(0)
     }
 
     /// The decisions, the oldest first.
-    pub(super) fn verdicts(&self) -> Vec<&CaseVerdict> {
+    pub fn verdicts(&self) -> Vec<&CaseVerdict> {
         let all = self.values().flat_map(|value| &value.verdicts);
         let by_id: BTreeMap<u64, &CaseVerdict> = all.map(|verdict| (verdict.id, verdict)).collect();
         by_id.into_values().collect()
     }
 
     /// The people whose reports the case shows.
-    pub(super) fn reporters(&self) -> impl Iterator<Item = UserId> {
+    pub fn reporters(&self) -> impl Iterator<Item = UserId> {
         let reports = self.values().flat_map(|value| &value.reports);
         reports.filter_map(|report| UserId::from_slice(&report.reporter).ok())
     }
 
     /// The copies with their records, the oldest first.
-    pub(super) async fn evidence(
+    pub async fn evidence(
         &self,
-        lookup: &Lookup<'_>,
+        lookup: &GroupLookup<'_>,
     ) -> Result<Vec<(GroupId, Evidence)>, Fault> {
         let mut all = Vec::new();
         for (record, value) in &self.parts {
@@ -217,7 +210,7 @@ impl Case {
 }
 
 /// The latest cases of an author that have a decision, the newest first.
-pub(super) async fn of_author(lookup: &Lookup<'_>, author: UserId) -> Vec<Case> {
+pub async fn of_author(lookup: &GroupLookup<'_>, author: UserId) -> Vec<Case> {
     let (mut lists, mut reads, mut found) = (Vec::new(), Vec::new(), Vec::new());
     for record in cases::records(&*lookup.cluster.cluster_port) {
         lists.push(async move {
@@ -245,10 +238,7 @@ pub(super) async fn of_author(lookup: &Lookup<'_>, author: UserId) -> Vec<Case> 
 }
 
 /// The names that these people have now, as far as their homes answer.
-pub(super) async fn names(
-    lookup: &Lookup<'_>,
-    people: BTreeSet<UserId>,
-) -> BTreeMap<UserId, String> {
+pub async fn names(lookup: &GroupLookup<'_>, people: BTreeSet<UserId>) -> BTreeMap<UserId, String> {
     let mut reads = Vec::new();
     for user in people {
         reads.push(async move {
@@ -261,46 +251,4 @@ pub(super) async fn names(
         });
     }
     join_all(reads).await.into_iter().flatten().collect()
-}
-
-#[cfg(test)]
-mod tests {
-    use folkmoot_audit::Way;
-    use folkmoot_wire::{RegionId, Slot};
-
-    use super::*;
-    use crate::access::Role;
-
-    #[test]
-    fn only_an_owner_sees_a_case_about_themselves() {
-        let [author, other] = [1, 2].map(|unique| UserId::new(RegionId(1), Slot(1), [unique; 11]));
-        let value = CaseValue {
-            author: author.to_bytes(),
-            ..CaseValue::default()
-        };
-        let case = Case {
-            subject: Subject {
-                group: author.self_group(),
-                seq: 0,
-            },
-            parts: vec![(GroupId::reports(RegionId(1)), value)],
-        };
-        let sees = |role, user, key_creator| {
-            case.is_for(&Caller {
-                role,
-                user,
-                key_creator,
-                key: None,
-                way: Way::Key,
-                address: None,
-                expires_ms: 0,
-                session: None,
-                is_checked: true,
-            })
-        };
-        assert!(!sees(Role::Moderator, Some(author), None));
-        assert!(!sees(Role::Moderator, None, Some(author)));
-        assert!(sees(Role::Moderator, Some(other), None));
-        assert!(sees(Role::Owner, Some(author), None));
-    }
 }
