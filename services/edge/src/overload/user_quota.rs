@@ -182,13 +182,9 @@ impl UserQuota {
     }
 
     /// Charges a look-up of another user, or returns how long to wait.
-    pub(crate) fn may_look_up(&self, now: Instant) -> Option<Duration> {
-        let mut lookups = self.lookups.lock();
-        let wait = lookups.debt(now);
-        if wait.is_none() {
-            lookups.charge(Duration::from_secs(60) / limits::LOOKUPS_PER_MINUTE);
-        }
-        wait
+    pub(crate) fn may_look_up(&self, now: Instant) -> Result<(), Duration> {
+        let time = Duration::from_secs(60) / limits::LOOKUPS_PER_MINUTE;
+        self.lookups.lock().take(time, now)
     }
 
     /// Charges the preview of a link, or returns how long to wait.
@@ -203,23 +199,13 @@ impl UserQuota {
     }
 
     /// Charges a try to meet people, or returns how long to wait.
-    pub(crate) fn may_meet(&self, now: Instant) -> Option<Duration> {
-        let mut meetings = self.meetings.lock();
-        let wait = meetings.debt(now);
-        if wait.is_none() {
-            meetings.charge(MEETING);
-        }
-        wait
+    pub(crate) fn may_meet(&self, now: Instant) -> Result<(), Duration> {
+        self.meetings.lock().take(MEETING, now)
     }
 
     /// Charges a private notice, or returns how long to wait.
-    pub(crate) fn may_tell(&self, now: Instant) -> Option<Duration> {
-        let mut tells = self.tells.lock();
-        let wait = tells.debt(now);
-        if wait.is_none() {
-            tells.charge(TELL_TAKES);
-        }
-        wait
+    pub(crate) fn may_tell(&self, now: Instant) -> Result<(), Duration> {
+        self.tells.lock().take(TELL_TAKES, now)
     }
 
     /// How long the next request has to wait, if earlier ones took too much CPU time.

@@ -47,6 +47,13 @@ impl WorkTime {
         self.left -= time.as_secs_f64();
     }
 
+    /// Charges the time unless there is a debt, and otherwise returns how long to wait.
+    pub(super) fn take(&mut self, time: Duration, now: Instant) -> Result<(), Duration> {
+        self.debt(now).map_or(Ok(()), Err)?;
+        self.charge(time);
+        Ok(())
+    }
+
     /// How long the next request has to wait, if there is a debt.
     pub(super) fn debt(&mut self, now: Instant) -> Option<Duration> {
         self.refill(now);

@@ -13,6 +13,11 @@ pub(super) fn too_many(what: &str, wait: Duration) -> Fault {
     Fault::new(Code::TooManyRequests, what).retry_after(wait.as_millis() as u64 + 1)
 }
 
+/// As [`too_many`], without a detail.
+pub(super) fn too_soon(wait: Duration) -> Fault {
+    too_many("", wait)
+}
+
 pub(super) fn check_count(what: &str, count: usize, most: usize) -> Result<(), Fault> {
     if count > most {
         let detail = format!("{what}: {count}, at most {most}");

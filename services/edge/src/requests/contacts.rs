@@ -17,7 +17,7 @@ use folkmoot_wire::{Code, Fault, UserId, limits};
 use prost::Message;
 use tokio::time::{Instant, sleep};
 
-use super::arguments::{invalid, user_id};
+use super::arguments::{invalid, too_soon, user_id};
 use super::create::exists;
 use super::people::person;
 use crate::fanout::contact;
@@ -115,10 +115,10 @@ async fn may_ask(session: &Session, user: UserId) -> Result<(), Fault> {
     }
     let asks = known.theirs.is_some_and(|theirs| theirs.wants);
     if !asks {
-        if let Some(wait) = session.quota.may_look_up(Instant::now()) {
-            let after = wait.as_millis() as u64 + 1;
-            return Err(Fault::from(Code::TooManyRequests).retry_after(after));
-        }
+        session
+            .quota
+            .may_look_up(Instant::now())
+            .map_err(too_soon)?;
         if !exists(&**cluster_port, user).await?
             || kinds::person(&**cluster_port, user).await?.erased_ms > 0
         {

@@ -17,7 +17,7 @@ use folkmoot_wire::row::{RowKey, RowKind};
 use folkmoot_wire::{Code, Fault, GroupId, ShardId, hiding, limits};
 use tokio::time::{sleep, timeout};
 
-use super::arguments::{group_id, invalid};
+use super::arguments::{check_count, group_id, invalid};
 use super::changed_since::Token;
 use super::last_messages::{add_last_messages, drop_entries_beyond_page};
 use super::private::hidden_in_groups;
@@ -95,10 +95,7 @@ async fn named_groups(
     session: &Session,
     groups: &[Bytes],
 ) -> Result<Vec<(GroupId, ListedValue)>, Fault> {
-    if groups.len() > NAMED_GROUPS {
-        let detail = format!("groups: {}, at most {NAMED_GROUPS}", groups.len());
-        return Err(Fault::new(Code::TooLarge, detail));
-    }
+    check_count("groups", groups.len(), NAMED_GROUPS)?;
     let own = session.user.self_group();
     let mut listed = Vec::with_capacity(groups.len());
     for group in groups {

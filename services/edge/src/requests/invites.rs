@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use folkmoot_actions::kinds::{self, UserRight};
-use folkmoot_actions::{applicant_of, entrance, invite_holds, invites_of};
+use folkmoot_actions::{applicant_of, invite_holds, invites_of};
 use folkmoot_chat::is_valid;
 use folkmoot_wire::proto::{
     AnswerApplicant, Append, Applicant, AskToJoin, ChangeInvite, GetInvites, GroupPreview, Invite,
@@ -19,7 +19,7 @@ use prost::Message;
 use tokio::time::{Instant, timeout};
 
 use super::applicants::{accept, is_admin, is_invited};
-use super::arguments::{group_id, invalid, user_id};
+use super::arguments::{group_id, invalid, too_soon, user_id};
 use super::contacts::{text, text_line};
 use super::create::exists;
 use super::send::new_append;
@@ -37,16 +37,7 @@ pub(super) async fn preview(
     request: &PreviewGroup,
 ) -> Result<server_frame::Body, Fault> {
     let group = group_id(&request.group)?;
-    let found = entrance(
-        &*session.core.cluster_port,
-        group,
-        session.user,
-        &request.secret,
-    )
-    .await?;
-    session
-        .check_entrance(group, &request.secret, &found)
-        .await?;
+    let found = session.entrance(group, &request.secret).await?;
     let watchable = found.group.admits_watchers() && session.may(UserRight::Join).await?;
     Ok(server_frame::Body::GroupPreview(GroupPreview {
         group: group.to_bytes(),
@@ -67,16 +58,7 @@ pub(super) async fn join(session: &Session, request: JoinBy) -> Result<server_fr
         nick if nick.is_empty() => session.recipient.name.lock().clone(),
         nick => session.allowed_nick(nick).await?,
     };
-    let found = entrance(
-        &*session.core.cluster_port,
-        group,
-        session.user,
-        &request.secret,
-    )
-    .await?;
-    session
-        .check_entrance(group, &request.secret, &found)
-        .await?;
+    let found = session.entrance(group, &request.secret).await?;
     let asks = found.approval && !found.member;
     let mut seq = 0;
     if asks {
@@ -161,10 +143,10 @@ pub(super) async fn change(
     if !is_link {
         let user = user_id(&request.user)?;
         if !request.withdraw {
-            if let Some(wait) = session.quota.may_look_up(Instant::now()) {
-                let after = wait.as_millis() as u64 + 1;
-                return Err(Fault::from(Code::TooManyRequests).retry_after(after));
-            }
+            session
+                .quota
+                .may_look_up(Instant::now())
+                .map_err(too_soon)?;
             // The outbox could never deliver an effect to an unknown region.
             let region = cluster_port
                 .placement()

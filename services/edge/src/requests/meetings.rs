@@ -15,7 +15,7 @@ use folkmoot_wire::proto::{
 use folkmoot_wire::{ClientMsgId, Code, Fault, limits};
 use tokio::time::{Instant, sleep};
 
-use super::arguments::group_id;
+use super::arguments::{group_id, too_soon};
 use super::create::{create, home, random_group_id};
 use super::invites;
 use crate::session::{Session, not_yet};
@@ -168,10 +168,7 @@ fn count_meeting(session: &Session, digits: &str, place: Place) -> Result<(), Fa
     if *last == meeting {
         return Ok(());
     }
-    if let Some(wait) = session.quota.may_meet(Instant::now()) {
-        let after = wait.as_millis() as u64 + 1;
-        return Err(Fault::from(Code::TooManyRequests).retry_after(after));
-    }
+    session.quota.may_meet(Instant::now()).map_err(too_soon)?;
     *last = meeting;
     Ok(())
 }

@@ -7,7 +7,7 @@ use folkmoot_wire::proto::{GetMessages, Search, server_frame};
 use folkmoot_wire::{Code, Fault, limits};
 use tokio::time::Instant;
 
-use super::arguments::{group_id, invalid};
+use super::arguments::{group_id, invalid, too_many};
 use super::people::faces::{has_faces, newest_senders, push_faces};
 use crate::session::Session;
 
@@ -45,8 +45,7 @@ pub(super) async fn search(
     let service = session.core.options.search.as_ref();
     let service = service.ok_or(Code::UnknownRequest)?;
     if let Err(wait) = session.quota.may_search(Instant::now()) {
-        let after = wait.as_millis() as u64 + 1;
-        return Err(Fault::new(Code::TooManyRequests, "searches").retry_after(after));
+        return Err(too_many("searches", wait));
     }
     if !request.group.is_empty() {
         session.member(group_id(&request.group)?).await?;

@@ -12,7 +12,7 @@ use folkmoot_wire::text::check_length;
 use folkmoot_wire::{Code, Fault, limits};
 use prost::Message;
 
-use super::arguments::{group_id, invalid};
+use super::arguments::{check_count, group_id, invalid};
 use super::send::{check_id, new_append};
 use crate::session::send_queue::reply_to;
 use crate::session::{Session, refuse_rejected};
@@ -52,18 +52,19 @@ pub(super) async fn send(
 }
 
 fn check(request: &SendPacket) -> Result<(), Fault> {
-    let too_large = |detail: String| Err(Fault::new(Code::TooLarge, detail));
     let (shares, cents) = (u64::from(request.shares), request.cents);
     if shares == 0 || cents < shares {
         return Err(invalid("a share must have at least one cent"));
     }
-    if request.shares > limits::PACKET_SHARES_MAX {
-        let max = limits::PACKET_SHARES_MAX;
-        return too_large(format!("shares: {shares}, at most {max}"));
-    }
+    check_count(
+        "shares",
+        request.shares as usize,
+        limits::PACKET_SHARES_MAX as usize,
+    )?;
     let max = shares * limits::PACKET_SHARE_CENTS_MAX;
     if cents > max {
-        return too_large(format!("cents: {cents}, at most {max} for {shares} shares"));
+        let detail = format!("cents: {cents}, at most {max} for {shares} shares");
+        return Err(Fault::new(Code::TooLarge, detail));
     }
     check_length("greeting", &request.greeting, limits::PACKET_GREETING_MAX)?;
     let max = limits::PACKET_LIFE.as_secs();

@@ -157,7 +157,7 @@ pub(super) async fn find_user(
     request: &FindUser,
 ) -> Result<server_frame::Body, Fault> {
     let (core, nobody) = (&session.core, || Ok(people_found(BTreeMap::new())));
-    if let Some(wait) = session.quota.may_look_up(Instant::now()) {
+    if let Err(wait) = session.quota.may_look_up(Instant::now()) {
         return Err(too_many("look-ups", wait));
     }
     if !core.finds_users() {

@@ -4,9 +4,9 @@ use folkmoot_wire::proto::{
     ClosePoll, EndPoll, Kind, Poll, PollRules, Vote, VoteIn, command, server_frame,
 };
 use folkmoot_wire::text::check_length;
-use folkmoot_wire::{Code, Fault, limits};
+use folkmoot_wire::{Fault, limits};
 
-use super::arguments::{group_id, invalid};
+use super::arguments::{check_count, group_id, invalid};
 use crate::session::Session;
 
 /// Checks the form of a poll in an entry of this kind.
@@ -52,11 +52,11 @@ pub(super) fn rules(poll: &Poll) -> PollRules {
 
 pub(super) async fn vote(session: &Session, request: VoteIn) -> Result<server_frame::Body, Fault> {
     let group = group_id(&request.group)?;
-    let most = *limits::POLL_OPTIONS.end();
-    if request.choices.len() > most {
-        let detail = format!("choices: {}, at most {most}", request.choices.len());
-        return Err(Fault::new(Code::TooLarge, detail));
-    }
+    check_count(
+        "choices",
+        request.choices.len(),
+        *limits::POLL_OPTIONS.end(),
+    )?;
     let op = command::Op::Vote(Vote {
         user: session.user.to_bytes(),
         seq: request.seq,

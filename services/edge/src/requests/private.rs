@@ -17,7 +17,7 @@ use futures_util::stream::{self, StreamExt, TryStreamExt};
 use prost::Message;
 use tokio::time::Instant;
 
-use super::arguments::{group_id, invalid, user_id};
+use super::arguments::{group_id, invalid, too_many, user_id};
 use super::contacts::{followed, since_before};
 use super::history::history;
 use crate::fanout::own_state;
@@ -210,9 +210,8 @@ pub(super) async fn tell(
         return Err(invalid("text: a notice needs one"));
     }
     check_length("text", text, limits::NOTICE_MAX)?;
-    if let Some(wait) = session.quota.may_tell(Instant::now()) {
-        let after = wait.as_millis() as u64 + 1;
-        return Err(Fault::new(Code::TooManyRequests, "private notices").retry_after(after));
+    if let Err(wait) = session.quota.may_tell(Instant::now()) {
+        return Err(too_many("private notices", wait));
     }
     let tell = command::Op::Tell(Tell {
         user: user.to_bytes(),

@@ -2,7 +2,6 @@
 
 use bytes::Bytes;
 use folkmoot_actions::cases::{self, NewReport};
-use folkmoot_actions::entrance;
 use folkmoot_actions::evidence::own_region;
 use folkmoot_wire::limits::keys::PROOF_MAX;
 use folkmoot_wire::limits::reports::{QUOTE_MAX, REPORT_TEXT_MAX, REPORTS_PER_DAY};
@@ -140,8 +139,7 @@ async fn visible_from(session: &Session, group: GroupId, seq: u64) -> Result<Opt
     match session.visible_from(group).await {
         // An invitation can be the abuse.
         Err(fault) if seq == 0 && fault.code == Code::NotFound => {
-            let found = entrance(&*session.core.cluster_port, group, session.user, &[]).await?;
-            session.check_entrance(group, &[], &found).await?;
+            session.entrance(group, &[]).await?;
             Ok(None)
         }
         first => first.map(Some),

@@ -10,7 +10,6 @@
 use std::sync::Arc;
 
 use bytes::{BufMut, Bytes};
-use folkmoot_actions::entrance;
 use folkmoot_actions::kinds::{self, UserRight};
 use folkmoot_wire::content::holds;
 use folkmoot_wire::entry::{APPEND_POLL, APPEND_SETTINGS, SALT_LEN};
@@ -25,7 +24,7 @@ use folkmoot_wire::{
 };
 use prost::Message;
 
-use super::arguments::{check_json, group_id, invalid, user_id};
+use super::arguments::{check_count, check_json, group_id, invalid, user_id};
 use super::files::check_form;
 use super::{applicants, commands, encrypted, polls, streamed};
 use crate::session::files::FileUse;
@@ -167,8 +166,7 @@ async fn check_rights(
         }
         None => {
             if !session.may(UserRight::Join).await? {
-                let found = entrance(&*session.core.cluster_port, group, session.user, &[]).await?;
-                session.check_entrance(group, &[], &found).await?;
+                session.entrance(group, &[]).await?;
                 if applicants::is_invited(session, group).await? {
                     applicant = Some(session.user);
                 }
@@ -296,11 +294,7 @@ pub(super) fn checked(session: &Session, send: &Send) -> Result<(GroupId, Conten
     check_id(&send.client_msg_id)?;
     check_size(&send.body)?;
     let count = send.mentions.len().max(send.removed_mentions.len());
-    if count > limits::MENTIONS_MAX {
-        let max = limits::MENTIONS_MAX;
-        let detail = format!("mentions: {count}, at most {max}");
-        return Err(Fault::new(Code::TooLarge, detail));
-    }
+    check_count("mentions", count, limits::MENTIONS_MAX)?;
     for mention in send.mentions.iter().chain(&send.removed_mentions) {
         user_id(mention)?;
     }

@@ -3,10 +3,10 @@
 use folkmoot_actions::blocks::hide_mentions;
 use folkmoot_wire::limits::threads::INBOX_GROUPS;
 use folkmoot_wire::proto::{GetInbox, Inbox, MarkThread, SetThread, command, server_frame};
-use folkmoot_wire::{Code, Fault, GroupId, hiding, limits};
+use folkmoot_wire::{Fault, GroupId, hiding, limits};
 use prost::Message;
 
-use super::arguments::{group_id, invalid};
+use super::arguments::{check_count, group_id, invalid};
 use super::groups::newest;
 use super::private::hidden_in_groups;
 use crate::session::Session;
@@ -41,10 +41,7 @@ pub(super) async fn get_inbox(
 
 /// The copy that counts also checks that the user is a member: others have no inbox there.
 pub(super) async fn inbox(session: &Session, request: &GetInbox) -> Result<Inbox, Fault> {
-    if request.groups.len() > INBOX_GROUPS {
-        let detail = format!("groups: {}, at most {INBOX_GROUPS}", request.groups.len());
-        return Err(Fault::new(Code::TooLarge, detail));
-    }
+    check_count("groups", request.groups.len(), INBOX_GROUPS)?;
     let groups = request.groups.iter().map(|group| group_id(group));
     let groups: Vec<GroupId> = groups.collect::<Result<_, _>>()?;
     let states = session.core.cluster_port.inboxes(session.user, &groups);

@@ -1,6 +1,5 @@
 //! The requests that visitors may send, and the application's keys of groups.
 
-use folkmoot_actions::entrance;
 use folkmoot_actions::kinds::UserRight;
 use folkmoot_actions::watching::not_in_token;
 use folkmoot_wire::proto::client_frame::Request;
@@ -79,6 +78,5 @@ async fn check_may_know(session: &Session, group: GroupId) -> Result<(), Fault> 
     if is_open || session.member(group).await.is_ok() {
         return Ok(());
     }
-    let found = entrance(&*core.cluster_port, group, session.user, &[]).await?;
-    session.check_entrance(group, &[], &found).await
+    session.entrance(group, &[]).await.map(drop)
 }

@@ -2,7 +2,7 @@
 //! without an answer the request fails.
 
 use folkmoot_actions::kinds::{self, UserRight};
-use folkmoot_actions::{Entrance, invite_holds, invites_of, team};
+use folkmoot_actions::{Entrance, entrance, invite_holds, invites_of, team};
 use folkmoot_chat::invitation;
 use folkmoot_wire::proto::PersonValue;
 use folkmoot_wire::row::RowKey;
@@ -90,17 +90,13 @@ impl Session {
         })
     }
 
-    /// Checks that the user may enter a group that would admit them. Without the right to join, an
-    /// invitation must be meant for them: it names them, or it is a link for their kind.
-    pub(crate) async fn check_entrance(
-        &self,
-        group: GroupId,
-        secret: &[u8],
-        found: &Entrance,
-    ) -> Result<(), Fault> {
+    /// Finds how a group would admit the user, and checks that they may enter. Without the right to
+    /// join, an invitation must be meant for them: it names them, or it is a link for their kind.
+    pub(crate) async fn entrance(&self, group: GroupId, secret: &[u8]) -> Result<Entrance, Fault> {
+        let found = entrance(&*self.core.cluster_port, group, self.user, secret).await?;
         self.require_support(group)?;
         if found.member || found.asked || self.may(UserRight::Join).await? {
-            return Ok(());
+            return Ok(found);
         }
         let (cluster_port, person) = (&*self.core.cluster_port, self.own_person().await?);
         let invites = invites_of(cluster_port.row_at_home(group, RowKey::Invites).await?);
@@ -109,7 +105,7 @@ impl Session {
         let invite = invitation(&invites, secret, &self.user, cluster_port.wall_ms());
         match invite.filter(|invite| secret.is_empty() || invite.account_kind == own_kind) {
             Some(invite) if invite_holds(cluster_port, group, &found.group, invite).await? => {
-                Ok(())
+                Ok(found)
             }
             _ => Err(refusal(UserRight::Join)),
         }
