@@ -4,8 +4,8 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
-use folkmoot_outgoing::reqwest;
 use folkmoot_outgoing::{ANSWER_MAX, Caller, Networks, Reach, SigningKey};
+use folkmoot_outgoing::{cloud_event, reqwest};
 use folkmoot_ports::ClusterPort;
 use folkmoot_ports::bots::{CommandCall, CommandService};
 use folkmoot_ports::call_log::{CallLog, LastCalls};
@@ -83,7 +83,7 @@ impl Commands {
     /// Why the bot has not answered with a success.
     pub async fn test(&self, bot: &BotRecord, now_ms: u64) -> Result<(), String> {
         let id = format!("test-{now_ms}");
-        let called = post(&self.caller, bot, &id, ("folkmoot.test", json!({}))).await;
+        let called = post(&self.caller, bot, &id, ("test", json!({}))).await;
         let called = called.map(drop).map_err(|failure| failure.for_operator);
         let error = called.as_ref().err().map(String::as_str);
         self.calls.note(name_of(bot).to_owned(), now_ms, error);
@@ -166,14 +166,7 @@ async fn post(
     };
     let url = caller.check(&bot.url).map_err(|why| unusable(&why))?;
     let key = SigningKey::parse(&bot.secret).map_err(|why| unusable(&why))?;
-    let body = json!({
-        "specversion": "1.0",
-        "id": id,
-        "source": "folkmoot",
-        "type": kind,
-        "datacontenttype": "application/json",
-        "data": data,
-    });
+    let body = cloud_event(id, kind, data);
     let answer = caller.signed(&url, &key, id, body.to_string()).await;
     let answer = answer.map_err(|why| unusable(&why))?;
     let status = answer.status();
@@ -196,7 +189,7 @@ async fn answer(caller: &Caller, call: &CommandCall, ids: &Ids) -> Result<Answer
         "name": call.name,
     });
     let id = ids.0.to_hex();
-    let body = post(caller, &call.bot, &id, ("folkmoot.command", data)).await?;
+    let body = post(caller, &call.bot, &id, ("command", data)).await?;
     if body.len() >= ANSWER_MAX {
         return Err(TOO_LONG.to_owned().into());
     }

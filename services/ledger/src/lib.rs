@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use async_trait::async_trait;
 use folkmoot_outgoing::reqwest::{StatusCode, Url};
-use folkmoot_outgoing::{Caller, Reach, SigningKey};
+use folkmoot_outgoing::{Caller, Reach, SigningKey, cloud_event};
 use folkmoot_ports::ledger::Ledger;
 use folkmoot_wire::proto::{Payment, PaymentStep};
 use folkmoot_wire::{Code, Fault, UserId};
@@ -103,20 +103,14 @@ fn step_name(step: PaymentStep) -> Result<&'static str, Fault> {
 
 /// The payment as a CloudEvent.
 fn body(id: &str, step: &str, payment: &Payment) -> serde_json::Value {
-    json!({
-        "specversion": "1.0",
-        "id": id,
-        "source": "folkmoot",
-        "type": format!("folkmoot.payment.{step}"),
-        "datacontenttype": "application/json",
-        "data": {
-            "packet": hex::encode(&payment.packet),
-            "cents": payment.cents,
-            "user": hex::encode(&payment.user),
-            "issuer": payment.issuer,
-            "subject": payment.subject,
-        },
-    })
+    let data = json!({
+        "packet": hex::encode(&payment.packet),
+        "cents": payment.cents,
+        "user": hex::encode(&payment.user),
+        "issuer": payment.issuer,
+        "subject": payment.subject,
+    });
+    cloud_event(id, &format!("payment.{step}"), data)
 }
 
 #[cfg(test)]

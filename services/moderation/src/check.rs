@@ -3,7 +3,7 @@
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
-use folkmoot_outgoing::{ANSWER_MAX, Caller, Networks, Reach, SigningKey, reqwest};
+use folkmoot_outgoing::{ANSWER_MAX, Caller, Networks, Reach, SigningKey, cloud_event, reqwest};
 use folkmoot_ports::call_log::CallLog;
 use folkmoot_wire::error::Reason;
 use folkmoot_wire::limits::{self, words};
@@ -216,21 +216,15 @@ fn event(question: Question<'_>) -> String {
         .copied()
         .map(message_json)
         .collect();
-    let event = json!({
-        "specversion": "1.0",
-        "id": question.id,
-        "source": "folkmoot",
-        "type": if question.group.is_some() { "folkmoot.check" } else { "folkmoot.test" },
-        "datacontenttype": "application/json",
-        "data": {
-            "group": question.group.map(|group| group.to_string()),
-            "user": user.map(|user| user.to_string()),
-            "sub": (!question.sub.is_empty()).then_some(question.sub),
-            "user_name": first.map(|message| &message.sender_name),
-            "messages": messages,
-        },
+    let data = json!({
+        "group": question.group.map(|group| group.to_string()),
+        "user": user.map(|user| user.to_string()),
+        "sub": (!question.sub.is_empty()).then_some(question.sub),
+        "user_name": first.map(|message| &message.sender_name),
+        "messages": messages,
     });
-    event.to_string()
+    let name = question.group.map_or("test", |_| "check");
+    cloud_event(question.id, name, data).to_string()
 }
 
 fn message_json(message: &Append) -> Value {

@@ -23,6 +23,7 @@ use hyper_util::client::proxy::matcher::Matcher;
 use reqwest::header::{CONTENT_TYPE, DATE, HeaderMap, RETRY_AFTER};
 use reqwest::redirect::Policy;
 use reqwest::{Client, Method, RequestBuilder, Response, StatusCode, Url};
+use serde_json::{Value, json};
 
 pub use networks::{InvalidNetwork, Networks, is_public};
 use proxy::Proxy;
@@ -272,6 +273,20 @@ impl Caller {
             .body(body);
         self.send(request).await
     }
+}
+
+/// A CloudEvent of the type `folkmoot.NAME`.
+#[must_use]
+pub fn cloud_event(id: &str, name: &str, data: Value) -> Value {
+    let mut event = json!({
+        "specversion": "1.0",
+        "id": id,
+        "source": "folkmoot",
+        "type": format!("folkmoot.{name}"),
+        "datacontenttype": "application/json",
+    });
+    event["data"] = data;
+    event
 }
 
 fn port_of(url: &Url) -> u16 {

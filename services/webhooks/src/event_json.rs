@@ -1,6 +1,7 @@
 //! An event as JSON: a CloudEvent.
 
 use bytes::Bytes;
+use folkmoot_outgoing::cloud_event as wrap;
 use folkmoot_ports::events::{Event, shown_seq};
 use folkmoot_wire::entry::chosen_nick;
 use folkmoot_wire::proto::{
@@ -108,17 +109,6 @@ pub(crate) fn lost_event(group: &GroupId, up_to: u64) -> (String, Value) {
 /// The event with which an operator tests a hook.
 pub(crate) fn test_event(id: &str) -> Value {
     wrap(id, "test", json!({}))
-}
-
-fn wrap(id: &str, name: &str, data: Value) -> Value {
-    json!({
-        "specversion": "1.0",
-        "id": id,
-        "source": "folkmoot",
-        "type": format!("folkmoot.{name}"),
-        "datacontenttype": "application/json",
-        "data": data,
-    })
 }
 
 fn user(bytes: &[u8]) -> String {

@@ -1,7 +1,7 @@
 //! Notifications that the application sends itself, for services that Folkmoot does not know.
 
 use folkmoot_outgoing::reqwest::Url;
-use folkmoot_outgoing::{Caller, Reach, SigningKey};
+use folkmoot_outgoing::{Caller, Reach, SigningKey, cloud_event};
 use folkmoot_wire::proto::{OtherPush, PushTarget};
 use serde_json::json;
 
@@ -42,7 +42,7 @@ impl Other {
         id: &str,
     ) -> Sent {
         let (kind, mut data) = match payload {
-            Payload::Plain(notification) => ("folkmoot.push", notification.to_json()),
+            Payload::Plain(notification) => ("push", notification.to_json()),
             Payload::Sealed {
                 sealed,
                 tag,
@@ -50,13 +50,12 @@ impl Other {
                 badge,
                 ..
             } => (
-                "folkmoot.push.sealed",
+                "push.sealed",
                 json!({ "sealed": sealed, "tag": tag, "placeholder": placeholder, "badge": badge }),
             ),
-            Payload::Clear { sealed, badge } | Payload::Recall { sealed, badge, .. } => (
-                "folkmoot.push.clear",
-                json!({ "sealed": sealed, "badge": badge }),
-            ),
+            Payload::Clear { sealed, badge } | Payload::Recall { sealed, badge, .. } => {
+                ("push.clear", json!({ "sealed": sealed, "badge": badge }))
+            }
         };
         if !target.app.is_empty() {
             data["app"] = target.app.clone().into();
@@ -66,17 +65,8 @@ impl Other {
         }
         data["service"] = device.service.clone().into();
         data["token"] = device.token.clone().into();
-        let event = json!({
-            "specversion": "1.0",
-            "id": id,
-            "source": "folkmoot",
-            "type": kind,
-            "datacontenttype": "application/json",
-            "data": data,
-        });
-        let answer = self
-            .caller
-            .signed(&self.url, &self.key, id, event.to_string());
+        let event = cloud_event(id, kind, data).to_string();
+        let answer = self.caller.signed(&self.url, &self.key, id, event);
         ended("the application", answer.await)
     }
 }
