@@ -4,9 +4,10 @@ use axum::Json;
 use axum::extract::rejection::JsonRejection;
 use axum::extract::{FromRequest, FromRequestParts, Request};
 use bytes::Bytes;
+use folkmoot_actions::access::person_of;
 use folkmoot_actions::people::{Asker, find_person};
 use folkmoot_wire::app_data::check_size;
-use folkmoot_wire::proto::{PersonValue, row};
+use folkmoot_wire::proto::PersonValue;
 use folkmoot_wire::row::{RowKey, RowKind};
 use folkmoot_wire::{Fault, UserId, limits};
 use serde::de::DeserializeOwned;
@@ -93,17 +94,13 @@ pub(crate) fn page_limit(limit: u32, max: u32) -> Result<u32, Failure> {
 
 /// The place where the next page starts, as a text. `None`: there is no further page.
 pub(crate) fn next_page(next: &[u8]) -> Option<String> {
-    (!next.is_empty()).then(|| next.iter().map(|byte| format!("{byte:02x}")).collect())
+    (!next.is_empty()).then(|| hex::encode(next))
 }
 
 /// Reads such a text. Empty: the first page.
 pub(crate) fn page_start(page: Option<&str>) -> Result<Bytes, Failure> {
-    let text = page.unwrap_or_default();
-    if !text.is_ascii() || !text.len().is_multiple_of(2) {
-        return Err(invalid_page());
-    }
-    let byte = |at| u8::from_str_radix(&text[at..at + 2], 16).map_err(|_| invalid_page());
-    (0..text.len()).step_by(2).map(byte).collect()
+    let start = hex::decode(page.unwrap_or_default());
+    start.map(Bytes::from).map_err(|_| invalid_page())
 }
 
 /// The same for a list of rows of one kind.
@@ -144,10 +141,7 @@ impl Api {
         let row = self
             .cluster_port
             .row_at_home(user.self_group(), RowKey::Person);
-        Ok(match row.await?.and_then(|row| row.value) {
-            Some(row::Value::Person(person)) => person,
-            _ => PersonValue::default(),
-        })
+        Ok(person_of(row.await?))
     }
 }
 

@@ -13,6 +13,7 @@ use folkmoot_ports::moderation::{self, ModerationService};
 use folkmoot_wire::entry::SALT_LEN;
 use folkmoot_wire::proto::{Append, Committed, ForApplication, IncomingWebhook, command, outcome};
 use folkmoot_wire::{ClientMsgId, Code, Fault, GroupId, MessageId, limits};
+use prost::Message;
 
 use crate::{Api, Application, Failure};
 
@@ -177,4 +178,13 @@ pub(crate) async fn post(
     moderation::propose(cluster_port, service, group, "", post)
         .await
         .map(drop)
+}
+
+/// An entry of the application, with this kind and body.
+pub(crate) fn with_body(kind: i32, body: &impl Message) -> Append {
+    Append {
+        kind,
+        body: body.encode_to_vec().into(),
+        ..Append::default()
+    }
 }

@@ -17,7 +17,7 @@ use folkmoot_wire::proto::{
 };
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::text::clean_name;
-use folkmoot_wire::{Code, GroupId, UserId, id_text, limits, proto};
+use folkmoot_wire::{Code, GroupId, id_text, limits, proto};
 use serde::{Deserialize, Serialize};
 use tokio::time::{Instant, sleep};
 use utoipa::ToSchema;
@@ -26,6 +26,7 @@ use utoipa_axum::routes;
 
 use crate::arguments::{Body, Place};
 use crate::groups::group_id;
+use crate::subs::user_text;
 use crate::{Api, Application, Failure};
 
 /// How long it can take until this node knows a bot that another one has registered, and the pause
@@ -333,9 +334,7 @@ fn webhook(one: IncomingWebhook, path: Option<String>) -> Webhook {
     Webhook {
         id: id_text::encode(&one.hash),
         name: one.name,
-        by: UserId::from_slice(&one.by)
-            .ok()
-            .map(|user| user.to_string()),
+        by: user_text(&one.by),
         by_sub: None,
         created_ms: one.created_ms,
         path,

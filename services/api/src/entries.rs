@@ -12,7 +12,7 @@ use folkmoot_wire::paging::{Pager, is_in_timeline};
 use folkmoot_wire::proto::{
     Cipher, Content, EntryHeader, GetMessages, JoinBody, Kind, LogSlice, RenameBody, SealedEntry,
 };
-use folkmoot_wire::{Code, Fault, GroupId, UserId, limits};
+use folkmoot_wire::{Code, Fault, GroupId, limits};
 use prost::Message;
 use serde::{Deserialize, Serialize};
 use tokio::time::Instant;
@@ -24,7 +24,7 @@ use crate::app_data::{self, AppData};
 use crate::arguments::{Params, Place, check_number, page_limit};
 use crate::files::File;
 use crate::messages::only_text;
-use crate::subs::Subs;
+use crate::subs::{Subs, user_text};
 use crate::{Api, Application, Failure};
 
 /// Most entries in a page.
@@ -260,10 +260,6 @@ fn headers(entries: &[SealedEntry]) -> impl Iterator<Item = (EntryHeader, &Seale
     entries
         .iter()
         .filter_map(move |entry| Some((with_header(entry)?, entry)))
-}
-
-fn user_text(bytes: &[u8]) -> Option<String> {
-    UserId::from_slice(bytes).ok().map(|user| user.to_string())
 }
 
 /// The content of an entry; empty if it has none, or if users have encrypted it.

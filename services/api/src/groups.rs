@@ -15,7 +15,6 @@ use folkmoot_wire::proto::{
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::text::clean_name;
 use folkmoot_wire::{Code, Fault, GroupId, RegionId, Slot, UserId};
-use prost::Message;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 use utoipa_axum::router::OpenApiRouter;
@@ -23,7 +22,8 @@ use utoipa_axum::routes;
 
 use crate::app_data::{self, AppData};
 use crate::arguments::{Body, DataChange, Place};
-use crate::attempt::Attempt;
+use crate::attempt::{Attempt, with_body};
+use crate::subs::user_text;
 use crate::{Api, Failure, Scope};
 
 /// The place of its data among the commands for a new group. The joins have those from 1 on.
@@ -356,11 +356,7 @@ async fn change_group(
             interval_ms: u64::from(seconds) * 1_000,
             reason: String::new(),
         };
-        let change = Append {
-            kind: Kind::Slow as i32,
-            body: body.encode_to_vec().into(),
-            ..Append::default()
-        };
+        let change = with_body(Kind::Slow as i32, &body);
         // With the place of the first command, an Idempotency-Key would give both the same id.
         api.propose(group, api.command(&attempt, 1, change)?)
             .await?;
@@ -506,12 +502,7 @@ impl Api {
             changes: Vec::new(),
             settings: Some(settings),
         };
-        let change = Append {
-            kind,
-            body: body.encode_to_vec().into(),
-            ..Append::default()
-        };
-        let change = self.command(attempt, place, change)?;
+        let change = self.command(attempt, place, with_body(kind, &body))?;
         self.propose(group, change).await.map(drop)
     }
 
@@ -526,11 +517,7 @@ impl Api {
         if data.is_none() {
             return Ok(());
         }
-        let change = Append {
-            kind: APPEND_GROUP_DATA,
-            body: GroupDataBody { data }.encode_to_vec().into(),
-            ..Append::default()
-        };
+        let change = with_body(APPEND_GROUP_DATA, &GroupDataBody { data });
         let change = self.command(attempt, place, change)?;
         self.propose(group, change).await.map(drop)
     }
@@ -582,7 +569,6 @@ impl Api {
         let profile = self.profile(group).await?;
         let owner_sub = self.sub_of(&value.owner).await;
         let rules = value.rules.unwrap_or_default();
-        let owner = UserId::from_slice(&value.owner).ok();
         Ok(Json(Group {
             id: group.to_string(),
             encrypted: group.is_encrypted(),
@@ -595,7 +581,7 @@ impl Api {
                 proto::Callers::Nobody => Callers::Nobody,
             },
             name: value.name,
-            owner: owner.map(|owner| owner.to_string()),
+            owner: user_text(&value.owner),
             owner_sub,
             member_count: value.member_count,
             members: value.member_count,

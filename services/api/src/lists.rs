@@ -17,6 +17,7 @@ use utoipa_axum::routes;
 
 use crate::app_data::{self, AppData};
 use crate::arguments::{Params, Place, next_page, page_limit, page_start, rows_after};
+use crate::subs::user_text;
 use crate::users::User;
 use crate::{Api, Application, Failure, Scope};
 
@@ -226,9 +227,7 @@ impl Api {
             name: value.name,
             direct: group.is_direct(),
             encrypted: group.is_encrypted(),
-            owner: UserId::from_slice(&value.owner)
-                .ok()
-                .map(|user| user.to_string()),
+            owner: user_text(&value.owner),
             owner_sub: subs.of(&value.owner),
             member_count: value.member_count,
             open: value.open,

@@ -18,7 +18,7 @@ use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
 use crate::arguments::{Body, Params, Place, next_page, page_limit, page_start};
-use crate::attempt::Attempt;
+use crate::attempt::{Attempt, with_body};
 use crate::groups::group_id;
 use crate::{Api, Application, Failure};
 
@@ -311,10 +311,8 @@ impl Api {
                 role: 0,
             };
             let join = Append {
-                kind: Kind::Join as i32,
                 subject: user.to_bytes(),
-                body: body.encode_to_vec().into(),
-                ..Append::default()
+                ..with_body(Kind::Join as i32, &body)
             };
             joins.push(self.command(attempt, place, join)?);
         }
@@ -341,10 +339,8 @@ impl Api {
         body: &impl Message,
     ) -> Result<(), Failure> {
         let append = Append {
-            kind: kind as i32,
             subject: user.to_bytes(),
-            body: body.encode_to_vec().into(),
-            ..Append::default()
+            ..with_body(kind as i32, body)
         };
         self.act(attempt, group, append).await?;
         Ok(())
