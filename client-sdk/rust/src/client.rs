@@ -162,17 +162,8 @@ impl Client {
     /// Ends the session and the client. Pending calls fail with
     /// [`ClientError::Closed`]. A durable local store keeps unsent messages.
     pub async fn close(&self) {
-        let (reply, closed) = oneshot::channel();
-        if self
-            .inner
-            .commands
-            .send(Command::Close { reply })
-            .await
-            .is_ok()
-        {
-            // An error means that the client has already ended.
-            let _ = closed.await;
-        }
+        // An error means that the client has already ended.
+        let _ = self.ask(|reply| Command::Close { reply }).await;
     }
 
     pub(crate) fn wakers(&self) -> Arc<Wakers> {
@@ -263,6 +254,16 @@ impl Client {
         sent.map_err(|_| self.ended())
     }
 
+    /// Sends the command that `make` builds around the sender of its reply, and waits for the reply.
+    pub(crate) async fn ask<T>(
+        &self,
+        make: impl FnOnce(oneshot::Sender<T>) -> Command,
+    ) -> Result<T> {
+        let (reply, answer) = oneshot::channel();
+        self.command(make(reply)).await?;
+        answer.await.map_err(|_| self.ended())
+    }
+
     pub(crate) fn has_ended(&self) -> bool {
         self.inner.ended.get().is_some()
     }
@@ -275,11 +276,9 @@ impl Client {
 
     /// Only for a request whose content the keys have encrypted.
     pub(crate) async fn call_encrypted(&self, request: Request) -> Result<Body> {
-        let (reply, answer) = oneshot::channel();
         let request = Box::new(request);
-        self.command(Command::EncryptedCall { request, reply })
-            .await?;
-        answer.await.unwrap_or_else(|_| Err(self.ended()))
+        self.ask(|reply| Command::EncryptedCall { request, reply })
+            .await?
     }
 
     /// A call whose answer must be an `A`.
@@ -288,9 +287,7 @@ impl Client {
     }
 
     pub(crate) async fn call(&self, request: Request) -> Result<Body> {
-        let (reply, answer) = oneshot::channel();
         let request = Box::new(request);
-        self.command(Command::Call { request, reply }).await?;
-        answer.await.unwrap_or_else(|_| Err(self.ended()))
+        self.ask(|reply| Command::Call { request, reply }).await?
     }
 }

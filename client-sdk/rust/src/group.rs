@@ -169,40 +169,29 @@ impl Group {
         let (feed, entries) = feed(self.id, self.client.room(), self.client.wakers());
         let entries = entries.opened_by(self.keys()?, Patience::Brief);
         entries.set_view_from(point.seq.saturating_add(1));
-        let (reply, answer) = oneshot::channel();
         let group = self.id;
-        let command = Command::Show {
+        let show = move |reply| Command::Show {
             group,
             point,
             feed,
             reply,
         };
         match wait {
-            true => drop(self.activate_by(command, answer).await?),
-            false => self.client.command(command).await?,
+            true => drop(self.client.ask(show).await??),
+            false => self.client.command(show(oneshot::channel().0)).await?,
         }
         Ok(entries)
     }
 
     pub(crate) async fn start(&self, start: Start, feed: Option<Feed>) -> Result<Activated> {
-        let (reply, answer) = oneshot::channel();
         let group = self.id;
-        let command = Command::Activate {
+        let activate = move |reply| Command::Activate {
             group,
             start,
             feed,
             reply,
         };
-        self.activate_by(command, answer).await
-    }
-
-    async fn activate_by(
-        &self,
-        command: Command,
-        answer: oneshot::Receiver<Result<Activated>>,
-    ) -> Result<Activated> {
-        self.client.command(command).await?;
-        answer.await.unwrap_or_else(|_| Err(self.client.ended()))
+        self.client.ask(activate).await?
     }
 
     /// Sends a message and waits until it is committed.
@@ -307,14 +296,11 @@ impl Group {
         if self.is_watching() {
             return Ok(());
         }
-        let (reply, is_kept) = oneshot::channel();
         let group = self.id;
-        let command = Command::MarkSeen { group, seq, reply };
-        self.client.command(command).await?;
-        match is_kept.await {
-            Ok(true) => Ok(()),
-            Ok(false) => self.mark_read(seq).await,
-            Err(_) => Err(self.client.ended()),
+        let mark = move |reply| Command::MarkSeen { group, seq, reply };
+        match self.client.ask(mark).await? {
+            true => Ok(()),
+            false => self.mark_read(seq).await,
         }
     }
 

@@ -1,7 +1,5 @@
 //! What the application tells the client about its own state and its network.
 
-use tokio::sync::oneshot;
-
 use crate::client::Client;
 use crate::commands::Command;
 use crate::error::Result;
@@ -22,9 +20,7 @@ impl Client {
     /// # Errors
     /// When the client has ended.
     pub async fn stored(&self) -> Result<()> {
-        let (reply, stored) = oneshot::channel();
-        self.command(Command::Store { reply }).await?;
-        stored.await.map_err(|_| self.ended())
+        self.ask(|reply| Command::Store { reply }).await
     }
 
     /// Prepares the client for a system that suspends the application. The client
@@ -36,10 +32,8 @@ impl Client {
     /// deadline. The store opens its file for each use, so no other client may
     /// write to it.
     pub async fn pause(&self) {
-        let (reply, paused) = oneshot::channel();
-        // Errors mean that the client has ended.
-        let _ = self.command(Command::Pause { reply }).await;
-        let _ = paused.await;
+        // An error means that the client has ended.
+        let _ = self.ask(|reply| Command::Pause { reply }).await;
     }
 
     /// Ends a pause, and connects at once.

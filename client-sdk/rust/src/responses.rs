@@ -13,11 +13,12 @@ use folkmoot_wire::{Code, GroupId, limits, text};
 use tokio::sync::broadcast::error::RecvError;
 use tokio::sync::{broadcast, mpsc};
 
+use crate::answer::Answer;
 use crate::client::Client;
 use crate::core::messages::Message;
 use crate::core::responses::Asked;
 use crate::entry::Entry;
-use crate::error::{ClientError, Result, unexpected_answer};
+use crate::error::{ClientError, Result};
 use crate::group::Group;
 use crate::keys::{Patience, Showing, require_trusted_key};
 use crate::open_groups::ResponseNews;
@@ -74,10 +75,7 @@ impl Group {
             }
             None => self.client.call(request(emoji)).await,
         };
-        match answer? {
-            Body::Ok(_) => Ok(()),
-            other => Err(unexpected_answer(&other)),
-        }
+        Answer::from_body(answer?)
     }
 
     /// One page of the members who reacted to a message. Pass `next` of the

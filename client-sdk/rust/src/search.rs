@@ -7,7 +7,6 @@ use bytes::Bytes;
 use folkmoot_wire::proto::client_frame::Request;
 use folkmoot_wire::proto::{self, SearchHit};
 use folkmoot_wire::{GroupId, UserId, limits, text};
-use tokio::sync::oneshot;
 
 use crate::client::Client;
 use crate::commands::Command;
@@ -153,8 +152,7 @@ impl Client {
     }
 
     async fn has_session(&self) -> bool {
-        let (reply, answer) = oneshot::channel();
-        self.command(Command::HasSession { reply }).await.is_ok() && answer.await == Ok(true)
+        self.ask(|reply| Command::HasSession { reply }).await == Ok(true)
     }
 }
 

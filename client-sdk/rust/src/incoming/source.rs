@@ -5,8 +5,7 @@ use std::time::Duration;
 
 use folkmoot_crdt::hlc::Hlc;
 use folkmoot_wire::proto::client_frame::Request;
-use folkmoot_wire::proto::server_frame::Body;
-use folkmoot_wire::proto::{GroupSummary, Kind, ListGroups, Streaming};
+use folkmoot_wire::proto::{GroupSummary, Groups, Kind, ListGroups, Streaming};
 use folkmoot_wire::{Code, Fault, GroupId, limits};
 use tokio::time::timeout;
 
@@ -16,7 +15,7 @@ use crate::client::Client;
 use crate::core::incoming::{IncomingStart, Position, Reader, Turn};
 use crate::core::messages::Message;
 use crate::entry::Entry;
-use crate::error::{ClientError, Result, unexpected_answer};
+use crate::error::{ClientError, Result};
 use crate::group::{Group, Range};
 use crate::keys::{Patience, Showing};
 use crate::responses::only;
@@ -65,13 +64,9 @@ impl Source {
             groups: groups.iter().map(GroupId::to_bytes).collect(),
             ..ListGroups::default()
         });
-        match self.call(self.client.call(request)).await? {
-            Body::Groups(answer) => {
-                let listed = answer.groups.iter().filter_map(listed);
-                Ok(listed.filter(|one| groups.contains(&one.group)).collect())
-            }
-            other => Err(unexpected_answer(&other)),
-        }
+        let answer: Groups = self.call(self.client.request(request)).await?;
+        let listed = answer.groups.iter().filter_map(listed);
+        Ok(listed.filter(|one| groups.contains(&one.group)).collect())
     }
 
     /// Lists the groups, and fixes what "now" is at the very first start.
