@@ -55,10 +55,9 @@ use std::time::Duration;
 
 use anyhow::{Context, bail};
 use clap::parser::ValueSource;
-use clap::{Arg, ArgAction, ArgMatches, Command, Subcommand};
+use clap::{Arg, ArgAction, ArgMatches, Args, Command, FromArgMatches, Subcommand};
 use folkmoot_node_core::node::Removed;
 use folkmoot_ops::AdminClient;
-use folkmoot_wire::limits;
 use tokio::net::TcpStream;
 use tokio::signal::unix::{SignalKind, signal};
 use tokio::time::timeout;
@@ -179,68 +178,59 @@ fn sections() -> Vec<Section> {
     // A node asks no other one at its admin address.
     let start = configured(start).args(connection_flags().map(|flag| flag.hide_short_help(true)));
     let init = Command::new("init").about("Create a new cluster with its first region and this node; run this once");
-    let [login, logout, console] = login::commands();
+    let logout = Command::new("logout").about("Revoke the key of `folkmoot login`, and forget it");
+    let console = Command::new("console").about("Print a link that opens the console of a development cluster");
     vec![
-        ("Start and try", vec![start, configured(init), folkmoot_demo::command(), chat::command(), console]),
-        ("Health", vec![status::command(), doctor::command(), disk::command(), search::command()]),
+        ("Start and try", vec![start, configured(init), folkmoot_demo::command(), with_flags::<chat::Flags>("chat"), console]),
+        ("Health", vec![
+            with_flags::<status::Flags>("status"),
+            with_flags::<doctor::Flags>("doctor"),
+            disk::command(),
+            with_flags::<search::Flags>("search"),
+        ]),
         ("The cluster", vec![
-            offline::commands(leave::commands(listing("node", "The nodes of the cluster"))),
-            token_command(),
-            ca::command(),
-            regions::commands(listing("region", "The regions of the cluster")),
-            shards::command(),
-            shared_config::commands(listing("config", "The configuration that all nodes share")),
+            with_subcommands::<leave::Action>("node"),
+            with_subcommands::<views::TokenAction>("token"),
+            with_subcommands::<ca::Action>("ca"),
+            with_subcommands::<regions::Action>("region"),
+            with_subcommands::<shards::Action>("shard"),
+            with_subcommands::<shared_config::Action>("config"),
         ]),
         ("Backup and retention", vec![
-            backup::command(),
-            restore::command(configured),
-            retention::command(),
-            archive::command(),
-            retention::hold_commands(listing("hold", "Legal holds, which keep expired and recalled messages")),
+            with_flags::<backup::Flags>("backup"),
+            restore::command(),
+            with_flags::<retention::Flags>("retention"),
+            with_subcommands::<archive::Action>("archive"),
+            with_subcommands::<retention::HoldAction>("hold"),
         ]),
         ("People and groups", vec![
-            users::command(),
-            groups::command().subcommands([export::group_command(), import::group_command()]),
-            log::command(),
-            team::command(),
-            team::kind_commands(listing("kind", "The kinds of users, and what each may do")),
-            import::command(),
+            with_subcommands::<users::Action>("user"),
+            with_subcommands::<groups::Action>("group"),
+            with_flags::<log::Flags>("log"),
+            with_subcommands::<team::Action>("team"),
+            with_subcommands::<team::KindAction>("kind"),
+            with_subcommands::<import::Action>("import"),
         ]),
-        ("Moderation", vec![words::command(), check::command(), words::new_people_command()]),
+        ("Moderation", vec![
+            with_subcommands::<words::Action>("words"),
+            with_subcommands::<check::Action>("check"),
+            with_flags::<words::NewPeopleFlags>("new-people"),
+        ]),
         ("Access", vec![
             owner::command(),
-            roles::commands(listing("role", "The people who run and moderate the cluster")),
-            providers::command(),
-            login,
+            with_subcommands::<roles::Action>("role"),
+            with_subcommands::<providers::Action>("provider"),
+            with_flags::<login::Flags>("login"),
             logout,
-            audit::command(),
+            with_flags::<audit::Flags>("audit"),
         ]),
         ("Other systems", vec![
-            keys::command(),
-            hooks::command(),
-            adopt::command(),
+            with_subcommands::<keys::Action>("key"),
+            with_subcommands::<hooks::Action>("hook"),
+            with_flags::<adopt::Flags>("adopt"),
         ]),
-        ("Help in the shell", vec![completions::command(), completions::man_command()]),
+        ("Help in the shell", vec![with_flags::<completions::Flags>("completions"), with_flags::<completions::ManFlags>("man")]),
     ]
-}
-
-fn token_command() -> Command {
-    let seconds = Arg::new("seconds")
-        .long("seconds")
-        .value_parser(clap::value_parser!(u64).range(1..=limits::JOIN_TOKEN_TTL.as_secs()))
-        .default_value("3600")
-        .help("How long the token is valid, at most an hour");
-    let region = Arg::new("region")
-        .long("region")
-        .default_value("")
-        .help("Region that the new node must have; it may be a new one [default: any]");
-    let create = Command::new("create")
-        .about("Create a join token for one new node, and print the command that uses it")
-        .args([seconds, region]);
-    Command::new("token")
-        .about("Join tokens")
-        .subcommand_required(true)
-        .subcommand(create)
 }
 
 /// A command whose subcommands are the variants of `S`. Their doc comments are the help.
@@ -251,11 +241,13 @@ fn with_subcommands<S: Subcommand>(name: &'static str) -> Command {
     S::augment_subcommands(Command::new(name)).subcommand_required(true)
 }
 
-fn listing(name: &'static str, about: &'static str) -> Command {
-    Command::new(name)
-        .about(about)
-        .subcommand_required(true)
-        .subcommand(Command::new("ls").about("List all"))
+/// A command whose flags are the fields of `A`.
+fn with_flags<A: Args>(name: &'static str) -> Command {
+    A::augment_args(Command::new(name))
+}
+
+fn parse<T: FromArgMatches>(args: &ArgMatches) -> Result<T, clap::Error> {
+    T::from_arg_matches(args)
 }
 
 /// The client that `--at-admin` and `--json` describe.
@@ -310,7 +302,7 @@ fn own_admin() -> Option<String> {
 async fn run(matches: &ArgMatches, signals: Option<StopSignals>) -> anyhow::Result<()> {
     let signals = match matches.subcommand() {
         Some(("start", args)) => return start::start(args, signals).await,
-        Some(("restore", args)) if !args.get_flag("go_live") => {
+        Some(("restore", args)) if !parse::<restore::Flags>(args)?.go_live => {
             return restore::run(args, signals).await;
         }
         // The demo handles the signals itself.
@@ -323,54 +315,47 @@ async fn run(matches: &ArgMatches, signals: Option<StopSignals>) -> anyhow::Resu
     // These commands need no admin address.
     match matches.subcommand() {
         Some(("init", args)) => return start::init(args),
-        Some(("completions", args)) => return completions::print(command(), args),
-        Some(("man", args)) => return completions::write_man_pages(command(), args),
-        Some(("login", args)) => return login::login(args).await,
+        Some(("completions", args)) => return completions::print(command(), &parse(args)?),
+        Some(("man", args)) => return completions::write_man_pages(command(), &parse(args)?),
+        Some(("login", args)) => return login::login(parse(args)?).await,
         Some(("logout", args)) => return login::logout(args).await,
         _ => {}
     }
     let api = admin_client(matches).await?;
     match matches.subcommand() {
-        Some(("status", args)) => status::run(&api, args).await,
-        Some(("doctor", args)) => doctor::run(&api, args).await,
+        Some(("status", args)) => status::run(&api, parse(args)?).await,
+        Some(("doctor", args)) => doctor::run(&api, parse(args)?).await,
         Some(("disk", _)) => disk::run(&api).await,
-        Some(("backup", args)) => backup::run(&api, args).await,
-        Some(("restore", args)) => restore::go_live(&api, args).await,
-        Some(("node", args)) => match offline::run(api.json, args) {
-            Some(done) => done,
-            None => leave::run(&api, args).await,
-        },
-        Some(("ca", args)) => ca::run(&api, args).await,
-        Some(("config", args)) => shared_config::run(&api, args).await,
-        Some(("region", args)) => regions::run(&api, args).await,
-        Some(("shard", args)) => shards::run(&api, args).await,
-        Some(("search", args)) => search::run(&api, args).await,
-        Some(("group", args)) => match args.subcommand() {
-            Some(("export", args)) => export::group(&api, args).await,
-            Some(("import", args)) => import::group(&api, args).await,
-            _ => groups::run(&api, args).await,
-        },
-        Some(("import", args)) => import::run(&api, args).await,
-        Some(("user", args)) => users::run(&api, args).await,
-        Some(("words", args)) => words::run(&api, args).await,
-        Some(("check", args)) => check::run(&api, args).await,
-        Some(("new-people", args)) => words::new_people(&api, args).await,
-        Some(("team", args)) => team::run(&api, args).await,
-        Some(("kind", args)) => team::run_kind(&api, args).await,
-        Some(("hook", args)) => hooks::run(&api, args).await,
-        Some(("retention", args)) => retention::run(&api, args).await,
-        Some(("archive", args)) => archive::run(&api, args).await,
-        Some(("hold", args)) => retention::run_hold(&api, args).await,
-        Some(("token", args)) => views::token(&api, args).await,
-        Some(("provider", args)) => providers::run(&api, args).await,
-        Some(("key", args)) => keys::run(&api, args).await,
-        Some(("adopt", args)) => adopt::run(&api, args).await,
+        Some(("backup", args)) => backup::run(&api, parse(args)?).await,
+        Some(("restore", args)) => restore::go_live(&api, &parse(args)?).await,
+        Some(("node", args)) => leave::run(&api, parse(args)?).await,
+        Some(("ca", args)) => ca::run(&api, parse(args)?).await,
+        Some(("config", args)) => shared_config::run(&api, parse(args)?).await,
+        Some(("region", args)) => regions::run(&api, parse(args)?).await,
+        Some(("shard", args)) => shards::run(&api, parse(args)?).await,
+        Some(("search", args)) => search::run(&api, parse(args)?).await,
+        Some(("group", args)) => groups::run(&api, parse(args)?).await,
+        Some(("import", args)) => import::run(&api, parse(args)?).await,
+        Some(("user", args)) => users::run(&api, parse(args)?).await,
+        Some(("words", args)) => words::run(&api, parse(args)?).await,
+        Some(("check", args)) => check::run(&api, parse(args)?).await,
+        Some(("new-people", args)) => words::new_people(&api, parse(args)?).await,
+        Some(("team", args)) => team::run(&api, parse(args)?).await,
+        Some(("kind", args)) => team::run_kind(&api, parse(args)?).await,
+        Some(("hook", args)) => hooks::run(&api, parse(args)?).await,
+        Some(("retention", args)) => retention::run(&api, parse(args)?).await,
+        Some(("archive", args)) => archive::run(&api, parse(args)?).await,
+        Some(("hold", args)) => retention::run_hold(&api, parse(args)?).await,
+        Some(("token", args)) => views::token(&api, parse(args)?).await,
+        Some(("provider", args)) => providers::run(&api, parse(args)?).await,
+        Some(("key", args)) => keys::run(&api, parse(args)?).await,
+        Some(("adopt", args)) => adopt::run(&api, parse(args)?).await,
         Some(("owner", _)) => owner::run(&api).await,
-        Some(("role", args)) => roles::run(&api, args).await,
-        Some(("audit", args)) => audit::run(&api, args).await,
+        Some(("role", args)) => roles::run(&api, parse(args)?).await,
+        Some(("audit", args)) => audit::run(&api, parse(args)?).await,
         Some(("console", _)) => login::console(&api).await,
-        Some(("log", args)) => log::run(&api, args).await,
-        Some(("chat", args)) => chat::run(&api, args).await,
+        Some(("log", args)) => log::run(&api, parse(args)?).await,
+        Some(("chat", args)) => chat::run(&api, parse(args)?).await,
         Some(("demo", args)) => folkmoot_demo::run(args, api.json, pages::DEMO).await,
         _ => bail!("unknown command"),
     }

@@ -81,7 +81,7 @@ impl fmt::Debug for Config {
 }
 
 /// The layers above the defaults, lowest first.
-#[derive(Debug, Default)]
+#[derive(Debug, Clone, Default)]
 pub struct Layers {
     /// A TOML file.
     pub file: Option<PathBuf>,

@@ -1,6 +1,6 @@
 //! `adopt`, and what other commands print about paused and adopted credentials.
 
-use clap::{Arg, ArgAction, ArgMatches, Args, Command, FromArgMatches};
+use clap::Args;
 use folkmoot_ops::AdminClient;
 use folkmoot_ops::api::keys::{Adoption, CredentialNames};
 
@@ -15,7 +15,7 @@ use super::output::{json_lines, out, printable};
     creator could create them, and are paused otherwise. Adopting changes no secret and no URL: \
     replace what the former creator may still know or control."
 )]
-struct Flags {
+pub(super) struct Flags {
     /// A key; can be repeated
     #[arg(long, value_name = "NAME")]
     key: Vec<String>,
@@ -39,20 +39,11 @@ struct Flags {
     all_paused: bool,
 }
 
-pub(super) fn command() -> Command {
-    Flags::augment_args(Command::new("adopt"))
-}
+/// The help of `--adopt` in the commands that end a person's rights.
+pub(super) const HELP: &str =
+    "Adopt everything that would pause, also the backup. The person may still know their secrets";
 
-/// The flag `--adopt` of the commands that end a person's rights.
-pub(super) fn flag() -> Arg {
-    Arg::new("adopt")
-        .long("adopt")
-        .action(ArgAction::SetTrue)
-        .help("Adopt everything that would pause, also the backup. The person may still know their secrets")
-}
-
-pub(super) async fn run(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<()> {
-    let flags = Flags::from_arg_matches(args)?;
+pub(super) async fn run(api: &AdminClient, flags: Flags) -> anyhow::Result<()> {
     let request = Adoption {
         keys: flags.key,
         hooks: flags.hook,

@@ -1,43 +1,36 @@
 //! `archive check` and `archive purge`.
 
-use anyhow::bail;
-use clap::{Arg, ArgAction, ArgMatches, Command};
+use clap::Subcommand;
 use folkmoot_ops::AdminClient;
 use folkmoot_ops::api::backup::{ArchiveCheck, ArchivePurge, PurgedObjects};
 
 use super::output::{json_lines, out};
 
-pub(super) fn command() -> Command {
-    let accept_loss = |help: &'static str| {
-        Arg::new("accept_loss")
-            .long("accept-loss")
-            .action(ArgAction::SetTrue)
-            .help(help)
-    };
-    let check = Command::new("check")
-        .about("Read every object of the archive, and name the missing and damaged ones")
-        .arg(accept_loss(
-            "Give their messages up for ever, even if the backup has them, so that exports and erasures go on",
-        ));
-    let purge = Command::new("purge")
-        .about("Delete the former objects, which still have deleted messages, without waiting for 35 days")
-        .arg(accept_loss(
-            "Delete them, although restores to earlier times may need them",
-        ));
-    Command::new("archive")
-        .about("The old messages in the bucket")
-        .subcommand_required(true)
-        .subcommands([check, purge])
+/// The old messages in the bucket
+#[derive(Subcommand)]
+pub(super) enum Action {
+    /// Read every object of the archive, and name the missing and damaged ones
+    #[group(skip)]
+    Check {
+        /// Give their messages up for ever, even if the backup has them, so that exports and
+        /// erasures go on
+        #[arg(long)]
+        accept_loss: bool,
+    },
+    /// Delete the former objects, which still have deleted messages, without waiting for 35
+    /// days
+    #[group(skip)]
+    Purge {
+        /// Delete them, although restores to earlier times may need them
+        #[arg(long)]
+        accept_loss: bool,
+    },
 }
 
-pub(super) async fn run(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<()> {
-    match args.subcommand() {
-        Some(("check", args)) => {
-            let checked = check(api, args.get_flag("accept_loss")).await?;
-            print_checked(api, &checked)
-        }
-        Some(("purge", args)) => purge(api, args.get_flag("accept_loss")).await,
-        _ => bail!("unknown command"),
+pub(super) async fn run(api: &AdminClient, action: Action) -> anyhow::Result<()> {
+    match action {
+        Action::Check { accept_loss } => print_checked(api, &check(api, accept_loss).await?),
+        Action::Purge { accept_loss } => purge(api, accept_loss).await,
     }
 }
 

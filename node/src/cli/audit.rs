@@ -5,7 +5,7 @@ use std::fs::File;
 use std::io::{BufRead, BufReader};
 
 use anyhow::{Context, bail, ensure};
-use clap::{Arg, ArgAction, ArgMatches, Command};
+use clap::{Args, Subcommand};
 use folkmoot_audit::export::{Line, Verifier};
 use folkmoot_audit::without_path;
 use folkmoot_cluster::environment::{Clock, SystemClock};
@@ -38,84 +38,90 @@ const ACTIONS: &[Column<Row>] = &[
     ("result", |row| table::text(&row.result)),
 ];
 
-pub(super) fn command() -> Command {
-    let filter = |name: &'static str, help: &'static str| Arg::new(name).long(name).help(help);
-    let region = || filter("region", "Only the log of this region [default: all]");
-    Command::new("audit")
-        .about("List who did what, the newest first; export the audit log, or verify it")
-        .args([
-            filter(
-                "person",
-                "Only actions of this person: a sign-in name or an id",
-            ),
-            filter("key", "Only actions with the key of this name"),
-            filter(
-                "action",
-                "Only actions that begin with this text, such as `node.` or `role.set`",
-            ),
-            filter(
-                "target",
-                "Only actions that concern this node, group, person or key",
-            ),
-            filter(
-                "since",
-                "Only actions of the last minutes, hours or days, such as 30m, 12h or 7d",
-            )
-            .value_parser(views::seconds),
-            filter("until", "Only actions that are older than this, such as 1d")
-                .value_parser(views::seconds),
-            filter("limit", "Most actions to list")
-                .value_parser(clap::value_parser!(u32).range(1..))
-                .default_value("50"),
-        ])
-        .subcommand(
-            Command::new("export")
-                .about("Print the whole log as lines of JSON, with the hashes that prove it")
-                .arg(region()),
-        )
-        .subcommand(
-            Command::new("verify")
-                .about("Check the chain of an export, or of the log in the cluster")
-                .arg(Arg::new("file").help("File of `audit export` [default: ask the cluster]"))
-                .arg(region().conflicts_with("file"))
-                .arg(
-                    filter(
-                        "hash",
-                        "A hash from an earlier day, which the log must still contain",
-                    )
-                    .action(ArgAction::Append),
-                ),
-        )
+/// List who did what, the newest first; export the audit log, or verify it
+#[derive(Args)]
+#[group(skip)]
+pub(super) struct Flags {
+    /// Only actions of this person: a sign-in name or an id
+    #[arg(long, value_name = None)]
+    person: Option<String>,
+    /// Only actions with the key of this name
+    #[arg(long, value_name = None)]
+    key: Option<String>,
+    /// Only actions that begin with this text, such as `node.` or `role.set`
+    #[arg(long, value_name = None)]
+    action: Option<String>,
+    /// Only actions that concern this node, group, person or key
+    #[arg(long, value_name = None)]
+    target: Option<String>,
+    /// Only actions of the last minutes, hours or days, such as 30m, 12h or 7d
+    #[arg(long, value_name = None, value_parser = views::seconds)]
+    since: Option<u64>,
+    /// Only actions that are older than this, such as 1d
+    #[arg(long, value_name = None, value_parser = views::seconds)]
+    until: Option<u64>,
+    /// Most actions to list
+    #[arg(long, value_name = None, default_value = "50", value_parser = clap::value_parser!(u32).range(1..))]
+    limit: u32,
+    #[command(subcommand)]
+    command: Option<Action>,
 }
 
-pub(super) async fn run(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<()> {
-    match args.subcommand() {
-        None => list(api, args).await,
-        Some(("export", args)) => export(api, args).await,
-        Some(("verify", args)) => verify(api, args).await,
-        _ => bail!("unknown command"),
+#[derive(Subcommand)]
+enum Action {
+    /// Print the whole log as lines of JSON, with the hashes that prove it
+    #[group(skip)]
+    Export {
+        /// Only the log of this region [default: all]
+        #[arg(long, value_name = None)]
+        region: Option<String>,
+    },
+    /// Check the chain of an export, or of the log in the cluster
+    Verify(VerifyFlags),
+}
+
+#[derive(Args)]
+#[group(skip)]
+struct VerifyFlags {
+    /// File of `audit export` [default: ask the cluster]
+    #[arg(value_name = None)]
+    file: Option<String>,
+    /// Only the log of this region [default: all]
+    #[arg(long, value_name = None, conflicts_with = "file")]
+    region: Option<String>,
+    /// A hash from an earlier day, which the log must still contain
+    #[arg(long, value_name = None)]
+    hash: Vec<String>,
+}
+
+pub(super) async fn run(api: &AdminClient, flags: Flags) -> anyhow::Result<()> {
+    match flags.command {
+        None => list(api, &flags).await,
+        Some(Action::Export { region }) => export(api, region).await,
+        Some(Action::Verify(flags)) => verify(api, flags).await,
     }
 }
 
-async fn list(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<()> {
-    let limit = args
-        .get_one::<u32>("limit")
-        .map_or(1, |limit| *limit as usize);
-    let time = |name: &str| {
-        let seconds = args.get_one::<u64>(name);
+async fn list(api: &AdminClient, flags: &Flags) -> anyhow::Result<()> {
+    let limit = flags.limit as usize;
+    let time = |seconds: Option<u64>| {
         let ms = seconds.map(|seconds| SystemClock.wall_ms().saturating_sub(seconds * 1_000));
         ms.map(|ms| ms.max(1).to_string()).unwrap_or_default()
     };
-    let (since, until) = (time("since"), time("until"));
+    let (since, until) = (time(flags.since), time(flags.until));
+    let filters = [
+        ("person", &flags.person),
+        ("key", &flags.key),
+        ("action", &flags.action),
+        ("target", &flags.target),
+    ];
     let (mut rows, mut from, mut listed) = (Vec::new(), String::new(), BTreeSet::new());
     let mut sent = Vec::new();
     while rows.len() < limit {
         let wanted = (limit - rows.len()).to_string();
         let mut query = vec![("since_ms", &*since), ("until_ms", &*until)];
         query.extend([("limit", &*wanted), ("from", &*from)]);
-        query.extend(
-            ["person", "key", "action", "target"].map(|name| (name, views::text(args, name))),
-        );
+        query.extend(filters.map(|(name, text)| (name, text.as_deref().unwrap_or_default())));
         let reply = api.read::<AuditPage>("/v1/audit", &query).await?;
         let page = reply.body;
         for (index, action) in page.entries.iter().enumerate() {
@@ -176,13 +182,13 @@ fn row(entry: &AuditEntry, names: &BTreeMap<String, String>) -> Row {
     }
 }
 
-async fn export(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<()> {
+async fn export(api: &AdminClient, region: Option<String>) -> anyhow::Result<()> {
     let mut with_path = BTreeSet::new();
     let print = |line: &Line| {
         with_path.extend(url_with_path(&line.entry));
         json_line(line)
     };
-    each_line(api, args, print).await?;
+    each_line(api, region, print).await?;
     for url in with_path {
         note!(
             "The export has the path of {}, which an earlier release has recorded. If it is a secret, change it at that system",
@@ -204,11 +210,11 @@ fn url_with_path(entry: &str) -> Option<String> {
 /// Reads the records of the regions, each from its beginning.
 async fn each_line(
     api: &AdminClient,
-    args: &ArgMatches,
+    region: Option<String>,
     mut each: impl FnMut(&Line) -> anyhow::Result<()>,
 ) -> anyhow::Result<()> {
-    let regions: Vec<String> = match args.get_one::<String>("region") {
-        Some(region) => vec![region.clone()],
+    let regions: Vec<String> = match region {
+        Some(region) => vec![region],
         None => {
             let list = api.read::<RegionList>("/v1/regions", &[]).await?.body;
             list.regions.into_iter().map(|row| row.region).collect()
@@ -245,8 +251,8 @@ async fn each_line(
     Ok(())
 }
 
-async fn verify(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<()> {
-    let hashes = args.get_many::<String>("hash").into_iter().flatten();
+async fn verify(api: &AdminClient, flags: VerifyFlags) -> anyhow::Result<()> {
+    let hashes = flags.hash.iter();
     let mut missing: BTreeSet<String> = hashes.map(|hash| hash.to_lowercase()).collect();
     let mut verifier = Verifier::default();
     let mut check = |line: &Line| {
@@ -254,8 +260,8 @@ async fn verify(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<()> {
         missing.remove(&line.hash);
         anyhow::Ok(())
     };
-    match args.get_one::<String>("file") {
-        None => each_line(api, args, check).await?,
+    match &flags.file {
+        None => each_line(api, flags.region, check).await?,
         Some(path) => {
             let file = File::open(path).with_context(|| format!("cannot open {path}"))?;
             for (index, text) in BufReader::new(file).split(b'\n').enumerate() {

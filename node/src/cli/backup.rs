@@ -1,7 +1,7 @@
 //! `backup URL`, `backup ls`, `backup now` and `backup off`.
 
 use anyhow::{Context, bail, ensure};
-use clap::{Arg, ArgAction, ArgMatches, Command};
+use clap::{Args, Subcommand};
 use folkmoot_backup::calendar::format_rfc3339;
 use folkmoot_backup::catalog::{Catalog, Period};
 use folkmoot_backup::keys::RecoveryKey;
@@ -15,11 +15,10 @@ use folkmoot_ops::api::backup::{
 };
 use serde_json::json;
 
-use super::backup_check::{self, key_arg, location, recovery_key};
+use super::backup_check::{self, location, recovery_key};
 use super::backup_round::save_now;
 use super::output::{json_lines, note, out};
 use super::table::{self, Column};
-use super::views::text;
 
 const PERIODS: &[Column<Period>] = &[
     ("every second from", |(from, until)| {
@@ -29,59 +28,67 @@ const PERIODS: &[Column<Period>] = &[
 ];
 const KEEP_SAFE: &str = "in a safe place outside the cluster. Nobody can restore the backup without the recovery key, and Folkmoot does not show it again";
 
-pub(super) fn command() -> Command {
-    Command::new("backup")
-        .about("Back the cluster up into a folder or a bucket, every minute from now on")
-        .long_about(
-            "Back the cluster up into a folder that all nodes share, or into an S3 bucket. The command \
-             writes or prints the recovery key once, and waits for the first backup. From then on the nodes save \
-             what is new every minute. `folkmoot restore` brings back any second of the last four weeks. \
-             For a bucket, set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY.",
-        )
-        .arg_required_else_help(true)
-        .arg(Arg::new("url").help(
-            "An absolute path, or s3://BUCKET/PREFIX with ?region=NAME&endpoint=https://HOST or credentials=role if needed",
-        ))
-        .arg(
-            Arg::new("new_key")
-                .long("new-key")
-                .value_name("FILE")
-                .conflicts_with("key")
-                .help("Write the recovery key into this new file instead of printing it"),
-        )
-        .arg(key_arg("Use the recovery key in this file instead of a new one"))
-        .subcommand(
-            Command::new("ls")
-                .about("Show which times the backup can restore")
-                .arg(Arg::new("url").help("Read this backup, without a running node")),
-        )
-        .subcommand(
-            Command::new("now").about("Save what is new, and wait for it").arg(
-                Arg::new("state")
-                    .long("state")
-                    .action(ArgAction::SetTrue)
-                    .help("Also save the whole state, which otherwise happens once a week"),
-            ).arg(
-                Arg::new("accept_loss")
-                    .long("accept-loss")
-                    .action(ArgAction::SetTrue)
-                    .help("Give up the uploaded files that the nodes miss: the backup erases their last copies after 35 days"),
-            ),
-        )
-        .subcommand(backup_check::command())
-        .subcommand(Command::new("off").about("Stop the backups; what is saved stays"))
+/// Back the cluster up into a folder or a bucket, every minute from now on
+#[derive(Args)]
+#[group(skip)]
+#[command(arg_required_else_help = true)]
+#[command(
+    long_about = "Back the cluster up into a folder that all nodes share, or into an S3 \
+        bucket. The command writes or prints the recovery key once, and waits for the first \
+        backup. From then on the nodes save what is new every minute. `folkmoot restore` brings \
+        back any second of the last four weeks. For a bucket, set AWS_ACCESS_KEY_ID and \
+        AWS_SECRET_ACCESS_KEY."
+)]
+pub(super) struct Flags {
+    /// An absolute path, or s3://BUCKET/PREFIX with ?region=NAME&endpoint=https://HOST or
+    /// credentials=role if needed
+    #[arg(value_name = None)]
+    url: Option<String>,
+    /// Write the recovery key into this new file instead of printing it
+    #[arg(long, value_name = "FILE", conflicts_with = "key")]
+    new_key: Option<String>,
+    /// Use the recovery key in this file instead of a new one
+    #[arg(long, value_name = "FILE")]
+    key: Option<String>,
+    #[command(subcommand)]
+    command: Option<Action>,
 }
 
-pub(super) async fn run(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<()> {
-    match args.subcommand() {
-        None => begin(api, args).await,
-        Some(("ls", args)) => list(api, text(args, "url")).await,
-        Some(("now", args)) => {
-            if args.get_flag("accept_loss") {
+#[derive(Subcommand)]
+enum Action {
+    /// Show which times the backup can restore
+    #[group(skip)]
+    Ls {
+        /// Read this backup, without a running node
+        #[arg(value_name = None)]
+        url: Option<String>,
+    },
+    /// Save what is new, and wait for it
+    #[group(skip)]
+    Now {
+        /// Also save the whole state, which otherwise happens once a week
+        #[arg(long)]
+        state: bool,
+        /// Give up the uploaded files that the nodes miss: the backup erases their last copies
+        /// after 35 days
+        #[arg(long)]
+        accept_loss: bool,
+    },
+    Check(backup_check::Flags),
+    /// Stop the backups; what is saved stays
+    Off,
+}
+
+pub(super) async fn run(api: &AdminClient, flags: Flags) -> anyhow::Result<()> {
+    match flags.command {
+        None => begin(api, &flags).await,
+        Some(Action::Ls { url }) => list(api, &url.unwrap_or_default()).await,
+        Some(Action::Now { state, accept_loss }) => {
+            if accept_loss {
                 api.submit::<BackupStatus>("/v1/backup/accept-loss", &())
                     .await?;
             }
-            let saved_ms = save_now(api, args.get_flag("state")).await?;
+            let saved_ms = save_now(api, state).await?;
             match api.json {
                 true => json_lines(&json!({ "saved_ms": saved_ms })),
                 false => out!(
@@ -90,8 +97,8 @@ pub(super) async fn run(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<
                 ),
             }
         }
-        Some(("check", args)) => backup_check::run(api, args).await,
-        Some(("off", _)) => {
+        Some(Action::Check(flags)) => backup_check::run(api, flags).await,
+        Some(Action::Off) => {
             let reply = api.submit::<StoppedBackup>("/v1/backup/off", &()).await?;
             match api.json {
                 true => json_lines(&reply.json),
@@ -101,12 +108,11 @@ pub(super) async fn run(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<
                 ),
             }
         }
-        Some(_) => bail!("unknown command"),
     }
 }
 
-async fn begin(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<()> {
-    let url = text(args, "url");
+async fn begin(api: &AdminClient, flags: &Flags) -> anyhow::Result<()> {
+    let url = flags.url.as_deref().unwrap_or_default();
     // A mistyped subcommand must not become a folder.
     if !url.contains('/') {
         bail!(
@@ -128,9 +134,9 @@ async fn begin(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<()> {
     let url = &location.url;
     let status: BackupStatus = api.read("/v1/backup", &[]).await?.body;
     let is_known = status.url.as_ref() == Some(url);
-    let given = recovery_key(args)?;
+    let given = recovery_key(flags.key.as_deref())?;
     let new = (given.is_none() && !is_known).then(RecoveryKey::generate);
-    let file = args.get_one::<String>("new_key");
+    let file = flags.new_key.as_ref();
     let if_known = file.map_or(IfBackupKnown::KeepKey, |_| IfBackupKnown::Refuse);
     let key = given.as_ref().or(new.as_ref());
     let request = NewBackup {

@@ -7,7 +7,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use anyhow::{Context, bail};
-use clap::{Arg, ArgAction, ArgMatches, Command};
+use clap::Args;
 use folkmoot_backup::archive::{Missing, NamedPart, lacking};
 use folkmoot_backup::calendar::format_rfc3339;
 use folkmoot_backup::check::{Report, check};
@@ -32,7 +32,6 @@ use serde_json::json;
 
 use super::backup_round::save_now;
 use super::output::{end_progress, json_lines, note, out, progress};
-use super::views::text;
 
 /// A file reaches the backup with the next round of its node: up to this long after its message.
 const FILES_FOLLOW_MS: u64 = 70_000;
@@ -66,44 +65,36 @@ struct Restored {
     compared_shards: usize,
 }
 
-pub(super) fn command() -> Command {
-    Command::new("check")
-        .about("Read the whole backup, and report what is missing or damaged")
-        .long_about(
-            "Read the whole backup, and report what is missing or damaged. Without --key a node does \
-             this. With --key this command does it, which also proves that the key fits.",
-        )
-        .arg(Arg::new("url").requires("key").help("Check this backup, without a running node"))
-        .arg(key_arg("File with the recovery key"))
-        .arg(
-            Arg::new("deep")
-                .long("deep")
-                .action(ArgAction::SetTrue)
-                .requires("key")
-                .help("Also restore the backup into a folder in TMPDIR, verify every group and its archive, and look for every file that a message names"),
-        )
-        .arg(
-            Arg::new("accept_loss")
-                .long("accept-loss")
-                .action(ArgAction::SetTrue)
-                .requires("deep")
-                .help("Give up the files that the backup lacks, so that checks and restores no longer report them"),
-        )
-        .arg(
-            Arg::new("prune")
-                .long("prune")
-                .action(ArgAction::SetTrue)
-                .requires("deep")
-                .help("Let the backup erase, after 35 days, the files that are older than a day and that nothing names any longer, such as those of removed nodes"),
-        )
+/// Read the whole backup, and report what is missing or damaged
+#[derive(Args)]
+#[group(skip)]
+#[command(
+    long_about = "Read the whole backup, and report what is missing or damaged. Without \
+        --key a node does this. With --key this command does it, which also proves that the key \
+        fits."
+)]
+pub(super) struct Flags {
+    /// Check this backup, without a running node
+    #[arg(value_name = None, requires = "key")]
+    url: Option<String>,
+    /// File with the recovery key
+    #[arg(long, value_name = "FILE")]
+    key: Option<String>,
+    /// Also restore the backup into a folder in TMPDIR, verify every group and its archive, and
+    /// look for every file that a message names
+    #[arg(long, requires = "key")]
+    deep: bool,
+    /// Give up the files that the backup lacks, so that checks and restores no longer report
+    /// them
+    #[arg(long, requires = "deep")]
+    accept_loss: bool,
+    /// Let the backup erase, after 35 days, the files that are older than a day and that
+    /// nothing names any longer, such as those of removed nodes
+    #[arg(long, requires = "deep")]
+    prune: bool,
 }
 
-pub(super) fn key_arg(help: &'static str) -> Arg {
-    Arg::new("key").long("key").value_name("FILE").help(help)
-}
-
-pub(super) fn recovery_key(args: &ArgMatches) -> anyhow::Result<Option<RecoveryKey>> {
-    let file = args.get_one::<String>("key");
+pub(super) fn recovery_key(file: Option<&str>) -> anyhow::Result<Option<RecoveryKey>> {
     file.map(|file| RecoveryKey::read(&expand_home(file)))
         .transpose()
 }
@@ -130,15 +121,16 @@ pub(super) fn location(url: &str) -> anyhow::Result<Location> {
     })
 }
 
-pub(super) async fn run(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<()> {
-    let deep = args.get_flag("deep").then(|| Deep {
-        cluster: text(args, "url").is_empty().then_some(api),
-        accepts_loss: args.get_flag("accept_loss"),
-        prunes: args.get_flag("prune"),
+pub(super) async fn run(api: &AdminClient, flags: Flags) -> anyhow::Result<()> {
+    let url = flags.url.unwrap_or_default();
+    let deep = flags.deep.then(|| Deep {
+        cluster: url.is_empty().then_some(api),
+        accepts_loss: flags.accept_loss,
+        prunes: flags.prune,
     });
-    let result = match recovery_key(args)? {
+    let result = match recovery_key(flags.key.as_deref())? {
         None => api.submit::<Passed>("/v1/backup/check", &()).await?,
-        Some(key) if text(args, "url").is_empty() => {
+        Some(key) if url.is_empty() => {
             let backup: BackupStatus = api.read("/v1/backup", &[]).await?.body;
             let Some(url) = backup.url else {
                 bail!("this cluster has no backup: begin one with `folkmoot backup URL`");
@@ -151,9 +143,9 @@ pub(super) async fn run(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<
                 .await?;
             result
         }
-        Some(key) => check_here(text(args, "url"), key, deep).await?,
+        Some(key) => check_here(&url, key, deep).await?,
     };
-    if text(args, "url").is_empty() {
+    if url.is_empty() {
         let backup: BackupStatus = api.read("/v1/backup", &[]).await?.body;
         let silent = super::table::text(&backup.silent_nodes);
         if !silent.is_empty() {

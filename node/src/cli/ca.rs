@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use clap::{ArgMatches, Command};
+use clap::Subcommand;
 use folkmoot_ops::AdminClient;
 use folkmoot_ops::api::nodes::{CaState, RotateCa};
 
@@ -12,25 +12,24 @@ use super::table::text;
 /// How often to ask how far the change is.
 const POLL: Duration = Duration::from_millis(500);
 
-pub(super) fn command() -> Command {
-    let show = Command::new("show").about("Show the CA, and the nodes for which its change waits");
-    let rotate = Command::new("rotate")
-        .about("Change to a new CA while the cluster runs")
-        .long_about(
-            "Change to a new CA while the cluster runs. Every member gets a new certificate, so \
-             remove lost and stolen nodes first. Earlier join tokens and copies of data folders \
-             stop working. If you interrupt the command, the cluster continues, and the same \
-             command waits again.",
-        );
-    Command::new("ca")
-        .about("The certificate authority of the nodes")
-        .subcommand_required(true)
-        .subcommands([show, rotate])
+/// The certificate authority of the nodes
+#[derive(Subcommand)]
+pub(super) enum Action {
+    /// Show the CA, and the nodes for which its change waits
+    Show,
+    /// Change to a new CA while the cluster runs
+    #[command(
+        long_about = "Change to a new CA while the cluster runs. Every member gets a new \
+        certificate, so remove lost and stolen nodes first. Earlier join tokens and copies of \
+        data folders stop working. If you interrupt the command, the cluster continues, and the \
+        same command waits again."
+    )]
+    Rotate,
 }
 
-pub(super) async fn run(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<()> {
+pub(super) async fn run(api: &AdminClient, action: Action) -> anyhow::Result<()> {
     let mut state = read(api).await?;
-    if args.subcommand_name() == Some("rotate") {
+    if matches!(action, Action::Rotate) {
         if state.step.is_none() {
             let request = RotateCa {
                 after: state.change,

@@ -8,7 +8,7 @@ use std::sync::Mutex;
 use std::time::Duration;
 
 use anyhow::{Context, anyhow, bail};
-use clap::{Arg, ArgMatches, Command};
+use clap::Args;
 use folkmoot_client::proto::{Kind, RenameBody};
 use folkmoot_client::{Client, Entry, Event, Group, Receipt, SendOptions, Start};
 use futures_util::stream::{FuturesUnordered, StreamExt};
@@ -16,8 +16,8 @@ use prost::Message;
 use serde_json::json;
 use tokio::time::timeout;
 
+use super::groups;
 use super::output::{json_line, note, out, printable};
-use super::{groups, views};
 use folkmoot_ops::api::status::{ClientTokenRequest, NewClientToken, NodeStatus};
 use folkmoot_ops::{AdminClient, find_group};
 use input::Input;
@@ -26,52 +26,42 @@ use input::Input;
 const UNANSWERED_MAX: usize = 64;
 /// After this time without an answer, the user learns that the command waits.
 const PATIENCE: Duration = Duration::from_secs(5);
-/// Number of earlier entries to show by default.
-const RECENT: &str = "20";
 
-pub(super) fn command() -> Command {
-    Command::new("chat")
-        .about("Chat in a group; /me ACTION describes an action, /nick NICK changes your nick, /quit ends")
-        .long_about(
-            "Chat in a group. `/me ACTION` describes an action, `/nick NICK` changes your nick, and \
-             `/quit` or the end of the input ends the command. Other lines with a slash run commands of \
-             bots. `//text` sends `/text` unchecked: it is a message unless a bot has this \
-             command. Before it ends, it waits until all \
-             messages are sent and shown. It fails if one was refused.",
-        )
-        .arg(groups::name())
-        .arg(
-            Arg::new("user")
-                .long("user")
-                .value_name("SUBJECT")
-                .help("User to chat as [default: the user of this system]"),
-        )
-        .arg(
-            Arg::new("nick")
-                .long("nick")
-                .help("Nick in the group [default: the user]"),
-        )
-        .arg(
-            Arg::new("recent")
-                .long("recent")
-                .value_name("N")
-                .default_value(RECENT)
-                .value_parser(clap::value_parser!(u64))
-                .help("Number of earlier entries to show"),
-        )
+/// Chat in a group; /me ACTION describes an action, /nick NICK changes your nick, /quit
+/// ends
+#[derive(Args)]
+#[group(skip)]
+#[command(
+    long_about = "Chat in a group. `/me ACTION` describes an action, `/nick NICK` changes \
+        your nick, and `/quit` or the end of the input ends the command. Other lines with a \
+        slash run commands of bots. `//text` sends `/text` unchecked: it is a message unless a \
+        bot has this command. Before it ends, it waits until all messages are sent and shown. It \
+        fails if one was refused."
+)]
+pub(super) struct Flags {
+    #[arg(value_name = None, help = groups::NAME_HELP)]
+    group: String,
+    /// User to chat as [default: the user of this system]
+    #[arg(long, value_name = "SUBJECT")]
+    user: Option<String>,
+    /// Nick in the group [default: the user]
+    #[arg(long, value_name = None)]
+    nick: Option<String>,
+    /// Number of earlier entries to show
+    #[arg(long, value_name = "N", default_value = "20")]
+    recent: u64,
 }
 
-pub(super) async fn run(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<()> {
+pub(super) async fn run(api: &AdminClient, flags: Flags) -> anyhow::Result<()> {
     if api.origin().is_some() {
         bail!("`folkmoot chat` needs the admin port of a node: run it on the node's machine");
     }
-    let text = |name: &str| args.get_one::<String>(name).cloned();
-    let user = text("user")
+    let user = flags
+        .user
         .or_else(|| std::env::var("USER").ok().filter(|user| !user.is_empty()))
         .unwrap_or_else(|| "someone".to_owned());
-    let nick = text("nick").unwrap_or_else(|| user.clone());
-    let id = noting_delay(find_group(api, views::text(args, "group"))).await?;
-    let recent = args.get_one::<u64>("recent").copied().unwrap_or_default();
+    let nick = flags.nick.unwrap_or_else(|| user.clone());
+    let id = noting_delay(find_group(api, &flags.group)).await?;
 
     let client = noting_delay(connect(api, &user)).await?;
     let group = client.group(id);
@@ -87,7 +77,7 @@ pub(super) async fn run(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<
         shown: 0,
         to_show: 0,
     };
-    chat.run(&client, Start::Recent(recent)).await?;
+    chat.run(&client, Start::Recent(flags.recent)).await?;
     client.close().await;
     match chat.not_sent {
         0 => Ok(()),

@@ -1,7 +1,7 @@
 //! `check`: the server that judges each message before its delivery.
 
 use anyhow::bail;
-use clap::{Arg, ArgAction, ArgMatches, Command, value_parser};
+use clap::Subcommand;
 use folkmoot_ops::AdminClient;
 use folkmoot_ops::api::connections::{CheckConnection, Connections, TestResult};
 use folkmoot_ops::api::words::{ChangedCheck, CheckChange, CheckSettings, RuleRemoved};
@@ -9,7 +9,6 @@ use serde_json::Value;
 
 use super::output::{json_lines, out};
 use super::table::{self, Column, text};
-use super::words::choice;
 
 const SETTINGS: &[Column<CheckSettings>] = &[
     ("url", |row| text(&row.url)),
@@ -26,28 +25,22 @@ const WITH_REQUESTS: &[Column<CheckConnection>] = &[
 ];
 const OFF: &str = "The check is off.";
 
-pub(super) fn command() -> Command {
-    let flag = |name: &'static str, help: &'static str| Arg::new(name).long(name).help(help);
-    let set = Command::new("set").about("Turn the check on, or change it").args([
-        flag("url", "Gets all messages, also those of direct chats"),
-        flag("deadline-ms", "How long a message waits: 200 to 3000 [at first: 1000]").value_parser(value_parser!(u64)),
-        flag("on-failure", "Without an answer: deliver the message, or leave it in its app [at first: deliver]").value_parser(["deliver", "refuse"]),
-        flag("new-secret", "Replace the secret that signs the calls").action(ArgAction::SetTrue),
-    ]);
-    Command::new("check")
-        .about("Your server that judges each message before its delivery")
-        .subcommand_required(true)
-        .subcommands([
-            Command::new("show").about("Show the check, and how its last calls have ended"),
-            set,
-            Command::new("test").about("Send it a test message"),
-            Command::new("off").about("Turn the check off"),
-        ])
+/// Your server that judges each message before its delivery
+#[derive(Subcommand)]
+pub(super) enum Action {
+    /// Show the check, and how its last calls have ended
+    Show,
+    /// Turn the check on, or change it
+    Set(CheckChange),
+    /// Send it a test message
+    Test,
+    /// Turn the check off
+    Off,
 }
 
-pub(super) async fn run(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<()> {
-    match args.subcommand() {
-        Some(("show", _)) => {
+pub(super) async fn run(api: &AdminClient, action: Action) -> anyhow::Result<()> {
+    match action {
+        Action::Show => {
             let reply = api.read::<Connections>("/v1/connections", &[]).await?;
             match &reply.body.check {
                 _ if api.json => json_lines(&reply.json["check"]),
@@ -55,8 +48,8 @@ pub(super) async fn run(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<
                 None => out!("{OFF}"),
             }
         }
-        Some(("set", args)) => set(api, args).await,
-        Some(("test", _)) => {
+        Action::Set(change) => set(api, &change).await,
+        Action::Test => {
             let reply = api.submit::<TestResult>("/v1/check/test", &()).await?;
             match &reply.body.error {
                 Some(error) => bail!("the check fails: {error}"),
@@ -64,25 +57,18 @@ pub(super) async fn run(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<
                 None => out!("The check answers."),
             }
         }
-        Some(("off", _)) => {
+        Action::Off => {
             api.submit::<RuleRemoved>("/v1/check/off", &()).await?;
             match api.json {
                 true => json_lines(&Value::Null),
                 false => out!("{OFF}"),
             }
         }
-        _ => bail!("unknown command"),
     }
 }
 
-async fn set(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<()> {
-    let change = CheckChange {
-        url: args.get_one::<String>("url").cloned(),
-        deadline_ms: args.get_one::<u64>("deadline-ms").copied(),
-        on_failure: choice(args, "on-failure")?,
-        new_secret: args.get_flag("new-secret"),
-    };
-    let reply = api.submit::<ChangedCheck>("/v1/check", &change).await?;
+async fn set(api: &AdminClient, change: &CheckChange) -> anyhow::Result<()> {
+    let reply = api.submit::<ChangedCheck>("/v1/check", change).await?;
     if api.json {
         return json_lines(&reply.json);
     }

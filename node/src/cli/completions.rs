@@ -3,34 +3,31 @@
 use std::path::PathBuf;
 
 use anyhow::Context;
-use clap::{Arg, ArgMatches, Command, value_parser};
+use clap::{Args, Command};
 use clap_complete::Shell;
 
 use super::output::out;
 
-pub(super) fn command() -> Command {
-    let shell = Arg::new("shell")
-        .required(true)
-        .value_parser(value_parser!(Shell))
-        .help("Your shell");
-    Command::new("completions")
-        .about("Print the script with which a shell completes commands and flags")
-        .arg(shell)
+/// Print the script with which a shell completes commands and flags
+#[derive(Args)]
+#[group(skip)]
+pub(super) struct Flags {
+    /// Your shell
+    #[arg(value_name = None)]
+    shell: Shell,
 }
 
-pub(super) fn man_command() -> Command {
-    let folder = Arg::new("folder")
-        .required(true)
-        .value_parser(value_parser!(PathBuf))
-        .help("Where the pages go, such as /usr/local/share/man/man1");
-    Command::new("man")
-        .about("Write a manual page for each command into a folder")
-        .arg(folder)
+/// Write a manual page for each command into a folder
+#[derive(Args)]
+#[group(skip)]
+pub(super) struct ManFlags {
+    /// Where the pages go, such as /usr/local/share/man/man1
+    #[arg(value_name = None)]
+    folder: PathBuf,
 }
 
-pub(super) fn print(program: Command, args: &ArgMatches) -> anyhow::Result<()> {
-    let shell = args.get_one("shell").context("name a shell")?;
-    out!("{}", script(program, *shell).trim_end())
+pub(super) fn print(program: Command, flags: &Flags) -> anyhow::Result<()> {
+    out!("{}", script(program, flags.shell).trim_end())
 }
 
 fn script(mut program: Command, shell: Shell) -> String {
@@ -40,8 +37,8 @@ fn script(mut program: Command, shell: Shell) -> String {
     String::from_utf8_lossy(&script).into_owned()
 }
 
-pub(super) fn write_man_pages(program: Command, args: &ArgMatches) -> anyhow::Result<()> {
-    let folder: &PathBuf = args.get_one("folder").context("name a folder")?;
+pub(super) fn write_man_pages(program: Command, flags: &ManFlags) -> anyhow::Result<()> {
+    let folder = &flags.folder;
     std::fs::create_dir_all(folder)
         .and_then(|()| clap_mangen::generate_to(program, folder))
         .with_context(|| format!("cannot write into {}", folder.display()))
@@ -52,7 +49,7 @@ mod tests {
     use std::process::Command;
 
     use super::{Shell, script, write_man_pages};
-    use crate::cli::command;
+    use crate::cli::{command, parse};
 
     #[test]
     fn bash_completes_commands_and_flags() {
@@ -77,7 +74,8 @@ mod tests {
         let words = ["folkmoot", "man", pages.to_str().expect("a plain path")];
         let matches = command().get_matches_from(words);
         let args = matches.subcommand_matches("man").expect("man");
-        write_man_pages(command(), args).expect("the pages are written");
+        let flags = parse(args).expect("the flags of man");
+        write_man_pages(command(), &flags).expect("the pages are written");
         let page = |name: &str| std::fs::read_to_string(pages.join(name)).expect(name);
         assert!(page("folkmoot.1").contains(r"folkmoot\-backup(1)"));
         assert!(page("folkmoot-key-create.1").contains(r"\-\-expires"));

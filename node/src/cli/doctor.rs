@@ -1,6 +1,6 @@
 //! `doctor`: prints the checks of a node, each with its consequence and the next step.
 
-use clap::{Arg, ArgAction, ArgMatches, Command};
+use clap::Args;
 use folkmoot_ops::AdminClient;
 use folkmoot_ops::api::status::{DoctorReport, DoctorVerdict};
 
@@ -8,22 +8,22 @@ use super::output::{json_lines, out};
 use super::status::Unhealthy;
 use super::table::text;
 
-pub(super) fn command() -> Command {
-    Command::new("doctor")
-        .about("Show what is wrong in the cluster, and check the ports, clock, names, certificate, disk and settings of a node")
-        .long_about(
-            "Show what is wrong in the cluster, check the ports, clock, names, certificate, disk and \
-             settings of a node, and say what repairs each problem. The exit code is 1 if a check is bad; with --json it is 0.",
-        )
-        .arg(
-            Arg::new("strict")
-                .long("strict")
-                .action(ArgAction::SetTrue)
-                .help("Also exit with 1 for a critical finding about the backup or another node"),
-        )
+/// Show what is wrong in the cluster, and check the ports, clock, names, certificate, disk
+/// and settings of a node
+#[derive(Args)]
+#[group(skip)]
+#[command(
+    long_about = "Show what is wrong in the cluster, check the ports, clock, names, \
+        certificate, disk and settings of a node, and say what repairs each problem. The exit \
+        code is 1 if a check is bad; with --json it is 0."
+)]
+pub(super) struct Flags {
+    /// Also exit with 1 for a critical finding about the backup or another node
+    #[arg(long)]
+    strict: bool,
 }
 
-pub(super) async fn run(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<()> {
+pub(super) async fn run(api: &AdminClient, flags: Flags) -> anyhow::Result<()> {
     let reply = api.read::<DoctorReport>("/v1/doctor", &[]).await?;
     if api.json {
         return json_lines(&reply.json);
@@ -39,7 +39,7 @@ pub(super) async fn run(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<
         }
     }
     let has = |state: DoctorVerdict| checks.iter().any(|check| check.state == state);
-    match has(DoctorVerdict::Bad) || (args.get_flag("strict") && has(DoctorVerdict::Critical)) {
+    match has(DoctorVerdict::Bad) || (flags.strict && has(DoctorVerdict::Critical)) {
         true => Err(Unhealthy.into()),
         false => Ok(()),
     }

@@ -1,25 +1,12 @@
 //! `--dry-run`: shows what a command would do.
 
 use anyhow::bail;
-use clap::{Arg, ArgAction, ArgMatches};
 use folkmoot_ops::AdminClient;
 use folkmoot_ops::api::plans::{PlannedChange, Preview};
 
 use super::output::{json_lines, out, printable};
 
-const FLAG: &str = "dry-run";
 pub(super) const HELP: &str = "Only show what would move, and whether the disks have room";
-
-pub(super) fn flag() -> Arg {
-    Arg::new(FLAG)
-        .long(FLAG)
-        .action(ArgAction::SetTrue)
-        .help(HELP)
-}
-
-pub(super) fn is_wanted(args: &ArgMatches) -> bool {
-    args.get_flag(FLAG)
-}
 
 /// Prints the preview of a command. Fails if the cluster would refuse the command.
 pub(super) async fn show(api: &AdminClient, command: &PlannedChange) -> anyhow::Result<()> {

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use anyhow::{Context, bail};
-use clap::{Arg, ArgAction, ArgGroup, ArgMatches, Command};
+use clap::{ArgGroup, Args};
 use folkmoot_ops::api::people::{
     NewErasure, NewSweep, Person, PersonSweep, Sweep, SweepObstacle, SweepState,
 };
@@ -11,7 +11,7 @@ use folkmoot_ops::{AdminClient, Reply};
 use tokio::time::sleep;
 
 use super::output::{json_lines, out};
-use super::views::{self, WithReason, text};
+use super::views::{self, PERSON_HELP, WithReason};
 use super::{erasure_status, table};
 
 /// Time between two questions of `--wait`.
@@ -19,78 +19,75 @@ const ASK_EVERY: Duration = Duration::from_millis(500);
 /// Failed questions in a row after which `--wait` gives up.
 const FAILURES: u32 = 10;
 
-fn flag(name: &'static str, help: &'static str) -> Arg {
-    Arg::new(name)
-        .long(name)
-        .action(ArgAction::SetTrue)
-        .help(help)
+// The flags that both commands have.
+#[derive(Args)]
+#[group(skip)]
+struct Common {
+    #[arg(value_name = None, help = PERSON_HELP)]
+    person: String,
+    /// Why, for the audit log, which keeps it for ever
+    #[arg(long, value_name = None)]
+    reason: Option<String>,
+    /// Return only when the messages are gone
+    #[arg(long)]
+    wait: bool,
+    /// Only show how far it is
+    #[arg(long, conflicts_with_all = ["wait", "reason"])]
+    status: bool,
 }
 
-fn command(name: &'static str, about: &'static str) -> Command {
-    Command::new(name).about(about).args([
-        views::person(),
-        Arg::new("reason")
-            .long("reason")
-            .help("Why, for the audit log, which keeps it for ever"),
-        flag("wait", "Return only when the messages are gone"),
-        flag("status", "Only show how far it is").conflicts_with_all(["wait", "reason"]),
-    ])
+/// Recall the messages of a person in all groups. The account stays
+#[derive(Args)]
+#[group(skip)]
+#[command(group = ArgGroup::new("what").args(["last", "all", "status"]).required(true))]
+pub(super) struct SweepFlags {
+    #[command(flatten)]
+    common: Common,
+    /// The messages of this time, such as 1h or 7d
+    #[arg(long, value_name = "TIME", value_parser = views::seconds)]
+    last: Option<u64>,
+    /// All their messages
+    #[arg(long = "all", id = "all")]
+    _all: bool,
 }
 
-pub(super) fn sweep_command() -> Command {
-    let last = Arg::new("last")
-        .long("last")
-        .value_name("TIME")
-        .value_parser(views::seconds)
-        .help("The messages of this time, such as 1h or 7d");
-    command(
-        "sweep",
-        "Recall the messages of a person in all groups. The account stays",
-    )
-    .args([last, flag("all", "All their messages")])
-    .group(
-        ArgGroup::new("what")
-            .args(["last", "all", "status"])
-            .required(true),
-    )
+/// Delete a person with their messages and their name, for ever
+#[derive(Args)]
+#[group(skip)]
+pub(super) struct EraseFlags {
+    #[command(flatten)]
+    common: Common,
+    /// Do it. Without this, the command only shows who it is
+    #[arg(long, conflicts_with = "status")]
+    yes: bool,
+    /// Has no effect
+    #[arg(long = "all-groups", hide = true)]
+    _all_groups: bool,
 }
 
-pub(super) fn erase_command() -> Command {
-    command(
-        "erase",
-        "Delete a person with their messages and their name, for ever",
-    )
-    .args([
-        flag(
-            "yes",
-            "Do it. Without this, the command only shows who it is",
-        )
-        .conflicts_with("status"),
-        flag("all-groups", "Has no effect").hide(true),
-    ])
-}
-
-pub(super) async fn sweep(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<()> {
-    let path = format!("{}/sweep", views::person_path(args));
+pub(super) async fn sweep(api: &AdminClient, flags: SweepFlags) -> anyhow::Result<()> {
+    let common = flags.common;
+    let path = format!("{}/sweep", views::person_path(&common.person));
     let body = WithReason {
         request: NewSweep {
-            seconds: args.get_one::<u64>("last").copied(),
+            seconds: flags.last,
         },
-        reason: text(args, "reason"),
+        reason: common.reason.unwrap_or_default(),
     };
-    let answer = match args.get_flag("status") {
+    let answer = match common.status {
         true => api.read::<PersonSweep>(&path, &[]).await?,
         false => api.submit::<PersonSweep>(&path, &body).await?,
     };
-    report(api, args, answer).await
+    report(api, common.wait, answer).await
 }
 
-pub(super) async fn erase(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<()> {
-    let path = views::person_path(args);
-    if args.get_flag("status") {
+pub(super) async fn erase(api: &AdminClient, flags: EraseFlags) -> anyhow::Result<()> {
+    let common = flags.common;
+    let path = views::person_path(&common.person);
+    if common.status {
         return erasure_status::run(api, path.trim_start_matches("/v1/people/")).await;
     }
-    if !args.get_flag("yes") {
+    if !flags.yes {
         let person = api.read::<Person>(&path, &[]).await?.body;
         let (name, id) = (table::text(&person.name), table::text(&person.id));
         bail!(
@@ -99,7 +96,7 @@ pub(super) async fn erase(api: &AdminClient, args: &ArgMatches) -> anyhow::Resul
     }
     let body = WithReason {
         request: NewErasure::default(),
-        reason: text(args, "reason"),
+        reason: common.reason.unwrap_or_default(),
     };
     let answer = api
         .submit::<PersonSweep>(&format!("{path}/erase"), &body)
@@ -108,13 +105,13 @@ pub(super) async fn erase(api: &AdminClient, args: &ArgMatches) -> anyhow::Resul
         let id = table::text(&answer.body.id);
         out!("the erasure has begun. For its certificate: folkmoot user erase {id} --status")?;
     }
-    report(api, args, answer).await
+    report(api, common.wait, answer).await
 }
 
 /// Prints the progress, and with `--wait` each change of it.
 async fn report(
     api: &AdminClient,
-    args: &ArgMatches,
+    waits: bool,
     mut answer: Reply<PersonSweep>,
 ) -> anyhow::Result<()> {
     let path = format!("/v1/people/{}/sweep", table::text(&answer.body.id));
@@ -127,7 +124,7 @@ async fn report(
             out!("{line}")?;
             shown = line;
         }
-        if !args.get_flag("wait") || is_done {
+        if !waits || is_done {
             return if api.json {
                 json_lines(&answer.json)
             } else {

@@ -3,61 +3,52 @@
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context, bail};
-use clap::{Arg, ArgAction, ArgMatches, Command, value_parser};
-use folkmoot_ops::{AdminClient, find_group};
+use clap::Args;
+use folkmoot_ops::AdminClient;
 use folkmoot_packs::convert::skipped_in_export;
 use serde_json::json;
 
-use super::groups;
 use super::output::{json_lines, out, printable};
-use super::views::{person, person_path, text};
+use super::views::{PERSON_HELP, person_path};
 
-pub(super) fn with_file(command: Command) -> Command {
-    let file = Arg::new("file")
-        .required(true)
-        .value_parser(value_parser!(PathBuf));
-    let reason = Arg::new("reason").long("reason");
-    command
-        .arg(file.help("The ZIP archive to write"))
-        .arg(reason.help("Why you need it, for the audit log"))
+// The flags that all exports have.
+#[derive(Args)]
+#[group(skip)]
+pub(super) struct Output {
+    /// The ZIP archive to write
+    #[arg(value_name = None)]
+    file: PathBuf,
+    /// Why you need it, for the audit log
+    #[arg(long, value_name = None)]
+    reason: Option<String>,
 }
 
-pub(super) fn group_command() -> Command {
-    let about = "Write a group with its members, messages and files into a pack";
-    with_file(Command::new("export").about(about).arg(groups::name()))
+/// Write the data of a person into a ZIP archive for that person
+#[derive(Args)]
+#[group(skip)]
+pub(super) struct UserFlags {
+    #[arg(value_name = None, help = PERSON_HELP)]
+    person: String,
+    /// Add what others wrote and the person can read
+    #[arg(long)]
+    conversations: bool,
+    /// Has no effect
+    #[arg(long = "all-groups", hide = true)]
+    _all_groups: bool,
+    #[command(flatten)]
+    output: Output,
 }
 
-pub(super) fn user_command() -> Command {
-    let flag = |name: &'static str, help: &'static str| {
-        Arg::new(name)
-            .long(name)
-            .action(ArgAction::SetTrue)
-            .help(help)
-    };
-    let export = Command::new("export")
-        .about("Write the data of a person into a ZIP archive for that person")
-        .arg(person())
-        .arg(flag(
-            "conversations",
-            "Add what others wrote and the person can read",
-        ))
-        .arg(flag("all-groups", "Has no effect").hide(true));
-    with_file(export)
-}
-
-pub(super) async fn group(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<()> {
-    let group = find_group(api, text(args, "group")).await?;
-    let query = [("reason", text(args, "reason"))];
-    save(api, &format!("/v1/groups/{group}/export"), &query, args).await
-}
-
-pub(super) async fn user(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<()> {
-    let flag = |name| if args.get_flag(name) { "true" } else { "" };
-    let query = [
-        ("reason", text(args, "reason")),
-        ("conversations", flag("conversations")),
-    ];
-    save(api, &format!("{}/export", person_path(args)), &query, args).await
+pub(super) async fn user(api: &AdminClient, flags: UserFlags) -> anyhow::Result<()> {
+    let path = format!("{}/export", person_path(&flags.person));
+    let conversations = if flags.conversations { "true" } else { "" };
+    save(
+        api,
+        &path,
+        &[("conversations", conversations)],
+        &flags.output,
+    )
+    .await
 }
 
 /// The file gets its name only when it is complete, and only its owner can read it.
@@ -65,9 +56,9 @@ pub(super) async fn save(
     api: &AdminClient,
     path: &str,
     query: &[(&str, &str)],
-    args: &ArgMatches,
+    output: &Output,
 ) -> anyhow::Result<()> {
-    let file = args.get_one::<PathBuf>("file").context("name the file")?;
+    let file = &output.file;
     if file.exists() {
         bail!(
             "{} exists: remove it, or choose another name",
@@ -80,7 +71,9 @@ pub(super) async fn save(
     let cannot_write = || format!("cannot write {}", file.display());
     let mut part = tempfile::NamedTempFile::new_in(folder.unwrap_or(Path::new(".")))
         .with_context(cannot_write)?;
-    api.download(path, query, &mut part).await?;
+    let reason = [("reason", output.reason.as_deref().unwrap_or_default())];
+    let query = [reason.as_slice(), query].concat();
+    api.download(path, &query, &mut part).await?;
     let skipped = skipped_in_export(part.path())?;
     part.as_file().sync_all()?;
     part.persist(file).with_context(cannot_write)?;

@@ -3,13 +3,14 @@
 use std::time::Duration;
 
 use anyhow::bail;
-use clap::{Arg, ArgMatches, Args, Command, FromArgMatches, Subcommand};
+use clap::{Args, Subcommand};
 use folkmoot_actions::people::PersonName;
+use folkmoot_packs::convert::Origin;
 use folkmoot_wire::{GroupId, limits};
 
-use super::dry_run;
 use super::output::{json_lines, note, out};
 use super::table::{self, Column};
+use super::{dry_run, export, import};
 use folkmoot_ops::api::groups::{
     BegunMove, CreatedGroup, GroupCopy, GroupCreation, GroupHome, GroupOrCopy, GroupSummary,
     MovePhase, Rehome,
@@ -62,16 +63,11 @@ const POLL: Duration = Duration::from_millis(300);
 /// Number of failed requests in a row after which the command gives up.
 const FAILURES_MAX: u32 = 100;
 
-const NAME_HELP: &str = "Id or name of the group";
-
-/// The group to which a command applies.
-pub(super) fn name() -> Arg {
-    Arg::new("group").required(true).help(NAME_HELP)
-}
+pub(super) const NAME_HELP: &str = "Id or name of the group";
 
 /// Groups
 #[derive(Subcommand)]
-enum Action {
+pub(super) enum Action {
     /// List the groups that the node has a copy of
     Ls,
     /// Show one group
@@ -111,11 +107,21 @@ enum Action {
         #[arg(long, help = dry_run::HELP)]
         dry_run: bool,
     },
+    /// Write a group with its members, messages and files into a pack
+    #[group(skip)]
+    Export {
+        #[arg(value_name = None, help = NAME_HELP)]
+        group: String,
+        #[command(flatten)]
+        output: export::Output,
+    },
+    /// Import a pack of `group export`, under a new id
+    Import(import::Flags),
 }
 
 #[derive(Args)]
 #[group(skip)]
-struct CreateFlags {
+pub(super) struct CreateFlags {
     /// Name of the group
     #[arg(value_name = None)]
     name: String,
@@ -137,13 +143,14 @@ struct CreateFlags {
     _closed: bool,
 }
 
-pub(super) fn command() -> Command {
-    super::with_subcommands::<Action>("group")
-}
-
-pub(super) async fn run(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<()> {
-    match Action::from_arg_matches(args)? {
+pub(super) async fn run(api: &AdminClient, action: Action) -> anyhow::Result<()> {
+    match action {
         Action::Ls => list(api).await,
+        Action::Export { group, output } => {
+            let group = find_group(api, &group).await?;
+            export::save(api, &format!("/v1/groups/{group}/export"), &[], &output).await
+        }
+        Action::Import(flags) => import::import(api, Origin::Folkmoot, flags).await,
         Action::Freeze { group, undo } => {
             let group = find_group(api, &group).await?;
             let (path, frozen) = (format!("/v1/groups/{group}/freeze"), !undo);

@@ -1,7 +1,7 @@
 //! `hook add`, `hook ls`, `hook skip` and `hook rm`.
 
 use clap::builder::BoolishValueParser;
-use clap::{ArgMatches, Args, Command, FromArgMatches, Subcommand};
+use clap::{Args, Subcommand};
 
 use super::output::{json_lines, note, out};
 use super::table::{self, Column};
@@ -32,7 +32,7 @@ const STUCK: &[Column<StuckDelivery>] = &[
 
 /// Other systems that receive the events of groups
 #[derive(Subcommand)]
-enum Action {
+pub(super) enum Action {
     /// List all
     Ls,
     /// Send the events of groups to another system
@@ -72,7 +72,7 @@ enum Action {
 
 #[derive(Args)]
 #[group(skip)]
-struct AddFlags {
+pub(super) struct AddFlags {
     /// Address of the other system
     #[arg(value_name = None)]
     url: String,
@@ -88,12 +88,8 @@ struct AddFlags {
     direct_chats: Option<bool>,
 }
 
-pub(super) fn command() -> Command {
-    super::with_subcommands::<Action>("hook")
-}
-
-pub(super) async fn run(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<()> {
-    match Action::from_arg_matches(args)? {
+pub(super) async fn run(api: &AdminClient, action: Action) -> anyhow::Result<()> {
+    match action {
         Action::Ls => list(api).await,
         Action::Add(flags) => add(api, flags).await,
         Action::Skip { hook, group, seq } => skip(api, &hook, &EventToSkip { group, seq }).await,

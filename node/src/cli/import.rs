@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use anyhow::{Context, bail};
-use clap::{ArgMatches, Args, Command, FromArgMatches};
+use clap::{Args, Subcommand};
 use folkmoot_ops::api::people::PasswordLink;
 use folkmoot_ops::{AdminClient, Reply};
 use folkmoot_packs::convert::{self, Draft, Guests, Limits, Origin};
@@ -19,23 +19,6 @@ use tokio::time::sleep;
 use super::output::{json_lines, note, out, printable};
 use super::table::{self, Column};
 
-const ORIGINS: [(&str, Origin, &str); 3] = [
-    (
-        "slack",
-        Origin::Slack,
-        "Import the export of a Slack workspace",
-    ),
-    (
-        "mattermost",
-        Origin::Mattermost,
-        "Import the bulk export of Mattermost",
-    ),
-    (
-        "matrix",
-        Origin::Matrix,
-        "Import rooms that Element has exported as JSON",
-    ),
-];
 const PEOPLE: &[Column<PersonReport>] = &[
     ("in the archive", |row| table::text(&row.source)),
     ("name", |row| table::text(&row.name)),
@@ -57,7 +40,7 @@ const PROGRESS_EVERY: Duration = Duration::from_secs(10);
 
 #[derive(Args)]
 #[group(skip)]
-struct Flags {
+pub(super) struct Flags {
     /// The archive, or its unpacked folder
     file: PathBuf,
     /// Maps people to users: lines such as ada@example.org,account:ada
@@ -85,40 +68,30 @@ struct Flags {
     dry_run: bool,
 }
 
-fn with_archive(name: &'static str, about: &'static str) -> Command {
-    Flags::augment_args(Command::new(name)).about(about)
+/// Import people, groups and messages from another chat. A second run adds only what is new
+#[derive(Subcommand)]
+pub(super) enum Action {
+    /// Import the export of a Slack workspace
+    Slack(Flags),
+    /// Import the bulk export of Mattermost
+    Mattermost(Flags),
+    /// Import rooms that Element has exported as JSON
+    Matrix(Flags),
 }
 
-pub(super) fn command() -> Command {
-    let origins = ORIGINS.map(|(name, _, about)| with_archive(name, about));
-    Command::new("import")
-        .about("Import people, groups and messages from another chat. A second run adds only what is new")
-        .subcommand_required(true)
-        .subcommands(origins)
-}
-
-pub(super) fn group_command() -> Command {
-    with_archive("import", "Import a pack of `group export`, under a new id")
-}
-
-pub(super) async fn run(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<()> {
-    let (name, args) = args.subcommand().context("unknown command")?;
-    let Some((_, origin, _)) = ORIGINS.iter().find(|(known, ..)| *known == name) else {
-        bail!("unknown command");
-    };
-    import(api, *origin, args).await
-}
-
-pub(super) async fn group(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<()> {
-    import(api, Origin::Folkmoot, args).await
+pub(super) async fn run(api: &AdminClient, action: Action) -> anyhow::Result<()> {
+    match action {
+        Action::Slack(flags) => import(api, Origin::Slack, flags).await,
+        Action::Mattermost(flags) => import(api, Origin::Mattermost, flags).await,
+        Action::Matrix(flags) => import(api, Origin::Matrix, flags).await,
+    }
 }
 
 async fn status(api: &AdminClient) -> anyhow::Result<ImportStatus> {
     Ok(api.read("/v1/imports", &[]).await?.body)
 }
 
-async fn import(api: &AdminClient, origin: Origin, args: &ArgMatches) -> anyhow::Result<()> {
-    let flags = Flags::from_arg_matches(args)?;
+pub(super) async fn import(api: &AdminClient, origin: Origin, flags: Flags) -> anyhow::Result<()> {
     let node = status(api).await?;
     let mut draft = block_in_place(|| read(origin, &flags, &node))?;
     let totals = draft.totals();

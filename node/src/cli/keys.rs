@@ -1,7 +1,7 @@
 //! `key create`, `key ls` and `key revoke`.
 
 use clap::builder::PossibleValuesParser;
-use clap::{ArgMatches, Args, Command, FromArgMatches, Subcommand};
+use clap::{Args, Subcommand};
 use folkmoot_node_admin::access::Role;
 use folkmoot_node_admin::api_keys;
 use folkmoot_ops::api::keys::{KeyDetails, KeyList, KeyName, NewKey, RevokedKey};
@@ -26,7 +26,7 @@ const KEYS: &[Column<KeyDetails>] = &[
 
 /// Keys with which application servers use the HTTP API, and scripts the admin API
 #[derive(Subcommand)]
-enum Action {
+pub(super) enum Action {
     /// List all
     Ls,
     /// Create a key, and print its secret once
@@ -42,7 +42,7 @@ enum Action {
 
 #[derive(Args)]
 #[group(skip)]
-struct CreateFlags {
+pub(super) struct CreateFlags {
     /// Name of the key. Users see it as the author of what the application does
     #[arg(long, value_name = None)]
     name: String,
@@ -66,12 +66,8 @@ struct CreateFlags {
     expires: Option<u64>,
 }
 
-pub(super) fn command() -> Command {
-    super::with_subcommands::<Action>("key")
-}
-
-pub(super) async fn run(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<()> {
-    match Action::from_arg_matches(args)? {
+pub(super) async fn run(api: &AdminClient, action: Action) -> anyhow::Result<()> {
+    match action {
         Action::Ls => views::list(api, "/v1/keys", "keys", |list: KeyList| list.keys, KEYS).await,
         Action::Create(flags) => create(api, flags).await,
         Action::Revoke { name } => {

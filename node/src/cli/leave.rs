@@ -3,11 +3,11 @@
 use std::time::Duration;
 
 use anyhow::bail;
-use clap::{Arg, ArgAction, ArgMatches, Command};
+use clap::Subcommand;
 use serde_json::Value;
 
 use super::output::{json_lines, note, out};
-use super::{dry_run, views};
+use super::{dry_run, offline, views};
 use folkmoot_ops::api::nodes::{DrainRequest, ListedNode, NodeDrain, NodeList, RemovedNode};
 use folkmoot_ops::api::plans::PlannedChange;
 use folkmoot_ops::{AdminClient, Reply};
@@ -21,70 +21,61 @@ const SLOW_POLLS: u32 = 30;
 /// After this many polls in which no file has left the node, the command stops waiting for them.
 const STALLED_POLLS: u32 = 240;
 
-pub(super) const ACCEPT_LOSS: &str = "accept-loss";
+const NODE_HELP: &str = "Number or name of the node";
 
-pub(super) fn accept_loss(help: &'static str) -> Arg {
-    Arg::new(ACCEPT_LOSS)
-        .long(ACCEPT_LOSS)
-        .action(ArgAction::SetTrue)
-        .help(help)
+/// The nodes of the cluster
+#[derive(Subcommand)]
+pub(super) enum Action {
+    /// List all
+    Ls,
+    /// Move all shards away from a node, which stays in the cluster
+    #[command(
+        long_about = "Move all shards away from a node, which stays in the cluster. The command \
+        waits until the node has none. If you interrupt the command, the cluster continues, and \
+        the same command waits again."
+    )]
+    #[group(skip)]
+    Drain {
+        #[arg(value_name = None, help = NODE_HELP)]
+        node: String,
+        /// Give the node its share of the shards again
+        #[arg(long)]
+        undo: bool,
+        #[arg(long, help = dry_run::HELP, conflicts_with = "undo")]
+        dry_run: bool,
+    },
+    /// Move all shards away from a node, and remove the node from the cluster for ever
+    #[group(skip)]
+    Decommission {
+        #[arg(value_name = None, help = NODE_HELP)]
+        node: String,
+        /// Give up the uploaded files that the node cannot hand over
+        #[arg(long)]
+        accept_loss: bool,
+        #[arg(long, help = dry_run::HELP)]
+        dry_run: bool,
+    },
+    #[command(flatten)]
+    Offline(offline::Action),
 }
 
-fn name() -> Arg {
-    Arg::new("node")
-        .required(true)
-        .help("Number or name of the node")
-}
-
-pub(super) fn commands(node: Command) -> Command {
-    node.subcommand(
-        Command::new("drain")
-            .about("Move all shards away from a node, which stays in the cluster")
-            .long_about(
-                "Move all shards away from a node, which stays in the cluster. The command waits until \
-                 the node has none. If you interrupt the command, the cluster continues, and the same \
-                 command waits again.",
-            )
-            .arg(name())
-            .arg(
-                Arg::new("undo")
-                    .long("undo")
-                    .action(ArgAction::SetTrue)
-                    .help("Give the node its share of the shards again"),
-            )
-            .arg(dry_run::flag().conflicts_with("undo")),
-    )
-    .subcommand(
-        Command::new("decommission")
-            .about("Move all shards away from a node, and remove the node from the cluster for ever")
-            .arg(name())
-            .arg(accept_loss("Give up the uploaded files that the node cannot hand over"))
-            .arg(dry_run::flag()),
-    )
-}
-
-pub(super) async fn run(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<()> {
-    match args.subcommand() {
-        Some(("ls", _)) => views::nodes(api).await,
-        Some((command @ ("drain" | "decommission"), args)) if dry_run::is_wanted(args) => {
-            let keep_files = command == "decommission" && !args.get_flag(ACCEPT_LOSS);
-            let drain = PlannedChange::Drain {
-                node: node(args).to_owned(),
-                keep_files,
-            };
-            dry_run::show(api, &drain).await?;
-            if command == "decommission" && !api.json {
-                out!("This command then removes it for ever.")?;
+pub(super) async fn run(api: &AdminClient, action: Action) -> anyhow::Result<()> {
+    match action {
+        Action::Ls => views::nodes(api).await,
+        Action::Offline(action) => offline::run(api.json, action),
+        Action::Drain {
+            node,
+            undo,
+            dry_run,
+        } => {
+            if dry_run {
+                return preview(api, node, false).await;
             }
-            Ok(())
-        }
-        Some(("drain", args)) => {
-            let undo = args.get_flag("undo");
             let request = DrainRequest {
                 undo,
                 keep_files: false,
             };
-            let mut reply = drain(api, node(args), &request).await?;
+            let mut reply = drain(api, &node, &request).await?;
             if !undo {
                 wait(api, reply.body.node).await?;
                 reply.json["replicas"] = 0.into();
@@ -96,25 +87,34 @@ pub(super) async fn run(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<
             };
             tell(api, &reply.json, reply.body.node, what)
         }
-        Some(("decommission", args)) => {
-            let accepts_loss = args.get_flag(ACCEPT_LOSS);
+        Action::Decommission {
+            node,
+            accept_loss,
+            dry_run,
+        } => {
+            if dry_run {
+                preview(api, node, !accept_loss).await?;
+                if !api.json {
+                    out!("This command then removes it for ever.")?;
+                }
+                return Ok(());
+            }
             let request = DrainRequest {
                 undo: false,
-                keep_files: !accepts_loss,
+                keep_files: !accept_loss,
             };
-            let drained = drain(api, node(args), &request).await?.body;
+            let drained = drain(api, &node, &request).await?.body;
             for warning in drained.removal_warning.iter().chain(&drained.ca_warning) {
                 note!("{warning}");
             }
-            let json = remove(api, drained.node, accepts_loss).await?;
+            let json = remove(api, drained.node, accept_loss).await?;
             tell(api, &json, drained.node, "is removed from the cluster")
         }
-        _ => bail!("unknown command"),
     }
 }
 
-fn node(args: &ArgMatches) -> &str {
-    args.get_one::<String>("node").map_or("", String::as_str)
+async fn preview(api: &AdminClient, node: String, keep_files: bool) -> anyhow::Result<()> {
+    dry_run::show(api, &PlannedChange::Drain { node, keep_files }).await
 }
 
 async fn drain(

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use clap::{ArgMatches, Args, Command, FromArgMatches};
+use clap::Args;
 use folkmoot_node_core::config::expand_home;
 use folkmoot_wire::limits;
 
@@ -18,7 +18,7 @@ const EVERY: Duration = Duration::from_millis(500);
 /// Print the log of a group, from a running node or from the folder of a stopped one
 #[derive(Args)]
 #[group(skip)]
-struct Flags {
+pub(super) struct Flags {
     /// Id or name of the group
     #[arg(value_name = None)]
     group: String,
@@ -39,12 +39,7 @@ struct Flags {
     data: Option<String>,
 }
 
-pub(super) fn command() -> Command {
-    Flags::augment_args(Command::new("log"))
-}
-
-pub(super) async fn run(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<()> {
-    let flags = Flags::from_arg_matches(args)?;
+pub(super) async fn run(api: &AdminClient, flags: Flags) -> anyhow::Result<()> {
     let (group, at, mut after) = (flags.group.as_str(), flags.at.as_str(), flags.after);
     if let Some(data) = &flags.data {
         let data = expand_home(data);

@@ -6,7 +6,7 @@ use std::path::PathBuf;
 use std::time::Duration;
 
 use anyhow::Context;
-use clap::{Arg, ArgMatches, Command};
+use clap::{ArgMatches, Args};
 use folkmoot_cluster::environment::SystemRandom;
 use folkmoot_node_admin::api_keys;
 use folkmoot_ops::api::keys::RevokedKey;
@@ -16,7 +16,7 @@ use folkmoot_transport::Trust;
 use serde::{Deserialize, Serialize};
 
 use super::output::{json_lines, note, out};
-use super::{table, views};
+use super::table;
 
 const FILE: &str = "login.json";
 /// How often `login` asks whether the person has confirmed the code.
@@ -33,19 +33,17 @@ struct Saved {
     fingerprint: Option<String>,
 }
 
-pub(super) fn commands() -> [Command; 3] {
-    [
-        Command::new("login")
-            .about("Let the commands on this machine act with your role in a cluster, for 30 days")
-            .arg(
-                Arg::new("address")
-                    .required(true)
-                    .help("Address of the app, such as chat.example.org"),
-            ),
-        Command::new("logout").about("Revoke the key of `folkmoot login`, and forget it"),
-        Command::new("console")
-            .about("Print a link that opens the console of a development cluster"),
-    ]
+/// Let the commands on this machine act with your role in a cluster, for 30 days
+#[derive(Args)]
+#[group(skip)]
+pub(super) struct Flags {
+    /// Address of the app, such as chat.example.org
+    #[arg(value_name = None)]
+    address: String,
+    #[arg(from_global)]
+    fingerprint: Option<String>,
+    #[arg(from_global)]
+    json: bool,
 }
 
 fn folder() -> Option<Folder> {
@@ -116,11 +114,10 @@ impl Saved {
     }
 }
 
-pub(super) async fn login(args: &ArgMatches) -> anyhow::Result<()> {
+pub(super) async fn login(flags: Flags) -> anyhow::Result<()> {
     let folder = folder().context("there is no place for the key: set HOME")?;
-    let fingerprint = args.get_one::<String>("fingerprint");
-    let address = views::text(args, "address");
-    let api = AdminClient::remote(address, &trust(fingerprint)?, args.get_flag("json"))?;
+    let fingerprint = flags.fingerprint.as_ref();
+    let api = AdminClient::remote(&flags.address, &trust(fingerprint)?, flags.json)?;
     let url = api.origin().unwrap_or_default().to_owned();
     let key = api_keys::generate(&SystemRandom);
     let hash = hex::encode(api_keys::hash_of_limited(&key));

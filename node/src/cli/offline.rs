@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::path::PathBuf;
 
 use anyhow::{Context, bail};
-use clap::{Arg, ArgAction, ArgMatches, Command};
+use clap::Subcommand;
 use folkmoot_node_core::config::expand_home;
 use folkmoot_replication::placement::Placement;
 use folkmoot_storage::{Journal, Read, RocksOptions, RocksStore, Store, StoreError};
@@ -31,42 +31,37 @@ const FOUND: &[Column<Found>] = &[
     ("damaged", |row| text(&row.wrong)),
 ];
 
-fn data() -> Arg {
-    Arg::new("data")
-        .long("data")
-        .value_name("DIR")
-        .required(true)
-        .help("Data folder of the stopped node")
-}
-
-pub(super) fn commands(node: Command) -> Command {
-    node.subcommand(
-        Command::new("verify")
-            .about("Check the data folder of a stopped node")
-            .long_about(
-                "Check the whole data folder of a stopped node: the checksums, the chain and the rows of \
-                 each group, and the log of each replica. The command changes nothing. If it finds \
-                 damage, it fails and prints the command for the repair.",
-            )
-            .arg(data()),
-    )
-    .subcommand(
-        Command::new("repair")
-            .about("Replace the damaged parts in the data folder of a stopped node")
-            .long_about(
-                "Replace the damaged parts in the data folder of a stopped node. The command copies all \
-                 intact data into a new store, and keeps the old store next to it. The next start of \
-                 the node fetches the rest from the other nodes. This needs free disk space as large \
-                 as the store.",
-            )
-            .arg(data())
-            .arg(
-                Arg::new("accept_loss")
-                    .long("accept-loss")
-                    .action(ArgAction::SetTrue)
-                    .help("Also drop data that no other node has; and let a node vote although its folder is older than the last state that other nodes saw"),
-            ),
-    )
+#[derive(Subcommand)]
+pub(super) enum Action {
+    /// Check the data folder of a stopped node
+    #[command(
+        long_about = "Check the whole data folder of a stopped node: the checksums, the chain \
+        and the rows of each group, and the log of each replica. The command changes nothing. If \
+        it finds damage, it fails and prints the command for the repair."
+    )]
+    #[group(skip)]
+    Verify {
+        /// Data folder of the stopped node
+        #[arg(long, value_name = "DIR")]
+        data: String,
+    },
+    /// Replace the damaged parts in the data folder of a stopped node
+    #[command(
+        long_about = "Replace the damaged parts in the data folder of a stopped node. The \
+        command copies all intact data into a new store, and keeps the old store next to it. The \
+        next start of the node fetches the rest from the other nodes. This needs free disk space \
+        as large as the store."
+    )]
+    #[group(skip)]
+    Repair {
+        /// Data folder of the stopped node
+        #[arg(long, value_name = "DIR")]
+        data: String,
+        /// Also drop data that no other node has; and let a node vote although its folder is older
+        /// than the last state that other nodes saw
+        #[arg(long)]
+        accept_loss: bool,
+    },
 }
 
 /// The data folder of a stopped node.
@@ -77,8 +72,8 @@ struct Stopped {
 }
 
 impl Stopped {
-    fn of(args: &ArgMatches) -> anyhow::Result<Self> {
-        let data = expand_home(args.get_one::<String>("data").context("--data")?);
+    fn of(data: &str) -> anyhow::Result<Self> {
+        let data = expand_home(data);
         let folder = Folder::new(&data);
         if !folder.exists()? {
             bail!("{} contains no node", data.display());
@@ -165,17 +160,14 @@ impl Stopped {
     }
 }
 
-/// Runs `verify` or `repair`. Returns `None` for other commands.
-pub(super) fn run(json: bool, args: &ArgMatches) -> Option<anyhow::Result<()>> {
-    match args.subcommand() {
-        Some(("verify", args)) => Some(verify(json, args)),
-        Some(("repair", args)) => Some(repair(json, args)),
-        _ => None,
+pub(super) fn run(json: bool, action: Action) -> anyhow::Result<()> {
+    match action {
+        Action::Verify { data } => verify(json, &Stopped::of(&data)?),
+        Action::Repair { data, accept_loss } => repair(json, &Stopped::of(&data)?, accept_loss),
     }
 }
 
-fn verify(json: bool, args: &ArgMatches) -> anyhow::Result<()> {
-    let stopped = Stopped::of(args)?;
+fn verify(json: bool, stopped: &Stopped) -> anyhow::Result<()> {
     let opened = match stopped.open()? {
         Ok(store) => stopped
             .unless_damaged(store.read_journal())?
@@ -220,10 +212,8 @@ fn verify(json: bool, args: &ArgMatches) -> anyhow::Result<()> {
     )
 }
 
-fn repair(json: bool, args: &ArgMatches) -> anyhow::Result<()> {
-    let stopped = Stopped::of(args)?;
+fn repair(json: bool, stopped: &Stopped, accept: bool) -> anyhow::Result<()> {
     stopped.folder.check_owner()?;
-    let accept = args.get_flag("accept_loss");
     let places = Places::of(&stopped.folder)?;
     let mut shards = Vec::new();
     match stopped.open()? {

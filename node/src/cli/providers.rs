@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use anyhow::Context;
-use clap::{ArgMatches, Args, Command, FromArgMatches, Subcommand};
+use clap::{Args, Subcommand};
 use folkmoot_ops::AdminClient;
 use folkmoot_ops::api::providers::{
     AttachedProvider, ClientAuth, DetachedProvider, PasswordRule, ProviderAttachment,
@@ -31,7 +31,7 @@ const LOSS_HELP: &str = "Pause the keys, hooks and bots whose creators lose the 
 
 /// OpenID Connect providers at which people sign in
 #[derive(Subcommand)]
-enum Action {
+pub(super) enum Action {
     /// List all
     Ls,
     /// Add a provider, or change the settings that you name
@@ -78,7 +78,7 @@ enum Action {
 
 #[derive(Args)]
 #[group(skip)]
-struct SetFlags {
+pub(super) struct SetFlags {
     #[arg(help = NAME_HELP)]
     name: String,
     /// Address of the provider, exactly as its tokens name it
@@ -161,12 +161,8 @@ fn seconds_or_off(text: &str) -> Result<u64, String> {
     }
 }
 
-pub(super) fn command() -> Command {
-    super::with_subcommands::<Action>("provider")
-}
-
-pub(super) async fn run(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<()> {
-    match Action::from_arg_matches(args)? {
+pub(super) async fn run(api: &AdminClient, action: Action) -> anyhow::Result<()> {
+    match action {
         Action::Ls => {
             let rows = |all: ProviderList| all.providers;
             list(api, "/v1/providers", "providers", rows, PROVIDERS).await

@@ -6,11 +6,11 @@ use folkmoot_node_core::config::KEYS;
 use super::{command, sections};
 use crate::reference_page::Page;
 
-/// The others have the roles, the scopes, the shared keys and the demo.
+/// The others have the requests, the roles, the scopes, the shared keys and the demo.
 const SOURCES: &[&str] = &[
     "node/src/cli.rs",
     "node/src/cli/",
-    "node/ops/src/api/rights.rs",
+    "node/ops/src/api/",
     "node/admin/src/api_keys.rs",
     "services/api/src/lib.rs",
     "node/core/src/config/shared.rs",

@@ -1,7 +1,6 @@
 //! `region ls`, `region goal`, `region remove` and `region admit`.
 
-use anyhow::bail;
-use clap::{Arg, ArgAction, ArgMatches, Command};
+use clap::{Args, Subcommand};
 
 use super::output::{json_lines, note, out};
 use super::table::{Column, text};
@@ -24,75 +23,73 @@ const REGIONS: &[Column<ListedRegion>] = &[
     ("shards created", |row| text(&row.made)),
 ];
 
-pub(super) fn commands(region: Command) -> Command {
-    let admit = Command::new("admit")
-        .about("Let in all users whose home was given up with a region or in a restore")
-        .long_about(
-            "Let in all users whose home was given up with a region, also those who were disabled \
-             before. Guests get the default kind. So first repeat `user disable` and `user kind`, \
-             or admit people one by one with `user enable`.",
-        )
-        .arg(Arg::new("region").required(true).help("Name of the region"));
-    let region = region.subcommand(admit);
-    region.subcommand(remove_command()).subcommand(
-        Command::new("goal")
-            .about("Set the survival goal of a region")
-            .long_about(
-                "Set the survival goal of a region. `node`: the shards survive the loss of a node; all \
-                 their voters are in the region, so that commits do not wait for other regions. \
-                 `region`: the shards survive the loss of a region; their voters are in three regions, \
-                 and each commit waits for the nearest other one. `topology`: `node` if the region has \
-                 three nodes, else `region` once the cluster has three regions; in two regions, three \
-                 voters over both once the cluster has three nodes. A change moves the \
-                 voters of one shard after the other; `region ls` shows what the shards survive now.",
-            )
-            .arg(Arg::new("region").required(true).help("Name of the region"))
-            .arg(
-                Arg::new("goal")
-                    .required(true)
-                    .value_parser(["topology", "node", "region"])
-                    .help("The survival goal"),
-            )
-            .arg(
-                Arg::new("voters")
-                    .long("voters")
-                    .value_parser(["1", "3"])
-                    .help("Voters of each shard in the region; default: 3 once the region has three nodes"),
-            )
-            .arg(
-                Arg::new("yes")
-                    .long("yes")
-                    .action(ArgAction::SetTrue)
-                    .help("Set the goal even if the shards then survive less; --json implies this"),
-            )
-            .arg(dry_run::flag()),
-    )
+/// The regions of the cluster
+#[derive(Subcommand)]
+pub(super) enum Action {
+    /// List all
+    Ls,
+    /// Let in all users whose home was given up with a region or in a restore
+    #[command(
+        long_about = "Let in all users whose home was given up with a region, also those who \
+        were disabled before. Guests get the default kind. So first repeat `user disable` and \
+        `user kind`, or admit people one by one with `user enable`."
+    )]
+    #[group(skip)]
+    Admit {
+        /// Name of the region
+        #[arg(value_name = None)]
+        region: String,
+    },
+    /// Give the shards of a region to another one, and remove its nodes for ever
+    #[command(
+        long_about = "Give the shards of a region to another one, and remove its nodes for ever. \
+        Without a flag, the command only says what it would do. If you interrupt it, repeat it."
+    )]
+    #[group(skip)]
+    Remove {
+        /// Name of the region
+        #[arg(value_name = None)]
+        region: String,
+        #[command(flatten)]
+        request: RegionRemovalRequest,
+    },
+    /// Set the survival goal of a region
+    #[command(
+        long_about = "Set the survival goal of a region. `node`: the shards survive the loss of \
+        a node; all their voters are in the region, so that commits do not wait for other \
+        regions. `region`: the shards survive the loss of a region; their voters are in three \
+        regions, and each commit waits for the nearest other one. `topology`: `node` if the \
+        region has three nodes, else `region` once the cluster has three regions; in two \
+        regions, three voters over both once the cluster has three nodes. A change moves the \
+        voters of one shard after the other; `region ls` shows what the shards survive now."
+    )]
+    Goal(GoalFlags),
 }
 
-fn remove_command() -> Command {
-    let yes = Arg::new("yes").long("yes").action(ArgAction::SetTrue);
-    let to = Arg::new("to").long("to").value_name("REGION");
-    Command::new("remove")
-        .about("Give the shards of a region to another one, and remove its nodes for ever")
-        .long_about(
-            "Give the shards of a region to another one, and remove its nodes for ever. Without a \
-             flag, the command only says what it would do. If you interrupt it, repeat it.",
-        )
-        .arg(Arg::new("region").required(true).help("Name of the region"))
-        .arg(to.help("Region that takes the shards [default: that of the node that you ask]"))
-        .arg(yes.help("Remove the region if no data is lost"))
-        .arg(leave::accept_loss(
-            "Remove it even if shards without a majority or uploaded files are lost",
-        ))
+#[derive(Args)]
+#[group(skip)]
+pub(super) struct GoalFlags {
+    /// Name of the region
+    #[arg(value_name = None)]
+    region: String,
+    /// The survival goal
+    #[arg(value_name = None, value_parser = ["topology", "node", "region"])]
+    goal: String,
+    /// Voters of each shard in the region; default: 3 once the region has three nodes
+    #[arg(long, value_name = None, value_parser = ["1", "3"])]
+    voters: Option<String>,
+    /// Set the goal even if the shards then survive less; --json implies this
+    #[arg(long)]
+    yes: bool,
+    #[arg(long, help = dry_run::HELP)]
+    dry_run: bool,
 }
 
-async fn remove(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<()> {
-    let region = views::text(args, "region");
-    let request = RegionRemovalRequest {
-        to: args.get_one::<String>("to").cloned(),
-        yes: args.get_flag("yes"),
-        accept_loss: args.get_flag(leave::ACCEPT_LOSS),
-    };
+async fn remove(
+    api: &AdminClient,
+    region: &str,
+    request: RegionRemovalRequest,
+) -> anyhow::Result<()> {
     let path = format!("/v1/regions/{region}/remove");
     let reply = api.submit::<RegionRemoval>(&path, &request).await?;
     let removal = reply.body;
@@ -121,26 +118,22 @@ async fn admit(api: &AdminClient, region: &str) -> anyhow::Result<()> {
     out!("the lost users of region {region} can sign in again")
 }
 
-pub(super) async fn run(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<()> {
-    match args.subcommand() {
-        Some(("ls", _)) => {
+pub(super) async fn run(api: &AdminClient, action: Action) -> anyhow::Result<()> {
+    match action {
+        Action::Ls => {
             let rows = |list: RegionList| list.regions;
             views::list(api, "/v1/regions", "regions", rows, REGIONS).await
         }
-        Some(("goal", args)) => set_goal(api, args).await,
-        Some(("remove", args)) => remove(api, args).await,
-        Some(("admit", args)) => admit(api, views::text(args, "region")).await,
-        _ => bail!("unknown command"),
+        Action::Goal(flags) => set_goal(api, flags).await,
+        Action::Remove { region, request } => remove(api, &region, request).await,
+        Action::Admit { region } => admit(api, &region).await,
     }
 }
 
-async fn set_goal(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<()> {
-    let (region, goal) = (views::text(args, "region"), views::text(args, "goal"));
-    let voters: u32 = match args.get_one::<String>("voters") {
-        Some(voters) => voters.parse()?,
-        None => 0,
-    };
-    if dry_run::is_wanted(args) {
+async fn set_goal(api: &AdminClient, flags: GoalFlags) -> anyhow::Result<()> {
+    let (region, goal) = (flags.region.as_str(), flags.goal.as_str());
+    let voters: u32 = flags.voters.map_or(Ok(0), |voters| voters.parse())?;
+    if flags.dry_run {
         let command = PlannedChange::Goal {
             region: region.to_owned(),
             survival_goal: goal.to_owned(),
@@ -149,7 +142,7 @@ async fn set_goal(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<()> {
         return dry_run::show(api, &command).await;
     }
     // Programs read `will_survive` in the answer.
-    let keep_survival = !args.get_flag("yes") && !api.json;
+    let keep_survival = !flags.yes && !api.json;
     let request = GoalRequest {
         survival_goal: goal.to_owned(),
         voters,

@@ -6,7 +6,7 @@ use std::path::Path;
 use std::time::Duration;
 
 use anyhow::{Context, anyhow, ensure};
-use clap::{Arg, ArgAction, ArgMatches, Command};
+use clap::{ArgMatches, Args, Command};
 use folkmoot_archive::restore as restored_archive;
 use folkmoot_backup::calendar::{format_rfc3339, parse_time};
 use folkmoot_backup::kit::Kit;
@@ -22,10 +22,10 @@ use folkmoot_ops::{AdminClient, Folder};
 use serde_json::{Value, json};
 use tokio::time::{Instant, sleep};
 
-use super::backup_check::{key_arg, location, recovery_key};
+use super::backup_check::{location, recovery_key};
+use super::help::configured;
 use super::output::{end_progress, json_lines, note, out, progress, shell_word};
 use super::signals::StopSignals;
-use super::views::text;
 use super::{start, table};
 
 const FOR_A_SERVICE: &str =
@@ -46,62 +46,70 @@ const OF_A_COPY: [(&str, &str); 8] = [
 
 const OTHER_PLACES: &str = "This is about `media` or `s3_bucket` of the restored node, not about the backup. Choose a folder with --media DIR --s3-bucket '', the data folder with --media '' --s3-bucket '', or a bucket with --s3-bucket, --s3-endpoint, --s3-key-id and --s3-secret";
 
-/// `configured` adds the keys of the configuration.
-pub(super) fn command(configured: fn(Command) -> Command) -> Command {
-    let flag = |id: &'static str, long: &'static str, help: &'static str| {
-        Arg::new(id)
-            .long(long)
-            .action(ArgAction::SetTrue)
-            .help(help)
-    };
-    let command = Command::new("restore")
-        .about("Bring a cluster back from its backup, as it was at any second")
-        .long_about(
-            "Bring a cluster back from its backup into an empty data folder. The result is one node with \
-             all shards and files, which other nodes can join. Keys of the configuration replace those that \
-             the backup has from a former node. For a bucket, set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, \
-             and AWS_SESSION_TOKEN if the key is temporary.",
-        )
-        .arg(
-            Arg::new("backup")
-                .value_name("URL")
-                .required_unless_present_any(["go_live", "from"])
-                .help("The folder or s3:// URL of the backup"),
-        )
-        .arg(key_arg("File with the recovery key").required_unless_present_any(["go_live", "from"]))
-        .arg(
-            Arg::new("at")
-                .long("at")
-                .value_name("TIME")
-                .value_parser(parse_time)
-                .help("Restore what the cluster had at this time, such as 2026-03-01T02:59:30Z [default: the latest]"),
-        )
-        .arg(
-            Arg::new("from")
-                .long("from")
-                .value_name("DIR")
-                .conflicts_with_all(["backup", "key", "at", "beside", "files_of", "archive", "go_live", "require_files"])
-                .help("Instead of a backup, use the data folder of a stopped node whose cluster has lost its majority for ever. Give that node's configuration, and an empty folder as --data"),
-        )
-        .arg(flag("accept_loss", "accept-loss", "Also restore if the backup of some shards ends before that time. With --go-live: replace the original even if it still runs. With --from: give up the other nodes"))
-        .arg(flag("require_files", "require-files", "End with exit code 1 if an uploaded file is damaged or missing. All else is restored anyway").conflicts_with("go_live"))
-        .arg(flag("beside", "beside", "Run the result as a copy on loopback, for `group export`, while the real cluster runs").requires("data"))
-        .arg(
-            Arg::new("files_of")
-                .long("files-of")
-                .value_name("NODES")
-                .value_delimiter(',')
-                .value_parser(clap::value_parser!(u32))
-                .conflicts_with_all(["beside", "accept_loss", "go_live"])
-                .help("Only bring back lost files that were uploaded to these nodes, such as 1,3. Give the configuration of the node that misses them; it may run"),
-        )
-        .arg(flag("archive", "archive", "Only bring back lost objects of the archive; with --at, also those that were in use since then. Give the configuration of a node; it may run").conflicts_with_all(["beside", "accept_loss", "go_live", "files_of"]))
-        .arg(flag("go_live", "go-live", "Let the running, restored cluster send pushes, call hooks and bots, pay, and write backups").conflicts_with_all(["backup", "key", "at", "beside"]));
+/// Bring a cluster back from its backup, as it was at any second
+#[derive(Args)]
+#[group(skip)]
+#[command(
+    long_about = "Bring a cluster back from its backup into an empty data folder. The result \
+        is one node with all shards and files, which other nodes can join. Keys of the \
+        configuration replace those that the backup has from a former node. For a bucket, set \
+        AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, and AWS_SESSION_TOKEN if the key is \
+        temporary."
+)]
+pub(super) struct Flags {
+    /// The folder or s3:// URL of the backup
+    #[arg(value_name = "URL", required_unless_present_any = ["go_live", "from"])]
+    backup: Option<String>,
+    /// File with the recovery key
+    #[arg(long, value_name = "FILE", required_unless_present_any = ["go_live", "from"])]
+    key: Option<String>,
+    /// Restore what the cluster had at this time, such as 2026-03-01T02:59:30Z [default: the
+    /// latest]
+    #[arg(long, value_name = "TIME", value_parser = parse_time)]
+    at: Option<u64>,
+    /// Instead of a backup, use the data folder of a stopped node whose cluster has lost its
+    /// majority for ever. Give that node's configuration, and an empty folder as --data
+    #[arg(long, value_name = "DIR", conflicts_with_all = ["backup", "key", "at", "beside"])]
+    #[arg(conflicts_with_all = ["files_of", "archive", "go_live", "require_files"])]
+    from: Option<String>,
+    /// Also restore if the backup of some shards ends before that time. With --go-live: replace
+    /// the original even if it still runs. With --from: give up the other nodes
+    #[arg(long)]
+    accept_loss: bool,
+    /// End with exit code 1 if an uploaded file is damaged or missing. All else is restored
+    /// anyway
+    #[arg(long, conflicts_with = "go_live")]
+    require_files: bool,
+    /// Run the result as a copy on loopback, for `group export`, while the real cluster runs
+    #[arg(long, requires = "data")]
+    beside: bool,
+    /// Only bring back lost files that were uploaded to these nodes, such as 1,3. Give the
+    /// configuration of the node that misses them; it may run
+    #[arg(long, value_name = "NODES", value_delimiter = ',')]
+    #[arg(conflicts_with_all = ["beside", "accept_loss", "go_live"])]
+    files_of: Option<Vec<u32>>,
+    /// Only bring back lost objects of the archive; with --at, also those that were in use
+    /// since then. Give the configuration of a node; it may run
+    #[arg(long, conflicts_with_all = ["beside", "accept_loss", "go_live", "files_of"])]
+    archive: bool,
+    /// Let the running, restored cluster send pushes, call hooks and bots, pay, and write
+    /// backups
+    #[arg(long, conflicts_with_all = ["backup", "key", "at", "beside"])]
+    pub go_live: bool,
+    #[arg(from_global)]
+    json: bool,
+    /// The keys of the configuration, which [`run`] fills in.
+    #[arg(skip)]
+    layers: Layers,
+}
+
+pub(super) fn command() -> Command {
+    let command = Flags::augment_args(Command::new("restore"));
     configured(command.next_help_heading("Configuration"))
 }
 
-pub(super) async fn go_live(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<()> {
-    let accepts_loss = args.get_flag("accept_loss");
+pub(super) async fn go_live(api: &AdminClient, flags: &Flags) -> anyhow::Result<()> {
+    let accepts_loss = flags.accept_loss;
     match accepts_loss {
         true => note!("Giving the original cluster 10 seconds to send its users away"),
         false => note!("Checking that the original cluster has stopped. This can take 85 seconds"),
@@ -128,17 +136,21 @@ pub(super) async fn go_live(api: &AdminClient, args: &ArgMatches) -> anyhow::Res
 }
 
 pub(super) async fn run(args: &ArgMatches, mut signals: Option<StopSignals>) -> anyhow::Result<()> {
+    let flags = &Flags {
+        layers: start::layers(args),
+        ..super::parse(args)?
+    };
     // The keys are checked together with the former ones.
-    let given = Config::unchecked(start::layers(args))?;
+    let given = Config::unchecked(flags.layers.clone())?;
     let folder = Folder::new(std::path::absolute(given.text("data")).context("--data")?);
     let work = async {
-        if let Some(from) = args.get_one::<String>("from") {
-            return restore_from_node(args, &expand_home(from), &folder).await;
+        if let Some(from) = &flags.from {
+            return restore_from_node(flags, &expand_home(from), &folder).await;
         }
-        match args.get_many::<u32>("files_of") {
-            Some(nodes) => restore_files(args, &folder, nodes.copied().collect()).await,
-            None if args.get_flag("archive") => restore_archive(args, &folder).await,
-            None => restore(args, &folder).await,
+        match &flags.files_of {
+            Some(nodes) => restore_files(flags, &folder, nodes.clone()).await,
+            None if flags.archive => restore_archive(flags, &folder).await,
+            None => restore(flags, &folder).await,
         }
     };
     let stopped = async {
@@ -151,7 +163,7 @@ pub(super) async fn run(args: &ArgMatches, mut signals: Option<StopSignals>) -> 
         config = work => config.map_err(with_advice)?,
         () = stopped => anyhow::bail!("the restore was interrupted: repeat the command"),
     };
-    if !args.get_flag("beside") {
+    if !flags.beside {
         return Ok(());
     }
     let signals = match signals {
@@ -171,14 +183,18 @@ fn with_advice(error: anyhow::Error) -> anyhow::Error {
     }
 }
 
-async fn open_backup(args: &ArgMatches) -> anyhow::Result<Reader> {
-    let key = recovery_key(args)?.context("--key")?;
-    folkmoot_backup::kit::open_backup(&location(text(args, "backup"))?, key).await
+async fn open_backup(flags: &Flags) -> anyhow::Result<Reader> {
+    let key = recovery_key(flags.key.as_deref())?.context("--key")?;
+    let url = flags.backup.as_deref().unwrap_or_default();
+    folkmoot_backup::kit::open_backup(&location(url)?, key).await
 }
 
 /// The configuration of an existing node, and the backup of its cluster.
-async fn open_for_node(args: &ArgMatches, folder: &Folder) -> anyhow::Result<(Config, Reader)> {
-    let (config, reader) = (start::config(args)?, open_backup(args).await?);
+async fn open_for_node(flags: &Flags, folder: &Folder) -> anyhow::Result<(Config, Reader)> {
+    let (config, reader) = (
+        Config::load(flags.layers.clone())?,
+        open_backup(flags).await?,
+    );
     ensure!(
         folder.exists()? && folder.identity()?.cluster == reader.repository.cluster,
         "{} has no node of this backup's cluster: give --config or the flags with which the node runs",
@@ -189,16 +205,16 @@ async fn open_for_node(args: &ArgMatches, folder: &Folder) -> anyhow::Result<(Co
 }
 
 /// Gives the bucket of an existing node the objects that it has lost. Returns the node's configuration.
-async fn restore_archive(args: &ArgMatches, folder: &Folder) -> anyhow::Result<Config> {
+async fn restore_archive(flags: &Flags, folder: &Folder) -> anyhow::Result<Config> {
     ensure!(
         !restored_folder::is_copy(folder.path()),
         "this is a copy from `restore --beside`, which never writes into the archive"
     );
-    let (config, reader) = open_for_node(args, folder).await?;
-    let at_ms = args.get_one::<u64>("at").copied().unwrap_or(u64::MAX);
+    let (config, reader) = open_for_node(flags, folder).await?;
+    let at_ms = flags.at.unwrap_or(u64::MAX);
     let bucket = for_restore::bucket(&config, folder);
     let count = restored_archive::bring_back(&reader, bucket, folder, at_ms).await?;
-    match args.get_flag("json") {
+    match flags.json {
         true => json_lines(&json!({ "objects_of_archive": count }))?,
         false => out!(
             "Brought {count} objects back to the archive. `folkmoot archive check` says whether more are missing"
@@ -208,23 +224,19 @@ async fn restore_archive(args: &ArgMatches, folder: &Folder) -> anyhow::Result<C
 }
 
 /// Gives an existing node the files that it has lost. Returns its configuration.
-async fn restore_files(
-    args: &ArgMatches,
-    folder: &Folder,
-    owners: Vec<u32>,
-) -> anyhow::Result<Config> {
+async fn restore_files(flags: &Flags, folder: &Folder, owners: Vec<u32>) -> anyhow::Result<Config> {
     // Files that the original has deleted would be readable there again.
     ensure!(
         !restored_folder::shares_files(folder),
         "the original cluster may still use this place for files: repeat the command after `folkmoot restore --go-live`, or run it on a node of the original"
     );
-    let (config, reader) = open_for_node(args, folder).await?;
+    let (config, reader) = open_for_node(flags, folder).await?;
     let place = for_restore::place_for_files(&config, folder).await?;
-    let at_ms = args.get_one::<u64>("at").copied().unwrap_or(u64::MAX);
+    let at_ms = flags.at.unwrap_or(u64::MAX);
     let files = place
         .fill(&reader, owners, &NamedFiles::default(), at_ms)
         .await?;
-    match args.get_flag("json") {
+    match flags.json {
         true => {
             json_lines(&json!({ "objects_of_files": files.count, "lost_files": files.problems }))?
         }
@@ -243,16 +255,16 @@ async fn restore_files(
 }
 
 /// Returns the configuration of the restored node.
-async fn restore(args: &ArgMatches, folder: &Folder) -> anyhow::Result<Config> {
-    let is_copy = args.get_flag("beside");
+async fn restore(flags: &Flags, folder: &Folder) -> anyhow::Result<Config> {
+    let is_copy = flags.beside;
     if is_copy {
-        check_flags_of_copy(&start::layers(args).flags)?;
+        check_flags_of_copy(&flags.layers.flags)?;
     }
     restored_folder::check_empty(folder)?;
-    let reader = open_backup(args).await?;
+    let reader = open_backup(flags).await?;
     let wanted = Wanted {
-        at_ms: args.get_one::<u64>("at").copied(),
-        accepts_loss: args.get_flag("accept_loss"),
+        at_ms: flags.at,
+        accepts_loss: flags.accept_loss,
         is_copy,
         compares_states: false,
     };
@@ -273,7 +285,7 @@ async fn restore(args: &ArgMatches, folder: &Folder) -> anyhow::Result<Config> {
     }
     note_lost_users(&plan);
     let began_ms = restored_folder::begin(folder)?;
-    let (config, place) = configure(args, folder, &kit.configuration).await?;
+    let (config, place) = configure(flags, folder, &kit.configuration).await?;
     note!("Uploaded files go to {}", place.name);
     let began = Instant::now();
     let mut show = |done: u64| {
@@ -315,7 +327,7 @@ async fn restore(args: &ArgMatches, folder: &Folder) -> anyhow::Result<Config> {
         );
     }
     let file = folder.path().join(CONFIGURATION);
-    if args.get_flag("json") {
+    if flags.json {
         json_lines(&json!({
             "restored_ms": plan.at_ms,
             "data": folder.path(),
@@ -335,7 +347,7 @@ async fn restore(args: &ArgMatches, folder: &Folder) -> anyhow::Result<Config> {
         note!("{FOR_A_SERVICE}");
     }
     ensure!(
-        files.problems.is_empty() || !args.get_flag("require_files"),
+        files.problems.is_empty() || !flags.require_files,
         "uploaded files are not restored ({}). Everything else is: you can start the node without them",
         files.problems.len()
     );
@@ -359,20 +371,16 @@ fn note_lost_users(plan: &Plan) {
 }
 
 /// Makes the last node of a cluster a cluster of its own. Returns its configuration.
-async fn restore_from_node(
-    args: &ArgMatches,
-    from: &Path,
-    folder: &Folder,
-) -> anyhow::Result<Config> {
+async fn restore_from_node(flags: &Flags, from: &Path, folder: &Folder) -> anyhow::Result<Config> {
     restored_folder::check_empty(folder)?;
     let node = for_restore::last_node(from)?;
     let others = node.other_nodes();
     ensure!(
-        args.get_flag("accept_loss"),
+        flags.accept_loss,
         "this gives up the nodes {others:?} for ever: the messages and uploaded files that this node lacks are lost, unless a backup has them. If one of them can still start, start it instead. Otherwise repeat the command with --accept-loss"
     );
     let began_ms = restored_folder::begin(folder)?;
-    let (config, place) = configure(args, folder, &node.kit.configuration).await?;
+    let (config, place) = configure(flags, folder, &node.kit.configuration).await?;
     note!("Copying the node. Its uploaded files are in {}", place.name);
     node.restore(folder, &place, began_ms)
         .await
@@ -390,7 +398,7 @@ async fn restore_from_node(
         );
     }
     let file = folder.path().join(CONFIGURATION);
-    if args.get_flag("json") {
+    if flags.json {
         json_lines(&json!({
             "data": folder.path(),
             "config": file,
@@ -463,21 +471,21 @@ fn is_loopback(address: &str) -> bool {
 /// Writes and loads the configuration of the restored node: that of the kit, and above it
 /// what this command has got. Tries the place for files, before the long part of the restore.
 async fn configure(
-    args: &ArgMatches,
+    flags: &Flags,
     folder: &Folder,
     former: &BTreeMap<String, String>,
 ) -> anyhow::Result<(Config, PlaceForFiles)> {
-    let layers = start::layers(args);
-    let flags: BTreeMap<&str, String> = layers.flags.iter().cloned().collect();
-    let is_cleared = |name: &str| flags.get(name).is_some_and(String::is_empty);
+    let layers = flags.layers.clone();
+    let typed: BTreeMap<&str, String> = layers.flags.iter().cloned().collect();
+    let is_cleared = |name: &str| typed.get(name).is_some_and(String::is_empty);
     let is_of_bucket = |name: &str| name.starts_with("s3_");
     let given = Config::unchecked(layers)?.portable();
     let may_leave_bucket =
-        flags.contains_key("media") && !given.keys().any(|name| is_of_bucket(name));
+        typed.contains_key("media") && !given.keys().any(|name| is_of_bucket(name));
     let mut keys = former.clone();
     // A newer version may have dropped a key.
     keys.retain(|name, _| KEYS.iter().any(|key| key.name == name));
-    if args.get_flag("beside") {
+    if flags.beside {
         let mut bucket = keys.clone();
         bucket.extend(given);
         bucket.retain(|name, _| is_of_bucket(name) && !is_cleared(name));
@@ -485,7 +493,7 @@ async fn configure(
         keys.retain(|name, _| name == "issuer");
         keys.extend(OF_A_COPY.map(|(name, value)| (name.to_owned(), value.to_owned())));
         for name in ["admin", "listen"] {
-            let address = flags.get(name).filter(|address| is_loopback(address));
+            let address = typed.get(name).filter(|address| is_loopback(address));
             keys.extend(address.map(|address| (name.to_owned(), address.clone())));
         }
     } else {

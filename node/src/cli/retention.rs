@@ -1,7 +1,7 @@
 //! `retention`, `hold add`, `hold ls`, `hold export` and `hold end`.
 
 use anyhow::bail;
-use clap::{Arg, ArgAction, ArgMatches, Command};
+use clap::{Args, Subcommand};
 use folkmoot_ops::api::retention::{
     AddedHold, AgeLimits, AgeProposal, ArchiveAge, EndedHold, Hold, HoldList, NewHold,
     RetentionReport, RetentionSettings,
@@ -12,28 +12,16 @@ use serde_json::json;
 use super::export;
 use super::output::{json_lines, note, out};
 use super::table::{self, Column};
-use super::views::{self, list, text};
+use super::views::{self, list};
 
 /// Reads one of the limits.
 type Limit = fn(AgeLimits) -> u64;
 
-/// The flags, with their limits and their help.
-const LIMITS: [(&str, Limit, &str); 3] = [
-    (
-        "keep",
-        |limits| limits.keep_seconds,
-        "Delete messages of this age in all groups, such as 1y; `off`: keep them",
-    ),
-    (
-        "at-least",
-        |limits| limits.at_least_seconds,
-        "Delete no message before this age, whatever its group or sender wants. A message with a timer is hidden on time, and deleted this much later. Recalls still erase at once; `off`: no such limit",
-    ),
-    (
-        "dissolved",
-        |limits| limits.dissolved_seconds,
-        "Remove a dissolved group after this time, such as 30d, with its messages, members, name and files; `off`: keep it",
-    ),
+/// The flags, with their limits.
+const LIMITS: [(&str, Limit); 3] = [
+    ("keep", |limits| limits.keep_seconds),
+    ("at-least", |limits| limits.at_least_seconds),
+    ("dissolved", |limits| limits.dissolved_seconds),
 ];
 const SHOWN: &[Column<[String; 3]>] = &[
     ("limit", |row| row[0].clone()),
@@ -47,68 +35,73 @@ const HOLDS: &[Column<Hold>] = &[
     ("people", |row| table::text(&row.users)),
 ];
 
-pub(super) fn command() -> Command {
-    let limits = LIMITS.map(|(name, _, help)| {
-        let arg = Arg::new(name).long(name).value_name("TIME").help(help);
-        arg.value_parser(seconds_or_off).conflicts_with("enforce")
-    });
-    Command::new("retention")
-        .about("Show or change how long the cluster keeps messages")
-        .long_about(
-            "Show or change how long the cluster keeps messages. New limits delete nothing at first: \
-             the command only reports what they would delete. `folkmoot retention --enforce` then \
-             makes them hold. Only a backup brings deleted messages back.",
-        )
-        .args(limits)
-        .arg(
-            Arg::new("archive")
-                .long("archive")
-                .value_name("TIME")
-                .value_parser(seconds_or_off)
-                .conflicts_with_all(["enforce", "keep", "at-least", "dissolved"])
-                .help("Move messages older than this, such as 90d, into `s3_bucket`. They never move back, and leave the search, the inbox and the list of photos. `off`: stop moving messages. Takes effect without --enforce"),
-        )
-        .arg(
-            Arg::new("enforce")
-                .long("enforce")
-                .action(ArgAction::SetTrue)
-                .help("Enforce the proposed limits"),
-        )
+/// Show or change how long the cluster keeps messages
+#[derive(Args)]
+#[group(skip)]
+#[command(
+    long_about = "Show or change how long the cluster keeps messages. New limits delete \
+        nothing at first: the command only reports what they would delete. `folkmoot retention \
+        --enforce` then makes them hold. Only a backup brings deleted messages back."
+)]
+pub(super) struct Flags {
+    /// Delete messages of this age in all groups, such as 1y; `off`: keep them
+    #[arg(long, value_name = "TIME", value_parser = seconds_or_off)]
+    keep: Option<u64>,
+    /// Delete no message before this age, whatever its group or sender wants. A message with a
+    /// timer is hidden on time, and deleted this much later. Recalls still erase at once;
+    /// `off`: no such limit
+    #[arg(long, value_name = "TIME", value_parser = seconds_or_off)]
+    at_least: Option<u64>,
+    /// Remove a dissolved group after this time, such as 30d, with its messages, members, name
+    /// and files; `off`: keep it
+    #[arg(long, value_name = "TIME", value_parser = seconds_or_off)]
+    dissolved: Option<u64>,
+    /// Move messages older than this, such as 90d, into `s3_bucket`. They never move back, and
+    /// leave the search, the inbox and the list of photos. `off`: stop moving messages. Takes
+    /// effect without --enforce
+    #[arg(long, value_name = "TIME", value_parser = seconds_or_off)]
+    #[arg(conflicts_with_all = ["enforce", "keep", "at_least", "dissolved"])]
+    archive: Option<u64>,
+    /// Enforce the proposed limits
+    #[arg(long, conflicts_with_all = ["keep", "at_least", "dissolved"])]
+    enforce: bool,
 }
 
-pub(super) fn hold_commands(hold: Command) -> Command {
-    let name = Arg::new("name")
-        .required(true)
-        .help("Name of the hold: letters, digits, - and _");
-    hold.subcommand(
-        Command::new("add")
-            .about("Keep the messages that expire or are recalled. Users do not see them any longer")
-            .arg(name.clone())
-            .arg(
-                Arg::new("group")
-                    .long("group")
-                    .value_name("GROUP")
-                    .action(ArgAction::Append)
-                    .help("Only in the group with this id or name; can be repeated [default: all]"),
-            )
-            .arg(
-                Arg::new("user")
-                    .long("user")
-                    .value_name("PERSON")
-                    .action(ArgAction::Append)
-                    .help("In the groups and direct chats of this person, whose erasure waits: an id, a sign-in name, mail:ADDRESS or sub:SUB; can be repeated"),
-            ),
-    )
-    .subcommand(export::with_file(
-        Command::new("export")
-            .about("Write the held groups into a pack, with their expired and recalled messages")
-            .arg(name.clone()),
-    ))
-    .subcommand(
-        Command::new("end")
-            .about("End a hold: nodes delete what only this hold has kept")
-            .arg(name),
-    )
+/// Legal holds, which keep expired and recalled messages
+#[derive(Subcommand)]
+pub(super) enum HoldAction {
+    /// List all
+    Ls,
+    /// Keep the messages that expire or are recalled. Users do not see them any longer
+    #[group(skip)]
+    Add {
+        /// Name of the hold: letters, digits, - and _
+        #[arg(value_name = None)]
+        name: String,
+        /// Only in the group with this id or name; can be repeated [default: all]
+        #[arg(long)]
+        group: Vec<String>,
+        /// In the groups and direct chats of this person, whose erasure waits: an id, a sign-in
+        /// name, mail:ADDRESS or sub:SUB; can be repeated
+        #[arg(long, value_name = "PERSON")]
+        user: Vec<String>,
+    },
+    /// Write the held groups into a pack, with their expired and recalled messages
+    #[group(skip)]
+    Export {
+        /// Name of the hold: letters, digits, - and _
+        #[arg(value_name = None)]
+        name: String,
+        #[command(flatten)]
+        output: export::Output,
+    },
+    /// End a hold: nodes delete what only this hold has kept
+    #[group(skip)]
+    End {
+        /// Name of the hold: letters, digits, - and _
+        #[arg(value_name = None)]
+        name: String,
+    },
 }
 
 pub(super) fn seconds_or_off(text: &str) -> Result<u64, String> {
@@ -131,9 +124,8 @@ fn time_text(seconds: u64) -> String {
     }
 }
 
-pub(super) async fn run(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<()> {
-    let seconds = |name: &str| args.get_one::<u64>(name).copied();
-    if let Some(archive_seconds) = seconds("archive") {
+pub(super) async fn run(api: &AdminClient, flags: Flags) -> anyhow::Result<()> {
+    if let Some(archive_seconds) = flags.archive {
         let age = ArchiveAge { archive_seconds };
         let reply = api
             .submit::<RetentionSettings>("/v1/retention/archive", &age)
@@ -149,15 +141,15 @@ pub(super) async fn run(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<
         };
     }
     let given = AgeProposal {
-        keep_seconds: seconds("keep"),
-        at_least_seconds: seconds("at-least"),
-        dissolved_seconds: seconds("dissolved"),
+        keep_seconds: flags.keep,
+        at_least_seconds: flags.at_least,
+        dissolved_seconds: flags.dissolved,
     };
     let mut reply = match given == AgeProposal::default() {
         true => api.read::<RetentionReport>("/v1/retention", &[]).await?,
         false => api.submit("/v1/retention", &given).await?,
     };
-    if args.get_flag("enforce") {
+    if flags.enforce {
         // Without a proposal, this repeats an attempt that not all shards have confirmed.
         let settings = &reply.body.settings;
         let limits = settings.proposed.unwrap_or(settings.enforced);
@@ -185,7 +177,7 @@ fn print_archive(settings: &RetentionSettings) -> anyhow::Result<()> {
 }
 
 fn print(RetentionReport { settings, expired }: &RetentionReport) -> anyhow::Result<()> {
-    let rows = LIMITS.map(|(name, limit, _)| {
+    let rows = LIMITS.map(|(name, limit)| {
         let time = |limits| time_text(limit(limits));
         let proposed = settings.proposed.map(time).unwrap_or_default();
         [format!("--{name}"), time(settings.enforced), proposed]
@@ -220,8 +212,7 @@ fn print(RetentionReport { settings, expired }: &RetentionReport) -> anyhow::Res
     Ok(())
 }
 
-fn hold_path(args: &ArgMatches) -> anyhow::Result<String> {
-    let name = text(args, "name");
+fn hold_path(name: &str) -> anyhow::Result<String> {
     let is_plain = |c: char| c.is_ascii_alphanumeric() || "-_".contains(c);
     if name.is_empty() || !name.chars().all(is_plain) {
         bail!("there is no such hold: see `folkmoot hold ls`");
@@ -229,35 +220,37 @@ fn hold_path(args: &ArgMatches) -> anyhow::Result<String> {
     Ok(format!("/v1/holds/{name}"))
 }
 
-pub(super) async fn run_hold(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<()> {
-    let (json, hold, line) = match args.subcommand() {
-        Some(("ls", _)) => {
+pub(super) async fn run_hold(api: &AdminClient, action: HoldAction) -> anyhow::Result<()> {
+    let (json, hold, line) = match action {
+        HoldAction::Ls => {
             return list(api, "/v1/holds", "holds", |all: HoldList| all.holds, HOLDS).await;
         }
-        Some(("add", args)) => {
+        HoldAction::Add {
+            name,
+            group,
+            user: users,
+        } => {
             let mut groups = Vec::new();
-            for group in args.get_many::<String>("group").unwrap_or_default() {
+            for group in &group {
                 groups.push(find_group(api, group).await?.to_string());
             }
-            let users = args.get_many::<String>("user").unwrap_or_default();
             let new = NewHold {
-                name: text(args, "name").to_owned(),
+                name,
                 groups,
-                users: users.cloned().collect(),
+                users,
             };
             let reply = api.submit::<AddedHold>("/v1/holds", &new).await?;
             (reply.json, reply.body.hold, "is active on all shards")
         }
-        Some(("export", args)) => {
-            let path = format!("{}/export", hold_path(args)?);
-            return export::save(api, &path, &[("reason", text(args, "reason"))], args).await;
+        HoldAction::Export { name, output } => {
+            let path = format!("{}/export", hold_path(&name)?);
+            return export::save(api, &path, &[], &output).await;
         }
-        Some(("end", args)) => {
-            let path = format!("{}/end", hold_path(args)?);
+        HoldAction::End { name } => {
+            let path = format!("{}/end", hold_path(&name)?);
             let reply = api.submit::<EndedHold>(&path, &()).await?;
             (reply.json, reply.body.hold, "has ended")
         }
-        _ => bail!("unknown command"),
     };
     match api.json {
         true => json_lines(&json),

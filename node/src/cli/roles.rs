@@ -1,8 +1,6 @@
 //! `role ls`, `role set` and `role remove`.
 
-use anyhow::bail;
-use clap::builder::PossibleValuesParser;
-use clap::{Arg, ArgAction, ArgMatches, Command};
+use clap::{Args, Subcommand};
 use folkmoot_node_admin::access::Role;
 use folkmoot_ops::AdminClient;
 use folkmoot_ops::api::roles::{
@@ -12,7 +10,7 @@ use folkmoot_ops::api::roles::{
 use super::adopt;
 use super::output::{json_lines, note, out};
 use super::table::{self, Column};
-use super::views::{self, person};
+use super::views::{self, PERSON_HELP};
 
 const ROLES: &[Column<RoleHolder>] = &[
     ("role", |row| table::text(&row.role)),
@@ -23,36 +21,55 @@ const ROLES: &[Column<RoleHolder>] = &[
     ("passkeys for the console", |row| table::text(&row.passkeys)),
 ];
 
-pub(super) fn commands(listing: Command) -> Command {
-    let role = Arg::new("role")
-        .required(true)
-        .value_parser(PossibleValuesParser::new(Role::ALL.map(Role::name)))
-        .help("An owner may do everything. An operator runs the nodes, a moderator looks after people and groups, and an auditor reads what they did");
-    let accept_loss = Arg::new("accept_loss")
-        .long("accept-loss")
-        .action(ArgAction::SetTrue)
-        .help("Pause the keys, hooks and bots that the person could no longer create");
-    listing
-        .subcommand(
-            Command::new("set")
-                .about("Give a person a role, in place of the one that they have")
-                .args([person(), role, accept_loss.clone(), adopt::flag()]),
-        )
-        .subcommand(
-            Command::new("remove")
-                .about("Take a person's role away: their console and their laptops lose it at once")
-                .args([person(), accept_loss, adopt::flag()]),
-        )
-        .subcommand(
-            Command::new("passkey")
-                .about("Let only passkeys open the console. Turning it on ends other sign-ins, and the keys of laptops")
-                .arg(Arg::new("state").required(true).value_parser(["on", "off"])),
-        )
-        .subcommand(
-            Command::new("passkey-link")
-                .about("Make the link with which a person allows their first passkey for the console")
-                .arg(person()),
-        )
+/// The people who run and moderate the cluster
+#[derive(Subcommand)]
+pub(super) enum Action {
+    /// List all
+    Ls,
+    /// Give a person a role, in place of the one that they have
+    #[group(skip)]
+    Set {
+        #[arg(value_name = None, help = PERSON_HELP)]
+        person: String,
+        /// An owner may do everything. An operator runs the nodes, a moderator looks after people
+        /// and groups, and an auditor reads what they did
+        #[arg(value_name = None, value_parser = Role::ALL.map(Role::name))]
+        role: String,
+        #[command(flatten)]
+        flags: LossFlags,
+    },
+    /// Take a person's role away: their console and their laptops lose it at once
+    #[group(skip)]
+    Remove {
+        #[arg(value_name = None, help = PERSON_HELP)]
+        person: String,
+        #[command(flatten)]
+        flags: LossFlags,
+    },
+    /// Let only passkeys open the console. Turning it on ends other sign-ins, and the keys of
+    /// laptops
+    #[group(skip)]
+    Passkey {
+        #[arg(value_name = None, value_parser = ["on", "off"])]
+        state: String,
+    },
+    /// Make the link with which a person allows their first passkey for the console
+    #[group(skip)]
+    PasskeyLink {
+        #[arg(value_name = None, help = PERSON_HELP)]
+        person: String,
+    },
+}
+
+// What happens to the credentials that the person has created.
+#[derive(Args)]
+#[group(skip)]
+pub(super) struct LossFlags {
+    /// Pause the keys, hooks and bots that the person could no longer create
+    #[arg(long)]
+    accept_loss: bool,
+    #[arg(long, help = adopt::HELP)]
+    adopt: bool,
 }
 
 async fn require_passkey(api: &AdminClient, required: bool) -> anyhow::Result<()> {
@@ -74,8 +91,8 @@ async fn require_passkey(api: &AdminClient, required: bool) -> anyhow::Result<()
     Ok(())
 }
 
-async fn passkey_link(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<()> {
-    let path = format!("{}/passkey-link", views::person_path(args));
+async fn passkey_link(api: &AdminClient, person: &str) -> anyhow::Result<()> {
+    let path = format!("{}/passkey-link", views::person_path(person));
     let reply = api.submit::<PasskeyLink>(&path, &()).await?;
     if api.json {
         return json_lines(&reply.json);
@@ -87,26 +104,28 @@ async fn passkey_link(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<()
     Ok(())
 }
 
-pub(super) async fn run(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<()> {
-    let (args, role) = match args.subcommand() {
-        Some(("ls", _)) => {
-            let rows = |list: RoleList| list.roles;
-            return views::list(api, "/v1/roles", "roles", rows, ROLES).await;
+pub(super) async fn run(api: &AdminClient, action: Action) -> anyhow::Result<()> {
+    match action {
+        Action::Ls => {
+            views::list(api, "/v1/roles", "roles", |all: RoleList| all.roles, ROLES).await
         }
-        Some(("set", args)) => (args, views::text(args, "role")),
-        Some(("remove", args)) => (args, "none"),
-        Some(("passkey", args)) => {
-            return require_passkey(api, views::text(args, "state") == "on").await;
-        }
-        Some(("passkey-link", args)) => return passkey_link(api, args).await,
-        _ => bail!("unknown command"),
-    };
-    let person = views::text(args, "person");
+        Action::Set {
+            person,
+            role,
+            flags,
+        } => set(api, &person, &role, flags).await,
+        Action::Remove { person, flags } => set(api, &person, "none", flags).await,
+        Action::Passkey { state } => require_passkey(api, state == "on").await,
+        Action::PasskeyLink { person } => passkey_link(api, &person).await,
+    }
+}
+
+async fn set(api: &AdminClient, person: &str, role: &str, flags: LossFlags) -> anyhow::Result<()> {
     let request = NewRole {
         user: person.to_owned(),
         role: role.to_owned(),
-        accept_loss: args.get_flag("accept_loss"),
-        adopt: args.get_flag("adopt"),
+        accept_loss: flags.accept_loss,
+        adopt: flags.adopt,
     };
     let reply = api.submit::<ChangedRole>("/v1/roles", &request).await?;
     let changed = &reply.body;

@@ -1,6 +1,6 @@
 //! `search`: shows and rebuilds the search indexes.
 
-use clap::{Arg, ArgAction, ArgMatches, Command};
+use clap::Args;
 use folkmoot_ops::AdminClient;
 use folkmoot_ops::api::nodes::{IndexList, NodeIndex};
 
@@ -16,19 +16,17 @@ const INDEXES: &[Column<NodeIndex>] = &[
     ("bytes", |row| text(&row.bytes)),
 ];
 
-pub(super) fn command() -> Command {
-    Command::new("search")
-        .about("Show the search index of each node")
-        .arg(
-            Arg::new("rebuild")
-                .long("rebuild")
-                .action(ArgAction::SetTrue)
-                .help("Build new indexes in the background; the old ones answer until then"),
-        )
+/// Show the search index of each node
+#[derive(Args)]
+#[group(skip)]
+pub(super) struct Flags {
+    /// Build new indexes in the background; the old ones answer until then
+    #[arg(long)]
+    rebuild: bool,
 }
 
-pub(super) async fn run(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<()> {
-    let reply = match args.get_flag("rebuild") {
+pub(super) async fn run(api: &AdminClient, flags: Flags) -> anyhow::Result<()> {
+    let reply = match flags.rebuild {
         true => api.submit::<IndexList>("/v1/indexes/rebuild", &()).await?,
         false => api.read::<IndexList>("/v1/indexes", &[]).await?,
     };

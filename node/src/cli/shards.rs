@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use anyhow::bail;
-use clap::{ArgMatches, Args, Command, FromArgMatches, Subcommand};
+use clap::{Args, Subcommand};
 
 use super::dry_run;
 use super::output::{json_lines, out};
@@ -51,7 +51,7 @@ const POLLS_MAX: u32 = 150;
 
 /// The shards of the cluster
 #[derive(Subcommand)]
-enum Action {
+pub(super) enum Action {
     /// List all
     Ls,
     /// Show a shard on all nodes: which node leads, votes or follows, and how far each is behind
@@ -73,7 +73,7 @@ enum Action {
 
 #[derive(Args)]
 #[group(skip)]
-struct SplitFlags {
+pub(super) struct SplitFlags {
     /// Number of the shard
     #[arg(value_name = None)]
     shard: u32,
@@ -87,12 +87,8 @@ struct SplitFlags {
     dry_run: bool,
 }
 
-pub(super) fn command() -> Command {
-    super::with_subcommands::<Action>("shard")
-}
-
-pub(super) async fn run(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<()> {
-    match Action::from_arg_matches(args)? {
+pub(super) async fn run(api: &AdminClient, action: Action) -> anyhow::Result<()> {
+    match action {
         Action::Ls => {
             let rows = |all: ShardList| all.shards;
             list(api, "/v1/shards", "shards", rows, SHARDS).await

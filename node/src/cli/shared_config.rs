@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use anyhow::{Context, bail};
-use clap::{Arg, ArgAction, ArgMatches, Command};
+use clap::Subcommand;
 use folkmoot_node_core::config::{expand_home, shared};
 use folkmoot_ops::api::shared_config::{SharedConfig, SharedConfigChange, SharedConfigKey};
 use folkmoot_ops::{AdminClient, Reply};
@@ -25,54 +25,43 @@ const COLUMNS: &[Column<SharedConfigKey>] = &[
     }),
 ];
 
-fn yes() -> Arg {
-    Arg::new("yes")
-        .long("yes")
-        .visible_alias("accept-loss")
-        .action(ArgAction::SetTrue)
-        .help("Change `issuer` although the users then start again without their groups")
+const YES_HELP: &str = "Change `issuer` although the users then start again without their groups";
+const NO_TRIAL_HELP: &str =
+    "Change `s3_*` keys without trying their bucket, such as one that does not exist yet";
+
+/// The configuration that all nodes share
+#[derive(Subcommand)]
+pub(super) enum Action {
+    /// List all
+    Ls,
+    /// Set keys for all nodes that do not set them themselves
+    #[command(after_help = format!("Keys: {}", Vec::from_iter(shared::names()).join(", ")))]
+    #[group(skip)]
+    Set {
+        #[arg(long, visible_alias = "accept-loss", help = YES_HELP)]
+        yes: bool,
+        #[arg(long, help = NO_TRIAL_HELP)]
+        no_trial: bool,
+        /// Keys that need each other go into one command. For a secret, KEY_file PATH reads the
+        /// value from a file
+        #[arg(required = true, num_args = 2.., value_names = ["KEY", "VALUE"])]
+        words: Vec<String>,
+    },
+    /// Remove shared keys
+    #[group(skip)]
+    Unset {
+        #[arg(long, help = NO_TRIAL_HELP)]
+        no_trial: bool,
+        #[arg(long, visible_alias = "accept-loss", help = YES_HELP)]
+        yes: bool,
+        /// The keys
+        #[arg(required = true, value_name = "KEY")]
+        words: Vec<String>,
+    },
 }
 
-pub(super) fn commands(config: Command) -> Command {
-    let words = || Arg::new("words").required(true);
-    let no_trial = Arg::new("no-trial")
-        .long("no-trial")
-        .action(ArgAction::SetTrue)
-        .help(
-            "Change `s3_*` keys without trying their bucket, such as one that does not exist yet",
-        );
-    let keys = shared::names().collect::<Vec<_>>().join(", ");
-    let help = "Keys that need each other go into one command. For a secret, KEY_file PATH reads the value from a file";
-    config
-        .subcommand(
-            Command::new("set")
-                .arg(yes())
-                .about("Set keys for all nodes that do not set them themselves")
-                .after_help(format!("Keys: {keys}"))
-                .arg(no_trial.clone())
-                .arg(
-                    words()
-                        .num_args(2..)
-                        .value_names(["KEY", "VALUE"])
-                        .help(help),
-                ),
-        )
-        .subcommand(
-            Command::new("unset")
-                .about("Remove shared keys")
-                .arg(no_trial)
-                .arg(yes())
-                .arg(words().num_args(1..).value_name("KEY").help("The keys")),
-        )
-}
-
-fn words(args: &ArgMatches) -> Vec<&str> {
-    let words = args.get_many::<String>("words").into_iter().flatten();
-    words.map(String::as_str).collect()
-}
-
-fn key_and_value(pair: &[&str]) -> anyhow::Result<(String, Value)> {
-    let &[name, value] = pair else {
+fn key_and_value(pair: &[String]) -> anyhow::Result<(String, Value)> {
+    let [name, value] = pair else {
         bail!("give a value after each key, in quotes if it has spaces");
     };
     let name = name.replace('-', "_");
@@ -84,27 +73,33 @@ fn key_and_value(pair: &[&str]) -> anyhow::Result<(String, Value)> {
     }
     // With a word missing, a secret stands in the place of a key. It must not reach the audit log.
     shared::key(&name)?;
-    Ok((name, value.into()))
+    Ok((name, value.as_str().into()))
 }
 
-pub(super) async fn run(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<()> {
-    let values: BTreeMap<String, Value> = match args.subcommand() {
-        Some(("ls", _)) => return print(api, &api.read(PATH, &[]).await?),
-        Some(("set", args)) => words(args)
-            .chunks(2)
-            .map(key_and_value)
-            .collect::<Result<_, _>>()?,
-        Some(("unset", args)) => {
-            let removal = |name: &str| (name.replace('-', "_"), Value::Null);
-            words(args).into_iter().map(removal).collect()
+pub(super) async fn run(api: &AdminClient, action: Action) -> anyhow::Result<()> {
+    let (values, accept_loss, no_trial): (BTreeMap<String, Value>, _, _) = match action {
+        Action::Ls => return print(api, &api.read(PATH, &[]).await?),
+        Action::Set {
+            yes,
+            no_trial,
+            words,
+        } => {
+            let values = words.chunks(2).map(key_and_value);
+            (values.collect::<Result<_, _>>()?, yes, no_trial)
         }
-        _ => bail!("unknown command"),
+        Action::Unset {
+            no_trial,
+            yes,
+            words,
+        } => {
+            let removal = |name: &String| (name.replace('-', "_"), Value::Null);
+            (words.iter().map(removal).collect(), yes, no_trial)
+        }
     };
-    let has = |flag: &str| (args.subcommand()).is_some_and(|(_, args)| args.get_flag(flag));
     let change = SharedConfigChange {
-        accept_loss: has("yes"),
+        accept_loss,
         values,
-        no_trial: has("no-trial"),
+        no_trial,
     };
     let reply = api.submit::<SharedConfig>(PATH, &change).await?;
     if change.values.contains_key("s3_bucket") {

@@ -1,6 +1,6 @@
 //! `status`: first whether the cluster is healthy, then the facts about the node.
 
-use clap::{Arg, ArgAction, ArgMatches, Command};
+use clap::Args;
 use folkmoot_ops::AdminClient;
 use folkmoot_ops::api::status::NodeStatus;
 
@@ -42,30 +42,29 @@ const STATUS: &[Column<NodeStatus>] = &[
 #[error("the cluster is not healthy")]
 pub(super) struct Unhealthy;
 
-pub(super) fn command() -> Command {
-    Command::new("status")
-        .about("Say whether the cluster is healthy, and show the state of the node")
-        .long_about(
-            "Say whether the cluster is healthy, and show the state of the node. The exit code is 1 \
-             if something is wrong. With --json it is 0, and the field `healthy` has the answer.",
-        )
-        .arg(
-            Arg::new("ready")
-                .long("ready")
-                .action(ArgAction::SetTrue)
-                .help("Exit with 1 only if this node cannot serve clients, as for a container's health check"),
-        )
+/// Say whether the cluster is healthy, and show the state of the node
+#[derive(Args)]
+#[group(skip)]
+#[command(
+    long_about = "Say whether the cluster is healthy, and show the state of the node. The \
+        exit code is 1 if something is wrong. With --json it is 0, and the field `healthy` has \
+        the answer."
+)]
+pub(super) struct Flags {
+    /// Exit with 1 only if this node cannot serve clients, as for a container's health check
+    #[arg(long)]
+    ready: bool,
 }
 
-pub(super) async fn run(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<()> {
-    let all_nodes = if args.get_flag("ready") { "" } else { "true" };
+pub(super) async fn run(api: &AdminClient, flags: Flags) -> anyhow::Result<()> {
+    let all_nodes = if flags.ready { "" } else { "true" };
     let query = [("all_nodes", all_nodes)];
     let reply = api.read::<NodeStatus>("/v1/status", &query).await?;
     match api.json {
         true => json_lines(&reply.json)?,
         false => out!("{}", describe(&reply.body))?,
     }
-    let has_failed = match args.get_flag("ready") {
+    let has_failed = match flags.ready {
         true => !reply.body.ready,
         false => !reply.body.healthy && !api.json,
     };

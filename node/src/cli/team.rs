@@ -1,7 +1,7 @@
 //! `team` and `kind`.
 
 use anyhow::bail;
-use clap::{Arg, ArgAction, ArgMatches, Command};
+use clap::Subcommand;
 use folkmoot_ops::api::common::GroupName;
 use folkmoot_ops::api::team::{
     GroupOfTeam, KindChange, KindList, KindOfUsers, NewTeamGroup, TeamChange, TeamDetails,
@@ -12,7 +12,6 @@ use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
 
 use super::output::{json_lines, note, out};
 use super::table::{self, Column};
-use super::views::text;
 
 const GROUPS: &[Column<GroupName>] = &[
     ("group", |row| table::text(&row.id)),
@@ -34,105 +33,87 @@ const KINDS: &[Column<KindOfUsers>] = &[
     ("may", |row| table::text(&row.may)),
 ];
 
-fn list_flag(name: &'static str, help: &'static str) -> Arg {
-    Arg::new(name).long(name).value_name("LIST").help(help)
-}
-
-/// The items of a flag with commas. `None`: it is not given.
-fn list(args: &ArgMatches, name: &str) -> Option<Vec<String>> {
-    let items = args.get_one::<String>(name)?.split(',').map(str::trim);
+/// The items of a flag with commas.
+fn list(text: &str) -> Vec<String> {
+    let items = text.split(',').map(str::trim);
     let items = items.filter(|item| !["", "none"].contains(item));
-    Some(items.map(str::to_owned).collect())
+    items.map(str::to_owned).collect()
 }
 
-pub(super) fn command() -> Command {
-    let group = Arg::new("group").required(true).help("Its id or name");
-    let set = Command::new("set")
-        .about(
-            "Turn the team on, or change it. Colleagues then find each other and all open groups",
-        )
-        .arg(
-            Arg::new("name")
-                .long("name")
-                .help("The name that the app shows"),
-        )
-        .arg(list_flag(
-            "off",
-            "What nobody can use: packets, nearby; or `none`",
-        ))
-        .arg(
-            Arg::new("yes")
-                .long("yes")
-                .action(ArgAction::SetTrue)
-                .help("Turn it on although open groups become visible"),
-        );
-    let add = Command::new("add-group")
-        .about("Add all colleagues to a group, except its former members")
-        .arg(group.clone())
-        .arg(
-            Arg::new("provider_group")
-                .long("provider-group")
-                .value_name("NAME")
-                .help("Only members of this provider group join. A user who leaves the provider group is removed from the chat group"),
-        )
-        .arg(
-            Arg::new("yes")
-                .long("yes")
-                .action(ArgAction::SetTrue)
-                .help("Also if a closed group may have forgotten former members"),
-        );
-    Command::new("team")
-        .about("The people of the cluster as colleagues")
-        .subcommand_required(true)
-        .subcommands([
-            Command::new("show").about("Show the team and its groups"),
-            set,
-            Command::new("off").about("Turn the team off. Members stay in its groups"),
-            add,
-            Command::new("remove-group")
-                .about("Let no further colleagues join a group by themselves")
-                .arg(group),
-        ])
+/// The people of the cluster as colleagues
+#[derive(Subcommand)]
+pub(super) enum Action {
+    /// Show the team and its groups
+    Show,
+    /// Turn the team on, or change it. Colleagues then find each other and all open groups
+    #[group(skip)]
+    Set {
+        /// The name that the app shows
+        #[arg(long, value_name = None)]
+        name: Option<String>,
+        /// What nobody can use: packets, nearby; or `none`
+        #[arg(long, value_name = "LIST")]
+        off: Option<String>,
+        /// Turn it on although open groups become visible
+        #[arg(long)]
+        yes: bool,
+    },
+    /// Turn the team off. Members stay in its groups
+    Off,
+    /// Add all colleagues to a group, except its former members
+    #[group(skip)]
+    AddGroup {
+        /// Its id or name
+        #[arg(value_name = None)]
+        group: String,
+        /// Only members of this provider group join. A user who leaves the provider group is
+        /// removed from the chat group
+        #[arg(long, value_name = "NAME")]
+        provider_group: Option<String>,
+        /// Also if a closed group may have forgotten former members
+        #[arg(long)]
+        yes: bool,
+    },
+    /// Let no further colleagues join a group by themselves
+    #[group(skip)]
+    RemoveGroup {
+        /// Its id or name
+        #[arg(value_name = None)]
+        group: String,
+    },
 }
 
-pub(super) async fn run(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<()> {
-    let reply: Reply<TeamDetails> = match args.subcommand() {
-        Some(("show", _)) => api.read("/v1/team", &[]).await?,
-        Some(("set", args)) => {
-            let name = args.get_one::<String>("name");
-            if !args.get_flag("yes")
-                && name.is_some()
-                && api
-                    .read::<TeamDetails>("/v1/team", &[])
-                    .await?
-                    .body
-                    .name
-                    .is_none()
-            {
-                warn_of_open_groups(api).await?;
+pub(super) async fn run(api: &AdminClient, action: Action) -> anyhow::Result<()> {
+    let reply: Reply<TeamDetails> = match action {
+        Action::Show => api.read("/v1/team", &[]).await?,
+        Action::Set { name, off, yes } => {
+            if !yes && name.is_some() {
+                let team: TeamDetails = api.read("/v1/team", &[]).await?.body;
+                if team.name.is_none() {
+                    warn_of_open_groups(api).await?;
+                }
             }
-            let body = TeamChange {
-                name: name.cloned(),
-                off: list(args, "off"),
-            };
-            api.submit("/v1/team", &body).await?
+            let off = off.as_deref().map(list);
+            api.submit("/v1/team", &TeamChange { name, off }).await?
         }
-        Some(("off", _)) => api.submit("/v1/team/off", &()).await?,
-        Some(("add-group", args)) => {
-            let group = find_group(api, text(args, "group")).await?.to_string();
+        Action::Off => api.submit("/v1/team/off", &()).await?,
+        Action::AddGroup {
+            group,
+            provider_group,
+            yes,
+        } => {
             let body = NewTeamGroup {
-                group,
-                provider_group: text(args, "provider_group").to_owned(),
-                confirmed: args.get_flag("yes"),
+                group: find_group(api, &group).await?.to_string(),
+                provider_group: provider_group.unwrap_or_default(),
+                confirmed: yes,
             };
             api.submit("/v1/team/groups", &body).await?
         }
-        Some(("remove-group", args)) => {
-            let group = find_group(api, text(args, "group")).await?;
+        Action::RemoveGroup { group } => {
+            let group = find_group(api, &group).await?;
             let path = format!("/v1/team/groups/{group}/remove");
             api.submit(&path, &()).await?
         }
-        _ => bail!("unknown command"),
     };
     if api.json {
         return json_lines(&reply.json);
@@ -170,42 +151,54 @@ async fn warn_of_open_groups(api: &AdminClient) -> anyhow::Result<()> {
     )
 }
 
-pub(super) fn kind_commands(listing: Command) -> Command {
-    let name = Arg::new("kind").required(true).help("Name of the kind");
-    listing.subcommands([
-        Command::new("set")
-            .about("Add or change a kind. A new one has only what you name")
-            .arg(name.clone())
-            .arg(list_flag("reach", "The kinds that its users can find, write to, add and befriend; `*`: all; or `none`"))
-            .arg(list_flag("may", "Of create, join, invite, rename and directory; or `none`")),
-        Command::new("default")
-            .about("Give this kind to all users who have none")
-            .arg(name.clone()),
-        Command::new("remove")
-            .about("Remove a kind: its users lose its rights, and keep their groups. A built-in one gets its usual rights back")
-            .arg(name),
-    ])
+/// The kinds of users, and what each may do
+#[derive(Subcommand)]
+pub(super) enum KindAction {
+    /// List all
+    Ls,
+    /// Add or change a kind. A new one has only what you name
+    #[group(skip)]
+    Set {
+        /// Name of the kind
+        #[arg(value_name = None)]
+        kind: String,
+        /// The kinds that its users can find, write to, add and befriend; `*`: all; or `none`
+        #[arg(long, value_name = "LIST")]
+        reach: Option<String>,
+        /// Of create, join, invite, rename and directory; or `none`
+        #[arg(long, value_name = "LIST")]
+        may: Option<String>,
+    },
+    /// Give this kind to all users who have none
+    #[group(skip)]
+    Default {
+        /// Name of the kind
+        #[arg(value_name = None)]
+        kind: String,
+    },
+    /// Remove a kind: its users lose its rights, and keep their groups. A built-in one gets its
+    /// usual rights back
+    #[group(skip)]
+    Remove {
+        /// Name of the kind
+        #[arg(value_name = None)]
+        kind: String,
+    },
 }
 
-pub(super) async fn run_kind(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<()> {
-    let path = |args: &ArgMatches| {
-        let name = utf8_percent_encode(text(args, "kind"), NON_ALPHANUMERIC);
-        format!("/v1/kinds/{name}")
-    };
-    let reply: Reply<KindList> = match args.subcommand() {
-        Some(("ls", _)) => api.read("/v1/kinds", &[]).await?,
-        Some(("set", args)) => {
+pub(super) async fn run_kind(api: &AdminClient, action: KindAction) -> anyhow::Result<()> {
+    let path = |kind: &str| format!("/v1/kinds/{}", utf8_percent_encode(kind, NON_ALPHANUMERIC));
+    let reply: Reply<KindList> = match action {
+        KindAction::Ls => api.read("/v1/kinds", &[]).await?,
+        KindAction::Set { kind, reach, may } => {
             let body = KindChange {
-                reach: list(args, "reach"),
-                may: list(args, "may"),
+                reach: reach.as_deref().map(list),
+                may: may.as_deref().map(list),
             };
-            api.submit(&path(args), &body).await?
+            api.submit(&path(&kind), &body).await?
         }
-        Some((action @ ("default" | "remove"), args)) => {
-            let path = format!("{}/{action}", path(args));
-            api.submit(&path, &()).await?
-        }
-        _ => bail!("unknown command"),
+        KindAction::Default { kind } => api.submit(&(path(&kind) + "/default"), &()).await?,
+        KindAction::Remove { kind } => api.submit(&(path(&kind) + "/remove"), &()).await?,
     };
     match api.json {
         true => json_lines(&reply.json["kinds"]),

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use anyhow::bail;
-use clap::{Arg, ArgMatches, Command};
+use clap::Subcommand;
 use folkmoot_backup::calendar::format_rfc3339;
 use folkmoot_ops::AdminClient;
 use folkmoot_ops::api::keys::CredentialNames;
@@ -16,7 +16,7 @@ use folkmoot_wire::duration::rounded;
 
 use super::output::{json_lines, out};
 use super::table::{self, Column};
-use super::views::{self, WithReason, text};
+use super::views::{self, PERSON_HELP, WithReason};
 use super::{adopt, erase, export, retention};
 
 const PEOPLE: &[Column<Person>] = &[
@@ -47,70 +47,87 @@ const DEVICES: &[Column<SignedInDevice>] = &[
     ("provider", |row| table::text(&row.provider)),
 ];
 
-pub(super) fn command() -> Command {
-    let change = |name: &'static str, about: &'static str| {
-        let reason = Arg::new("reason")
-            .long("reason")
-            .help("Why, for the audit log");
-        Command::new(name)
-            .about(about)
-            .args([views::person(), reason])
-    };
-    let search = Arg::new("search")
-        .help("A part of a name, user name, e-mail address, `sub` or id [default: everybody]");
-    Command::new("user")
-        .about("People")
-        .subcommand_required(true)
-        .subcommands([
-            Command::new("ls")
-                .about("List or search people")
-                .arg(search),
-            Command::new("show")
-                .about("Show a person, who they are at providers, and their devices")
-                .arg(views::person()),
-            change(
-                "disable",
-                "End all access of a person, and pause their keys, hooks and bots. Their messages stay",
-            )
-            .arg(adopt::flag()),
-            change("enable", "Let a disabled person sign in again"),
-            Command::new("email")
-                .about("Change the e-mail address of an account")
-                .arg(views::person())
-                .arg(Arg::new("address").required(true).help("'' removes it")),
-            Command::new("kind")
-                .about("Set the kind of a person, such as guest, and when their access ends")
-                .arg(views::person())
-                .arg(
-                    Arg::new("kind")
-                        .required(true)
-                        .help("One of `folkmoot kind ls`; '' for the default kind"),
-                )
-                .arg(
-                    Arg::new("for")
-                        .long("for")
-                        .value_name("TIME")
-                        .value_parser(retention::seconds_or_off)
-                        .help("The access ends after this time, such as 30d [default: never]"),
-                ),
-            export::user_command(),
-            erase::sweep_command(),
-            erase::erase_command(),
-        ])
+/// People
+#[derive(Subcommand)]
+pub(super) enum Action {
+    /// List or search people
+    #[group(skip)]
+    Ls {
+        /// A part of a name, user name, e-mail address, `sub` or id [default: everybody]
+        #[arg(value_name = None)]
+        search: Option<String>,
+    },
+    /// Show a person, who they are at providers, and their devices
+    #[group(skip)]
+    Show {
+        #[arg(value_name = None, help = PERSON_HELP)]
+        person: String,
+    },
+    /// End all access of a person, and pause their keys, hooks and bots. Their messages stay
+    #[group(skip)]
+    Disable {
+        #[arg(value_name = None, help = PERSON_HELP)]
+        person: String,
+        /// Why, for the audit log
+        #[arg(long, value_name = None)]
+        reason: Option<String>,
+        #[arg(long, help = adopt::HELP)]
+        adopt: bool,
+    },
+    /// Let a disabled person sign in again
+    #[group(skip)]
+    Enable {
+        #[arg(value_name = None, help = PERSON_HELP)]
+        person: String,
+        /// Why, for the audit log
+        #[arg(long, value_name = None)]
+        reason: Option<String>,
+    },
+    /// Change the e-mail address of an account
+    #[group(skip)]
+    Email {
+        #[arg(value_name = None, help = PERSON_HELP)]
+        person: String,
+        /// '' removes it
+        #[arg(value_name = None)]
+        address: String,
+    },
+    /// Set the kind of a person, such as guest, and when their access ends
+    #[group(skip)]
+    Kind {
+        #[arg(value_name = None, help = PERSON_HELP)]
+        person: String,
+        /// One of `folkmoot kind ls`; '' for the default kind
+        #[arg(value_name = None)]
+        kind: String,
+        /// The access ends after this time, such as 30d [default: never]
+        #[arg(long = "for", value_name = "TIME", value_parser = retention::seconds_or_off)]
+        seconds: Option<u64>,
+    },
+    Export(export::UserFlags),
+    Sweep(erase::SweepFlags),
+    Erase(erase::EraseFlags),
 }
 
-pub(super) async fn run(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<()> {
-    match args.subcommand() {
-        Some(("ls", args)) => list(api, text(args, "search")).await,
-        Some(("show", args)) => show(api, args).await,
-        Some(("disable", args)) => set_disabled(api, args, true).await,
-        Some(("enable", args)) => set_disabled(api, args, false).await,
-        Some(("email", args)) => set_email(api, args).await,
-        Some(("kind", args)) => set_kind(api, args).await,
-        Some(("export", args)) => export::user(api, args).await,
-        Some(("sweep", args)) => erase::sweep(api, args).await,
-        Some(("erase", args)) => erase::erase(api, args).await,
-        _ => bail!("unknown command"),
+pub(super) async fn run(api: &AdminClient, action: Action) -> anyhow::Result<()> {
+    match action {
+        Action::Ls { search } => list(api, &search.unwrap_or_default()).await,
+        Action::Show { person } => show(api, &person).await,
+        Action::Disable {
+            person,
+            reason,
+            adopt,
+        } => set_disabled(api, &person, reason, true, adopt).await,
+        Action::Enable { person, reason } => set_disabled(api, &person, reason, false, false).await,
+        Action::Email { person, address } => set_email(api, &person, address.trim()).await,
+        Action::Kind {
+            person,
+            kind,
+            seconds,
+        } => set_kind(api, &person, &kind, seconds).await,
+        Action::Export(flags) => export::user(api, flags).await,
+        Action::Sweep(flags) => erase::sweep(api, flags).await,
+        Action::Erase(flags) => erase::erase(api, flags).await,
     }
 }
 
@@ -145,8 +162,8 @@ async fn list(api: &AdminClient, search: &str) -> anyhow::Result<()> {
     Ok(())
 }
 
-async fn show(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<()> {
-    let path = views::person_path(args);
+async fn show(api: &AdminClient, person: &str) -> anyhow::Result<()> {
+    let path = views::person_path(person);
     let reply = api.read::<PersonDetails>(&path, &[]).await?;
     if api.json {
         return json_lines(&reply.json);
@@ -164,8 +181,8 @@ async fn show(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<()> {
     Ok(())
 }
 
-async fn set_email(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<()> {
-    let (path, address) = (views::person_path(args), text(args, "address").trim());
+async fn set_email(api: &AdminClient, person: &str, address: &str) -> anyhow::Result<()> {
+    let path = views::person_path(person);
     let (path, email) = (format!("{path}/email"), address.to_owned());
     let reply = api
         .submit::<ChangedPerson>(&path, &EmailChange { email })
@@ -173,53 +190,61 @@ async fn set_email(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<()> {
     if api.json {
         return json_lines(&reply.json);
     }
-    let (person, id) = (text(args, "person"), table::text(&reply.body.id));
+    let id = table::text(&reply.body.id);
     match address {
         "" => out!("{person} ({id}) has no address now, except those from providers"),
         address => out!("{person} ({id}) has the address {address} now"),
     }
 }
 
-async fn set_kind(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<()> {
-    let seconds = args.get_one::<u64>("for").filter(|seconds| **seconds > 0);
+async fn set_kind(
+    api: &AdminClient,
+    person: &str,
+    kind: &str,
+    seconds: Option<u64>,
+) -> anyhow::Result<()> {
+    let seconds = seconds.filter(|seconds| *seconds > 0);
     let body = PersonKindChange {
-        kind: text(args, "kind").to_owned(),
-        seconds: seconds.copied(),
+        kind: kind.to_owned(),
+        seconds,
     };
-    let path = format!("{}/kind", views::person_path(args));
+    let path = format!("{}/kind", views::person_path(person));
     let reply = api.submit::<PersonKind>(&path, &body).await?;
     if api.json {
         return json_lines(&reply.json);
     }
-    let kind = match text(args, "kind") {
+    let kind = match kind {
         "" => "the default kind".to_owned(),
         kind => format!("the kind {kind}"),
     };
     let end = match seconds {
         Some(seconds) => format!(
             "loses all access in {}",
-            rounded(Duration::from_secs(*seconds))
+            rounded(Duration::from_secs(seconds))
         ),
         None => "keeps their access".to_owned(),
     };
-    let (person, id) = (text(args, "person"), table::text(&reply.body.id));
+    let id = table::text(&reply.body.id);
     out!("{person} ({id}) has {kind}, and {end}")
 }
 
-async fn set_disabled(api: &AdminClient, args: &ArgMatches, disabled: bool) -> anyhow::Result<()> {
+async fn set_disabled(
+    api: &AdminClient,
+    person: &str,
+    reason: Option<String>,
+    disabled: bool,
+    adopt: bool,
+) -> anyhow::Result<()> {
     let body = WithReason {
-        request: DisabledChange {
-            disabled,
-            adopt: disabled && args.get_flag("adopt"),
-        },
-        reason: text(args, "reason"),
+        request: DisabledChange { disabled, adopt },
+        reason: reason.unwrap_or_default(),
     };
-    let path = format!("{}/disable", views::person_path(args));
+    let path = format!("{}/disable", views::person_path(person));
     let reply = api.submit::<DisabledPerson>(&path, &body).await?;
     if api.json {
         return json_lines(&reply.json);
     }
-    let (person, id) = (text(args, "person"), table::text(&reply.body.id));
+    let id = table::text(&reply.body.id);
     if !disabled {
         return out!("{person} ({id}) can sign in again");
     }
@@ -273,7 +298,7 @@ fn print_left_behind(left: &LeftBehind) -> anyhow::Result<()> {
     }
     if let Some(url) = &unknown.backup {
         out!(
-            "the backup goes on to {}, which a former owner may have chosen: move it, or confirm it with `folkmoot adopt --backup`",
+            "the cluster still writes its backup to {}, and a former owner may have chosen that place: move the backup, or confirm the place with `folkmoot adopt --backup`",
             table::text(url)
         )?;
     }

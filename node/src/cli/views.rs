@@ -1,7 +1,6 @@
 //! Commands that print the response of a node.
 
-use anyhow::bail;
-use clap::{Arg, ArgMatches};
+use clap::Subcommand;
 use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
@@ -11,6 +10,7 @@ use super::table::{self, Column};
 use folkmoot_ops::AdminClient;
 use folkmoot_ops::api::nodes::{ListedNode, NodeList};
 use folkmoot_ops::api::status::{JoinTokenRequest, NewJoinToken};
+use folkmoot_wire::limits;
 
 const NODES: &[Column<ListedNode>] = &[
     ("node", |row| table::text(&row.named.node)),
@@ -49,14 +49,25 @@ pub(super) async fn nodes(api: &AdminClient) -> anyhow::Result<()> {
     list(api, "/v1/nodes", "nodes", |all: NodeList| all.nodes, NODES).await
 }
 
-pub(super) async fn token(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<()> {
-    let Some(("create", args)) = args.subcommand() else {
-        bail!("unknown command");
-    };
-    let request = JoinTokenRequest {
-        region: text(args, "region").to_owned(),
-        seconds: args.get_one::<u64>("seconds").copied(),
-    };
+/// Join tokens
+#[derive(Subcommand)]
+pub(super) enum TokenAction {
+    /// Create a join token for one new node, and print the command that uses it
+    #[group(skip)]
+    Create {
+        /// How long the token is valid, at most an hour
+        #[arg(long, value_name = None, default_value = "3600")]
+        #[arg(value_parser = clap::value_parser!(u64).range(1..=limits::JOIN_TOKEN_TTL.as_secs()))]
+        seconds: Option<u64>,
+        /// Region that the new node must have; it may be a new one [default: any]
+        #[arg(long, value_name = None, default_value = "")]
+        region: String,
+    },
+}
+
+pub(super) async fn token(api: &AdminClient, action: TokenAction) -> anyhow::Result<()> {
+    let TokenAction::Create { seconds, region } = action;
+    let request = JoinTokenRequest { region, seconds };
     let reply = api.submit::<NewJoinToken>("/v1/tokens", &request).await?;
     if let Some(warning) = &reply.body.warning {
         note!("{warning}");
@@ -89,27 +100,18 @@ pub(super) fn seconds(text: &str) -> Result<u64, String> {
 
 /// A request with the reason that the audit log keeps.
 #[derive(Serialize)]
-pub(super) struct WithReason<'a, T> {
+pub(super) struct WithReason<T> {
     #[serde(flatten)]
     pub request: T,
-    pub reason: &'a str,
+    pub reason: String,
 }
 
 /// The help of the argument that names a person.
 pub(super) const PERSON_HELP: &str =
     "The id or sign-in name of the person, mail:ADDRESS, sub:SUB or provider:NAME:SUB";
 
-/// The person to whom a command applies.
-pub(super) fn person() -> Arg {
-    Arg::new("person").required(true).help(PERSON_HELP)
-}
-
-/// The route of the admin API for that person.
-pub(super) fn person_path(args: &ArgMatches) -> String {
-    let person = utf8_percent_encode(text(args, "person"), NON_ALPHANUMERIC);
+/// The route of the admin API for a person.
+pub(super) fn person_path(person: &str) -> String {
+    let person = utf8_percent_encode(person, NON_ALPHANUMERIC);
     format!("/v1/people/{person}")
-}
-
-pub(super) fn text<'a>(args: &'a ArgMatches, name: &str) -> &'a str {
-    args.get_one::<String>(name).map_or("", String::as_str)
 }

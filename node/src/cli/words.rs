@@ -3,9 +3,9 @@
 use std::fs::File;
 use std::io::Read;
 
-use anyhow::{Context, bail};
+use anyhow::Context;
 use base64::prelude::{BASE64_STANDARD, Engine};
-use clap::{Arg, ArgAction, ArgMatches, Command, value_parser};
+use clap::{Args, Subcommand};
 use folkmoot_ops::api::words::{
     CountedWordList, ModerationRules, NewPeopleChange, NewPeopleRule, RuleRemoved, SampleText,
     WordFile, WordList, WordListChange, WordMatch, WordTest, WordsOfFile,
@@ -13,11 +13,9 @@ use folkmoot_ops::api::words::{
 use folkmoot_ops::{AdminClient, find_group};
 use folkmoot_wire::limits::words as limits;
 use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
-use serde::de::DeserializeOwned;
 
 use super::output::{json_lines, note, out};
 use super::table::{self, Column};
-use super::views::text;
 
 const LIST: &[Column<WordList>] = &[
     ("list", |row| table::text(&row.name)),
@@ -48,82 +46,89 @@ const MATCHES: &[Column<WordMatch>] = &[
     ("word", |row| table::text(&row.word)),
 ];
 
-fn flag(name: &'static str, help: &'static str) -> Arg {
-    Arg::new(name).long(name).help(help)
+/// Word lists, which refuse or report messages
+#[derive(Subcommand)]
+pub(super) enum Action {
+    /// List all, and how often each has matched
+    Ls,
+    /// Show a list with its words
+    #[group(skip)]
+    Show {
+        /// Name of the list
+        #[arg(value_name = None)]
+        name: String,
+    },
+    /// Add a list, or replace the given fields of one
+    Set(Box<SetFlags>),
+    /// Show what the lists do with a text
+    #[group(skip)]
+    Test {
+        /// The text to try
+        #[arg(value_name = None)]
+        text: String,
+        /// Only the lists that hold in this group
+        #[arg(long, value_name = None)]
+        group: Option<String>,
+    },
+    /// Remove a list
+    #[group(skip)]
+    Rm {
+        /// Name of the list
+        #[arg(value_name = None)]
+        name: String,
+    },
 }
 
-pub(super) fn command() -> Command {
-    let name = Arg::new("name").required(true).help("Name of the list");
-    let set = Command::new("set")
-        .about("Add a list, or replace the given fields of one")
-        .args([
-            name.clone(),
-            flag(
-                "action",
-                "What happens to a text with a match [at first: refuse]",
-            )
-            .value_parser(["refuse", "report", "count"]),
-            flag(
-                "words",
-                "Whole words and phrases, with commas. `spam*` also finds `spammer`",
-            ),
-            flag("file", "Take the words from a text or CSV file").conflicts_with("words"),
-            flag(
-                "column",
-                "The column of the file: its title, its number, or `all`",
-            )
-            .requires("file"),
-            flag(
-                "encoding",
-                "Of a file that is not Unicode, such as windows-1252",
-            )
-            .requires("file"),
-            flag("parts", "These also match within words; with commas"),
-            flag(
-                "exceptions",
-                "Words and phrases that always pass, with commas",
-            ),
-            flag(
-                "add",
-                "Keep the words, parts and exceptions that the list has",
-            )
-            .action(ArgAction::SetTrue),
-            flag("groups", "Ids or names, with commas. Empty: everywhere"),
-            flag("message", "What a refused sender reads"),
-        ]);
-    let test = Command::new("test")
-        .about("Show what the lists do with a text")
-        .args([
-            Arg::new("text").required(true).help("The text to try"),
-            flag("group", "Only the lists that hold in this group"),
-        ]);
-    Command::new("words")
-        .about("Word lists, which refuse or report messages")
-        .subcommand_required(true)
-        .subcommands([
-            Command::new("ls").about("List all, and how often each has matched"),
-            Command::new("show")
-                .about("Show a list with its words")
-                .arg(name.clone()),
-            set,
-            test,
-            Command::new("rm").about("Remove a list").arg(name),
-        ])
+#[derive(Args)]
+#[group(skip)]
+pub(super) struct SetFlags {
+    /// Name of the list
+    #[arg(value_name = None)]
+    name: String,
+    /// What happens to a text with a match [at first: refuse]
+    #[arg(long, value_name = None, value_parser = ["refuse", "report", "count"])]
+    action: Option<String>,
+    /// Whole words and phrases, with commas. `spam*` also finds `spammer`
+    #[arg(long, value_name = None)]
+    words: Option<String>,
+    /// Take the words from a text or CSV file
+    #[arg(long, value_name = None, conflicts_with = "words")]
+    file: Option<String>,
+    /// The column of the file: its title, its number, or `all`
+    #[arg(long, value_name = None, requires = "file")]
+    column: Option<String>,
+    /// Of a file that is not Unicode, such as windows-1252
+    #[arg(long, value_name = None, requires = "file")]
+    encoding: Option<String>,
+    /// These also match within words; with commas
+    #[arg(long, value_name = None)]
+    parts: Option<String>,
+    /// Words and phrases that always pass, with commas
+    #[arg(long, value_name = None)]
+    exceptions: Option<String>,
+    /// Keep the words, parts and exceptions that the list has
+    #[arg(long)]
+    add: bool,
+    /// Ids or names, with commas. Empty: everywhere
+    #[arg(long, value_name = None)]
+    groups: Option<String>,
+    /// What a refused sender reads
+    #[arg(long, value_name = None)]
+    message: Option<String>,
 }
 
-pub(super) async fn run(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<()> {
-    match args.subcommand() {
-        Some(("ls", _)) => list_all(api).await,
-        Some(("show", args)) => show(api, text(args, "name")).await,
-        Some(("set", args)) => set(api, args).await,
-        Some(("test", args)) => test(api, args).await,
-        Some(("rm", args)) => {
-            let name = utf8_percent_encode(text(args, "name"), NON_ALPHANUMERIC);
+pub(super) async fn run(api: &AdminClient, action: Action) -> anyhow::Result<()> {
+    match action {
+        Action::Ls => list_all(api).await,
+        Action::Show { name } => show(api, &name).await,
+        Action::Set(flags) => set(api, &flags).await,
+        Action::Test { text, group } => test(api, text, group).await,
+        Action::Rm { name } => {
+            let name = utf8_percent_encode(&name, NON_ALPHANUMERIC);
             let path = format!("/v1/word-lists/{name}/remove");
             api.submit::<RuleRemoved>(&path, &()).await?;
             list_all(api).await
         }
-        _ => bail!("unknown command"),
     }
 }
 
@@ -147,42 +152,29 @@ async fn show(api: &AdminClient, name: &str) -> anyhow::Result<()> {
     }
 }
 
-/// The items of a flag with commas. `None`: it is not given.
-fn separated(args: &ArgMatches, name: &str) -> Option<Vec<String>> {
-    let given = args
-        .get_one::<String>(name)?
-        .split([',', '，', '\n'])
-        .map(str::trim);
-    Some(
-        given
-            .filter(|item| !item.is_empty())
-            .map(str::to_owned)
-            .collect(),
-    )
+/// The items of a flag with commas.
+fn separated(text: &str) -> Vec<String> {
+    let items = text.split([',', '，', '\n']).map(str::trim);
+    items
+        .filter(|item| !item.is_empty())
+        .map(str::to_owned)
+        .collect()
 }
 
-/// The variant that a flag names. `None`: it is not given.
-pub(super) fn choice<T: DeserializeOwned>(
-    args: &ArgMatches,
-    name: &str,
-) -> serde_json::Result<Option<T>> {
-    serde_json::from_value(args.get_one::<String>(name).cloned().into())
-}
-
-async fn set(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<()> {
+async fn set(api: &AdminClient, flags: &SetFlags) -> anyhow::Result<()> {
     let mut change = WordListChange {
-        name: text(args, "name").to_owned(),
-        action: choice(args, "action")?,
-        words: separated(args, "words"),
-        parts: separated(args, "parts"),
-        exceptions: separated(args, "exceptions"),
-        groups: separated(args, "groups"),
-        message: args.get_one::<String>("message").cloned(),
-        add: args.get_flag("add"),
+        name: flags.name.clone(),
+        action: serde_json::from_value(flags.action.clone().into())?,
+        words: flags.words.as_deref().map(separated),
+        parts: flags.parts.as_deref().map(separated),
+        exceptions: flags.exceptions.as_deref().map(separated),
+        groups: flags.groups.as_deref().map(separated),
+        message: flags.message.clone(),
+        add: flags.add,
         before: None,
     };
-    if let Some(path) = args.get_one::<String>("file") {
-        let words = read_file(api, path, args).await;
+    if let Some(path) = &flags.file {
+        let words = read_file(api, path, flags).await;
         change.words = Some(words.with_context(|| format!("cannot read {path}"))?);
     }
     for group in change.groups.iter_mut().flatten() {
@@ -201,11 +193,7 @@ async fn set(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<()> {
     )
 }
 
-async fn read_file(
-    api: &AdminClient,
-    path: &str,
-    args: &ArgMatches,
-) -> anyhow::Result<Vec<String>> {
+async fn read_file(api: &AdminClient, path: &str, flags: &SetFlags) -> anyhow::Result<Vec<String>> {
     let mut file = Vec::new();
     // The node refuses the byte beyond the limit.
     File::open(path)?
@@ -213,8 +201,8 @@ async fn read_file(
         .read_to_end(&mut file)?;
     let file = WordFile {
         file: BASE64_STANDARD.encode(file),
-        column: text(args, "column").to_owned(),
-        encoding: text(args, "encoding").to_owned(),
+        column: flags.column.clone().unwrap_or_default(),
+        encoding: flags.encoding.clone().unwrap_or_default(),
     };
     let read: WordsOfFile = api.submit("/v1/word-lists/read", &file).await?.body;
     for row in &read.skipped {
@@ -223,10 +211,10 @@ async fn read_file(
     Ok(read.words)
 }
 
-async fn test(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<()> {
+async fn test(api: &AdminClient, text: String, group: Option<String>) -> anyhow::Result<()> {
     let sample = SampleText {
-        text: text(args, "text").to_owned(),
-        group: match args.get_one::<String>("group") {
+        text,
+        group: match &group {
             Some(name) => Some(find_group(api, name).await?.to_string()),
             None => None,
         },
@@ -241,16 +229,19 @@ async fn test(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<()> {
     }
 }
 
-pub(super) fn new_people_command() -> Command {
-    Command::new("new-people")
-        .about("Show or set for how long new people have smaller limits")
-        .arg(flag("hours", "At most 720; 0: not at all").value_parser(value_parser!(u32)))
+/// Show or set for how long new people have smaller limits
+#[derive(Args)]
+#[group(skip)]
+pub(super) struct NewPeopleFlags {
+    /// At most 720; 0: not at all
+    #[arg(long, value_name = None)]
+    hours: Option<u32>,
 }
 
-pub(super) async fn new_people(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<()> {
+pub(super) async fn new_people(api: &AdminClient, flags: NewPeopleFlags) -> anyhow::Result<()> {
     // Both answers have this field.
-    let rule: NewPeopleRule = match args.get_one::<u32>("hours") {
-        Some(&hours) => {
+    let rule: NewPeopleRule = match flags.hours {
+        Some(hours) => {
             api.submit("/v1/new-people", &NewPeopleChange { hours })
                 .await?
                 .body

@@ -232,15 +232,23 @@ pub struct RegionWithGoal {
 }
 
 /// Removes a region. Without `yes` or `accept_loss`, the refusal says what that would do.
-#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema, clap::Args)]
+#[group(skip)]
 pub struct RegionRemovalRequest {
     /// The region that takes the shards; by default that of an earlier request, or of the asked node.
+    #[arg(long, value_name = "REGION")]
+    #[arg(help = "Region that takes the shards [default: that of the node that you ask]")]
     pub to: Option<String>,
     /// Removes the region if no data is lost.
     #[serde(default)]
+    #[arg(long, help = "Remove the region if no data is lost")]
     pub yes: bool,
     /// Removes it even if data is lost.
     #[serde(default)]
+    #[arg(
+        long,
+        help = "Remove it even if shards without a majority or uploaded files are lost"
+    )]
     pub accept_loss: bool,
 }
 

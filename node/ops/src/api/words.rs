@@ -161,7 +161,7 @@ pub struct CheckSettings {
 }
 
 /// What happens to a message for which the check has no valid answer in time.
-#[derive(Debug, Clone, Copy, Serialize, Deserialize, ToSchema)]
+#[derive(Debug, Clone, Copy, Serialize, Deserialize, ToSchema, clap::ValueEnum)]
 #[serde(rename_all = "lowercase")]
 pub enum OnCheckFailure {
     Deliver,
@@ -169,14 +169,23 @@ pub enum OnCheckFailure {
 }
 
 /// Turns the check on, or changes it. Missing fields stay as they are.
-#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema, clap::Args)]
 #[serde(deny_unknown_fields)]
+#[group(skip)]
 pub struct CheckChange {
+    #[arg(long, value_name = None, help = "Gets all messages, also those of direct chats")]
     pub url: Option<String>,
+    #[arg(long, value_name = "deadline-ms")]
+    #[arg(help = "How long a message waits: 200 to 3000 [at first: 1000]")]
     pub deadline_ms: Option<u64>,
+    #[arg(long, value_name = "on-failure")]
+    #[arg(
+        help = "Without an answer: deliver the message, or leave it in its app [at first: deliver]"
+    )]
     pub on_failure: Option<OnCheckFailure>,
     /// Replaces the secret, as a new `url` does.
     #[serde(default)]
+    #[arg(long, help = "Replace the secret that signs the calls")]
     pub new_secret: bool,
 }
 
