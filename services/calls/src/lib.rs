@@ -22,6 +22,8 @@ mod places;
 mod relay;
 mod seat;
 mod shared;
+#[cfg(any(test, feature = "testing"))]
+#[path = "../tests/simple_client/mod.rs"]
 pub mod simple_client;
 mod speakers;
 mod srtp;
