@@ -15,7 +15,7 @@ use folkmoot_wire::proto::{
 };
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{
-    ClientMsgId, Code, GroupId, MessageId, NodeId, RegionId, ShardId, Slot, UserId,
+    ClientMsgId, Code, GroupId, MessageId, NodeId, RegionId, ShardId, Slot, UserId, version,
 };
 use prost::Message;
 
@@ -138,16 +138,27 @@ impl Default for Home {
 }
 
 impl Home {
+    /// A home with the current rules.
     pub fn new() -> Self {
+        Self::at(version::APPLY)
+    }
+
+    /// A home with the rules of this apply version.
+    pub fn at(apply_version: u32) -> Self {
         let store = Arc::new(MemStore::new());
-        Self {
+        let mut home = Self {
             apply: ChatMachine::open(config(), store.clone()).expect("opens"),
             store,
             index: 0,
             ms: START_MS,
             number: 0,
             pushes: Vec::new(),
+        };
+        // An empty log has the oldest rules.
+        if apply_version > version::APPLY_12 {
+            home.raise(apply_version);
         }
+        home
     }
 
     /// Applies one payload with these commands and writes the result.

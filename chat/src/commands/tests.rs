@@ -59,7 +59,7 @@ fn a_new_shard_has_the_oldest_rules_and_stores_the_version_of_its_log() {
         let applied = applied(&*home.store, SHARD).expect("reads");
         applied.expect("a record").apply_version
     };
-    let mut home = Home::new();
+    let mut home = Home::at(version::APPLY_12);
     let large = CreateBody {
         member_cap: limits::MEMBER_CAP_MAX,
         ..open_body()

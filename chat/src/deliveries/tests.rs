@@ -40,7 +40,7 @@ fn listed(home: &Home, who: UserId, of: GroupId) -> Option<ListedValue> {
 
 #[test]
 fn a_subject_always_gets_the_same_id() {
-    let mut home = Home::new();
+    let mut home = Home::at(version::APPLY_12);
     assert_eq!(resolve(&mut home, "app", "ann", user(1)), (user(1), true));
     assert_eq!(resolve(&mut home, "app", "ann", user(2)), (user(1), false));
     assert_eq!(resolve(&mut home, "app", "bo", user(2)), (user(2), true));
@@ -52,7 +52,7 @@ fn a_subject_always_gets_the_same_id() {
 
 #[test]
 fn invalid_subjects_are_refused() {
-    let mut home = Home::new();
+    let mut home = Home::at(version::APPLY_12);
     let long = "x".repeat(513);
     for (realm, subject, code) in [
         ("app", "", Code::Invalid),
@@ -76,14 +76,14 @@ fn invalid_subjects_are_refused() {
 
 #[test]
 fn a_self_group_is_created_once_in_any_order() {
-    let mut home = Home::new();
+    let mut home = Home::at(version::APPLY_12);
     resolve(&mut home, "app", "ann", user(1));
     home.open_group(group(1), user(1), &[]);
     let deliveries: Vec<Command> = waiting(&home).into_iter().map(|p| p.command).collect();
     assert_eq!(deliveries.len(), 2);
     // Both orders, and every delivery twice.
     for order in [[0, 1, 0, 1], [1, 0, 1, 0]] {
-        let mut receiver = Home::new();
+        let mut receiver = Home::at(version::APPLY_12);
         for n in order {
             let done = receiver.run(vec![deliveries[n].clone()]);
             assert_eq!(got(&done[0]), Got::Done);
@@ -103,7 +103,7 @@ fn a_self_group_is_created_once_in_any_order() {
 
 #[test]
 fn a_group_that_is_listed_again_keeps_the_seq_of_the_join() {
-    let mut home = Home::new();
+    let mut home = Home::at(version::APPLY_12);
     home.open_group(group(1), user(1), &[]);
     let delivery = waiting(&home).remove(0).command;
     for (seq, is_member, joined) in [
@@ -140,7 +140,7 @@ fn a_group_that_is_listed_again_keeps_the_seq_of_the_join() {
 
 #[test]
 fn the_list_of_groups_follows_joins_and_leaves() {
-    let mut home = Home::new();
+    let mut home = Home::at(version::APPLY_12);
     home.open_group(group(1), user(1), &[user(2)]);
     let leave = home.fresh(user(2), Kind::Leave);
     home.one(group(1), leave);
@@ -164,7 +164,7 @@ fn the_list_of_groups_follows_joins_and_leaves() {
 
 #[test]
 fn an_old_delivery_does_not_undo_a_newer_one() {
-    let mut home = Home::new();
+    let mut home = Home::at(version::APPLY_12);
     home.open_group(group(1), user(1), &[user(2)]);
     let joined = waiting(&home);
     let leave = home.fresh(user(2), Kind::Leave);
@@ -177,7 +177,7 @@ fn an_old_delivery_does_not_undo_a_newer_one() {
 
 #[test]
 fn only_acknowledged_deliveries_are_deleted() {
-    let mut home = Home::new();
+    let mut home = Home::at(version::APPLY_12);
     home.open_group(group(1), user(1), &[user(2), user(3)]);
     let ack = |home: &mut Home, up_to| {
         home.quiet(None, command::Op::OutboxAck(OutboxAck { up_to }));
@@ -193,7 +193,7 @@ fn only_acknowledged_deliveries_are_deleted() {
 
 #[test]
 fn only_self_groups_receive_deliveries() {
-    let mut home = Home::new();
+    let mut home = Home::at(version::APPLY_12);
     home.open_group(group(1), user(1), &[]);
     let mut stray = waiting(&home)[0].command.clone();
     stray.group = group(1).to_bytes();

@@ -1,8 +1,8 @@
 use std::sync::Arc;
 
 use folkmoot_storage::{Batch, Store};
+use folkmoot_wire::ShardId;
 use folkmoot_wire::proto::{KeepPositions, KeptPosition, Kind, SplitOff, command};
-use folkmoot_wire::{ShardId, version};
 
 use super::{Position, Start, first_missing, kept_positions};
 use crate::At;
@@ -10,7 +10,6 @@ use crate::testing::{Got, Home, SHARD, append, at, command, got, group, payload,
 
 fn home() -> Home {
     let mut home = Home::new();
-    home.raise(version::APPLY);
     home.open_group(group(1), user(1), &[]);
     home
 }

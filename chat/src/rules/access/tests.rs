@@ -12,8 +12,7 @@ use crate::testing::{Got, Home, got, group, user};
 
 /// A home with the self group of user 1.
 fn home(apply_version: u32) -> Home {
-    let mut home = Home::new();
-    home.raise(apply_version);
+    let mut home = Home::at(apply_version);
     let create = OutboxDelivery {
         source_shard: 9,
         number: 1,
@@ -145,8 +144,7 @@ fn only_a_change_after_a_loss_creates_the_self_group() {
         (version::APPLY_17, false, false),
         (version::APPLY_16, true, false),
     ] {
-        let mut home = Home::new();
-        home.raise(apply_version);
+        let mut home = Home::at(apply_version);
         let disable = command::Op::SetAccess(SetAccess {
             disabled: Some(true),
             after_loss,

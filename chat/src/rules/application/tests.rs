@@ -14,9 +14,7 @@ use prost::Message;
 use crate::testing::{Got, Home, got, group, user};
 
 fn home() -> Home {
-    let mut home = Home::new();
-    home.raise(version::APPLY_14);
-    home
+    Home::at(version::APPLY_14)
 }
 
 /// Something that the application `shop` does by itself.

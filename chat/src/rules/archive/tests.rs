@@ -29,8 +29,7 @@ struct Chat {
 impl Chat {
     /// User 2 sends the entries 4 to 12. Entry 7 replies to 4, and 8 edits it.
     fn new() -> Self {
-        let mut home = Home::new();
-        home.raise(version::APPLY_16);
+        let mut home = Home::at(version::APPLY_16);
         home.open_group(group(1), user(1), &[user(2), user(3)]);
         for seq in 4..=12 {
             let (kind, thread, target) = match seq {
@@ -367,8 +366,7 @@ fn the_next_part_has_nothing_young_owed_or_expired() {
 
 #[test]
 fn unread_counts_know_the_mentions_and_recalls_in_the_archive() {
-    let mut home = Home::new();
-    home.raise(version::APPLY_18);
+    let mut home = Home::at(version::APPLY_18);
     home.open_group(group(1), user(1), &[user(2), user(3)]);
     // The entries 4 to 8 mention user 3.
     for _ in 4..=8 {

@@ -13,8 +13,7 @@ use crate::testing::{Got, Home, check_laws, got, group, open_body, user};
 
 /// A group of user 1.
 fn home() -> Home {
-    let mut home = Home::new();
-    home.raise(version::APPLY_14);
+    let mut home = Home::at(version::APPLY_14);
     assert_eq!(home.create(group(1), user(1), open_body()), Got::Seq(1));
     home
 }

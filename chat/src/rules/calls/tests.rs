@@ -2,6 +2,7 @@ use folkmoot_wire::proto::command::Op;
 use folkmoot_wire::proto::{
     EndCall, MoveCall, MuteBody, NewCall, ProfileBody, SettingsChange, row,
 };
+use folkmoot_wire::version;
 
 use super::*;
 use crate::dues;
@@ -41,8 +42,7 @@ fn ring_into(home: &mut Home, caller: UserId, mentions: Vec<bytes::Bytes>, runni
 }
 
 fn new_home(apply_version: u32) -> Home {
-    let mut home = Home::new();
-    home.raise(apply_version);
+    let mut home = Home::at(apply_version);
     home.open_group(group(1), user(1), &[user(2), user(3)]);
     home
 }

@@ -20,9 +20,7 @@ fn record() -> GroupId {
 }
 
 fn new_home() -> Home {
-    let mut home = Home::new();
-    home.raise(version::APPLY_16);
-    home
+    Home::at(version::APPLY_16)
 }
 
 fn id(seq: u64) -> CaseId {
@@ -139,7 +137,10 @@ fn told(home: &Home, number: u8) -> Vec<CaseDecision> {
 
 #[test]
 fn five_hundred_reports_are_one_case_and_one_copy() {
-    assert_eq!(file(&mut Home::new(), 7, 2), Got::No(Code::UnknownRequest));
+    assert_eq!(
+        file(&mut Home::at(version::APPLY_12), 7, 2),
+        Got::No(Code::UnknownRequest)
+    );
     let mut home = new_home();
     let crowd =
         (0..500).map(|slot| report_of(7, Some(UserId::new(RegionId(1), Slot(slot), [0; 11]))));

@@ -17,8 +17,7 @@ use crate::testing::{Got, Home, SHARD, check_laws, got, open_body, user};
 
 /// A home with the self groups of users 1 and 2.
 fn home() -> Home {
-    let mut home = Home::new();
-    home.raise(version::APPLY_14);
+    let mut home = Home::at(version::APPLY_14);
     for n in 1..=2 {
         let user = user(n);
         let create = OutboxDelivery {

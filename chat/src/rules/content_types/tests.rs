@@ -22,8 +22,7 @@ fn ann() -> UserId {
 
 /// Ann owns a group with one other member.
 fn home(apply_version: u32) -> Home {
-    let mut home = Home::new();
-    home.raise(apply_version);
+    let mut home = Home::at(apply_version);
     home.open_group(group(1), ann(), &[user(2)]);
     home
 }

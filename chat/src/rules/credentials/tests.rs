@@ -33,7 +33,7 @@ fn account(password: &str) -> Change {
 
 /// A home with the account of user 1, whose password has the hash "first".
 fn home() -> Home {
-    let mut home = Home::new();
+    let mut home = Home::at(version::APPLY_12);
     let create = OutboxDelivery {
         source_shard: 9,
         number: 1,

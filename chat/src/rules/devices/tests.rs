@@ -12,8 +12,7 @@ use crate::testing::{Got, Home, got, group, user};
 
 /// A home at which user 1 has keys on device 1.
 fn home() -> Home {
-    let mut home = Home::new();
-    home.raise(version::APPLY_16);
+    let mut home = Home::at(version::APPLY_16);
     home.open_group(group(1), user(1), &[]);
     deliver(&mut home, None);
     assert_eq!(write(&mut home, 0, list(&[1], 1)), Got::Done);

@@ -7,7 +7,7 @@ use folkmoot_wire::proto::{
     GroupKind, KeyCopy, Leaf, ProfileBody, React, Reaction, RecallAll, RekeyBody, SetContact,
     SetOwn, SetSticker, Tell, WriteNote, cut_log,
 };
-use folkmoot_wire::{RegionId, Slot, limits};
+use folkmoot_wire::{RegionId, Slot, limits, version};
 use prost::Message;
 
 use super::*;
@@ -44,7 +44,7 @@ pub(crate) fn seq(got: Got) -> u64 {
 impl Chat {
     /// An open group of user 1 with the members 2 and 3, before its first key.
     pub(crate) fn without_keys() -> Self {
-        let (mut home, id) = (Home::new(), encrypted_id());
+        let (mut home, id) = (Home::at(version::APPLY_12), encrypted_id());
         home.raise(version::APPLY_16);
         home.open_group(id, user(1), &[user(2), user(3)]);
         Self { home, id }
@@ -430,7 +430,7 @@ fn an_erasure_ends_the_leaves_and_spares_the_rekeys() {
 #[test]
 fn a_shard_with_older_rules_answers_like_an_older_build() {
     let mut chat = Chat {
-        home: Home::new(),
+        home: Home::at(version::APPLY_12),
         id: group(1),
     };
     chat.home.raise(version::APPLY_16 - 1);

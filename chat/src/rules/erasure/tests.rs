@@ -30,8 +30,7 @@ fn ann() -> UserId {
 
 /// Ann owns a group with two other members. Its log has three entries.
 fn home() -> Home {
-    let mut home = Home::new();
-    home.raise(version::APPLY_16);
+    let mut home = Home::at(version::APPLY_16);
     home.open_group(group(1), ann(), &[user(2), user(3)]);
     deliver(&mut home);
     home
@@ -649,7 +648,7 @@ fn two_sweeps_spare_the_time_between_them() {
 
 #[test]
 fn an_erasure_learns_of_a_group_that_was_left_before_lists_noted_it() {
-    let mut home = Home::new();
+    let mut home = Home::at(version::APPLY_12);
     home.open_group(group(1), user(2), &[ann()]);
     home.say(group(1), ann());
     home.on(group(1), Kind::Leave, ann(), 0);

@@ -24,8 +24,7 @@ struct Chat {
 
 impl Chat {
     fn without_group(apply_version: u32) -> Self {
-        let mut home = Home::new();
-        home.raise(apply_version);
+        let home = Home::at(apply_version);
         let limits = RetentionLimits::default();
         Self { home, limits }
     }

@@ -11,8 +11,7 @@ fn turn_off(home: &mut Home, off: &[i32]) -> Got {
 
 #[test]
 fn not_even_the_owner_uses_what_is_off() {
-    let mut home = Home::new();
-    home.raise(version::APPLY_16);
+    let mut home = Home::at(version::APPLY_16);
     home.open_group(group(1), user(1), &[]);
     home.say(group(1), user(1));
     let send = |home: &mut Home, thread, holds| {

@@ -19,8 +19,7 @@ fn freeze(home: &mut Home, frozen: bool, hlc: u64) {
 
 /// A frozen group of the users 1 and 2, whose entry 3 is a message of user 2.
 fn frozen_group() -> Home {
-    let mut home = Home::new();
-    home.raise(version::APPLY_16);
+    let mut home = Home::at(version::APPLY_16);
     home.open_group(group(1), user(1), &[user(2)]);
     assert_eq!(home.say(group(1), user(2)), Got::Seq(3));
     freeze(&mut home, true, 1);

@@ -34,8 +34,7 @@ fn add(home: &mut Home, history: AddHistory) -> Got {
 }
 
 fn imported_group() -> Home {
-    let mut home = Home::new();
-    home.raise(version::APPLY_15);
+    let mut home = Home::at(version::APPLY_15);
     let create = Append {
         body: open_body().encode_to_vec().into(),
         ..append(user(1), Kind::Create, START_MS, 1)
@@ -99,7 +98,7 @@ fn an_import_does_not_bring_back_a_member_who_left() {
 
 #[test]
 fn a_group_that_a_user_created_takes_no_history() {
-    let mut home = Home::new();
+    let mut home = Home::at(version::APPLY_12);
     home.open_group(group(1), user(1), &[]);
     let history = message(1, LONG_AGO_MS);
     let before_upgrade = add(&mut home, history.clone());

@@ -11,8 +11,7 @@ const MESSAGE: u64 = 4;
 const WAITS: Got = Got::No(Code::Busy);
 
 fn chatting(apply_version: u32) -> Home {
-    let mut home = Home::new();
-    home.raise(apply_version);
+    let mut home = Home::at(apply_version);
     home.open_group(group(1), user(1), &[user(2), user(3)]);
     assert_eq!(home.say(group(1), user(2)), Got::Seq(MESSAGE));
     home

@@ -15,8 +15,7 @@ const HOUR: u64 = 3_600_000;
 
 /// A closed group of user 1.
 fn closed(member_cap: u32) -> Home {
-    let mut home = Home::new();
-    home.raise(version::APPLY_14);
+    let mut home = Home::at(version::APPLY_14);
     let body = CreateBody {
         open: false,
         member_cap,
@@ -334,8 +333,7 @@ fn a_limited_number_of_users_can_wait() {
 
 #[test]
 fn older_shards_know_no_invitations() {
-    let mut home = Home::new();
-    home.raise(version::APPLY_12);
+    let mut home = Home::at(version::APPLY_12);
     home.open_group(group(1), user(1), &[]);
     assert_eq!(invite(&mut home, 1, link(7)), Got::No(Code::UnknownRequest));
     assert_eq!(

@@ -17,7 +17,6 @@ use crate::testing::{Got, Home, SHARD, check_laws, command, group, open_body, us
 /// messages.
 fn large(hides: bool) -> Home {
     let mut home = Home::new();
-    home.raise(version::APPLY);
     let body = CreateBody {
         member_cap: limits::LARGE_GROUP + 1,
         history_from_join: hides,
@@ -66,7 +65,7 @@ fn a_join_into_a_large_group_makes_no_entry() {
 
 #[test]
 fn a_join_into_a_smaller_group_makes_an_entry() {
-    let mut home = Home::new();
+    let mut home = Home::at(version::APPLY_12);
     let body = CreateBody {
         member_cap: limits::LARGE_GROUP,
         ..open_body()
@@ -88,8 +87,7 @@ fn a_new_member_of_a_smaller_group_has_nothing_unread() {
         (version::APPLY_17 - 1, None, 0),
         (version::APPLY_17, Some(at_join), 3),
     ] {
-        let mut home = Home::new();
-        home.raise(apply);
+        let mut home = Home::at(apply);
         let body = CreateBody {
             member_cap: limits::LARGE_GROUP,
             ..open_body()

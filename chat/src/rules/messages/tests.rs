@@ -58,7 +58,6 @@ fn only_messages_of_admins_mention_all_members() {
 #[test]
 fn an_edit_of_the_text_does_not_undo_a_later_edit_of_the_whole() {
     let mut home = chatting();
-    home.raise(version::APPLY_16);
     assert_eq!(home.say(group(1), user(2)), Got::Seq(4));
     let [first, second, overtaken] = [4, 4, 6].map(|based_on| Append {
         target: 4,
@@ -256,7 +255,7 @@ fn a_muted_admin_cannot_send_notices() {
 
 #[test]
 fn entries_say_what_they_hold_once_all_nodes_know_this() {
-    let mut home = Home::new();
+    let mut home = Home::at(version::APPLY_12);
     home.open_group(group(1), user(1), &[]);
     for (version, holds) in [(version::APPLY_12, 0), (version::APPLY_14, 3)] {
         home.raise(version);

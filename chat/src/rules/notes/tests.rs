@@ -10,8 +10,7 @@ use crate::testing::{Got, Home, check_laws, got, group, open_body, rows_of, user
 
 /// A group of user 1, with the members 2 and 3.
 fn home() -> Home {
-    let mut home = Home::new();
-    home.raise(version::APPLY_15);
+    let mut home = Home::at(version::APPLY_15);
     home.open_group(group(1), user(1), &[user(2), user(3)]);
     home
 }
@@ -93,8 +92,7 @@ fn members_who_may_post_write_and_no_entry_results() {
 
 #[test]
 fn notes_wait_for_the_upgrade() {
-    let mut home = Home::new();
-    home.raise(version::APPLY_15 - 1);
+    let mut home = Home::at(version::APPLY_15 - 1);
     home.open_group(group(1), user(1), &[]);
     assert_eq!(write(&mut home, 1, 7, "x"), Got::No(Code::UnknownRequest));
 }
@@ -144,8 +142,7 @@ fn a_group_has_a_limited_number_of_notes_and_of_deleted_ones() {
 
 #[test]
 fn a_thousand_writers_take_turns_and_the_group_stays_responsive() {
-    let mut home = Home::new();
-    home.raise(version::APPLY_15);
+    let mut home = Home::at(version::APPLY_15);
     let large = CreateBody {
         member_cap: 1_001,
         ..open_body()
@@ -253,8 +250,7 @@ fn a_wiped_text_outlasts_generations_and_a_flood_of_versions() {
 
 #[test]
 fn a_history_from_before_the_upgrade_restarts_once_and_only_for_a_later_member() {
-    let mut home = Home::new();
-    home.raise(version::APPLY_15);
+    let mut home = Home::at(version::APPLY_15);
     let hiding = CreateBody {
         history_from_join: true,
         ..open_body()

@@ -44,8 +44,7 @@ fn balance(home: &Home, who: UserId) -> u64 {
 
 /// A home with four users, who have self groups.
 fn home() -> Home {
-    let mut home = Home::new();
-    home.raise(version::APPLY_14);
+    let mut home = Home::at(version::APPLY_14);
     home.open_group(group(1), user(1), &[user(2), user(3), user(4)]);
     let waiting = crate::pending(&*home.store, SHARD, 0, 100).expect("the outbox");
     home.run(waiting.into_iter().map(|one| one.command).collect());

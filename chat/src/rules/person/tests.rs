@@ -13,8 +13,7 @@ use crate::testing::{Got, Home, got, group, open_body, user};
 
 /// A home with the self group of user 1.
 fn home() -> Home {
-    let mut home = Home::new();
-    home.raise(version::APPLY_14);
+    let mut home = Home::at(version::APPLY_14);
     let create = OutboxDelivery {
         source_shard: 9,
         number: 1,

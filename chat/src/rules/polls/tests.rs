@@ -15,8 +15,7 @@ const POLL: u64 = 5;
 
 /// A group of four users, in which the second one asks.
 fn asked(rules: PollRules) -> Home {
-    let mut home = Home::new();
-    home.raise(version::APPLY_14);
+    let mut home = Home::at(version::APPLY_14);
     home.open_group(group(1), user(1), &[user(2), user(3), user(4)]);
     assert_eq!(ask(&mut home, rules), Got::Seq(POLL));
     home
@@ -154,8 +153,7 @@ fn only_members_who_are_not_muted_vote_and_only_in_polls() {
     assert_eq!(vote(&mut home, user(9), &[0]), Got::No(Code::NotFound));
     assert_eq!(close(&mut home, user(9)), Got::No(Code::NotFound));
 
-    let mut home = Home::new();
-    home.raise(version::APPLY_14);
+    let mut home = Home::at(version::APPLY_14);
     home.open_group(group(1), user(1), &[user(2), user(3), user(4)]);
     home.say(group(1), user(1));
     assert_eq!(
@@ -216,7 +214,7 @@ fn polls_need_valid_rules_and_nodes_that_know_them() {
         assert_eq!(ask(&mut home, rules), Got::No(Code::Invalid), "{options}");
     }
 
-    let mut home = Home::new();
+    let mut home = Home::at(version::APPLY_12);
     home.open_group(group(1), user(1), &[user(2), user(3), user(4)]);
     assert_eq!(ask(&mut home, three()), Got::No(Code::Invalid));
     assert_eq!(home.head(group(1)).seq, POLL - 1);

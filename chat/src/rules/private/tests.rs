@@ -16,8 +16,7 @@ use crate::testing::{Got, Home, SHARD, check_laws, got, group, user};
 
 /// A home with the self group of user 1, and a group of users 1 to 3, which user 2 owns.
 fn home() -> Home {
-    let mut home = Home::new();
-    home.raise(version::APPLY_14);
+    let mut home = Home::at(version::APPLY_14);
     let create = OutboxDelivery {
         source_shard: 9,
         number: 1,

@@ -13,8 +13,7 @@ use crate::testing::{Got, Home, check_laws, got, user};
 
 /// A home with the self group of user 1.
 fn home() -> Home {
-    let mut home = Home::new();
-    home.raise(version::APPLY_14);
+    let mut home = Home::at(version::APPLY_14);
     let create = OutboxDelivery {
         source_shard: 9,
         number: 1,
@@ -96,8 +95,7 @@ fn the_oldest_device_makes_room() {
 
 #[test]
 fn older_replicas_refuse_it() {
-    let mut home = Home::new();
-    home.raise(version::APPLY_12);
+    let mut home = Home::at(version::APPLY_12);
     let refused = change(&mut home, 1, target("a"), false);
     assert_eq!(refused, Got::No(Code::UnknownRequest));
 }

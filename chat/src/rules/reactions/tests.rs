@@ -11,8 +11,7 @@ use crate::testing::{Got, Home, check_laws, got, group, user};
 
 /// A group of four users with a message at seq 5.
 fn chatting() -> Home {
-    let mut home = Home::new();
-    home.raise(version::APPLY_14);
+    let mut home = Home::at(version::APPLY_14);
     home.open_group(group(1), user(1), &[user(2), user(3), user(4)]);
     home.say(group(1), user(1));
     home
@@ -200,7 +199,7 @@ fn a_recall_deletes_the_rows_of_the_members() {
 
 #[test]
 fn older_rules_do_not_know_reactions() {
-    let mut home = Home::new();
+    let mut home = Home::at(version::APPLY_12);
     home.open_group(group(1), user(1), &[user(2), user(3), user(4)]);
     home.say(group(1), user(1));
     assert_eq!(

@@ -21,7 +21,7 @@ fn write(home: &mut Home, to: GroupId, notice: Append) -> Got {
 
 #[test]
 fn a_record_takes_each_notice_of_a_node_once() {
-    let mut home = Home::new();
+    let mut home = Home::at(version::APPLY_12);
     let first = notice(&mut home);
     let too_early = write(&mut home, record(), first.clone());
     assert_eq!(too_early, Got::No(Code::UnknownRequest));
@@ -37,8 +37,7 @@ fn a_record_takes_each_notice_of_a_node_once() {
 
 #[test]
 fn users_and_applications_cannot_create_a_record_or_write_into_it() {
-    let mut home = Home::new();
-    home.raise(version::APPLY_15);
+    let mut home = Home::at(version::APPLY_15);
     let refused = Got::No(Code::NotFound);
     assert_eq!(home.create(record(), user(1), open_body()), refused);
     let first = notice(&mut home);

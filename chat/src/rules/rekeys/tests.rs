@@ -4,6 +4,7 @@ use folkmoot_wire::proto::row::Value;
 use folkmoot_wire::proto::{
     Append, ForApplication, Freeze, Invite, Kind, MuteBody, SetInvite, WaitingJoin,
 };
+use folkmoot_wire::version;
 use proptest::prelude::{prop_assert_eq, proptest};
 
 use super::*;
@@ -188,7 +189,7 @@ fn admins_restart_at_any_time_and_members_if_no_other_has_keys() {
     seq(chat.say(3, 4));
 
     seq(restart(
-        &mut Chat::direct(Home::new()),
+        &mut Chat::direct(Home::at(version::APPLY_12)),
         2,
         &[(1, 1), (2, 2)],
     ));

@@ -15,7 +15,11 @@ fn role(role: Role) -> RoleBody {
 
 /// User 1 is the owner, 2 and 3 are admins, 4 and 5 are members.
 fn staffed() -> Home {
-    let mut home = Home::new();
+    staffed_at(version::APPLY)
+}
+
+fn staffed_at(apply_version: u32) -> Home {
+    let mut home = Home::at(apply_version);
     home.open_group(group(1), user(1), &[user(2), user(3), user(4), user(5)]);
     for n in [2, 3] {
         let made = home.act(group(1), Kind::Role, user(1), user(n), &role(Role::Admin));
@@ -116,7 +120,7 @@ fn a_mute_ends_by_the_time_of_the_log() {
 
 #[test]
 fn a_ban_ends_by_the_time_of_the_log() {
-    let mut home = staffed();
+    let mut home = staffed_at(version::APPLY_14);
     let ban = |home: &mut Home, n, until_ms| {
         let reason = "spam".to_owned();
         let body = BanBody { until_ms, reason };
@@ -221,6 +225,7 @@ fn a_ban_applies_to_later_commands_of_its_payload() {
     let mut home = staffed();
     let ban = Append {
         subject: user(4).to_bytes(),
+        body: bytes::Bytes::new(),
         ..home.fresh(user(1), Kind::Ban)
     };
     let before = home.fresh(user(4), Kind::Message);

@@ -11,7 +11,7 @@ use folkmoot_wire::{UserId, limits, version};
 use crate::testing::{Got, Home, check_laws, got, group, user};
 
 fn chatting() -> Home {
-    let mut home = Home::new();
+    let mut home = Home::at(version::APPLY_12);
     home.open_group(group(1), user(1), &[user(2)]);
     for _ in 0..4 {
         home.say(group(1), user(1));

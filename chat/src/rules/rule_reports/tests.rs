@@ -12,8 +12,7 @@ fn photo() -> ObjectId {
 }
 
 fn new_home() -> Home {
-    let mut home = Home::new();
-    home.raise(version::APPLY_16);
+    let mut home = Home::at(version::APPLY_16);
     home.open_group(group(1), user(1), &[]);
     home
 }

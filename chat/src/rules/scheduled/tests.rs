@@ -14,8 +14,7 @@ const LATER_MS: u64 = START_MS + 30 * 24 * 3_600_000;
 
 /// A group of user 1, in which user 2 schedules messages. It has two entries.
 fn home() -> Home {
-    let mut home = Home::new();
-    home.raise(version::APPLY_15);
+    let mut home = Home::at(version::APPLY_15);
     home.open_group(group(1), user(1), &[user(2)]);
     home
 }

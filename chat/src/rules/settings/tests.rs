@@ -14,8 +14,7 @@ use crate::testing::{Got, Home, check_laws, group, user};
 
 /// User 1 is the owner, 2 an admin, and 3 a member.
 pub(crate) fn managed() -> Home {
-    let mut home = Home::new();
-    home.raise(version::APPLY_14);
+    let mut home = Home::at(version::APPLY_14);
     home.open_group(group(1), user(1), &[user(2), user(3)]);
     let admin = RoleBody {
         role: Role::Admin as u32,
@@ -209,8 +208,7 @@ fn raw(profile: &mut Profile, actor: u32, topic: &str) -> ProfileBody {
 
 #[test]
 fn a_profile_is_never_full_for_old_and_new_clients() {
-    let mut home = Home::new();
-    home.raise(version::APPLY_12);
+    let mut home = Home::at(version::APPLY_12);
     home.open_group(group(1), user(1), &[]);
     let old = |home: &mut Home, n: u32| {
         let body = raw(&mut document(home), n, &format!("{n} ").repeat(2_000));

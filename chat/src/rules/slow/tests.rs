@@ -1,7 +1,7 @@
 //! Slow mode: who has to wait, and for how long.
 
 use folkmoot_wire::proto::{Append, Kind, Role, RoleBody, SlowBody, outcome};
-use folkmoot_wire::{Code, limits};
+use folkmoot_wire::{Code, limits, version};
 use prost::Message;
 
 use crate::testing::{Got, Home, check_laws, command, group, user};
@@ -156,8 +156,8 @@ fn the_interval_is_limited() {
 /// Older voters commit these entries, so newer ones must do the same.
 #[test]
 fn a_malformed_new_field_does_not_change_the_outcome_beside_older_voters() {
-    let mut home = talkers();
-    home.raise(folkmoot_wire::version::APPLY_14);
+    let mut home = Home::at(version::APPLY_14);
+    home.open_group(group(1), user(1), &[]);
     let number_as_reason: &[u8] = &[0x08, 0x64, 0xd0, 0x0a, 0x01];
     let bytes_as_period: &[u8] = &[0x12, 0x06, 0x0a, 0x01, b'a', 0xf2, 0x06, 0x00];
     for (kind, body) in [

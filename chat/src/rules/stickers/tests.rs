@@ -22,8 +22,7 @@ fn set(home: &mut Home, by: u8, name: &str, file: Option<u8>) -> Got {
 
 #[test]
 fn members_add_a_limited_number_of_stickers_and_remove_their_own() {
-    let mut home = Home::new();
-    home.raise(version::APPLY_15);
+    let mut home = Home::at(version::APPLY_15);
     home.open_group(group(1), user(1), &[user(2), user(3)]);
     for (by, name, file, expected) in [
         (9, "cat", Some(1), Got::No(Code::NotFound)),

@@ -7,7 +7,7 @@ use folkmoot_wire::proto::Streaming::{Finished, Interrupted, Stopped, Writing};
 use folkmoot_wire::proto::{
     BanBody, Freeze, GroupRules, MuteBody, ProfileBody, SettingsChange, SlowBody, command,
 };
-use folkmoot_wire::{UserId, expiry};
+use folkmoot_wire::{UserId, expiry, version};
 use prost::Message;
 
 use super::*;
@@ -23,8 +23,7 @@ const ANSWER: u64 = 6;
 const HOUR_MS: u64 = 3_600_000;
 
 fn asked(apply_version: u32) -> Home {
-    let mut home = Home::new();
-    home.raise(apply_version);
+    let mut home = Home::at(apply_version);
     home.open_group(group(1), user(OWNER), &[BOT, ASKER, OTHER].map(user));
     assert_eq!(home.say(group(1), user(ASKER)), Got::Seq(QUESTION));
     home

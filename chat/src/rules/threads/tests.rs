@@ -6,7 +6,7 @@ use folkmoot_wire::proto::{
     Append, CreateBody, CutLog, Kind, ProfileBody, RetentionLimits, SettingsChange, command,
     cut_log, row,
 };
-use folkmoot_wire::{RegionId, Slot};
+use folkmoot_wire::{RegionId, Slot, version};
 use prost::Message;
 
 use super::*;
@@ -14,8 +14,7 @@ use crate::testing::{Got, Home, check_laws, got, group, open_body, user};
 
 /// User 1 owns a group with the users 2 to 4, and has written the message `ROOT`.
 fn home_with(threads_apart: bool) -> Home {
-    let mut home = Home::new();
-    home.raise(version::APPLY_16);
+    let mut home = Home::at(version::APPLY_16);
     let body = CreateBody {
         threads_apart,
         ..open_body()
@@ -138,8 +137,7 @@ fn an_answer_names_the_author_in_every_group() {
 
 #[test]
 fn a_plain_reply_writes_one_row_although_400_follow() {
-    let mut home = Home::new();
-    home.raise(version::APPLY_16);
+    let mut home = Home::at(version::APPLY_16);
     let body = CreateBody {
         threads_apart: true,
         member_cap: 100_000,
@@ -344,8 +342,7 @@ fn set(home: &mut Home, by: u8, change: SettingsChange) -> Got {
 
 #[test]
 fn nothing_is_new_before_all_nodes_are() {
-    let mut home = Home::new();
-    home.raise(version::APPLY_16 - 1);
+    let mut home = Home::at(version::APPLY_16 - 1);
     let body = CreateBody {
         threads_apart: true,
         ..open_body()

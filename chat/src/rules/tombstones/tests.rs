@@ -5,14 +5,14 @@ use folkmoot_wire::proto::{
     MemberStatus, MuteBody, SelfRowChange, SelfRows, command, row,
 };
 use folkmoot_wire::row::RowKey;
-use folkmoot_wire::{Code, UserId};
+use folkmoot_wire::{Code, UserId, version};
 
 use crate::pending;
 use crate::testing::{Got, Home, SHARD, check_laws, got, group, user};
 
 /// A group with four members. The third one posted and then left.
 fn left() -> Home {
-    let mut home = Home::new();
+    let mut home = Home::at(version::APPLY_12);
     home.open_group(group(1), user(1), &[user(2), user(3), user(4)]);
     assert_eq!(home.say(group(1), user(3)), Got::Seq(5));
     assert_eq!(leave(&mut home, user(3)), Got::Seq(6));

@@ -17,8 +17,7 @@ fn claim(home: &mut Home, key: &str, number: u8, is_ready: bool) -> Outcome {
 
 #[test]
 fn a_key_keeps_its_first_group_and_only_that_makes_it_ready() {
-    let mut home = Home::new();
-    home.raise(version::APPLY_17);
+    let mut home = Home::at(version::APPLY_17);
     for (key, asked, held) in [
         ("a", (1, false), (1, false)),
         ("a", (2, false), (1, false)),
@@ -41,8 +40,7 @@ fn a_key_keeps_its_first_group_and_only_that_makes_it_ready() {
 
 #[test]
 fn a_key_needs_its_apply_version_and_its_form() {
-    let mut home = Home::new();
-    home.raise(version::APPLY_17 - 1);
+    let mut home = Home::at(version::APPLY_17 - 1);
     assert_eq!(
         got(&claim(&mut home, "a", 1, false)),
         Got::No(Code::UnknownRequest)

@@ -24,7 +24,7 @@ fn split_off(home: &mut Home, from: u16, shard: ShardId) -> Got {
 
 /// The new shard on the same store, at the same position of the log.
 fn child(home: &Home) -> Home {
-    let mut child = Home::new();
+    let mut child = Home::at(version::APPLY_12);
     child.store = Arc::clone(&home.store);
     let config = ShardConfig {
         shard: CHILD,
@@ -42,7 +42,6 @@ fn slot(n: u8) -> u16 {
 
 fn with_groups() -> Home {
     let mut home = Home::new();
-    home.raise(version::APPLY);
     for n in 1..=4 {
         home.open_group(group(n), user(n), &[user(7)]);
         assert!(matches!(home.say(group(n), user(7)), Got::Seq(_)));

@@ -11,7 +11,7 @@ use crate::testing::{
 };
 
 fn chatting() -> Home {
-    let mut home = Home::new();
+    let mut home = Home::at(version::APPLY_12);
     home.open_group(group(1), user(1), &[user(2)]);
     home
 }
@@ -204,7 +204,7 @@ fn ids_with_a_future_timestamp_are_refused_until_that_time() {
 
 #[test]
 fn a_creation_is_deduplicated_too() {
-    let mut home = Home::new();
+    let mut home = Home::at(version::APPLY_12);
     let body = CreateBody { ..open_body() };
     let create = Append {
         body: prost::Message::encode_to_vec(&body).into(),
@@ -300,7 +300,7 @@ fn a_message_refused_because_of_a_mute_is_never_committed() {
 /// Otherwise an outsider could fill the disk.
 #[test]
 fn answers_to_outsiders_are_not_stored() {
-    let mut home = Home::new();
+    let mut home = Home::at(version::APPLY_12);
     let body = CreateBody {
         open: false,
         ..open_body()

@@ -12,8 +12,7 @@ fn file(number: u8) -> ObjectId {
 }
 
 fn new_home(apply_version: u32) -> Home {
-    let mut home = Home::new();
-    home.raise(apply_version);
+    let mut home = Home::at(apply_version);
     home.open_group(group(1), user(1), &[]);
     home
 }

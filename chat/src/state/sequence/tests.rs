@@ -112,7 +112,7 @@ fn an_invalid_payload_stops_the_replica() {
     let mut home = Home::new();
     let mut batch = folkmoot_storage::Batch::new();
     let result = home.apply.apply(
-        crate::testing::at(1),
+        crate::testing::at(home.index + 1),
         &bytes::Bytes::from_static(&[0xff, 0xff]),
         &mut batch,
     );

@@ -25,7 +25,7 @@ fn reply(home: &mut Home, number: u32, root: u64) -> Command {
 
 #[test]
 fn a_plain_reply_of_a_follower_writes_one_row() {
-    let (mut home, group) = (Home::new(), testing::group(1));
+    let (mut home, group) = (Home::at(version::APPLY_12), testing::group(1));
     home.raise(version::APPLY);
     let body = CreateBody {
         threads_apart: true,

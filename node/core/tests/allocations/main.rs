@@ -14,7 +14,7 @@ use allocation_counter::{AllocationInfo, measure};
 use folkmoot_chat::testing::{self, Got, Home};
 use folkmoot_storage::{Batch, Store};
 use folkmoot_wire::proto::{Append, Kind};
-use folkmoot_wire::{GroupId, RegionId, Slot, version};
+use folkmoot_wire::{GroupId, RegionId, Slot};
 use tokio::runtime::{Builder, RngSeed};
 use tokio::time::sleep;
 
@@ -59,7 +59,6 @@ fn assert_costs(name: &str, counted: AllocationInfo, messages: usize, known: &Co
 fn apply_allocates_as_much_as_before() {
     const IN_PAYLOAD: usize = 50;
     let mut home = Home::new();
-    home.raise(version::APPLY);
     let sender = testing::user(1);
     let group = |number| GroupId::new(RegionId(1), Slot(number as u16), [1; 11]);
     let groups: Vec<_> = (0..GROUPS).map(group).collect();

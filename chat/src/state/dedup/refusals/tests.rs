@@ -17,8 +17,7 @@ fn refused(home: &mut Home, append: &Append) -> Outcome {
 
 #[test]
 fn the_first_answer_stays_whichever_it_is() {
-    let mut home = Home::new();
-    home.raise(version::APPLY_16);
+    let mut home = Home::at(version::APPLY_16);
     home.open_group(group(1), user(1), &[]);
     let early = home.fresh(user(1), Kind::Message);
     assert_eq!(home.one(group(1), early.clone()), Got::Seq(2));
@@ -36,8 +35,7 @@ fn the_first_answer_stays_whichever_it_is() {
 
 #[test]
 fn an_outsider_does_not_learn_whether_the_group_exists() {
-    let mut home = Home::new();
-    home.raise(version::APPLY_16);
+    let mut home = Home::at(version::APPLY_16);
     let message = home.fresh(user(2), Kind::Message);
     let without_group = refused(&mut home, &message);
     let mut closed = crate::testing::open_body();

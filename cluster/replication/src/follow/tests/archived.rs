@@ -2,6 +2,7 @@
 
 use folkmoot_storage::{Op, Table};
 use folkmoot_wire::proto::{FollowPush, GroupPush};
+use folkmoot_wire::version;
 
 use crate::follow::compact_push::shrink;
 use crate::follow::follower::Event;
@@ -11,7 +12,7 @@ use super::net::Tail;
 use super::serve::serve;
 
 fn home(entries: u64) -> Home {
-    let mut home = Home::new();
+    let mut home = Home::at(version::APPLY_12);
     home.open_group(group(1), user(1), &[user(2)]);
     grow(&mut home, entries);
     home

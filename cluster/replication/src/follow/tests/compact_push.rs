@@ -3,6 +3,7 @@
 
 use bytes::Bytes;
 use folkmoot_wire::proto::GroupPush;
+use folkmoot_wire::version;
 
 use crate::follow::follower::{Event, Fetch};
 use folkmoot_chat::testing::{Home, SHARD, dump, group, user};
@@ -10,7 +11,7 @@ use folkmoot_chat::testing::{Home, SHARD, dump, group, user};
 use super::net::{Net, Tail};
 
 fn settled() -> Net {
-    let mut home = Home::new();
+    let mut home = Home::at(version::APPLY_12);
     home.open_group(group(1), user(1), &[user(2), user(3)]);
     home.say(group(1), user(2));
     home.pushes.clear();
@@ -150,7 +151,7 @@ fn an_answer_older_than_the_mark_is_followed_by_another_fetch() {
 /// upstream then sends the head, so that the change does not get lost.
 #[test]
 fn the_head_of_a_removed_group_is_still_sent() {
-    let mut home = Home::new();
+    let mut home = Home::at(version::APPLY_12);
     home.open_group(group(1), user(1), &[user(2)]);
     home.pushes.clear();
     let mut net = Net::new(home, vec![Tail::new(false)]);

@@ -94,7 +94,6 @@ fn step() -> impl Strategy<Value = Step> {
 /// follows all groups, and one that follows some.
 fn chain() -> Net {
     let mut home = Home::new();
-    home.raise(version::APPLY);
     for n in 1..3 {
         home.open_group(group(n), user(n), &[user(4)]);
     }
@@ -214,7 +213,7 @@ proptest! {
 
 #[test]
 fn a_new_follower_fetches_a_long_log_completely() {
-    let mut home = Home::new();
+    let mut home = Home::at(version::APPLY_12);
     home.open_group(group(1), user(1), &[user(2), user(3), user(4), user(5)]);
     for n in 0..40 {
         home.say(group(1), user(1 + n % 5));
@@ -228,7 +227,10 @@ fn a_new_follower_fetches_a_long_log_completely() {
 
 #[test]
 fn live_pushes_alone_need_no_fetch() {
-    let mut net = Net::new(Home::new(), vec![Tail::new(true), Tail::new(true)]);
+    let mut net = Net::new(
+        Home::at(version::APPLY_12),
+        vec![Tail::new(true), Tail::new(true)],
+    );
     net.home
         .create(group(1), user(1), folkmoot_chat::testing::open_body());
     net.publish();

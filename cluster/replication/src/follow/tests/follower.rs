@@ -5,7 +5,7 @@ use std::sync::Arc;
 use folkmoot_storage::{MemStore, log};
 use folkmoot_wire::proto::{FollowPush, GroupPush, Kind, MemberStatus, MuteBody, row};
 use folkmoot_wire::row::RowKey;
-use folkmoot_wire::{RegionId, Slot};
+use folkmoot_wire::{RegionId, Slot, version};
 
 use crate::follow::follower::{Config, Entries, Event, Fetch, Follower};
 use crate::reconcile::RowSums;
@@ -15,7 +15,7 @@ use super::net::{Net, Tail};
 use super::serve::serve;
 
 fn home() -> Home {
-    let mut home = Home::new();
+    let mut home = Home::at(version::APPLY_12);
     home.open_group(group(1), user(1), &[user(2)]);
     for _ in 0..8 {
         home.say(group(1), user(2));
@@ -62,7 +62,7 @@ fn the_watermark_waits_for_open_fetches() {
 #[test]
 fn an_answer_without_news_delays_the_next_fetch() {
     let home = home();
-    let behind = Home::new();
+    let behind = Home::at(version::APPLY_12);
     let mut tail = Tail::new(true);
     tail.handle(heads(&home, home.index));
     let fetch = tail.fetches.pop_front().expect("a fetch");
@@ -91,7 +91,7 @@ fn an_answer_without_news_delays_the_next_fetch() {
 fn an_older_head_does_not_close_a_fetch_for_a_newer_one() {
     let mut home = home();
     let mut tail = Tail::new(true);
-    let mut net = Net::new(Home::new(), vec![]);
+    let mut net = Net::new(Home::at(version::APPLY_12), vec![]);
     let old = home.head(group(1));
     tail.handle(heads(&home, home.index));
     while let Some(fetch) = tail.fetches.pop_front() {
@@ -184,7 +184,7 @@ fn fetches_of_unwanted_groups_are_cancelled() {
 
 #[test]
 fn many_groups_are_fetched_a_few_at_once() {
-    let mut home = Home::new();
+    let mut home = Home::at(version::APPLY_12);
     for n in 1..60 {
         home.open_group(group(n), user(1), &[]);
     }

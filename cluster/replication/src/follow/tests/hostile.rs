@@ -3,7 +3,6 @@
 
 use bytes::Bytes;
 use folkmoot_crdt::hlc::Hlc;
-use folkmoot_wire::GroupId;
 use folkmoot_wire::entry;
 use folkmoot_wire::proto::{
     Covers, CursorValue, EntryHeader, Floor, FollowPush, GroupPush, GroupValue, Head, HeadMark,
@@ -11,6 +10,7 @@ use folkmoot_wire::proto::{
     SealedEntry, Tombstone, row,
 };
 use folkmoot_wire::row::RowKey;
+use folkmoot_wire::{GroupId, version};
 use proptest::prelude::*;
 
 use crate::follow::follower::Event;
@@ -236,7 +236,7 @@ fn lie() -> impl Strategy<Value = Event> {
 }
 
 fn home() -> Home {
-    let mut home = Home::new();
+    let mut home = Home::at(version::APPLY_12);
     for n in 1..4 {
         home.open_group(group(n), user(n), &[user(4), user(5)]);
         home.say(group(n), user(4));

@@ -3,6 +3,7 @@
 use bytes::Bytes;
 use folkmoot_storage::log;
 use folkmoot_wire::proto::{Covers, LogSlice};
+use folkmoot_wire::version;
 
 use crate::follow::follower::{Entries, Event, Fetch};
 use folkmoot_chat::testing::{Home, group, head, user};
@@ -11,7 +12,7 @@ use super::net::{Net, Tail};
 
 /// A home with a long log, and followers in a chain.
 fn net(tails: Vec<Tail>) -> Net {
-    let mut home = Home::new();
+    let mut home = Home::at(version::APPLY_12);
     home.open_group(group(1), user(1), &[user(2), user(3)]);
     while home.head(group(1)).seq < 40 {
         home.say(group(1), user(1));

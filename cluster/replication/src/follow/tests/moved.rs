@@ -5,6 +5,7 @@ use folkmoot_storage::Table;
 use folkmoot_wire::proto::{
     BeginMove, DropGroup, EndMove, FenceGroup, FollowPush, GroupMoved, GroupPush, Head, command,
 };
+use folkmoot_wire::version;
 
 use crate::follow::follower::Event;
 use folkmoot_chat::moved_groups;
@@ -14,7 +15,7 @@ use super::net::{Net, Tail};
 
 /// A relay, and an edge behind it, with two groups.
 fn net() -> Net {
-    let mut home = Home::new();
+    let mut home = Home::at(version::APPLY_12);
     for n in 1..=2 {
         home.open_group(group(n), user(1), &[user(2)]);
     }
@@ -71,7 +72,7 @@ fn a_disconnected_follower_learns_of_the_move_later() {
         &mut net.home,
         command::Op::DropGroup(DropGroup { epoch: 1 }),
     );
-    let home = std::mem::replace(&mut net.home, Home::new());
+    let home = std::mem::replace(&mut net.home, Home::at(version::APPLY_12));
     let mut tails = std::mem::take(&mut net.tails);
     tails.iter_mut().for_each(Tail::restart);
     let mut net = Net::new(home, tails);

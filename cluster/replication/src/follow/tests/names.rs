@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 
 use folkmoot_chat::testing::{Home, SHARD, group, head, user};
 use folkmoot_wire::proto::{FollowPush, GroupMoved, GroupPush, Head};
+use folkmoot_wire::version;
 use proptest::prelude::*;
 
 use super::net::{Net, Tail};
@@ -15,7 +16,7 @@ const RELAY: usize = 0;
 const EDGE: usize = 1;
 
 fn net(tails: Vec<Tail>) -> Net {
-    let mut home = Home::new();
+    let mut home = Home::at(version::APPLY_12);
     for n in 1..=GROUPS {
         home.open_group(group(n), user(1), &[user(2)]);
     }

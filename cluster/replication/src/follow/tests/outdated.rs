@@ -7,6 +7,7 @@ use folkmoot_wire::proto::{
     Command, CursorBatch, CursorChange, FollowPush, GroupPush, Head, Kind, command, row,
 };
 use folkmoot_wire::row::RowKey;
+use folkmoot_wire::version;
 
 use crate::follow::follower::{Event, Fetch};
 use folkmoot_chat::testing::{Home, SHARD, group, head, user};
@@ -16,7 +17,7 @@ use super::serve::serve;
 
 /// A voter whose members 2 and 3 have read up to seq 4.
 fn voter() -> Home {
-    let mut home = Home::new();
+    let mut home = Home::at(version::APPLY_12);
     home.open_group(group(1), user(1), &[user(2), user(3)]);
     for _ in 0..8 {
         home.say(group(1), user(1));
@@ -207,7 +208,7 @@ fn a_check_removes_a_wrong_row_from_a_copy_with_the_version_of_its_home() {
 /// its head tells of an earlier deletion of tombstones.
 #[test]
 fn a_relay_that_waits_for_its_rows_deletes_no_cursor() {
-    let (mut leader, mut relay) = (Home::new(), Home::new());
+    let (mut leader, mut relay) = (Home::at(version::APPLY_12), Home::at(version::APPLY_12));
     for home in [&mut leader, &mut relay] {
         home.open_group(group(1), user(1), &[user(2)]);
     }

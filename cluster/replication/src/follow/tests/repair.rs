@@ -4,6 +4,7 @@ use bytes::Bytes;
 use folkmoot_storage::{Batch, Store, Table, keys, log, value};
 use folkmoot_wire::proto::{CursorValue, FollowPush, GroupPush, Head, Kind, Row, SealedEntry, row};
 use folkmoot_wire::row::RowKey;
+use folkmoot_wire::version;
 
 use crate::follow::follower::Event;
 use folkmoot_chat::testing::{Home, SHARD, group, user};
@@ -12,7 +13,7 @@ use super::net::{Net, Tail};
 
 /// A home with a log, and a follower with a complete copy.
 fn settled() -> Net {
-    let mut home = Home::new();
+    let mut home = Home::at(version::APPLY_12);
     home.open_group(group(1), user(1), &[user(2), user(3), user(4)]);
     for n in 0..12 {
         home.say(group(1), user(1 + n % 4));
@@ -85,7 +86,7 @@ fn a_missing_or_different_last_entry() {
 #[test]
 fn another_history() {
     for longer in [0, 30] {
-        let mut other = Home::new();
+        let mut other = Home::at(version::APPLY_12);
         other.ms += 5;
         other.open_group(group(1), user(1), &[user(2)]);
         for _ in 0..longer {
@@ -190,7 +191,7 @@ fn a_log_that_starts_at_a_floor() {
             }
         }
         net.tails[0].store.write(old).expect("writes");
-        let home = std::mem::replace(&mut net.home, Home::new());
+        let home = std::mem::replace(&mut net.home, Home::at(version::APPLY_12));
         let mut tail = net.tails.remove(0);
         tail.restart();
         let mut net = Net::new(home, vec![tail]);
@@ -209,7 +210,7 @@ fn a_log_that_starts_at_a_floor() {
 #[test]
 fn an_outdated_upstream() {
     let mut net = settled();
-    let mut fresh = Home::new();
+    let mut fresh = Home::at(version::APPLY_12);
     fresh.open_group(group(1), user(1), &[user(2), user(3), user(4)]);
     let before = folkmoot_chat::testing::dump(&*net.tails[0].store);
     let (ahead, held) = (net.home.index, net.tails[0].follower.watermark());
@@ -236,7 +237,7 @@ fn an_outdated_upstream() {
 /// this row.
 #[test]
 fn a_lost_row_is_fetched_alone() {
-    let mut home = Home::new();
+    let mut home = Home::at(version::APPLY_12);
     let members: Vec<_> = (2..200).map(user).collect();
     home.open_group(group(1), user(1), &members);
     home.pushes.clear();

@@ -4,6 +4,7 @@
 use folkmoot_storage::{Batch, Store, Table, keys, value};
 use folkmoot_wire::proto::{CursorBatch, CursorChange, Head, Kind, command};
 use folkmoot_wire::row::RowKey;
+use folkmoot_wire::version;
 
 use crate::follow::follower::Event;
 use folkmoot_chat::testing::{Home, group, rows_of, user};
@@ -12,7 +13,7 @@ use super::net::{Net, Tail};
 
 /// A relay, and an edge behind it, with a group that one member has left.
 fn left() -> Net {
-    let mut home = Home::new();
+    let mut home = Home::at(version::APPLY_12);
     home.open_group(group(1), user(1), &[user(2), user(3)]);
     home.say(group(1), user(3));
     home.pushes.clear();
@@ -83,7 +84,7 @@ fn a_new_copy_has_no_rows_of_deleted_members() {
     let mut net = left();
     collect(&mut net);
     net.home.pushes.clear();
-    let home = std::mem::replace(&mut net.home, Home::new());
+    let home = std::mem::replace(&mut net.home, Home::at(version::APPLY_12));
     let mut net = Net::new(home, vec![Tail::new(true)]);
     net.quiesce();
     net.assert_copies();
@@ -108,7 +109,7 @@ fn a_member_who_joined_again_is_present() {
 /// A member posts between all answers.
 #[test]
 fn rows_are_deleted_from_copies_of_a_busy_group() {
-    let mut home = Home::new();
+    let mut home = Home::at(version::APPLY_12);
     let members: Vec<_> = (2..60).map(user).collect();
     home.open_group(group(1), user(1), &members);
     home.say(group(1), user(3));
@@ -146,7 +147,7 @@ fn rows_are_deleted_from_copies_of_a_busy_group() {
 /// current one.
 #[test]
 fn a_disconnected_follower_deletes_rows_after_a_move() {
-    let mut home = Home::new();
+    let mut home = Home::at(version::APPLY_12);
     home.open_group(group(1), user(1), &[user(2), user(3)]);
     home.say(group(1), user(3));
     let moved = Head {
