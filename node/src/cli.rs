@@ -58,6 +58,7 @@ use clap::parser::ValueSource;
 use clap::{Arg, ArgAction, ArgMatches, Args, Command, FromArgMatches, Subcommand};
 use folkmoot_node_core::node::Removed;
 use folkmoot_ops::AdminClient;
+use folkmoot_ops::api::keys::Adoption;
 use tokio::net::TcpStream;
 use tokio::signal::unix::{SignalKind, signal};
 use tokio::time::timeout;
@@ -227,7 +228,7 @@ fn sections() -> Vec<Section> {
         ("Other systems", vec![
             with_subcommands::<keys::Action>("key"),
             with_subcommands::<hooks::Action>("hook"),
-            with_flags::<adopt::Flags>("adopt"),
+            with_flags::<Adoption>("adopt"),
         ]),
         ("Help in the shell", vec![with_flags::<completions::Flags>("completions"), with_flags::<completions::ManFlags>("man")]),
     ]

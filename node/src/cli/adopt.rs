@@ -1,58 +1,15 @@
 //! `adopt`, and what other commands print about paused and adopted credentials.
 
-use clap::Args;
 use folkmoot_ops::AdminClient;
 use folkmoot_ops::api::keys::{Adoption, CredentialNames};
 
 use super::output::{json_lines, out, printable};
 
-/// Become the creator of keys, hooks and bots, so that paused ones work again
-#[derive(Args)]
-#[group(required = true)]
-#[command(arg_required_else_help = true)]
-#[command(
-    long_about = "Become the creator of keys, hooks and bots. They work only while their \
-    creator could create them, and are paused otherwise. Adopting changes no secret and no URL: \
-    replace what the former creator may still know or control."
-)]
-pub(super) struct Flags {
-    /// A key; can be repeated
-    #[arg(long, value_name = "NAME")]
-    key: Vec<String>,
-    /// A hook; can be repeated
-    #[arg(long, value_name = "NUMBER")]
-    hook: Vec<u32>,
-    /// A bot; can be repeated
-    #[arg(long, value_name = "NAME")]
-    bot: Vec<String>,
-    /// The moderation check
-    #[arg(long)]
-    check: bool,
-    /// The backup; `folkmoot backup ls` shows its place
-    #[arg(long)]
-    backup: bool,
-    /// All incoming webhooks that applications created before apply version 18
-    #[arg(long)]
-    old_webhooks: bool,
-    /// Everything that is paused; `folkmoot doctor` lists it
-    #[arg(long)]
-    all_paused: bool,
-}
-
 /// The help of `--adopt` in the commands that end a person's rights.
 pub(super) const HELP: &str =
     "Adopt everything that would pause, also the backup. The person may still know their secrets";
 
-pub(super) async fn run(api: &AdminClient, flags: Flags) -> anyhow::Result<()> {
-    let request = Adoption {
-        keys: flags.key,
-        hooks: flags.hook,
-        bots: flags.bot,
-        check: flags.check,
-        backup: flags.backup,
-        old_webhooks: flags.old_webhooks,
-        all_paused: flags.all_paused,
-    };
+pub(super) async fn run(api: &AdminClient, request: Adoption) -> anyhow::Result<()> {
     let reply = api
         .submit::<CredentialNames>("/v1/credentials/adopt", &request)
         .await?;

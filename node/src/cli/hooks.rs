@@ -1,7 +1,6 @@
 //! `hook add`, `hook ls`, `hook skip` and `hook rm`.
 
-use clap::builder::BoolishValueParser;
-use clap::{Args, Subcommand};
+use clap::Subcommand;
 
 use super::output::{json_lines, note, out};
 use super::table::{self, Column};
@@ -47,7 +46,7 @@ pub(super) enum Action {
         kafka+tls://, the connection is encrypted. USER:PASSWORD@ logs in; for SCRAM, end the \
         URL with ?mechanism=scram-sha-512 or ?mechanism=scram-sha-256."
     )]
-    Add(AddFlags),
+    Add(NewHook),
     /// Give up a stuck event, so that the later events of its group follow
     #[group(skip)]
     Skip {
@@ -70,28 +69,10 @@ pub(super) enum Action {
     },
 }
 
-#[derive(Args)]
-#[group(skip)]
-pub(super) struct AddFlags {
-    /// Address of the other system
-    #[arg(value_name = None)]
-    url: String,
-    /// Only events of this kind, such as `message` or `joined`; can be repeated [default: all]
-    #[arg(long)]
-    kind: Vec<String>,
-    /// Only events of the group with this id; can be repeated [default: all]
-    #[arg(long)]
-    group: Vec<String>,
-    /// Also the events of direct chats, which only an owner may ask for [default: no]
-    #[arg(long, value_name = "yes|no", conflicts_with = "group")]
-    #[arg(value_parser = BoolishValueParser::new(), hide_possible_values = true)]
-    direct_chats: Option<bool>,
-}
-
 pub(super) async fn run(api: &AdminClient, action: Action) -> anyhow::Result<()> {
     match action {
         Action::Ls => list(api).await,
-        Action::Add(flags) => add(api, flags).await,
+        Action::Add(request) => add(api, request).await,
         Action::Skip { hook, group, seq } => skip(api, &hook, &EventToSkip { group, seq }).await,
         Action::Rm { hook } => {
             let path = format!("/v1/hooks/{hook}/remove");
@@ -133,13 +114,7 @@ async fn skip(api: &AdminClient, hook: &str, event: &EventToSkip) -> anyhow::Res
     }
 }
 
-async fn add(api: &AdminClient, flags: AddFlags) -> anyhow::Result<()> {
-    let request = NewHook {
-        url: flags.url,
-        kinds: flags.kind,
-        groups: flags.group,
-        direct_chats: flags.direct_chats,
-    };
+async fn add(api: &AdminClient, request: NewHook) -> anyhow::Result<()> {
     let reply = api.submit::<AddedHook>("/v1/hooks", &request).await?;
     if api.json {
         return json_lines(&reply.json);

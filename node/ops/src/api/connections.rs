@@ -20,16 +20,27 @@ pub struct RecentRequests {
 }
 
 /// A hook to add.
-#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema, clap::Args)]
+#[group(skip)]
 pub struct NewHook {
+    #[arg(value_name = None, help = "Address of the other system")]
     pub url: String,
     /// Kinds of events. Empty: all.
     #[serde(default)]
+    #[arg(long = "kind", value_name = "KIND")]
+    #[arg(
+        help = "Only events of this kind, such as `message` or `joined`; can be repeated [default: all]"
+    )]
     pub kinds: Vec<String>,
     /// Ids. Empty: all.
     #[serde(default)]
+    #[arg(long = "group", value_name = "GROUP")]
+    #[arg(help = "Only events of the group with this id; can be repeated [default: all]")]
     pub groups: Vec<String>,
     /// Whether a hook without `groups` gets direct chats. By default it does not.
+    #[arg(long, value_name = "yes|no", conflicts_with = "groups")]
+    #[arg(value_parser = clap::builder::BoolishValueParser::new(), hide_possible_values = true)]
+    #[arg(help = "Also the events of direct chats, which only an owner may ask for [default: no]")]
     pub direct_chats: Option<bool>,
 }
 

@@ -122,25 +122,43 @@ impl fmt::Display for CredentialNames {
 }
 
 /// The credentials whose creator the caller becomes.
-#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema, clap::Args)]
 #[serde(deny_unknown_fields)]
+#[group(required = true)]
+#[command(
+    arg_required_else_help = true,
+    about = "Become the creator of keys, hooks and bots, so that paused ones work again",
+    long_about = "Become the creator of keys, hooks and bots. They work only while their \
+    creator could create them, and are paused otherwise. Adopting changes no secret and no URL: \
+    replace what the former creator may still know or control."
+)]
 pub struct Adoption {
     #[serde(default)]
+    #[arg(long = "key", value_name = "NAME", help = "A key; can be repeated")]
     pub keys: Vec<String>,
     #[serde(default)]
+    #[arg(long = "hook", value_name = "NUMBER", help = "A hook; can be repeated")]
     pub hooks: Vec<u32>,
     #[serde(default)]
+    #[arg(long = "bot", value_name = "NAME", help = "A bot; can be repeated")]
     pub bots: Vec<String>,
     /// Also adopts the moderation check.
     #[serde(default)]
+    #[arg(long, help = "The moderation check")]
     pub check: bool,
     /// Also adopts the backup, with its place and its key.
     #[serde(default)]
+    #[arg(long, help = "The backup; `folkmoot backup ls` shows its place")]
     pub backup: bool,
     /// Also adopts all incoming webhooks that applications created before apply version 18.
     #[serde(default)]
+    #[arg(
+        long,
+        help = "All incoming webhooks that applications created before apply version 18"
+    )]
     pub old_webhooks: bool,
     /// Also adopts everything that is paused.
     #[serde(default)]
+    #[arg(long, help = "Everything that is paused; `folkmoot doctor` lists it")]
     pub all_paused: bool,
 }
