@@ -2278,10 +2278,10 @@ data class Message @JvmOverloads constructor(
     /**
      * Answers a message from `incoming`, in its thread if it has one, and waits for the cluster. If the
      * message comes again after a crash, the same answer is not sent again: the result is then `repeated`, and
-     * has the first seq. Several answers are told apart by `key`, or else by their order. The seq is 0 if the
-     * cluster has accepted the answer while the home of the group is unreachable. It is also 0 if no node
-     * takes it for 15 seconds while `incoming` of all groups waits: the message then comes again later, and
-     * the same answer returns its seq.
+     * has the first seq. To send several answers to one message, give each its own `key`, or always send them
+     * in the same order. The seq is 0 if the cluster has accepted the answer while the home of the group is
+     * unreachable. It is also 0 if no node takes it for 15 seconds while `incoming` of all groups waits: the
+     * message then comes again later, and the same answer returns its seq.
      */
     suspend fun answer(
         text: String = "",
