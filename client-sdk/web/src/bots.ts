@@ -1,6 +1,6 @@
 /** What posts into a group without being a member: webhooks, and bots with commands. */
 import { create } from "@bufbuild/protobuf";
-import { CreateWebhookSchema, GetBotsSchema, RevokeWebhookSchema, type GroupBots } from "./gen/folkmoot/v1/bots_pb.ts";
+import { CreateWebhookSchema, RevokeWebhookSchema, type GroupBots } from "./gen/folkmoot/v1/bots_pb.ts";
 import { base32Decode, base32Encode, randomBytes, userIdText } from "./ids.ts";
 import type { Session } from "./session.ts";
 
@@ -72,6 +72,6 @@ export class Bots {
   }
 
   #read(): Promise<GroupBots> {
-    return this.#session().request({ case: "getBots", value: create(GetBotsSchema, { group: this.#group }) }, "groupBots");
+    return this.#session().request({ case: "getBots", value: { group: this.#group } }, "groupBots");
   }
 }

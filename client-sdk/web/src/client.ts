@@ -38,7 +38,7 @@ import { browserPlatform } from "./platform/browser.ts";
 import type { Platform } from "./platform/platform.ts";
 import { Push } from "./push.ts";
 import { Reports } from "./reports.ts";
-import { Session, type PushBody, type Reply, type ReplyCase, type Request, type SocketConstructor } from "./session.ts";
+import { Session, type PushBody, type Reply, type ReplyCase, type RequestShape, type SocketConstructor } from "./session.ts";
 import type { SharedNews } from "./shared_news.ts";
 import { OtherClusterError, StoreOwner } from "./store/owner.ts";
 import type { Store } from "./store/store.ts";
@@ -390,7 +390,7 @@ export class Folkmoot extends ClientRequests {
   }
 
   /** Sends any request of the protocol, once. Rejects with a FolkmootError. */
-  async request<K extends ReplyCase>(request: Request, expect: K): Promise<Reply<K>> {
+  async request<K extends ReplyCase>(request: RequestShape, expect: K): Promise<Reply<K>> {
     // The hits of the store do not wait for a connection.
     if (request.case === "search" && this.store && this.#error) throw this.#stopped() ?? disconnected("not connected now");
     return this.need().request(request, expect);

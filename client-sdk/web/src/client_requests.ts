@@ -4,16 +4,7 @@ import type { ClientEvents, NewGroup } from "./client_types.ts";
 import { Emitter } from "./emitter.ts";
 import { asError, Code } from "./errors.ts";
 import { whenOpen } from "./first_session.ts";
-import {
-  CreateGroupSchema,
-  type Groups,
-  ListGroupsSchema,
-  OpenDirectSchema,
-  PreviewLinkSchema,
-  type Unread,
-} from "./gen/folkmoot/v1/client_pb.ts";
-import { FindGroupSchema } from "./gen/folkmoot/v1/live_pb.ts";
-import { GetBalanceSchema } from "./gen/folkmoot/v1/responses_pb.ts";
+import { CreateGroupSchema, type Groups, OpenDirectSchema, type Unread } from "./gen/folkmoot/v1/client_pb.ts";
 import type { Group } from "./group.ts";
 import { type ListedGroup, readGroups, readUnread, readUnreadCounts, type UnreadCounts } from "./group_lists.ts";
 import { groupIdBytes, groupIdText, newClientMsgId, userIdBytes, userIdText } from "./ids.ts";
@@ -25,7 +16,7 @@ import type { Meeting, Place } from "./meetings.ts";
 import { findMembers, type MemberPage, type MemberQuery } from "./members.ts";
 import type { FileData } from "./platform/platform.ts";
 import type { SearchOptions, SearchPage } from "./search_pages.ts";
-import type { Reply, ReplyCase, Request, Session } from "./session.ts";
+import type { Reply, ReplyCase, RequestShape, Session } from "./session.ts";
 import type { Store } from "./store/store.ts";
 
 /** A part of `Folkmoot`. */
@@ -40,7 +31,7 @@ export abstract class ClientRequests extends Emitter<ClientEvents> {
   abstract get store(): Store | undefined;
   abstract group(id: string): Group;
   abstract media(group: string): Media;
-  abstract request<K extends ReplyCase>(request: Request, expect: K): Promise<Reply<K>>;
+  abstract request<K extends ReplyCase>(request: RequestShape, expect: K): Promise<Reply<K>>;
   /** @internal Throws while the client is disconnected. */
   protected abstract need(): Session;
   /** @internal */
@@ -75,7 +66,7 @@ export abstract class ClientRequests extends Emitter<ClientEvents> {
   /** The id of the group to which your server has given this key. Undefined: there is none that this user may know of. */
   async findGroup(key: string): Promise<string | undefined> {
     try {
-      const found = await this.request({ case: "findGroup", value: create(FindGroupSchema, { key }) }, "foundGroup");
+      const found = await this.request({ case: "findGroup", value: { key } }, "foundGroup");
       return groupIdText(found.group);
     } catch (error) {
       if (asError(error).code !== Code.NotFound) throw error;
@@ -118,9 +109,7 @@ export abstract class ClientRequests extends Emitter<ClientEvents> {
    * may not reach it. Rejects with `forbidden` if the operator has turned previews off.
    */
   async previewLink(url: string): Promise<LinkPreview | undefined> {
-    return previewOf(
-      await this.request({ case: "previewLink", value: create(PreviewLinkSchema, { url }) }, "linkPreview"),
-    );
+    return previewOf(await this.request({ case: "previewLink", value: { url } }, "linkPreview"));
   }
 
   /** Reads all groups of this user, once. `conversations` stays up to date. */
@@ -148,7 +137,7 @@ export abstract class ClientRequests extends Emitter<ClientEvents> {
 
   /** One page of `groups` in the form of the protocol: ids are bytes, and numbers `bigint`. The next page begins at `next` of the answer. */
   listGroups(page: Uint8Array = new Uint8Array(), limit = 100): Promise<Groups> {
-    return this.request({ case: "listGroups", value: create(ListGroupsSchema, { page, limit }) }, "groups");
+    return this.request({ case: "listGroups", value: { page, limit } }, "groups");
   }
 
   /** `unreadCounts` in the form of the protocol: ids are bytes, and numbers `bigint`. */
@@ -158,7 +147,7 @@ export abstract class ClientRequests extends Emitter<ClientEvents> {
 
   /** Reads the money of this user for red packets, in cents. Undefined if your application keeps the accounts. */
   async balance(): Promise<number | undefined> {
-    const { cents } = await this.request({ case: "getBalance", value: create(GetBalanceSchema) }, "balance");
+    const { cents } = await this.request({ case: "getBalance", value: {} }, "balance");
     return cents === undefined ? undefined : Number(cents);
   }
 }

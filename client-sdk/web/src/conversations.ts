@@ -5,7 +5,7 @@ import { HIDDEN_CHANGED, type Conversation, type Known, type LastLine, type Unse
 import { Emitter } from "./emitter.ts";
 import { readEntry } from "./entry.ts";
 import { asError, LocalCode } from "./errors.ts";
-import { GroupsSchema, ListGroupsSchema, type Groups, type GroupSummary } from "./gen/folkmoot/v1/client_pb.ts";
+import { GroupsSchema, type Groups, type GroupSummary } from "./gen/folkmoot/v1/client_pb.ts";
 import { groupIdBytes, groupIdText, hlcMillis, hlcText, isEncrypted, objectIdText, sameBytes, userIdText } from "./ids.ts";
 import { LAST_LINE_MAX, LIST_PAGES, LIST_PAUSE_MS, LIST_RETRY_MS, NAMED_GROUPS } from "./limits.ts";
 import { MarkedCounts } from "./marked_counts.ts";
@@ -385,8 +385,7 @@ export class Conversations extends Emitter<ConversationsEvents> {
 
   #ask(session: Session, page: Uint8Array, groups: Uint8Array[]): Promise<Groups> {
     if (session.welcome.visitor) return Promise.resolve(create(GroupsSchema));
-    const value = create(ListGroupsSchema, { page, groups, lastMessages: true, threads: true });
-    return session.request({ case: "listGroups", value }, "groups");
+    return session.request({ case: "listGroups", value: { page, groups, lastMessages: true, threads: true } }, "groups");
   }
 
   /**

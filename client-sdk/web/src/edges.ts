@@ -1,8 +1,6 @@
 /** Which nodes a client tries, and how it finds the nearest one if the application names only the cluster. */
 import { create } from "@bufbuild/protobuf";
-import {
-  FindEdgesSchema, PingSchema, RoundTripSchema, type EdgeInfo, type Edges, type RoundTrip,
-} from "./gen/folkmoot/v1/client_pb.ts";
+import { RoundTripSchema, type EdgeInfo, type Edges, type RoundTrip } from "./gen/folkmoot/v1/client_pb.ts";
 import { CONNECT_DEADLINE_MS, DEFAULT_PORT, LOOK_SPREAD_MS, STAY_MS } from "./limits.ts";
 import type { Platform } from "./platform/platform.ts";
 import type { Session, SocketConstructor } from "./session.ts";
@@ -154,7 +152,7 @@ export class EdgeFinder {
     const measure = (edge: number, time: () => Promise<number>) => shortest(session, edge, time).then((value) => values.push(value), () => {});
     await measure(node, async () => {
       const start = performance.now();
-      await session.request({ case: "ping", value: create(PingSchema) }, "pong");
+      await session.request({ case: "ping", value: {} }, "pong");
       return performance.now() - start;
     });
     // One after the other: a browser opens one WebSocket to an address at a time. Behind one proxy, a near node
@@ -179,8 +177,7 @@ async function shortest(session: Session, node: number, measure: () => Promise<n
 
 /** Asks for the best nodes. */
 async function find(session: Session, roundTrips: RoundTrip[]): Promise<Edges | undefined> {
-  const value = create(FindEdgesSchema, { roundTrips });
-  return session.request({ case: "findEdges", value }, "edges").catch(() => undefined);
+  return session.request({ case: "findEdges", value: { roundTrips } }, "edges").catch(() => undefined);
 }
 
 /** Opens a connection and closes it again. Returns the milliseconds of one round trip. */

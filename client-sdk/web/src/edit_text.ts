@@ -4,7 +4,6 @@ import { act } from "./act.ts";
 import { inWords } from "./attachments.ts";
 import { readEntry } from "./entry.ts";
 import { asError, Code, encryptionError, FolkmootError } from "./errors.ts";
-import { GetMessagesSchema } from "./gen/folkmoot/v1/client_pb.ts";
 import { ContentSchema, Kind } from "./gen/folkmoot/v1/entry_pb.ts";
 import { isEncrypted, sameBytes } from "./ids.ts";
 import { messagesOf } from "./messages.ts";
@@ -38,8 +37,7 @@ async function editOnce(
   clientMsgId: Uint8Array | undefined,
 ): Promise<number> {
   // A view may lack the latest edit, and its parsed data has lost the digits of large numbers.
-  const value = create(GetMessagesSchema, { group, seqs: [BigInt(seq)] });
-  const found = await session.request({ case: "getMessages", value }, "messages");
+  const found = await session.request({ case: "getMessages", value: { group, seqs: [BigInt(seq)] } }, "messages");
   const [message] = messagesOf(found);
   const latest = found.changes[0] ?? found.entries[0];
   if (!message || !latest || message.recalled || !["message", "action", "notice"].includes(message.kind)) {

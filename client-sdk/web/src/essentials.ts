@@ -66,4 +66,4 @@ export { SqliteStore, type ExpoSqliteDatabase, type OpenSqlite, type SqliteDatab
 export type { Store, StoreLimits } from "./store/store.ts";
 export { nativePlatform, type NativeModules } from "./platform/native.ts";
 export type { Platform, PlatformListener, SmallValues } from "./platform/platform.ts";
-export type { Reply, ReplyCase, Request, Socket, SocketConstructor } from "./session.ts";
+export type { Reply, ReplyCase, Request, RequestShape, Socket, SocketConstructor } from "./session.ts";

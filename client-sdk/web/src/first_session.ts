@@ -1,7 +1,7 @@
 /** Lets the requests of a new client wait for its first session, so that an application need not wait for `ready`. */
 import { disconnected, type FolkmootError } from "./errors.ts";
 import { FIRST_SESSION_MS } from "./limits.ts";
-import type { ReplyCase, Request, Session } from "./session.ts";
+import type { ReplyCase, RequestShape, Session } from "./session.ts";
 
 const awaited = new WeakMap<Session, () => Promise<Session>>();
 
@@ -32,7 +32,7 @@ export class FirstSession {
       return this.#opened;
     };
     const session = {
-      request: async (request: Request, expect: ReplyCase, deadlineMs?: number) =>
+      request: async (request: RequestShape, expect: ReplyCase, deadlineMs?: number) =>
         (await opened()).request(request, expect, deadlineMs),
       get stamp() {
         return fail();

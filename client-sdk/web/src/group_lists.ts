@@ -1,7 +1,7 @@
 /** Reads lists of all groups of the user, page by page. */
 import { create } from "@bufbuild/protobuf";
 import { protocolError } from "./errors.ts";
-import { GetUnreadSchema, ListGroupsSchema, UnreadSchema, type Unread } from "./gen/folkmoot/v1/client_pb.ts";
+import { UnreadSchema, type Unread } from "./gen/folkmoot/v1/client_pb.ts";
 import { groupIdText } from "./ids.ts";
 import { LIST_PAGES } from "./limits.ts";
 import type { Session } from "./session.ts";
@@ -48,7 +48,7 @@ const countsOf = ({ group, unread, mentions, atAll }: Omit<Unread["groups"][numb
 );
 
 export async function readUnread(server: Requester): Promise<Unread> {
-  const pages = await allPages((page) => server.request({ case: "getUnread", value: create(GetUnreadSchema, { page }) }, "unread"));
+  const pages = await allPages((page) => server.request({ case: "getUnread", value: { page } }, "unread"));
   return create(UnreadSchema, { groups: pages.flatMap(({ groups }) => groups), unknown: pages.flatMap(({ unknown }) => unknown) });
 }
 
@@ -58,6 +58,6 @@ export async function readUnreadCounts(server: Requester): Promise<UnreadCounts>
 }
 
 export async function readGroups(server: Requester): Promise<ListedGroup[]> {
-  const pages = await allPages((page) => server.request({ case: "listGroups", value: create(ListGroupsSchema, { page }) }, "groups"));
+  const pages = await allPages((page) => server.request({ case: "listGroups", value: { page } }, "groups"));
   return pages.flatMap(({ groups }) => groups).map((summary) => ({ ...countsOf(summary), name: summary.name }));
 }

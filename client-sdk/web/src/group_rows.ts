@@ -1,6 +1,6 @@
 /** Reads the rows of a group that its log does not contain: its own one, those of its members, and their cursors. */
 import { create } from "@bufbuild/protobuf";
-import { GetCursorsSchema, GetGroupSchema, type GroupInfo, type Member } from "./gen/folkmoot/v1/client_pb.ts";
+import { GetCursorsSchema, type GroupInfo, type Member } from "./gen/folkmoot/v1/client_pb.ts";
 import { Role } from "./gen/folkmoot/v1/entry_pb.ts";
 import { userIdBytes, userIdText } from "./ids.ts";
 import { SMALL_GROUP } from "./limits.ts";
@@ -66,8 +66,7 @@ export class GroupRows {
   }
 
   async info(): Promise<GroupInfo> {
-    const value = create(GetGroupSchema, { group: this.#group });
-    const info = await this.#hooks.session().request({ case: "getGroup", value }, "group");
+    const info = await this.#hooks.session().request({ case: "getGroup", value: { group: this.#group } }, "group");
     this.#take(info);
     return info;
   }

@@ -1,6 +1,6 @@
 /** The settings of a group, which are the same for all members. */
 import { create } from "@bufbuild/protobuf";
-import { GetSettingsSchema, type GroupProfile, type Opening } from "./gen/folkmoot/v1/client_pb.ts";
+import type { GroupProfile, Opening } from "./gen/folkmoot/v1/client_pb.ts";
 import {
   AttachmentSchema, GroupKind, GroupRulesSchema, SettingsChangeSchema, type GroupRules, type GroupValue, type Row, type SettingsChange as WireChange,
 } from "./gen/folkmoot/v1/entry_pb.ts";
@@ -237,8 +237,7 @@ export class LiveSettings {
 
   async read(session: Session): Promise<GroupSettings> {
     this.#pushed = undefined;
-    const value = create(GetSettingsSchema, { group: this.#group });
-    const answer = await session.request({ case: "getSettings", value }, "settings");
+    const answer = await session.request({ case: "getSettings", value: { group: this.#group } }, "settings");
     this.#take(answer.value, this.#pushed ?? answer.profile);
     return this.use();
   }

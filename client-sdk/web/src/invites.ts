@@ -1,8 +1,5 @@
 /** Links and other invitations into groups, and users who ask to join. */
-import { create } from "@bufbuild/protobuf";
-import {
-  AnswerApplicantSchema, ChangeInviteSchema, GetInvitesSchema, JoinBySchema, PreviewGroupSchema, type Invites as WireInvites,
-} from "./gen/folkmoot/v1/invites_pb.ts";
+import type { Invites as WireInvites } from "./gen/folkmoot/v1/invites_pb.ts";
 import type { Invite } from "./gen/folkmoot/v1/entry_pb.ts";
 import { base32Decode, base32Encode, groupIdBytes, groupIdText, objectIdText, randomBytes, userIdBytes, userIdText } from "./ids.ts";
 import { LIST_PAGES } from "./limits.ts";
@@ -96,7 +93,7 @@ export function partsOf(text: string): Parts {
 /** Shows a group before the user joins it. */
 export async function previewGroup(session: Session, link: string, media: (group: string) => Media): Promise<GroupPreview> {
   const { group, secret } = partsOf(link);
-  const answer = await session.request({ case: "previewGroup", value: create(PreviewGroupSchema, { group, secret }) }, "groupPreview");
+  const answer = await session.request({ case: "previewGroup", value: { group, secret } }, "groupPreview");
   const { name, members, approval, member, asked, watchable } = answer;
   const id = groupIdText(group);
   // Without its picture, the group still has a name.
@@ -106,8 +103,7 @@ export async function previewGroup(session: Session, link: string, media: (group
 
 /** Joins a group, or asks its admins. Returns the id of the group, and whether the user has to wait. */
 export async function joinBy(session: Session, link: string, nick: string, reason: string): Promise<{ group: string; asked: boolean }> {
-  const value = create(JoinBySchema, { ...partsOf(link), nick, reason });
-  const { group, asked } = await session.request({ case: "joinBy", value }, "joined");
+  const { group, asked } = await session.request({ case: "joinBy", value: { ...partsOf(link), nick, reason } }, "joined");
   return { group: groupIdText(group), asked };
 }
 
@@ -171,8 +167,7 @@ export class Invites {
    * Lets a user join who has asked for it, or turns the user down. Changes nothing if another admin has answered already.
    */
   async answer(user: string, add: boolean): Promise<void> {
-    const value = create(AnswerApplicantSchema, { group: this.#group, user: userIdBytes(user), add });
-    await this.#session().request({ case: "answerApplicant", value }, "ok");
+    await this.#session().request({ case: "answerApplicant", value: { group: this.#group, user: userIdBytes(user), add } }, "ok");
     this.#changed();
   }
 
@@ -180,13 +175,11 @@ export class Invites {
     secret?: Uint8Array; user?: Uint8Array; uses?: number; validMs?: bigint; approval?: boolean; accounts?: boolean; withdraw?: boolean;
     accountKind?: string; accountUntilMs?: bigint;
   }): Promise<void> {
-    const value = create(ChangeInviteSchema, { ...change, group: this.#group });
-    await this.#session().request({ case: "changeInvite", value }, "invites");
+    await this.#session().request({ case: "changeInvite", value: { ...change, group: this.#group } }, "invites");
   }
 
   #read(page: Uint8Array): Promise<WireInvites> {
-    const value = create(GetInvitesSchema, { group: this.#group, page });
-    return this.#session().request({ case: "getInvites", value }, "invites");
+    return this.#session().request({ case: "getInvites", value: { group: this.#group, page } }, "invites");
   }
 
   #text(secret: Uint8Array): string {

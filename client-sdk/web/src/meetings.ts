@@ -3,7 +3,7 @@ import { create } from "@bufbuild/protobuf";
 import { fullJitter } from "./backoff.ts";
 import { Emitter } from "./emitter.ts";
 import { asError, type FolkmootError } from "./errors.ts";
-import { EnterMeetingSchema, LeaveMeetingSchema, MeetSchema } from "./gen/folkmoot/v1/nearby_pb.ts";
+import { LeaveMeetingSchema } from "./gen/folkmoot/v1/nearby_pb.ts";
 import type { Group } from "./group.ts";
 import { groupIdText, userIdText } from "./ids.ts";
 import { ENTER_MS, MEETING_ASK_MS, MEETING_MS } from "./limits.ts";
@@ -90,8 +90,7 @@ export class Meeting extends Emitter<MeetingEvents> {
   }
 
   async #enter(): Promise<Group> {
-    const value = create(EnterMeetingSchema, this.#where);
-    const { group } = await this.#host.session().request({ case: "enterMeeting", value }, "groupCreated");
+    const { group } = await this.#host.session().request({ case: "enterMeeting", value: this.#where }, "groupCreated");
     this.#stop();
     return this.#host.open(groupIdText(group));
   }
@@ -110,8 +109,7 @@ export class Meeting extends Emitter<MeetingEvents> {
   }
 
   async #ask(): Promise<void> {
-    const value = create(MeetSchema, this.#where);
-    const { people, count } = await this.#host.session().request({ case: "meet", value }, "meeting");
+    const { people, count } = await this.#host.session().request({ case: "meet", value: this.#where }, "meeting");
     this.people = people.map(({ user, name, entered }) => ({ user: userIdText(user), name, entered }));
     this.count = count;
   }

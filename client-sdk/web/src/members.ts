@@ -1,7 +1,6 @@
 /** Queries about the members of a group. Each returns one page, so they work in groups of any size. */
 import { create } from "@bufbuild/protobuf";
-import { GetMembersSchema, GetReadersSchema, GetReceiptsSchema, MemberOrder, type Members, type Readers } from "./gen/folkmoot/v1/client_pb.ts";
-import { GetReactorsSchema } from "./gen/folkmoot/v1/responses_pb.ts";
+import { GetMembersSchema, MemberOrder, type Members, type Readers } from "./gen/folkmoot/v1/client_pb.ts";
 import { userIdBytes, userIdText } from "./ids.ts";
 import { ADMINS_MAX, MEMBERS_MAX } from "./limits.ts";
 import { stateOf, type Member, type Roster } from "./roster.ts";
@@ -106,8 +105,7 @@ export async function readMembers(session: Session, group: Uint8Array, roster: R
   const listed = new Set([userIdText(session.welcome.user)]);
   let page: Uint8Array = new Uint8Array();
   for (let read = 0; read < MEMBERS_MAX; ) {
-    const value = create(GetMembersSchema, { group, page, limit: 500 });
-    const answer = await session.request({ case: "getMembers", value }, "members");
+    const answer = await session.request({ case: "getMembers", value: { group, page, limit: 500 } }, "members");
     for (const { user, value } of answer.members) {
       listed.add(userIdText(user));
       roster.member(userIdText(user), value);
@@ -140,8 +138,7 @@ export async function findMembers(session: Session, group: Uint8Array, wanted: M
 }
 
 export async function readReceipts(session: Pick<Session, "request">, group: Uint8Array, seqs: readonly number[]): Promise<Receipts> {
-  const value = create(GetReceiptsSchema, { group, seqs: seqs.map(BigInt) });
-  const answer = await session.request({ case: "getReceipts", value }, "receipts");
+  const answer = await session.request({ case: "getReceipts", value: { group, seqs: seqs.map(BigInt) } }, "receipts");
   const readers = answer.readers.map((number, at) => [seqs[at] ?? 0, Number(number)] as const);
   return { readers: new Map(readers), members: Number(answer.members) };
 }
@@ -150,15 +147,13 @@ export async function findReaders(
   session: Session, group: Uint8Array, seq: number, wanted: ReaderQuery,
 ): Promise<ReaderPage> {
   const { unread = false, page = new Uint8Array(), limit = 0 } = wanted;
-  const value = create(GetReadersSchema, { group, seq: BigInt(seq), unread, page, limit });
-  return readersPage(await session.request({ case: "getReaders", value }, "readers"));
+  return readersPage(await session.request({ case: "getReaders", value: { group, seq: BigInt(seq), unread, page, limit } }, "readers"));
 }
 
 export async function findReactors(
   session: Session, group: Uint8Array, seq: number, { emoji = "", page = new Uint8Array() }: ReactorQuery,
 ): Promise<ReactorPage> {
-  const value = create(GetReactorsSchema, { group, seq: BigInt(seq), emoji, page });
-  const answer = await session.request({ case: "getReactors", value }, "reactors");
+  const answer = await session.request({ case: "getReactors", value: { group, seq: BigInt(seq), emoji, page } }, "reactors");
   const reactors = answer.reactors.map(({ user, emoji, choices, shareCents, shareAtMs }) => ({
     user: userIdText(user), emoji, choices,
     share: shareCents === 0n ? undefined : { cents: Number(shareCents), time: Number(shareAtMs) },

@@ -1,9 +1,6 @@
 /** Which messages notify a user. The push service has the same rule: both read `test/notify_vectors.json`. */
-import { create } from "@bufbuild/protobuf";
 import type { Folkmoot } from "./client.ts";
 import { readEntry } from "./entry.ts";
-import { GetGroupSchema, GetMessagesSchema } from "./gen/folkmoot/v1/client_pb.ts";
-import { GetInboxSchema } from "./gen/folkmoot/v1/threads_pb.ts";
 import { groupIdBytes } from "./ids.ts";
 import { NOTIFY_ALL_DEFAULT_MAX, NOTIFY_ALL_MAX } from "./limits.ts";
 import type { NotifyAbout } from "./settings.ts";
@@ -37,8 +34,8 @@ export async function readNews(client: Folkmoot, id: string, after: number, last
   const group = groupIdBytes(id);
   const seqs = [after, last].filter((seq) => seq > 0).map(BigInt);
   const [info, { entries }] = await Promise.all([
-    client.request({ case: "getGroup", value: create(GetGroupSchema, { group }) }, "group"),
-    client.request({ case: "getMessages", value: create(GetMessagesSchema, { group, seqs }) }, "messages"),
+    client.request({ case: "getGroup", value: { group } }, "group"),
+    client.request({ case: "getMessages", value: { group, seqs } }, "messages"),
   ]);
   const ends = entries.map((sealed) => readEntry(sealed));
   const [before, newest] = [after, last].map((seq) => ends.find((entry) => entry.seq === seq));
@@ -49,9 +46,9 @@ export async function readNews(client: Folkmoot, id: string, after: number, last
 /** Reads the newest unread reply of each followed thread that has one after the seq `after`, without opening the group. */
 export async function readNewReplies(client: Folkmoot, id: string, after: number): Promise<{ sender: string; thread: number }[]> {
   const group = groupIdBytes(id);
-  const { groups } = await client.request({ case: "getInbox", value: create(GetInboxSchema, { groups: [group] }) }, "inbox");
+  const { groups } = await client.request({ case: "getInbox", value: { groups: [group] } }, "inbox");
   const seqs = (groups[0]?.threads ?? []).flatMap(({ off, unread, last }) => (!off && unread > 0 && last > after ? [last] : []));
   if (seqs.length === 0) return [];
-  const { entries } = await client.request({ case: "getMessages", value: create(GetMessagesSchema, { group, seqs }) }, "messages");
+  const { entries } = await client.request({ case: "getMessages", value: { group, seqs } }, "messages");
   return entries.map((sealed) => readEntry(sealed)).map(({ sender, header }) => ({ sender, thread: Number(header.thread) }));
 }

@@ -1,9 +1,8 @@
 /** Reads the messages that a notification is about, without opening their group. */
-import { create } from "@bufbuild/protobuf";
 import type { Folkmoot } from "./client.ts";
 import { readEntry } from "./entry.ts";
-import { GetMessagesSchema, type Messages } from "./gen/folkmoot/v1/client_pb.ts";
-import { GetInboxSchema, type GroupInbox } from "./gen/folkmoot/v1/threads_pb.ts";
+import type { Messages } from "./gen/folkmoot/v1/client_pb.ts";
+import type { GroupInbox } from "./gen/folkmoot/v1/threads_pb.ts";
 import { groupIdBytes } from "./ids.ts";
 import { messagesOf } from "./messages.ts";
 import type { Message } from "./view.ts";
@@ -12,13 +11,11 @@ import type { Message } from "./view.ts";
 const LATEST_MENTIONS = 20;
 
 async function readGroupInbox(client: Folkmoot, id: string): Promise<GroupInbox | undefined> {
-  const value = create(GetInboxSchema, { groups: [groupIdBytes(id)] });
-  return (await client.request({ case: "getInbox", value }, "inbox")).groups[0];
+  return (await client.request({ case: "getInbox", value: { groups: [groupIdBytes(id)] } }, "inbox")).groups[0];
 }
 
 function readSeqs(client: Folkmoot, id: string, seqs: bigint[]): Promise<Messages> {
-  const value = create(GetMessagesSchema, { group: groupIdBytes(id), seqs });
-  return client.request({ case: "getMessages", value }, "messages");
+  return client.request({ case: "getMessages", value: { group: groupIdBytes(id), seqs } }, "messages");
 }
 
 /** The current version of a message. Undefined if it is recalled or deleted, has expired, or the user cannot see it. */

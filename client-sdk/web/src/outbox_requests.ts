@@ -3,16 +3,14 @@ import { create, toBinary } from "@bufbuild/protobuf";
 import { type Act, act } from "./act.ts";
 import { dataFromWire } from "./app_data.ts";
 import { asError, disconnected } from "./errors.ts";
-import { HistorySchema, MarkReadSchema } from "./gen/folkmoot/v1/client_pb.ts";
+import { HistorySchema } from "./gen/folkmoot/v1/client_pb.ts";
 import { JoinBodySchema, Kind } from "./gen/folkmoot/v1/entry_pb.ts";
-import { ReactToSchema, VoteInSchema } from "./gen/folkmoot/v1/responses_pb.ts";
-import { MarkThreadSchema } from "./gen/folkmoot/v1/threads_pb.ts";
 import { groupIdBytes, hex } from "./ids.ts";
 import { joinBy } from "./invites.ts";
 import type { Answer } from "./outbox.ts";
 import { type Anchor, ASKED, type Waiting } from "./outbox_records.ts";
 import { sendOf } from "./posts.ts";
-import type { Request, Session } from "./session.ts";
+import type { RequestShape, Session } from "./session.ts";
 
 export async function transmit(session: Session, record: Waiting): Promise<Answer> {
   const { clientMsgId } = record;
@@ -22,7 +20,7 @@ export async function transmit(session: Session, record: Waiting): Promise<Answe
     seq: await act(session, group, kind, { ...what, clientMsgId }),
   });
   // The reply to a read mark can name a pause.
-  const ask = (request: Request) => session.request(request, "ok") as Promise<Answer>;
+  const ask = (request: RequestShape) => session.request(request, "ok") as Promise<Answer>;
   switch (record.kind) {
     case "message":
       return session.request(
@@ -44,22 +42,22 @@ export async function transmit(session: Session, record: Waiting): Promise<Answe
     case "reaction":
       return ask({
         case: "reactTo",
-        value: create(ReactToSchema, { group, seq, emoji: record.emoji, remove: !record.on }),
+        value: { group, seq, emoji: record.emoji, remove: !record.on },
       });
     case "vote":
-      return ask({ case: "voteIn", value: create(VoteInSchema, { group, seq, choices: [...record.choices] }) });
+      return ask({ case: "voteIn", value: { group, seq, choices: [...record.choices] } });
     case "mark":
-      return ask({ case: "markRead", value: create(MarkReadSchema, { group, seq }) });
+      return ask({ case: "markRead", value: { group, seq } });
     case "threadMark": {
       const { root, follow } = record;
       return ask({
         case: "markThread",
-        value: create(MarkThreadSchema, {
+        value: {
           group,
           root: BigInt(root),
           read: seq,
           ...(follow !== undefined && { follow }),
-        }),
+        },
       });
     }
     case "join": {

@@ -5,7 +5,7 @@
 import { create } from "@bufbuild/protobuf";
 import { asError, Code, LocalCode } from "./errors.ts";
 import { FirstPage } from "./first_page.ts";
-import { GetOwnSchema, UpdateOwnSchema, type OwnStates } from "./gen/folkmoot/v1/own_pb.ts";
+import { UpdateOwnSchema, type OwnStates } from "./gen/folkmoot/v1/own_pb.ts";
 import { groupIdBytes, hlcText, sameBytes, selfGroupBytes } from "./ids.ts";
 import { DRAFT_PAUSE_MS, LIST_PAGES, LIST_RETRY_MS, OWN_WAIT_MS } from "./limits.ts";
 import { isSelfGroup } from "./moderator_notice.ts";
@@ -197,7 +197,7 @@ export class Own {
     for (let pages = 0; pages < LIST_PAGES; pages++) {
       const first = pages === 0 ? this.#first.take(since) : undefined;
       if (first !== undefined) await this.#open?.({ case: "own", value: first });
-      const answer = first ?? (await session.request({ case: "getOwn", value: create(GetOwnSchema, { since, page }) }, "own"));
+      const answer = first ?? (await session.request({ case: "getOwn", value: { since, page } }, "own"));
       this.take(answer);
       if (answer.since > latest) latest = answer.since;
       page = answer.next;

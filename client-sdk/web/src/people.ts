@@ -1,14 +1,10 @@
 /** The users of the cluster: their names and pictures, and the friends of this user. */
-import { create } from "@bufbuild/protobuf";
 import { dataFromWire, type AppData } from "./app_data.ts";
 import { toWire } from "./attachments.ts";
 import type { Card, Contact, Contacts } from "./contacts.ts";
 import { faceOf, type Face, type Faces } from "./faces.ts";
 import { whenOpen } from "./first_session.ts";
-import {
-  FindUserSchema, GetDetailsSchema, GetPeopleSchema, UpdateDetailsSchema, type Person,
-} from "./gen/folkmoot/v1/client_pb.ts";
-import { SetCardSchema, UpdateContactSchema } from "./gen/folkmoot/v1/contacts_pb.ts";
+import type { Person } from "./gen/folkmoot/v1/client_pb.ts";
 import { groupIdBytes, groupIdText, selfGroupBytes, userIdBytes, userIdText } from "./ids.ts";
 import { NAMED_PEOPLE } from "./limits.ts";
 import type { Media } from "./media.ts";
@@ -116,8 +112,7 @@ export class People {
     const [session, wanted] = [this.#session(), [...new Set(users)].map(userIdBytes)];
     const names = new Map<string, string>();
     for (let at = 0; at < wanted.length; at += NAMED_PEOPLE) {
-      const value = create(GetPeopleSchema, { users: wanted.slice(at, at + NAMED_PEOPLE) });
-      const { people } = await session.request({ case: "getPeople", value }, "people");
+      const { people } = await session.request({ case: "getPeople", value: { users: wanted.slice(at, at + NAMED_PEOPLE) } }, "people");
       for (const { user, name } of people) names.set(userIdText(user), name);
     }
     return names;
@@ -128,8 +123,7 @@ export class People {
     const [session, wanted] = [this.#session(), [...new Set(users)].map(userIdBytes)];
     const all = new Map<string, Details>();
     for (let at = 0; at < wanted.length; at += NAMED_PEOPLE) {
-      const value = create(GetDetailsSchema, { users: wanted.slice(at, at + NAMED_PEOPLE) });
-      const { people } = await session.request({ case: "getDetails", value }, "people");
+      const { people } = await session.request({ case: "getDetails", value: { users: wanted.slice(at, at + NAMED_PEOPLE) } }, "people");
       for (const person of people) all.set(userIdText(person.user), detailsOf(person));
       // Not each change of a face is pushed.
       this.#faces.take(people.filter(({ user }) => this.face(userIdText(user))));
@@ -150,12 +144,12 @@ export class People {
   /** Uploads a picture, which all users then see as that of this user; null removes it. */
   async setPicture(file: FileData | null): Promise<void> {
     const picture = file === null ? {} : toWire(await this.#filesOf((await whenOpen(this.#session())).welcome.user).upload(file).done);
-    await this.#session().request({ case: "updateDetails", value: create(UpdateDetailsSchema, { picture }) }, "ok");
+    await this.#session().request({ case: "updateDetails", value: { picture } }, "ok");
   }
 
   /** Sets the status of this user: a line of at most 140 characters. */
   async setStatus(status: string): Promise<void> {
-    await this.#session().request({ case: "updateDetails", value: create(UpdateDetailsSchema, { status }) }, "ok");
+    await this.#session().request({ case: "updateDetails", value: { status } }, "ok");
   }
 
   /**
@@ -163,14 +157,14 @@ export class People {
    * what this user has read, and this user does not learn it of them.
    */
   async setReceipts(on: boolean): Promise<void> {
-    await this.#session().request({ case: "updateDetails", value: create(UpdateDetailsSchema, { hidesReceipts: !on }) }, "ok");
+    await this.#session().request({ case: "updateDetails", value: { hidesReceipts: !on } }, "ok");
   }
 
   /** Sets the quiet time for all devices, in the time zone of this one. What you leave out is turned off. */
   async setQuietTime({ from = 0, to = 0, until = 0 }: Partial<Omit<QuietTime, "zone">>): Promise<void> {
     const zone = { zone: Intl.DateTimeFormat().resolvedOptions().timeZone, utcOffsetMinutes: 0 - new Date().getTimezoneOffset() };
     const quietTime = { ...(from !== to && { fromMinute: from, toMinute: to, ...zone }), untilMs: BigInt(Math.ceil(until)) };
-    await this.#session().request({ case: "updateDetails", value: create(UpdateDetailsSchema, { quietTime }) }, "ok");
+    await this.#session().request({ case: "updateDetails", value: { quietTime } }, "ok");
   }
 
   #filesOf(user: Uint8Array): Media {
@@ -179,14 +173,13 @@ export class People {
 
   /** Finds a user by the id that your application uses: the `sub` of its tokens. */
   async find(subject: string): Promise<FoundUser | undefined> {
-    const value = create(FindUserSchema, { subject });
-    const { people: [found] } = await this.#session().request({ case: "findUser", value }, "people");
+    const { people: [found] } = await this.#session().request({ case: "findUser", value: { subject } }, "people");
     return found && { user: userIdText(found.user), name: found.name };
   }
 
   /** Sets what other users see of this user. */
   async setCard(card: Card): Promise<void> {
-    await this.#session().request({ case: "setCard", value: create(SetCardSchema, card) }, "ok");
+    await this.#session().request({ case: "setCard", value: card }, "ok");
     this.contacts.refresh(); // it has the card too
   }
 
@@ -227,8 +220,7 @@ export class People {
   }
 
   async #decide(user: string, what: { friend?: boolean; text?: string; remark?: string; blocked?: boolean; decline?: Uint8Array }): Promise<Contact> {
-    const value = create(UpdateContactSchema, { ...what, user: userIdBytes(user) });
-    this.contacts.told(await this.#session().request({ case: "updateContact", value }, "contacts"));
+    this.contacts.told(await this.#session().request({ case: "updateContact", value: { ...what, user: userIdBytes(user) } }, "contacts"));
     return this.contacts.get(user);
   }
 }

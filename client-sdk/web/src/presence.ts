@@ -2,7 +2,7 @@
 import { create } from "@bufbuild/protobuf";
 import { fullJitter } from "./backoff.ts";
 import { LocalCode, asError, disconnected, ignorable } from "./errors.ts";
-import { TypingSchema, WatchPresenceSchema, type Presences, type UserPresence } from "./gen/folkmoot/v1/client_pb.ts";
+import { WatchPresenceSchema, type Presences, type UserPresence } from "./gen/folkmoot/v1/client_pb.ts";
 import { userIdBytes, userIdText } from "./ids.ts";
 import { WATCHED_USERS } from "./limits.ts";
 import type { Session } from "./session.ts";
@@ -110,7 +110,6 @@ export class PresenceWatch {
 
   async #type(stopped: boolean): Promise<void> {
     if (this.#session === undefined) throw disconnected("not connected now");
-    const value = create(TypingSchema, { group: this.#group, stopped });
-    await this.#session.request({ case: "typing", value }, "ok");
+    await this.#session.request({ case: "typing", value: { group: this.#group, stopped } }, "ok");
   }
 }

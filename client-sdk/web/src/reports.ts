@@ -3,7 +3,7 @@ import { create } from "@bufbuild/protobuf";
 import { hexToBytes } from "@noble/hashes/utils.js";
 import { Emitter } from "./emitter.ts";
 import { Code, FolkmootError } from "./errors.ts";
-import { AnswerNoticeSchema, SendReportSchema } from "./gen/folkmoot/v1/reports_pb.ts";
+import { SendReportSchema } from "./gen/folkmoot/v1/reports_pb.ts";
 import { groupIdBytes, userIdBytes } from "./ids.ts";
 import { REPORT_QUOTE_MAX } from "./limits.ts";
 import { type ModeratorNotice, REPORT_REASONS, type ReportReason } from "./moderator_notice.ts";
@@ -104,7 +104,6 @@ export class Reports extends Emitter<ReportsEvents> {
   }
 
   async #answer(id: string, text: string): Promise<void> {
-    const value = create(AnswerNoticeSchema, { id: hexToBytes(id), text });
-    await this.#session().request({ case: "answerNotice", value }, "ok");
+    await this.#session().request({ case: "answerNotice", value: { id: hexToBytes(id), text } }, "ok");
   }
 }

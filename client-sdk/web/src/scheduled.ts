@@ -1,11 +1,10 @@
 /** Messages that the home of a group posts for this user at a later time. */
-import { create, fromBinary, toBinary } from "@bufbuild/protobuf";
+import { fromBinary, toBinary } from "@bufbuild/protobuf";
 import { dataFromWire, type AppData } from "./app_data.ts";
 import { attachmentOf, contentOf, type Attachment } from "./attachments.ts";
 import type { Folkmoot } from "./client.ts";
 import { FolkmootError } from "./errors.ts";
 import { ContentSchema } from "./gen/folkmoot/v1/entry_pb.ts";
-import { EditScheduledSchema, GetScheduledSchema, RescheduleSchema, ScheduleSchema } from "./gen/folkmoot/v1/scheduled_pb.ts";
 import type { Post } from "./group_types.ts";
 import { groupIdBytes, newDevice, userIdBytes, userIdText } from "./ids.ts";
 import { previewOf, type LinkPreview } from "./link_preview.ts";
@@ -56,7 +55,7 @@ export class Scheduled {
    */
   async list({ cached = false }: { cached?: boolean } = {}): Promise<readonly ScheduledMessage[]> {
     if (cached && (await this.#client.openingOf(this.#id)?.hasNothingScheduled())) return [];
-    const { messages } = await this.#client.request({ case: "getScheduled", value: create(GetScheduledSchema, { group: this.#group }) }, "scheduled");
+    const { messages } = await this.#client.request({ case: "getScheduled", value: { group: this.#group } }, "scheduled");
     return messages.map(({ id, atMs, body, thread, replyTo, mentions: users, mentionsAll, alsoInGroup, refused }) => {
       const content = fromBinary(ContentSchema, body);
       const shown = { text: content.fallback ? "" : content.text, mentions: users.map(userIdText), preview: previewOf(content.preview) };
@@ -79,23 +78,23 @@ export class Scheduled {
   async add(post: ScheduledPost, time: number, id: bigint = newDevice()): Promise<bigint> {
     const message = messageOf(id, post, time);
     this.#client.openingOf(this.#id)?.outdate("nothingScheduled");
-    await this.#client.request({ case: "schedule", value: create(ScheduleSchema, { group: this.#group, message }) }, "ok");
+    await this.#client.request({ case: "schedule", value: { group: this.#group, message } }, "ok");
     return id;
   }
 
   /** Gives a message another content and time; its id stays. Rejects like `move`. After an unclear failure, repeat the call. */
   async replace(id: bigint, post: ScheduledPost, time: number): Promise<void> {
     const message = messageOf(id, post, time);
-    await this.#client.request({ case: "editScheduled", value: create(EditScheduledSchema, { group: this.#group, message }) }, "ok");
+    await this.#client.request({ case: "editScheduled", value: { group: this.#group, message } }, "ok");
   }
 
   /** Gives a message another time; a past one means now. Rejects with `target_not_found` if it is already sent. */
   async move(id: bigint, time: number): Promise<void> {
-    await this.#client.request({ case: "reschedule", value: create(RescheduleSchema, { group: this.#group, id, atMs: BigInt(Math.round(time)) }) }, "ok");
+    await this.#client.request({ case: "reschedule", value: { group: this.#group, id, atMs: BigInt(Math.round(time)) } }, "ok");
   }
 
   /** Rejects like `move`. */
   async cancel(id: bigint): Promise<void> {
-    await this.#client.request({ case: "reschedule", value: create(RescheduleSchema, { group: this.#group, id }) }, "ok");
+    await this.#client.request({ case: "reschedule", value: { group: this.#group, id } }, "ok");
   }
 }

@@ -5,7 +5,7 @@ import { SearchSchema, type SearchHit as WireHit, type SearchResults } from "./g
 import { groupIdBytes, groupIdText, hex, isEncrypted, userIdBytes } from "./ids.ts";
 import { messagesOf } from "./messages.ts";
 import { searchForm } from "./search.ts";
-import type { Reply, Request } from "./session.ts";
+import type { Reply, RequestShape } from "./session.ts";
 import type { Store } from "./store/store.ts";
 import type { Message } from "./view.ts";
 
@@ -63,7 +63,7 @@ export interface SearchPage {
 
 interface Searcher {
   readonly store: Store | undefined;
-  request(request: Request, expect: "searchResults"): Promise<Reply<"searchResults">>;
+  request(request: RequestShape, expect: "searchResults"): Promise<Reply<"searchResults">>;
 }
 
 export const HOLDS = { media: 1, file: 2, link: 4, poll: 8 } as const;

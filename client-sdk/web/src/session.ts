@@ -1,8 +1,8 @@
 /** One connection to a server: handshake, requests with deadlines, and heartbeats. */
-import { create, fromBinary, toBinary } from "@bufbuild/protobuf";
+import { create, fromBinary, toBinary, type MessageInitShape } from "@bufbuild/protobuf";
 import { Code, FolkmootError, asError, deadlineError, disconnected, noEncryption, protocolError } from "./errors.ts";
 import {
-  ClientFrameSchema, DeactivateSchema, ServerFrameSchema, type ClientFrame, type EdgeInfo, type Hello, type ServerFrame, type Welcome,
+  ClientFrameSchema, ServerFrameSchema, type ClientFrame, type EdgeInfo, type Hello, type ServerFrame, type Welcome,
 } from "./gen/folkmoot/v1/client_pb.ts";
 import { hlcMillis, isEncrypted } from "./ids.ts";
 import { inflate } from "./inflate.ts";
@@ -29,6 +29,8 @@ export type SocketConstructor = new (url: string) => Socket;
 
 /** One request of the protocol. */
 export type Request = Exclude<ClientFrame["request"], { case: undefined }>;
+/** The same, in which the fields that have their default may be missing. */
+export type RequestShape = Exclude<MessageInitShape<typeof ClientFrameSchema>["request"], undefined | { case: undefined }>;
 type Body = Exclude<ServerFrame["body"], { case: undefined }>;
 /** A message that the server sends without a request. */
 export type PushBody = Body;
@@ -53,7 +55,7 @@ export function closeError(close: number, text: string): FolkmootError {
   return new FolkmootError(known.code, known.name, reason || known.message, known.temporary);
 }
 
-const PING: Request = { case: "ping", value: { $typeName: "folkmoot.v1.Ping" } };
+const PING: RequestShape = { case: "ping", value: {} };
 
 /** Programs that send MarkRead themselves expect `ok`, also in a session with the feature "mark_pauses". */
 const isReply = (name: ReplyCase | undefined, expect: ReplyCase): boolean => name === expect || (name === "marked" && expect === "ok");
@@ -218,7 +220,8 @@ export class Session {
   }
 
   /** Sends a request and waits for its reply. Rejects with a FolkmootError. */
-  request<K extends ReplyCase>(request: Request, expect: K, deadlineMs?: number): Promise<Reply<K>> {
+  request<K extends ReplyCase>(shape: RequestShape, expect: K, deadlineMs?: number): Promise<Reply<K>> {
+    const request = create(ClientFrameSchema, { request: shape }).request as Request;
     const gated = this.#hooks.gate?.request(this, request);
     if (gated !== undefined) return gated.then((body): unknown => replyOf(body, expect)) as Promise<Reply<K>>;
     if (isForEncrypted(request)) return Promise.reject(noEncryption());
@@ -226,7 +229,7 @@ export class Session {
   }
 
   /** Sends a request that has passed the gate of this tab or another one. Resolves with its reply, whatever it is. Rejects with a FolkmootError. */
-  forward(request: Request): Promise<PushBody> {
+  forward(request: RequestShape): Promise<PushBody> {
     return this.#request(request, undefined) as Promise<PushBody>;
   }
 
@@ -240,8 +243,7 @@ export class Session {
     // All at once: a later request could undo the activation of a group that was opened again meanwhile.
     const requests: Promise<unknown>[] = [];
     for (let at = 0; at < groups.length; at += ACTIVE_GROUPS_MAX) {
-      const value = create(DeactivateSchema, { groups: groups.slice(at, at + ACTIVE_GROUPS_MAX) });
-      requests.push(this.request({ case: "deactivate", value }, "ok"));
+      requests.push(this.request({ case: "deactivate", value: { groups: groups.slice(at, at + ACTIVE_GROUPS_MAX) } }, "ok"));
     }
     // They fail only if the session ends, and the next session does not activate these groups.
     await Promise.all(requests).catch(() => {});
@@ -255,14 +257,14 @@ export class Session {
   }
 
   #reportAway(): void {
-    this.request({ case: "setAway", value: { $typeName: "folkmoot.v1.SetAway", away: this.#isAway } }, "ok").catch((error) => {
+    this.request({ case: "setAway", value: { away: this.#isAway } }, "ok").catch((error) => {
       if (!this.alive || !asError(error).temporary) return;
       clearTimeout(this.#awayRetry);
       this.#awayRetry = setTimeout(() => this.#reportAway(), AWAY_RETRY_MS);
     });
   }
 
-  #request(request: Request, expect: ReplyCase | undefined, deadlineMs = REQUEST_DEADLINE_MS): Promise<unknown> {
+  #request(request: RequestShape, expect: ReplyCase | undefined, deadlineMs = REQUEST_DEADLINE_MS): Promise<unknown> {
     if (this.#successor !== undefined && request !== PING) return this.#successor.#request(request, expect, deadlineMs);
     return new Promise((resolve, reject) => {
       if (this.#dead !== undefined) return reject(this.#dead);
@@ -323,7 +325,7 @@ export class Session {
   /** Tells the server that the client disconnects, and ends the connection. */
   goodbye(): void {
     if (this.#dead === undefined) {
-      const request: Request = { case: "goodbye", value: { $typeName: "folkmoot.v1.Goodbye" } };
+      const request: RequestShape = { case: "goodbye", value: {} };
       this.#send(toBinary(ClientFrameSchema, create(ClientFrameSchema, { id: this.#nextId++, request })));
     }
     this.end(disconnected("goodbye"));
@@ -380,8 +382,8 @@ export class Session {
   }
 
   #ping(deadlineMs: number): void {
-    this.request(PING, "pong", deadlineMs).then(
-      (pong) => this.#takeStamp(pong.stamp),
+    this.#request(PING, "pong", deadlineMs).then(
+      (pong) => this.#takeStamp((pong as Reply<"pong">).stamp),
       (error) => this.end(disconnected(asError(error).message)),
     );
   }

@@ -1,6 +1,4 @@
 /** The user's own settings of one group. They are the same on all devices of the user. */
-import { create } from "@bufbuild/protobuf";
-import { UpdateSelfSchema } from "./gen/folkmoot/v1/client_pb.ts";
 import type { MemberSelf, Row } from "./gen/folkmoot/v1/entry_pb.ts";
 import { userIdText } from "./ids.ts";
 import type { Session } from "./session.ts";
@@ -77,7 +75,7 @@ export class Settings {
       pinned: wanted.pinned ?? this.#own?.pinned ?? false,
       hidden: wanted.hidden ?? this.#own?.hidden ?? false,
     };
-    await session.request({ case: "updateSelf", value: create(UpdateSelfSchema, { group: this.#group, self: { ...own, notify: LEVELS.indexOf(own.notify) } }) }, "ok");
+    await session.request({ case: "updateSelf", value: { group: this.#group, self: { ...own, notify: LEVELS.indexOf(own.notify) } } }, "ok");
     this.#know(own);
   }
 

@@ -3,7 +3,7 @@ import { create } from "@bufbuild/protobuf";
 import { attachmentOf, toWire, type Attachment } from "./attachments.ts";
 import type { Folkmoot } from "./client.ts";
 import { AttachmentSchema } from "./gen/folkmoot/v1/entry_pb.ts";
-import { AddStickerSchema, GetStickersSchema, RemoveStickerSchema } from "./gen/folkmoot/v1/stickers_pb.ts";
+import { AddStickerSchema } from "./gen/folkmoot/v1/stickers_pb.ts";
 import type { Group } from "./group.ts";
 import type { Post } from "./group_types.ts";
 import { groupIdBytes, userIdText } from "./ids.ts";
@@ -38,7 +38,7 @@ export class Stickers {
   }
 
   async list(): Promise<readonly Sticker[]> {
-    const { stickers } = await this.#client.request({ case: "getStickers", value: create(GetStickersSchema, { group: this.#group }) }, "stickers");
+    const { stickers } = await this.#client.request({ case: "getStickers", value: { group: this.#group } }, "stickers");
     return stickers.map(({ name, emoji, by, object, type, size, width, height }) => (
       { name, isEmoji: emoji, by: userIdText(by), file: attachmentOf(create(AttachmentSchema, { name, object, type, size, width, height })) }
     ));
@@ -56,6 +56,6 @@ export class Stickers {
 
   /** Members remove their own ones, and admins all. Messages with the sticker keep it. */
   async remove(name: string): Promise<void> {
-    await this.#client.request({ case: "removeSticker", value: create(RemoveStickerSchema, { group: this.#group, name }) }, "ok");
+    await this.#client.request({ case: "removeSticker", value: { group: this.#group, name } }, "ok");
   }
 }

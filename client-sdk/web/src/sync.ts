@@ -5,7 +5,7 @@ import { readEntry, type Entry } from "./entry.ts";
 import { Code, FolkmootError, LocalCode, asError, protocolError } from "./errors.ts";
 import type { ExpiringGroup } from "./expiry.ts";
 import {
-  ActivateSchema, HistorySchema, ResumeSchema, type Activated, type Deliver, type GetOpening, type LogSlice, type Resume,
+  HistorySchema, ResumeSchema, type Activated, type Deliver, type GetOpening, type LogSlice, type Resume,
 } from "./gen/folkmoot/v1/client_pb.ts";
 import type { Floor, Head, SealedEntry } from "./gen/folkmoot/v1/entry_pb.ts";
 import type { OpenOptions } from "./group_types.ts";
@@ -133,7 +133,7 @@ export class Sync {
     for (let attempt = 0; this.#session === session; attempt++) {
       try {
         activated ??= await session.request(
-          { case: "activate", value: create(ActivateSchema, { groups: [this.resume(withOpening)] }) }, "activated",
+          { case: "activate", value: { groups: [this.resume(withOpening)] } }, "activated",
         );
         if (activated.error !== undefined) throw FolkmootError.fromWire(activated.error);
         break;

@@ -1,8 +1,6 @@
 /** Finds out how calls pass the network of this device. */
-import { create } from "@bufbuild/protobuf";
 import type { Folkmoot } from "../client.ts";
 import { CallActionKind } from "../gen/folkmoot/v1/call_channel_pb.ts";
-import { JoinCallSchema } from "../gen/folkmoot/v1/calls_pb.ts";
 import { Link } from "./link.ts";
 import type { CallOptions } from "./types.ts";
 
@@ -20,8 +18,7 @@ async function isOpen(client: Folkmoot, options: CallOptions, only: "udp" | "rel
     link.close();
   };
   const link: Link = new Link({ ...options, pictures: 0 }, { opened, heard: () => {} });
-  const join = (offer: string) =>
-    client.request({ case: "joinCall", value: create(JoinCallSchema, { offer }) }, "callSeat");
+  const join = (offer: string) => client.request({ case: "joinCall", value: { offer } }, "callSeat");
   try {
     await link.connect(join, WITHIN_MS, only);
     await link.closed;

@@ -3,7 +3,7 @@ import { create } from "@bufbuild/protobuf";
 import { fullJitter } from "../backoff.ts";
 import type { Folkmoot } from "../client.ts";
 import { asError, Code, closedError, FolkmootError, LocalCode } from "../errors.ts";
-import { AnswerRingSchema, StartCallSchema } from "../gen/folkmoot/v1/calls_pb.ts";
+import { AnswerRingSchema } from "../gen/folkmoot/v1/calls_pb.ts";
 import { groupIdBytes, isEncrypted, newClientMsgId, userIdBytes } from "../ids.ts";
 import { readCall } from "./read.ts";
 import { checkSealing } from "./sealer.ts";
@@ -53,7 +53,7 @@ async function serverStamp(client: Folkmoot, random?: () => number): Promise<big
 export async function ringInto(client: Folkmoot, group: string, seq: number, users: readonly string[]): Promise<void> {
   const clientMsgId = newClientMsgId(await serverStamp(client));
   const wanted = { group: groupIdBytes(group), running: BigInt(seq), ring: users.map(userIdBytes), clientMsgId };
-  await insist(() => client.request({ case: "startCall", value: create(StartCallSchema, wanted) }, "sent"));
+  await insist(() => client.request({ case: "startCall", value: wanted }, "sent"));
 }
 
 export interface NewCall {
@@ -82,8 +82,7 @@ export async function startCall(
   return insist(async () => {
     checkWanted();
     try {
-      const value = create(StartCallSchema, { ...wanted, clientMsgId });
-      return Number((await client.request({ case: "startCall", value }, "sent")).seq);
+      return Number((await client.request({ case: "startCall", value: { ...wanted, clientMsgId } }, "sent")).seq);
     } catch (error) {
       if (asError(error).code !== Code.AlreadyExists) throw error;
     }

@@ -2,7 +2,7 @@
 import { create } from "@bufbuild/protobuf";
 import type { About, Listed, Rows, Status, Write } from "../../wasm/keys.ts";
 import { asError, Code, encryptionError, FolkmootError, LocalCode } from "../errors.ts";
-import { GetDevicesSchema, GetOwnKeysSchema, type OwnKeys, SetDevicesSchema } from "../gen/folkmoot/v1/keys_pb.ts";
+import { GetDevicesSchema, type OwnKeys, SetDevicesSchema } from "../gen/folkmoot/v1/keys_pb.ts";
 import { hlcMillis, sameBytes, userIdBytes, userIdText } from "../ids.ts";
 import type { Session } from "../session.ts";
 import { ifRefused } from "./core.ts";
@@ -211,7 +211,7 @@ export class Device {
     return this.#withRows(async () => {
       const current = await this.#readRows().catch((error) => {
         if (!replacesAll || asError(error).name !== "unknown_format") throw error;
-        return ask(this.#context, { case: "getOwnKeys", value: create(GetOwnKeysSchema) }, "ownKeys");
+        return ask(this.#context, { case: "getOwnKeys", value: {} }, "ownKeys");
       });
       const made = await this.change(async (own) => ({
         own,
@@ -297,7 +297,7 @@ export class Device {
     return this.#watched(async () => {
       await this.#checkOwner();
       let answer = this.#isWelcomeCurrent ? fromWelcome : undefined;
-      answer ??= await ask(this.#context, { case: "getOwnKeys", value: create(GetOwnKeysSchema) }, "ownKeys");
+      answer ??= await ask(this.#context, { case: "getOwnKeys", value: {} }, "ownKeys");
       const repair = await this.#take(answer);
       if (repair !== undefined) {
         answer = await this.#send(repair, answer);

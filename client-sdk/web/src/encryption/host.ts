@@ -2,7 +2,7 @@
 import type { ConnectOptions } from "../client_types.ts";
 import { disconnected, type FolkmootError } from "../errors.ts";
 import type { Platform } from "../platform/platform.ts";
-import { type Reply, type ReplyCase, type Request, replyOf, type Session } from "../session.ts";
+import { type Reply, type ReplyCase, type RequestShape, replyOf, type Session } from "../session.ts";
 import type { Core } from "./core.ts";
 import type { Timers } from "./timers.ts";
 import type { Vault } from "./vault.ts";
@@ -37,7 +37,7 @@ export function needSession({ host }: Context): Session {
 }
 
 /** Sends a request as it is. */
-export async function ask<K extends ReplyCase>(context: Context, request: Request, expect: K): Promise<Reply<K>> {
+export async function ask<K extends ReplyCase>(context: Context, request: RequestShape, expect: K): Promise<Reply<K>> {
   return replyOf(await needSession(context).forward(request), expect);
 }
 

@@ -1,9 +1,9 @@
 /** Opens entries. For each one that stays closed it says why, and tries again while that can help. */
-import { create, fromBinary } from "@bufbuild/protobuf";
+import { fromBinary } from "@bufbuild/protobuf";
 import type { Sealed } from "../../wasm/keys.ts";
 import { asError, encryptionError } from "../errors.ts";
 import { Cipher, type EntryHeader, Kind, type SealedEntry } from "../gen/folkmoot/v1/entry_pb.ts";
-import { EncryptedBodySchema, ReportUnreadableSchema, UnreadableReason } from "../gen/folkmoot/v1/keys_pb.ts";
+import { EncryptedBodySchema, UnreadableReason } from "../gen/folkmoot/v1/keys_pb.ts";
 import { groupIdBytes, hex, isDirect, PLACED_LEN, sameBytes } from "../ids.ts";
 import { HOLDS_POLL } from "../limits.ts";
 import { openings, type Signer, type Unreadable, unreadable } from "../opened.ts";
@@ -321,8 +321,7 @@ export class Opener {
       if (fresh.length === 0) continue;
       for (const { header } of fresh) remember(this.#counted, `${group} ${header.seq}`, true, MESSAGES_IN_MEMORY);
       this.#context.log(`${fresh.length} unreadable from entry ${fresh[0]?.header.seq} on: ${name}`, group);
-      const value = create(ReportUnreadableSchema, { reason, count: fresh.length });
-      ask(this.#context, { case: "reportUnreadable", value }, "ok").catch(() => {});
+      ask(this.#context, { case: "reportUnreadable", value: { reason, count: fresh.length } }, "ok").catch(() => {});
     }
   }
 }

@@ -2,9 +2,7 @@
  * Checks the conversations that are not open. Each needs a rekey after a change of the user's devices. And if its log has
  * changed, a restored backup or a member with an old list may have brought an ended device back.
  */
-import { create } from "@bufbuild/protobuf";
 import { asError, Code, encryptionError } from "../errors.ts";
-import { ListGroupsSchema } from "../gen/folkmoot/v1/client_pb.ts";
 import { allPages } from "../group_lists.ts";
 import { groupIdText, hex, isEncrypted } from "../ids.ts";
 import { isSelfGroup } from "../moderator_notice.ts";
@@ -111,9 +109,7 @@ export class Sweep {
 
   /** The chain of each head; empty if its home does not answer. */
   async #latestFirst(): Promise<Map<string, string>> {
-    const pages = await allPages((page) =>
-      ask(this.#context, { case: "listGroups", value: create(ListGroupsSchema, { page }) }, "groups"),
-    );
+    const pages = await allPages((page) => ask(this.#context, { case: "listGroups", value: { page } }, "groups"));
     const groups = pages
       .flatMap(({ groups }) => groups)
       .filter(({ group }) => isEncrypted(group))

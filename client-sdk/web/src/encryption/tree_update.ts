@@ -3,11 +3,9 @@ import { create, fromBinary } from "@bufbuild/protobuf";
 import { blake3 } from "@noble/hashes/blake3.js";
 import type { Change, GroupKey, Listed, Next, Rekey, View } from "../../wasm/keys.ts";
 import { asError, Code, encryptionError, protocolError } from "../errors.ts";
-import { GetMembersSchema } from "../gen/folkmoot/v1/client_pb.ts";
 import { Kind, MemberStatus } from "../gen/folkmoot/v1/entry_pb.ts";
 import {
   GetGroupKeysSchema,
-  GiveUpLeavesSchema,
   GroupKeysValueSchema,
   type KeyTreeValue,
   RekeyBodySchema,
@@ -203,8 +201,7 @@ export class TreeUpdate {
 
   async #readMembers(): Promise<void> {
     const pages = await allPages((page) => {
-      const value = create(GetMembersSchema, { group: this.#id, page, limit: 500 });
-      return ask(this.#context, { case: "getMembers", value }, "members");
+      return ask(this.#context, { case: "getMembers", value: { group: this.#id, page, limit: 500 } }, "members");
     });
     const listed = pages
       .flatMap(({ members }) => members)
@@ -304,8 +301,7 @@ export class TreeUpdate {
 
   /** They are from keys that the user has lost. While they stay, nobody sees that the user waits. */
   async #giveUpLeaves(): Promise<void> {
-    const value = create(GiveUpLeavesSchema, { group: this.#id, number: this.#home.number });
-    await ask(this.#context, { case: "giveUpLeaves", value }, "ok");
+    await ask(this.#context, { case: "giveUpLeaves", value: { group: this.#id, number: this.#home.number } }, "ok");
   }
 
   /** Returns false if another change was first. Either way, it reads the home again. */

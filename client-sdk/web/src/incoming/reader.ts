@@ -4,7 +4,7 @@
  */
 import { create } from "@bufbuild/protobuf";
 import { asError, Code, canSucceedLater, encryptionError, FolkmootError, protocolError } from "../errors.ts";
-import { GetGroupSchema, type GroupSummary, HistorySchema, ListGroupsSchema } from "../gen/folkmoot/v1/client_pb.ts";
+import { GetGroupSchema, type GroupSummary, HistorySchema } from "../gen/folkmoot/v1/client_pb.ts";
 import { allPages } from "../group_lists.ts";
 import { groupIdBytes, groupIdText, hex, selfGroupBytes, userIdText } from "../ids.ts";
 import {
@@ -238,8 +238,7 @@ export class Reader implements NewsListener {
   }
 
   #listPage(wanted: { page: Uint8Array } | { groups: Uint8Array[] }) {
-    const value = create(ListGroupsSchema, wanted);
-    return this.#repeat(() => this.session.request({ case: "listGroups", value }, "groups"));
+    return this.#repeat(() => this.session.request({ case: "listGroups", value: wanted }, "groups"));
   }
 
   async #repeat<T>(request: () => Promise<T>): Promise<T> {

@@ -1,7 +1,7 @@
 /** Sends signals, and stops streamed messages. A client loads this module at its first use. */
 import { create } from "@bufbuild/protobuf";
 import { asError, Code, FolkmootError } from "../errors.ts";
-import { type SendSignal, SendSignalSchema, StopStreamSchema } from "../gen/folkmoot/v1/live_pb.ts";
+import { type SendSignal, SendSignalSchema } from "../gen/folkmoot/v1/live_pb.ts";
 import { isEncrypted } from "../ids.ts";
 import {
   SIGNAL_COUNT_MAX,
@@ -43,7 +43,7 @@ export async function sendValue(
 }
 
 export async function stopStream(session: Session, group: Uint8Array, seq: number): Promise<void> {
-  await session.request({ case: "stopStream", value: create(StopStreamSchema, { group, seq: BigInt(seq) }) }, "ok");
+  await session.request({ case: "stopStream", value: { group, seq: BigInt(seq) } }, "ok");
 }
 
 /** Adds up the counts of one group. The first one leaves at once; then the names take turns. */

@@ -1,8 +1,7 @@
 /** The notes of all groups of a client: their lists, the open ones, and what the device keeps of them. */
-import { create } from "@bufbuild/protobuf";
 import type { Folkmoot } from "../client.ts";
 import { Emitter } from "../emitter.ts";
-import { DeleteNoteSchema, GetNotesSchema, type Notes } from "../gen/folkmoot/v1/notes_pb.ts";
+import type { Notes } from "../gen/folkmoot/v1/notes_pb.ts";
 import { groupIdBytes, groupIdText } from "../ids.ts";
 import { livingTabs } from "../platform/browser.ts";
 import type { Automerge } from "./automerge.ts";
@@ -59,7 +58,7 @@ export class Notebook extends Emitter<NotebookEvents> {
     if (!this.#lists.has(group)) this.#lists.set(group, new Map(JSON.parse(kept) as [string, Listed][]));
     this.emit("list", group);
     const before = new Map(this.#lists.get(group));
-    const answer = await this.#client.request({ case: "getNotes", value: create(GetNotesSchema, { group: groupIdBytes(group) }) }, "notes");
+    const answer = await this.#client.request({ case: "getNotes", value: { group: groupIdBytes(group) } }, "notes");
     // The answer replaces everything but the pushes that have come meanwhile.
     this.#lists.set(group, new Map([...(this.#lists.get(group) ?? [])].filter(([id, listed]) => before.get(id) !== listed)));
     this.#take(answer);
@@ -86,7 +85,7 @@ export class Notebook extends Emitter<NotebookEvents> {
 
   /** Deletes a note for all members. Only its creator and admins can do this. */
   async delete(group: string, id: string): Promise<void> {
-    await this.#client.request({ case: "deleteNote", value: create(DeleteNoteSchema, { group: groupIdBytes(group), id: idNumber(id) }) }, "ok");
+    await this.#client.request({ case: "deleteNote", value: { group: groupIdBytes(group), id: idNumber(id) } }, "ok");
     await Promise.all([...this.#notes].filter((note) => note.group === group && note.id === id).map((note) => note.discard()));
     const listed = this.#lists.get(group);
     listed?.set(id, { change: (listed.get(id)?.change ?? 0) + 1, summary: undefined });
