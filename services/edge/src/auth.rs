@@ -27,7 +27,7 @@ use folkmoot_wire::{Code, Fault, limits, text};
 use serde_json::{Value, json};
 
 pub(crate) use creators::{check_creator, creator_of};
-pub use issue::{Grant, SigningKey, issue, issue_for_visitor, issue_with_creator};
+pub use issue::{Grant, SigningKey, issue, issue_with_creator};
 use key_source::ChangingKeys;
 pub use key_source::KeySource;
 pub use public_keys::public_keys;
@@ -53,6 +53,59 @@ pub struct Key {
     pub kid: Option<String>,
     /// The key itself.
     pub verifier: Verifier,
+}
+
+/// A token whose signature nobody has checked yet.
+pub struct Jwt<'a> {
+    algorithm: String,
+    kid: Option<String>,
+    signed: &'a str,
+    claims: &'a str,
+    signature: Vec<u8>,
+}
+
+impl<'a> Jwt<'a> {
+    /// Reads the header and the signature.
+    ///
+    /// # Errors
+    /// `token_malformed`; `token_signature` if the header has critical fields.
+    pub fn parse(token: &'a str) -> Result<Self, Fault> {
+        let parts: Vec<&str> = token.split('.').collect();
+        let [header, claims, signature] = parts[..] else {
+            return malformed("a token needs three parts");
+        };
+        let signed = &token[..header.len() + 1 + claims.len()];
+        let (signature, header) = (decode(signature, "signature")?, object(header, "header")?);
+        if header.get("crit").is_some() {
+            let detail = "crit: critical header fields are not supported";
+            return Err(Fault::new(Code::TokenSignature, detail));
+        }
+        let Some(algorithm) = header["alg"].as_str() else {
+            return malformed("alg: missing in the header");
+        };
+        Ok(Self {
+            algorithm: algorithm.to_owned(),
+            kid: header["kid"].as_str().map(str::to_owned),
+            signed,
+            claims,
+            signature,
+        })
+    }
+
+    /// Each key determines its algorithm, so a token cannot choose a weaker one.
+    #[must_use]
+    pub fn is_signed_by(&self, Key { verifier, .. }: &Key) -> bool {
+        verifier.accepts(&self.algorithm)
+            && verifier.verify(&self.algorithm, self.signed.as_bytes(), &self.signature)
+    }
+
+    /// The claims, which count only once [`Jwt::is_signed_by`] has accepted a key.
+    ///
+    /// # Errors
+    /// `token_malformed` if they are no JSON object.
+    pub fn claims(&self) -> Result<Value, Fault> {
+        object(self.claims, "claims")
+    }
 }
 
 /// Checks the tokens of clients.
@@ -150,34 +203,17 @@ impl Auth {
         if token.len() > TOKEN_MAX {
             return malformed(format!("longer than {TOKEN_MAX} bytes"));
         }
-        let mut parts = token.split('.');
-        let (Some(header), Some(claims), Some(signature), None) =
-            (parts.next(), parts.next(), parts.next(), parts.next())
-        else {
-            return malformed("a token needs three parts");
-        };
-        let signed = &token.as_bytes()[..header.len() + 1 + claims.len()];
-        let signature = decode(signature, "signature")?;
-        self.check_signature(&object(header, "header")?, signed, &signature)?;
-        self.check_claims(&object(claims, "claims")?, now_ms)
+        let token = Jwt::parse(token)?;
+        self.check_signature(&token)?;
+        self.check_claims(&token.claims()?, now_ms)
     }
 
-    fn check_signature(
-        &self,
-        header: &Value,
-        signed: &[u8],
-        signature: &[u8],
-    ) -> Result<(), Fault> {
+    fn check_signature(&self, token: &Jwt<'_>) -> Result<(), Fault> {
         let refuse = |detail: String| Err(Fault::new(Code::TokenSignature, detail));
-        if header.get("crit").is_some() {
-            return refuse("crit: critical header fields are not supported".into());
-        }
-        let Some(algorithm) = header.get("alg").and_then(Value::as_str) else {
-            return malformed("alg: missing in the header");
-        };
+        let algorithm = token.algorithm.as_str();
         // The id only says which key to try first: an issuer may give its key another id than
         // the configuration of this node.
-        let kid = header.get("kid").and_then(Value::as_str);
+        let kid = token.kid.as_deref();
         let changing = self.changing.current();
         let keys = self.keys.iter().chain(changing.iter());
         let (named, others): (Vec<&Key>, Vec<&Key>) = keys
@@ -189,8 +225,11 @@ impl Auth {
                 shown(&json!(algorithm))
             ));
         }
-        let fits = |key: &&Key| key.verifier.verify(algorithm, signed, signature);
-        if named.iter().chain(&others).any(fits) {
+        if named
+            .iter()
+            .chain(&others)
+            .any(|key| token.is_signed_by(key))
+        {
             return Ok(());
         }
         refuse(match kid {

@@ -73,8 +73,7 @@ use tokio::time::Instant;
 use tokio_util::task::TaskTracker;
 
 pub use auth::{
-    Auth, Grant, Identity, Key, KeySource, SigningKey, issue, issue_for_visitor,
-    issue_with_creator, public_keys,
+    Auth, Grant, Identity, Jwt, Key, KeySource, SigningKey, issue, issue_with_creator, public_keys,
 };
 use calls::Calls;
 pub use options::{DailyLimits, EdgeOptions, UserLimits, WindowOptions};

@@ -5,7 +5,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use folkmoot_edge::{Grant, SigningKey, issue_for_visitor};
+use folkmoot_edge::{Grant, SigningKey, issue_with_creator};
 use folkmoot_wire::proto::client_frame::Request;
 use folkmoot_wire::proto::{ChangeSettings, CreateGroup, JoinBody, Kind, SettingsChange};
 use folkmoot_wire::{Fault, GroupId, UserId};
@@ -221,5 +221,5 @@ fn visitor_token(groups: [GroupId; 2]) -> Result<String, Fault> {
         nick: None,
     };
     let (key, groups) = (SECRET.to_vec(), groups.map(|group| group.to_string()));
-    issue_for_visitor(&SigningKey::Hs256(key), KEY_ID, &grant, &groups)
+    issue_with_creator(&SigningKey::Hs256(key), KEY_ID, &grant, Some(&groups), None)
 }

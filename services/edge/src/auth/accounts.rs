@@ -1,12 +1,10 @@
 //! The tokens of accounts. Nodes sign them with keys of their own, whose public halves are in the
 //! meta shard. A token names the user and the session, so an edge needs no directory to check it.
 
-use base64::Engine;
-use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use folkmoot_actions::access::SessionClaim;
 use folkmoot_replication::placement::Placement;
 use folkmoot_wire::{Code, Fault, NodeId, UserId};
-use serde_json::{Value, json};
+use serde_json::json;
 
 use super::{Auth, Identity, SigningKey, TOKEN_MAX, Verifier, malformed, object};
 
@@ -47,10 +45,7 @@ pub fn issue_for_account(key: &SigningKey, grant: &AccountGrant<'_>) -> Result<S
         "sid": format!("{:016x}", grant.session.id),
         "seen": grant.session.seen,
     });
-    let part = |value: &Value| URL_SAFE_NO_PAD.encode(value.to_string());
-    let input = format!("{}.{}", part(&header), part(&claims));
-    let signature = URL_SAFE_NO_PAD.encode(key.sign(input.as_bytes())?);
-    Ok(format!("{input}.{signature}"))
+    key.token(&header, &claims)
 }
 
 /// The public key with which a node signs. A node that has left the cluster has none.

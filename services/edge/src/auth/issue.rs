@@ -40,7 +40,15 @@ impl SigningKey {
         })
     }
 
-    pub(super) fn sign(&self, input: &[u8]) -> Result<Vec<u8>, Fault> {
+    /// Creates a token.
+    pub(super) fn token(&self, header: &Value, claims: &Value) -> Result<String, Fault> {
+        let part = |value: &Value| URL_SAFE_NO_PAD.encode(value.to_string());
+        let input = format!("{}.{}", part(header), part(claims));
+        let signature = URL_SAFE_NO_PAD.encode(self.sign(input.as_bytes())?);
+        Ok(format!("{input}.{signature}"))
+    }
+
+    fn sign(&self, input: &[u8]) -> Result<Vec<u8>, Fault> {
         Ok(match self {
             Self::Hs256(secret) => {
                 let key = hmac::Key::new(hmac::HMAC_SHA256, secret);
@@ -86,25 +94,12 @@ pub fn issue(key: &SigningKey, kid: &str, grant: &Grant<'_>) -> Result<String, F
     issue_with_creator(key, kid, grant, None, None)
 }
 
-/// Creates the token of a visitor, without the subject of `grant`. `groups`: each is the id of a
-/// group, or `key:` and the application's key of one.
+/// As [`issue`]. With `groups`, it is the token of a visitor, without the subject of `grant`: each
+/// is the id of a group, or `key:` and the application's key of one. With `creator`, the token works
+/// only while that person or key is an owner.
 ///
 /// # Errors
 /// If the key is invalid; `invalid` if nodes would refuse `groups`.
-pub fn issue_for_visitor(
-    key: &SigningKey,
-    kid: &str,
-    grant: &Grant<'_>,
-    groups: &[String],
-) -> Result<String, Fault> {
-    issue_with_creator(key, kid, grant, Some(groups), None)
-}
-
-/// As [`issue`], or with `groups` as [`issue_for_visitor`]. With `creator`, the token works only while
-/// that person or key is an owner.
-///
-/// # Errors
-/// As [`issue_for_visitor`].
 pub fn issue_with_creator(
     key: &SigningKey,
     kid: &str,
@@ -137,8 +132,5 @@ pub fn issue_with_creator(
         claims.insert("nick".into(), nick.into());
     }
     let header = json!({ "alg": key.algorithm(), "typ": "JWT", "kid": kid });
-    let part = |value: &Value| URL_SAFE_NO_PAD.encode(value.to_string());
-    let input = format!("{}.{}", part(&header), part(&Value::Object(claims)));
-    let signature = URL_SAFE_NO_PAD.encode(key.sign(input.as_bytes())?);
-    Ok(format!("{input}.{signature}"))
+    key.token(&header, &Value::Object(claims))
 }

@@ -138,10 +138,7 @@ fn any_key_id_is_accepted_if_the_signature_fits() {
 
 /// A token with this header and these claims.
 fn signed(key: &SigningKey, header: &Value, claims: &Value) -> String {
-    let part = |value: &Value| URL_SAFE_NO_PAD.encode(value.to_string());
-    let input = format!("{}.{}", part(header), part(claims));
-    let signature = URL_SAFE_NO_PAD.encode(key.sign(input.as_bytes()).unwrap());
-    format!("{input}.{signature}")
+    key.token(header, claims).unwrap()
 }
 
 #[test]

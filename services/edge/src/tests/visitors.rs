@@ -21,7 +21,7 @@ use super::fixtures::{EPOCH_MS, SECRET};
 use super::settings::set;
 use super::watching::{end_of, history, refusal, room, watch, watch_request, watchable};
 use super::world::World;
-use crate::{EdgeOptions, Grant, SigningKey, issue_for_visitor};
+use crate::{EdgeOptions, Grant, SigningKey, issue_with_creator};
 
 fn hello_until(groups: &[&str], expires_ms: u64) -> Hello {
     let grant = Grant {
@@ -33,7 +33,7 @@ fn hello_until(groups: &[&str], expires_ms: u64) -> Hello {
     let groups: Vec<String> = groups.iter().map(|&group| group.to_owned()).collect();
     let key = SigningKey::Hs256(SECRET.to_vec());
     Hello {
-        token: issue_for_visitor(&key, "k", &grant, &groups).unwrap(),
+        token: issue_with_creator(&key, "k", &grant, Some(&groups), None).unwrap(),
         ..hello("nobody")
     }
 }

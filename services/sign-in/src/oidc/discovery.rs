@@ -4,7 +4,7 @@ use std::net::IpAddr;
 use std::sync::Arc;
 use std::time::Duration;
 
-use folkmoot_edge::{Key, public_keys};
+use folkmoot_edge::{Jwt, Key, public_keys};
 use folkmoot_outgoing::Caller;
 use folkmoot_outgoing::reqwest::header::ACCEPT;
 use folkmoot_outgoing::reqwest::{Method, RequestBuilder, Url};
@@ -12,7 +12,8 @@ use serde_json::Value;
 use tokio::sync::{Mutex, Semaphore, SemaphorePermit};
 use tokio::time::Instant;
 
-use super::{OidcError, quoted, refusal, token};
+use super::token::wrong;
+use super::{OidcError, quoted, refusal};
 
 /// Size of the largest answer, in bytes. Two tokens with a thousand groups each fit.
 const ANSWER_MAX: usize = 512 * 1024;
@@ -121,12 +122,13 @@ impl Issuer {
         caller: &Caller,
         token: &str,
     ) -> Result<Value, OidcError> {
-        let token = token::Signed::parse(token)?;
+        let token = Jwt::parse(token).map_err(|_| wrong("is not a signed JSON Web Token"))?;
+        let fits = |keys: &[Key]| keys.iter().any(|key| token.is_signed_by(key));
         let asked = Instant::now();
-        if token.is_signed_by(&self.current(caller).await?.keys)
-            || token.is_signed_by(&self.newer_than(caller, asked).await?.keys)
+        if fits(&self.current(caller).await?.keys)
+            || fits(&self.newer_than(caller, asked).await?.keys)
         {
-            return token.claims();
+            return token.claims().map_err(|_| wrong("has no claims"));
         }
         let why = "no key of the provider fits the signature of its token";
         Err(OidcError::Refused(why.into()))

@@ -2,7 +2,6 @@
 
 use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
-use folkmoot_edge::Key;
 use folkmoot_wire::proto::Provider;
 use folkmoot_wire::providers;
 use ring::digest::{SHA256, digest};
@@ -20,49 +19,7 @@ const LOGOUT_LIFE_MS: u64 = 10 * 60_000;
 const SUBJECT_MAX: usize = 255;
 const LOGOUT_EVENT: &str = "http://schemas.openid.net/event/backchannel-logout";
 
-/// A token whose signature nobody has checked yet.
-pub(super) struct Signed<'a> {
-    algorithm: String,
-    signed: &'a str,
-    claims: &'a str,
-    signature: Vec<u8>,
-}
-
-impl<'a> Signed<'a> {
-    pub(super) fn parse(token: &'a str) -> Result<Self, OidcError> {
-        let parse = || {
-            let (signed, signature) = token.rsplit_once('.')?;
-            let (header, claims) = signed.split_once('.')?;
-            let header = object(header).filter(|header| header.get("crit").is_none())?;
-            Some(Self {
-                algorithm: header["alg"].as_str()?.to_owned(),
-                signed,
-                claims,
-                signature: URL_SAFE_NO_PAD.decode(signature).ok()?,
-            })
-        };
-        parse().ok_or_else(|| wrong("is not a signed JSON Web Token"))
-    }
-
-    /// Each key determines its algorithm, so a token cannot choose a weaker one.
-    pub(super) fn is_signed_by(&self, keys: &[Key]) -> bool {
-        keys.iter().any(|Key { verifier, .. }| {
-            verifier.accepts(&self.algorithm)
-                && verifier.verify(&self.algorithm, self.signed.as_bytes(), &self.signature)
-        })
-    }
-
-    pub(super) fn claims(&self) -> Result<Value, OidcError> {
-        object(self.claims).ok_or_else(|| wrong("has no claims"))
-    }
-}
-
-fn object(part: &str) -> Option<Value> {
-    let json = URL_SAFE_NO_PAD.decode(part).ok()?;
-    serde_json::from_slice(&json).ok().filter(Value::is_object)
-}
-
-fn wrong(what: &str) -> OidcError {
+pub(super) fn wrong(what: &str) -> OidcError {
     OidcError::Refused(format!("the token of the provider {what}"))
 }
 
