@@ -2,7 +2,7 @@
 
 mod page;
 #[cfg(test)]
-mod reference;
+mod tests;
 
 use std::sync::Arc;
 

@@ -1,4 +1,4 @@
-//! The document as a page of the manual.
+//! Writes the document as a page of the manual, and checks that this page is current.
 
 use std::collections::BTreeSet;
 
