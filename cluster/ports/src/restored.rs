@@ -40,16 +40,10 @@ pub fn check_live(state: &MetaState) -> Result<(), Fault> {
     Ok(())
 }
 
-/// Checks that the cluster may change the uploaded files.
-///
-/// # Errors
-/// `unavailable` while it [`is_paused`], if they may be those of its original.
-pub fn check_own_files(state: &MetaState) -> Result<(), Fault> {
-    if is_paused(state) && !setting(state, SHARES_FILES).is_empty() {
-        let detail = "the server was restored from a backup, and changes no files until an operator runs `folkmoot restore --go-live`";
-        return Err(Fault::new(Code::Unavailable, detail));
-    }
-    Ok(())
+/// Whether the uploaded files may also be those of the cluster whose backup was restored.
+#[must_use]
+pub fn shares_files(state: &MetaState) -> bool {
+    !setting(state, SHARES_FILES).is_empty()
 }
 
 /// Whether the cluster may have been restored after `time_ms`. Seqs that were noted before then may

@@ -342,7 +342,8 @@ async fn open(
     let (auth, client_keys) = client_keys::auth(config, jwt_secret.as_deref())?;
     let replace_after = config.number("replace_after")?;
     let media = media::parts(config, folder, &identity, SystemClock.wall_ms())?;
-    let archive = archive::open(config, folder, &identity.cluster)?;
+    let fence = Arc::clone(media.0.objects.fence());
+    let archive = archive::open(config, folder, &identity.cluster, fence)?;
     let reserve = DiskReserve::new(folder.path(), config.reserve()?);
     let disk = DiskUsage {
         data: folder.path().to_owned(),
@@ -425,7 +426,7 @@ async fn open(
     let copies = Arc::new(CopyWatch::default());
     let renewals = media::has_outside_place(config).then(|| {
         let cluster = identity.cluster.clone();
-        media::watch_copies(&node, &copies, &runs, archive.clone(), cluster)
+        media::watch_copies(&node, &copies, &runs, cluster)
     });
     let collector = archive::start(&node.cluster, archive.clone(), folder);
     node.moderation.allow_calls(networks.clone())?;

@@ -258,6 +258,9 @@ impl Serving for Node {
             return;
         }
         self.replaced.cancel();
+        if let Some((media, _)) = &self.media {
+            media.objects().fence().close();
+        }
         for task in self.clean_media.iter().chain(&self.pushing) {
             task.abort();
         }

@@ -41,7 +41,6 @@ pub struct Bucket {
     pub(super) comparison_wanted: Notify,
     /// Whether a check has said that this may be the wrong bucket. Another bucket needs a restart.
     was_doubted: AtomicBool,
-    keeps_all: AtomicBool,
 }
 
 impl Bucket {
@@ -54,7 +53,6 @@ impl Bucket {
             lost: Mutex::default(),
             comparison_wanted: Notify::new(),
             was_doubted: AtomicBool::new(false),
-            keeps_all: AtomicBool::new(false),
         }
     }
 
@@ -67,15 +65,6 @@ impl Bucket {
     /// Takes parts from now on, whenever it has the marker that this function returns.
     pub fn allow_writes(&self, marker: impl Fn() -> Option<u64> + Send + Sync + 'static) {
         self.marker.get_or_init(|| Box::new(marker));
-    }
-
-    /// Says whether a [copy](folkmoot_backup::folder_copies) of this cluster may need any object.
-    pub fn keep_all(&self, keeps: bool) {
-        self.keeps_all.store(keeps, Ordering::Relaxed);
-    }
-
-    pub(super) fn keeps_all(&self) -> bool {
-        self.keeps_all.load(Ordering::Relaxed)
     }
 
     /// The folder with all slices.
@@ -118,9 +107,10 @@ impl Bucket {
         written.map_err(|error| failed(&name, &error))
     }
 
+    /// Deletes a marker that this node has just written as a trial.
     pub(super) async fn delete_marker(&self, marker: u64) -> Result<(), Fault> {
         let name = self.marker_name(marker);
-        let deleted = self.objects.delete(&name).await;
+        let deleted = self.objects.unfenced().delete(&name).await;
         deleted.map_err(|error| failed(&name, &error))
     }
 

@@ -35,7 +35,9 @@ impl Claim {
     /// Claims the objects that were in use at `from_ms` or later.
     pub(crate) async fn write(self, bucket: &Bucket, from_ms: u64) -> Result<(), ObjectError> {
         let name = self.name(bucket);
-        bucket.objects.put(&name, from_ms.to_string()).await
+        // A cluster that may change nothing else still needs its objects.
+        let objects = bucket.objects.unfenced();
+        objects.put(&name, from_ms.to_string()).await
     }
 
     pub(super) async fn renew(self, bucket: &Bucket) -> Result<(), ObjectError> {

@@ -60,7 +60,8 @@ impl Collector<'_> {
     }
 
     async fn review_marks(&self, slice: u8, collected: &mut Collected) -> Result<(), ObjectError> {
-        let (bucket, objects) = (self.bucket, &self.bucket.objects);
+        // Removing a mark only keeps its object for longer.
+        let (bucket, objects) = (self.bucket, self.bucket.objects.unfenced());
         let due_ms = self.times.now_ms.saturating_sub(KEPT_MS);
         let due_ms = due_ms.min(self.times.restorable_ms);
         let mut marks = objects.list(&bucket.folder(UNUSED, slice));
@@ -139,7 +140,7 @@ impl Collector<'_> {
         within_ms: u64,
         collected: &mut Collected,
     ) -> Result<bool, ObjectError> {
-        if self.bucket.keeps_all() {
+        if self.bucket.objects.fence().keeps_all() {
             collected.claimed += 1;
             return Ok(true);
         }

@@ -1,4 +1,4 @@
-//! Keeps the uploaded files and the archive while a copy of this cluster may need them.
+//! Makes the fence keep the uploaded files and the archive while a copy of this cluster may need them.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -41,24 +41,18 @@ impl CopyWatch {
     }
 
     /// Watches until the handle is dropped. Nothing is deleted before its first look.
-    /// `keep_archive` learns whether the archive must keep all its objects. `may_write` says whether
-    /// this node may change the place now.
+    /// `may_write` says whether this node may change the place now.
     pub fn start(
         self: Arc<Self>,
         runs: Arc<Runs>,
         cluster: Arc<Cluster>,
         cluster_id: String,
         media: Arc<Media>,
-        keep_archive: impl Fn(bool) + Send + Sync + 'static,
         may_write: impl Fn() -> bool + Send + Sync + 'static,
     ) -> AbortOnDropHandle<()> {
-        let objects = media.objects().clone();
-        let files = Arc::clone(&media);
-        let keep_all = move |keeps: bool| {
-            files.keep_all(keeps);
-            keep_archive(keeps);
-        };
-        keep_all(true);
+        let objects = media.objects().unfenced();
+        let fence = Arc::clone(media.objects().fence());
+        fence.keep_all(true);
         let watch = async move {
             let (mut due, mut pause) = (Instant::now(), RENEW_EVERY);
             let mut has_kept = true;
@@ -79,7 +73,7 @@ impl CopyWatch {
                             }
                             let copy = copies.running.into_iter().min_by_key(|it| it.changed_ms);
                             let keeps = copy.is_some();
-                            keep_all(keeps);
+                            fence.keep_all(keeps);
                             self.note(copy);
                             if std::mem::replace(&mut has_kept, keeps) && !keeps {
                                 media.store_withdrawals().await;

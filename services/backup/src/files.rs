@@ -272,8 +272,11 @@ pub async fn remove_deletion_notes(
 ) -> anyhow::Result<()> {
     for note in list(media, &format!("{DELETION_NOTES}/{folder}")).await? {
         if note.changed_ms < before_ms {
-            let removed = media.delete(&note.name).await;
-            removed.with_context(|| format!("cannot delete {}", note.name))?;
+            match media.delete(&note.name).await {
+                // The notes can wait, and the backup must not fail meanwhile.
+                Err(ObjectError::Fenced(_)) => break,
+                removed => removed.with_context(|| format!("cannot delete {}", note.name))?,
+            }
         }
     }
     Ok(())

@@ -47,8 +47,8 @@ pub trait Serving: Send + Sync {
     /// Lets the edge serve until `end_ms`. With 0, it does not serve, and pushes wait too.
     fn set_lease(&self, end_ms: u64);
 
-    /// Until the next start, serves no clients and sends no pushes. Also stops the search for unused
-    /// files, which would delete those of the other cluster in a common bucket.
+    /// Until the next start, serves no clients and sends no pushes. Also closes the fence of the
+    /// uploaded files and the archive, which now belong to the other cluster.
     fn give_way_to_restored(&self);
 
     /// Sends the clients away, and returns when they are gone.

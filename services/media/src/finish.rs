@@ -161,7 +161,6 @@ impl Media {
         };
         let checksums = checksums::of_file(&ready).await.map_err(disk)?;
         let name = object_name(&file);
-        self.records.check_writable()?;
         let stored = self.records.objects.put_file(&name, &ready).await;
         stored.map_err(|error| failed(&error))?;
         // Last, because each attempt makes another one.

@@ -47,6 +47,7 @@ use std::sync::{Arc, OnceLock, Weak};
 use std::time::Duration;
 
 use folkmoot_ports::ClusterPort;
+use folkmoot_ports::restored::{is_paused, shares_files};
 use folkmoot_wire::{Code, Fault, GroupId, NodeId, ObjectId, UserId};
 use moka::future::Cache;
 use tokio::sync::Semaphore;
@@ -163,10 +164,21 @@ impl Media {
             )?,
         );
         let inventory = Arc::new(Inventory::open(options.inventory)?);
+        // The reference is weak, because the cluster owns the archive, which shares this fence.
+        let (fence, port) = (
+            Arc::clone(options.objects.fence()),
+            Arc::downgrade(&cluster_port),
+        );
+        fence.close_while(move || {
+            port.upgrade().is_none_or(|port| {
+                let placement = port.placement();
+                is_paused(placement.state()) && shares_files(placement.state())
+            })
+        });
         let records_in = |objects: Objects| {
             let listed = (!objects.is_shared()).then(|| Arc::clone(&inventory));
-            Records::new(objects, options.withdrawals.clone())
-                .of_cluster(Arc::clone(&cluster_port), listed)
+            let objects = objects.behind(Arc::clone(&fence));
+            Records::new(objects, options.withdrawals.clone()).with_inventory(listed)
         };
         let before_bucket = (options.objects.is_shared())
             .then(|| Objects::in_folder(&options.folder).map(records_in))
@@ -204,12 +216,6 @@ impl Media {
     pub fn leave_free(&self, bytes: u64) {
         let reserve = &self.uploads.reserve;
         reserve.store(bytes, std::sync::atomic::Ordering::Relaxed);
-    }
-
-    /// Says whether a copy of the cluster may need any file. Recalled files then stay, unreadable.
-    pub fn keep_all(&self, keeps: bool) {
-        let keeps_all = &self.records.keeps_all;
-        keeps_all.store(keeps, std::sync::atomic::Ordering::Relaxed);
     }
 
     /// Keeps the replicas of files right, and deletes files that nobody needs any longer, until the

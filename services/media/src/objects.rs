@@ -1,14 +1,12 @@
 //! The finished files of this node, or of all nodes if they are in S3, and the record of each.
 
 use std::collections::BTreeSet;
-use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, PoisonError};
 use std::time::Duration;
 
 use bytes::Bytes;
 use folkmoot_object_store::{ObjectError, Objects};
 use folkmoot_ports::media::{DELETION_NOTES, RECORD, object_name};
-use folkmoot_ports::{ClusterPort, restored};
 use folkmoot_wire::proto::StoredObject;
 use folkmoot_wire::{Code, Fault, ObjectId};
 use futures_util::stream::StreamExt;
@@ -39,6 +37,7 @@ pub(crate) fn failed(error: &ObjectError) -> Fault {
     match error {
         ObjectError::NotFound => missing(),
         ObjectError::Full => Fault::new(Code::Unavailable, "the disk for files is full"),
+        ObjectError::Fenced(why) => Fault::new(Code::Unavailable, why.to_string()),
         ObjectError::Failed(reason) => {
             tracing::warn!(reason, "the store for files failed");
             Fault::new(Code::Unavailable, "the store for files does not work now")
@@ -71,12 +70,8 @@ pub(crate) struct Records {
     /// The records of withdrawn files that `objects` has refused or a copy of the cluster may need,
     /// until their next change.
     withdrawals: Objects,
-    /// Says whether `objects` may be changed; `None`: always.
-    cluster_port: Option<Arc<dyn ClusterPort>>,
     /// Lists the files of a folder; `None` for a bucket.
     inventory: Option<Arc<Inventory>>,
-    /// Whether a copy of the cluster may need any file.
-    pub(crate) keeps_all: AtomicBool,
     /// Held while a record changes.
     changing: Mutex<()>,
     /// The folders in which this node has written or deleted objects.
@@ -92,47 +87,31 @@ impl Records {
                 .time_to_live(STALE)
                 .build(),
             withdrawals,
-            cluster_port: None,
             inventory: None,
-            keeps_all: AtomicBool::new(false),
             changing: Mutex::default(),
             changed_folders: std::sync::Mutex::default(),
         }
     }
 
-    /// These records, unchangeable while they may belong to the original of a restored cluster.
-    pub(crate) fn of_cluster(
-        self,
-        cluster_port: Arc<dyn ClusterPort>,
-        inventory: Option<Arc<Inventory>>,
-    ) -> Self {
-        let cluster_port = Some(cluster_port);
-        Self {
-            cluster_port,
-            inventory,
-            ..self
-        }
+    pub(crate) fn with_inventory(self, inventory: Option<Arc<Inventory>>) -> Self {
+        Self { inventory, ..self }
     }
 
-    /// Call this before each change of `objects`.
+    /// Asks the fence of `objects` early, before work that leads to a write.
     pub(crate) fn check_writable(&self) -> Result<(), Fault> {
-        match &self.cluster_port {
-            Some(port) => restored::check_own_files(port.placement().state()),
-            None => Ok(()),
-        }
+        let checked = self.objects.fence().check_write();
+        checked.map_err(|error| failed(&error))
     }
 
-    pub(crate) fn is_keeping_all(&self) -> bool {
-        self.keeps_all.load(Ordering::Relaxed)
-    }
-
-    /// Call this before each deletion of a file.
+    /// Asks the fence of `objects` early, before work that leads to a deletion.
     pub(crate) fn check_deletable(&self) -> Result<(), Fault> {
-        if self.is_keeping_all() {
-            let detail = "the server deletes no file while a copy of it may use the same files";
-            return Err(Fault::new(Code::Unavailable, detail));
-        }
-        self.check_writable()
+        let checked = self.objects.fence().check_delete();
+        checked.map_err(|error| failed(&error))
+    }
+
+    /// Whether a copy of the cluster may need any file. Recalled files then stay, unreadable.
+    pub(crate) fn is_keeping_all(&self) -> bool {
+        self.objects.fence().keeps_all()
     }
 
     /// The file of an object with this name; `None` for records.
@@ -233,7 +212,6 @@ impl Records {
 
     /// Writes the record of a file. The file exists from then on.
     pub(crate) async fn write(&self, file: &ObjectId, record: StoredObject) -> Result<(), Fault> {
-        self.check_writable()?;
         let name = Self::record_name(file);
         let stored = self.objects.put(&name, record.encode_to_vec()).await;
         stored.map_err(|error| failed(&error))?;
@@ -445,7 +423,6 @@ impl Records {
     /// Deletes a file, but not its copy in the backup. Its record goes first, so that no record is
     /// without its file.
     pub(crate) async fn delete(&self, file: &ObjectId) -> Result<(), Fault> {
-        self.check_deletable()?;
         self.forget(file).await;
         for name in [Self::record_name(file), object_name(file)] {
             let deleted = self.objects.delete(&name).await;

@@ -236,7 +236,6 @@ impl Media {
             return Ok(());
         };
         self.once(file, async {
-            self.records.check_writable()?;
             if matches!(self.records.replica(&file).await?, Replica::Missing) {
                 let (record, name) = (folder.verify(&file).await?, object_name(&file));
                 let stored = self

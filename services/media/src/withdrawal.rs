@@ -104,7 +104,7 @@ impl Media {
         }
     }
 
-    /// Shows all nodes which profile pictures were removed during [`keep_all`](Self::keep_all).
+    /// Shows all nodes which profile pictures were removed while the fence kept all files.
     pub async fn store_withdrawals(&self) {
         if let Err(fault) = self.records.store_withdrawals().await {
             tracing::warn!(%fault, "cannot store the records of withdrawn files: the next search does");

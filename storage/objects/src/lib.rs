@@ -1,6 +1,7 @@
 //! Objects in a folder or in S3. An object is complete and durable, or it does not exist.
 
 mod deadlines;
+mod fence;
 #[cfg(test)]
 mod tests;
 mod transfer;
@@ -21,6 +22,7 @@ use object_store::{ObjectStore, ObjectStoreExt, RetryConfig};
 // Without its feature for TLS, object_store does not compile.
 use reqwest as _;
 
+pub use fence::{Fence, Fenced};
 use transfer::Transfers;
 
 /// How often a request to S3 is repeated.
@@ -52,6 +54,9 @@ pub enum ObjectError {
     /// The disk is full.
     #[error("the disk is full")]
     Full,
+    /// The [`Fence`] has refused the change.
+    #[error("{0}")]
+    Fenced(Fenced),
     /// The folder or the server failed. The same operation may succeed later.
     #[error("{0}")]
     Failed(String),
@@ -210,6 +215,7 @@ pub struct Objects {
     /// `None`: the objects are in S3.
     folder: Option<PathBuf>,
     transfers: Arc<Transfers>,
+    fence: Arc<Fence>,
 }
 
 impl Objects {
@@ -225,6 +231,7 @@ impl Objects {
             store: Arc::new(store),
             folder: Some(folder),
             transfers: Arc::default(),
+            fence: Arc::default(),
         })
     }
 
@@ -260,7 +267,27 @@ impl Objects {
             store: Arc::new(builder.build()?),
             folder: None,
             transfers: Arc::default(),
+            fence: Arc::default(),
         })
+    }
+
+    /// The fence that each change must pass. Clones share it.
+    #[must_use]
+    pub fn fence(&self) -> &Arc<Fence> {
+        &self.fence
+    }
+
+    /// The same objects behind another fence.
+    #[must_use]
+    pub fn behind(self, fence: Arc<Fence>) -> Self {
+        Self { fence, ..self }
+    }
+
+    /// The same objects without a fence. Only for changes that cannot harm another cluster, such as
+    /// the objects by which clusters notice each other.
+    #[must_use]
+    pub fn unfenced(&self) -> Self {
+        self.clone().behind(Arc::default())
     }
 
     /// Whether all nodes see the same objects.
@@ -286,6 +313,7 @@ impl Objects {
     /// # Errors
     /// When the folder or the server fails.
     pub async fn put(&self, name: &str, bytes: impl Into<Bytes>) -> Result<()> {
+        self.fence.check_write()?;
         match self.store.put(&Name::from(name), bytes.into().into()).await {
             Ok(_) => Ok(()),
             // The bucket is missing, not an object.
@@ -301,6 +329,7 @@ impl Objects {
     /// # Errors
     /// When the folder or the server fails. The file then still exists.
     pub async fn put_file(&self, name: &str, file: &Path) -> Result<()> {
+        self.fence.check_write()?;
         match &self.folder {
             Some(folder) => self.take_file(folder, name, file).await,
             None => self.send_file(name, file).await,
@@ -371,6 +400,7 @@ impl Objects {
     /// # Errors
     /// As [`Objects::get`].
     pub async fn copy(&self, from: &str, to: &str, size: u64) -> Result<()> {
+        self.fence.check_write()?;
         let to = Name::from(to);
         if self.is_shared() && size > S3_COPY_MAX {
             let read = |range| self.read(from, range);
@@ -384,6 +414,7 @@ impl Objects {
     /// # Errors
     /// When the folder or the server fails.
     pub async fn delete(&self, name: &str) -> Result<()> {
+        self.fence.check_delete()?;
         match self
             .store
             .delete(&Name::from(name))

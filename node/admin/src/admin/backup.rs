@@ -21,7 +21,7 @@ use folkmoot_ops::api::backup::{
     BackupCheck, BackupPeriods, BackupPlace, BackupRound, BackupStatus, GoLiveRequest,
     IfBackupKnown, LiveCluster, NewBackup, NotedBackupCheck, RecoveryKeyCheck, StoppedBackup,
 };
-use folkmoot_ports::restored::{PAUSED, SHARES_FILES, is_paused, setting};
+use folkmoot_ports::restored::{PAUSED, is_paused, setting, shares_files};
 use folkmoot_wire::{Code, Fault};
 use futures_util::future::join_all;
 
@@ -349,7 +349,7 @@ async fn take_over_backup(cluster: &Cluster, accepts_loss: bool) -> Result<Optio
     let restored_ms: u64 = setting(cluster.view.placement().state(), PAUSED)
         .parse()
         .unwrap_or(0);
-    let shares_files = !setting(cluster.view.placement().state(), SHARES_FILES).is_empty();
+    let shares_files = shares_files(cluster.view.placement().state());
     let mut checked = Ok(());
     if !accepts_loss {
         checked =

@@ -7,7 +7,7 @@ use folkmoot_archive::bucket::Bucket;
 use folkmoot_archive::{parts, same_bucket, schedule, watch};
 use folkmoot_backup::restored_folder::OF_A_COPY;
 use folkmoot_cluster::Cluster;
-use folkmoot_object_store::Objects;
+use folkmoot_object_store::{Fence, Objects};
 use folkmoot_ops::Folder;
 use folkmoot_ports::archive::setting_of;
 use tokio_util::task::AbortOnDropHandle;
@@ -20,6 +20,7 @@ pub(super) fn open(
     config: &Config,
     folder: &Folder,
     cluster: &str,
+    fence: Arc<Fence>,
 ) -> anyhow::Result<Option<Arc<Bucket>>> {
     let file = folder.path().join(OF_A_COPY);
     let keys = match file.exists() {
@@ -33,7 +34,7 @@ pub(super) fn open(
         return Ok(None);
     };
     let objects = Objects::in_bucket(&keys).context(media::UNUSABLE_KEYS)?;
-    Ok(Some(Arc::new(Bucket::new(objects, cluster))))
+    Ok(Some(Arc::new(Bucket::new(objects.behind(fence), cluster))))
 }
 
 /// Lets the node write parts, unless it is a copy. Returns the task of the collector and the watch. A

@@ -22,7 +22,7 @@ pub fn bucket(
     config: &Config,
     folder: &Folder,
 ) -> impl FnOnce(&str) -> anyhow::Result<Option<Arc<Bucket>>> {
-    move |cluster| archive::open(config, folder, cluster)
+    move |cluster| archive::open(config, folder, cluster, Arc::default())
 }
 
 /// Opens the data folder of a stopped node. Fails if the node runs, or lacks a shard or the key of the

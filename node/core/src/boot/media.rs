@@ -5,7 +5,6 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use anyhow::Context;
-use folkmoot_archive::bucket::Bucket as Archive;
 use folkmoot_backup::copy_watch::CopyWatch;
 use folkmoot_backup::folder_copies::Runs;
 use folkmoot_backup::restored_folder::WAITING_FILES;
@@ -92,19 +91,13 @@ pub(super) fn watch_copies(
     node: &Arc<Node>,
     watch: &Arc<CopyWatch>,
     runs: &Arc<Runs>,
-    archive: Option<Arc<Archive>>,
     cluster_id: String,
 ) -> Option<AbortOnDropHandle<()>> {
     let media = Arc::clone(&node.media.as_ref()?.0);
-    let keep_archive = move |keeps: bool| {
-        if let Some(archive) = &archive {
-            archive.keep_all(keeps);
-        }
-    };
     let (cluster, node) = (Arc::clone(&node.cluster), Arc::clone(node));
     let may_write = move || bucket_watch::writer(&node).is_some();
     let (watch, runs) = (Arc::clone(watch), Arc::clone(runs));
-    Some(watch.start(runs, cluster, cluster_id, media, keep_archive, may_write))
+    Some(watch.start(runs, cluster, cluster_id, media, may_write))
 }
 
 /// Returns the task that tries the bucket; `None`: the files are in a folder.
@@ -113,7 +106,7 @@ pub(super) fn watch_bucket(
     watch: &Arc<BucketWatch>,
 ) -> Option<AbortOnDropHandle<()>> {
     let (media, _) = node.media.as_ref()?;
-    let objects = Some(media.objects().clone()).filter(Objects::is_shared)?;
+    let objects = Some(media.objects().unfenced()).filter(Objects::is_shared)?;
     let trials = Arc::clone(watch).run(objects, Arc::clone(node));
     Some(AbortOnDropHandle::new(tokio::spawn(trials)))
 }

@@ -140,11 +140,11 @@ async fn an_unused_object_goes_35_days_after_its_mark() {
 #[tokio::test]
 async fn an_unused_object_stays_while_a_copy_of_the_cluster_may_need_it() {
     let stored = Stored::new().await;
-    stored.bucket.keep_all(true);
+    stored.bucket.objects.fence().keep_all(true);
     for day in [10, 45] {
         assert_eq!(stored.after(day, Home::Lacks).await, MARKED);
     }
-    stored.bucket.keep_all(false);
+    stored.bucket.objects.fence().keep_all(false);
     assert_eq!(stored.after(46, Home::Lacks).await, GONE);
 }
 

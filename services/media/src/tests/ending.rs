@@ -40,7 +40,7 @@ async fn a_recalled_file_stays_unreadable_while_a_copy_may_need_it() {
     let (first, second) = (node.post(file).await, node.post(file).await);
     let record = || std::fs::read(node.path(file).with_extension("about")).unwrap();
     let shared = record();
-    node.media.keep_all(true);
+    node.media.objects().fence().keep_all(true);
     for seq in [first, second] {
         node.recall(seq);
         let files = vec![(file, node.media.records.read(&file).await.unwrap())];
@@ -51,7 +51,7 @@ async fn a_recalled_file_stays_unreadable_while_a_copy_may_need_it() {
     node.search().await;
     assert!(node.path(file).exists() && record() == shared);
 
-    node.media.keep_all(false);
+    node.media.objects().fence().keep_all(false);
     node.media.store_withdrawals().await;
     assert!(record() == shared);
     node.search().await;
@@ -66,12 +66,12 @@ async fn the_store_learns_of_a_removed_picture_when_the_copy_is_gone() {
         let bytes = std::fs::read(node.path(picture).with_extension("about")).unwrap();
         StoredObject::decode(&bytes[..]).unwrap().withdrawn_ms
     };
-    node.media.keep_all(true);
+    node.media.objects().fence().keep_all(true);
     node.media.end_picture(picture).await.unwrap();
     assert_eq!(node.read(picture).await, Err(Code::NotFound));
     assert_eq!(stored_withdrawn_ms(), 0);
 
-    node.media.keep_all(false);
+    node.media.objects().fence().keep_all(false);
     node.media.store_withdrawals().await;
     assert_eq!(stored_withdrawn_ms(), node.state().now_ms);
 }
