@@ -5,7 +5,7 @@
 //! - [`quic`]: one UDP port for clients, nodes and joining nodes, distinguished by ALPN;
 //!   busy streams within a region move to TCP;
 //! - [`ws`]: WebSocket, with one stream per connection;
-//! - [`sim`]: a deterministic network with virtual time;
+//! - `sim`, a feature for tests: a deterministic network with virtual time;
 //! - [`pki`], [`tls`]: the cluster's certificate authority, and which certificates are
 //!   trusted;
 //! - [`origin`]: limits the number of new connections from one address;
@@ -18,6 +18,8 @@ pub mod origin;
 pub mod pki;
 pub mod port;
 pub mod quic;
+#[cfg(feature = "sim")]
+#[path = "../tests/sim/mod.rs"]
 pub mod sim;
 pub mod tls;
 pub mod ws;
