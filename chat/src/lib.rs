@@ -28,8 +28,10 @@ mod shard;
 mod state;
 
 #[cfg(any(test, feature = "testing"))]
+#[path = "../tests/support/tally.rs"]
 pub mod tally;
 #[cfg(any(test, feature = "testing"))]
+#[path = "../tests/support/testing.rs"]
 pub mod testing;
 
 pub use answer::{ApplyError, encode_outcomes};

@@ -30,4 +30,5 @@ pub use swim::SwimConfig;
 pub use udp::UdpDatagrams;
 
 #[cfg(test)]
+#[path = "../tests/support/testnet.rs"]
 mod testnet;

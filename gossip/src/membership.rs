@@ -438,6 +438,4 @@ impl Membership {
 }
 
 #[cfg(test)]
-mod sim;
-#[cfg(test)]
 mod tests;

@@ -1,4 +1,5 @@
 mod cuts;
+mod sim;
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -10,7 +11,7 @@ use proptest::prelude::{any, proptest};
 use rand::SeedableRng;
 use rand::rngs::StdRng;
 
-use super::sim::{Net, addr, seal};
+use self::sim::{Net, addr, seal};
 use super::{Event, MemberState};
 use crate::identity::Identity;
 use crate::port::{DATAGRAM_MAX, RECEIVED_MAX};

@@ -1,8 +1,8 @@
 //! The members reconnect soon after every kind of partition.
 
 use super::secs;
+use super::sim::Net;
 use crate::membership::MemberState;
-use crate::membership::sim::Net;
 
 #[test]
 fn an_isolated_node_reconnects_by_itself() {

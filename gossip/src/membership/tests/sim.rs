@@ -11,8 +11,8 @@ use rand::rngs::StdRng;
 use rand::{Rng, RngCore, SeedableRng};
 use zeroize::Zeroizing;
 
-use super::{Action, Event, MemberState, Membership, Timer};
 use crate::identity::Identity;
+use crate::membership::{Action, Event, MemberState, Membership, Timer};
 use crate::port::DATAGRAM_MAX;
 use crate::seal::{Keyring, Refused, Seal};
 use crate::swim::SwimConfig;
