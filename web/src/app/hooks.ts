@@ -119,13 +119,3 @@ export function useReading(client: Parameters<typeof useLooking>[0]): boolean {
   const hasFocus = useSyncExternalStore(onFocusChange, () => !isBlurred);
   return useLooking(client) && hasFocus;
 }
-
-/** The current time, which changes at midnight: dates such as "yesterday" depend on it. */
-export function useToday(): number {
-  const [today, set] = useState(() => new Date().setHours(0, 0, 0, 0));
-  useEffect(() => {
-    const timer = setInterval(() => set(new Date().setHours(0, 0, 0, 0)), 60_000);
-    return () => clearInterval(timer);
-  }, []);
-  return today;
-}

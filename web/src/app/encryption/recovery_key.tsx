@@ -6,20 +6,17 @@ import { useLoaded } from "../hooks.ts";
 import { useMe, useName } from "../names.ts";
 import { Icon } from "../parts/icon.tsx";
 import { copy } from "../parts/popover.tsx";
+import { saveFile } from "../save_file.ts";
 import type { Encryption } from "../sdk.ts";
 import { keyProblem, ownWords } from "./own_texts.ts";
 import { Progress } from "./parts.tsx";
 import { hasPart, keyIn, partsOf } from "./recovery_parts.ts";
 
-/** A browser may read the file only after its user has chosen a folder. */
-const FILE_KEPT_MS = 600_000;
 /** Keyboards and spelling checkers would keep the key, or send it to their makers. */
 const PRIVATE_FIELD = { autoComplete: "off", autoCorrect: "off", autoCapitalize: "characters", spellCheck: false };
 
 function download(text: string): void {
-  const href = URL.createObjectURL(new Blob([text], { type: "text/plain;charset=utf-8" }));
-  Object.assign(document.createElement("a"), { href, download: `recovery-key-${location.hostname}.txt` }).click();
-  setTimeout(() => URL.revokeObjectURL(href), FILE_KEPT_MS);
+  saveFile(`recovery-key-${location.hostname}.txt`, new Blob([text], { type: "text/plain;charset=utf-8" }));
 }
 
 interface SaveProps {

@@ -4,6 +4,7 @@ import { useChat, useConversations } from "../chat.ts";
 import { useEncryption } from "../encryption/hooks.ts";
 import { tell } from "../parts/popover.tsx";
 import { reason, t, translated } from "../preferences.ts";
+import { saveFile } from "../save_file.ts";
 import { isEncrypted } from "../sdk.ts";
 
 const en = {
@@ -22,8 +23,6 @@ const zh: typeof en = {
   withoutKeys: "此设备没有你的密钥，下载的数据将不包含你的加密消息。请使用能读取这些消息的设备。",
   incomplete: "下载的数据缺少此设备未能读取的加密消息或文件。请重试，或使用其他设备。",
 };
-/** A browser may read the file only after its user has chosen a folder. */
-const KEPT_MS = 600_000;
 
 export function DownloadData() {
   const { client } = useChat();
@@ -37,9 +36,7 @@ export function DownloadData() {
     setWaiting(true);
     setIncomplete(false);
     try {
-      const href = URL.createObjectURL((await client.exportData(() => setIncomplete(true))) as Blob);
-      Object.assign(document.createElement("a"), { href, download: "my-data.zip" }).click();
-      setTimeout(() => URL.revokeObjectURL(href), KEPT_MS);
+      saveFile("my-data.zip", (await client.exportData(() => setIncomplete(true))) as Blob);
     } catch (error) {
       tell(t.somethingFailed(reason(error)));
     }

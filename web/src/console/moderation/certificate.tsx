@@ -1,7 +1,7 @@
 /** The end of an erasure: the nodes that still have to clear their files, and then the certificate. */
+import { saveFile } from "../../app/save_file.ts";
 import type { Erasure } from "../answers.ts";
 import { path, useAnswer } from "../api.ts";
-import { download } from "../download.ts";
 import { moment } from "../format.ts";
 import { Button } from "../parts/controls.tsx";
 import { Card, Facts, Loaded, Notice } from "../parts/page.tsx";
@@ -31,7 +31,7 @@ function Issued({ user, certificate }: { user: string; certificate: NonNullable<
   const { region, seq, hash, purged_ms, stays } = certificate;
   const times = typeof purged_ms === "string" ? [] : Object.entries(purged_ms);
   const save = () =>
-    download(
+    saveFile(
       `erasure-${user}.json`,
       new Blob([JSON.stringify({ user, ...certificate }, null, 2)], { type: "application/json" }),
     );

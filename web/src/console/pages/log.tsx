@@ -1,7 +1,7 @@
 /** The audit log, with its filters and its export. */
+import { saveFile } from "../../app/save_file.ts";
 import type { AuditExport, AuditPage, RegionList } from "../answers.ts";
 import { ask, useAnswer } from "../api.ts";
-import { download } from "../download.ts";
 import { ActionButton, Button, Field, Select, textOf } from "../parts/controls.tsx";
 import { Page } from "../parts/page.tsx";
 import { Pages } from "../parts/search.tsx";
@@ -31,7 +31,7 @@ async function exportLog(): Promise<string> {
       after = page.lines.at(-1)?.seq;
     }
   }
-  download(`audit-${new Date().toISOString().slice(0, 10)}.jsonl`, new Blob(lines, { type: "application/jsonl" }));
+  saveFile(`audit-${new Date().toISOString().slice(0, 10)}.jsonl`, new Blob(lines, { type: "application/jsonl" }));
   return words.exported(lines.length);
 }
 
