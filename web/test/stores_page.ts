@@ -2,7 +2,7 @@
 import { create, fromBinary, toBinary } from "@bufbuild/protobuf";
 import { Folkmoot } from "../../client-sdk/web/src/client.ts";
 import { Conversations, type Conversation } from "../../client-sdk/web/src/conversations.ts";
-import { seal } from "../../client-sdk/web/src/entry.ts";
+import { seal } from "../../client-sdk/web/test/support/seal.ts";
 import { ClientFrameSchema, GroupSummarySchema } from "../../client-sdk/web/src/gen/folkmoot/v1/client_pb.ts";
 import { ContentSchema, EntryHeaderSchema, Kind, type SealedEntry } from "../../client-sdk/web/src/gen/folkmoot/v1/entry_pb.ts";
 import { groupIdText } from "../../client-sdk/web/src/ids.ts";

@@ -43,12 +43,6 @@ export function link(previous: Uint8Array, header: Uint8Array, hash: Uint8Array)
   return blake3.create().update(previous).update(length).update(header).update(hash).digest();
 }
 
-/** Seals an entry that follows the chain value `previous`, as the home of a group does. For tests. */
-export function seal(previous: Uint8Array, header: Uint8Array, salt: Uint8Array, body: Uint8Array): SealedEntry {
-  const chain = link(previous, header, bodyHash(salt, body));
-  return create(SealedEntrySchema, { header, salt, body, chain });
-}
-
 /** Stands in a blank entry for the hash of its body. It shows damage, but proves nothing. */
 const checksum = (header: Uint8Array, chain: Uint8Array): Uint8Array => link(chain, header, new Uint8Array(CHAIN_LEN));
 

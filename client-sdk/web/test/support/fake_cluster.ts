@@ -1,6 +1,7 @@
 /** A simulated cluster for tests: logs in memory, and servers that speak the protocol and can fail on demand. */
 import { create, toBinary } from "@bufbuild/protobuf";
-import { genesis, seal } from "../../src/entry.ts";
+import { genesis } from "../../src/entry.ts";
+import { seal } from "./seal.ts";
 import {
   ContentSchema, EntryHeaderSchema, HeadSchema, JoinBodySchema, Kind, MemberStatus, RenameBodySchema, RowSchema,
   type Head, type SealedEntry,

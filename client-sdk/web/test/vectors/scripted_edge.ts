@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import type { TestContext } from "node:test";
 import { create, fromBinary, toBinary, type MessageInitShape } from "@bufbuild/protobuf";
 import { Folkmoot } from "../../src/client.ts";
-import { seal } from "../../src/entry.ts";
+import { seal } from "../support/seal.ts";
 import { Code } from "../../src/errors.ts";
 import {
   ClientFrameSchema, ServerFrameSchema, type Error as WireError, type GroupSummary, type History, type Resume, type Send,

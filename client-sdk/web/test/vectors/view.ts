@@ -1,7 +1,8 @@
 /** Runs the cases about what a view shows. */
 import assert from "node:assert/strict";
 import { create, fromJson, toBinary } from "@bufbuild/protobuf";
-import { readEntry, seal, type Entry } from "../../src/entry.ts";
+import { readEntry, type Entry } from "../../src/entry.ts";
+import { seal } from "../support/seal.ts";
 import { ResponsesSchema } from "../../src/gen/folkmoot/v1/responses_pb.ts";
 import { ContentSchema, EntryHeaderSchema, Kind } from "../../src/gen/folkmoot/v1/entry_pb.ts";
 import { isHidden } from "../../src/own_values.ts";
