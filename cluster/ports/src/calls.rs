@@ -1,17 +1,15 @@
 //! Voice and video calls, as the edge and the cluster see them.
 
-use std::collections::BTreeMap;
 use std::fmt::Debug;
 use std::sync::Arc;
 use std::time::Duration;
 
 use async_trait::async_trait;
-use folkmoot_wire::proto::change_call::Change;
+pub use folkmoot_wire::calls::{CallId, Roster};
 use folkmoot_wire::proto::{
-    CallPerson, CallReply, CallRequest, CallSeat, CallTraffic, ChangeCall, DescribeCall,
-    GroupValue, Row, SeatEnd, call_request, command, row,
+    CallReply, CallRequest, CallSeat, CallTraffic, GroupValue, Row, SeatEnd, call_request, row,
 };
-use folkmoot_wire::{Fault, GroupId, NodeId, UserId};
+use folkmoot_wire::{Fault, NodeId, UserId};
 
 /// How long a forwarder may take to give a seat, for which it reads the rights...
 const SEAT_DEADLINE: Duration = Duration::from_secs(8);
@@ -19,40 +17,6 @@ const SEAT_DEADLINE: Duration = Duration::from_secs(8);
 const ANSWER_DEADLINE: Duration = Duration::from_secs(2);
 /// How long traffic may take. Until then it counts as waiting, and holds later traffic back.
 const TRAFFIC_DEADLINE: Duration = Duration::from_secs(10);
-
-/// A call: its group, and the seq of its message.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub struct CallId {
-    pub group: GroupId,
-    pub seq: u64,
-}
-
-impl CallId {
-    /// The command that changes this call.
-    #[must_use]
-    pub fn change(self, change: Change) -> command::Op {
-        command::Op::ChangeCall(ChangeCall {
-            seq: self.seq,
-            change: Some(change),
-        })
-    }
-
-    /// A request to its forwarder.
-    #[must_use]
-    pub fn request(self, what: call_request::What) -> CallRequest {
-        CallRequest {
-            group: self.group.to_bytes(),
-            seq: self.seq,
-            what: Some(what),
-        }
-    }
-
-    /// The request that asks who is in this call.
-    #[must_use]
-    pub fn describe(self) -> CallRequest {
-        self.request(call_request::What::Describe(DescribeCall::default()))
-    }
-}
 
 /// What a seat may do.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
@@ -72,22 +36,6 @@ pub struct Joining {
     /// The seat of an earlier connection; 0: none.
     pub seat: u64,
     pub rights: SeatRights,
-}
-
-/// The participants of a call.
-#[derive(Debug, Clone, Default)]
-pub struct Roster {
-    /// The seats at all nodes, the oldest first.
-    pub people: Vec<CallPerson>,
-    /// The nodes of those that are not here.
-    pub elsewhere: BTreeMap<u64, NodeId>,
-    /// The other nodes with the call that were heard in the last seconds.
-    pub nodes: Vec<NodeId>,
-    /// Whether any seat has the right to send.
-    pub has_talker: bool,
-    /// The users whom admins have removed.
-    pub removed: Vec<UserId>,
-    pub is_ended_by_admin: bool,
 }
 
 /// Passes on the sound and the pictures of the calls of this node. It knows nothing about groups:

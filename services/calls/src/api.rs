@@ -1,10 +1,9 @@
 //! What the rest of the node says to the forwarder, and hears from it.
 
-use std::collections::BTreeMap;
 use std::net::SocketAddr;
 
-use folkmoot_wire::proto::CallPerson;
-use folkmoot_wire::{GroupId, NodeId, UserId};
+use folkmoot_wire::UserId;
+pub use folkmoot_wire::calls::{CallId, Roster};
 
 /// The settings of a forwarder.
 #[derive(Debug, Clone)]
@@ -15,15 +14,6 @@ pub struct Options {
     pub mbit: u32,
     /// Threads that forward; 0 counts as 1. A call stays on one.
     pub threads: usize,
-}
-
-/// Names a call.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub struct CallId {
-    /// Its conversation.
-    pub group: GroupId,
-    /// The message that began it.
-    pub seq: u64,
 }
 
 /// What a seat may do.
@@ -52,23 +42,6 @@ pub struct Joining {
     pub seat: u64,
     /// What the seat may do.
     pub rights: Rights,
-}
-
-/// The participants of a call.
-#[derive(Debug, Clone, Default, PartialEq)]
-pub struct Roster {
-    /// The seats at all nodes, in the order of their arrival.
-    pub people: Vec<CallPerson>,
-    /// The nodes of those that are not here.
-    pub elsewhere: BTreeMap<u64, NodeId>,
-    /// The other nodes with the call that were heard in the last seconds.
-    pub nodes: Vec<NodeId>,
-    /// Whether any seat has the right to send.
-    pub has_talker: bool,
-    /// The users whom admins have removed.
-    pub removed: Vec<UserId>,
-    /// An admin has ended it, and nobody can join.
-    pub is_ended_by_admin: bool,
 }
 
 /// Numbers for the metrics.

@@ -100,10 +100,6 @@ fn add_addresses_for_chromium(addresses: &mut Vec<SocketAddr>) {
     }
 }
 
-fn id_of(CallId { group, seq }: CallId) -> folkmoot_calls::CallId {
-    folkmoot_calls::CallId { group, seq }
-}
-
 fn rights_of(rights: SeatRights) -> Rights {
     Rights {
         may_send: rights.may_send,
@@ -122,7 +118,7 @@ impl OtherDatagrams for NodeForwarder {
 impl port::Forwarder for NodeForwarder {
     async fn join(&self, call: CallId, joining: Joining) -> Result<CallSeat, Fault> {
         let joining = folkmoot_calls::Joining {
-            call: id_of(call),
+            call,
             user: joining.user,
             name: joining.name,
             offer: joining.offer,
@@ -136,45 +132,35 @@ impl port::Forwarder for NodeForwarder {
     }
 
     fn leave(&self, call: CallId, user: UserId, seat: u64) {
-        self.forwarder.leave(id_of(call), user, seat);
+        self.forwarder.leave(call, user, seat);
     }
 
     fn set_rights(&self, call: CallId, seat: u64, rights: SeatRights) {
-        (self.forwarder).set_rights(id_of(call), seat, rights_of(rights));
+        (self.forwarder).set_rights(call, seat, rights_of(rights));
     }
 
     fn remove(&self, call: CallId, seat: u64) {
-        self.forwarder.remove(id_of(call), seat);
+        self.forwarder.remove(call, seat);
     }
 
     fn end(&self, call: CallId, why: SeatEnd) {
-        self.forwarder.end(id_of(call), why);
+        self.forwarder.end(call, why);
     }
 
     async fn roster(&self, call: CallId) -> Option<Roster> {
-        let roster = self.forwarder.roster(id_of(call)).await?;
-        Some(Roster {
-            people: roster.people,
-            elsewhere: roster.elsewhere,
-            nodes: roster.nodes,
-            has_talker: roster.has_talker,
-            removed: roster.removed,
-            is_ended_by_admin: roster.is_ended_by_admin,
-        })
+        self.forwarder.roster(call).await
     }
 
     fn link(&self, call: CallId, node: NodeId) {
-        self.forwarder.link(id_of(call), node);
+        self.forwarder.link(call, node);
     }
 
     fn receive_traffic(&self, call: CallId, traffic: CallTraffic) {
-        self.forwarder.receive_traffic(id_of(call), traffic);
+        self.forwarder.receive_traffic(call, traffic);
     }
 
     async fn next_traffic(&self) -> Option<(CallId, NodeId, CallTraffic)> {
-        let (folkmoot_calls::CallId { group, seq }, node, traffic) =
-            self.forwarder.next_traffic().await?;
-        Some((CallId { group, seq }, node, traffic))
+        self.forwarder.next_traffic().await
     }
 }
 
