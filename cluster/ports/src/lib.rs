@@ -37,7 +37,9 @@ pub use edge_port::{EdgePort, FaceChange, Sessions};
 pub use folkmoot_storage::{ReadersOf, Sorted};
 pub use follow_port::FollowPort;
 pub use media::MediaService;
-pub use membership::{is_member, member, member_at_home, member_of, refusal, removed_user};
+pub use membership::{
+    is_member, member, member_at_home, member_in, member_of, refusal, removed_user,
+};
 pub use peer_port::PeerPort;
 pub use placement_port::PlacementPort;
 pub use progress::Progress;

@@ -80,3 +80,12 @@ pub fn member_of(row: Option<Row>) -> Result<MemberValue, Code> {
 pub fn removed_user(header: &EntryHeader) -> Option<(UserId, Code)> {
     departure(header).map(|(user, status)| (user, refusal(status)))
 }
+
+/// The user and the value of a member's row, whatever their status. `None`: it is another row.
+#[must_use]
+pub fn member_in(row: Row) -> Option<(UserId, MemberValue)> {
+    match (RowKey::from_slice(&row.key), row.value) {
+        (Ok(RowKey::Member(user)), Some(row::Value::Member(member))) => Some((user, member)),
+        _ => None,
+    }
+}

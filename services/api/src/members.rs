@@ -6,7 +6,7 @@ use axum::Json;
 use axum::extract::{Extension, State};
 use axum::http::StatusCode;
 use folkmoot_actions::{applicant_of, kinds};
-use folkmoot_ports::{MembersWanted, Sorted, member_at_home, member_of};
+use folkmoot_ports::{MembersWanted, Sorted, is_member, member_at_home, member_in};
 use folkmoot_wire::proto::{Append, JoinBody, Kind, MemberValue, Role, RoleBody, Row};
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, GroupId, UserId, limits};
@@ -249,11 +249,7 @@ async fn remove_member(
 }
 
 fn member(row: Row) -> Option<(UserId, MemberValue)> {
-    let Ok(RowKey::Member(user)) = RowKey::from_slice(&row.key) else {
-        return None;
-    };
-    let value = member_of(Some(row)).ok()?;
-    Some((user, value))
+    member_in(row).filter(|(_, value)| is_member(value))
 }
 
 fn describe(user: UserId, sub: Option<String>, value: MemberValue) -> Member {

@@ -5,8 +5,9 @@ use std::sync::Arc;
 use axum::Json;
 use axum::extract::{Extension, State};
 use axum::http::StatusCode;
-use folkmoot_wire::proto::{Kind, MemberStatus, MemberValue, MuteBody, Row, row};
-use folkmoot_wire::row::{RowKey, RowKind};
+use folkmoot_ports::member_in;
+use folkmoot_wire::proto::{Kind, MemberStatus, MemberValue, MuteBody, Row};
+use folkmoot_wire::row::RowKind;
 use folkmoot_wire::{UserId, bans, limits};
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
@@ -159,11 +160,7 @@ async fn list_bans(
 }
 
 fn banned(row: Row, now_ms: u64) -> Option<(UserId, MemberValue)> {
-    let (Ok(RowKey::Member(user)), Some(row::Value::Member(value))) =
-        (RowKey::from_slice(&row.key), row.value)
-    else {
-        return None;
-    };
+    let (user, value) = member_in(row)?;
     let status = bans::status_at(value.authority.as_ref()?, now_ms);
     (status == MemberStatus::Banned).then_some((user, value))
 }

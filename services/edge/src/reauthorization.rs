@@ -11,12 +11,10 @@ use folkmoot_actions::access::{
     Credential, End, SessionClaim, awaits_admission, judge, sessions_of, with_mark,
 };
 use folkmoot_actions::consent::{Consent, consent_of, contact_in, is_friend};
-use folkmoot_actions::watching::watching;
+use folkmoot_actions::watching::{group_of, watching};
 use folkmoot_actions::{kinds, team};
 use folkmoot_ports::{member_at_home, member_of};
-use folkmoot_wire::proto::{
-    GroupValue, Head, MemberValue, PersonValue, Rights, SessionsValue, row,
-};
+use folkmoot_wire::proto::{GroupValue, Head, MemberValue, PersonValue, Rights, SessionsValue};
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, Fault, GroupId, UserId};
 use futures_util::stream::{self, StreamExt};
@@ -304,10 +302,7 @@ impl Core {
 
     async fn group_row(&self, group: GroupId) -> Result<GroupValue, Fault> {
         let row = self.cluster_port.row(group, RowKey::Group).await?;
-        match row.and_then(|row| row.value) {
-            Some(row::Value::Group(value)) => Ok(value),
-            _ => Err(Code::NotFound.into()),
-        }
+        Ok(group_of(row).ok_or(Code::NotFound)?)
     }
 
     /// Returns false if the check has to be repeated.

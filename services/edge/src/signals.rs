@@ -7,6 +7,7 @@ use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use folkmoot_actions::signals::{Due, Exchange};
+use folkmoot_actions::watching::group_of;
 use folkmoot_chat::may_signal;
 use folkmoot_wire::limits::live::{
     SIGNAL_COUNT_MAX, SIGNAL_INTERVAL, SIGNAL_NAME_MAX, SIGNAL_VALUE_MAX, VIEWERS_INTERVAL,
@@ -90,9 +91,7 @@ async fn check_sender(
 ) -> Result<(), Fault> {
     let cluster_port = &core.cluster_port;
     let found = cluster_port.row(group, RowKey::Group).await?;
-    let Some(row::Value::Group(settings)) = found.and_then(|row| row.value) else {
-        return Err(Code::NotFound.into());
-    };
+    let settings = group_of(found).ok_or(Code::NotFound)?;
     let is_value = matches!(signal, Signal::Value(_));
     let key = RowKey::Member(user);
     let mut authority = authority_in(cluster_port.row(group, key).await?);

@@ -10,6 +10,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use folkmoot_actions::streamed::StreamedMessage;
+use folkmoot_actions::watching::group_of;
 use folkmoot_ports::moderation::Screened;
 use folkmoot_ports::streamed::Writer;
 use folkmoot_wire::limits::live::{STREAM_SILENCE, STREAM_TEXT_MAX};
@@ -115,9 +116,7 @@ async fn check_writer(core: &Core, writer: Writer) -> Result<u64, Fault> {
     let member = core.member(writer.group, user).await?;
     let authority = member.authority.unwrap_or_default();
     let found = core.cluster_port.row(writer.group, RowKey::Group).await?;
-    let Some(row::Value::Group(value)) = found.and_then(|found| found.value) else {
-        return Err(Code::NotFound.into());
-    };
+    let value = group_of(found).ok_or(Code::NotFound)?;
     let muted_ms = (authority.muted_until_ms).saturating_sub(core.cluster_port.wall_ms());
     if value.dissolved {
         Err(Code::Dissolved.into())

@@ -6,10 +6,10 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use folkmoot_actions::all_messages;
-use folkmoot_ports::{ReadersOf, ReadersWanted, is_member};
+use folkmoot_ports::{ReadersOf, ReadersWanted, is_member, member_in};
 use folkmoot_wire::proto::{
     AbsentNews, Content, EntryHeader, FollowedValue, GroupKind, GroupValue, Kind, MemberValue,
-    NewMessage, Row, SealedEntry, row,
+    NewMessage, SealedEntry, row,
 };
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Fault, GroupId, ShardId, UserId, limits, retry};
@@ -184,7 +184,7 @@ impl Push {
         loop {
             let page = self.cluster_port.find_readers(news.group, &wanted).await?;
             for row in page.rows {
-                if let Some((user, member)) = member_of(row) {
+                if let Some((user, member)) = member_in(row) {
                     self.add(news, user, (&member, None));
                 }
             }
@@ -222,7 +222,7 @@ impl Push {
             let is_unread = |message: &Message| {
                 !message.in_thread && message.mentions.contains(&user) && message.seq > read
             };
-            if let Some((_, member)) = row.and_then(member_of)
+            if let Some((_, member)) = row.and_then(member_in)
                 && is_member(&member)
                 && news.messages.iter().any(is_unread)
             {
@@ -367,13 +367,6 @@ impl Push {
                 groups.add(group, message, Instant::now());
             }
         }
-    }
-}
-
-fn member_of(row: Row) -> Option<(UserId, MemberValue)> {
-    match (RowKey::from_slice(&row.key), row.value) {
-        (Ok(RowKey::Member(user)), Some(row::Value::Member(member))) => Some((user, member)),
-        _ => None,
     }
 }
 

@@ -8,6 +8,7 @@ use bytes::Bytes;
 use folkmoot_actions::rings::ring_of;
 use folkmoot_chat::running_call;
 use folkmoot_ports::calls::{CallId, group_of};
+use folkmoot_ports::member_in;
 use folkmoot_wire::entry::{APPEND_CALL, holds};
 use folkmoot_wire::limits::calls::{
     JOINS_PER_MINUTE, MESSAGE_BYTES, OFFER_BYTES, RUNG, SEATS, STARTS_PER_MINUTE,
@@ -126,13 +127,8 @@ async fn rung(session: &Session, group: GroupId, chosen: &[Bytes]) -> Result<Vec
         let cluster_port = &session.core.cluster_port;
         let members = cluster_port.rows(group, Some(RowKind::Member), Bytes::new(), 2);
         let (members, _) = members.await?;
-        let users_of_rows = members
-            .iter()
-            .filter_map(|row| match RowKey::from_slice(&row.key) {
-                Ok(RowKey::Member(user)) => Some(user),
-                _ => None,
-            });
-        users = users_of_rows.collect();
+        let members = members.into_iter().filter_map(member_in);
+        users = members.map(|(user, _)| user).collect();
     }
     users.retain(|user| *user != session.user);
     users.sort_unstable();

@@ -5,13 +5,15 @@ use std::collections::BTreeMap;
 
 use bytes::Bytes;
 use folkmoot_actions::profile::profile_content;
+use folkmoot_actions::watching::group_of;
 use folkmoot_crdt::hlc::Hlc;
+use folkmoot_ports::member_in;
 use folkmoot_wire::expiry::Period;
 use folkmoot_wire::hiding::is_hidden;
 use folkmoot_wire::paging::Pager;
 use folkmoot_wire::proto::{
     Cipher, Content, EntryHeader, GroupSummary, GroupValue, HiddenRange, History, Kind,
-    LastMessage, LogSlice, MemberSelf, Role, SealedEntry, row,
+    LastMessage, LogSlice, MemberSelf, Role, SealedEntry,
 };
 use folkmoot_wire::row::{RowKey, RowKind};
 use folkmoot_wire::{Fault, GroupId, UserId, limits};
@@ -207,10 +209,7 @@ fn is_shown(header: &EntryHeader) -> bool {
 
 async fn group_value(session: &Session, group: GroupId) -> Option<GroupValue> {
     let row = session.core.cluster_port.row(group, RowKey::Group).await;
-    match row.ok()??.value? {
-        row::Value::Group(value) => Some(value),
-        _ => None,
-    }
+    group_of(row.ok()?)
 }
 
 /// The name in the profile of a group, if it has one.
@@ -232,15 +231,8 @@ async fn peer(session: &Session, group: GroupId) -> Option<UserId> {
         .cluster_port
         .rows(group, members, Bytes::new(), 2);
     let (rows, _) = rows.await.ok()?;
-    let users = rows
-        .iter()
-        .filter_map(|row| match RowKey::from_slice(&row.key) {
-            Ok(RowKey::Member(user)) => Some(user),
-            _ => None,
-        });
-    users
-        .into_iter()
-        .find(|user: &UserId| *user != session.user)
+    let mut users = rows.into_iter().filter_map(member_in).map(|(user, _)| user);
+    users.find(|user| *user != session.user)
 }
 
 /// The newest message among entries that the user has not deleted and that have not expired, with

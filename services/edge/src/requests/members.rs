@@ -3,7 +3,7 @@
 use bytes::Bytes;
 use folkmoot_storage::Sorted;
 use folkmoot_wire::proto::{
-    GetMembers, Member, MemberOrder, MemberStatus, MemberValue, Members, Role, RoleCount, Row, row,
+    GetMembers, Member, MemberOrder, MemberStatus, MemberValue, Members, Role, RoleCount, Row,
     server_frame,
 };
 use folkmoot_wire::row::{RowKey, RowKind};
@@ -13,7 +13,7 @@ use futures_util::stream::{self, StreamExt, TryStreamExt};
 use super::arguments::{group_id, invalid, user_id};
 use crate::fanout::seen_by_others;
 use crate::session::Session;
-use folkmoot_ports::{MembersWanted, is_member};
+use folkmoot_ports::{MembersWanted, is_member, member_in};
 
 /// Number of named members who are read at the same time.
 const AT_ONCE: usize = 16;
@@ -223,10 +223,7 @@ fn banned_users(session: &Session, rows: Vec<Row>) -> Vec<Member> {
 
 fn users_among(rows: Vec<Row>, is_wanted: impl Fn(&MemberValue) -> bool) -> Vec<Member> {
     let member = |row: Row| {
-        let user = user_of(&row)?;
-        let Some(row::Value::Member(value)) = row.value else {
-            return None;
-        };
+        let (user, value) = member_in(row)?;
         is_wanted(&value).then(|| Member {
             user: user.to_bytes(),
             value: Some(value),

@@ -3,9 +3,10 @@
 use std::sync::Arc;
 
 use folkmoot_actions::profile::profile_content;
+use folkmoot_actions::watching::group_of;
 use folkmoot_wire::entry::APPEND_GROUP_DATA;
 use folkmoot_wire::proto::{
-    ChangeSettings, Content, GroupDataBody, ProfileBody, SetGroupData, Settings, row, server_frame,
+    ChangeSettings, Content, GroupDataBody, ProfileBody, SetGroupData, Settings, server_frame,
 };
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::text::clean_name;
@@ -25,10 +26,7 @@ pub(super) async fn get_settings(
     let viewer = session.viewer(group).await?;
     let cluster_port = &session.core.cluster_port;
     let row = cluster_port.row(group, RowKey::Group).await?;
-    let value = match row.and_then(|row| row.value) {
-        Some(row::Value::Group(value)) => value,
-        _ => return Err(Code::NotFound.into()),
-    };
+    let value = group_of(row).ok_or(Code::NotFound)?;
     let row = cluster_port.row(group, RowKey::Profile).await?;
     let profile = row.and_then(|row| profile_content(&group, &row));
     Ok(server_frame::Body::Settings(Settings {
