@@ -11,7 +11,7 @@ use anyhow::Context;
 use folkmoot_client::{GroupId, UserId};
 use folkmoot_wire::{Slot, limits};
 use serde_json::json;
-use tokio::task::JoinHandle;
+use tokio_util::task::AbortOnDropHandle;
 
 use super::cluster::Cluster;
 use super::regions;
@@ -83,16 +83,16 @@ impl Crowd {
     /// again.
     pub(super) fn start(self: &Arc<Self>, lines: Vec<String>) -> CrowdTasks {
         CrowdTasks {
-            joins: tokio::spawn(Arc::clone(self).join_all()),
-            chatter: tokio::spawn(Arc::clone(self).chat(lines)),
+            joins: AbortOnDropHandle::new(tokio::spawn(Arc::clone(self).join_all())),
+            chatter: AbortOnDropHandle::new(tokio::spawn(Arc::clone(self).chat(lines))),
         }
     }
 }
 
 /// The running joins and the running chat. Dropping this stops both.
 pub(super) struct CrowdTasks {
-    joins: JoinHandle<anyhow::Result<()>>,
-    chatter: JoinHandle<anyhow::Result<()>>,
+    joins: AbortOnDropHandle<anyhow::Result<()>>,
+    chatter: AbortOnDropHandle<anyhow::Result<()>>,
 }
 
 impl CrowdTasks {
@@ -110,13 +110,6 @@ impl CrowdTasks {
         (&mut self.chatter)
             .await
             .context("the chat in the large group stopped")?
-    }
-}
-
-impl Drop for CrowdTasks {
-    fn drop(&mut self) {
-        self.joins.abort();
-        self.chatter.abort();
     }
 }
 

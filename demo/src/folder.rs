@@ -1,7 +1,7 @@
 //! The folder with the data folders of all nodes of the demo.
 
-use std::fs::{self, DirBuilder};
-use std::os::unix::fs::DirBuilderExt;
+use std::fs::{self, Permissions};
+use std::os::unix::fs::PermissionsExt;
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context, bail};
@@ -29,18 +29,12 @@ impl DemoFolder {
                 kept: true,
             });
         }
-        let base = std::env::temp_dir();
-        for _ in 0..16 {
-            let path = base.join(format!("folkmoot-demo-{:08x}", rand::random::<u32>()));
-            match DirBuilder::new().mode(0o700).create(&path) {
-                Ok(()) => return Ok(Self { path, kept: false }),
-                Err(error) if error.kind() == std::io::ErrorKind::AlreadyExists => {}
-                Err(error) => {
-                    return Err(error).with_context(|| format!("creating {}", path.display()));
-                }
-            }
-        }
-        bail!("cannot create a new folder in {}", base.display())
+        let folder = tempfile::Builder::new()
+            .prefix("folkmoot-demo-")
+            .permissions(Permissions::from_mode(0o700))
+            .tempdir();
+        let path = folder.context("cannot create a temporary folder")?.keep();
+        Ok(Self { path, kept: false })
     }
 
     pub(super) fn path(&self) -> &Path {

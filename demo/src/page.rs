@@ -20,13 +20,12 @@ use axum::response::{IntoResponse, Response};
 use axum::routing::{any, get, post};
 use folkmoot_client::{Carrier, GroupId};
 use folkmoot_ops::data_folder::{APP_KEY, Folder};
-use folkmoot_transport::{
-    Connection, Dial, FrameRecv, FrameSend, FramedStream, TransportError, WsOptions, ws,
-};
+use folkmoot_transport::{Connection, Dial, FrameRecv, FrameSend, TransportError, WsOptions, ws};
 use serde_json::{Value, json};
 use tokio::sync::mpsc;
-use tokio::task::{AbortHandle, JoinSet};
+use tokio::task::JoinSet;
 use tokio::time::{Instant, sleep_until};
+use tokio_util::task::AbortOnDropHandle;
 
 use super::cluster::Member;
 use super::conversations::Conversations;
@@ -76,13 +75,7 @@ pub(super) struct Page {
     pub(super) addr: SocketAddr,
     /// The addresses of the app, with the names of their regions.
     pub(super) apps: Vec<(&'static str, String)>,
-    task: AbortHandle,
-}
-
-impl Drop for Page {
-    fn drop(&mut self) {
-        self.task.abort();
-    }
+    _task: AbortOnDropHandle<()>,
 }
 
 /// Creates a visitor in each region, joins them to all groups, and serves the page.
@@ -159,7 +152,7 @@ pub(super) async fn serve(
     Ok(Page {
         addr,
         apps,
-        task: task.abort_handle(),
+        _task: AbortOnDropHandle::new(task),
     })
 }
 
@@ -366,20 +359,12 @@ async fn forward(
     };
     let node = dialer.dial_client(addr, "localhost").await?;
     let far = node.open().await?;
-    let FramedStream {
-        tx: near_tx,
-        rx: near_rx,
-    } = near;
-    let FramedStream {
-        tx: far_tx,
-        rx: far_rx,
-    } = far;
     tokio::select! {
-        ended = pump(near_rx, far_tx, delay) => {
+        ended = pump(near.rx, far.tx, delay) => {
             // The browser disconnected. Dropping the stream tells the node.
             ended.or(Ok(()))
         }
-        ended = pump(far_rx, near_tx, delay) => ended,
+        ended = pump(far.rx, near.tx, delay) => ended,
     }
 }
 

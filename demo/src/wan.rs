@@ -23,7 +23,7 @@ use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use bytes::{Bytes, BytesMut};
 use parking_lot::Mutex;
 use tokio::net::UdpSocket;
-use tokio::task::AbortHandle;
+use tokio_util::task::AbortOnDropHandle;
 
 use super::regions;
 use line::{LineIn, LineOut, line};
@@ -203,8 +203,10 @@ impl Wan {
             }),
             Carried::Gossip => tokio::spawn(ingress.run()),
         };
-        let task = task.abort_handle();
-        Ok(Proxy { addr, task })
+        Ok(Proxy {
+            addr,
+            _task: AbortOnDropHandle::new(task),
+        })
     }
 }
 
@@ -212,7 +214,7 @@ impl Wan {
 #[derive(Debug)]
 pub struct Proxy {
     addr: SocketAddr,
-    task: AbortHandle,
+    _task: AbortOnDropHandle<()>,
 }
 
 impl Proxy {
@@ -220,12 +222,6 @@ impl Proxy {
     #[must_use]
     pub fn addr(&self) -> SocketAddr {
         self.addr
-    }
-}
-
-impl Drop for Proxy {
-    fn drop(&mut self) {
-        self.task.abort();
     }
 }
 
@@ -240,16 +236,44 @@ struct Ingress {
 
 /// The packets of one sender.
 struct Flow {
-    /// Region of the sender; `None`: unknown.
-    from: Option<usize>,
-    line: LineIn,
-    tasks: Vec<AbortHandle>,
+    link: Link,
+    _tasks: [AbortOnDropHandle<()>; 3],
 }
 
-impl Drop for Flow {
-    fn drop(&mut self) {
-        for task in &self.tasks {
-            task.abort();
+/// One direction of a flow.
+struct Link {
+    wan: Arc<Wan>,
+    carried: Carried,
+    /// The regions from which and to which it leads; `None`: the sender is unknown.
+    regions: Option<(usize, usize)>,
+    line: LineIn,
+}
+
+impl Link {
+    /// Queues and counts a packet, unless the regions cannot reach each other.
+    fn carry(&self, packet: Bytes) {
+        if self
+            .regions
+            .is_some_and(|(from, to)| !self.wan.passes(from, to))
+        {
+            return;
+        }
+        let (traffic, bytes) = (&self.wan.traffic, packet.len());
+        if !self.line.push(packet) {
+            traffic.dropped.fetch_add(1, Ordering::Relaxed);
+        } else if let Some((from, to)) = self.regions {
+            traffic.count(self.carried, from, to, bytes);
+        }
+    }
+
+    /// Carries the packets that the node sends back to one sender.
+    async fn carry_answers(self, inner: Arc<UdpSocket>) {
+        let mut buffer = BytesMut::new();
+        loop {
+            // After an error, the node is down. It may start again on the same port.
+            if let Ok((packet, _)) = receive(&inner, &mut buffer).await {
+                self.carry(packet);
+            }
         }
     }
 }
@@ -272,24 +296,7 @@ impl Ingress {
                 }
             }
             if let Some(flow) = self.flows.get(&from) {
-                if flow
-                    .from
-                    .is_some_and(|from| !self.wan.passes(from, self.region))
-                {
-                    continue;
-                }
-                let sent = packet.len();
-                match (flow.line.push(packet), flow.from) {
-                    (true, Some(from)) => {
-                        self.wan
-                            .traffic
-                            .count(self.carried, from, self.region, sent);
-                    }
-                    (true, None) => {}
-                    (false, _) => {
-                        self.wan.traffic.dropped.fetch_add(1, Ordering::Relaxed);
-                    }
-                }
+                flow.link.carry(packet);
             }
         }
     }
@@ -311,60 +318,22 @@ impl Ingress {
             .filter(|_| from.is_some_and(|from| from != self.region));
         let (line_in, there) = line(delay);
         let (back_in, back) = line(delay);
-        let (line_in, back_in) = (line_in.limited(rate), back_in.limited(rate));
-        let returns = Returns {
+        let link = |regions, line: LineIn| Link {
             wan: Arc::clone(&self.wan),
             carried: self.carried,
-            pair: from.map(|to| (self.region, to)),
-            inner: Arc::clone(&inner),
-            line: back_in,
+            regions,
+            line: line.limited(rate),
         };
-        let outer = Arc::clone(&self.socket);
-        let tasks = vec![
-            tokio::spawn(forward(there, inner, None)).abort_handle(),
-            tokio::spawn(forward(back, outer, Some(sender))).abort_handle(),
-            tokio::spawn(returns.run()).abort_handle(),
+        let answers = link(from.map(|to| (self.region, to)), back_in);
+        let tasks = [
+            tokio::spawn(forward(there, Arc::clone(&inner), None)),
+            tokio::spawn(forward(back, Arc::clone(&self.socket), Some(sender))),
+            tokio::spawn(answers.carry_answers(inner)),
         ];
         Some(Flow {
-            from,
-            line: line_in,
-            tasks,
+            link: link(from.map(|from| (from, self.region)), line_in),
+            _tasks: tasks.map(AbortOnDropHandle::new),
         })
-    }
-}
-
-/// Forwards the packets that the node sends back to one sender.
-struct Returns {
-    wan: Arc<Wan>,
-    carried: Carried,
-    pair: Option<(usize, usize)>,
-    inner: Arc<UdpSocket>,
-    line: LineIn,
-}
-
-impl Returns {
-    async fn run(self) {
-        let mut buffer = BytesMut::new();
-        loop {
-            // The node is down. It may start again on the same port.
-            let Ok((packet, _)) = receive(&self.inner, &mut buffer).await else {
-                continue;
-            };
-            if self
-                .pair
-                .is_some_and(|(from, to)| !self.wan.passes(from, to))
-            {
-                continue;
-            }
-            let sent = packet.len();
-            match (self.line.push(packet), self.pair) {
-                (true, Some((from, to))) => {
-                    self.wan.traffic.count(self.carried, from, to, sent);
-                }
-                (true, None) => {}
-                (false, _) => drop(self.wan.traffic.dropped.fetch_add(1, Ordering::Relaxed)),
-            }
-        }
     }
 }
 
