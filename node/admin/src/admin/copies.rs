@@ -1,7 +1,9 @@
 //! Shows the copy of a group on any node, so that operators can compare copies.
 
 use bytes::Bytes;
-use folkmoot_wire::proto::{FetchHead, FetchRows, Head, RowPage, node_reply, node_request};
+use folkmoot_wire::proto::{
+    FetchHead, FetchLog, FetchRows, Head, LogSlice, RowPage, node_reply, node_request,
+};
 use folkmoot_wire::{Code, Fault, GroupId, NodeId, limits};
 use tokio::time::timeout;
 
@@ -55,7 +57,7 @@ pub(super) fn describe_head(head: &Head) -> GroupHead {
 /// Asks for the group's home, which determines where a node keeps its copy: since its start,
 /// this node may not have learned that the group has moved. An unreachable home is no error,
 /// because operators compare copies during outages.
-pub(super) async fn find_home(admin: &Admin, group: GroupId) {
+async fn find_home(admin: &Admin, group: GroupId) {
     let head = admin.running.node.cluster.cluster_port.head(group);
     let _ = timeout(limits::RPC_DEADLINE, head).await;
 }
@@ -93,6 +95,35 @@ async fn head(admin: &Admin, group: GroupId, at: NodeId) -> Result<Option<Head>,
     });
     match ask(admin, at, request).await? {
         node_reply::Reply::Head(head) => Ok(head.head),
+        _ => Err(Code::Internal.into()),
+    }
+}
+
+/// A page of the log in the copy of node `at`, which begins after the archive.
+pub(super) async fn log(
+    admin: &Admin,
+    group: GroupId,
+    at: NodeId,
+    after: u64,
+    limit: u32,
+) -> Result<LogSlice, Fault> {
+    find_home(admin, group).await;
+    let fetch = FetchLog {
+        group: group.to_bytes(),
+        after,
+        limit,
+        max_bytes: limits::PAGE_BYTES as u32,
+        shard: shard(admin, &group),
+        ..FetchLog::default()
+    };
+    if is_here(admin, at) {
+        let cluster = &admin.running.node.cluster;
+        return cluster
+            .reads
+            .fetch_log(&cluster.view.place_of(&group), &fetch);
+    }
+    match ask(admin, at, node_request::Request::FetchLog(fetch)).await? {
+        node_reply::Reply::Log(slice) => Ok(slice),
         _ => Err(Code::Internal.into()),
     }
 }

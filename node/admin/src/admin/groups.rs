@@ -8,7 +8,6 @@ use bytes::Bytes;
 use folkmoot_actions::commands::{self, NewGroup};
 use folkmoot_actions::people::{Asker, PersonName, find_people, only_one};
 use folkmoot_audit::{Notes, Way};
-use folkmoot_cluster::peers::rpc_client::Class;
 use folkmoot_crdt::hlc::Hlc;
 use folkmoot_node_core::boot::Running;
 use folkmoot_ops::api::groups::{
@@ -17,12 +16,9 @@ use folkmoot_ops::api::groups::{
 };
 use folkmoot_ops::entry_line::EntryLine;
 use folkmoot_ports::{ClockPort, DirectoryPort, LogRange, PlacementPort, ReadPort, WritePort};
-use folkmoot_wire::proto::{
-    Append, FetchLog, GroupHeads, Head, ListGroupsOnNode, LogSlice, command, node_reply,
-    node_request, row,
-};
+use folkmoot_wire::proto::{Append, GroupHeads, Head, ListGroupsOnNode, LogSlice, command, row};
 use folkmoot_wire::row::RowKey;
-use folkmoot_wire::{ClientMsgId, Code, Fault, GroupId, MessageId, NodeId, Slot, UserId, limits};
+use folkmoot_wire::{ClientMsgId, Code, Fault, GroupId, MessageId, Slot, UserId, limits};
 
 use super::copies;
 use super::nodes::find_node;
@@ -279,36 +275,7 @@ async fn read_log(admin: &Admin, group: GroupId, query: &GroupLogQuery) -> Resul
         let page = node.cluster.cluster_port.stored_log(group, range).await;
         return page.map(LogSlice::from);
     }
-    copies::find_home(admin, group).await;
-    // The copy of a node begins after the archive.
-    let fetch = FetchLog {
-        group: group.to_bytes(),
-        after: query.after,
-        before: 0,
-        limit: query.limit.max(1),
-        max_bytes: limits::PAGE_BYTES as u32,
-        backward: false,
-        shard: node
-            .cluster
-            .view
-            .home_of(&group)
-            .map_or(0, |shard| shard.id.0),
-        ..FetchLog::default()
-    };
-    if at == NodeId(admin.running.identity.node) {
-        let place = node.cluster.view.place_of(&group);
-        return node.cluster.reads.fetch_log(&place, &fetch);
-    }
-    let request = node_request::Request::FetchLog(fetch);
-    match node
-        .cluster
-        .peers
-        .call(at, Class::Bulk, request, limits::RPC_DEADLINE)
-        .await?
-    {
-        node_reply::Reply::Log(slice) => Ok(slice),
-        _ => Err(Code::Internal.into()),
-    }
+    copies::log(admin, group, at, query.after, query.limit.max(1)).await
 }
 
 /// Decodes the start of a page: a group, or the `next` value of the previous page.

@@ -5,13 +5,12 @@ use std::sync::Arc;
 use axum::Json;
 use axum::extract::{Path, State};
 use folkmoot_node_core::node::Node;
-use folkmoot_ops::api::common::NodeName;
 use folkmoot_ops::api::nodes::{HolderPart, ShardHolder, ShardHolders};
 use folkmoot_wire::proto::ShardStatus;
 use folkmoot_wire::{Code, Fault, NodeId, ShardId};
 use futures_util::future::join_all;
 
-use super::nodes::name;
+use super::nodes::named;
 use super::state::{Admin, Refusal};
 
 pub(super) async fn show(
@@ -38,11 +37,7 @@ pub(super) async fn show(
         .nodes()
         .zip(&statuses)
         .map(|((id, record), status)| ShardHolder {
-            named: NodeName {
-                node: id.0,
-                name: name(id, record),
-                region: record.region.clone(),
-            },
+            named: named(id, record),
             part: status
                 .as_ref()
                 .map_or(HolderPart::Silent, |one| part(id, one)),

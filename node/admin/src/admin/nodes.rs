@@ -14,7 +14,7 @@ use folkmoot_ops::api::nodes::{
 };
 use folkmoot_sign_in::hand_over_revocations;
 use folkmoot_wire::duration::rounded;
-use folkmoot_wire::proto::{DrainNode, RemoveNode, meta_command::Op};
+use folkmoot_wire::proto::{DrainNode, NodeRecord, RemoveNode, meta_command::Op};
 use folkmoot_wire::{Code, Fault, NodeId};
 use futures_util::future::join_all;
 
@@ -25,6 +25,14 @@ pub(super) use crate::words::node_name as name;
 
 /// A node learns of its own removal within this time.
 const REMOVAL_ARRIVES: Duration = Duration::from_secs(2);
+
+pub(super) fn named(id: NodeId, record: &NodeRecord) -> NodeName {
+    NodeName {
+        node: id.0,
+        name: name(id, record),
+        region: record.region.clone(),
+    }
+}
 
 fn gossip_state(state: MemberState) -> GossipState {
     match state {
@@ -84,11 +92,7 @@ pub(super) async fn list(State(admin): State<Arc<Admin>>) -> Json<NodeList> {
             let published = Published::of(node, id);
             let load = published.load;
             ListedNode {
-                named: NodeName {
-                    node: id.0,
-                    name: name(id, record),
-                    region: record.region.clone(),
-                },
+                named: named(id, record),
                 site: record.site.clone(),
                 address: record.quic_addr.clone(),
                 gossip: record.gossip_addr.clone(),

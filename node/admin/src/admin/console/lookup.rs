@@ -9,7 +9,7 @@ use folkmoot_actions::people::{Asker, find_person};
 use folkmoot_cluster::lookup::GroupLookup;
 use folkmoot_cluster::questions::{self, WAIT};
 use folkmoot_node_core::boot::Running;
-use folkmoot_ops::api::common::{GroupName, NodeName, Unreached};
+use folkmoot_ops::api::common::{GroupName, Unreached};
 use folkmoot_replication::placement::Shard;
 use folkmoot_wire::proto::GroupValue;
 use folkmoot_wire::{Code, Fault, GroupId, NodeId, UserId};
@@ -130,11 +130,7 @@ impl<'a> Lookup<'a> {
         let all = || self.placement.nodes();
         let (mut regions, mut nodes) = (BTreeSet::new(), Vec::new());
         for (id, record) in all().filter(|(id, _)| silent.contains(id)) {
-            nodes.push(NodeName {
-                node: id.0,
-                name: nodes::name(id, record),
-                region: record.region.clone(),
-            });
+            nodes.push(nodes::named(id, record));
             if all().all(|(id, other)| other.region != record.region || silent.contains(&id)) {
                 regions.insert(record.region.as_str());
             }
