@@ -145,7 +145,7 @@ impl Venue {
             not_before_ms: None,
             nick: Some(name.as_str()),
         };
-        Ok(issue(&self.key, "cluster", &grant)?)
+        Ok(issue(&self.key, "bench", &grant)?)
     }
 
     async fn session(&self, subject: &str) -> anyhow::Result<Session> {

@@ -108,7 +108,7 @@ impl Caller {
     #[must_use]
     pub fn as_creator(&self, running: &Running) -> Option<Creator> {
         let key = self.key.clone().filter(|_| self.way == Way::Key);
-        let user = self.user.or(self.key_creator);
+        let user = self.person();
         let cluster = &running.node.cluster;
         let placement = cluster.view.placement();
         let mut keys = placement.state().api_keys.iter();
@@ -121,6 +121,12 @@ impl Caller {
             claimed: String::new(),
             at_ms,
         })
+    }
+
+    /// The person who calls, or who has created the key of this script.
+    #[must_use]
+    pub fn person(&self) -> Option<UserId> {
+        self.user.or(self.key_creator)
     }
 
     /// The caller as the one who disables, enables or signs out a person.

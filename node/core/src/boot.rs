@@ -99,7 +99,8 @@ pub use sockets::{Addresses, Advertised, HttpSockets};
 const CHECK_STORE: Duration = Duration::from_secs(1);
 
 /// Key id, in client tokens, of the cluster's own secret.
-pub const CLUSTER_KEY: &str = "cluster";
+/// It must differ from `cluster`, by which the edge knows the tokens of earlier releases.
+pub const CLUSTER_KEY: &str = "folkmoot";
 
 /// A node that runs on this machine.
 pub struct Running {

@@ -271,6 +271,7 @@ fn print_left_behind(left: &LeftBehind) -> anyhow::Result<()> {
         check: left.check.unwrap_or_default(),
         backup: left.backup.unwrap_or_default(),
         old_webhooks: left.old_webhooks.unwrap_or_default(),
+        settings: left.settings.clone(),
     }))?;
     let unknown = &left.without_maker;
     let tokens = (unknown.join_tokens > 0).then_some(unknown.join_tokens);
@@ -300,6 +301,12 @@ fn print_left_behind(left: &LeftBehind) -> anyhow::Result<()> {
         out!(
             "the cluster still writes its backup to {}, and a former owner may have chosen that place: move the backup, or confirm the place with `folkmoot adopt --backup`",
             table::text(url)
+        )?;
+    }
+    if !unknown.settings.is_empty() {
+        out!(
+            "roles and settings that a former owner may have chosen, and that stay in force: {} (replace each, or confirm it with `folkmoot adopt --setting NAME`)",
+            table::text(&unknown.settings)
         )?;
     }
     if unknown.owner_link {

@@ -205,7 +205,27 @@ impl Auth {
         }
         let token = Jwt::parse(token)?;
         self.check_signature(&token)?;
-        self.check_claims(&token.claims()?, now_ms)
+        if *self.changing.paused.borrow() {
+            let detail = "an owner who has left has set a key that verifies tokens: an owner must adopt or replace it";
+            return Err(Fault::new(Code::TokenExpired, detail));
+        }
+        let mut identity = self.check_claims(&token.claims()?, now_ms)?;
+        if identity.creator.is_empty() && token.kid.as_deref() == Some(creators::FORMER_KEY_ID) {
+            identity.creator = creators::unknown_claim(identity.issued_ms);
+        }
+        Ok(identity)
+    }
+
+    /// While the keys are paused, no token is valid.
+    pub(crate) fn set_paused(&self, is_paused: bool) {
+        let paused = &self.changing.paused;
+        paused.send_if_modified(|held| std::mem::replace(held, is_paused) != is_paused);
+    }
+
+    /// Waits until the keys are paused.
+    pub(crate) async fn paused(&self) {
+        let mut paused = self.changing.paused.subscribe();
+        let _ = paused.wait_for(|is_paused| *is_paused).await;
     }
 
     fn check_signature(&self, token: &Jwt<'_>) -> Result<(), Fault> {

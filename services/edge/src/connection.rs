@@ -213,7 +213,7 @@ fn move_spread(core: &Core) -> Duration {
 }
 
 /// Waits until the token or the time of the user ends, and returns the reason. A token also ends when
-/// its creator leaves.
+/// its creator leaves, or the keys that verify it are paused.
 async fn time_ends(core: &Core, session: &Session) -> Code {
     let (recipient, token_ends_ms) = (&session.recipient, session.token_ends_ms);
     loop {
@@ -234,6 +234,7 @@ async fn time_ends(core: &Core, session: &Session) -> Code {
             biased;
             _ = timeout(left, recipient.until_changed.notified()) => {}
             () = roles_may_change, if !session.token_creator.is_empty() => {}
+            () = core.auth.paused(), if recipient.account_session.is_none() => return Code::TokenExpired,
         }
     }
 }

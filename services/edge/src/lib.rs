@@ -248,6 +248,11 @@ impl Edge {
         Ok((holder, identity.session, identity.creator))
     }
 
+    /// Refuses all tokens but those of accounts and ends their connections, or accepts them again.
+    pub fn set_token_keys_paused(&self, is_paused: bool) {
+        self.core.auth.set_paused(is_paused);
+    }
+
     /// Checks [`Identity::creator`] again, for something that its token has obtained.
     ///
     /// # Errors

@@ -3,6 +3,8 @@
 use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use folkmoot_actions::provider_people;
+use folkmoot_replication::meta::creators::is_setting_paused;
+use folkmoot_replication::meta::setting_creators;
 use folkmoot_wire::proto::change_sign_in::Change;
 use folkmoot_wire::proto::{
     AccountSession, BeginSession, CredentialsValue, Provider, ProviderGrant,
@@ -93,6 +95,16 @@ impl SignIn {
         Ok((provider.clone(), Addresses::new(url.origin(), name)))
     }
 
+    /// A paused provider takes no new sign-ins. Its sessions continue.
+    fn check_not_paused(&self, name: &str) -> Result<(), Refusal> {
+        let setting = setting_creators::of_provider(name);
+        if is_setting_paused(self.cluster_port.placement().state(), &setting) {
+            let detail = "this provider is paused, because the owner who added it has left: ask an owner to adopt it";
+            return Err(Refusal::OtherWay(detail));
+        }
+        Ok(())
+    }
+
     /// Begins a sign-in at the provider with this name.
     ///
     /// # Errors
@@ -155,6 +167,7 @@ impl SignIn {
         purpose: &str,
         pending: &Pending,
     ) -> Result<Departure, Refusal> {
+        self.check_not_paused(&pending.provider)?;
         let (provider, addresses) = self.provider(&pending.provider)?;
         let json = serde_json::json!(pending).to_string();
         let mut url = oidc.sign_in_url(&provider, &addresses, pending).await?;
@@ -212,6 +225,7 @@ impl SignIn {
     ) -> Result<Vouched, Refusal> {
         let received = self.receive(oidc, (PURPOSE, is_for_console), arrival);
         let (provider, finished) = received.await?;
+        self.check_not_paused(&provider.name)?;
         let found = self.account_for(&provider, &finished.person, arrival.link.as_deref());
         let (user, is_new, joined) = found.await?;
         Ok(Vouched {

@@ -8,7 +8,7 @@ use folkmoot_wire::proto::{AddApiKey, AddToken, ApiKey, Creator, MetaState};
 use folkmoot_wire::version;
 
 use super::checks::supports;
-use super::creators::{Credential, OWNER, creating_key, role_of_person};
+use super::creators::{Credential, OWNER, creating_key, has_owner_left_since, role_of_person};
 use super::times;
 
 /// Drops the creators and sessions from a command while older voters, which do not know them, may
@@ -86,6 +86,19 @@ pub fn role_of_creator<'a>(state: &'a MetaState, creator: &'a Creator, now_ms: u
         Some(record) if creator.claimed.is_empty() || record.role == OWNER => &record.role,
         _ => &creator.claimed,
     }
+}
+
+/// Whether a client token from the admin API, or a device that it has registered, has ended with its
+/// creator. A creator with neither person nor key is unknown: an earlier release has signed the token
+/// at `at_ms`, perhaps for an owner who has left since.
+#[must_use]
+pub fn has_token_ended(state: &MetaState, creator: &Creator, now_ms: u64) -> bool {
+    if !creator.user.is_empty() || !creator.key.is_empty() {
+        return role_of_creator(state, creator, now_ms) != OWNER;
+    }
+    // Until the upgrade is complete, a new token may come from an older node again.
+    let upgraded = times::get(state, times::UPGRADED_TO_18);
+    upgraded.is_some_and(|upgraded| has_owner_left_since(state, creator.at_ms.min(upgraded)))
 }
 
 /// Whether the creator of something that only owners make could make it now.

@@ -1,5 +1,5 @@
-//! The rule for API keys, hooks, bots, webhooks, the moderation check and the backup: a credential works
-//! only while its creator could create it.
+//! The rule for API keys, hooks, bots, webhooks, settings, the moderation check and the backup: a
+//! credential works only while its creator could create it.
 //!
 //! Otherwise it is paused. Nothing stores that: each use derives it from the roles and keys in the
 //! meta state. An owner can adopt a credential, and so become its creator.
@@ -7,12 +7,12 @@
 use std::fmt;
 
 use folkmoot_wire::proto::{
-    AdoptCredentials, ApiKey, BotRecord, Creator, Hook, IncomingWebhook, MetaState,
+    AdoptCredentials, ApiKey, BotRecord, Creator, Hook, IncomingWebhook, MetaState, SettingCreator,
 };
 use folkmoot_wire::{Code, Fault, GroupId, version};
 
 use super::checks::supports;
-use super::times;
+use super::{setting_creators, times};
 
 /// The name of the role that may do everything.
 pub const OWNER: &str = "owner";
@@ -34,6 +34,8 @@ pub enum Credential<'a> {
     /// All webhooks that applications created before apply version 18, given by
     /// [`MetaState::old_webhooks_by`]. They do not name their keys.
     OldWebhooks(Option<&'a Creator>),
+    /// A provider, a role or a shared key. Those that must not pause are [`settings_in_doubt`] instead.
+    Setting(&'a SettingCreator),
 }
 
 /// Why a credential is paused.
@@ -58,7 +60,7 @@ impl fmt::Display for Pause {
 }
 
 impl<'a> Credential<'a> {
-    /// The keys, hooks and bots of the cluster. The keys of laptops are sessions, and expired keys have
+    /// The keys, hooks, bots and settings. The keys of laptops are sessions, and expired keys have
     /// ended, so both are left out. Only their services know whether there is a check or a backup.
     pub fn all(state: &'a MetaState, now_ms: u64) -> impl Iterator<Item = Self> {
         let keys = state.api_keys.iter();
@@ -67,6 +69,7 @@ impl<'a> Credential<'a> {
         (keys.map(Self::Key))
             .chain(hooks.map(Self::Hook))
             .chain(state.bots.iter().map(Self::Bot))
+            .chain(state.setting_creators.iter().map(Self::Setting))
     }
 
     /// Its kind, and the name or number by which commands address it. A cluster has only one of
@@ -77,6 +80,7 @@ impl<'a> Credential<'a> {
             Self::Key(key) => ("key", key.name.clone()),
             Self::Hook(hook) => ("hook", hook.id.to_string()),
             Self::Bot(record) => ("bot", bot_name(record).to_owned()),
+            Self::Setting(setting) => ("setting", setting.name.clone()),
             Self::Check(_) => ("check", String::new()),
             Self::Backup(_) => ("backup", String::new()),
             Self::OldWebhooks(_) => ("old-webhooks", String::new()),
@@ -90,6 +94,7 @@ impl<'a> Credential<'a> {
             Self::Key(key) => key.by.as_ref(),
             Self::Hook(hook) => hook.by.as_ref(),
             Self::Bot(record) => record.by.as_ref(),
+            Self::Setting(setting) => setting.by.as_ref(),
             Self::Check(by) | Self::Backup(by) | Self::OldWebhooks(by) => by,
         }
     }
@@ -97,11 +102,15 @@ impl<'a> Credential<'a> {
     /// Why it is paused. `None`: it works.
     #[must_use]
     pub fn pause(self, state: &'a MetaState, now_ms: u64) -> Option<Pause> {
-        // A stopped backup risks all data, so a guess about its creator does not pause it.
-        let is_backup = matches!(self, Self::Backup(_));
+        if matches!(self, Self::Setting(setting) if !setting_creators::can_pause(&setting.name)) {
+            return None;
+        }
+        // A stopped backup risks all data, and a paused setting locks users out, so a guess about
+        // their creator does not pause them.
+        let is_vital = matches!(self, Self::Backup(_) | Self::Setting(_));
         let by_person = |one: Self| {
             let pause = one.pause_by_person(state);
-            pause.filter(|pause| !is_backup || *pause != Pause::CreatorUnknown)
+            pause.filter(|pause| !is_vital || *pause != Pause::CreatorUnknown)
         };
         if let Some(pause) = by_person(self) {
             return Some(pause);
@@ -162,17 +171,44 @@ impl<'a> Credential<'a> {
             {
                 return false;
             }
-            Self::Bot(_) | Self::Check(_) | Self::Backup(_) | Self::OldWebhooks(_) => None,
+            Self::Bot(_)
+            | Self::Check(_)
+            | Self::Backup(_)
+            | Self::OldWebhooks(_)
+            | Self::Setting(_) => None,
         };
         let is_not_after = |time: Option<u64>| {
             time.is_some_and(|time| created_ms.is_none_or(|created| created <= time))
         };
         let is_unknown = created_ms.is_none() || is_not_after(times::upgraded_ms(state));
-        // Earlier releases did not note every departure.
-        let has_disabled_owner =
-            || (state.roles.iter()).any(|held| held.role == OWNER && held.disabled);
-        is_unknown && (is_not_after(times::get(state, times::OWNER_LEFT)) || has_disabled_owner())
+        is_unknown && has_owner_left_since(state, created_ms.unwrap_or(0))
     }
+}
+
+/// Whether an owner has lost the role or been disabled at this time or later, or may have.
+pub(super) fn has_owner_left_since(state: &MetaState, time_ms: u64) -> bool {
+    // Earlier releases did not note every departure.
+    times::get(state, times::OWNER_LEFT).is_some_and(|left_ms| time_ms <= left_ms)
+        || (state.roles.iter()).any(|held| held.role == OWNER && held.disabled)
+}
+
+/// Whether the provider or the shared key with this name of a setting is paused.
+#[must_use]
+pub fn is_setting_paused(state: &MetaState, name: &str) -> bool {
+    let mut all = state.setting_creators.iter();
+    // The creator of a setting has no key that could expire, so the time does not matter.
+    all.any(|held| held.name == name && Credential::Setting(held).pause(state, 0).is_some())
+}
+
+/// The names of the settings that stay in force although an owner who has left has, or may have, set them.
+#[must_use]
+pub fn settings_in_doubt(state: &MetaState) -> Vec<String> {
+    let all = state.setting_creators.iter();
+    let in_doubt = all.filter(|held| {
+        let one = Credential::Setting(held);
+        one.pause_by_person(state).is_some() && one.pause(state, 0).is_none()
+    });
+    in_doubt.map(|held| held.name.clone()).collect()
 }
 
 /// Whether the backup runs although an owner who has left may have chosen its place and its key.
@@ -300,6 +336,12 @@ pub(super) fn adopt(
         let bot = after.bots.iter_mut().find(|bot| bot_name(bot) == name);
         bot.ok_or_else(|| missing("bot", name))?.by = Some(by.clone());
     }
+    for name in &adopt.settings {
+        let mut settings = after.setting_creators.iter_mut();
+        let setting = settings.find(|held| held.name == *name);
+        let person = setting_creators::person(by.user.clone());
+        setting.ok_or_else(|| missing("setting", name))?.by = Some(person);
+    }
     let mut others = Vec::new();
     if adopt.check {
         after.check_by = Some(by.clone());
@@ -315,7 +357,10 @@ pub(super) fn adopt(
     }
     let stays_paused =
         |one: Credential<'_>| one.creator() == Some(&by) && one.pause(&after, now).is_some();
-    if Credential::all(&after, now).chain(others).any(stays_paused) {
+    let has_left = !by.user.is_empty() && role_of_person(state, &by.user) != OWNER;
+    if (has_left && !adopt.settings.is_empty())
+        || Credential::all(&after, now).chain(others).any(stays_paused)
+    {
         let detail = "only an owner can adopt, and a key can adopt neither itself nor a key on which it depends";
         return Err(Fault::new(Code::Forbidden, detail));
     }

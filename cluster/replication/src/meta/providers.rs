@@ -5,7 +5,7 @@ use folkmoot_wire::{Code, Fault, providers, version};
 use prost::Message;
 
 use super::checks::{invalid, supports};
-use super::{provider_roles, times};
+use super::{provider_roles, setting_creators, shared_config, times};
 
 /// Most providers of a cluster.
 const PROVIDERS_MAX: usize = 10;
@@ -25,6 +25,7 @@ pub(super) fn set(state: &mut MetaState, now: u64, provider: Provider) -> Result
         true => provider,
         false => providers::as_released(provider),
     };
+    let set_by = std::mem::take(&mut provider.set_by);
     let is_allowed = |byte: u8| matches!(byte, b'a'..=b'z' | b'0'..=b'9' | b'-');
     if !(1..=NAME_MAX).contains(&provider.name.len()) || !provider.name.bytes().all(is_allowed) {
         return Err(invalid(format!(
@@ -42,6 +43,11 @@ pub(super) fn set(state: &mut MetaState, now: u64, provider: Provider) -> Result
     if held.is_none() && state.providers.len() >= PROVIDERS_MAX {
         let detail = format!("a cluster can have at most {PROVIDERS_MAX} providers");
         return Err(Fault::new(Code::TooLarge, detail));
+    }
+    // The issuer decides who signs in. A change of anything else must not adopt it unnoticed.
+    if (held.as_ref()).is_none_or(|held| held.issuer != provider.issuer) {
+        let name = setting_creators::of_provider(&provider.name);
+        setting_creators::record(state, name, Some(set_by));
     }
     if knows_realms {
         let realms = [providers::realm(&provider), provider.subs_realm.as_str()];
@@ -74,6 +80,8 @@ pub(super) fn raise_apply_version(state: &mut MetaState, now: u64, next: u32) {
     }
     if next >= version::APPLY_18 && !supports(state, version::APPLY_18) {
         times::raise(state, times::UPGRADED_TO_18, now);
+        let keys = shared_config::values(state).into_keys();
+        setting_creators::note_upgrade(state, keys);
     }
     state.apply_version = state.apply_version.max(next);
 }
@@ -112,6 +120,7 @@ pub(super) fn remove(state: &mut MetaState, now: u64, name: &str) -> Result<u32,
         ));
     }
     let old = state.providers.remove(index);
+    setting_creators::record(state, setting_creators::of_provider(name), None);
     if knows_realms {
         retire(state, old);
         provider_roles::settle(state, now);

@@ -8,6 +8,7 @@ use folkmoot_wire::{Code, Fault, limits, providers, version};
 use super::checks::supports;
 use super::creator_roles::{end_owner, note_owner_left};
 use super::creators::OWNER;
+use super::setting_creators::record_role;
 
 /// Most people with a role. All nodes keep them in memory.
 const ROLES_MAX: usize = 500;
@@ -39,6 +40,8 @@ pub(super) fn set(state: &mut MetaState, now: u64, set: SetRole) -> Result<u32, 
     let before = role_record(state, &set.user).cloned().unwrap_or_default();
     state.roles.retain(|record| record.user != set.user);
     state.api_keys.retain(|key| key.user != set.user);
+    let giver = (!set.role.is_empty() && set.by != set.user).then_some(set.by);
+    record_role(state, &set.user, giver);
     if !set.role.is_empty() {
         state.roles.push(RoleRecord {
             user: set.user,
@@ -65,6 +68,7 @@ fn keep_for_good(state: &mut MetaState, now: u64, set: &SetRole) -> Result<u32, 
         if let Some(claimed) = &mut record.claimed {
             claimed.given.clone_from(&set.role);
         }
+        record_role(state, &set.user, Some(set.by.clone()));
     }
     Ok(0)
 }

@@ -6,6 +6,7 @@ use folkmoot_wire::proto::{ChangeConfig, MetaState, Setting};
 use folkmoot_wire::{Code, Fault, limits, version};
 
 use super::checks::supports;
+use super::setting_creators;
 
 const PREFIX: &str = "config.";
 
@@ -62,6 +63,10 @@ pub(super) fn change(state: &mut MetaState, change: ChangeConfig) -> Result<u32,
         let detail = format!("the shared configuration can have at most {most} bytes");
         return Err(Fault::new(Code::TooLarge, detail));
     }
+    for Setting { key, value } in change.values {
+        let user = (!value.is_empty()).then(|| change.set_by.clone());
+        setting_creators::record_key(state, key, user);
+    }
     remove(state, |_| true);
     add(state, new);
     Ok(0)
@@ -82,6 +87,7 @@ mod tests {
             ChangeConfig {
                 values,
                 read_version,
+                ..ChangeConfig::default()
             },
         );
         changed.err().map(|fault| fault.code)

@@ -1,23 +1,31 @@
 //! Adopts credentials, and foresees which of them a change would pause.
 
 use std::sync::Arc;
+use std::time::Duration;
 
 use axum::extract::State;
 use axum::{Extension, Json};
+use folkmoot_actions::access::sessions_of;
 use folkmoot_audit::Notes;
 use folkmoot_node_core::boot::Running;
 use folkmoot_ops::api::keys::{Adoption, CredentialNames};
 use folkmoot_ops::api::people::{LeftBehind, LeftHook, WithoutMaker};
-use folkmoot_replication::meta;
-use folkmoot_replication::meta::creators::Credential;
+use folkmoot_ports::ReadPort;
+use folkmoot_replication::meta::creators::{Credential, settings_in_doubt};
+use folkmoot_replication::meta::{self, setting_creators};
 use folkmoot_wire::proto::meta_command::Op;
 use folkmoot_wire::proto::{AdoptCredentials, Creator, MarkPerson, MetaCommand, MetaState};
+use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, Fault, UserId, version};
+use tokio::time::timeout;
 
 use super::hooks::shown_url;
 use super::state::{Admin, Refusal};
 use crate::access::{self, Caller, Right};
 use crate::findings::{all_credentials, backup_in_doubt, credential_names, paused_credentials};
+
+/// How long the departure of an owner waits for the adoption of the caller's provider.
+const PROVIDER_WAIT: Duration = Duration::from_secs(2);
 
 /// What a change of the meta state does to the credentials.
 pub(super) struct Effect {
@@ -91,11 +99,12 @@ pub(super) async fn adopt(
     names.keys.extend(wanted.keys);
     names.hooks.extend(wanted.hooks);
     names.bots.extend(wanted.bots);
+    names.settings.extend(wanted.settings);
     names.check |= wanted.check;
     names.backup |= wanted.backup;
     names.old_webhooks |= wanted.old_webhooks;
     if names.is_empty() && !wanted.all_paused {
-        let detail = "name `keys`, `hooks` or `bots`, or set `check`, `backup`, `old_webhooks` or `all_paused`";
+        let detail = "name `keys`, `hooks`, `bots` or `settings`, or set `check`, `backup`, `old_webhooks` or `all_paused`";
         return Err(Fault::new(Code::Invalid, detail).into());
     }
     notes.target(names.to_string());
@@ -121,6 +130,7 @@ pub(super) async fn adopt_as(
         check,
         backup,
         old_webhooks,
+        settings,
     } = names.clone();
     let adopt = AdoptCredentials {
         by: caller.as_creator(running),
@@ -130,8 +140,33 @@ pub(super) async fn adopt_as(
         check,
         backup,
         old_webhooks,
+        settings,
     };
     access::change(running, Op::AdoptCredentials(adopt)).await
+}
+
+/// Adopts the provider at which the caller has signed in, if it is about to pause with `leaver`: the caller
+/// trusts it, and would be locked out. After a failure it pauses, because nothing may block a departure.
+pub(super) async fn adopt_own_provider(
+    running: &Running,
+    caller: &Caller,
+    leaver: UserId,
+    pausing: &CredentialNames,
+) {
+    let user = (caller.user).filter(|user| *user != leaver && !pausing.settings.is_empty());
+    let adopt = async {
+        let (own, id) = (user?.self_group(), caller.session?);
+        let row = running.node.cluster.cluster_port.row(own, RowKey::Sessions);
+        let sessions = sessions_of(row.await.ok()?).sessions;
+        let session = sessions.iter().find(|held| held.id == id)?;
+        let setting = setting_creators::of_provider(&session.provider);
+        let names = CredentialNames {
+            settings: vec![pausing.settings.contains(&setting).then_some(setting)?],
+            ..CredentialNames::default()
+        };
+        adopt_as(running, caller, &names).await.ok()
+    };
+    let _ = timeout(PROVIDER_WAIT, Box::pin(adopt)).await;
 }
 
 /// What disabling a person would revoke, pause and leave. `None` for a caller who may not list keys.
@@ -160,6 +195,7 @@ pub(super) fn leaves_behind(
         check: Some(effect.paused.check),
         backup: Some(effect.paused.backup),
         old_webhooks: Some(effect.paused.old_webhooks),
+        settings: effect.paused.settings,
     })
 }
 
@@ -176,6 +212,7 @@ fn without_person(state: &MetaState, now_ms: u64) -> WithoutMaker {
         keys,
         hooks,
         backup: backup_in_doubt(state, now_ms),
+        settings: settings_in_doubt(state),
         join_tokens: tokens.count(),
         owner_link: state.owner_link.as_ref().is_some_and(|link| {
             link.user.is_empty() && link.until_ms > now_ms && has_no_person(link.by.as_ref())

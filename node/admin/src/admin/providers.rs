@@ -27,7 +27,7 @@ use super::contract::OptionalJson;
 use super::roles::find_only_person;
 use super::state::{Admin, Refusal};
 use super::ticket::Ticket;
-use crate::access::{self, role_of};
+use crate::access::{self, Caller, role_of};
 use change::apply;
 
 const EVERYBODY: &str = "everybody";
@@ -96,6 +96,7 @@ fn held(admin: &Admin, name: &str) -> Option<Provider> {
 
 pub(super) async fn set(
     State(admin): State<Arc<Admin>>,
+    Extension(caller): Extension<Caller>,
     Extension(notes): Extension<Notes>,
     Json(change): Json<ProviderChange>,
 ) -> Result<Json<ProviderSettings>, Refusal> {
@@ -113,7 +114,7 @@ pub(super) async fn set(
     let (cluster, mut unique) = (&admin.running.node.cluster, [0; 6]);
     cluster.cluster_port.random(&mut unique);
     let accept_loss = change.accept_loss;
-    let provider = apply(
+    let mut provider = apply(
         change,
         cluster.view.placement().state(),
         &hex::encode(unique),
@@ -128,6 +129,7 @@ pub(super) async fn set(
         checked.map_err(|error| Fault::new(Code::Invalid, format!("issuer: {error}")))?;
     }
     let described = describe(&admin, &provider);
+    provider.set_by = (caller.person().map(|user| user.to_bytes())).unwrap_or_default();
     propose(&admin, Op::SetProvider(provider), accept_loss).await?;
     Ok(Json(described))
 }

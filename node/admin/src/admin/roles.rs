@@ -20,7 +20,7 @@ use futures_util::future::join_all;
 use serde_json::json;
 use tokio::time::timeout;
 
-use super::credentials::{Effect, adopt_as, check_nothing_pauses};
+use super::credentials::{Effect, adopt_as, adopt_own_provider, check_nothing_pauses};
 use super::state::{Admin, Refusal};
 use crate::access::{self, Caller, Role, role_of};
 
@@ -146,13 +146,14 @@ pub(super) async fn set(
     if let Some(names) = &adopted {
         adopt_as(running, &caller, names).await?;
     }
+    adopt_own_provider(running, &caller, user, &effect_now().paused).await;
     if !new.accept_loss {
         check_nothing_pauses(&op, cluster.view.placement().state(), cluster.wall_ms())?;
     }
     let Effect {
         revoked, paused, ..
     } = effect_now();
-    access::set_role(running, user, role, caller.user).await?;
+    access::set_role(running, user, role, caller.person()).await?;
     let namesakes = namesakes(running, &new.user, user).await;
     Ok(Json(ChangedRole {
         user: user.to_string(),

@@ -15,12 +15,12 @@ use folkmoot_ops::api::shared_config::{SharedConfig, SharedConfigChange, SharedC
 use folkmoot_ports::archive::setting_of;
 use folkmoot_replication::meta::shared_config::{values, values_after};
 use folkmoot_wire::proto::{ChangeConfig, MetaState, Setting, meta_command::Op};
-use folkmoot_wire::{Code, Fault};
+use folkmoot_wire::{Code, Fault, UserId};
 use serde_json::{Value, json};
 use tokio::time::timeout;
 
 use super::state::{Admin, Refusal};
-use crate::access;
+use crate::access::{self, Caller};
 
 /// How often a change is checked again because the cluster has changed, and the longest pause.
 const RETRIES: (usize, Duration) = (10, Duration::from_secs(1));
@@ -90,9 +90,7 @@ async fn check_bucket(
         return Ok(None);
     }
     let state = Arc::clone(admin.running.node.cluster.view.placement().state());
-    let Op::ChangeConfig(change) = command(&state, changes)? else {
-        return Ok(None);
-    };
+    let change = command(&state, changes, None)?;
     let (old, new) = (values(&state), values_after(&state, &change.values));
     if (new.get("s3_bucket")).is_some_and(|name| name.contains("://")) {
         let detail = "`s3_bucket` takes only the name of the bucket, without s3://";
@@ -113,6 +111,7 @@ async fn check_bucket(
 
 pub(super) async fn set(
     State(admin): State<Arc<Admin>>,
+    Extension(caller): Extension<Caller>,
     Extension(notes): Extension<Notes>,
     Json(changes): Json<SharedConfigChange>,
 ) -> Result<Json<SharedConfig>, Refusal> {
@@ -125,7 +124,8 @@ pub(super) async fn set(
         let mut old = values(&state);
         old.retain(|name, _| changes.values.contains_key(name));
         notes.old(json!({ "values": old }));
-        match access::change(&admin.running, command(&state, &changes)?).await {
+        let change = command(&state, &changes, caller.person())?;
+        match access::change(&admin.running, Op::ChangeConfig(change)).await {
             Err(fault) if fault.code == Code::Conflict && retries.next().is_some() => {
                 let _ = timeout(RETRIES.1, view.wait_for_version(state.version + 1)).await;
             }
@@ -168,7 +168,11 @@ async fn check_issuer(admin: &Admin, changes: &SharedConfigChange) -> Result<(),
     Err(Fault::new(Code::Conflict, detail))
 }
 
-fn command(state: &MetaState, changes: &SharedConfigChange) -> Result<Op, Fault> {
+fn command(
+    state: &MetaState,
+    changes: &SharedConfigChange,
+    by: Option<UserId>,
+) -> Result<ChangeConfig, Fault> {
     let invalid = |detail: String| Fault::new(Code::Invalid, detail);
     let (old, mut settings) = (values(state), Vec::new());
     for (key, value) in &changes.values {
@@ -192,8 +196,9 @@ fn command(state: &MetaState, changes: &SharedConfigChange) -> Result<Op, Fault>
         });
     }
     check(&old, &values_after(state, &settings)).map_err(|error| invalid(format!("{error:#}")))?;
-    Ok(Op::ChangeConfig(ChangeConfig {
+    Ok(ChangeConfig {
         values: settings,
         read_version: state.version,
-    }))
+        set_by: by.map(|user| user.to_bytes()).unwrap_or_default(),
+    })
 }

@@ -1,9 +1,9 @@
-//! The credentials that are paused, and a backup that a former owner may have set.
+//! The credentials that are paused, and a backup or settings that a former owner may have set.
 
 use folkmoot_backup::settings::Settings as BackupSettings;
 use folkmoot_moderation::settings::Settings;
 use folkmoot_ops::api::keys::CredentialNames;
-use folkmoot_replication::meta::creators::{Credential, is_backup_in_doubt};
+use folkmoot_replication::meta::creators::{Credential, is_backup_in_doubt, settings_in_doubt};
 use folkmoot_replication::meta::{began_before_18, has_refused_old_webhook};
 use folkmoot_wire::proto::MetaState;
 
@@ -15,8 +15,8 @@ pub(super) fn of(survey: &Survey) -> Option<Finding> {
     let mut paused = paused_credentials(state, survey.now_ms);
     // Most clusters have none.
     paused.old_webhooks &= has_refused_old_webhook(state, survey.now_ms);
-    let text = "Keys, hooks, bots, the check or the backup are paused until an owner adopts them";
-    let meaning = "Their creators could no longer create them, so they do not work. The events of hooks wait, the check counts as down, and the backup saves nothing. Adopt those that you still need and trust, and remove the others.";
+    let text = "Keys, hooks, bots, settings, the check or the backup are paused until an owner adopts them";
+    let meaning = "Their creators could no longer create them, so they do not work. The events of hooks wait, the check counts as down, and the backup saves nothing. A provider signs nobody in, a key for tokens stops all client tokens, and the address of a push service stops all notifications. Adopt those that you still need and trust, and remove the others.";
     let finding = Finding::new(Area::Connections, "credentials_paused", text, meaning);
     (!paused.is_empty()).then(|| finding.because(&paused.to_string()).next("folkmoot adopt"))
 }
@@ -27,6 +27,14 @@ pub(super) fn of_backup(survey: &Survey) -> Option<Finding> {
     let meaning = "Its creator is unknown, so the backup keeps running. If the location and the recovery key are yours, adopt it. Otherwise begin a backup elsewhere, with a new key.";
     let finding = Finding::new(Area::Backup, "unknown_backup_creator", text, meaning);
     Some(finding.because(&url).next("folkmoot adopt --backup"))
+}
+
+pub(super) fn of_settings(survey: &Survey) -> Option<Finding> {
+    let names = settings_in_doubt(survey.placement.state()).join(", ");
+    let text = "An owner who has left may have chosen roles or settings that are still in force";
+    let meaning = "Pausing them could lose data or lock everybody out. Adopt each one that you trust, and replace or remove the others.";
+    let finding = Finding::new(Area::Connections, "settings_in_doubt", text, meaning);
+    (!names.is_empty()).then(|| finding.because(&names).next("folkmoot adopt"))
 }
 
 /// The URL of the backup, if it runs although an owner who has left may have chosen it.
@@ -65,6 +73,7 @@ pub(crate) fn credential_names<'a>(all: impl Iterator<Item = Credential<'a>>) ->
             Credential::Key(key) => names.keys.push(key.name.clone()),
             Credential::Hook(hook) => names.hooks.push(hook.id),
             Credential::Bot(_) => names.bots.push(one.kind_and_name().1),
+            Credential::Setting(setting) => names.settings.push(setting.name.clone()),
             Credential::Check(_) => names.check = true,
             Credential::Backup(_) => names.backup = true,
             Credential::OldWebhooks(_) => names.old_webhooks = true,

@@ -8,6 +8,8 @@ use folkmoot_cluster::Cluster;
 use folkmoot_cluster::questions;
 use folkmoot_object_store::Objects;
 use folkmoot_ops::Folder;
+use folkmoot_replication::meta::creators::is_setting_paused;
+use folkmoot_replication::meta::setting_creators::TOKEN_KEYS;
 use folkmoot_replication::meta::shared_config::{Values, values};
 use folkmoot_storage::{Direction, Table, keys};
 use folkmoot_wire::proto::MetaState;
@@ -146,6 +148,8 @@ struct Follower {
     own: Config,
     started: Config,
     applied: Mutex<(Values, Differences)>,
+    /// Those of [`TOKEN_KEYS`] whose value at the start is paused.
+    paused: Mutex<BTreeSet<&'static str>>,
 }
 
 /// Follows the shared configuration until it is dropped. `started`: the result of [`at_start`].
@@ -155,10 +159,12 @@ pub(super) async fn follow(node: Arc<Node>, own: Config, started: Config) {
         own,
         started,
         applied: Mutex::default(),
+        paused: Mutex::default(),
     });
     let (cluster, weak) = (&follower.node.cluster, Arc::downgrade(&follower));
     let mut changed = cluster.view.watch();
     follower.apply(&mut follower.applied.lock(), follower.current());
+    follower.refresh();
     let node = Arc::downgrade(&follower.node);
     questions::serve(cluster, HAS_USERS, move |(): ()| {
         std::future::ready(has_users(node.upgrade()))
@@ -190,7 +196,26 @@ impl Follower {
         if current != applied.0 {
             self.apply(&mut applied, current);
         }
+        self.pause_token_keys();
         applied.1.clone()
+    }
+
+    /// The node verifies tokens with the values of its start, so replacing a paused one ends the pause
+    /// only with a restart.
+    fn pause_token_keys(&self) {
+        let (placement, mut paused) = (self.node.cluster.view.placement(), self.paused.lock());
+        let state = placement.state();
+        let values = values_for(&self.own, state);
+        for key in TOKEN_KEYS {
+            let is_in_use = !self.own.is_set(key)
+                && (values.get(key)).is_some_and(|value| value == self.started.text(key));
+            if is_in_use && is_setting_paused(state, key) {
+                paused.insert(key);
+            } else if is_in_use {
+                paused.remove(key);
+            }
+        }
+        self.node.edge.set_token_keys_paused(!paused.is_empty());
     }
 
     fn apply(&self, applied: &mut (Values, Differences), values: Values) {

@@ -129,6 +129,9 @@ pub struct Connections {
     #[schema(required)]
     pub check: Option<CheckConnection>,
     pub providers: Vec<ProviderConnection>,
+    /// The roles and settings that an owner who has left has, or may have, chosen. Missing: none.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub unconfirmed_settings: Vec<String>,
     pub hooks: Vec<HookConnection>,
     pub push: Vec<PushConnection>,
     /// The number of people for whom the nodes repeat a notification.

@@ -95,6 +95,9 @@ pub struct CredentialNames {
     pub backup: bool,
     /// Whether they include the incoming webhooks that applications created before apply version 18.
     pub old_webhooks: bool,
+    /// Each is `provider:NAME`, `role:USER` or a key of the shared configuration. Missing: none.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub settings: Vec<String>,
 }
 
 impl CredentialNames {
@@ -110,13 +113,19 @@ impl fmt::Display for CredentialNames {
         let keys = self.keys.iter().map(|name| format!("key {name}"));
         let hooks = self.hooks.iter().map(|id| format!("hook {id}"));
         let bots = self.bots.iter().map(|name| format!("bot {name}"));
+        let settings = self.settings.iter().map(|name| format!("setting {name}"));
         let others = [
             self.check.then_some("the check"),
             self.backup.then_some("the backup"),
             self.old_webhooks.then_some("any old webhooks"),
         ];
         let others = others.into_iter().flatten().map(str::to_owned);
-        let all: Vec<String> = keys.chain(hooks).chain(bots).chain(others).collect();
+        let all: Vec<String> = keys
+            .chain(hooks)
+            .chain(bots)
+            .chain(settings)
+            .chain(others)
+            .collect();
         f.write_str(&all.join(", "))
     }
 }
@@ -142,6 +151,14 @@ pub struct Adoption {
     #[serde(default)]
     #[arg(long = "bot", value_name = "NAME", help = "A bot; can be repeated")]
     pub bots: Vec<String>,
+    /// Each is `provider:NAME`, `role:USER` or a key of the shared configuration.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[arg(
+        long = "setting",
+        value_name = "NAME",
+        help = "`provider:NAME`, `role:USER` or a key of the shared configuration; can be repeated"
+    )]
+    pub settings: Vec<String>,
     /// Also adopts the moderation check.
     #[serde(default)]
     #[arg(long, help = "The moderation check")]

@@ -153,6 +153,9 @@ pub struct LeftBehind {
     /// Whether the incoming webhooks that applications created before apply version 18 pause.
     #[schema(required, nullable = false)]
     pub old_webhooks: Option<bool>,
+    /// The providers and shared keys that pause. Missing: none.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub settings: Vec<String>,
     pub without_maker: WithoutMaker,
 }
 
@@ -172,6 +175,10 @@ pub struct WithoutMaker {
     /// The URL of the backup, if its creator is unknown and may be an owner who has left.
     #[schema(required)]
     pub backup: Option<String>,
+    /// The roles and settings that stay in force, although the person or another former owner has, or
+    /// may have, set them. Missing: none.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub settings: Vec<String>,
     pub join_tokens: usize,
     pub owner_link: bool,
 }

@@ -4,7 +4,7 @@
 use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use folkmoot_ports::ClusterPort;
-use folkmoot_replication::meta::{OWNER, role_of_creator};
+use folkmoot_replication::meta::has_token_ended;
 use folkmoot_wire::proto::Creator;
 use folkmoot_wire::{Code, Fault};
 use prost::Message;
@@ -12,10 +12,21 @@ use prost::Message;
 use super::decode;
 
 pub(super) const CLAIM: &str = "folkmoot_creator";
+/// The `kid` of the tokens that nodes of earlier releases signed. They name no creator.
+pub(super) const FORMER_KEY_ID: &str = "cluster";
 
 /// The value of the claim, in base64url.
 pub(super) fn claim_of(creator: &Creator) -> String {
     URL_SAFE_NO_PAD.encode(creator.encode_to_vec())
+}
+
+/// The claim that stands for the unknown creator of a token that was issued at this time.
+pub(super) fn unknown_claim(issued_ms: Option<u64>) -> String {
+    claim_of(&Creator {
+        // Without any field, the claim would be empty.
+        at_ms: issued_ms.unwrap_or(1),
+        ..Creator::default()
+    })
 }
 
 /// The creator in this claim. `None`: the claim is empty.
@@ -40,9 +51,10 @@ pub(crate) fn check_creator(cluster_port: &dyn ClusterPort, claim: &str) -> Resu
         return Ok(());
     };
     let placement = cluster_port.placement();
-    if role_of_creator(placement.state(), &creator, cluster_port.wall_ms()) == OWNER {
+    if !has_token_ended(placement.state(), &creator, cluster_port.wall_ms()) {
         return Ok(());
     }
-    let detail = "the person or key that has created this token is no longer an owner";
+    let detail =
+        "the person or key that has, or may have, created this token is no longer an owner";
     Err(Fault::new(Code::TokenExpired, detail))
 }

@@ -230,7 +230,13 @@ pub(super) async fn list(
             cluster_port.wall_ms(),
         );
         let me = session.user.to_bytes();
-        let shown = |one: &Invite| is_valid(one, now) && (is_admin || one.by == me);
+        // A link would outlast the creator of a token from the admin API.
+        let sees_links = session.token_creator.is_empty();
+        let shown = |one: &Invite| {
+            is_valid(one, now)
+                && (is_admin || one.by == me)
+                && (sees_links || one.secret.is_empty())
+        };
         let invites = invites_of(all).invites.into_iter().filter(shown).collect();
         answer.invites = without_ended(session, group, invites).await?;
     } else {

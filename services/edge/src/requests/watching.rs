@@ -1,4 +1,4 @@
-//! The requests that visitors may send, and the application's keys of groups.
+//! The requests that visitors and tokens from the admin API may send, and the application's keys of groups.
 
 use folkmoot_actions::kinds::UserRight;
 use folkmoot_actions::watching::not_in_token;
@@ -33,6 +33,16 @@ pub(super) fn admit(session: &Session, request: &Request) -> Result<(), Fault> {
     );
     if session.recipient.is_visitor && !is_for_visitors {
         let detail = "this token only lets a visitor watch groups: use the token of a user";
+        return Err(Fault::new(Code::Forbidden, detail));
+    }
+    // These would go on working as the user's after the creator of the token has left.
+    let creates_secret = match request {
+        Request::CreateWebhook(_) => true,
+        Request::ChangeInvite(invite) => !invite.withdraw && !invite.secret.is_empty(),
+        _ => false,
+    };
+    if creates_secret && !session.token_creator.is_empty() {
+        let detail = "a token that an owner or an API key has asked for cannot create webhooks or links: sign in as the user, or use a token that your application has signed";
         return Err(Fault::new(Code::Forbidden, detail));
     }
     Ok(())

@@ -5,11 +5,14 @@ use std::sync::Arc;
 use folkmoot_ports::{ClockPort, PlacementPort, ReadPort, WritePort};
 use folkmoot_replication::placement::Placement;
 use folkmoot_wire::Code;
+use folkmoot_wire::proto::client_frame::Request;
 use folkmoot_wire::proto::server_frame::Body;
-use folkmoot_wire::proto::{MetaState, SetAccess, command, row};
+use folkmoot_wire::proto::{
+    ChangeInvite, CreateWebhook, MetaState, SetAccess, Setting, command, row,
+};
 use folkmoot_wire::row::RowKey;
 
-use super::client::{Client, hello};
+use super::client::{Client, error, hello};
 use super::fixtures::{EPOCH_MS, SECRET, token_from_admin_api, with_creator_as};
 use super::receipts::raise_apply_version;
 use super::world::World;
@@ -114,5 +117,62 @@ async fn a_token_from_the_admin_api_ends_with_the_role_of_its_creator() {
     assert_eq!(refused.unwrap().code, Code::TokenExpired as u32);
     assert_eq!(end(&mut ann).await, Code::TokenExpired);
     // The application signs its tokens itself.
+    Client::connect(&world, "ann").await;
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_token_from_the_admin_api_creates_neither_webhooks_nor_links() {
+    let world = World::new();
+    let mut from_admin_api = hello("ann");
+    from_admin_api.token = token_from_admin_api("ann");
+    *world.placement.lock() = with_creator_as("owner");
+    let (mut ann, _) = Client::hello(&world, from_admin_api).await;
+    let link = ChangeInvite {
+        secret: vec![7; folkmoot_wire::limits::SECRET_LEN].into(),
+        ..ChangeInvite::default()
+    };
+    let webhook = Request::CreateWebhook(CreateWebhook::default());
+    for request in [webhook, Request::ChangeInvite(link)] {
+        let (code, error) = error(ann.call(request).await);
+        assert_eq!(code, Code::Forbidden, "{error:?}");
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_token_that_an_earlier_release_has_signed_ends_once_an_owner_has_left() {
+    let world = World::new();
+    let grant = Grant {
+        subject: "ann",
+        issuer: "app",
+        audience: "folkmoot",
+        expires_ms: 2 * EPOCH_MS,
+        issued_ms: Some(EPOCH_MS - 5_000),
+        ..Grant::default()
+    };
+    let mut old = hello("ann");
+    old.token = issue(&SigningKey::Hs256(SECRET.to_vec()), "cluster", &grant).unwrap();
+    let (mut ann, _) = Client::hello(&world, old.clone()).await;
+    let mut state = MetaState::clone(world.placement().state());
+    let times = ["upgraded_to_18", "owner_left"].map(|key| Setting {
+        key: key.into(),
+        value: EPOCH_MS.to_string(),
+    });
+    state.settings.extend(times);
+    *world.placement.lock() = Arc::new(Placement::new(Arc::new(state)));
+    let refused = Client::try_hello(&world, old).await.err();
+    assert_eq!(refused.unwrap().code, Code::TokenExpired as u32);
+    assert_eq!(end(&mut ann).await, Code::TokenExpired);
+    Client::connect(&world, "ann").await;
+}
+
+#[tokio::test(start_paused = true)]
+async fn paused_keys_verify_no_token_and_end_its_connections() {
+    let world = World::new();
+    let mut ann = Client::connect(&world, "ann").await;
+    world.edge().set_token_keys_paused(true);
+    assert_eq!(end(&mut ann).await, Code::TokenExpired);
+    let refused = Client::try_hello(&world, hello("ann")).await.err();
+    assert_eq!(refused.unwrap().code, Code::TokenExpired as u32);
+    world.edge().set_token_keys_paused(false);
     Client::connect(&world, "ann").await;
 }

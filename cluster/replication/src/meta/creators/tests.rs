@@ -1,12 +1,12 @@
 use folkmoot_wire::limits::retention::HOOK_WAIT_MS;
 use folkmoot_wire::proto::meta_command::Op;
 use folkmoot_wire::proto::{
-    AddApiKey, Bot, BotCommand, ClaimedRole, MarkPerson, MetaCommand, ReplaceSetting, RoleRecord,
-    SetRole, Setting,
+    AddApiKey, Bot, BotCommand, ChangeConfig, ClaimedRole, MarkPerson, MetaCommand, Provider,
+    ReplaceSetting, RoleRecord, SetRole, Setting,
 };
 use folkmoot_wire::{RegionId, Slot, UserId};
 
-use super::super::{apply, is_held_for_hook, provider_roles, role_of_creator};
+use super::super::{apply, has_token_ended, is_held_for_hook, provider_roles, role_of_creator};
 use super::*;
 
 const NOW: u64 = 50;
@@ -460,4 +460,95 @@ fn only_owners_create_hooks_for_direct_chats_and_records() {
         })
     });
     assert_eq!(needs, [false, true, true]);
+}
+
+fn set_provider(user: &'static str, issuer: &str) -> Op {
+    Op::SetProvider(Provider {
+        name: "work".into(),
+        issuer: issuer.into(),
+        client_id: "chat".into(),
+        set_by: user.into(),
+        ..Provider::default()
+    })
+}
+
+fn set_config(state: &mut MetaState, user: &'static str, keys: &[&str], value: &str) {
+    let setting = |key: &&str| Setting {
+        key: (*key).to_owned(),
+        value: value.into(),
+    };
+    let change = ChangeConfig {
+        values: keys.iter().map(setting).collect(),
+        read_version: state.version,
+        set_by: user.into(),
+    };
+    must(state, Op::ChangeConfig(change));
+}
+
+fn adopt_setting(user: &'static str, name: &str) -> Op {
+    Op::AdoptCredentials(AdoptCredentials {
+        by: Some(by(user, "")),
+        settings: vec![name.into()],
+        ..AdoptCredentials::default()
+    })
+}
+
+fn paused_settings(state: &MetaState) -> Vec<&str> {
+    let names = state.setting_creators.iter().map(|held| &*held.name);
+    names
+        .filter(|name| is_setting_paused(state, name))
+        .collect()
+}
+
+#[test]
+fn the_settings_of_a_leaver_pause_or_are_in_doubt_until_adopted_or_replaced() {
+    let state = &mut cluster(version::APPLY_18);
+    let zoe = UserId::new(RegionId(1), Slot(2), [9; 11]);
+    let role = format!("role:{zoe}");
+    must(state, set_provider("bob", "https://bob.example"));
+    let keys = ["jwt_secret", "push_url", "s3_bucket", "sends_burst"];
+    set_config(state, "bob", &keys, "of Bob");
+    set_config(state, "", &["jwt_old_secret"], "of the machine");
+    let give = SetRole {
+        user: zoe.to_bytes(),
+        role: OWNER.into(),
+        by: "bob".into(),
+    };
+    must(state, Op::SetRole(give));
+    // With the same issuer, the provider stays Bob's.
+    must(state, set_provider("ann", "https://bob.example"));
+    assert!(paused_settings(state).is_empty() && settings_in_doubt(state).is_empty());
+
+    must(state, disable("bob"));
+    let paused = ["provider:work", "jwt_secret", "push_url"];
+    assert_eq!(paused_settings(state), paused);
+    assert_eq!(settings_in_doubt(state), ["s3_bucket", role.as_str()]);
+    let by_operator = run(state, adopt_setting("eve", "s3_bucket"));
+    assert_eq!(by_operator, Some(Code::Forbidden));
+    let misspelt = run(state, adopt_setting("ann", "s3"));
+    assert_eq!(misspelt, Some(Code::NotFound));
+
+    must(state, adopt_setting("ann", "provider:work"));
+    must(state, adopt_setting("ann", &role));
+    set_config(state, "ann", &["jwt_secret", "s3_bucket"], "of Ann");
+    set_config(state, "ann", &["push_url"], "");
+    assert!(paused_settings(state).is_empty() && settings_in_doubt(state).is_empty());
+    must(state, set_role("ann", ""));
+    assert_eq!(paused_settings(state), ["provider:work", "jwt_secret"]);
+}
+
+#[test]
+fn a_departure_ends_the_tokens_of_an_earlier_release_and_puts_its_settings_in_doubt() {
+    let state = &mut cluster(version::APPLY_17);
+    must(state, set_provider("bob", "https://bob.example"));
+    set_config(state, "bob", &["jwt_secret", "sends_burst"], "of Bob");
+    assert!(state.setting_creators.is_empty() && state.providers[0].set_by.is_empty());
+    must(state, Op::RaiseApplyVersion(version::APPLY_18));
+    let unknown = by("", "");
+    assert!(!has_token_ended(state, &unknown, NOW) && settings_in_doubt(state).is_empty());
+    must(state, set_role("bob", ""));
+    assert!(has_token_ended(state, &unknown, NOW));
+    assert!(!has_token_ended(state, &by("ann", ""), NOW));
+    assert!(paused_settings(state).is_empty());
+    assert_eq!(settings_in_doubt(state), ["provider:work", "jwt_secret"]);
 }

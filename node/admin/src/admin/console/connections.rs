@@ -11,7 +11,7 @@ use folkmoot_ops::api::connections::{
     ProviderConnection, PushConnection, RecentRequests, TestResult,
 };
 use folkmoot_ports::bots::{bot_named, check_bot};
-use folkmoot_replication::meta::creators::Credential;
+use folkmoot_replication::meta::creators::{Credential, settings_in_doubt};
 use folkmoot_wire::proto::{BotRecord, Hook, Provider};
 use folkmoot_wire::{Code, Fault};
 
@@ -20,6 +20,7 @@ use super::words;
 use crate::access::Caller;
 use crate::admin::hooks;
 use crate::admin::state::{Admin, Refusal};
+use crate::findings::paused_credentials;
 use crate::report::answers::{Calls, Wanted};
 use crate::survey::Survey;
 
@@ -57,6 +58,11 @@ pub(in crate::admin) async fn show(
     Json(Connections {
         check: check.map(|check| of_check(&caller, &survey, &check)),
         providers: providers.collect(),
+        unconfirmed_settings: [
+            paused_credentials(state, now_ms).settings,
+            settings_in_doubt(state),
+        ]
+        .concat(),
         hooks: hooks.collect(),
         push: push.map(|service| of_push(&survey, service)).collect(),
         push_waiting: reports.map(|report| report.push_retrying).sum(),

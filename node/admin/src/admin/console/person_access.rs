@@ -18,7 +18,7 @@ use folkmoot_wire::{Code, Fault, UserId};
 use super::lookup::Lookup;
 use super::people::find;
 use crate::access::{Caller, Right, is_cut_off, role_of};
-use crate::admin::credentials::{Effect, adopt_as, leaves_behind};
+use crate::admin::credentials::{Effect, adopt_as, adopt_own_provider, leaves_behind};
 use crate::admin::state::{Admin, Refusal};
 
 /// The person whom `text` names, if the caller may act on them.
@@ -84,6 +84,10 @@ pub(in crate::admin) async fn disable(
         let names = Effect::of_disabling(user, cluster.view.placement().state(), now_ms).paused;
         let done = adopt_as(&admin.running, &caller, &names).await;
         adopted = done.map(|()| Some(names));
+    }
+    if disabled {
+        let names = Effect::of_disabling(user, cluster.view.placement().state(), now_ms).paused;
+        adopt_own_provider(&admin.running, &caller, user, &names).await;
     }
     let left = leaves_behind(&caller, cluster.view.placement().state(), user, now_ms);
     // A failed adoption must not leave the person enabled.

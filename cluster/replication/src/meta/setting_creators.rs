@@ -1,0 +1,79 @@
+//! Records who has set the providers, roles and shared keys through which a person can get in, or
+//! receive data. `creators.rs` decides what becomes of them when that person leaves.
+//!
+//! Only the person is recorded: the rotation of a script's key must not lock users out.
+
+use bytes::Bytes;
+use folkmoot_wire::proto::{Creator, MetaState, SettingCreator};
+use folkmoot_wire::{UserId, version};
+
+use super::checks::supports;
+
+const PROVIDER: &str = "provider:";
+/// The shared keys that verify client tokens.
+pub const TOKEN_KEYS: [&str; 4] = [
+    "jwt_secret",
+    "jwt_old_secret",
+    "jwt_public_key",
+    "jwt_public_key_url",
+];
+/// The shared keys with an address that receives notifications.
+pub const PUSH_KEYS: [&str; 4] = ["push_url", "apns_url", "apns_sandbox_url", "fcm_url"];
+/// The shared keys with an address without which files or money would be lost.
+const VITAL_KEYS: [&str; 4] = ["s3_bucket", "s3_endpoint", "media_url", "ledger_url"];
+
+/// The name of the setting that stands for a provider.
+#[must_use]
+pub fn of_provider(name: &str) -> String {
+    format!("{PROVIDER}{name}")
+}
+
+/// Whether the cluster loses no data, and no owner, while this setting is paused.
+pub(super) fn can_pause(name: &str) -> bool {
+    name.starts_with(PROVIDER) || TOKEN_KEYS.contains(&name) || PUSH_KEYS.contains(&name)
+}
+
+/// The creator that is recorded for this person. Empty: the machine of a node.
+pub(super) fn person(user: Bytes) -> Creator {
+    Creator {
+        user,
+        ..Creator::default()
+    }
+}
+
+/// Records the person who has set something. `None`: it is removed.
+pub(super) fn record(state: &mut MetaState, name: String, user: Option<Bytes>) {
+    // Before version 18, nothing is recorded.
+    if supports(state, version::APPLY_18) {
+        state.setting_creators.retain(|held| held.name != name);
+        let by = user.map(person);
+        let setting = by.is_some().then_some(SettingCreator { name, by });
+        state.setting_creators.extend(setting);
+    }
+}
+
+/// As [`record`], for a shared key. Most keys give no access, and are left out.
+pub(super) fn record_key(state: &mut MetaState, key: String, user: Option<Bytes>) {
+    if gives_access(&key) {
+        record(state, key, user);
+    }
+}
+
+/// As [`record`], for the role of `holder`.
+pub(super) fn record_role(state: &mut MetaState, holder: &[u8], user: Option<Bytes>) {
+    if let Ok(holder) = UserId::from_slice(holder) {
+        record(state, format!("role:{holder}"), user);
+    }
+}
+
+/// Lists the providers, and those of these shared keys that give access, with an unknown creator.
+pub(super) fn note_upgrade(state: &mut MetaState, keys: impl Iterator<Item = String>) {
+    let providers = state.providers.iter().map(|held| of_provider(&held.name));
+    let names = providers.chain(keys.filter(|key| gives_access(key)));
+    let unknown = names.map(|name| SettingCreator { name, by: None });
+    state.setting_creators = unknown.collect();
+}
+
+fn gives_access(key: &str) -> bool {
+    can_pause(key) || VITAL_KEYS.contains(&key)
+}
