@@ -4,17 +4,11 @@
 //! Everything here is pure: it reads no clock, uses no randomness that affects a result,
 //! and sends or stores nothing. Every `merge` is commutative, associative and idempotent.
 //! This also holds for values that no correct writer creates: between equal keys with
-//! different content, a total order of the content decides. content.
+//! different content, a total order of the content decides.
 
-pub mod counts;
-pub mod cursor;
 pub mod digest;
 pub mod hlc;
-pub mod member;
 pub mod mutants;
 pub mod note;
 pub mod profile;
 pub mod steady;
-
-#[cfg(test)]
-mod laws_tests;

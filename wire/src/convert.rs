@@ -1,10 +1,7 @@
-//! Converts between messages of the protocol and the data types that merge.
+//! Values that are derived from the messages of the protocol.
 
-use folkmoot_crdt::counts::Running;
-use folkmoot_crdt::cursor::Cursor;
 use folkmoot_crdt::digest::{LEN, RowSetDigest};
 use folkmoot_crdt::hlc::Hlc;
-use folkmoot_crdt::member::{Authority, Member, Role, SelfPart, Status};
 
 use crate::id::GroupId;
 use crate::proto;
@@ -89,27 +86,6 @@ impl proto::MemberAuthority {
     }
 }
 
-impl From<&proto::CursorValue> for Cursor {
-    fn from(value: &proto::CursorValue) -> Self {
-        Self {
-            seq: value.seq,
-            count: value.count,
-            at_all: value.at_all,
-        }
-    }
-}
-
-impl From<&Cursor> for proto::CursorValue {
-    fn from(cursor: &Cursor) -> Self {
-        Self {
-            seq: cursor.seq,
-            count: cursor.count,
-            at_all: cursor.at_all,
-            hidden: 0,
-        }
-    }
-}
-
 impl proto::ListedValue {
     /// The seq after which the user is a member. `None` if the user is none, or if the row is from
     /// before apply version 16 and a request to join may have moved it.
@@ -140,127 +116,6 @@ impl proto::CursorValue {
                 seq: self.shown_seq(),
                 ..Self::default()
             },
-        }
-    }
-}
-
-impl From<&proto::EntryHeader> for Running {
-    /// The running counts at an entry.
-    fn from(header: &proto::EntryHeader) -> Self {
-        Self {
-            count: header.count,
-            at_all: header.at_all,
-        }
-    }
-}
-
-impl From<&proto::Head> for Running {
-    /// The running counts at the head.
-    fn from(head: &proto::Head) -> Self {
-        Self {
-            count: head.count,
-            at_all: head.at_all,
-        }
-    }
-}
-
-impl TryFrom<&proto::MemberAuthority> for Authority {
-    type Error = RowError;
-
-    fn try_from(value: &proto::MemberAuthority) -> Result<Self, RowError> {
-        let unknown = |field, number| RowError::Number { field, number };
-        Ok(Self {
-            seq: value.seq,
-            quiet: value.quiet,
-            status: Status::from_number(value.status)
-                .ok_or_else(|| unknown("status", value.status))?,
-            role: Role::from_number(value.role).ok_or_else(|| unknown("role", value.role))?,
-            muted_until_ms: value.muted_until_ms,
-            visible_from: value.visible_from,
-            cursor_base: value.cursor_base,
-            posted_ms: value.posted_ms,
-            changed_seq: value.changed_seq,
-            only_added: value.only_added,
-            banned_until_ms: value.banned_until_ms,
-            banned_as_member: value.banned_as_member,
-            added_by_team: value.added_by_team,
-            removed_by_team: value.removed_by_team,
-            removed_from_call: value.removed_from_call,
-        })
-    }
-}
-
-impl From<&Authority> for proto::MemberAuthority {
-    fn from(authority: &Authority) -> Self {
-        Self {
-            seq: authority.seq,
-            quiet: authority.quiet,
-            status: authority.status as i32,
-            role: authority.role as i32,
-            muted_until_ms: authority.muted_until_ms,
-            visible_from: authority.visible_from,
-            cursor_base: authority.cursor_base,
-            posted_ms: authority.posted_ms,
-            changed_seq: authority.changed_seq,
-            only_added: authority.only_added,
-            banned_until_ms: authority.banned_until_ms,
-            banned_as_member: authority.banned_as_member,
-            added_by_team: authority.added_by_team,
-            removed_by_team: authority.removed_by_team,
-            removed_from_call: authority.removed_from_call,
-        }
-    }
-}
-
-impl From<&proto::MemberSelf> for SelfPart {
-    fn from(value: &proto::MemberSelf) -> Self {
-        Self {
-            hlc: Hlc::from_u64(value.hlc),
-            node: value.node,
-            nick: value.nick.clone(),
-            muted: value.muted,
-            pinned: value.pinned,
-            hidden: value.hidden,
-            notify: value.notify,
-        }
-    }
-}
-
-impl From<&SelfPart> for proto::MemberSelf {
-    fn from(own: &SelfPart) -> Self {
-        Self {
-            hlc: own.hlc.as_u64(),
-            node: own.node,
-            nick: own.nick.clone(),
-            muted: own.muted,
-            pinned: own.pinned,
-            hidden: own.hidden,
-            notify: own.notify,
-        }
-    }
-}
-
-impl TryFrom<&proto::MemberValue> for Member {
-    type Error = RowError;
-
-    /// A missing part has its default value.
-    fn try_from(value: &proto::MemberValue) -> Result<Self, RowError> {
-        Ok(Self {
-            authority: match &value.authority {
-                Some(authority) => authority.try_into()?,
-                None => Authority::default(),
-            },
-            own: value.self_.as_ref().map(SelfPart::from).unwrap_or_default(),
-        })
-    }
-}
-
-impl From<&Member> for proto::MemberValue {
-    /// Always writes both parts, so that each value has a single form.
-    fn from(member: &Member) -> Self {
-        Self {
-            authority: Some((&member.authority).into()),
-            self_: Some((&member.own).into()),
         }
     }
 }

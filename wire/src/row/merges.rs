@@ -1,14 +1,14 @@
 //! The ways in which two values of one row merge.
 
+use std::cmp::{max_by, max_by_key};
+
 use bytes::Bytes;
-use folkmoot_crdt::cursor::Cursor;
-use folkmoot_crdt::member::Member;
 use folkmoot_crdt::profile::Profile;
 use prost::Message;
 
 use super::RowError;
 use crate::limits::PROFILE_MAX;
-use crate::proto::{CursorValue, MemberValue};
+use crate::proto::{CursorValue, MemberAuthority, MemberSelf, MemberStatus, MemberValue, Role};
 
 /// How values of the type `V` merge.
 pub(super) trait Merge<V> {
@@ -36,26 +36,94 @@ impl<V: Message + Clone> Merge<V> for Later<V> {
     }
 }
 
-/// As in [`Member::merge`].
+/// A member has two parts: the authority, which only the group's log decides, and the settings that
+/// the member writes at any edge. The later value of each part wins, whatever the other part is.
 pub(super) struct Members;
 
 impl Merge<MemberValue> for Members {
     fn merge(&self, a: &MemberValue, b: &MemberValue) -> Result<MemberValue, RowError> {
-        Ok((&Member::try_from(a)?.merge(&Member::try_from(b)?)).into())
+        let (a, b) = (parts(a)?, parts(b)?);
+        crate::without!(AuthorityOverSelf => {
+            return Ok(member(max_by(b, a, |a, b| own_order(&a.1).cmp(&own_order(&b.1)))));
+        });
+        let authority = max_by_key(a.0, b.0, authority_order);
+        let own = max_by(a.1, b.1, |a, b| own_order(a).cmp(&own_order(b)));
+        Ok(member((authority, own)))
     }
 
     fn canonical(&self, value: &MemberValue, to: &mut Vec<u8>) -> Result<(), RowError> {
-        MemberValue::from(&Member::try_from(value)?).encode_raw(to);
+        member(parts(value)?).encode_raw(to);
         Ok(())
     }
 }
 
-/// As in [`Cursor::merge`]. Between equal positions, the one that shows less wins.
+/// A missing part has its default value.
+fn parts(value: &MemberValue) -> Result<(MemberAuthority, MemberSelf), RowError> {
+    let authority = value.authority.unwrap_or_default();
+    let unknown = |field, number| RowError::Number { field, number };
+    MemberStatus::try_from(authority.status).map_err(|_| unknown("status", authority.status))?;
+    Role::try_from(authority.role).map_err(|_| unknown("role", authority.role))?;
+    Ok((authority, value.self_.clone().unwrap_or_default()))
+}
+
+/// Always writes both parts, so that each value has a single form.
+fn member((authority, own): (MemberAuthority, MemberSelf)) -> MemberValue {
+    MemberValue {
+        authority: Some(authority),
+        self_: Some(own),
+    }
+}
+
+/// Two correct values with the same `(seq, quiet)` differ at most in `removed_from_call`. All other
+/// fields count too, so that the order is total.
+fn authority_order(authority: &MemberAuthority) -> impl Ord + use<> {
+    let MemberAuthority {
+        seq,
+        quiet,
+        status,
+        role,
+        muted_until_ms,
+        visible_from,
+        cursor_base,
+        posted_ms,
+        changed_seq,
+        only_added,
+        banned_until_ms,
+        removed_from_call,
+        banned_as_member,
+        added_by_team,
+        removed_by_team,
+    } = *authority;
+    (
+        (seq, quiet, status, role),
+        (muted_until_ms, visible_from, cursor_base, posted_ms),
+        (changed_seq, only_added, banned_until_ms, removed_from_call),
+        (banned_as_member, added_by_team, removed_by_team),
+    )
+}
+
+/// The last writer by `(hlc, node)` wins. A node uses each timestamp only once, so the other fields
+/// only decide between values that no correct writer creates.
+fn own_order(own: &MemberSelf) -> (u64, u32, &str, [bool; 3], i32) {
+    let MemberSelf {
+        hlc,
+        node,
+        ref nick,
+        muted,
+        pinned,
+        hidden,
+        notify,
+    } = *own;
+    (hlc, node, nick, [muted, pinned, hidden], notify)
+}
+
+/// The cursor that is further in the log wins. Between equal positions, the one that shows less
+/// wins. The counts only decide between cursors that no correct writer creates.
 pub(super) struct Cursors;
 
 impl Merge<CursorValue> for Cursors {
     fn merge(&self, a: &CursorValue, b: &CursorValue) -> Result<CursorValue, RowError> {
-        let order = |value: &CursorValue| (Cursor::from(value), value.hidden);
+        let order = |value: &CursorValue| (value.seq, value.count, value.at_all, value.hidden);
         Ok(if order(a) >= order(b) { *a } else { *b })
     }
 

@@ -589,6 +589,20 @@ fn the_parts_of_a_member_merge_from_different_rows() {
 }
 
 #[test]
+fn a_cursor_never_moves_back() {
+    let row = |seq, count| Row {
+        key: RowKey::Cursor(user(1)).to_bytes(),
+        value: Some(Value::Cursor(CursorValue {
+            seq,
+            count,
+            ..Default::default()
+        })),
+    };
+    assert_eq!(merge(&row(5, 1), &row(3, 2)), Ok(row(5, 1)));
+    assert_eq!(merge(&row(3, 2), &row(5, 1)), Ok(row(5, 1)));
+}
+
+#[test]
 fn errors_name_the_cause() {
     let cursor = Row {
         key: RowKey::Cursor(user(1)).to_bytes(),
