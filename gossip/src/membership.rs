@@ -18,7 +18,7 @@ use crate::addresses::candidates;
 use crate::identity::Identity;
 use crate::seal::{Refused, Seal};
 use crate::stats::GossipStats;
-use crate::swim::{RECEIVED, SENT, SwimCodec, SwimConfig, SwimConfigError, SwimRng};
+use crate::swim::{SwimCodec, SwimConfig, SwimConfigError, SwimRng};
 
 mod event;
 mod member;
@@ -88,7 +88,7 @@ impl Membership {
         let swim_rng = SwimRng::from_port(&mut *rng);
         let codec = SwimCodec { me: me.clone() };
         let mut membership = Self {
-            foca: Foca::new(me, config.foca(SENT), swim_rng, codec),
+            foca: Foca::new(me, config.foca(), swim_rng, codec),
             runtime: AccumulatingRuntime::new(),
             seal,
             rng,
@@ -196,7 +196,7 @@ impl Membership {
         self.stats.bytes_in += bytes.len() as u64;
         let refused = match self.seal.open(bytes) {
             Err(reason) => reason,
-            Ok(plain) => match self.receive(&plain) {
+            Ok(plain) => match self.foca.handle_data(&plain, &mut self.runtime) {
                 Ok(()) => return,
                 Err(foca::Error::DataFromOurselves) => Refused::OwnId,
                 Err(
@@ -216,20 +216,6 @@ impl Membership {
                 reason: refused,
             });
         }
-    }
-
-    /// Passes a message to foca, which has one limit for both directions. Only older builds send
-    /// longer messages than this one; the answers to them may be as long.
-    fn receive(&mut self, plain: &[u8]) -> Result<(), foca::Error> {
-        let is_long = plain.len() > SENT.get();
-        if is_long {
-            self.foca.set_config(self.config.foca(RECEIVED))?;
-        }
-        let handled = self.foca.handle_data(plain, &mut self.runtime);
-        if is_long {
-            self.foca.set_config(self.config.foca(SENT))?;
-        }
-        handled
     }
 
     fn count(&mut self, result: Result<(), foca::Error>) {

@@ -9,13 +9,10 @@ use async_trait::async_trait;
 use bytes::Bytes;
 use folkmoot_wire::NodeId;
 
-/// Maximum size of a datagram that a node sends, in bytes and including the encryption
+/// Maximum size of a datagram, in bytes and including the encryption
 /// overhead. Every link for IPv6 carries 1,280 bytes, of which 48 are headers, so no
 /// WireGuard or other tunnel fragments these datagrams.
 pub const DATAGRAM_MAX: usize = 1_232;
-/// Maximum size of a received datagram: version 0.1.0 may still get this much from nodes
-/// that run an older build.
-pub const RECEIVED_MAX: usize = 1_400;
 
 /// An unreliable datagram socket.
 #[async_trait]

@@ -18,7 +18,7 @@ use ring::aead::{AES_256_GCM, Aad, LessSafeKey, NONCE_LEN, Nonce, UnboundKey};
 use ring::digest;
 use zeroize::Zeroizing;
 
-use crate::port::RECEIVED_MAX;
+use crate::port::DATAGRAM_MAX;
 
 /// The version of the packet format and of the encrypted messages (those of foca 2 with our
 /// identities, in postcard).
@@ -39,7 +39,7 @@ pub enum Refused {
     #[error("too short to be a gossip packet")]
     Short,
     /// Longer than any node sends.
-    #[error("longer than {RECEIVED_MAX} bytes")]
+    #[error("longer than {DATAGRAM_MAX} bytes")]
     Long,
     /// Encrypted by an older or newer version.
     #[error("unknown packet version: do the nodes run very different versions of Folkmoot?")]
@@ -218,7 +218,7 @@ impl Seal {
         if packet.len() < OVERHEAD {
             return Err(Refused::Short);
         }
-        if packet.len() > RECEIVED_MAX {
+        if packet.len() > DATAGRAM_MAX {
             return Err(Refused::Long);
         }
         if packet[0] != VERSION {

@@ -10,13 +10,11 @@ use rand::rngs::StdRng;
 use rand::{RngCore, SeedableRng};
 
 use crate::identity::Identity;
-use crate::port::{DATAGRAM_MAX, RECEIVED_MAX};
+use crate::port::DATAGRAM_MAX;
 use crate::seal::OVERHEAD;
 
-/// Maximum size of a message that a node sends, in bytes.
-pub(crate) const SENT: NonZeroUsize = NonZeroUsize::new(DATAGRAM_MAX - OVERHEAD).unwrap();
-/// Maximum size of a received message.
-pub(crate) const RECEIVED: NonZeroUsize = NonZeroUsize::new(RECEIVED_MAX - OVERHEAD).unwrap();
+/// Maximum size of a message, in bytes.
+const MESSAGE_MAX: NonZeroUsize = NonZeroUsize::new(DATAGRAM_MAX - OVERHEAD).unwrap();
 /// How often an update is passed on. SWIM requires a small multiple of log(n); this is
 /// enough for a thousand nodes with some packet loss.
 const TRANSMISSIONS: NonZeroU8 = NonZeroU8::new(12).unwrap();
@@ -109,8 +107,8 @@ impl SwimConfig {
         Ok(())
     }
 
-    /// The settings of foca for messages of at most `size` bytes.
-    pub(crate) fn foca(&self, size: NonZeroUsize) -> Config {
+    /// The settings of foca.
+    pub(crate) fn foca(&self) -> Config {
         Config {
             probe_period: self.probe_period,
             probe_rtt: self.probe_rtt,
@@ -118,7 +116,7 @@ impl SwimConfig {
             max_transmissions: TRANSMISSIONS,
             suspect_to_down_after: self.suspect_for,
             remove_down_after: Some(self.forget_after),
-            max_packet_size: size,
+            max_packet_size: MESSAGE_MAX,
             // A node that is wrongly considered dead must learn this to return.
             notify_down_members: true,
             periodic_announce: Some(PeriodicParams {

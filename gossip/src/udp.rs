@@ -7,7 +7,7 @@ use async_trait::async_trait;
 use bytes::Bytes;
 use tokio::net::UdpSocket;
 
-use crate::port::{Datagrams, RECEIVED_MAX};
+use crate::port::{DATAGRAM_MAX, Datagrams};
 
 /// A UDP socket of the operating system.
 pub struct UdpDatagrams {
@@ -62,7 +62,7 @@ impl Datagrams for UdpDatagrams {
 
     async fn recv(&self) -> io::Result<(SocketAddr, Bytes)> {
         // One byte more than the limit, to detect longer datagrams.
-        let mut buffer = [0; RECEIVED_MAX + 1];
+        let mut buffer = [0; DATAGRAM_MAX + 1];
         loop {
             match self.socket.recv_from(&mut buffer).await {
                 Ok((length, from)) => {

@@ -13,8 +13,6 @@ use rand::rngs::StdRng;
 
 use self::sim::{Net, addr, seal};
 use super::{Event, MemberState};
-use crate::identity::Identity;
-use crate::port::{DATAGRAM_MAX, RECEIVED_MAX};
 use crate::seal::Refused;
 use crate::swim::{SwimCodec, SwimConfig, SwimConfigError};
 
@@ -255,47 +253,6 @@ fn a_second_node_with_the_same_id_is_reported() {
         },
     );
     assert!(net.warned.contains(&(2, Refused::OwnId)));
-}
-
-/// Builds before this one send up to 1,400 bytes.
-#[test]
-fn a_longer_message_of_an_older_build_is_read() {
-    let mut net = Net::started(1, 2);
-    net.until(secs(15), "whole", Net::whole);
-    let [me, peer] = [1, 2].map(|node| net.machine(node).me().clone());
-    let mut codec = SwimCodec { me: me.clone() };
-    let mut plain = Vec::new();
-    let header = foca::Header {
-        src: peer,
-        src_incarnation: 0,
-        dst: me,
-        message: foca::Message::Gossip,
-    };
-    codec.encode_header(&header, &mut plain).unwrap();
-    let members: Vec<u32> = (10..40).collect();
-    plain.extend_from_slice(&(members.len() as u16).to_be_bytes());
-    for node in &members {
-        let (quic, region) = (addr(*node), "a-region-with-a-name");
-        let member = Identity::new(NodeId(*node), region, addr(*node), quic, 1).unwrap();
-        codec
-            .encode_member(&foca::Member::alive(member), &mut plain)
-            .unwrap();
-    }
-    let packet = seal("moot", 1).seal(&plain, &mut StdRng::seed_from_u64(1));
-    let bytes = Bytes::from(packet.unwrap());
-    assert!(
-        (DATAGRAM_MAX + 1..=RECEIVED_MAX).contains(&bytes.len()),
-        "{}",
-        bytes.len()
-    );
-    net.event(
-        1,
-        Event::Packet {
-            from: addr(2),
-            bytes,
-        },
-    );
-    assert_eq!(net.machine(1).members().count(), 2 + members.len());
 }
 
 #[test]

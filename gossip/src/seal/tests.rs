@@ -3,7 +3,7 @@ use rand::SeedableRng;
 use rand::rngs::StdRng;
 use zeroize::Zeroizing;
 
-use super::{KEYS_MAX, Keyring, KeyringError, OVERHEAD, RECEIVED_MAX, Refused, Seal};
+use super::{DATAGRAM_MAX, KEYS_MAX, Keyring, KeyringError, OVERHEAD, Refused, Seal};
 
 fn key(byte: u8) -> Zeroizing<[u8; 32]> {
     Zeroizing::new([byte; 32])
@@ -45,7 +45,7 @@ fn each_reason_for_a_rejection_is_reported() {
         Err(Refused::Forged)
     );
     assert_eq!(ours.open(b"GET / HTTP/1.1"), Err(Refused::Short));
-    assert_eq!(ours.open(&[1; RECEIVED_MAX + 1]), Err(Refused::Long));
+    assert_eq!(ours.open(&[1; DATAGRAM_MAX + 1]), Err(Refused::Long));
     let mut newer = from(&ours);
     newer[0] += 1;
     assert_eq!(ours.open(&newer), Err(Refused::Version));
