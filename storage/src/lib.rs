@@ -1,5 +1,5 @@
 //! Stores the logs and rows of groups: the [`Store`] trait with its implementations
-//! ([`RocksStore`], the [`Journal`] of Raft logs and, for simulation, [`MemStore`]), group
+//! ([`RocksStore`], the [`Journal`] of Raft logs and, for tests, `MemStore`), group
 //! commit, all [`keys`], and the codec of values.
 //!
 //! A write is visible at once and durable after the next sync; many writers share one sync
@@ -10,7 +10,7 @@
 pub mod archive;
 mod batch;
 mod commit;
-#[cfg(any(test, feature = "conformance"))]
+#[cfg(test)]
 pub mod conformance;
 mod error;
 mod health;
@@ -20,6 +20,8 @@ pub mod keys;
 mod keyspace;
 mod layer;
 pub mod log;
+#[cfg(any(test, feature = "testing"))]
+#[path = "../tests/support/mem/mod.rs"]
 mod mem;
 mod page_cache;
 mod place;
@@ -31,7 +33,9 @@ mod write_back;
 mod write_hook;
 
 pub use batch::{Batch, Op};
-pub use commit::{Commit, CommitOptions, Done, TaskCommit, ThreadCommit};
+#[cfg(any(test, feature = "testing"))]
+pub use commit::TaskCommit;
+pub use commit::{Commit, CommitOptions, Done, ThreadCommit};
 pub use error::StoreError;
 pub use index::{
     ArchivedUnread, DeletedRange, Indexed, ROLES, ReadersOf, Recalled, Sorted, archived_unread,
@@ -42,6 +46,7 @@ pub use index::{
 pub use journal::Journal;
 pub use keyspace::Keyspace;
 pub use layer::Layer;
+#[cfg(any(test, feature = "testing"))]
 pub use mem::{Crash, MemStore};
 pub use place::Place;
 pub use rocks::{FORMAT_VERSION, RocksOptions, RocksStore};

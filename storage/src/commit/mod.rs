@@ -1,9 +1,12 @@
 //! Group commit: many submitters share one sync (Gawlick and Kinkade, "Varieties
 //! of Concurrency Control in IMS/VS Fast Path", 1985).
 
+#[cfg(any(test, feature = "testing"))]
+#[path = "../../tests/support/task_commit.rs"]
 mod task;
 mod thread;
 
+#[cfg(any(test, feature = "testing"))]
 pub use task::TaskCommit;
 pub use thread::ThreadCommit;
 
