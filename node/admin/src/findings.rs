@@ -18,6 +18,7 @@ use folkmoot_node_core::boot::Running;
 use folkmoot_wire::NodeId;
 use folkmoot_wire::proto::NodeRecord;
 
+use crate::health::Health;
 use crate::report::answers::Wanted;
 use crate::survey::Survey;
 pub(crate) use finding::{Area, Finding};
@@ -57,6 +58,21 @@ pub(crate) fn of_node(survey: &Survey, id: NodeId, record: &NodeRecord) -> Vec<F
     let mut findings = nodes::of_node(survey, id, record);
     findings.extend(certificates::of_node(survey, id));
     findings
+}
+
+/// The problems, the warnings and the advice of `status`. A cluster without problems is healthy.
+pub(crate) fn status_lines(health: &Health, mut findings: Vec<Finding>) -> [Vec<String>; 3] {
+    let (mut problems, mut warnings, mut advice) = (health.problems(), Vec::new(), Vec::new());
+    // The problems describe an outage already.
+    findings.retain(|finding| finding.area != Area::Outage || problems.is_empty());
+    for finding in findings {
+        match finding.severity {
+            Severity::Critical => problems.push(finding.line()),
+            Severity::Warning => warnings.push(finding.line()),
+            Severity::Advice | Severity::Good => advice.push(finding.line()),
+        }
+    }
+    [problems, warnings, advice]
 }
 
 /// What this node knows without a question to another one.

@@ -1,5 +1,5 @@
-//! The verdict on which exit codes and load balancers rely: whether this node is ready and reaches
-//! all others, and all shards take messages. All else that can be wrong is in `findings`.
+//! Whether this node is ready, on which load balancers rely, whether it reaches all others, and
+//! whether all shards take messages. All else that can be wrong is in `findings`.
 
 use folkmoot_node_core::boot::{AWAITS_OWNER, Running};
 
@@ -32,13 +32,7 @@ impl Health {
         self.unready.is_empty()
     }
 
-    /// Whether this node is ready and reaches all others, and all shards take messages.
-    #[must_use]
-    pub fn is_healthy(&self) -> bool {
-        self.is_ready() && self.outage.is_empty()
-    }
-
-    /// Everything that makes the cluster unhealthy.
+    /// All of it, as lines of `status`.
     #[must_use]
     pub fn problems(&self) -> Vec<String> {
         let unready = self.unready.iter();

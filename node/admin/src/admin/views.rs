@@ -23,7 +23,7 @@ use folkmoot_wire::{Code, Fault, NodeId, ShardId};
 use super::regions;
 use super::state::{Admin, Refusal};
 use crate::access::Caller;
-use crate::findings::{self, Area, Finding, Severity};
+use crate::findings;
 use crate::health::Health;
 
 /// How long a client token is valid by default.
@@ -52,7 +52,7 @@ pub(super) async fn status(
     Query(query): Query<StatusQuery>,
 ) -> Json<NodeStatus> {
     let running = &admin.running;
-    let mut findings = match query.all_nodes {
+    let findings = match query.all_nodes {
         true => findings::known_anywhere(running).await,
         false => findings::known_here(running),
     };
@@ -66,18 +66,14 @@ pub(super) async fn status(
         .count();
     let voted = status.shards.iter().filter(|s| s.voter).count();
     let health = Health::of(running);
-    // `problems` has these.
-    findings.retain(|finding| finding.area != Area::Outage || health.is_healthy());
-    let (advice, warnings): (Vec<_>, Vec<_>) =
-        (findings.iter()).partition(|finding| finding.severity == Severity::Advice);
-    let lines = |all: Vec<&Finding>| Vec::from_iter(all.into_iter().map(Finding::line));
+    let [problems, warnings, advice] = findings::status_lines(&health, findings);
     let replicas = running.node.cluster.replicas();
     Json(NodeStatus {
-        healthy: health.is_healthy(),
+        healthy: problems.is_empty(),
         ready: health.is_ready(),
-        problems: health.problems(),
-        warnings: lines(warnings),
-        advice: lines(advice),
+        problems,
+        warnings,
+        advice,
         cluster: running.identity.cluster.clone(),
         kind: running.identity.kind,
         node: status.node,

@@ -314,6 +314,29 @@ fn lost_files_are_restored_by_their_uploaders_only_if_there_is_a_backup() {
 }
 
 #[test]
+fn a_cluster_with_a_critical_finding_is_not_healthy() {
+    let counts = |outage: &[&str], survey: &Survey| {
+        let health = Health {
+            unready: Vec::new(),
+            outage: outage.iter().map(ToString::to_string).collect(),
+        };
+        let mut findings = of_cluster(survey);
+        findings.retain(|finding| finding.area != Area::Setup);
+        status_lines(&health, findings).map(|lines| lines.len())
+    };
+    let mut whole = survey(&[1, 2, 3, 4, 5]);
+    assert_eq!(counts(&[], &whole), [0, 0, 0]);
+    let report = NodeReport {
+        lost_files: 3,
+        ..NodeReport::default()
+    };
+    whole.reports.insert(NodeId(2), report);
+    assert_eq!(counts(&[], &whole), [1, 0, 0]);
+    let without_third = survey(&[1, 2, 4, 5]);
+    assert_eq!(counts(&["node 3 is silent"], &without_third), [1, 0, 0]);
+}
+
+#[test]
 fn lost_objects_are_critical_and_take_no_node_out_of_service() {
     let archive = NodeReport {
         archive_loss: Some("3".to_owned()),
