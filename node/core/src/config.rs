@@ -387,14 +387,21 @@ impl Config {
     }
 
     /// Whether the admin API demands a key in a cluster of this kind. By default, only a development
-    /// cluster without accounts has no login, and only on loopback.
+    /// cluster without accounts has no login, and only on loopback. With `jwt_secret`, it has one too,
+    /// because the tokens that it signs are valid in every cluster with that secret.
     ///
     /// # Errors
     /// When the value is unknown, or turns the login off for other machines.
     pub fn admin_login(&self, kind: Kind) -> Result<bool, ConfigError> {
         let is_local = self.addr("admin")?.ip().to_canonical().is_loopback();
         match self.text("admin_login") {
-            "" => Ok(kind != Kind::Development || !is_local || self.optional("url").is_some()),
+            "" => {
+                let has_users = self
+                    .optional("url")
+                    .or(self.optional("jwt_secret"))
+                    .is_some();
+                Ok(kind != Kind::Development || !is_local || has_users)
+            }
             "on" => Ok(true),
             "off" if !is_local => Err(self.invalid(
                 "admin_login",

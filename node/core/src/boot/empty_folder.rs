@@ -22,6 +22,13 @@ pub const AWAITS_OWNER: &str = "this node has started with an empty data folder,
 
 /// Keys that show that others expect a cluster at this node, perhaps through a proxy.
 const PUBLIC: [&str; 3] = ["advertise", "advertise_gossip", "certificate"];
+/// Keys with which the users of an application could sign in to an empty cluster.
+const TOKEN_KEYS: [&str; 4] = [
+    "jwt_secret",
+    "jwt_public_key",
+    "jwt_public_key_file",
+    "jwt_public_key_url",
+];
 /// Keys that give a node an address of its own, beside the `url` that all nodes share.
 const OWN_ADDRESS: [&str; 2] = ["advertise", "advertise_gossip"];
 
@@ -94,8 +101,13 @@ fn obstacle(config: &Config) -> Result<Option<String>, ConfigError> {
         let needed = "needs `development = \"loopback\"` in the configuration file";
         return Ok(Some(needed.to_owned()));
     }
-    let may_listen =
-        config.text("development") == "anywhere" || config.addr("listen")?.ip().is_loopback();
+    if config.addr("listen")?.ip().is_loopback() {
+        return Ok(None);
+    }
+    if let Some(key) = TOKEN_KEYS.iter().find(|key| config.optional(key).is_some()) {
+        return Ok(Some(format!("can only listen on loopback with `{key}`")));
+    }
+    let may_listen = config.text("development") == "anywhere";
     Ok((!may_listen).then(|| "can only listen on loopback".to_owned()))
 }
 
@@ -146,6 +158,24 @@ mod tests {
         assert_eq!(kind("development = 'loopback'"), Some(Kind::Development));
         let team = "url = 'https://chat.example.org'";
         assert_eq!(kind(team), Some(Kind::Cluster));
+    }
+
+    #[test]
+    fn a_container_that_admits_the_users_of_an_application_creates_no_development_cluster() {
+        let (everywhere, anywhere) = (("listen", "0.0.0.0:1"), ("development", "anywhere"));
+        for tokens in [
+            (
+                "jwt_secret",
+                "the secret with which a shop signs its tokens",
+            ),
+            ("jwt_public_key_url", "https://shop.example.org/keys"),
+        ] {
+            let (issuer, audience) = (("issuer", "shop"), ("audience", "chat"));
+            assert!(!is_refused(&[tokens, issuer, audience]));
+            assert!(is_refused(&[
+                tokens, issuer, audience, everywhere, anywhere
+            ]));
+        }
     }
 
     #[test]

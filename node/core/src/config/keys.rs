@@ -82,7 +82,7 @@ pub const KEYS: &[Key] = &[
         "",
         "`on`: the admin API demands the key in the data folder, except for health, metrics and reading \
          the status, nodes, regions and shards; `off` works on loopback only; the Debian package sets `on`; \
-         default: `on`, except in a development cluster without `url` whose `admin` is on loopback",
+         default: `on`, except in a development cluster without `url` and `jwt_secret` whose `admin` is on loopback",
     ),
     key(
         "metrics",
@@ -151,7 +151,8 @@ pub const KEYS: &[Key] = &[
         "loopback",
         "where a new node without `join` may create a development cluster: `loopback`, or `anywhere`; \
          never if `advertise`, `advertise_gossip` or `certificate` is set, or with a TOML file that lacks \
-         this key; with `loopback`, such a cluster also refuses requests that come through a proxy",
+         this key; only on loopback if `jwt_secret` or a public key for tokens is set; \
+         with `loopback`, such a cluster also refuses requests that come through a proxy",
     ),
     key(
         "sessions",

@@ -90,6 +90,8 @@ fn only_a_development_cluster_on_loopback_has_no_admin_login_by_default() {
         assert!(login(Kind::Development, "admin", admin), "{admin}");
     }
     assert!(login(Kind::Development, "url", "https://chat.example.org"));
+    let secret = "the secret with which a shop signs its tokens";
+    assert!(login(Kind::Development, "jwt_secret", secret));
 }
 
 #[test]
