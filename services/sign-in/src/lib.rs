@@ -7,6 +7,7 @@
 mod accounts;
 mod deletion;
 mod device;
+mod first_team;
 mod guesses;
 mod imports;
 mod invitations;
@@ -21,6 +22,7 @@ pub mod pending_logins;
 mod provider_accounts;
 mod provider_identities;
 mod provider_newcomers;
+mod provider_picture;
 mod provider_recheck;
 mod provider_sign_in;
 mod providers;

@@ -13,10 +13,9 @@ use folkmoot_actions::erasure;
 use folkmoot_audit::Entry;
 use folkmoot_node_core::boot::Running;
 use folkmoot_node_core::roles::{Role, has_owner};
-use folkmoot_ports::{DirectoryPort, GroupsWanted};
 use folkmoot_sign_in::{NewAccount, Refusal, SignIn};
+use folkmoot_wire::proto::AccountSession;
 use folkmoot_wire::proto::meta_command::Op;
-use folkmoot_wire::proto::{AccountSession, Team, TeamGroup};
 use folkmoot_wire::{Code, Fault, GroupId, UserId};
 use serde::Deserialize;
 use serde_json::{Value, json};
@@ -276,48 +275,15 @@ async fn claim_ownership(
     begin(&running, &headers, user, proof, extra).await
 }
 
-/// Whether the cluster has other users, or other groups, than this one.
-async fn has_others(running: &Running, only: GroupId) -> Result<bool, Fault> {
-    let mut wanted = GroupsWanted {
-        users: only.self_user().is_some(),
-        search: String::new(),
-        from: Default::default(),
-        limit: 2,
-    };
-    loop {
-        let page = running
-            .node
-            .cluster
-            .cluster_port
-            .scan_groups(&wanted)
-            .await?;
-        let has_other = page.groups.iter().any(|one| one.group != only.to_bytes());
-        if has_other || page.next.is_empty() {
-            return Ok(has_other);
-        }
-        wanted.from = page.next;
-    }
-}
-
-/// Turns the team on, with its first group. A cluster that is in use keeps its settings: its users
-/// and its open groups must not become visible without a question.
 async fn found_team(
     running: &Running,
     name: String,
     (owner, first): (UserId, GroupId),
 ) -> Result<(), Fault> {
-    if running.node.cluster.view.placement().state().team.is_some()
-        || has_others(running, owner.self_group()).await?
-        || has_others(running, first).await?
-    {
-        return Ok(());
+    match running.sign_in.first_team(name, owner, first).await? {
+        Some(team) => change(running, Op::SetTeam(team)).await,
+        None => Ok(()),
     }
-    let groups = vec![TeamGroup {
-        group: first.to_bytes(),
-        provider_group: String::new(),
-    }];
-    let off = Vec::new();
-    change(running, Op::SetTeam(Team { name, groups, off })).await
 }
 
 async fn check_invitation(State(running): Node, Body(form): Body<OnlyLink>) -> Answer {

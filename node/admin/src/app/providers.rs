@@ -3,7 +3,6 @@
 use std::net::SocketAddr;
 use std::sync::Arc;
 
-use anyhow::Context;
 use axum::extract::rejection::{FormRejection, QueryRejection};
 use axum::extract::{ConnectInfo, DefaultBodyLimit, Path, Query, State};
 use axum::http::{HeaderMap, StatusCode, header};
@@ -11,14 +10,10 @@ use axum::response::{Html, IntoResponse, Redirect, Response};
 use axum::{Form, Json, Router};
 use folkmoot_audit::Entry;
 use folkmoot_node_core::boot::Running;
-use folkmoot_ports::media::{MediaService, NewFile, picture_id};
-use folkmoot_ports::{ClockPort, ReadPort, WritePort};
+use folkmoot_ports::media::MediaService;
 use folkmoot_sign_in::oidc::{Callback, Pending};
-use folkmoot_sign_in::{Arrival, Vouched, identity_at};
-use folkmoot_wire::proto::{SetDetails, command, row};
-use folkmoot_wire::row::RowKey;
+use folkmoot_sign_in::{Arrival, identity_at};
 use folkmoot_wire::{Code, Fault, providers};
-use futures_util::{StreamExt, stream};
 use serde::Deserialize;
 use serde_json::json;
 
@@ -211,44 +206,15 @@ async fn finish(
         if let Some(groups) = vouched.person.groups.known().filter(|all| !all.is_empty()) {
             running.providers.join_team_groups(user, groups).await;
         }
-        if let Err(error) = copy_picture(&running, &vouched).await {
+        let media = running.node.media.as_ref();
+        let media = media.map(|(media, _)| &**media as &dyn MediaService);
+        let copied = running.sign_in.copy_picture(&running.oidc, media, &vouched);
+        if let Err(error) = copied.await {
             let (user, why) = (vouched.user, format!("{error:#}"));
             tracing::info!(%user, why, "cannot copy a person's picture from the provider");
         }
     });
     Ok(answer)
-}
-
-/// Gives a person who never had a picture the one at the provider.
-async fn copy_picture(running: &Running, vouched: &Vouched) -> anyhow::Result<()> {
-    let Some(url) = &vouched.person.picture else {
-        return Ok(());
-    };
-    let (cluster_port, group) = (
-        &running.node.cluster.cluster_port,
-        vouched.user.self_group(),
-    );
-    let row = cluster_port.row_at_home(group, RowKey::Person).await?;
-    let person = row.and_then(|row| row.value);
-    if matches!(person, Some(row::Value::Person(person)) if person.picture_hlc != 0) {
-        return Ok(());
-    }
-    let (media, _) = running.node.media.as_ref().context("no files here")?;
-    let picture = running.oidc.picture(&vouched.provider, url).await?;
-    let file = NewFile {
-        name: "picture".to_owned(),
-        media_type: String::new(),
-        size: picture.len() as u64,
-        bytes: stream::iter([Ok(picture)]).boxed(),
-    };
-    let stored = MediaService::store(&**media, group, file).await?;
-    let details = command::Op::SetDetails(SetDetails {
-        hlc: cluster_port.stamp()?.as_u64(),
-        picture: Some(picture_id(&stored)?),
-        ..SetDetails::default()
-    });
-    cluster_port.propose(group, details).await?;
-    Ok(())
 }
 
 #[derive(Deserialize)]
