@@ -49,6 +49,10 @@ fn change_devices(
         // An older replica would drop it.
         change.creator = None;
     }
+    if change.ended && change.creator.is_some() {
+        update_devices(group, |before| with_creator(before, &change))?;
+        return done();
+    }
     if change.session != 0 {
         let all: SessionsValue = group.row_or_default(RowKey::Sessions)?;
         if all.sessions.iter().all(|held| held.id != change.session) {
@@ -99,6 +103,16 @@ fn update_devices(
         devices,
     };
     group.put(RowKey::Push, value)
+}
+
+fn with_creator(before: &[PushDevice], change: &ChangePush) -> Vec<PushDevice> {
+    let mut devices = before.to_vec();
+    for held in &mut devices {
+        if held.session == 0 && held.creator.is_none() {
+            held.creator.clone_from(&change.creator);
+        }
+    }
+    devices
 }
 
 fn changed_with_call(before: &[PushDevice], change: ChangePush) -> Vec<PushDevice> {

@@ -1,6 +1,7 @@
 //! Authorisation in the admin API: the caller of a request, and changes of roles.
 
 mod former_owners;
+mod old_token_devices;
 
 use std::net::IpAddr;
 use std::sync::Arc;
@@ -194,7 +195,8 @@ pub async fn keep_marks(running: Arc<Running>) {
     tokio::join!(
         tell_meta_shard(&running),
         tell_homes(&running),
-        former_owners::note_departure(&running)
+        former_owners::note_departure(&running),
+        old_token_devices::mark(&running)
     );
 }
 

@@ -48,6 +48,7 @@ pub(crate) fn of_cluster(survey: &Survey) -> Vec<Finding> {
     findings.extend(connections::of(survey));
     findings.extend(keys::of(survey));
     findings.extend(keys::of_backup(survey));
+    findings.extend(keys::of_settings(survey));
     findings.extend(setup::of(survey));
     findings.sort_by_key(|finding| finding.severity);
     findings

@@ -3,8 +3,8 @@
 use folkmoot_wire::proto::outbox_delivery::Effect;
 use folkmoot_wire::proto::push_target::Service;
 use folkmoot_wire::proto::{
-    ChangePush, ClaimPushToken, CreateSelf, Creator, OutboxDelivery, PushTarget, PushValue,
-    SetAccess, command, outcome, row,
+    ChangePush, ClaimPushToken, CreateSelf, Creator, OutboxDelivery, PushDevice, PushTarget,
+    PushValue, SetAccess, command, outcome, row,
 };
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, UserId, limits, version};
@@ -289,4 +289,30 @@ fn a_device_has_the_creator_of_the_token_that_registered_it_last() {
     home.raise(version::APPLY);
     assert_eq!(register(&mut home, owner.clone()), owner);
     assert_eq!(register(&mut home, None), None);
+}
+
+#[test]
+fn only_a_device_with_neither_session_nor_creator_gets_a_creator_afterwards() {
+    let creator = |at_ms| {
+        Some(Box::new(Creator {
+            at_ms,
+            ..Creator::default()
+        }))
+    };
+    let device = |session, creator| PushDevice {
+        session,
+        creator,
+        ..PushDevice::default()
+    };
+    let change = ChangePush {
+        creator: creator(1),
+        ..ChangePush::default()
+    };
+    let before = [device(0, None), device(7, None), device(0, creator(2))];
+    let after = [
+        device(0, creator(1)),
+        device(7, None),
+        device(0, creator(2)),
+    ];
+    assert_eq!(super::with_creator(&before, &change), after);
 }

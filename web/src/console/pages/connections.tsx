@@ -2,7 +2,7 @@
 import type { AddedHook, Connections, NewHook, RecentRequests } from "../answers.ts";
 import { change, path, useAnswer } from "../api.ts";
 import { duration, itemsOf, number, UNKNOWN } from "../format.ts";
-import { Paused } from "../parts/adoption.tsx";
+import { Paused, UnconfirmedSettings } from "../parts/adoption.tsx";
 import { ActionButton, Copyable, Field, textOf } from "../parts/controls.tsx";
 import { FormButton } from "../parts/dialog.tsx";
 import { MakerLink } from "../parts/names.tsx";
@@ -99,6 +99,7 @@ export function ConnectionsPage() {
         {(connections) => (
           <>
             <NotReached answer={connections} />
+            {connections.unconfirmed_settings !== undefined && <UnconfirmedSettings names={connections.unconfirmed_settings} />}
             {connections.providers.length > 0 && <Providers providers={connections.providers} />}
             <Card title={words.push} help={words.pushHelp} actions={may("manage_people") && user != null && <ActionButton act={() => testPush(user)}>{words.testMe}</ActionButton>}>
               <Table rows={connections.push} keyOf={(push) => push.service} empty={t.none} columns={[

@@ -49,8 +49,8 @@ function Notifications({ person }: { person: PersonDetails }) {
 
 function LeftBehind({ left }: { left: PersonDetails["leaves_behind"] }) {
   if (left === null) return null;
-  const pausing = [...left.keys, ...left.hooks.map((hook) => hook.url), ...left.bots, ...(left.check ? [words.check] : []), ...(left.backup ? [words.backup] : []), ...(left.old_webhooks ? [words.oldWebhooks] : [])];
-  const { keys, hooks, backup, join_tokens, owner_link } = left.without_maker;
+  const pausing = [...left.keys, ...left.hooks.map((hook) => hook.url), ...left.bots, ...(left.settings ?? []), ...(left.check ? [words.check] : []), ...(left.backup ? [words.backup] : []), ...(left.old_webhooks ? [words.oldWebhooks] : [])];
+  const { keys, hooks, backup, settings = [], join_tokens, owner_link } = left.without_maker;
   const unknown = [...keys, ...hooks.map((hook) => words.hookNumber(hook)), ...(join_tokens > 0 ? [words.joinTokens(join_tokens)] : []), ...(owner_link ? [words.ownerLink] : [])];
   return (
     <>
@@ -58,6 +58,7 @@ function LeftBehind({ left }: { left: PersonDetails["leaves_behind"] }) {
       {pausing.length > 0 && <Notice tone="warning" title={words.willPause}><p>{pausing.join(", ")}</p></Notice>}
       {pausing.length > 0 && <Choice type="checkbox" name="adopt" label={adoption.instead} help={adoption.insteadHelp} />}
       {unknown.length > 0 && <Notice tone="warning" title={words.withoutMaker}><p>{unknown.join(", ")}</p></Notice>}
+      {settings.length > 0 && <Notice tone="warning" title={words.settingsInDoubt}><p>{settings.join(", ")}</p></Notice>}
       {backup !== null && <Notice tone="warning" title={words.backupInDoubt}><p>{backup}</p></Notice>}
     </>
   );

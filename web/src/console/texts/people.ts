@@ -57,6 +57,7 @@ export const people = {
   check: text("the check before delivery", "送达前审核"),
   backup: text("the backup of the cluster", "集群的备份"),
   backupInDoubt: text("The creator of the backup is unknown, so it keeps running. Move it if a former owner can reach this location", "备份的创建者未知，因此它会继续运行。如果前所有者能访问以下位置，请迁移备份"),
+  settingsInDoubt: text("A former owner may have chosen these roles and settings, which stay in force. Adopt them under Connections, or replace them", "以下角色和设置可能是前所有者选择的，它们仍然有效。请在“对接”页面接管，或将其更换"),
   oldWebhooks: text("any webhooks that applications created before the upgrade", "应用在升级前创建的所有 Webhook"),
   ownerLink: text("the owner's link", "所有者链接"),
   maker: text("Who made it", "创建者"),

@@ -1,0 +1,139 @@
+//! Marks, once after the upgrade to apply version 18, the push devices that a client token from the admin
+//! API may have registered. Only the audit log knows for whom owners and keys have asked for such tokens.
+//! A marked device gets no notifications once an owner has left, until it registers again.
+
+use std::collections::BTreeSet;
+use std::time::Duration;
+
+use folkmoot_audit::api::AuditFilter;
+use folkmoot_audit::{Entry, Way};
+use folkmoot_node_core::boot::Running;
+use folkmoot_ports::ClusterPort;
+use folkmoot_ports::restored::setting;
+use folkmoot_replication::meta::{began_before_18, supports};
+use folkmoot_wire::proto::meta_command::Op;
+use folkmoot_wire::proto::{
+    ChangePush, MetaState, PushDevice, PushTarget, SetSetting, Setting, command, row,
+};
+use folkmoot_wire::row::RowKey;
+use folkmoot_wire::{Code, Fault, ShardId, UserId, limits, version};
+use tokio::time::sleep;
+
+/// The setting with the time at which all such devices were marked, in milliseconds since 1970.
+const MARKED: &str = "old_token_devices_marked";
+/// Pause while the cluster is not upgraded, another node leads, or a region does not answer.
+const RETRY: Duration = Duration::from_secs(10);
+const PAGE_PAUSE: Duration = Duration::from_millis(20);
+
+/// Ends once the devices are marked.
+pub(super) async fn mark(running: &Running) {
+    let cluster = &running.node.cluster;
+    while !is_done(cluster.view.placement().state()) {
+        let is_upgraded = began_before_18(cluster.view.placement().state());
+        if is_upgraded
+            && cluster.leads(ShardId::META)
+            && let Err(fault) = Box::pin(search_and_mark(running)).await
+        {
+            tracing::debug!(%fault, "cannot mark the devices of old client tokens yet");
+        }
+        sleep(RETRY).await;
+    }
+}
+
+fn is_done(state: &MetaState) -> bool {
+    supports(state, version::APPLY_18)
+        && (!began_before_18(state) || !setting(state, MARKED).is_empty())
+}
+
+/// A silent region delays the end, but not the devices of the other regions.
+async fn search_and_mark(running: &Running) -> Result<(), Fault> {
+    let mut filter = AuditFilter {
+        action: "person.token".to_owned(),
+        limit: limits::PAGE_ENTRIES as usize,
+        ..AuditFilter::default()
+    };
+    let cluster = &running.node.cluster;
+    let (mut users, mut is_complete) = (BTreeSet::new(), true);
+    loop {
+        let page = running.audit.search(&filter).await.ok();
+        let page = page.ok_or(Code::Unavailable)?;
+        is_complete &= page.unreachable.is_empty();
+        users.extend(page.entries.iter().filter_map(|one| user_of(&one.entry)));
+        if page.next.is_empty() || !is_complete {
+            break;
+        }
+        filter.from = page.next;
+        sleep(PAGE_PAUSE).await;
+    }
+    for user in users {
+        is_complete &= mark_devices(&*cluster.cluster_port, user).await.is_ok();
+    }
+    if !is_complete {
+        return Err(Code::Unavailable.into());
+    }
+    let setting = Some(Setting {
+        key: MARKED.to_owned(),
+        value: cluster.wall_ms().to_string(),
+    });
+    let note = Op::SetSetting(SetSetting { setting });
+    cluster.cluster_port.change_cluster(note).await.map(drop)
+}
+
+/// The user for whom an owner or a key has asked for a token.
+fn user_of(entry: &Entry) -> Option<UserId> {
+    let user = entry.target.parse().ok();
+    user.filter(|_| entry.way != Way::Machine)
+}
+
+async fn mark_devices(cluster_port: &dyn ClusterPort, user: UserId) -> Result<(), Fault> {
+    if !has_unmarked_device(cluster_port, user).await? {
+        return Ok(());
+    }
+    // A shard before apply version 18 finds no device with this target, and changes nothing.
+    let change = command::Op::ChangePush(ChangePush {
+        target: Some(PushTarget::default()),
+        ended: true,
+        creator: Some(Box::default()),
+        ..ChangePush::default()
+    });
+    cluster_port.propose(user.self_group(), change).await?;
+    match has_unmarked_device(cluster_port, user).await? {
+        true => Err(Code::Unavailable.into()),
+        false => Ok(()),
+    }
+}
+
+async fn has_unmarked_device(cluster_port: &dyn ClusterPort, user: UserId) -> Result<bool, Fault> {
+    let read = cluster_port.row_at_home(user.self_group(), RowKey::Push);
+    let held = match read.await {
+        Err(fault) if fault.code == Code::NotFound => None,
+        held => held?,
+    };
+    let Some(row::Value::Push(value)) = held.and_then(|held| held.value) else {
+        return Ok(false);
+    };
+    let is_unmarked = |device: &PushDevice| device.session == 0 && device.creator.is_none();
+    Ok(value.devices.iter().any(is_unmarked))
+}
+
+#[cfg(test)]
+mod tests {
+    use folkmoot_wire::{RegionId, Slot};
+
+    use super::*;
+
+    #[test]
+    fn a_token_counts_unless_the_machine_of_a_node_has_asked_for_it() {
+        let ann = UserId::new(RegionId(1), Slot(2), [3; 11]);
+        let found = |way, target: &str| {
+            user_of(&Entry {
+                target: target.to_owned(),
+                ..Entry::new(way, "person.token")
+            })
+        };
+        assert_eq!(found(Way::Console, &ann.to_string()), Some(ann));
+        assert_eq!(found(Way::Key, &ann.to_string()), Some(ann));
+        assert_eq!(found(Way::Machine, &ann.to_string()), None);
+        assert_eq!(found(Way::Key, "visitors"), None);
+    }
+}
