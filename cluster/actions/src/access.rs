@@ -12,8 +12,6 @@ mod sessions;
 mod tests;
 
 use folkmoot_ports::ClusterPort;
-use folkmoot_replication::meta::creators::is_setting_paused;
-use folkmoot_replication::meta::setting_creators::PUSH_KEYS;
 use folkmoot_replication::meta::{has_token_ended, is_disabling, loss_of, role_record};
 use folkmoot_wire::limits::ROLE_CLOCKS_DIFFER_MS;
 use folkmoot_wire::proto::{MetaState, PersonValue, PushDevice, Row, SessionsValue, row};
@@ -226,7 +224,7 @@ pub(crate) async fn outlasts(
 /// Those of a user's devices that may get notifications.
 ///
 /// # Errors
-/// When no copy of the user's rows answers, or the address of a push service is paused.
+/// When no copy of the user's rows answers.
 pub async fn notified_devices(
     cluster_port: &dyn ClusterPort,
     user: UserId,
@@ -242,10 +240,6 @@ pub async fn notified_devices(
         false => SessionsValue::default(),
     };
     let (placement, now_ms) = (cluster_port.placement(), cluster_port.wall_ms());
-    if (PUSH_KEYS.iter()).any(|key| is_setting_paused(placement.state(), key)) {
-        let detail = "an owner who has left has set the address of a push service: notifications wait until an owner adopts or replaces it";
-        return Err(Fault::new(Code::Unavailable, detail));
-    }
     let person = with_mark(placement.state(), user, person);
     devices.retain(|device| {
         if let Some(creator) = &device.creator

@@ -9,7 +9,7 @@ use folkmoot_cluster::questions;
 use folkmoot_object_store::Objects;
 use folkmoot_ops::Folder;
 use folkmoot_replication::meta::creators::is_setting_paused;
-use folkmoot_replication::meta::setting_creators::TOKEN_KEYS;
+use folkmoot_replication::meta::setting_creators::{PUSH_KEYS, TOKEN_KEYS};
 use folkmoot_replication::meta::shared_config::{Values, values};
 use folkmoot_storage::{Direction, Table, keys};
 use folkmoot_wire::proto::MetaState;
@@ -148,7 +148,7 @@ struct Follower {
     own: Config,
     started: Config,
     applied: Mutex<(Values, Differences)>,
-    /// Those of [`TOKEN_KEYS`] whose value at the start is paused.
+    /// The keys whose value at the start is paused.
     paused: Mutex<BTreeSet<&'static str>>,
 }
 
@@ -196,17 +196,17 @@ impl Follower {
         if current != applied.0 {
             self.apply(&mut applied, current);
         }
-        self.pause_token_keys();
+        self.apply_pauses();
         applied.1.clone()
     }
 
-    /// The node verifies tokens with the values of its start, so replacing a paused one ends the pause
-    /// only with a restart.
-    fn pause_token_keys(&self) {
+    /// The node verifies tokens and sends notifications with the values of its start, so replacing a
+    /// paused one ends the pause only with a restart.
+    fn apply_pauses(&self) {
         let (placement, mut paused) = (self.node.cluster.view.placement(), self.paused.lock());
         let state = placement.state();
         let values = values_for(&self.own, state);
-        for key in TOKEN_KEYS {
+        for key in TOKEN_KEYS.into_iter().chain(PUSH_KEYS) {
             let is_in_use = !self.own.is_set(key)
                 && (values.get(key)).is_some_and(|value| value == self.started.text(key));
             if is_in_use && is_setting_paused(state, key) {
@@ -215,7 +215,11 @@ impl Follower {
                 paused.remove(key);
             }
         }
-        self.node.edge.set_token_keys_paused(!paused.is_empty());
+        let has_any = |keys: &[&'static str]| keys.iter().any(|key| paused.contains(key));
+        self.node.edge.set_token_keys_paused(has_any(&TOKEN_KEYS));
+        if let Some(push) = &self.node.push {
+            push.set_address_paused(has_any(&PUSH_KEYS));
+        }
     }
 
     fn apply(&self, applied: &mut (Values, Differences), values: Values) {
