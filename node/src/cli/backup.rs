@@ -85,8 +85,17 @@ pub(super) async fn run(api: &AdminClient, flags: Flags) -> anyhow::Result<()> {
         Some(Action::Ls { url }) => list(api, &url.unwrap_or_default()).await,
         Some(Action::Now { state, accept_loss }) => {
             if accept_loss {
-                api.submit::<BackupStatus>("/v1/backup/accept-loss", &())
+                let reply = api
+                    .submit::<BackupStatus>("/v1/backup/accept-loss", &())
                     .await?;
+                if !reply.body.on {
+                    return match api.json {
+                        true => json_lines(&json!({ "saved_ms": null })),
+                        false => out!(
+                            "The nodes that answer have given up the files that they miss. No backup is running, so nothing was saved"
+                        ),
+                    };
+                }
             }
             let saved_ms = save_now(api, state).await?;
             match api.json {

@@ -282,6 +282,8 @@ impl Backups {
             }
             self.writers.lock().clear();
             self.outcomes.lock().clear();
+            self.lost_files.store(0, Ordering::Relaxed);
+            self.uploaders_of_lost_files.lock().clear();
         }
     }
 
@@ -414,8 +416,6 @@ impl Backups {
         let (mut waiting, mut compared_ms, mut answered) = (BTreeSet::new(), 0, 0);
         let mut accepted = self.requests.borrow().accepting_loss;
         let mut compared = BTreeSet::new();
-        self.lost_files.store(0, Ordering::Relaxed);
-        self.uploaders_of_lost_files.lock().clear();
         while rounds.changed().await.is_ok() {
             let round = rounds.borrow_and_update().clone();
             // Only in this round: the operator has not seen later losses.
@@ -664,6 +664,13 @@ async fn answer(backups: Weak<Backups>, request: Option<Request>) -> Result<Prog
         let has_settings = backups.node.cluster.view.wait_for_version(request.version);
         let waited = timeout(questions::WAIT / 2, has_settings).await;
         waited.map_err(|_| Code::Unavailable)?;
+        // Without a backup, no round follows.
+        if request.accepts_loss
+            && backups.active_settings().is_none()
+            && let Some(media) = &backups.node.media
+        {
+            media.accept_losses();
+        }
         backups.requests.send_modify(|requests| {
             requests.all += 1;
             requests.comparing += 1;

@@ -229,7 +229,7 @@ pub(super) async fn now(
     start_round(&admin.running.node.cluster, state, false).await
 }
 
-/// Starts a round in which the nodes give up the uploaded files that they miss.
+/// Makes the nodes give up the uploaded files that they miss, in a new round if there is a backup.
 pub(super) async fn accept_loss(
     State(admin): State<Arc<Admin>>,
 ) -> Result<Json<BackupStatus>, Refusal> {
@@ -242,7 +242,7 @@ async fn start_round(
     accepts_loss: bool,
 ) -> Result<Json<BackupStatus>, Refusal> {
     check_not_paused(cluster)?;
-    if current(cluster)?.series.is_none() {
+    if !accepts_loss && current(cluster)?.series.is_none() {
         return Err(conflict("backups are off: turn them on with `folkmoot backup URL`").into());
     }
     let request = Request {

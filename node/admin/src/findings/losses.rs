@@ -43,8 +43,8 @@ pub(super) fn advice_for_files(
     uploaders: &BTreeSet<u32>,
 ) -> (&'static str, String) {
     if !has_backup {
-        let meaning = "Nobody can download them, and the cluster has no backup. If the `media` folder is only unmounted, mount it and restart the node. Otherwise begin a backup, and then give the files up with `folkmoot backup now --accept-loss`. If you do nothing, this finding ends after 30 days.";
-        return (meaning, "folkmoot backup URL".to_owned());
+        let meaning = "Nobody can download them, and the cluster has no backup. If the `media` folder is only unmounted, mount it and restart the node. Otherwise give the files up with `folkmoot backup now --accept-loss`. If you do nothing, this finding ends after 30 days.";
+        return (meaning, "folkmoot backup now --accept-loss".to_owned());
     }
     let meaning = "Nobody can download them. Bring them back from the backup on a node that misses them, or give them up with `folkmoot backup now --accept-loss`.";
     let numbers: Vec<String> = uploaders.iter().map(u32::to_string).collect();

@@ -310,7 +310,10 @@ fn lost_files_are_restored_by_their_uploaders_only_if_there_is_a_backup() {
         "folkmoot restore URL --key FILE --config FILE --files-of 7,9"
     );
     let without_backup = only_finding(report).unwrap();
-    assert_eq!(without_backup.command.unwrap(), "folkmoot backup URL");
+    assert_eq!(
+        without_backup.command.unwrap(),
+        "folkmoot backup now --accept-loss"
+    );
 }
 
 #[test]

@@ -63,7 +63,7 @@ fn a_running_node_gets_its_lost_files_back() {
 }
 
 #[test]
-fn a_lost_file_is_reported_without_a_backup() {
+fn a_lost_file_is_reported_and_given_up_without_a_backup() {
     let (folder, runtime) = (tempfile::tempdir().expect("a folder"), runtime());
     let data = folder.path().join("node");
     let mut node = Node::start(&data, &["--shards=1"], &[]);
@@ -82,6 +82,12 @@ fn a_lost_file_is_reported_without_a_backup() {
     let node = Node::start(&data, &["--shards=1"], &[]);
     until("the report of the loss", || {
         (node.at.metric("folkmoot_lost_files", &[]) == Some(1.0)).then_some(())
+    });
+    assert_eq!(node.json(&["status"])["healthy"], false);
+    until("a ready node", || node.at.ready().then_some(()));
+    node.json(&["backup", "now", "--accept-loss"]);
+    until("a healthy status", || {
+        (node.json(&["status"])["healthy"] == true).then_some(())
     });
 }
 
