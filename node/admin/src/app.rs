@@ -50,7 +50,7 @@ impl App {
             && login_url.is_none()
             && running.sign_in.url().is_none();
         let by_name = match config.text("sign_in_by_name") {
-            _ if running.jwt_secret.is_none() => ByName::Off,
+            _ if running.jwt_secret().is_none() => ByName::Off,
             "anywhere" => ByName::Anywhere,
             "loopback" => ByName::with_key(running)?,
             "" if is_for_trying => ByName::with_key(running)?,

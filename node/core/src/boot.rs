@@ -118,8 +118,7 @@ pub struct Running {
     pub calls: Option<Arc<NodeForwarder>>,
     /// Its addresses.
     pub at: Addresses,
-    /// Secret for client tokens; `None` if another program signs them with a private key.
-    pub jwt_secret: Option<String>,
+    client_keys: Arc<client_keys::ClientKeys>,
     /// Issuer that client tokens must name.
     pub issuer: String,
     /// Audience that client tokens must name.
@@ -171,8 +170,6 @@ pub struct Running {
     pub web_files: Option<PathBuf>,
     /// Keeps the hooks up to date.
     _hooks: AbortOnDropHandle<()>,
-    /// Keeps the keys for client tokens up to date.
-    _client_keys: Option<AbortOnDropHandle<()>>,
     /// Keeps the list of edges up to date, watches the disk, writes backups, and answers DNS queries.
     _finding: Vec<AbortOnDropHandle<()>>,
 }
@@ -339,8 +336,8 @@ async fn open(
         config.text("issuer").to_owned(),
         config.text("audience").to_owned(),
     );
-    let jwt_secret = client_keys::secret(config, &identity, &meta);
-    let (auth, client_keys) = client_keys::auth(config, jwt_secret.as_deref())?;
+    let client_keys = Arc::new(client_keys::ClientKeys::new(config, &identity, &meta));
+    let auth = client_keys.load(config, &shared_config::paused_keys(own_config, &meta), true)?;
     let replace_after = config.number("replace_after")?;
     let media = media::parts(config, folder, &identity, SystemClock.wall_ms())?;
     let fence = Arc::clone(media.0.objects.fence());
@@ -510,7 +507,8 @@ async fn open(
     finding.push(AbortOnDropHandle::new(tokio::spawn(waiting)));
     let rechecks = Arc::clone(&providers).recheck();
     finding.push(AbortOnDropHandle::new(tokio::spawn(rechecks)));
-    let changes = shared_config::follow(Arc::clone(&node), own_config.clone(), config.clone());
+    let (own, keys) = (own_config.clone(), Arc::clone(&client_keys));
+    let changes = shared_config::follow(Arc::clone(&node), own, config.clone(), keys);
     finding.push(AbortOnDropHandle::new(tokio::spawn(changes)));
     let running = Running {
         config: config.clone(),
@@ -526,7 +524,7 @@ async fn open(
         tcp,
         calls,
         at,
-        jwt_secret,
+        client_keys,
         issuer,
         audience,
         join_secret: JoinSecret::of(config)?,
@@ -551,7 +549,6 @@ async fn open(
         backups,
         erasures,
         web_files: config.optional("web_files").map(PathBuf::from),
-        _client_keys: client_keys,
         _finding: finding,
     };
     Ok((running, http))

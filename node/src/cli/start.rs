@@ -268,7 +268,7 @@ async fn print_console_link(admin: Arc<Admin>) {
 fn development_token(running: &boot::Running) {
     use folkmoot_cluster::environment::{Clock, SystemClock};
     use folkmoot_edge::{Grant, SigningKey, issue};
-    let Some(secret) = &running.jwt_secret else {
+    let Some(secret) = running.jwt_secret() else {
         return;
     };
     let grant = Grant {

@@ -15,6 +15,7 @@ mod tests;
 mod verifier;
 mod visitors;
 
+use std::hash::{DefaultHasher, Hash, Hasher};
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -53,6 +54,15 @@ pub struct Key {
     pub kid: Option<String>,
     /// The key itself.
     pub verifier: Verifier,
+}
+
+impl Key {
+    /// Stays the same when the key gets another id, as a secret does during a rotation.
+    fn fingerprint(&self) -> u64 {
+        let mut hasher = DefaultHasher::new();
+        self.verifier.hash(&mut hasher);
+        hasher.finish()
+    }
 }
 
 /// A token whose signature nobody has checked yet.
@@ -114,6 +124,8 @@ pub struct Auth {
     keys: Vec<Key>,
     /// Further keys, which can change while the edge runs. Clones share them.
     changing: Arc<ChangingKeys>,
+    /// The name of a setting whose keys are left out, because it is paused.
+    paused: Option<&'static str>,
     issuer: String,
     audience: String,
     leeway_ms: u64,
@@ -141,6 +153,8 @@ pub struct Identity {
     pub visitor: Option<Visitor>,
     /// The claim `folkmoot_creator` of a token from the admin API; otherwise empty. Unchecked.
     pub creator: String,
+    /// The fingerprint of the key that has verified the token.
+    pub(crate) key: u64,
 }
 
 impl Auth {
@@ -150,6 +164,7 @@ impl Auth {
         Self {
             keys: Vec::new(),
             changing: Arc::default(),
+            paused: None,
             issuer: issuer.into(),
             audience: audience.into(),
             leeway_ms: LEEWAY.as_millis() as u64,
@@ -172,6 +187,20 @@ impl Auth {
         self
     }
 
+    /// Adds keys, whatever their ids.
+    #[must_use]
+    pub fn with_keys(mut self, keys: Vec<Key>) -> Self {
+        self.keys.extend(keys);
+        self
+    }
+
+    /// Names a paused setting, whose keys the caller has left out, in the refusal of a token that no
+    /// key fits.
+    #[must_use]
+    pub fn with_paused(self, paused: Option<&'static str>) -> Self {
+        Self { paused, ..self }
+    }
+
     /// The handle that sets further keys, also while the edge runs.
     #[must_use]
     pub fn key_source(&self) -> KeySource {
@@ -184,11 +213,21 @@ impl Auth {
     /// # Errors
     /// As [`Auth::check`].
     pub async fn check_with_new_keys(&self, token: &str, now_ms: u64) -> Result<Identity, Fault> {
-        match self.check(token, now_ms) {
+        let checked = match self.check(token, now_ms) {
             Err(fault) if fault.code == Code::TokenSignature && self.changing.renew().await => {
                 self.check(token, now_ms)
             }
             checked => checked,
+        };
+        match (checked, self.paused) {
+            // Clients answer this code by trying again, and so return after the adoption.
+            (Err(fault), Some(name)) if fault.code == Code::TokenSignature => {
+                let detail = format!(
+                    "`{name}` is paused, because the owner who set it has left. An owner can replace it, or run `folkmoot adopt --setting {name}`"
+                );
+                Err(Fault::new(Code::TokenExpired, detail))
+            }
+            (checked, _) => checked,
         }
     }
 
@@ -204,31 +243,23 @@ impl Auth {
             return malformed(format!("longer than {TOKEN_MAX} bytes"));
         }
         let token = Jwt::parse(token)?;
-        self.check_signature(&token)?;
-        if *self.changing.paused.borrow() {
-            let detail = "an owner who has left has set a key that verifies tokens: an owner must adopt or replace it";
-            return Err(Fault::new(Code::TokenExpired, detail));
-        }
-        let mut identity = self.check_claims(&token.claims()?, now_ms)?;
+        let key = self.check_signature(&token)?;
+        let mut identity = self.check_claims(&token.claims()?, key, now_ms)?;
         if identity.creator.is_empty() && token.kid.as_deref() == Some(creators::FORMER_KEY_ID) {
             identity.creator = creators::unknown_claim(identity.issued_ms);
         }
         Ok(identity)
     }
 
-    /// While the keys are paused, no token is valid.
-    pub(crate) fn set_paused(&self, is_paused: bool) {
-        let paused = &self.changing.paused;
-        paused.send_if_modified(|held| std::mem::replace(held, is_paused) != is_paused);
+    /// Whether the key with this fingerprint verifies tokens.
+    pub(crate) fn has_key(&self, fingerprint: u64) -> bool {
+        let changing = self.changing.current();
+        let mut keys = self.keys.iter().chain(changing.iter());
+        keys.any(|key| key.fingerprint() == fingerprint)
     }
 
-    /// Waits until the keys are paused.
-    pub(crate) async fn paused(&self) {
-        let mut paused = self.changing.paused.subscribe();
-        let _ = paused.wait_for(|is_paused| *is_paused).await;
-    }
-
-    fn check_signature(&self, token: &Jwt<'_>) -> Result<(), Fault> {
+    /// Returns the fingerprint of the key that fits.
+    fn check_signature(&self, token: &Jwt<'_>) -> Result<u64, Fault> {
         let refuse = |detail: String| Err(Fault::new(Code::TokenSignature, detail));
         let algorithm = token.algorithm.as_str();
         // The id only says which key to try first: an issuer may give its key another id than
@@ -245,12 +276,9 @@ impl Auth {
                 shown(&json!(algorithm))
             ));
         }
-        if named
-            .iter()
-            .chain(&others)
-            .any(|key| token.is_signed_by(key))
-        {
-            return Ok(());
+        let mut candidates = named.iter().chain(&others);
+        if let Some(key) = candidates.find(|key| token.is_signed_by(key)) {
+            return Ok(key.fingerprint());
         }
         refuse(match kid {
             Some(kid) => format!(
@@ -261,7 +289,7 @@ impl Auth {
         })
     }
 
-    fn check_claims(&self, claims: &Value, now_ms: u64) -> Result<Identity, Fault> {
+    fn check_claims(&self, claims: &Value, key: u64, now_ms: u64) -> Result<Identity, Fault> {
         if claims.get("iss").and_then(Value::as_str) != Some(self.issuer.as_str()) {
             return Err(differs(Code::TokenIssuer, claims, "iss", &self.issuer));
         }
@@ -309,6 +337,7 @@ impl Auth {
             session: None,
             visitor,
             creator: claims[creators::CLAIM].as_str().unwrap_or("").to_owned(),
+            key,
         })
     }
 }

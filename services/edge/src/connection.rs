@@ -180,7 +180,7 @@ async fn run(
     );
     let writer = tokio::spawn(writer);
     core.add(&session.recipient, &greeting.hello);
-    let time_ends = Box::pin(time_ends(&core, &session));
+    let time_ends = Box::pin(time_ends(&core, &session, greeting.token_key));
     let end = tokio::select! {
         biased;
         code = outbound.failed() => match code {
@@ -213,8 +213,12 @@ fn move_spread(core: &Core) -> Duration {
 }
 
 /// Waits until the token or the time of the user ends, and returns the reason. A token also ends when
-/// its creator leaves, or the keys that verify it are paused.
-async fn time_ends(core: &Core, session: &Session) -> Code {
+/// its creator leaves, or its key is replaced or paused.
+async fn time_ends(core: &Core, session: &Session, token_key: u64) -> Code {
+    let mut key_ends = std::pin::pin!(async {
+        let mut auth = core.auth.subscribe();
+        let _ = auth.wait_for(|auth| !auth.has_key(token_key)).await;
+    });
     let (recipient, token_ends_ms) = (&session.recipient, session.token_ends_ms);
     loop {
         let version = core.cluster_port.placement().state().version;
@@ -234,7 +238,7 @@ async fn time_ends(core: &Core, session: &Session) -> Code {
             biased;
             _ = timeout(left, recipient.until_changed.notified()) => {}
             () = roles_may_change, if !session.token_creator.is_empty() => {}
-            () = core.auth.paused(), if recipient.account_session.is_none() => return Code::TokenExpired,
+            () = &mut key_ends, if recipient.account_session.is_none() => return Code::TokenExpired,
         }
     }
 }

@@ -248,9 +248,9 @@ impl Edge {
         Ok((holder, identity.session, identity.creator))
     }
 
-    /// Refuses all tokens but those of accounts and ends their connections, or accepts them again.
-    pub fn set_token_keys_paused(&self, is_paused: bool) {
-        self.core.auth.set_paused(is_paused);
+    /// Replaces the check of client tokens, and ends the connections whose keys it lacks.
+    pub fn set_auth(&self, auth: Auth) {
+        self.core.auth.send_replace(Arc::new(auth));
     }
 
     /// Checks [`Identity::creator`] again, for something that its token has obtained.

@@ -70,6 +70,8 @@ pub(crate) struct Greeting {
     pub(crate) token_ends_ms: u64,
     /// As [`crate::Identity::creator`].
     pub(crate) token_creator: String,
+    /// The fingerprint of the key that has verified the token.
+    pub(crate) token_key: u64,
     pub(crate) access: Access,
     /// As [`Recipient::account_session`].
     pub(crate) account_session: Option<SessionClaim>,

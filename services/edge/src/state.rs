@@ -45,7 +45,7 @@ pub(crate) struct Core {
     pub(crate) cluster_port: Arc<dyn ClusterPort>,
     /// Has the money for red packets.
     pub(crate) ledger: Arc<dyn Ledger>,
-    pub(crate) auth: Auth,
+    pub(crate) auth: watch::Sender<Arc<Auth>>,
     pub(crate) options: EdgeOptions,
     pub(crate) fanout: Arc<Fanout>,
     pub(crate) subscriptions: Arc<GroupSubscriptions>,
@@ -136,7 +136,7 @@ impl Core {
             exchange: Mutex::new(Exchange::new(cluster_port.node())),
             started: Instant::now(),
             cluster_port,
-            auth,
+            auth: watch::Sender::new(Arc::new(auth)),
             greetings: Admission::new(options.greetings, limits::GREETING_WAIT),
             user_lookups: Admission::new(options.greetings, limits::GREETING_WAIT),
             handshakes: Arc::new(Admission::new(options.handshakes, limits::HANDSHAKE_WAIT)),

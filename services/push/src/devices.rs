@@ -3,7 +3,6 @@
 //! A token belongs to the user who registered it last. The user directory names this owner, so that
 //! the next one can remove the token from the owner's devices.
 
-use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use base64::Engine;
@@ -25,9 +24,10 @@ const CLAIMS: usize = 3;
 const DIRECTORY_WAIT: Duration = Duration::from_secs(1);
 
 impl Push {
-    /// Notifications wait while the address of a push service is paused, because its creator has left.
-    pub fn set_address_paused(&self, is_paused: bool) {
-        self.has_paused_address.store(is_paused, Ordering::Relaxed);
+    /// Sets the keys of the configuration whose addresses are paused. The notifications for these
+    /// services wait.
+    pub fn set_paused_addresses(&self, keys: Vec<&'static str>) {
+        *self.services.paused.lock() = keys;
     }
 
     /// The devices to notify: none of a disabled user or of a session that is over, and none that
@@ -35,10 +35,6 @@ impl Push {
     pub(crate) async fn devices(&self, user: UserId) -> Result<Vec<PushDevice>, Fault> {
         let registered = self.push_value(user).await?.devices;
         let registered = notified_devices(&*self.cluster_port, user, registered).await?;
-        if !registered.is_empty() && self.has_paused_address.load(Ordering::Relaxed) {
-            let detail = "an owner who has left has set the address of a push service: an owner must adopt or replace it";
-            return Err(Fault::new(Code::Unavailable, detail));
-        }
         let mut devices = Vec::new();
         for device in registered {
             match !device.claimed && self.has_other_owner(user, &device).await {

@@ -35,7 +35,7 @@ mod web_push;
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, AtomicU64};
+use std::sync::atomic::AtomicU64;
 use std::time::Duration;
 
 use async_trait::async_trait;
@@ -111,7 +111,6 @@ pub struct Push {
     holds: Mutex<Holds>,
     tickets: Mutex<Tickets>,
     is_paused: watch::Sender<bool>,
-    has_paused_address: AtomicBool,
 }
 
 impl fmt::Debug for Push {
@@ -144,7 +143,6 @@ impl Push {
             cluster,
             services: Services::new(options)?,
             bounds,
-            has_paused_address: AtomicBool::new(false),
             key: Mutex::default(),
             gathered: Mutex::new(Gathered::new(bounds.groups)),
             recalled: Mutex::new(Gathered::new(bounds.groups)),

@@ -15,6 +15,7 @@ use folkmoot_outgoing::{Answer, CallError, Caller, Networks, Reach};
 use folkmoot_wire::proto::push_target::Service;
 use folkmoot_wire::proto::{PushDevice, PushOffer, PushTarget, WebPush};
 use folkmoot_wire::{Code, Fault, limits};
+use parking_lot::Mutex;
 use serde_json::Value;
 
 use apns::{Apns, Token};
@@ -124,6 +125,8 @@ pub(crate) struct Services {
     makers: Vec<Maker>,
     other: Option<Other>,
     lanes: Lanes,
+    /// The keys of the configuration whose addresses get no calls, because their creator has left.
+    pub paused: Mutex<Vec<&'static str>>,
 }
 
 impl Services {
@@ -137,6 +140,7 @@ impl Services {
             other: options.other.as_ref().map(Other::new).transpose()?,
             makers: makers.unwrap_or_default(),
             lanes: Lanes::new(Bounds::for_sessions(options.sessions).calls),
+            paused: Mutex::default(),
         })
     }
 
@@ -181,6 +185,16 @@ impl Services {
             return None;
         };
         self.makers.iter().find(|one| one.name() == device.service)
+    }
+
+    fn is_paused(&self, service: &str) -> bool {
+        let keys: &[&str] = match service {
+            "apns" => &["apns_url", "apns_sandbox_url"],
+            "fcm" => &["fcm_url"],
+            "other" => &["push_url"],
+            _ => &[],
+        };
+        self.paused.lock().iter().any(|key| keys.contains(key))
     }
 
     /// Each maker of browsers has its own service.
@@ -249,6 +263,9 @@ impl Services {
         key: Option<Arc<ClusterKey>>,
         (id, now_ms): (&str, u64),
     ) -> Sent {
+        if self.is_paused(self.name_of(target)) {
+            return Sent::Later(None);
+        }
         let Some(_place) = self.lanes.enter(&self.lane_of(target)).await else {
             return Sent::Later(None);
         };
@@ -285,6 +302,9 @@ impl Services {
         let Some(apns) = &self.apns else {
             return not_set_up();
         };
+        if self.is_paused("apns") {
+            return Sent::Later(None);
+        }
         apns.send(Token::Voip(&target.call), target, ring, now_ms)
             .await
     }

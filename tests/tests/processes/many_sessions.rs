@@ -135,8 +135,8 @@ fn hello(running: &Running, user: usize) -> Hello {
         expires_ms: running.node.cluster.cluster_port.wall_ms() + 24 * 3_600_000,
         ..Grant::default()
     };
-    let secret = running.jwt_secret.as_deref().expect("a secret").as_bytes();
-    let key = SigningKey::Hs256(secret.to_vec());
+    let secret = running.jwt_secret().expect("a secret");
+    let key = SigningKey::Hs256(secret.into_bytes());
     Hello {
         version_min: 1,
         version_max: 1,

@@ -62,6 +62,24 @@ fn shared_values_reach_running_restarted_and_new_nodes() {
         }
     });
 
+    runtime().block_on(async {
+        let mut session = Raw::hello(&cluster.nodes[1], "bob", Carrier::Quic).await;
+        first.json(&["config", "set", "jwt_secret", &"s".repeat(32)]);
+        assert_eq!(row(first, "jwt_secret")["needs_restart"], json!([]));
+        let mut last = None;
+        while let Some(frame) = session.frame().await {
+            if matches!(frame, Body::Closing(_)) {
+                last = Some(frame);
+                break;
+            }
+        }
+        assert!(
+            matches!(&last, Some(Body::Closing(end)) if end.code == Code::TokenExpired as u32),
+            "{last:?}"
+        );
+        Raw::hello(&cluster.nodes[1], "cat", Carrier::Quic).await;
+    });
+
     // No device asks for notifications, so nothing calls this address.
     let url = format!("http://{}/push", first.at.admin);
     first.json(&["config", "set", "push_url", &url, "push_secret", SECRET]);

@@ -56,9 +56,9 @@ fn files_that_no_message_names_disappear_after_a_day() {
             expires_ms: now + DAY_MS,
             ..Grant::default()
         };
-        let secret = running.jwt_secret.as_deref().expect("a secret").as_bytes();
+        let secret = running.jwt_secret().expect("a secret");
         let token = issue(
-            &SigningKey::Hs256(secret.to_vec()),
+            &SigningKey::Hs256(secret.into_bytes()),
             boot::CLUSTER_KEY,
             &grant,
         );

@@ -163,7 +163,7 @@ pub(super) async fn client_token(
     Json(request): Json<ClientTokenRequest>,
 ) -> Result<Json<NewClientToken>, Refusal> {
     let running = &admin.running;
-    let Some(secret) = &running.jwt_secret else {
+    let Some(secret) = running.jwt_secret() else {
         return Err(Fault::new(
             Code::Forbidden,
             "this node cannot sign client tokens, because jwt_public_key is set",

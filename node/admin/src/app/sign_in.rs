@@ -130,7 +130,7 @@ async fn token(
     headers: HeaderMap,
     request: Result<Json<TokenRequest>, JsonRejection>,
 ) -> Response {
-    let secret = app.running.jwt_secret.as_ref();
+    let secret = app.running.jwt_secret();
     let Some(secret) = secret.filter(|_| app.signs_in_by_name(reach)) else {
         return refuse(
             StatusCode::FORBIDDEN,

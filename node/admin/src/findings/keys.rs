@@ -16,7 +16,7 @@ pub(super) fn of(survey: &Survey) -> Option<Finding> {
     // Most clusters have none.
     paused.old_webhooks &= has_refused_old_webhook(state, survey.now_ms);
     let text = "Keys, hooks, bots, settings, the check or the backup are paused until an owner adopts them";
-    let meaning = "Their creators could no longer create them, so they do not work. The events of hooks wait, the check counts as down, and the backup saves nothing. A provider signs nobody in, a key for tokens stops all client tokens, and the address of a push service stops all notifications. Adopt those that you still need and trust, and remove the others.";
+    let meaning = "Their creators could no longer create them, so they do not work. The events of hooks wait, the check counts as down, and the backup saves nothing. A provider signs nobody in, a key verifies no client tokens, and a push service gets no notifications. Adopt those that you still need and trust, and remove the others.";
     let finding = Finding::new(Area::Connections, "credentials_paused", text, meaning);
     (!paused.is_empty()).then(|| finding.because(&paused.to_string()).next("folkmoot adopt"))
 }

@@ -8,10 +8,11 @@ use anyhow::{Context, bail};
 use folkmoot_edge::{Auth, Key, KeySource, public_keys};
 use folkmoot_ops::Identity;
 use folkmoot_wire::proto::MetaState;
+use parking_lot::Mutex;
 use tokio::time::{Instant, sleep_until};
 use tokio_util::task::AbortOnDropHandle;
 
-use super::CLUSTER_KEY;
+use super::{CLUSTER_KEY, Running};
 use crate::config::Config;
 
 /// Shortest secret, in bytes, that nobody can guess by trying.
@@ -25,54 +26,121 @@ const INTERVAL: Duration = Duration::from_secs(300);
 /// The shortest time between two attempts, after a failure or for tokens that no key fits.
 const PAUSE: Duration = Duration::from_secs(3);
 
-/// The secret with which this node signs and verifies client tokens. `None` if there are public
-/// keys instead.
-pub(super) fn secret(config: &Config, identity: &Identity, meta: &MetaState) -> Option<String> {
-    if let Some(secret) = config.optional("jwt_secret") {
-        return Some(secret.to_owned());
+impl Running {
+    /// The secret for client tokens; `None` if another program signs them with a private key.
+    #[must_use]
+    pub fn jwt_secret(&self) -> Option<String> {
+        self.client_keys.secret.lock().clone()
     }
-    let public = [
-        "jwt_public_key",
-        "jwt_public_key_file",
-        "jwt_public_key_url",
-    ];
-    if public.iter().any(|key| config.optional(key).is_some()) {
-        // Do not accept the cluster's own secret too: everyone who knows it could sign in as any
-        // user.
-        return None;
-    }
-    let setting = meta.settings.iter().find(|s| s.key == "jwt_secret");
-    setting
-        .map(|setting| setting.value.clone())
-        .or_else(|| Some(identity.jwt_secret.clone()))
-        .filter(|secret| !secret.is_empty())
 }
 
-/// The check of client tokens, and the task that keeps its public keys up to date, if there is
-/// one.
-pub(super) fn auth(
-    config: &Config,
-    secret: Option<&str>,
-) -> anyhow::Result<(Auth, Option<AbortOnDropHandle<()>>)> {
-    check_secrets(config)?;
-    let mut auth = Auth::new(config.text("issuer"), config.text("audience"));
-    if let Some(secret) = secret {
-        auth = auth.with_hs256(CLUSTER_KEY, secret.as_bytes());
+/// The keys of a node, which follow the shared configuration.
+pub(super) struct ClientKeys {
+    issuer: String,
+    audience: String,
+    /// The secret that holds while no key is set.
+    default: Option<String>,
+    /// The secret with which this node signs.
+    secret: Mutex<Option<String>>,
+    reader: Mutex<Option<Reader>>,
+}
+
+/// The task that reads the keys of a file or a provider.
+struct Reader {
+    /// The path or the URL.
+    place: String,
+    /// Has only these keys, and shares them with its clones.
+    auth: Auth,
+    _task: AbortOnDropHandle<()>,
+}
+
+impl ClientKeys {
+    pub(super) fn new(config: &Config, identity: &Identity, meta: &MetaState) -> Self {
+        let setting = meta.settings.iter().find(|s| s.key == "jwt_secret");
+        let default = setting.map_or(&identity.jwt_secret, |setting| &setting.value);
+        Self::with_default(config, (!default.is_empty()).then(|| default.clone()))
     }
-    if let Some(secret) = config.optional("jwt_old_secret") {
-        auth = auth.with_hs256("old", secret.as_bytes());
+
+    fn with_default(config: &Config, default: Option<String>) -> Self {
+        Self {
+            issuer: config.text("issuer").to_owned(),
+            audience: config.text("audience").to_owned(),
+            default,
+            secret: Mutex::default(),
+            reader: Mutex::default(),
+        }
     }
-    let (fixed, source) = (fixed_keys(config)?, auth.key_source());
-    source.set(fixed.clone());
-    let Some(origin) = Origin::of(config)? else {
-        return Ok((auth, None));
-    };
-    if let Origin::File(path) = &origin {
-        // An unusable file stops the start, while the operator is watching.
-        source.set([&fixed[..], &read_file(path)?].concat());
+
+    /// The check that accepts no token.
+    pub(super) fn without_keys(&self) -> Auth {
+        Auth::new(&self.issuer, &self.audience)
     }
-    let task = tokio::spawn(keep(source, fixed, origin));
-    Ok((auth, Some(AbortOnDropHandle::new(task))))
+
+    /// Takes the keys of a configuration, and returns the check of client tokens with all but the paused
+    /// ones. `is_complete`: the configuration lacks no shared key for tokens.
+    pub(super) fn load(
+        &self,
+        config: &Config,
+        paused: &[&'static str],
+        is_complete: bool,
+    ) -> anyhow::Result<Auth> {
+        check_secrets(config)?;
+        let public = [
+            "jwt_public_key",
+            "jwt_public_key_file",
+            "jwt_public_key_url",
+        ];
+        // Do not accept the cluster's own secret beside another key: everyone who knows it could sign
+        // in as any user.
+        let has_no_key = is_complete && public.iter().all(|key| config.optional(key).is_none());
+        let default = self.default.as_deref().filter(|_| has_no_key);
+        let secret = config.optional("jwt_secret").or(default);
+        let is_paused = |key: &'static str| paused.contains(&key) && config.optional(key).is_some();
+        let origin = Origin::of(config)?.filter(|_| !is_paused("jwt_public_key_url"));
+        let mut auth = self.read_from(origin)?;
+        let secrets = [
+            ("jwt_secret", CLUSTER_KEY, secret),
+            ("jwt_old_secret", "old", config.optional("jwt_old_secret")),
+        ];
+        for (key, kid, secret) in secrets {
+            if let Some(secret) = secret.filter(|_| !is_paused(key)) {
+                auth = auth.with_hs256(kid, secret.as_bytes());
+            }
+        }
+        if !is_paused("jwt_public_key") {
+            auth = auth.with_keys(fixed_keys(config)?);
+        }
+        *self.secret.lock() = secret.map(str::to_owned);
+        Ok(auth.with_paused(paused.first().copied()))
+    }
+
+    /// The check with only the keys of this origin. Keeps those that it has read from there before.
+    fn read_from(&self, origin: Option<Origin>) -> anyhow::Result<Auth> {
+        let mut reader = self.reader.lock();
+        let Some(origin) = origin else {
+            *reader = None;
+            return Ok(self.without_keys());
+        };
+        let place = match &origin {
+            Origin::File(path) => path.clone(),
+            Origin::Provider { url, .. } => url.to_string(),
+        };
+        if let Some(held) = reader.as_ref().filter(|held| held.place == place) {
+            return Ok(held.auth.clone());
+        }
+        let auth = self.without_keys();
+        let source = auth.key_source();
+        if let Origin::File(path) = &origin {
+            // An unusable file stops the start, while the operator is watching.
+            source.set(read_file(path)?);
+        }
+        *reader = Some(Reader {
+            place,
+            auth: auth.clone(),
+            _task: AbortOnDropHandle::new(tokio::spawn(keep(source, origin))),
+        });
+        Ok(auth)
+    }
 }
 
 /// Checks the keys in the configuration. Reads no file, and calls no provider.
@@ -103,14 +171,15 @@ fn fixed_keys(config: &Config) -> anyhow::Result<Vec<Key>> {
 }
 
 /// Reads the keys regularly, and when no known key fits the token of a client.
-async fn keep(mut source: KeySource, fixed: Vec<Key>, origin: Origin) {
+async fn keep(mut source: KeySource, origin: Origin) {
     let mut failed = String::new();
     loop {
         match origin.read().await {
             Ok(keys) => {
                 failed.clear();
-                if source.set([&fixed[..], &keys].concat()) {
-                    tracing::info!(keys = keys.len(), "using new keys for client tokens");
+                let count = keys.len();
+                if source.set(keys) {
+                    tracing::info!(keys = count, "using new keys for client tokens");
                 }
             }
             // Keep the old keys, and log each reason once.
@@ -204,8 +273,50 @@ async fn fetch(http: &reqwest::Client, url: &reqwest::Url) -> anyhow::Result<Str
 
 #[cfg(test)]
 mod tests {
+    use folkmoot_edge::{Grant, SigningKey, issue};
+    use folkmoot_wire::Code;
+
     use super::*;
     use crate::config::Layers;
+
+    fn load(config: &Config, paused: &[&'static str], is_complete: bool) -> anyhow::Result<Auth> {
+        let keys = ClientKeys::with_default(config, Some("d".repeat(SECRET_MIN)));
+        keys.load(config, paused, is_complete)
+    }
+
+    async fn refusal(auth: &Auth, letter: u8) -> Option<Code> {
+        let grant = Grant {
+            subject: "ann",
+            issuer: "folkmoot",
+            audience: "folkmoot",
+            expires_ms: 60_000,
+            ..Grant::default()
+        };
+        let token = issue(&SigningKey::Hs256(vec![letter; SECRET_MIN]), "k", &grant).unwrap();
+        let checked = auth.check_with_new_keys(&token, 0).await;
+        checked.err().map(|fault| fault.code)
+    }
+
+    #[tokio::test]
+    async fn a_paused_secret_stops_only_its_tokens_and_the_default_does_not_replace_it() {
+        let secrets = [("jwt_secret", "n"), ("jwt_old_secret", "o")];
+        let layers = Layers {
+            flags: secrets
+                .map(|(key, letter)| (key, letter.repeat(SECRET_MIN)))
+                .to_vec(),
+            ..Layers::default()
+        };
+        let auth = load(&Config::load(layers).unwrap(), &["jwt_secret"], true).unwrap();
+        assert_eq!(refusal(&auth, b'o').await, None);
+        assert_eq!(refusal(&auth, b'n').await, Some(Code::TokenExpired));
+        assert_eq!(refusal(&auth, b'd').await, Some(Code::TokenExpired));
+
+        let without = Config::load(Layers::default()).unwrap();
+        for (is_complete, expected) in [(true, None), (false, Some(Code::TokenSignature))] {
+            let auth = load(&without, &[], is_complete).unwrap();
+            assert_eq!(refusal(&auth, b'd').await, expected);
+        }
+    }
 
     #[test]
     fn a_short_secret_is_refused_and_not_shown() {
@@ -217,9 +328,9 @@ mod tests {
             Config::load(layers).unwrap()
         };
         for key in ["jwt_secret", "jwt_old_secret"] {
-            assert!(auth(&config(key, SECRET_MIN), None).is_ok(), "{key}");
+            assert!(load(&config(key, SECRET_MIN), &[], true).is_ok(), "{key}");
             let short = config(key, SECRET_MIN - 1);
-            assert!(auth(&short, None).is_err(), "{key}");
+            assert!(load(&short, &[], true).is_err(), "{key}");
             let refusal = check(&short).unwrap_err().to_string();
             assert!(
                 refusal.contains(key) && !refusal.contains("sss"),

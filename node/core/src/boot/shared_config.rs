@@ -8,17 +8,18 @@ use folkmoot_cluster::Cluster;
 use folkmoot_cluster::questions;
 use folkmoot_object_store::Objects;
 use folkmoot_ops::Folder;
-use folkmoot_replication::meta::creators::is_setting_paused;
+use folkmoot_replication::meta::creators::{Credential, is_setting_paused};
 use folkmoot_replication::meta::setting_creators::{PUSH_KEYS, TOKEN_KEYS};
 use folkmoot_replication::meta::shared_config::{Values, values};
 use folkmoot_storage::{Direction, Table, keys};
-use folkmoot_wire::proto::MetaState;
+use folkmoot_wire::proto::{MetaState, SettingCreator};
 use folkmoot_wire::{Code, Fault, NodeId};
 use parking_lot::Mutex;
 use serde::{Deserialize, Serialize};
 use tokio::time::timeout;
 
-use super::{Running, client_keys, ledger, media, push};
+use super::client_keys::{self, ClientKeys};
+use super::{Running, ledger, media, push};
 use crate::bucket_watch;
 use crate::config::{Config, Layers, shared};
 use crate::node::Node;
@@ -92,6 +93,16 @@ pub(super) fn at_start(own: &Config, meta: &MetaState) -> anyhow::Result<Config>
     Ok(config)
 }
 
+/// The shared keys for client tokens that this node would use if they were not paused.
+pub(super) fn paused_keys(own: &Config, meta: &MetaState) -> Vec<&'static str> {
+    let paused = TOKEN_KEYS
+        .into_iter()
+        .filter(|key| is_setting_paused(meta, key));
+    paused
+        .filter(|key| !own.is_set(key) && values_for(own, meta).contains_key(*key))
+        .collect()
+}
+
 fn last_bucket(folder: &Folder) -> anyhow::Result<Values> {
     match folder.path().join(BUCKET_FILE).try_exists()? {
         true => Ok(serde_json::from_str(&folder.read(BUCKET_FILE)?)?),
@@ -147,23 +158,30 @@ struct Follower {
     node: Arc<Node>,
     own: Config,
     started: Config,
-    applied: Mutex<(Values, Differences)>,
-    /// The keys whose value at the start is paused.
-    paused: Mutex<BTreeSet<&'static str>>,
+    keys: Arc<ClientKeys>,
+    applied: Mutex<Applied>,
+}
+
+#[derive(Default)]
+struct Applied {
+    /// The shared values, and the paused keys for tokens. `None`: nothing is applied yet.
+    input: Option<(Values, Vec<&'static str>)>,
+    differences: Differences,
+    /// Who has set the addresses of push services with which this node has started.
+    push_creators: BTreeMap<&'static str, SettingCreator>,
 }
 
 /// Follows the shared configuration until it is dropped. `started`: the result of [`at_start`].
-pub(super) async fn follow(node: Arc<Node>, own: Config, started: Config) {
+pub(super) async fn follow(node: Arc<Node>, own: Config, started: Config, keys: Arc<ClientKeys>) {
     let follower = Arc::new(Follower {
         node,
         own,
         started,
+        keys,
         applied: Mutex::default(),
-        paused: Mutex::default(),
     });
     let (cluster, weak) = (&follower.node.cluster, Arc::downgrade(&follower));
     let mut changed = cluster.view.watch();
-    follower.apply(&mut follower.applied.lock(), follower.current());
     follower.refresh();
     let node = Arc::downgrade(&follower.node);
     questions::serve(cluster, HAS_USERS, move |(): ()| {
@@ -186,45 +204,53 @@ pub(super) async fn follow(node: Arc<Node>, own: Config, started: Config) {
 }
 
 impl Follower {
-    fn current(&self) -> Values {
-        values_for(&self.own, self.node.cluster.view.placement().state())
-    }
-
     fn refresh(&self) -> Differences {
         let mut applied = self.applied.lock();
-        let current = self.current();
-        if current != applied.0 {
-            self.apply(&mut applied, current);
+        let placement = self.node.cluster.view.placement();
+        let state = placement.state();
+        let (values, paused) = (values_for(&self.own, state), paused_keys(&self.own, state));
+        self.pause_push(&mut applied.push_creators, state, &values);
+        let input = (values, paused);
+        if applied.input.as_ref() != Some(&input) {
+            applied.differences = self.apply(&input.0, &input.1);
+            applied.input = Some(input);
         }
-        self.apply_pauses();
-        applied.1.clone()
+        applied.differences.clone()
     }
 
-    /// The node verifies tokens and sends notifications with the values of its start, so replacing a
-    /// paused one ends the pause only with a restart.
-    fn apply_pauses(&self) {
-        let (placement, mut paused) = (self.node.cluster.view.placement(), self.paused.lock());
-        let state = placement.state();
-        let values = values_for(&self.own, state);
-        for key in TOKEN_KEYS.into_iter().chain(PUSH_KEYS) {
+    /// The node sends notifications to the addresses of its start. Once an address is replaced, it
+    /// depends on its last creator until the node restarts.
+    fn pause_push(
+        &self,
+        creators: &mut BTreeMap<&'static str, SettingCreator>,
+        state: &MetaState,
+        values: &Values,
+    ) {
+        for key in PUSH_KEYS {
             let is_in_use = !self.own.is_set(key)
                 && (values.get(key)).is_some_and(|value| value == self.started.text(key));
-            if is_in_use && is_setting_paused(state, key) {
-                paused.insert(key);
-            } else if is_in_use {
-                paused.remove(key);
+            let held = state.setting_creators.iter().find(|held| held.name == key);
+            if is_in_use && let Some(held) = held {
+                creators.insert(key, held.clone());
             }
         }
-        let has_any = |keys: &[&'static str]| keys.iter().any(|key| paused.contains(key));
-        self.node.edge.set_token_keys_paused(has_any(&TOKEN_KEYS));
+        let paused = creators
+            .iter()
+            .filter_map(|(key, held)| Credential::Setting(held).pause(state, 0).map(|_| *key));
         if let Some(push) = &self.node.push {
-            push.set_address_paused(has_any(&PUSH_KEYS));
+            push.set_paused_addresses(paused.collect());
         }
     }
 
-    fn apply(&self, applied: &mut (Values, Differences), values: Values) {
-        let shared::Combined { config, unusable } = self.own.with_shared(&values, check_services);
+    fn apply(&self, values: &Values, paused: &[&'static str]) -> Differences {
+        let shared::Combined { config, unusable } = self.own.with_shared(values, check_services);
         let edge = &self.node.edge;
+        let is_complete = !TOKEN_KEYS.iter().any(|key| unusable.contains_key(*key));
+        let auth = self.keys.load(&config, paused, is_complete);
+        edge.set_auth(auth.unwrap_or_else(|error| {
+            tracing::warn!(%error, "this node cannot use its keys, and refuses client tokens");
+            self.keys.without_keys()
+        }));
         // `with_shared` has checked the limits.
         if let Ok(limits) = config.user_limits() {
             edge.set_user_limits(limits);
@@ -246,13 +272,10 @@ impl Follower {
         }
         let overridden = values.keys().filter(|name| self.own.is_set(name));
         let overridden = overridden.cloned().collect();
-        *applied = (
-            values,
-            Differences {
-                overridden,
-                needs_restart,
-                unusable,
-            },
-        );
+        Differences {
+            overridden,
+            needs_restart,
+            unusable,
+        }
     }
 }

@@ -33,11 +33,19 @@ of `folkmoot start`, `init` and `restore`. A *secret* is never shown. To read it
 `folkmoot config set` sets a key for all nodes if it has an entry under *shared*:";
 
 /// Each effect with its name in the page, and its meaning.
-const EFFECTS: [(Effect, &str, [&str; 2]); 3] = [
+const EFFECTS: [(Effect, &str, [&str; 2]); 4] = [
     (
         Effect::AtOnce,
         "at once",
         ["at once; open sessions stay", "warns"],
+    ),
+    (
+        Effect::RequiredAtOnce,
+        "at once, required",
+        [
+            "at once; sessions end with the key of their token",
+            "refuses these tokens, and does not start until you override it there",
+        ],
     ),
     (
         Effect::AtStart,

@@ -19,12 +19,15 @@ pub(super) enum Effect {
     /// As `AtStart`, and a node that cannot use it does not start. It would accept other tokens,
     /// keep files where no other node finds them, or pay with play money.
     RequiredAtStart,
+    /// As `AtOnce`. A node that cannot use it refuses its tokens, and does not start again.
+    RequiredAtOnce,
 }
 
 /// The keys that can be shared. A node uses all values of one line, or none.
 #[rustfmt::skip]
 const GROUPS: &[(Effect, &[&str])] = &[
-    (Effect::RequiredAtStart, &["issuer", "audience", "jwt_secret", "jwt_old_secret", "jwt_public_key", "jwt_public_key_url"]),
+    (Effect::RequiredAtStart, &["issuer", "audience"]),
+    (Effect::RequiredAtOnce, &["jwt_secret", "jwt_old_secret", "jwt_public_key", "jwt_public_key_url"]),
     (Effect::RequiredAtStart, &["s3_bucket", "s3_endpoint", "s3_addressing", "s3_checksums", "s3_region", "s3_credentials", "s3_key_id", "s3_secret"]),
     (Effect::RequiredAtStart, &["ledger_url", "ledger_secret", "opening_balance"]),
     (Effect::AtOnce, &["sends_per_second", "sends_burst", "work_ms", "user_sessions"]),
@@ -55,7 +58,7 @@ pub fn names() -> impl Iterator<Item = &'static str> {
 /// Whether running nodes follow a change of this key.
 #[must_use]
 pub fn holds_at_once(name: &str) -> bool {
-    effect(name) == Some(Effect::AtOnce)
+    matches!(effect(name), Some(Effect::AtOnce | Effect::RequiredAtOnce))
 }
 
 /// Whether the value of this key may be shown. An unknown key may be a misspelt secret.
@@ -95,7 +98,8 @@ impl Combined {
     /// When the node cannot use a value without which it must not run.
     pub fn for_start(self) -> anyhow::Result<Config> {
         let mut unusable = self.unusable.into_iter();
-        match unusable.find(|(name, _)| effect(name) == Some(Effect::RequiredAtStart)) {
+        let required = [Effect::RequiredAtStart, Effect::RequiredAtOnce].map(Some);
+        match unusable.find(|(name, _)| required.contains(&effect(name))) {
             Some((_, why)) => Err(anyhow::Error::msg(why)).context(
                 "this node cannot use the shared configuration, and must not run without it. Correct or override these keys on this node",
             ),

@@ -19,7 +19,6 @@ pub(super) struct ChangingKeys {
     /// Only a [`KeySource`] subscribes to this.
     requests: watch::Sender<()>,
     answers: watch::Sender<()>,
-    pub(super) paused: watch::Sender<bool>,
 }
 
 impl ChangingKeys {

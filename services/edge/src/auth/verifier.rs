@@ -7,7 +7,7 @@ use ring::signature::{
 use ring::{hmac, signature::VerificationAlgorithm};
 
 /// A key that verifies signatures. It determines the algorithm.
-#[derive(Clone, PartialEq, Eq)]
+#[derive(Clone, PartialEq, Eq, Hash)]
 pub enum Verifier {
     /// A shared secret.
     Hs256(Vec<u8>),

@@ -73,6 +73,7 @@ pub(super) async fn check(core: &Core, frame: Bytes) -> Result<Greeting, (u64, F
         features,
         token_ends_ms: identity.ends_ms,
         token_creator: identity.creator,
+        token_key: identity.key,
         access,
         account_session: identity.session,
         visitor: identity.visitor,
@@ -127,7 +128,8 @@ async fn identify(core: &Core, token: &str) -> Result<(Identity, UserId), Fault>
         let checked = accounts::check(token, key, &core.cluster_port.cluster(), now);
         return checked.inspect_err(|_| Counters::add(&core.counters.refused_tokens));
     }
-    let checked = core.auth.check_with_new_keys(token, now).await;
+    let auth = Arc::clone(&core.auth.borrow());
+    let checked = auth.check_with_new_keys(token, now).await;
     let identity = checked.inspect_err(|_| Counters::add(&core.counters.refused_tokens))?;
     if identity.visitor.is_some() {
         let mut unique = [0; 11];

@@ -16,7 +16,7 @@ use super::client::{Client, error, hello};
 use super::fixtures::{EPOCH_MS, SECRET, token_from_admin_api, with_creator_as};
 use super::receipts::raise_apply_version;
 use super::world::World;
-use crate::{Grant, SigningKey, issue};
+use crate::{Auth, Grant, SigningKey, issue};
 
 async fn set(world: &Arc<World>, ann: &Client, disabled: Option<bool>, end_sessions: bool) {
     let set = command::Op::SetAccess(SetAccess {
@@ -166,13 +166,14 @@ async fn a_token_that_an_earlier_release_has_signed_ends_once_an_owner_has_left(
 }
 
 #[tokio::test(start_paused = true)]
-async fn paused_keys_verify_no_token_and_end_its_connections() {
+async fn a_connection_lasts_through_a_rotation_and_ends_with_its_key() {
     let world = World::new();
     let mut ann = Client::connect(&world, "ann").await;
-    world.edge().set_token_keys_paused(true);
+    let new = || Auth::new("app", "folkmoot").with_hs256("k", &[6; 32]);
+    world.edge().set_auth(new().with_hs256("old", &SECRET));
+    ann.create("tea", |create| create.open = true).await;
+    world.edge().set_auth(new());
     assert_eq!(end(&mut ann).await, Code::TokenExpired);
     let refused = Client::try_hello(&world, hello("ann")).await.err();
-    assert_eq!(refused.unwrap().code, Code::TokenExpired as u32);
-    world.edge().set_token_keys_paused(false);
-    Client::connect(&world, "ann").await;
+    assert_eq!(refused.unwrap().code, Code::TokenSignature as u32);
 }

@@ -111,3 +111,33 @@ fn only_the_service_of_microsoft_throttles_with_406() {
     );
     assert_eq!(sent("https://updates.push.services.mozilla.com"), REFUSED);
 }
+
+#[tokio::test]
+async fn a_paused_address_holds_back_only_the_notifications_of_its_service() {
+    // No service is set up, so each attempt that is not held back is refused.
+    let services = Services::new(PushOptions::default()).expect("valid");
+    let payload = Payload::Plain(Notification::default());
+    let targets = [
+        Service::Apns("beef".into()),
+        Service::Fcm("phone".into()),
+        Service::Other(folkmoot_wire::proto::OtherPush::default()),
+        Service::Web(WebPush::default()),
+    ];
+    for (key, held) in [
+        ("apns_url", 0),
+        ("apns_sandbox_url", 0),
+        ("fcm_url", 1),
+        ("push_url", 2),
+    ] {
+        *services.paused.lock() = vec![key];
+        for (place, service) in targets.iter().enumerate() {
+            let target = PushTarget {
+                service: Some(service.clone()),
+                ..PushTarget::default()
+            };
+            let sent = services.send(&target, &payload, None, ("id", 0)).await;
+            let expected = if place == held { LATER } else { REFUSED };
+            assert_eq!(without_reason(sent), expected, "{key} {place}");
+        }
+    }
+}

@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use folkmoot_client::{Carrier, PushDevice};
+use folkmoot_edge::{Grant, SigningKey, issue};
 use folkmoot_node_admin::api_keys::hash_of_limited;
 use parking_lot::Mutex;
 use serde_json::{Value, json};
@@ -424,6 +425,21 @@ fn client_tokens_their_file_addresses_and_their_push_devices_end_when_their_crea
     let script = Visitor::with_key(node, &text(&ok(bobs.post("/admin/v1/keys", &key))["key"]));
     let machines = Visitor::with_key(node, &create_key(node, "machine", &["--role", "owner"]));
     let group = text(&node.json(&["group", "create", "Board"])["group"]);
+    let secret = "s".repeat(32);
+    ok(bobs.post(
+        "/admin/v1/config",
+        &json!({ "values": { "jwt_old_secret": secret } }),
+    ));
+    let grant = Grant {
+        subject: "dot",
+        issuer: "folkmoot",
+        audience: "folkmoot",
+        expires_ms: 9_000_000_000_000,
+        ..Grant::default()
+    };
+    let signed = issue(&SigningKey::Hs256(secret.into_bytes()), "app", &grant).expect("a token");
+    let with_bobs_secret = || Visitor::with_key(node, &signed).post("/v1/media/key", &json!({}));
+    patiently(with_bobs_secret);
     let mut cat = String::new();
     let held = [(bobs, "a"), (script, "b"), (machines, "c")].map(|(creator, phone)| {
         let wanted = json!({ "subject": "cat", "seconds": 10_000_000 });
@@ -459,6 +475,17 @@ fn client_tokens_their_file_addresses_and_their_push_devices_end_when_their_crea
     node.json(&["user", "disable", &bob]);
     assert_eq!(working(), [[false; 2], [false; 2], [true; 2]]);
     assert_eq!(notified(), 1);
+
+    let (_, refusal) = until("the pause of Bob's secret", || {
+        Some(with_bobs_secret()).filter(|answer| answer.0 != 200)
+    });
+    let command = "adopt --setting jwt_old_secret";
+    assert!(refusal.to_string().contains(command), "{refusal}");
+    assert_eq!(working()[2], [true; 2], "the other secret still holds");
+    node.json(&command.split(' ').collect::<Vec<_>>());
+    until("the end of the pause", || {
+        (with_bobs_secret().0 == 200).then_some(())
+    });
 }
 
 #[test]
