@@ -111,15 +111,15 @@ async fn check_creator(
     group: GroupId,
     webhook: &IncomingWebhook,
 ) -> Result<(), ToolError> {
+    let now_ms = cluster_port.wall_ms();
+    if is_webhook_paused(cluster_port.placement().state(), webhook, now_ms) {
+        if webhook.key.is_empty() {
+            note_refused_old_webhook(cluster_port, now_ms).await;
+        }
+        return Err(ToolError::PROHIBITED);
+    }
     let Ok(creator) = UserId::from_slice(&webhook.by) else {
         // An application created it.
-        let now_ms = cluster_port.wall_ms();
-        if is_webhook_paused(cluster_port.placement().state(), webhook, now_ms) {
-            if webhook.key.is_empty() {
-                note_refused_old_webhook(cluster_port, now_ms).await;
-            }
-            return Err(ToolError::PROHIBITED);
-        }
         return Ok(());
     };
     let person = cluster_port.row_at_home(creator.self_group(), RowKey::Person);

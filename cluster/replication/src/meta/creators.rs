@@ -9,11 +9,14 @@ use std::fmt;
 use folkmoot_wire::proto::{
     AdoptCredentials, ApiKey, BotRecord, Creator, Hook, IncomingWebhook, MetaState, SettingCreator,
 };
-use folkmoot_wire::{Code, Fault, GroupId, version};
+use folkmoot_wire::{Code, Fault, GroupId, UserId, version};
 
 use super::checks::supports;
 use super::{setting_creators, times};
 
+/// The setting with the users for whom an owner or a key has asked for a client token before apply
+/// version 18: their ids, separated by spaces, or `*` for all users.
+pub const OLD_TOKEN_USERS: &str = "old_token_users";
 /// The name of the role that may do everything.
 pub const OWNER: &str = "owner";
 const OPERATOR: &str = "operator";
@@ -31,7 +34,7 @@ pub enum Credential<'a> {
     Check(Option<&'a Creator>),
     /// The backup, given by [`MetaState::backup_by`]. The owner who sets it up can read all data.
     Backup(Option<&'a Creator>),
-    /// All webhooks that applications created before apply version 18, given by
+    /// All webhooks that applications or client tokens from the admin API created before apply version 18, given by
     /// [`MetaState::old_webhooks_by`]. They do not name their keys.
     OldWebhooks(Option<&'a Creator>),
     /// A provider, a role or a shared key. Those that must not pause are [`settings_in_doubt`] instead.
@@ -223,11 +226,23 @@ pub fn is_backup_in_doubt(state: &MetaState, now_ms: u64) -> bool {
         && key.is_some_and(|key| key.pause(state, now_ms).is_some())
 }
 
-/// Whether a webhook that an application created is paused. Webhooks are stored in their groups, where
-/// no owner can list and adopt them. So a webhook follows the key that created it. Once that key is
-/// revoked, it follows the person, and so survives an ordinary rotation of keys.
+/// Whether a client token of an earlier release may have created a webhook as this user.
+fn may_be_of_old_token(state: &MetaState, user: UserId, created_ms: u64) -> bool {
+    let is_old = times::get(state, times::UPGRADED_TO_18).is_some_and(|time| created_ms <= time);
+    let users = (state.settings.iter()).find(|held| held.key == OLD_TOKEN_USERS);
+    is_old
+        && users.is_some_and(|users| users.value == "*" || users.value.contains(&user.to_string()))
+}
+
+/// Whether a webhook is paused. Webhooks are stored in their groups, where no owner can list and adopt
+/// them. So the webhook of an application follows the key that created it. Once that key is revoked, it
+/// follows the person, and so survives an ordinary rotation of keys.
 #[must_use]
 pub fn is_webhook_paused(state: &MetaState, webhook: &IncomingWebhook, now_ms: u64) -> bool {
+    let user = UserId::from_slice(&webhook.by);
+    if user.is_ok_and(|user| !may_be_of_old_token(state, user, webhook.created_ms)) {
+        return false;
+    }
     if webhook.key.is_empty() {
         let all = Credential::OldWebhooks(state.old_webhooks_by.as_ref());
         return all.pause(state, now_ms).is_some();

@@ -1,6 +1,7 @@
 //! Marks, once after the upgrade to apply version 18, the push devices that a client token from the admin
 //! API may have registered. Only the audit log knows for whom owners and keys have asked for such tokens.
 //! A marked device gets no notifications once an owner has left, until it registers again.
+//! Also notes these users, so that their old webhooks wait for adoption in that case.
 
 use std::collections::BTreeSet;
 use std::time::Duration;
@@ -10,6 +11,7 @@ use folkmoot_audit::{Entry, Way};
 use folkmoot_node_core::boot::Running;
 use folkmoot_ports::ClusterPort;
 use folkmoot_ports::restored::setting;
+use folkmoot_replication::meta::creators::OLD_TOKEN_USERS;
 use folkmoot_replication::meta::{began_before_18, supports};
 use folkmoot_wire::proto::meta_command::Op;
 use folkmoot_wire::proto::{
@@ -23,6 +25,8 @@ use tokio::time::sleep;
 const MARKED: &str = "old_token_devices_marked";
 /// Pause while the cluster is not upgraded, another node leads, or a region does not answer.
 const RETRY: Duration = Duration::from_secs(10);
+/// Most users that the meta state lists. Beyond it, the old webhooks of all users are in doubt.
+const LISTED_MAX: usize = 500;
 const PAGE_PAUSE: Duration = Duration::from_millis(20);
 
 /// Ends once the devices are marked.
@@ -65,18 +69,29 @@ async fn search_and_mark(running: &Running) -> Result<(), Fault> {
         filter.from = page.next;
         sleep(PAGE_PAUSE).await;
     }
+    let ids: Vec<String> = users.iter().map(UserId::to_string).collect();
+    let listed = match ids.len() {
+        0..=LISTED_MAX => ids.join(" "),
+        _ => "*".to_owned(),
+    };
+    if is_complete && setting(cluster.view.placement().state(), OLD_TOKEN_USERS) != listed {
+        note(running, OLD_TOKEN_USERS, listed).await?;
+    }
     for user in users {
         is_complete &= mark_devices(&*cluster.cluster_port, user).await.is_ok();
     }
     if !is_complete {
         return Err(Code::Unavailable.into());
     }
-    let setting = Some(Setting {
-        key: MARKED.to_owned(),
-        value: cluster.wall_ms().to_string(),
-    });
-    let note = Op::SetSetting(SetSetting { setting });
-    cluster.cluster_port.change_cluster(note).await.map(drop)
+    note(running, MARKED, cluster.wall_ms().to_string()).await
+}
+
+async fn note(running: &Running, key: &str, value: String) -> Result<(), Fault> {
+    let key = key.to_owned();
+    let setting = Some(Setting { key, value });
+    let change = Op::SetSetting(SetSetting { setting });
+    let cluster_port = &running.node.cluster.cluster_port;
+    cluster_port.change_cluster(change).await.map(drop)
 }
 
 /// The user for whom an owner or a key has asked for a token.

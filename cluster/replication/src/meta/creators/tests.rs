@@ -552,3 +552,39 @@ fn a_departure_ends_the_tokens_of_an_earlier_release_and_puts_its_settings_in_do
     assert!(paused_settings(state).is_empty());
     assert_eq!(settings_in_doubt(state), ["provider:work", "jwt_secret"]);
 }
+
+#[test]
+fn an_old_webhook_of_a_user_waits_for_adoption_if_an_owner_had_a_token_of_that_user() {
+    let [cat, dot] = [1, 2].map(|byte| UserId::new(RegionId(1), Slot(2), [byte; 11]));
+    let paused = |state: &MetaState| {
+        [(cat, NOW), (cat, NOW + 1), (dot, NOW)].map(|(user, created_ms)| {
+            let webhook = IncomingWebhook {
+                by: user.to_bytes(),
+                created_ms,
+                ..IncomingWebhook::default()
+            };
+            is_webhook_paused(state, &webhook, NOW)
+        })
+    };
+    for (users, expected) in [
+        (cat.to_string(), [true, false, false]),
+        ("*".to_owned(), [true, false, true]),
+    ] {
+        let state = &mut cluster(version::APPLY_17);
+        must(state, Op::RaiseApplyVersion(version::APPLY_18));
+        state.settings.push(Setting {
+            key: OLD_TOKEN_USERS.into(),
+            value: users,
+        });
+        assert_eq!(paused(state), [false; 3]);
+        must(state, set_role("bob", ""));
+        assert_eq!(paused(state), expected);
+        let adopt = AdoptCredentials {
+            by: Some(by("ann", "")),
+            old_webhooks: true,
+            ..AdoptCredentials::default()
+        };
+        must(state, Op::AdoptCredentials(adopt));
+        assert_eq!(paused(state), [false; 3]);
+    }
+}
