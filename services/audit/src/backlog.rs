@@ -1,19 +1,26 @@
 //! The entries that wait on this node's disk until the record of its region takes them: one file for
-//! each, named by a rising number. All functions block.
+//! each, named by a rising number. The functions that are not `async` block.
 
 use std::collections::BTreeSet;
 use std::fs;
 use std::os::unix::fs::DirBuilderExt;
 use std::path::Path;
+use std::sync::Arc;
 
 use anyhow::{Context, ensure};
 use folkmoot_data_folder::Folder;
+use folkmoot_wire::Fault;
+use futures_util::future::join_all;
 use parking_lot::Mutex;
+use tokio::sync::watch;
+use tokio::task::spawn_blocking;
 
 use super::Entry;
 
 /// Most entries that wait. Beyond it, the node refuses actions that need an entry.
 const WAITING_MAX: usize = 100_000;
+/// Most entries that are handed over at once.
+const AT_ONCE: usize = 128;
 
 pub(super) struct Backlog {
     folder: Folder,
@@ -21,6 +28,8 @@ pub(super) struct Backlog {
     numbers: Mutex<BTreeSet<u64>>,
     /// The number of the last file. Its lock lets one thread write at a time.
     last: Mutex<u64>,
+    /// Whether the record has taken the last entries that it was offered.
+    is_moving: watch::Sender<bool>,
 }
 
 impl Backlog {
@@ -36,6 +45,7 @@ impl Backlog {
             folder,
             last: Mutex::new(numbers.last().copied().unwrap_or_default()),
             numbers: Mutex::new(numbers),
+            is_moving: watch::Sender::new(false),
         }
     }
 
@@ -63,12 +73,65 @@ impl Backlog {
         Ok(())
     }
 
-    /// The oldest entry, with its number. A damaged file stays for the operator, and is skipped.
-    pub(super) fn oldest(&self) -> Option<(u64, Entry)> {
-        loop {
-            let number = self.numbers.lock().first().copied()?;
+    /// Notes that the record has not taken an entry.
+    pub(super) fn stall(&self) {
+        self.is_moving.send_replace(false);
+    }
+
+    /// Waits while entries are being handed over. If new ones joined them instead, the backlog would
+    /// last as long as the load.
+    pub(super) async fn let_drain(&self) {
+        let mut is_moving = self.is_moving.subscribe();
+        let has_ended = |is_moving: &bool| !is_moving || self.count() == 0;
+        // This fails only without the sender, which `self` has.
+        let _ = is_moving.wait_for(has_ended).await;
+    }
+
+    /// Commits the oldest entries at the same time, and forgets those that the record has taken.
+    /// Returns whether there were any.
+    pub(super) async fn hand_over<F: Future<Output = Result<(), Fault>>>(
+        self: &Arc<Self>,
+        commit: impl Fn(Entry) -> F,
+    ) -> Result<bool, Fault> {
+        let backlog = Arc::clone(self);
+        // These tasks fail only while the runtime ends.
+        let oldest = spawn_blocking(move || backlog.oldest()).await;
+        let (numbers, entries): (Vec<_>, Vec<_>) = oldest.unwrap_or_default().into_iter().unzip();
+        if entries.is_empty() {
+            return Ok(false);
+        }
+        let results = join_all(entries.into_iter().map(commit)).await;
+        let (mut taken, mut outcome) = (Vec::new(), Ok(true));
+        for (number, result) in numbers.into_iter().zip(results) {
+            match result {
+                Ok(()) => taken.push(number),
+                Err(fault) => outcome = Err(fault),
+            }
+        }
+        let backlog = Arc::clone(self);
+        let remove = move || {
+            for number in taken {
+                backlog.remove(number);
+            }
+        };
+        let _ = spawn_blocking(remove).await;
+        self.is_moving.send_replace(outcome.is_ok());
+        outcome
+    }
+
+    /// The oldest entries, with their numbers. They end before the second entry of an action, which
+    /// must not overtake the first. A damaged file stays for the operator, and is skipped.
+    fn oldest(&self) -> Vec<(u64, Entry)> {
+        let mut oldest: Vec<(u64, Entry)> = Vec::new();
+        while oldest.len() < AT_ONCE {
+            let from = oldest.last().map_or(0, |(number, _)| number + 1);
+            let next = self.numbers.lock().range(from..).next().copied();
+            let Some(number) = next else {
+                break;
+            };
             match self.read(number) {
-                Ok(entry) => return Some((number, entry)),
+                Ok(entry) if oldest.iter().any(|(_, earlier)| earlier.id == entry.id) => break,
+                Ok(entry) => oldest.push((number, entry)),
                 Err(error) => {
                     let folder = self.folder.path().display();
                     tracing::error!(
@@ -78,6 +141,7 @@ impl Backlog {
                 }
             }
         }
+        oldest
     }
 
     /// Up to `limit` entries with a number below `before`, the newest first.
@@ -92,7 +156,7 @@ impl Backlog {
     }
 
     /// Forgets an entry that the record has taken.
-    pub(super) fn remove(&self, number: u64) {
+    fn remove(&self, number: u64) {
         self.numbers.lock().remove(&number);
         // If the file stays, the record recognises the entry after the next start.
         let _ = fs::remove_file(self.folder.path().join(number.to_string()));
@@ -106,6 +170,11 @@ impl Backlog {
 
 #[cfg(test)]
 mod tests {
+    use std::future::ready;
+
+    use folkmoot_wire::Code;
+    use futures_util::FutureExt;
+
     use super::super::Way;
     use super::*;
 
@@ -121,7 +190,30 @@ mod tests {
         fs::write(data.path().join("audit/2"), "{").unwrap();
         let backlog = Backlog::open(data.path());
         backlog.push(&entry(11)).unwrap();
-        assert_eq!(backlog.oldest(), Some((3, entry(3))));
+        assert_eq!(backlog.oldest()[0], (3, entry(3)));
         assert_eq!(backlog.newest(12, 2), [(11, entry(11)), (10, entry(10))]);
+    }
+
+    #[tokio::test]
+    async fn actions_leave_together_and_new_entries_wait_only_while_they_do() {
+        let data = tempfile::tempdir().unwrap();
+        let backlog = Arc::new(Backlog::open(data.path()));
+        // Twenty actions begin, and then they end.
+        for action in (0..20).chain(0..20) {
+            let mut entry = Entry::new(Way::Machine, "action");
+            entry.id = format!("action {action}");
+            backlog.push(&entry).unwrap();
+        }
+        let takes = |_: Entry| ready(Ok::<(), Fault>(()));
+        let refuses = |_: Entry| ready(Err::<(), Fault>(Code::Unavailable.into()));
+        let must_wait = || backlog.let_drain().now_or_never().is_none();
+
+        assert_eq!(backlog.hand_over(takes).await, Ok(true));
+        assert_eq!((backlog.count(), must_wait()), (20, true));
+        assert!(backlog.hand_over(refuses).await.is_err());
+        assert_eq!((backlog.count(), must_wait()), (20, false));
+        assert_eq!(backlog.hand_over(takes).await, Ok(true));
+        assert_eq!((backlog.count(), must_wait()), (0, false));
+        assert_eq!(backlog.hand_over(takes).await, Ok(false));
     }
 }

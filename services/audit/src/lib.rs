@@ -35,6 +35,8 @@ pub use entry::{HIDDEN, Notes, redact_webhook_path, without_path, without_secret
 
 /// How long an action waits for the record, before its entry goes to the disk.
 const COMMIT_WAIT: Duration = Duration::from_secs(2);
+/// How long an action waits for earlier entries to leave the disk, before its entry joins them.
+const DRAIN_WAIT: Duration = Duration::from_millis(500);
 /// The mean pause after a failed attempt to hand over a waiting entry.
 const RETRY_MS: u64 = 1_000;
 const HOUR: Duration = Duration::from_secs(3600);
@@ -219,22 +221,18 @@ impl AuditLog {
 
     async fn hand_over(&self) {
         loop {
-            let backlog = Arc::clone(&self.backlog);
-            let Ok(Some((number, entry))) = spawn_blocking(move || backlog.oldest()).await else {
-                self.has_backlog.notified().await;
-                continue;
-            };
-            if let Err(fault) = self.commit(&entry).await {
-                tracing::debug!(%fault, waiting = self.waiting(), "entries of the audit log still wait");
-                let mut random = [0; 8];
-                self.cluster_port.random(&mut random);
-                let pause = RETRY_MS / 2 + u64::from_be_bytes(random) % RETRY_MS;
-                sleep(Duration::from_millis(pause)).await;
-                continue;
+            let commit = |entry: Entry| async move { self.commit(&entry).await };
+            match self.backlog.hand_over(commit).await {
+                Ok(true) => {}
+                Ok(false) => self.has_backlog.notified().await,
+                Err(fault) => {
+                    tracing::debug!(%fault, waiting = self.waiting(), "entries of the audit log still wait");
+                    let mut random = [0; 8];
+                    self.cluster_port.random(&mut random);
+                    let pause = RETRY_MS / 2 + u64::from_be_bytes(random) % RETRY_MS;
+                    sleep(Duration::from_millis(pause)).await;
+                }
             }
-            let backlog = Arc::clone(&self.backlog);
-            // The task fails only while the runtime ends.
-            let _ = spawn_blocking(move || backlog.remove(number)).await;
         }
     }
 
@@ -268,12 +266,14 @@ impl AuditLog {
     async fn write(&self, entry: Entry) -> Result<(), Fault> {
         let entry = cleaned(entry, self.is_public);
         // An entry must not overtake those that wait.
+        let _ = timeout(DRAIN_WAIT, self.backlog.let_drain()).await;
         if self.waiting() == 0 {
             let committed = timeout(COMMIT_WAIT, self.commit(&entry)).await;
             let Err(fault) = committed.unwrap_or_else(|_| Err(Code::Deadline.into())) else {
                 return Ok(());
             };
             tracing::info!(%fault, "the audit log does not take entries now: they wait on this node's disk");
+            self.backlog.stall();
         }
         let (backlog, waiting) = (Arc::clone(&self.backlog), entry.clone());
         let pushed = spawn_blocking(move || backlog.push(&waiting)).await;

@@ -17,6 +17,7 @@ use folkmoot_wire::{limits, without};
 
 pub(super) use check::check;
 pub use messages::{messages, messages_from};
+use recalled::After;
 pub use recalled::{Recalled, recalled_entries, without_recalled};
 
 use super::cut::Cut;
@@ -443,9 +444,9 @@ impl<'a> RelatedEntries<'a> {
 
     /// An edit has the whole text of its message, and loses it when a cut deletes that. Only the floor
     /// shows a cut: a snapshot also deletes the beginning of a log, and then writes it again.
-    fn withdraw_orphans(&mut self, out: &Batch) -> Result<(), StoreError> {
+    fn withdraw_orphans(&mut self, after: &After) -> Result<(), StoreError> {
         for (place, edits) in &self.orphans {
-            let head = recalled::last_value(self.read, Table::Heads, place, out)?;
+            let head = after.get(Table::Heads, place)?;
             let head = head.and_then(|stored| value::decode_value::<Head>(stored).ok());
             let floor = head.map_or(0, |head| head.floor_seq());
             for (seq, _) in edits.iter().filter(|(_, message)| **message <= floor) {
@@ -495,12 +496,15 @@ impl<'a> RelatedEntries<'a> {
 
     /// Adds the changed records, and removes the text of recalled messages.
     pub(super) fn finish(mut self, out: &mut Batch) -> Result<(), StoreError> {
-        self.withdraw_orphans(out)?;
-        for key in &self.withdrawn {
-            without!(RecallErases => { break; });
-            recalled::erase(self.read, key, out)?;
-            if self.forgotten.contains(key) {
-                recalled::blank(self.read, key, out)?;
+        if !self.withdrawn.is_empty() || !self.orphans.is_empty() {
+            let mut after = After::new(self.read, out);
+            self.withdraw_orphans(&after)?;
+            for key in &self.withdrawn {
+                without!(RecallErases => { break; });
+                recalled::erase(&mut after, key, out)?;
+                if self.forgotten.contains(key) {
+                    recalled::blank(&after, key, out)?;
+                }
             }
         }
         for (key, value) in self.changed {

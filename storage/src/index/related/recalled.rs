@@ -4,6 +4,9 @@
 //! The deduplication record of an entry has a hash without a salt, from which somebody could
 //! guess a short text. It is overwritten with zeros, which match every repetition.
 
+use std::collections::HashMap;
+use std::ops::Range;
+
 use bytes::Bytes;
 use folkmoot_wire::proto::{Kind, SealedEntry, StoredDedup};
 
@@ -17,8 +20,8 @@ const HASH_LEN: usize = 16;
 
 /// Erases an entry, and notes that the files of the store may still have its former text: also of
 /// an entry that arrives without text, because a copy from before the recall may have been here.
-pub(super) fn erase(read: &dyn Read, key: &Bytes, out: &mut Batch) -> Result<(), StoreError> {
-    let Some(stored) = last_value(read, Table::Log, key, out)? else {
+pub(super) fn erase(after: &mut After, key: &Bytes, out: &mut Batch) -> Result<(), StoreError> {
+    let Some(stored) = after.get(Table::Log, key)? else {
         return Ok(());
     };
     // Reads of an unreadable entry report the error.
@@ -29,15 +32,14 @@ pub(super) fn erase(read: &dyn Read, key: &Bytes, out: &mut Batch) -> Result<(),
     if sealed.is_erased() {
         return Ok(());
     }
-    out.put(
-        Table::Log,
-        key.clone(),
-        value::encode_value(&sealed.erased()),
-    );
+    let erased = value::encode_value(&sealed.erased());
+    out.put(Table::Log, key.clone(), erased.clone());
+    let last = (usize::MAX, Some(erased));
+    after.changed.insert((Table::Log, key.clone()), last);
     let Some(record) = dedup_key(key, &sealed) else {
         return Ok(());
     };
-    if let Some(stored) = last_value(read, Table::Dedup, &record, out)? {
+    if let Some(stored) = after.get(Table::Dedup, &record)? {
         let dedup: StoredDedup = value::decode_value(stored)?;
         let without = StoredDedup {
             content_hash: Bytes::from_static(&[0; HASH_LEN]),
@@ -49,8 +51,8 @@ pub(super) fn erase(read: &dyn Read, key: &Bytes, out: &mut Batch) -> Result<(),
 }
 
 /// Takes the nick out of an erased entry.
-pub(super) fn blank(read: &dyn Read, key: &Bytes, out: &mut Batch) -> Result<(), StoreError> {
-    let stored = last_value(read, Table::Log, key, out)?;
+pub(super) fn blank(after: &After, key: &Bytes, out: &mut Batch) -> Result<(), StoreError> {
+    let stored = after.get(Table::Log, key)?;
     let sealed = stored.and_then(|stored| value::decode_value::<SealedEntry>(stored).ok());
     let Some(sealed) = sealed.filter(|sealed| !sealed.is_blank()) else {
         return Ok(());
@@ -58,8 +60,8 @@ pub(super) fn blank(read: &dyn Read, key: &Bytes, out: &mut Batch) -> Result<(),
     let (table, key) = (Table::Log, key.clone());
     out.put(table, key.clone(), value::encode_value(&sealed.blanked()));
     // A running purge may be about to delete the note of an earlier recall, so this needs its own.
-    match read.get(Table::Node, &keys::node::erased(&key))? {
-        Some(_) => deleted::note(read, &Op::Delete { table, key }, out),
+    match after.read.get(Table::Node, &keys::node::erased(&key))? {
+        Some(_) => deleted::note(after.read, &Op::Delete { table, key }, out),
         None => Ok(()),
     }
 }
@@ -74,28 +76,52 @@ pub(super) fn dedup_key(key: &[u8], sealed: &SealedEntry) -> Option<Bytes> {
     Some(Bytes::from(parts.concat()))
 }
 
-/// The value of a key after the changes of a batch.
-pub(super) fn last_value(
-    read: &dyn Read,
-    of: Table,
-    wanted: &Bytes,
-    batch: &Batch,
-) -> Result<Option<Bytes>, StoreError> {
-    for op in batch.iter().rev() {
-        match op {
-            Op::Put { table, key, value } if *table == of && key == wanted => {
-                return Ok(Some(value.clone()));
+/// The store as it will be after a batch. A message can have thousands of edits, so finding one
+/// must not search the batch.
+pub(super) struct After<'a> {
+    read: &'a dyn Read,
+    /// The last change of each key, with its position in the batch. `None`: deleted.
+    changed: HashMap<(Table, Bytes), (usize, Option<Bytes>)>,
+    /// The deleted ranges of each table, with their positions.
+    cleared: HashMap<Table, Vec<(usize, Range<Bytes>)>>,
+}
+
+impl<'a> After<'a> {
+    pub(super) fn new(read: &'a dyn Read, batch: &Batch) -> Self {
+        let mut after = Self {
+            read,
+            changed: HashMap::new(),
+            cleared: HashMap::new(),
+        };
+        for (position, op) in batch.iter().cloned().enumerate() {
+            match op {
+                Op::Put { table, key, value } => {
+                    after.changed.insert((table, key), (position, Some(value)));
+                }
+                Op::Delete { table, key } => {
+                    after.changed.insert((table, key), (position, None));
+                }
+                Op::DeleteRange { table, from, to } => {
+                    let ranges = after.cleared.entry(table).or_default();
+                    ranges.push((position, from..to));
+                }
             }
-            Op::Delete { table, key } if *table == of && key == wanted => return Ok(None),
-            Op::DeleteRange { table, from, to }
-                if *table == of && from <= wanted && wanted < to =>
-            {
-                return Ok(None);
-            }
-            _ => {}
+        }
+        after
+    }
+
+    pub(super) fn get(&self, table: Table, key: &Bytes) -> Result<Option<Bytes>, StoreError> {
+        let changed = self.changed.get(&(table, key.clone()));
+        let since = changed.map_or(0, |(position, _)| *position);
+        let mut ranges = self.cleared.get(&table).into_iter().flatten();
+        if ranges.any(|(position, range)| *position >= since && range.contains(key)) {
+            return Ok(None);
+        }
+        match changed {
+            Some((_, value)) => Ok(value.clone()),
+            None => self.read.get(table, key),
         }
     }
-    read.get(of, wanted)
 }
 
 /// An entry from another node, without what the recalls in this copy have removed.

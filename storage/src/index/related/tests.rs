@@ -5,6 +5,7 @@ use folkmoot_wire::{GroupId, RegionId, Slot};
 use prost::Message as _;
 
 use super::{latest_change, recalled_entries, replies, threads, without_recalled};
+use crate::batch::PASSES;
 use crate::{Batch, Indexed, MemStore, Place, Store, Table, check_index, keys, value};
 
 fn place() -> Place {
@@ -215,4 +216,22 @@ fn a_recall_that_forgets_blanks_entries_of_any_kind_and_a_repair_keeps_them_so()
     assert_eq!(recalled_entries(&*log.store, 9).unwrap().len(), 4);
     let second_notes = crate::deleted_ranges(&*log.store, &[], 9).unwrap();
     assert_eq!(second_notes.len(), 2);
+}
+
+#[test]
+fn a_recall_does_not_search_its_batch_for_each_edit() {
+    let passes = |edits: usize| {
+        let mut log = Log::new();
+        let message = log.add(Kind::Message, 0, 0);
+        for _ in 0..edits {
+            log.add(Kind::Edit, 0, message);
+        }
+        let before = PASSES.get();
+        log.add(Kind::Recall, 0, message);
+        let passes = PASSES.get() - before;
+        let erased = recalled_entries(&*log.store, 1_000).unwrap();
+        assert_eq!(erased.len(), edits + 1);
+        passes
+    };
+    assert_eq!(passes(100), passes(10));
 }
