@@ -27,7 +27,7 @@ use folkmoot_wire::limits::SUBJECT_MAX;
 use folkmoot_wire::{Code, Fault, limits, text};
 use serde_json::{Value, json};
 
-pub(crate) use creators::{check_creator, creator_of};
+pub(crate) use creators::{check_creator, creator_of, may_hold_secrets};
 pub use issue::{Grant, SigningKey, issue, issue_with_creator};
 use key_source::ChangingKeys;
 pub use key_source::KeySource;

@@ -4,9 +4,9 @@
 use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use folkmoot_ports::ClusterPort;
-use folkmoot_replication::meta::has_token_ended;
+use folkmoot_replication::meta::{has_token_ended, supports};
 use folkmoot_wire::proto::Creator;
-use folkmoot_wire::{Code, Fault};
+use folkmoot_wire::{Code, Fault, version};
 use prost::Message;
 
 use super::decode;
@@ -57,4 +57,13 @@ pub(crate) fn check_creator(cluster_port: &dyn ClusterPort, claim: &str) -> Resu
     let detail =
         "the person or key that has, or may have, created this token is no longer an owner";
     Err(Fault::new(Code::TokenExpired, detail))
+}
+
+/// Whether a token with this claim may create webhooks, and create or list links, which would outlast its
+/// creator. During an upgrade, older nodes allow it and sign tokens without a creator, so these may too.
+pub(crate) fn may_hold_secrets(cluster_port: &dyn ClusterPort, claim: &str) -> bool {
+    let is_unknown = |creator: Creator| creator.user.is_empty() && creator.key.is_empty();
+    claim.is_empty()
+        || (!supports(cluster_port.placement().state(), version::APPLY_18)
+            && creator_of(claim).is_ok_and(|creator| creator.is_some_and(is_unknown)))
 }

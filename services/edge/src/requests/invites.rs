@@ -23,6 +23,7 @@ use super::arguments::{group_id, invalid, too_soon, user_id};
 use super::contacts::{text, text_line};
 use super::create::exists;
 use super::send::new_append;
+use crate::auth::may_hold_secrets;
 use crate::session::Session;
 use crate::session::rights::no_such_user;
 use crate::session::send_queue::reply_to;
@@ -230,8 +231,7 @@ pub(super) async fn list(
             cluster_port.wall_ms(),
         );
         let me = session.user.to_bytes();
-        // A link would outlast the creator of a token from the admin API.
-        let sees_links = session.token_creator.is_empty();
+        let sees_links = may_hold_secrets(&**cluster_port, &session.token_creator);
         let shown = |one: &Invite| {
             is_valid(one, now)
                 && (is_admin || one.by == me)

@@ -7,6 +7,7 @@ use folkmoot_wire::proto::{FindGroup, FoundGroup, server_frame};
 use folkmoot_wire::watching::check_group_key;
 use folkmoot_wire::{Code, Fault, GroupId};
 
+use crate::auth::may_hold_secrets;
 use crate::session::Session;
 
 /// Refuses each request of a visitor that is not listed here. The handlers check its group with
@@ -41,8 +42,8 @@ pub(super) fn admit(session: &Session, request: &Request) -> Result<(), Fault> {
         Request::ChangeInvite(invite) => !invite.withdraw && !invite.secret.is_empty(),
         _ => false,
     };
-    if creates_secret && !session.token_creator.is_empty() {
-        let detail = "a token that an owner or an API key has asked for cannot create webhooks or links: sign in as the user, or use a token that your application has signed";
+    if creates_secret && !may_hold_secrets(&*session.core.cluster_port, &session.token_creator) {
+        let detail = "a token that an owner or an API key has asked for, or that a node of an earlier release has signed, cannot create webhooks or links: sign in again as the user, or use a token from your application or a node's machine";
         return Err(Fault::new(Code::Forbidden, detail));
     }
     Ok(())

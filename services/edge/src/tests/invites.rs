@@ -4,18 +4,21 @@ use std::sync::Arc;
 
 use bytes::Bytes;
 use folkmoot_ports::WritePort;
+use folkmoot_replication::placement::Placement;
 use folkmoot_wire::proto::client_frame::Request;
 use folkmoot_wire::proto::server_frame::Body;
 use folkmoot_wire::proto::{
     AnswerApplicant, ChangeInvite, GetInvites, GroupPreview, Invites, JoinBody, JoinBy, Joined,
-    Kind, PreviewGroup, SetAccess, SetCard, UpdateContact, command,
+    Kind, MetaState, PreviewGroup, SetAccess, SetCard, UpdateContact, command,
 };
-use folkmoot_wire::{Code, GroupId, limits};
+use folkmoot_wire::{Code, GroupId, limits, version};
 use prost::Message;
 
-use super::client::{Client, error};
+use super::client::{Client, error, hello};
 use super::contacts::{ann_and_bob, chatting, told};
+use super::fixtures::{self, EPOCH_MS, token_from_admin_api, with_creator_as};
 use super::world::World;
+use crate::{Grant, SigningKey, issue};
 
 const SECRET: Bytes = Bytes::from_static(&[7; 16]);
 
@@ -266,4 +269,33 @@ async fn the_invitations_of_a_disabled_user_admit_nobody_and_never_return() {
     };
     change(&mut ann, new).await.unwrap();
     assert!(join(&mut bob, group, secret, "").await.is_ok());
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_token_from_the_admin_api_lists_no_links_nor_does_an_old_one_after_the_upgrade() {
+    let (world, mut ann, _bob, group) = closed().await;
+    change(&mut ann, link(group)).await.unwrap();
+    let grant = Grant {
+        subject: "ann",
+        issuer: "app",
+        audience: "folkmoot",
+        expires_ms: 2 * EPOCH_MS,
+        ..Grant::default()
+    };
+    let key = SigningKey::Hs256(fixtures::SECRET.to_vec());
+    let of_earlier_release = issue(&key, "cluster", &grant).unwrap();
+    let mut state = MetaState::clone(with_creator_as("owner").state());
+    for (apply_version, token, links) in [
+        (version::APPLY_17, of_earlier_release.clone(), 1),
+        (version::APPLY_18, of_earlier_release, 0),
+        (version::APPLY_18, token_from_admin_api("ann"), 0),
+        (version::APPLY_18, fixtures::token("ann"), 1),
+    ] {
+        state.apply_version = apply_version;
+        *world.placement.lock() = Arc::new(Placement::new(Arc::new(state.clone())));
+        let mut hello = hello("ann");
+        hello.token = token;
+        let (mut client, _) = Client::hello(&world, hello).await;
+        assert_eq!(invites(&mut client, group).await.invites.len(), links);
+    }
 }
