@@ -393,6 +393,23 @@ test("people sign in without a password of this cluster", { timeout: 600_000 }, 
     await command(eu, ["user", "kind", waiting, "guest"]);
     assert.equal((await signIn(connie)).user, waiting);
   });
+
+  await t.test("a provider pauses with the owner who added it, unless another owner who signs in there takes the role away", async () => {
+    const [founder, heir] = [person("founder"), person("heir")];
+    const [first, second] = [(await signIn(founder)).user, (await signIn(heir)).user];
+    for (const user of [first, second]) await command(us, ["role", "set", user, "owner"]);
+    for (const owner of [founder, heir]) assert.equal((await openConsole(owner)).role, "owner");
+    assert.equal((await call(founder, us, "/admin/v1/credentials/adopt", { settings: ["provider:company"] })).status, 200);
+    assert.equal((await call(heir, us, "/admin/v1/roles", { user: first, role: "none" })).status, 200);
+    const start = () => call(new Visitor(), us, "/v1/sign-in/providers/company/start", { page: "app" });
+    assert.equal((await start()).status, 200);
+
+    await command(us, ["user", "disable", second]);
+    assert.match((await start()).error.message, /paused.*folkmoot adopt --setting/);
+    assert.ok(await isSignedIn(founder), "its sessions continue");
+    await command(us, ["adopt", "--setting", "provider:company"]);
+    assert.equal((await start()).status, 200);
+  });
 });
 
 test("a provider decides about its people, also one that answers as Dex, GitLab or Keycloak does", { timeout: 600_000 }, async (t) => {

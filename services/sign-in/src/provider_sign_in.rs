@@ -99,7 +99,7 @@ impl SignIn {
     fn check_not_paused(&self, name: &str) -> Result<(), Refusal> {
         let setting = setting_creators::of_provider(name);
         if is_setting_paused(self.cluster_port.placement().state(), &setting) {
-            let detail = "this provider is paused, because the owner who added it has left: ask an owner to adopt it";
+            let detail = "this provider is paused, because the owner who added it has left. An owner, or an operator on a node's machine, can resume it with `folkmoot adopt --setting provider:NAME`";
             return Err(Refusal::OtherWay(detail));
         }
         Ok(())
