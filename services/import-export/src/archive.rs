@@ -12,6 +12,10 @@ use anyhow::{Context, bail};
 use folkmoot_wire::limits::packs::ARCHIVE_FILES;
 use icu_normalizer::ComposingNormalizerBorrowed;
 use zip::ZipArchive;
+use zip::read::Config;
+use zip::unstable::read::ZipIterable;
+
+const DAMAGED: &str = "the ZIP archive is cut off or damaged: download or copy it again";
 
 enum Place {
     InZip(usize),
@@ -72,9 +76,11 @@ impl Archive {
 
     pub(crate) fn of_zip(file: File) -> anyhow::Result<Self> {
         let (file, position) = (Arc::new(file), 0);
-        let zip = ZipArchive::new(SharedFile { file, position });
-        let zip =
-            zip.context("the ZIP archive is cut off or damaged: download or copy it again")?;
+        let file = SharedFile { file, position };
+        // The end of the archive has the count, and `ZipArchive` loads the whole directory.
+        let end = ZipIterable::try_new(file.clone(), Config::default()).context(DAMAGED)?;
+        check_count(end.len())?;
+        let zip = ZipArchive::new(file).context(DAMAGED)?;
         let mut archive = Self::default();
         for index in 0..zip.len() {
             let entry = zip.by_index_data(index)?;
@@ -112,10 +118,7 @@ impl Archive {
     }
 
     fn check_room(&self) -> anyhow::Result<()> {
-        if self.items.len() + self.out_of_reach.len() >= ARCHIVE_FILES {
-            bail!("the archive has more than {ARCHIVE_FILES} files: import it in parts");
-        }
-        Ok(())
+        check_count(self.items.len() + self.out_of_reach.len() + 1)
     }
 
     fn add_link(&mut self, path: &str) -> anyhow::Result<()> {
@@ -211,6 +214,13 @@ impl Archive {
     }
 }
 
+fn check_count(files: usize) -> anyhow::Result<()> {
+    if files > ARCHIVE_FILES {
+        bail!("the archive has more than {ARCHIVE_FILES} files: import it in parts");
+    }
+    Ok(())
+}
+
 /// Windows writes backslashes, and macOS separates accents from their letters.
 fn normalized(path: &str) -> String {
     let path = ComposingNormalizerBorrowed::new_nfc().normalize(path);
@@ -243,3 +253,6 @@ impl Seek for SharedFile {
         Ok(self.position)
     }
 }
+
+#[cfg(test)]
+mod tests;

@@ -191,7 +191,7 @@ impl Services {
         mut after: u64,
         expired: Expired,
         lost: Lost,
-        mut each: impl FnMut(&[SealedEntry]) -> anyhow::Result<()>,
+        mut each: impl FnMut(&[&SealedEntry]) -> anyhow::Result<()>,
     ) -> anyhow::Result<u64> {
         let head = wait(patiently(|| self.cluster_port.confirmed_head(group)))?;
         let last = head.map_or(0, |head| head.seq);
@@ -223,7 +223,7 @@ impl Services {
                 && let Some(part) = wait((self.lost_part)(group, after))
             {
                 let passed = after.saturating_sub(part.after()) as usize;
-                each(part.lost_entries().get(passed..).unwrap_or_default())?;
+                each(&Vec::from_iter(part.lost_entries().iter().skip(passed)))?;
                 after = part.last;
                 continue;
             }
@@ -231,7 +231,7 @@ impl Services {
                 Ok(first) => first,
                 Err(_) => wait(patiently(read))?,
             };
-            each(&Vec::from_iter(page.entries().cloned()))?;
+            each(&Vec::from_iter(page.entries()))?;
             after = end;
         }
         Ok(last)

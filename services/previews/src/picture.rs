@@ -3,10 +3,11 @@
 use std::io::Cursor;
 
 use bytes::Bytes;
+use folkmoot_wire::limits::decoded_pixels;
 use folkmoot_wire::limits::previews::{PICTURE_MAX, SOURCE_PIXELS};
 use image::codecs::jpeg::JpegEncoder;
 use image::imageops::overlay;
-use image::{DynamicImage, ImageDecoder, ImageReader, Rgba, RgbaImage};
+use image::{DynamicImage, ImageDecoder, ImageReader, Limits, Rgba, RgbaImage};
 
 /// The longest side in pixels and the quality from 1 to 100, in the order of the attempts.
 const ATTEMPTS: [(u32, u8); 3] = [(256, 70), (192, 55), (112, 45)];
@@ -19,9 +20,14 @@ pub(crate) fn shrink(bytes: &[u8]) -> Option<Bytes> {
     let reader = ImageReader::new(Cursor::new(bytes)).with_guessed_format();
     let mut decoder = reader.ok()?.into_decoder().ok()?;
     let (width, height) = decoder.dimensions();
-    if width.min(height) < SIDE_MIN || u64::from(width) * u64::from(height) > SOURCE_PIXELS {
+    let pixels_max = SOURCE_PIXELS.min(decoded_pixels(bytes.len()));
+    if width.min(height) < SIDE_MIN || u64::from(width) * u64::from(height) > pixels_max {
         return None;
     }
+    // A frame of a GIF may be larger than the picture.
+    let mut memory = Limits::default();
+    memory.max_alloc = Some(pixels_max * 8);
+    decoder.set_limits(memory).ok()?;
     let orientation = decoder.orientation().ok();
     let mut picture = DynamicImage::from_decoder(decoder).ok()?;
     if let Some(orientation) = orientation {

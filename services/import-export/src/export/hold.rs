@@ -141,7 +141,7 @@ impl Entries for Held<'_> {
             if page.iter().any(|entry| self.lacks_copy(group, entry)) {
                 self.read_new_copies()?;
             }
-            for entry in page {
+            for &entry in page {
                 let header = entry.decode_header()?;
                 // Before the first entry, these are the copies of deleted ones.
                 let end = header.seq + u64::from(entry.is_erased());

@@ -99,11 +99,13 @@ fn decode(bytes: &[u8], format: ImageFormat, is_whole: bool) -> Option<Picture> 
         true => limits::PHOTO_PIXELS,
         false => limits::PICTURE_PIXELS,
     };
+    let pixels_max = pixels_max.min(limits::decoded_pixels(bytes.len()));
     if !is_whole || u64::from(width) * u64::from(height) > pixels_max {
         return Some(picture);
     }
+    // A frame of a GIF may be larger than the picture.
     let mut memory = Limits::default();
-    memory.max_alloc = Some((limits::PICTURE_PIXELS * 8).max(limits::PHOTO_PIXELS * 3));
+    memory.max_alloc = Some(pixels_max * 8);
     decoder.set_limits(memory).ok()?;
     let profile = decoder.icc_profile().ok().flatten();
     let mut shown = DynamicImage::from_decoder(decoder).ok()?;
