@@ -15,8 +15,8 @@ use folkmoot_replication::reconcile::{self, RowSums, SHAPE};
 use folkmoot_storage::keys::slots::has_slot;
 use folkmoot_storage::{
     ArchivedUnread, Direction, Keyspace, Place, Read, ReadersOf, Sorted, Store, StoreError, Table,
-    archived_unread, find_readers, inbox, keys, log, member_counts, members, mentions, readers,
-    recalls, value,
+    archived_unread, find_readers, heads_named, inbox, keys, log, member_counts, members, mentions,
+    readers, recalls, value,
 };
 use folkmoot_wire::proto::find_members::By;
 use folkmoot_wire::proto::{
@@ -267,7 +267,7 @@ pub fn storage(error: StoreError) -> Fault {
 
 impl LocalReads {
     /// Lists the heads of the groups that this node has, in the order of the store. Groups that
-    /// are moving to or from this shard are left out.
+    /// are moving to or from this shard are left out, and unless `name` is empty, those with another name.
     ///
     /// # Errors
     /// When the store fails, or when `after` is not from an earlier answer.
@@ -275,13 +275,18 @@ impl LocalReads {
         &self,
         placement: &Placement,
         list: &ListGroupsOnNode,
+        name: &str,
     ) -> Result<GroupHeads, Fault> {
         let limit = list.limit.clamp(1, limits::PAGE_ROWS) as usize;
         let after = match list.after.len() {
             0 => None,
             _ => Some(after(&list.after)?),
         };
-        let page = log::read_heads(&*self.store, after.as_ref(), limit).map_err(storage)?;
+        let page = match name {
+            "" => log::read_heads(&*self.store, after.as_ref(), limit),
+            name => heads_named(&*self.store, name, after.as_ref(), limit),
+        };
+        let page = page.map_err(storage)?;
         let next = match page.last() {
             Some((last, _)) if page.len() == limit => last.key(),
             _ => Bytes::new(),

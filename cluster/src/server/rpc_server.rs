@@ -395,7 +395,7 @@ impl RpcServer {
             node_request::Request::ListGroups(list) => {
                 let placement = self.shared.view.placement();
                 Ok(node_reply::Reply::GroupHeads(
-                    self.shared.reads.list(&placement, &list)?,
+                    self.shared.reads.list(&placement, &list, "")?,
                 ))
             }
             node_request::Request::Join(join) => Ok(node_reply::Reply::Joined(

@@ -15,16 +15,18 @@ use crate::api::groups::{GroupPage, GroupSummary};
 const LISTED: usize = 5;
 
 /// Passes every group of which the node has a copy to `each`, as the admin API describes it.
+/// A `name` that is not empty lets the node leave out other groups.
 ///
 /// # Errors
 /// As [`AdminClient::read`], or if `each` fails.
 pub async fn each_group(
     api: &AdminClient,
+    name: &str,
     mut each: impl FnMut(Reply<GroupSummary>) -> anyhow::Result<()>,
 ) -> anyhow::Result<()> {
     let mut after = String::new();
     loop {
-        let query = [("after", after.as_str())];
+        let query = [("after", after.as_str()), ("name", name)];
         let mut page = api.read::<GroupPage>("/v1/groups", &query).await?;
         for (position, body) in page.body.groups.into_iter().enumerate() {
             let json = page.json["groups"][position].take();
@@ -47,13 +49,19 @@ pub async fn find_group(api: &AdminClient, text: &str) -> anyhow::Result<GroupId
         return Ok(id);
     }
     let mut named = Named::new(text);
-    let seen = each_group(api, |Reply { body, .. }| {
-        if named.is(&body.name) {
-            named.add(body.group.parse()?, body.dissolved);
+    // Only the whole list has the names of copies that lack their rows.
+    for name in [text, ""] {
+        let seen = each_group(api, name, |Reply { body, .. }| {
+            if named.is(&body.name) {
+                named.add(body.group.parse()?, body.dissolved);
+            }
+            Ok(())
+        });
+        seen.await?;
+        if !named.groups.is_empty() {
+            break;
         }
-        Ok(())
-    });
-    seen.await?;
+    }
     named.only()
 }
 

@@ -210,7 +210,7 @@ pub(super) async fn run(api: &AdminClient, action: Action) -> anyhow::Result<()>
 
 async fn list(api: &AdminClient) -> anyhow::Result<()> {
     let (mut groups, mut json) = (Vec::new(), Vec::new());
-    each_group(api, |group| {
+    each_group(api, "", |group| {
         groups.push(group.body);
         json.push(group.json);
         Ok(())

@@ -17,7 +17,7 @@ use tokio::sync::Semaphore;
 
 use crate::document::{Document, find_in};
 use crate::feed::Coverage;
-use crate::index::{Visible, VisibleGroups};
+use crate::index::{Searched, SearchedGroups};
 use crate::indexer::Indexer;
 use crate::nodes::Nodes;
 use crate::position::Position;
@@ -116,29 +116,52 @@ impl LocalSearch {
     ) -> Result<(Vec<Position>, IndexHits), Fault> {
         let coverage = self.indexer.coverage().ok_or(Code::Unavailable)?;
         let mut answer = IndexHits::default();
-        let visible = self.visible_groups(wanted, groups, &coverage, &mut answer)?;
-        if visible.is_empty() {
+        let groups = self.searched_groups(wanted, groups, &coverage, &mut answer)?;
+        if groups.is_empty() {
             return Ok((Vec::new(), answer));
         }
-        let (query, count) = (&wanted.query, wanted.limit * CANDIDATES_PER_HIT);
-        let index = &coverage.index;
-        let found = index.find(query, wanted.is_similar, &visible, wanted.below, count);
-        Ok((found.map_err(|error| self.damaged(&error))?, answer))
+        let (mut first_seqs, mut failure) = (BTreeMap::new(), None);
+        let may_read = |place: &Place, seq: u64| {
+            let from = first_seqs.entry(place.group).or_insert_with(|| {
+                self.visible_from(wanted, place).unwrap_or_else(|error| {
+                    failure = Some(error);
+                    None
+                })
+            });
+            from.is_some_and(|from| seq >= from)
+        };
+        let query = (&wanted.query, wanted.is_similar);
+        let count = wanted.limit * CANDIDATES_PER_HIT;
+        let found = (coverage.index).find(query, &groups, may_read, wanted.below, count);
+        match failure {
+            Some(error) => Err(failed(error)),
+            None => Ok((found.map_err(|error| self.damaged(&error))?, answer)),
+        }
     }
 
-    fn visible_groups(
+    /// The groups for which this node can answer. A user may have thousands, so this reads the
+    /// store only for those of which `answer` may have to say something.
+    fn searched_groups(
         &self,
         wanted: &Wanted,
         groups: Vec<SearchedGroup>,
         coverage: &Coverage,
         answer: &mut IndexHits,
-    ) -> Result<VisibleGroups, Fault> {
-        let placement = self.cluster_port.placement();
-        let mut visible = VisibleGroups::new();
+    ) -> Result<SearchedGroups, Fault> {
+        let (placement, me) = (self.cluster_port.placement(), self.cluster_port.node());
+        // The setting stays when an operator turns the archive off.
+        let retention = placement.state().retention.as_ref();
+        let has_archive = retention.is_some_and(|all| all.archive.is_some());
+        // Anybody can name a group, and must not learn from the duration what it contains.
+        let names_groups = groups.len() == 1 || !wanted.query.groups.is_empty();
+        let (mut shards, mut found) = (BTreeMap::new(), Vec::new());
         for searched in groups.into_iter().take(limits::search::GROUPS_MAX) {
             let group = GroupId::from_slice(&searched.group).map_err(|_| Code::Invalid)?;
-            let shard = placement.shard(ShardId(searched.shard));
-            let Some(shard) = shard.filter(|shard| self.nodes.may_answer(shard)) else {
+            let shard = *shards.entry(searched.shard).or_insert_with(|| {
+                let shard = placement.shard(ShardId(searched.shard));
+                shard.filter(|shard| self.nodes.may_answer(shard))
+            });
+            let Some(shard) = shard else {
                 answer.incomplete.push(searched.group);
                 continue;
             };
@@ -147,23 +170,25 @@ impl LocalSearch {
                 continue;
             }
             let place = shard.place(group);
-            let is_voter = shard.voters.contains(&self.cluster_port.node());
-            let failed = |error: StoreError| Fault::new(Code::Unavailable, error.to_string());
-            if !(is_voter || self.has_whole_copy(&place).map_err(failed)?) {
+            if !(shard.voters.contains(&me) || self.has_whole_copy(&place).map_err(failed)?) {
                 answer.incomplete.push(searched.group);
                 continue;
             }
-            if let Some(from) = self.visible_from(wanted, &place).map_err(failed)? {
-                if !coverage.has_all_of(&place) {
+            let is_indexed = coverage.has_all_of(&place);
+            if names_groups || !is_indexed || (has_archive && !answer.archived) {
+                let Some(from) = self.visible_from(wanted, &place).map_err(failed)? else {
+                    continue;
+                };
+                if !is_indexed {
                     answer.incomplete.push(searched.group);
                 }
                 answer.archived =
                     answer.archived || self.has_archive_from(&place, from).map_err(failed)?;
-                let hidden = searched.hidden;
-                visible.insert(group, Visible { from, hidden });
             }
+            let hidden = searched.hidden;
+            found.push((group, Searched { place, hidden }));
         }
-        Ok(visible)
+        Ok(found.into_iter().collect())
     }
 
     /// Whether an entry from this seq on is archived.
@@ -248,6 +273,10 @@ impl LocalSearch {
         }
         messages
     }
+}
+
+fn failed(error: StoreError) -> Fault {
+    Fault::new(Code::Unavailable, error.to_string())
 }
 
 fn hit_of(wanted: &Wanted, position: &Position, found: &Messages) -> Option<SearchHit> {

@@ -26,7 +26,7 @@ use tantivy::{
     TantivyDocument, TantivyError, Term,
 };
 
-pub(crate) use find::{Visible, VisibleGroups};
+pub(crate) use find::{Searched, SearchedGroups};
 use folder::Folder;
 pub(crate) use writer::Writer;
 

@@ -8,13 +8,15 @@ use super::read_counts::{self, ReadCounts};
 use super::related::RelatedEntries;
 use super::tombstones::{is_tombstone, may_be};
 use super::update::{Counts, put_entry, put_member_counts};
-use super::{Entry, place_of};
+use super::{Entry, names, place_of};
 use crate::{Batch, Direction, Pair, Store, StoreError, Table, keys};
 
 /// Number of rows and entries that are processed at once.
 const PAGE: usize = 1_024;
 /// The version of the indexes. They are rebuilt after a change of this number.
-const VERSION: &[u8] = &[7];
+const VERSION: &[u8] = &[8];
+/// The version that lacks only the names of groups.
+const WITHOUT_NAMES: &[u8] = &[7];
 
 /// Builds the indexes if they are missing. An interrupted build starts again.
 pub(super) fn build_missing(store: &dyn Store, small: u64) -> Result<(), StoreError> {
@@ -22,7 +24,12 @@ pub(super) fn build_missing(store: &dyn Store, small: u64) -> Result<(), StoreEr
     if marked.as_deref() == Some(VERSION) {
         return Ok(());
     }
+    pages(store, Table::Heads, |heads| names::index_of(store, heads))?;
     let mut batch = Batch::new();
+    if marked.as_deref() == Some(WITHOUT_NAMES) {
+        batch.put(Table::Node, keys::node::INDEXED, VERSION);
+        return store.write(batch);
+    }
     for table in Table::ALL.into_iter().filter(|table| table.is_derived()) {
         batch.delete_range(table, Bytes::new(), keys::TABLE_END);
     }

@@ -19,6 +19,7 @@ const ERASED: &[u8] = b"erased/";
 const PURGE: &[u8] = b"purge/";
 const ENDING: &[u8] = b"ending/";
 const CUT: &[u8] = b"cut/";
+const NAMED: &[u8] = b"named/";
 const WAITING_ERASURE: &[u8] = b"erasure/waiting/";
 const PURGED_ERASURE: &[u8] = b"erasure/purged/";
 
@@ -78,6 +79,13 @@ pub fn lease(shard: ShardId) -> Bytes {
     let mut key = LEASE.to_vec();
     key.extend_from_slice(&shard.0.to_be_bytes());
     Bytes::from(key)
+}
+
+/// Exists if the group at a place has a name with this checksum. Without a place, it is the prefix
+/// of all such keys.
+#[must_use]
+pub fn named(checksum: u32, place: &[u8]) -> Bytes {
+    Bytes::from([NAMED, &checksum.to_be_bytes()[..], place].concat())
 }
 
 /// The keys of all records of [`lease`].

@@ -50,10 +50,10 @@ pub(super) async fn list(
             after: after.clone(),
             limit: limit.saturating_sub(groups.len() as u32),
         };
-        let GroupHeads { heads, next } = node
-            .cluster
-            .reads
-            .list(&node.cluster.view.placement(), &list)?;
+        let GroupHeads { heads, next } =
+            node.cluster
+                .reads
+                .list(&node.cluster.view.placement(), &list, &query.name)?;
         for held in heads {
             let group = GroupId::from_slice(&held.group)
                 .map_err(|error| Fault::new(Code::Internal, error.to_string()))?;

@@ -14,6 +14,9 @@ pub struct GroupPageQuery {
     /// 0: the usual size of a page.
     #[serde(default)]
     pub limit: u32,
+    /// Only the groups with this name, apart from case and accents. Empty: all.
+    #[serde(default)]
+    pub name: String,
 }
 
 /// Groups of which a node has a copy.

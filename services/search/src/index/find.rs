@@ -4,15 +4,16 @@ use std::cmp::Reverse;
 use std::collections::{BTreeMap, BinaryHeap};
 use std::ops::Bound;
 
+use folkmoot_storage::Place;
 use folkmoot_wire::GroupId;
 use folkmoot_wire::hiding::is_hidden;
 use folkmoot_wire::proto::HiddenRange;
 use tantivy::query::{
-    BooleanQuery, EnableScoring, FuzzyTermQuery, Occur, Query as IndexQuery, RangeQuery,
-    TermSetQuery,
+    AllQuery, BooleanQuery, EnableScoring, FuzzyTermQuery, Occur, Query as IndexQuery, RangeQuery,
+    TermSetQuery, intersect_scorers,
 };
 use tantivy::schema::Field;
-use tantivy::{DocSet, TERMINATED, Term};
+use tantivy::{DocId, DocSet, TERMINATED, Term};
 
 use super::{GROUP, Index, SEQ, TIME, holds_tags, mention_tag, sender_tag, term_query};
 use crate::position::Position;
@@ -22,83 +23,109 @@ use crate::words::pairs;
 /// Number of terms with which the index looks for a text. The node checks the rest of a longer
 /// query in the messages themselves.
 const TERMS_MAX: usize = 32;
+/// Number of matches that a search holds in memory, to visit them from the last one back.
+const MATCHES_AT_ONCE: usize = 65_536;
+/// Finding the group of a match costs about as much as finding the messages of this many groups.
+const GROUPS_PER_MATCH: usize = 8;
 
 type Condition = Box<dyn IndexQuery>;
 
-/// The part of a group that a reader can read.
-#[derive(Debug, Default)]
-pub(crate) struct Visible {
-    /// The first seq.
-    pub(crate) from: u64,
+/// A group of a search.
+#[derive(Debug)]
+pub(crate) struct Searched {
+    pub(crate) place: Place,
+    /// What the reader has deleted.
     pub(crate) hidden: Vec<HiddenRange>,
 }
 
-pub(crate) type VisibleGroups = BTreeMap<GroupId, Visible>;
+pub(crate) type SearchedGroups = BTreeMap<GroupId, Searched>;
 
 impl Index {
     /// The highest `count` positions below `below`, the highest one first. Rights count during the
-    /// search, so that what the reader cannot read takes no place in the result.
+    /// search, so that what the reader cannot read takes no place in the result: `may_read` is asked
+    /// about each seq that would enter it.
     pub(crate) fn find(
         &self,
-        query: &Query,
-        is_similar: bool,
-        groups: &VisibleGroups,
+        (query, is_similar): (&Query, bool),
+        groups: &SearchedGroups,
+        mut may_read: impl FnMut(&Place, u64) -> bool,
         below: Option<Position>,
         count: usize,
     ) -> tantivy::Result<Vec<Position>> {
         let searcher = self.reader.searcher();
-        let conditions = self.conditions(query, is_similar, groups);
-        let weight = conditions.weight(EnableScoring::disabled_from_searcher(&searcher))?;
-        let mut newest: BinaryHeap<Reverse<Position>> = BinaryHeap::new();
+        let unscored = || EnableScoring::disabled_from_searcher(&searcher);
+        let matching = self.conditions(query, is_similar).weight(unscored())?;
+        let mut in_groups = None;
+        let mut segments = Vec::new();
         for segment in searcher.segment_readers() {
+            let times = segment.fast_fields().column_opt::<u64>(TIME)?;
+            segments.extend(times.map(|times| (segment, times)));
+        }
+        segments.sort_by_key(|(_, times)| Reverse(times.max_value()));
+        let mut newest: BinaryHeap<Reverse<Position>> = BinaryHeap::new();
+        let is_too_old = |newest: &BinaryHeap<Reverse<Position>>, time_ms: u64| {
+            let oldest = newest.peek().filter(|_| newest.len() >= count);
+            oldest.is_some_and(|Reverse(oldest)| time_ms < oldest.time_ms)
+                || query.after_ms.is_some_and(|after| time_ms <= after)
+        };
+        for (segment, times) in segments {
+            if is_too_old(&newest, times.max_value()) {
+                break;
+            }
             let columns = segment.fast_fields();
-            let (Some(ids), Some(seqs), Some(times)) = (
-                columns.bytes(GROUP)?,
-                columns.column_opt::<u64>(SEQ)?,
-                columns.column_opt::<u64>(TIME)?,
-            ) else {
+            let (Some(ids), Some(seqs)) = (columns.bytes(GROUP)?, columns.column_opt::<u64>(SEQ)?)
+            else {
                 continue;
             };
+            let mut documents = matching.scorer(segment, 1.0)?;
+            if documents.size_hint() as usize * GROUPS_PER_MATCH > groups.len() {
+                let weight = match in_groups.take() {
+                    Some(weight) => weight,
+                    None => {
+                        let terms = groups.keys().map(|group| self.fields.group_term(*group));
+                        TermSetQuery::new(terms).weight(unscored())?
+                    }
+                };
+                let both = vec![documents, weight.scorer(segment, 1.0)?];
+                documents = intersect_scorers(both, segment.max_doc());
+                in_groups = Some(weight);
+            }
             // A segment has its own numbers for groups.
-            let mut numbered: BTreeMap<u64, Option<GroupId>> = BTreeMap::new();
-            let mut documents = weight.scorer(segment, 1.0)?;
-            while documents.doc() != TERMINATED {
-                let doc = documents.doc();
-                documents.advance();
+            let mut numbered: BTreeMap<u64, Option<&Searched>> = BTreeMap::new();
+            for doc in latest_first(&mut *documents) {
                 let Some(time_ms) = times.first(doc).filter(|_| !segment.is_deleted(doc)) else {
                     continue;
                 };
-                let oldest = newest.peek().filter(|_| newest.len() >= count);
-                if oldest.is_some_and(|Reverse(oldest)| time_ms < oldest.time_ms)
+                if is_too_old(&newest, time_ms)
                     || query.before_ms.is_some_and(|before| time_ms >= before)
-                    || query.after_ms.is_some_and(|after| time_ms <= after)
+                    || below.is_some_and(|below| time_ms > below.time_ms)
                 {
                     continue;
                 }
                 let (Some(number), Some(seq)) = (ids.ords().first(doc), seqs.first(doc)) else {
                     continue;
                 };
-                let group = match numbered.get(&number) {
-                    Some(group) => *group,
+                let searched = match numbered.get(&number) {
+                    Some(searched) => *searched,
                     None => {
                         let mut id = Vec::new();
                         ids.ord_to_bytes(number, &mut id)?;
-                        *numbered
-                            .entry(number)
-                            .or_insert(GroupId::from_slice(&id).ok())
+                        let group = GroupId::from_slice(&id).ok();
+                        let searched = group.and_then(|group| groups.get(&group));
+                        *numbered.entry(number).or_insert(searched)
                     }
                 };
-                let Some((group, visible)) = group.and_then(|id| groups.get_key_value(&id)) else {
+                let Some(Searched { place, hidden }) = searched else {
                     continue;
                 };
                 let position = Position {
                     time_ms,
-                    group: *group,
+                    group: place.group,
                     seq,
                 };
-                if seq >= visible.from
-                    && !is_hidden(&visible.hidden, seq)
+                if !is_hidden(hidden, seq)
                     && below.is_none_or(|below| position < below)
+                    && may_read(place, seq)
                 {
                     newest.push(Reverse(position));
                     if newest.len() > count {
@@ -111,11 +138,10 @@ impl Index {
         Ok(sorted.map(|Reverse(position)| position).collect())
     }
 
-    fn conditions(&self, query: &Query, is_similar: bool, groups: &VisibleGroups) -> BooleanQuery {
+    fn conditions(&self, query: &Query, is_similar: bool) -> BooleanQuery {
         let fields = self.fields;
         let tag = |tag: String| Term::from_field_text(fields.tags, &tag);
-        let groups = groups.keys().map(|group| fields.group_term(*group));
-        let mut all: Vec<Condition> = vec![Box::new(TermSetQuery::new(groups))];
+        let mut all: Vec<Condition> = Vec::new();
         let senders = query.senders.iter().copied().map(sender_tag);
         for user in senders.chain(query.mentioned.map(mention_tag)) {
             all.push(Box::new(term_query(tag(user))));
@@ -133,9 +159,26 @@ impl Index {
         } else {
             all.extend(exact);
         }
+        if all.is_empty() {
+            all.push(Box::new(AllQuery));
+        }
         let required = all.into_iter().map(|condition| (Occur::Must, condition));
         BooleanQuery::new(required.chain(excluded).collect())
     }
+}
+
+/// The documents in portions, each from its end. Later documents are mostly newer, so the result
+/// fills at once, and the time alone rules out the rest of the portion.
+fn latest_first(documents: &mut (impl DocSet + ?Sized)) -> impl Iterator<Item = DocId> {
+    let portions = std::iter::from_fn(move || {
+        let mut portion = Vec::new();
+        while documents.doc() != TERMINATED && portion.len() < MATCHES_AT_ONCE {
+            portion.push(documents.doc());
+            documents.advance();
+        }
+        (!portion.is_empty()).then_some(portion)
+    });
+    portions.flat_map(|portion| portion.into_iter().rev())
 }
 
 /// The conditions for a text that has all of these parts.

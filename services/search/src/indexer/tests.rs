@@ -14,7 +14,7 @@ use tantivy::Term;
 use tempfile::TempDir;
 
 use super::*;
-use crate::index::{Visible, VisibleGroups, is_damage};
+use crate::index::{Searched, is_damage};
 use crate::query::Query;
 
 const PATIENCE: Duration = Duration::from_secs(60);
@@ -167,14 +167,28 @@ impl Node {
 
 /// The slots and seqs that the index alone finds; `None` while it lacks a part of the first group.
 fn found(indexer: &Indexer, query: &str, is_similar: bool) -> Option<Vec<(u16, u64)>> {
+    found_in(indexer, (query, is_similar), &[1, 60], |_, _| true)
+}
+
+/// The same for the newest 100 in the groups with these slots.
+fn found_in(
+    indexer: &Indexer,
+    (query, is_similar): (&str, bool),
+    slots: &[u16],
+    may_read: impl FnMut(&Place, u64) -> bool,
+) -> Option<Vec<(u16, u64)>> {
     let coverage = indexer.coverage()?;
     let search = Search {
         query: query.to_owned(),
         ..Search::default()
     };
     let query = Query::parse(&search, None).unwrap();
-    let groups = VisibleGroups::from([1, 60].map(|slot| (group(slot), Visible::default())));
-    let found = coverage.index.find(&query, is_similar, &groups, None, 100);
+    let searched = |slot: &u16| {
+        let (place, hidden) = (Place::of_origin(group(*slot)), Vec::new());
+        (place.group, Searched { place, hidden })
+    };
+    let groups = slots.iter().map(searched).collect();
+    let found = (coverage.index).find((&query, is_similar), &groups, may_read, None, 100);
     let found = found.unwrap().into_iter();
     let is_complete = coverage.has_all_of(&Place::of_origin(group(1)));
     is_complete.then(|| found.map(|at| (at.group.slot().0, at.seq)).collect())
@@ -210,6 +224,33 @@ fn the_index_follows_edits_recalls_cuts_and_removals_and_forgets_their_words() {
         until(word, || !node.may_have(word));
     }
     assert_eq!(indexer.status().messages, 2);
+}
+
+#[test]
+fn a_search_checks_rights_only_for_the_messages_that_it_keeps() {
+    let node = Node::new();
+    node.say(group(1), &["tea"; 400]);
+    node.say(group(60), &["needle"]);
+    node.say(group(99), &["needle"]);
+    let indexer = node.start(NEVER);
+    until("the index", || {
+        let status = indexer.status();
+        (status.state, status.messages) == (IndexState::Ready, 402)
+    });
+    finds(&indexer, "needle", &[(60, 1)]);
+    let search = |query: &str, last_readable: u64| {
+        let (slots, mut checks) = (Vec::from_iter(1..99), 0);
+        let may_read = |_: &Place, seq: u64| {
+            checks += 1;
+            seq <= last_readable
+        };
+        let found = found_in(&indexer, (query, false), &slots, may_read);
+        (found.unwrap(), checks)
+    };
+    let newest = |last: u64| Vec::from_iter((last - 99..=last).rev().map(|seq| (1, seq)));
+    assert_eq!(search("tea", 400), (newest(400), 100));
+    assert_eq!(search("tea", 390), (newest(390), 110));
+    assert_eq!(search("needle", 400), (vec![(60, 1)], 1));
 }
 
 #[test]
