@@ -15,13 +15,17 @@ use automerge::{
 mod editor;
 mod generation;
 pub(crate) mod guard;
+mod stored;
 
 pub use editor::Editor;
+pub use stored::StoredProfile;
 
 const NAME: &str = "name";
 const TOPIC: &str = "topic";
 const ANNOUNCEMENT: &str = "announcement";
 const PINS: &str = "pins";
+/// The key of the generation. Only the home of the group writes it.
+const GENERATION: &str = "folkmoot_generation";
 const GENESIS_ACTOR: &[u8] = b"folkmoot";
 
 /// Length of the hash of a change, in bytes.
@@ -101,11 +105,18 @@ impl Profile {
         Self { doc }
     }
 
-    /// Reads the result of [`Profile::save`].
+    /// Reads the result of [`Profile::save`] or of [`StoredProfile::to_bytes`].
     ///
     /// # Errors
     /// If the document exceeds `max` bytes (see *Size*) or is not a valid profile.
     pub fn load(bytes: &[u8], max: usize) -> Result<Self, ProfileError> {
+        match StoredProfile::parse(bytes)? {
+            Some(stored) => stored.load(max),
+            None => Self::load_document(bytes, max),
+        }
+    }
+
+    fn load_document(bytes: &[u8], max: usize) -> Result<Self, ProfileError> {
         guard::document(bytes, max)?;
         let profile = guard::contain("document", || Self::rebuild(bytes))??;
         guard::contain("document", || Ok::<_, ProfileError>(profile.check(max)))??;

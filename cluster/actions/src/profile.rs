@@ -4,7 +4,7 @@
 use std::sync::LazyLock;
 
 use bytes::Bytes;
-use folkmoot_crdt::profile::Profile;
+use folkmoot_crdt::profile::{Profile, StoredProfile};
 use folkmoot_wire::proto::{GroupProfile, Row, row};
 use folkmoot_wire::text::clean_name;
 use folkmoot_wire::{GroupId, limits};
@@ -13,6 +13,7 @@ use prost::Message;
 use crate::memo::Memo;
 
 static CONTENTS: LazyLock<Memo> = LazyLock::new(|| Memo::new(limits::room::PROFILE_CACHE_BYTES));
+static DOCUMENTS: LazyLock<Memo> = LazyLock::new(|| Memo::new(limits::room::PROFILE_CACHE_BYTES));
 
 /// The content of the profile document, if the row has a valid one.
 #[must_use]
@@ -27,22 +28,40 @@ pub fn profile_content(group: &GroupId, row: &Row) -> Option<GroupProfile> {
 }
 
 /// The same without the id of the group.
-pub(crate) fn content_of(document: &[u8]) -> Option<GroupProfile> {
-    GroupProfile::decode(CONTENTS.get(document, &|| load(document))?).ok()
+pub(crate) fn content_of(row: &[u8]) -> Option<GroupProfile> {
+    let stored = StoredProfile::parse(row).ok()?;
+    let document = stored.as_ref().map_or(row, StoredProfile::document);
+    let mut content = GroupProfile::decode(CONTENTS.get(document, &|| load(document))?).ok()?;
+    if let Some(stored) = &stored {
+        (content.pins, content.version) = (stored.pins().to_vec(), stored.version().into());
+    }
+    // Pins that were set on both sides of an outage can be more than the limit.
+    let older = content.pins.len().saturating_sub(limits::PINS);
+    content.pins.drain(..older);
+    Some(content)
+}
+
+/// The automerge document of a row, with the current pins, for clients that read it themselves.
+/// `None`: the row is damaged.
+#[must_use]
+pub fn profile_document(row: &Bytes) -> Option<Bytes> {
+    match StoredProfile::parse(row).ok()? {
+        None => Some(row.clone()),
+        Some(stored) if !stored.is_repinned() => Some(Bytes::copy_from_slice(stored.document())),
+        Some(_) => DOCUMENTS.get(row, &|| {
+            Some(Profile::load(row, limits::PROFILE_MAX).ok()?.save().into())
+        }),
+    }
 }
 
 fn load(document: &[u8]) -> Option<Bytes> {
     let profile = Profile::load(document, limits::PROFILE_MAX).ok()?;
-    let mut pins = profile.pins();
-    // Pins that were set on both sides of an outage can be more than the limit.
-    let older = pins.len().saturating_sub(limits::PINS);
-    pins.drain(..older);
     let content = GroupProfile {
         group: Bytes::new(),
         name: clean_name(&profile.name()),
         topic: profile.topic(),
         announcement: profile.announcement(),
-        pins,
+        pins: profile.pins(),
         version: profile.fingerprint_input().into(),
     };
     Some(content.encode_to_vec().into())
@@ -72,5 +91,19 @@ mod tests {
             // Both are slices of the result of one load.
             assert_eq!(first.version.as_ptr(), second.version.as_ptr());
         }
+    }
+
+    #[test]
+    fn readers_of_the_content_and_of_the_document_see_a_later_pin() {
+        let mut stored = StoredProfile::new(&Profile::new(), None);
+        let before = content_of(&stored.to_bytes()).unwrap();
+        stored.set_pins(vec![7]);
+        let row = Bytes::from(stored.to_bytes());
+        let after = content_of(&row).unwrap();
+        assert_eq!(after.pins, [7]);
+        assert_ne!(after.version, before.version);
+        let document = profile_document(&row).unwrap();
+        assert!(!StoredProfile::is_in(&document));
+        assert_eq!(content_of(&document).unwrap().pins, [7]);
     }
 }

@@ -3,7 +3,7 @@
 use automerge::transaction::{Transactable, Transaction};
 use automerge::{ObjId, ObjType, ROOT, ReadDoc, Value};
 
-use super::{ANNOUNCEMENT, NAME, PINS, ProfileError, TOPIC, get, pinned, text};
+use super::{ANNOUNCEMENT, GENERATION, NAME, PINS, ProfileError, TOPIC, get, pinned, text};
 
 /// Given to the function in [`super::Profile::edit`]. Setting an unchanged value writes
 /// nothing.
@@ -25,6 +25,10 @@ impl<'a, 'doc> Editor<'a, 'doc> {
             return Ok(());
         }
         self.tx.put(ROOT, field, value).map_err(failed)
+    }
+
+    pub(super) fn set_generation(&mut self, generation: u64) -> Result<(), ProfileError> {
+        self.tx.put(ROOT, GENERATION, generation).map_err(failed)
     }
 
     /// Sets the name.

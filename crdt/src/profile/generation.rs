@@ -9,11 +9,8 @@ use std::collections::VecDeque;
 use automerge::transaction::{CommitOptions, Transactable, Transaction};
 use automerge::{ActorId, Automerge, AutomergeError, ObjId, ObjType, ROOT, ReadDoc, Value};
 
-use super::{GENESIS_ACTOR, Profile, ProfileError, get, guard};
+use super::{GENERATION, GENESIS_ACTOR, Profile, ProfileError, get, guard};
 use crate::without;
-
-/// The key of the generation. Only [`Profile::settle`] writes it.
-const GENERATION: &str = "folkmoot_generation";
 
 impl Profile {
     /// The generation of the document; 0 for the first one.

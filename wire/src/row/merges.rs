@@ -3,7 +3,7 @@
 use std::cmp::{max_by, max_by_key};
 
 use bytes::Bytes;
-use folkmoot_crdt::profile::Profile;
+use folkmoot_crdt::profile::{Profile, StoredProfile};
 use prost::Message;
 
 use super::RowError;
@@ -133,11 +133,20 @@ impl Merge<CursorValue> for Cursors {
     }
 }
 
-/// The union of the changes of two saved profiles.
+/// The later of two stored profiles. Rows from before apply version 18 have only a document: they
+/// lose against a stored profile, and two of them merge into the union of their changes.
 pub(super) struct Documents;
 
 impl Merge<Bytes> for Documents {
     fn merge(&self, a: &Bytes, b: &Bytes) -> Result<Bytes, RowError> {
+        let order = |row: &[u8]| {
+            let stored = StoredProfile::parse(row)?;
+            Ok::<_, RowError>(stored.map(|stored| (stored.change(), stored.version())))
+        };
+        let (of_a, of_b) = (order(a)?, order(b)?);
+        if of_a.is_some() || of_b.is_some() {
+            return Ok(if of_a >= of_b { a } else { b }.clone());
+        }
         let mut profile = Profile::load(a, PROFILE_MAX)?;
         if a == b {
             return Ok(a.clone());
@@ -152,7 +161,10 @@ impl Merge<Bytes> for Documents {
     }
 
     fn canonical(&self, document: &Bytes, to: &mut Vec<u8>) -> Result<(), RowError> {
-        to.extend(Profile::load(document, PROFILE_MAX)?.fingerprint_input());
+        to.extend(match StoredProfile::parse(document)? {
+            Some(stored) => stored.version(),
+            None => Profile::load(document, PROFILE_MAX)?.fingerprint_input(),
+        });
         Ok(())
     }
 }

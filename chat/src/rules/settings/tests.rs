@@ -172,6 +172,46 @@ fn pins_name_messages_and_end_with_a_recall() {
 }
 
 #[test]
+fn a_pin_allocates_less_than_ten_messages_whatever_the_profile_has() {
+    let mut home = Home::at(version::APPLY_18);
+    home.open_group(group(1), user(1), &[]);
+    let text = "Be kind. ".repeat(1_700);
+    set(&mut home, 1, announce(&text, Vec::new()));
+    let Got::Seq(said) = home.say(group(1), user(1)) else {
+        panic!("the owner can speak")
+    };
+    let unpin = SettingsChange {
+        unpin: said,
+        ..SettingsChange::default()
+    };
+    for change in [pin(said), unpin].iter().cycle().take(200) {
+        assert!(matches!(set(&mut home, 1, change.clone()), Got::Seq(_)));
+    }
+    let message = allocation_counter::measure(|| {
+        assert!(matches!(home.say(group(1), user(1)), Got::Seq(_)));
+    });
+    let pinning = allocation_counter::measure(|| {
+        assert!(matches!(set(&mut home, 1, pin(said)), Got::Seq(_)));
+    });
+    assert!(
+        pinning.count_total < 10 * message.count_total,
+        "{pinning:?}, {message:?}"
+    );
+    assert_eq!(set(&mut home, 1, pin(said)), Got::Done);
+
+    // The pin survives a change of the document, and ends with a recall.
+    set(&mut home, 1, announce("Tea.", Vec::new()));
+    assert_eq!(document(&home).pins(), [said]);
+    home.on(group(1), Kind::Recall, user(1), said);
+    let profile = document(&home);
+    assert_eq!(
+        (profile.pins(), profile.announcement()),
+        (vec![], "Tea.".into())
+    );
+    check_laws(&*home.store);
+}
+
+#[test]
 fn both_members_of_a_direct_group_pin_messages() {
     let mut home = managed();
     let direct = GroupId::direct(&user(1), &user(2));

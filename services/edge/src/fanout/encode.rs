@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use bytes::Bytes;
-use folkmoot_actions::profile::profile_content;
+use folkmoot_actions::profile::{profile_content, profile_document};
 use folkmoot_wire::proto::{
     Covers, Deliver, MemberSelf, MessageReactions, MessageResponses, OwnReactions, Responses, Row,
     RowsChanged, SealedEntry, row, server_frame,
@@ -155,10 +155,19 @@ pub(super) fn rows_changed(group: &GroupId, rows: &[Row]) -> Vec<Bytes> {
         .map(|chunk| {
             push(server_frame::Body::RowsChanged(RowsChanged {
                 group: group.to_bytes(),
-                rows: chunk.to_vec(),
+                rows: chunk.iter().filter_map(row_for_clients).collect(),
             }))
         })
         .collect()
+}
+
+/// Clients know a profile only as a document.
+fn row_for_clients(row: &Row) -> Option<Row> {
+    let mut row = row.clone();
+    if let Some(row::Value::Profile(stored)) = &mut row.value {
+        *stored = profile_document(stored)?;
+    }
+    Some(row)
 }
 
 /// The frame for a changed profile.

@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use folkmoot_actions::profile::profile_document;
 use folkmoot_wire::proto::{
     NotifyAbout, Profile, SelfRowChange, SelfRows, UpdateSelf, command, row, server_frame,
 };
@@ -23,7 +24,7 @@ pub(super) async fn get_profile(
         .row(group, RowKey::Profile)
         .await?;
     let document = match row.and_then(|r| r.value) {
-        Some(row::Value::Profile(document)) => document,
+        Some(row::Value::Profile(stored)) => profile_document(&stored).ok_or(Code::Internal)?,
         _ => return Err(Fault::new(Code::NotFound, "the group has no profile")),
     };
     Ok(server_frame::Body::Profile(Profile {
