@@ -1,11 +1,13 @@
 //! Reads rows, members and entries from the local copy or from the home.
 
 use bytes::Bytes;
-use folkmoot_ports::{FoundMembers, LogRange, MembersWanted, Readers, ReadersWanted, is_member};
+use folkmoot_ports::{
+    FoundMembers, LogRange, MembersWanted, Readers, ReadersWanted, Sorted, is_member,
+};
 use folkmoot_replication::placement::Shard;
 use folkmoot_wire::page::LogPage;
 use folkmoot_wire::proto::{ExpiryCheck, FetchLog, FetchRows, Row, node_reply, node_request, row};
-use folkmoot_wire::row::RowKey;
+use folkmoot_wire::row::{RowKey, RowKind};
 use folkmoot_wire::{Code, Fault, GroupId};
 
 use crate::cluster_port::{NodePort, RowsWanted};
@@ -98,7 +100,24 @@ impl NodePort {
         let question = question(wanted, group.to_bytes(), shard.id.0);
         let request = node_request::Request::FindMembers(question);
         let read_router = &self.read_router;
-        match read_router.from_home(shard, group, request).await? {
+        let reply = match read_router.from_home(shard, group, request).await {
+            // A node of release 58b039a has no index of bans. The callers pick them from all rows.
+            Err(fault) if fault.code == Code::Invalid && wanted.sorted == Sorted::Banned => {
+                let all = RowsWanted {
+                    kind: Some(RowKind::Member),
+                    after: wanted.after.clone(),
+                    limit: wanted.limit,
+                };
+                let (rows, next) = self.rows_of(shard, group, &all).await?;
+                return Ok(FoundMembers {
+                    rows,
+                    next,
+                    by_role: Vec::new(),
+                });
+            }
+            reply => reply?,
+        };
+        match reply {
             None => read_router.read_locally(shard, group, |place| {
                 read_router.reads.members(place, wanted)
             }),

@@ -349,6 +349,7 @@ impl LocalReads {
                 .map(Sorted::Role)
                 .map_err(|_| Fault::new(Code::Invalid, format!("there is no role {role}")))?,
             Some(By::Nick(prefix)) => Sorted::Nick(prefix),
+            Some(By::Banned(_)) => Sorted::Banned,
             None => {
                 return Err(Fault::new(
                     Code::Invalid,
@@ -375,6 +376,7 @@ pub fn question(wanted: &MembersWanted, group: Bytes, shard: u32) -> FindMembers
         by: Some(match &wanted.sorted {
             Sorted::Role(role) => By::Role((*role).into()),
             Sorted::Nick(prefix) => By::Nick(prefix.clone()),
+            Sorted::Banned => By::Banned(true),
         }),
         after: wanted.after.clone(),
         limit: wanted.limit,

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use axum::Json;
 use axum::extract::{Extension, State};
 use axum::http::StatusCode;
-use folkmoot_ports::member_in;
+use folkmoot_ports::{MembersWanted, Sorted, member_in};
 use folkmoot_wire::proto::{Kind, MemberStatus, MemberValue, MuteBody, Row};
 use folkmoot_wire::row::RowKind;
 use folkmoot_wire::{UserId, bans, limits};
@@ -18,9 +18,6 @@ use crate::arguments::{Body, OnlyPage, Params, Place, next_page, rows_after};
 use crate::attempt::Attempt;
 use crate::groups::group_id;
 use crate::{Api, Application, Failure};
-
-/// Bans have no index. One request searches this many pages of members for them.
-const SEARCHED_PAGES: usize = 20;
 
 pub(crate) fn routes() -> OpenApiRouter<Arc<Api>> {
     OpenApiRouter::new()
@@ -115,7 +112,7 @@ pub(crate) struct BannedUser {
 
 /// List the banned users of a group
 ///
-/// In a large group, a page can be empty although more follow.
+/// A page can be empty although more follow.
 #[utoipa::path(
     get, path = "/v1/groups/{group}/bans",
     params(("group" = String, Path, description = "The id of the group"), OnlyPage),
@@ -127,21 +124,17 @@ async fn list_bans(
     Place(group): Place<String>,
     Params(query): Params<OnlyPage>,
 ) -> Result<Json<BanList>, Failure> {
-    let mut after = rows_after(query.page.as_deref(), RowKind::Member)?;
+    let after = rows_after(query.page.as_deref(), RowKind::Member)?;
     let group = api.chat(&application, &group).await?;
     api.group_value(group).await?;
-    let (mut found, now_ms) = (Vec::new(), api.cluster_port.wall_ms());
-    for _ in 0..SEARCHED_PAGES {
-        let page = api
-            .cluster_port
-            .rows(group, Some(RowKind::Member), after, limits::PAGE_ROWS);
-        let (rows, next) = page.await?;
-        found.extend(rows.into_iter().filter_map(|row| banned(row, now_ms)));
-        after = next;
-        if after.is_empty() || !found.is_empty() {
-            break;
-        }
-    }
+    let wanted = MembersWanted {
+        sorted: Sorted::Banned,
+        after,
+        limit: limits::PAGE_ROWS,
+    };
+    let page = api.cluster_port.members(group, &wanted).await?;
+    let (rows, now_ms) = (page.rows.into_iter(), api.cluster_port.wall_ms());
+    let found: Vec<_> = rows.filter_map(|row| banned(row, now_ms)).collect();
     let users = found.iter().map(|(user, _)| user.to_bytes()).collect();
     let subs = api.subs(users).await;
     let bans = found.into_iter().map(|(user, value)| BannedUser {
@@ -155,7 +148,7 @@ async fn list_bans(
     });
     Ok(Json(BanList {
         bans: bans.collect(),
-        next: next_page(&after),
+        next: next_page(&page.next),
     }))
 }
 

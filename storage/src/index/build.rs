@@ -8,14 +8,14 @@ use super::read_counts::{self, ReadCounts};
 use super::related::RelatedEntries;
 use super::tombstones::{is_tombstone, may_be};
 use super::update::{Counts, put_entry, put_member_counts};
-use super::{Entry, names, place_of};
+use super::{Standing, member_of, names, place_of};
 use crate::{Batch, Direction, Pair, Store, StoreError, Table, keys};
 
 /// Number of rows and entries that are processed at once.
 const PAGE: usize = 1_024;
 /// The version of the indexes. They are rebuilt after a change of this number.
 const VERSION: &[u8] = &[8];
-/// The version that lacks only the names of groups.
+/// The version that lacks only names and bans.
 const WITHOUT_NAMES: &[u8] = &[7];
 
 /// Builds the indexes if they are missing. An interrupted build starts again.
@@ -27,6 +27,7 @@ pub(super) fn build_missing(store: &dyn Store, small: u64) -> Result<(), StoreEr
     pages(store, Table::Heads, |heads| names::index_of(store, heads))?;
     let mut batch = Batch::new();
     if marked.as_deref() == Some(WITHOUT_NAMES) {
+        pages(store, Table::Rows, |rows| Ok(bans_of(rows)))?;
         batch.put(Table::Node, keys::node::INDEXED, VERSION);
         return store.write(batch);
     }
@@ -45,6 +46,7 @@ pub(super) fn build_missing(store: &dyn Store, small: u64) -> Result<(), StoreEr
         for (key, value) in rows {
             building.row(key, value);
         }
+        building.batch.extend(bans_of(rows));
         Ok(std::mem::take(&mut building.batch))
     })?;
     building.end_place();
@@ -82,6 +84,18 @@ fn pages(
         read += page.len();
         store.write(follows(&page)?)?;
     }
+}
+
+fn bans_of(rows: &[Pair]) -> Batch {
+    let mut batch = Batch::new();
+    for (key, stored) in rows {
+        if let Some((place, user)) = member_of(key)
+            && Standing::stored(stored).is_banned
+        {
+            batch.put(Table::Index, keys::index::ban(place, &user), Bytes::new());
+        }
+    }
+    batch
 }
 
 fn index_of(store: &dyn Store, entries: &[Pair]) -> Result<Batch, StoreError> {
@@ -122,7 +136,7 @@ impl Building {
             let key = Bytes::copy_from_slice(key);
             self.batch.put(Table::Gone, key, Bytes::new());
         }
-        if let (RowKey::Member(user), Some(entry)) = (row, Entry::stored(value)) {
+        if let (RowKey::Member(user), Some(entry)) = (row, Standing::stored(value).entry) {
             put_entry(&mut self.batch, place, &user, &entry);
             self.counts[usize::from(entry.role)] += 1;
             self.members += 1;

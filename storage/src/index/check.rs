@@ -5,7 +5,7 @@ use bytes::Bytes;
 use super::read_counts::ReadCounts;
 use super::update::{Counts, read_member_counts};
 use super::walk::each;
-use super::{Entry, member_of, mentions, read_counts, related, tombstones};
+use super::{Standing, member_of, mentions, read_counts, related, tombstones};
 use crate::{Place, Read, StoreError, Table, keys};
 
 /// Compares the indexes of a store with its rows and entries. Returns the number of
@@ -15,10 +15,21 @@ use crate::{Place, Read, StoreError, Table, keys};
 /// If the store fails.
 pub fn check_index(read: &dyn Read) -> Result<Result<u64, String>, StoreError> {
     let (mut place, mut counts) = (Bytes::new(), Counts::default());
-    let (mut members, mut read_counts) = (0, 0);
-    let mut wrong = None;
+    let (mut members, mut bans, mut read_counts) = (0, 0, 0);
+    let mut wrong: Option<String> = None;
     each(read, Table::Rows, |key, value| {
-        let (Some((at, user)), Some(entry)) = (member_of(key), Entry::stored(value)) else {
+        let Some((at, user)) = member_of(key) else {
+            return Ok(());
+        };
+        let standing = Standing::stored(value);
+        if standing.is_banned {
+            bans += 1;
+            let ban = keys::index::ban(at, &user);
+            if read.get(Table::Index, &ban)?.is_none() {
+                wrong.get_or_insert_with(|| format!("the index lacks the ban of {user}"));
+            }
+        }
+        let Some(entry) = standing.entry else {
             return Ok(());
         };
         if place != at {
@@ -53,9 +64,9 @@ pub fn check_index(read: &dyn Read) -> Result<Result<u64, String>, StoreError> {
             "the index has {others} read counts, the rows give {read_counts}"
         ));
     }
-    if wrong.is_none() && entries != 2 * members {
+    if wrong.is_none() && entries != 2 * members + bans {
         wrong = Some(format!(
-            "the index has {entries} entries, the rows give {members} members"
+            "the index has {entries} entries, the rows give {members} members and {bans} bans"
         ));
     }
     if wrong.is_none() {

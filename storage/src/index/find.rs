@@ -7,7 +7,7 @@ use folkmoot_wire::row::RowKey;
 
 use super::update::{Counts, read_member_counts};
 use super::words::Words;
-use super::{Entry, ROLES};
+use super::{Entry, ROLES, is_ban};
 use crate::{Direction, Place, Read, StoreError, Table, keys, value};
 
 /// Begins the position of a page in the search for words. No key of the index begins with it.
@@ -23,6 +23,9 @@ pub enum Sorted {
     /// The members whose nick begins with this text, and then those in whose nick each word of
     /// the text begins a word, both by nick. Ignores case and accents.
     Nick(String),
+    /// The banned users by id, also those whose ban has expired. The position of a page is the key
+    /// of a row.
+    Banned,
 }
 
 impl Sorted {
@@ -30,17 +33,17 @@ impl Sorted {
         match self {
             Self::Role(role) => keys::index::role_range(place, *role),
             Self::Nick(prefix) => keys::index::nick_range(place, &keys::index::fold(prefix)),
+            Self::Banned => keys::index::ban_range(place),
         }
     }
 
     /// Whether the row still matches the index. The disk may have corrupted a copy since.
     fn has(&self, row: &Row) -> bool {
-        let Some(entry) = Entry::of(row) else {
-            return false;
-        };
         match self {
-            Self::Role(role) => entry.role == *role,
-            Self::Nick(prefix) => entry.nick.starts_with(&keys::index::fold(prefix)),
+            Self::Role(role) => Entry::of(row).is_some_and(|entry| entry.role == *role),
+            Self::Nick(prefix) => Entry::of(row)
+                .is_some_and(|entry| entry.nick.starts_with(&keys::index::fold(prefix))),
+            Self::Banned => is_ban(row),
         }
     }
 }
@@ -60,6 +63,7 @@ pub fn members(
 ) -> Result<(Vec<Row>, Bytes), StoreError> {
     let search = match sorted {
         Sorted::Nick(search) if !search.trim().is_empty() => search,
+        Sorted::Banned => return bans(read, place, after, limit),
         _ => return in_range(read, place, sorted, after, limit),
     };
     if let Some(after) = after.strip_prefix(&[IN_WORDS]) {
@@ -72,6 +76,25 @@ pub fn members(
     let (more, next) = with_words(read, place, search, &[], limit - rows.len())?;
     rows.extend(more);
     Ok((rows, next))
+}
+
+/// A page of the banned users.
+fn bans(
+    read: &dyn Read,
+    place: &Place,
+    after: &[u8],
+    limit: usize,
+) -> Result<(Vec<Row>, Bytes), StoreError> {
+    let after = keys::index::user_of(after).map(|user| keys::index::ban(&[], &user));
+    let (rows, next) = in_range(
+        read,
+        place,
+        &Sorted::Banned,
+        &after.unwrap_or_default(),
+        limit,
+    )?;
+    let next = keys::index::user_of(&next).map(|user| RowKey::Member(user).to_bytes());
+    Ok((rows, next.unwrap_or_default()))
 }
 
 /// A page of the members who are next to each other in the index.

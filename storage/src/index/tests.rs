@@ -13,7 +13,7 @@ use folkmoot_wire::{GroupId, RegionId, Slot, UserId, limits};
 use proptest::prelude::*;
 
 use super::{
-    Entry, Indexed, ROLES, ReadersOf, Sorted, check_index, find_readers, find_tombstones,
+    Entry, Indexed, ROLES, ReadersOf, Sorted, Standing, check_index, find_readers, find_tombstones,
     member_counts, members, readers,
 };
 use crate::{Batch, Direction, Keyspace, MemStore, Place, Read, Store, Table, keys, value};
@@ -148,7 +148,7 @@ fn expected(store: &dyn Read, place: &Place) -> BTreeMap<UserId, Entry> {
         .scan(Table::Rows, &from, &to, usize::MAX, Direction::Forward)
         .unwrap();
     let entry = |(key, stored): &(Bytes, Bytes)| match keys::rows::parse(key).unwrap().1 {
-        RowKey::Member(user) => Some((user, Entry::stored(stored)?)),
+        RowKey::Member(user) => Some((user, Standing::stored(stored).entry?)),
         _ => None,
     };
     rows.iter().filter_map(entry).collect()
@@ -473,4 +473,27 @@ fn nicks_are_truncated_between_characters() {
     assert_eq!(keys::index::fold("A\0B"), "ab");
     // A character that grows: two bytes become three.
     assert!(keys::index::fold(&"Ⱥ".repeat(64)).len() <= 96);
+}
+
+#[test]
+fn the_pages_of_bans_do_not_grow_with_the_members() {
+    let (store, place) = (indexed(), places()[0]);
+    let write = |users: &[u8], status| {
+        let mut batch = Batch::new();
+        for n in users {
+            put(&mut batch, &place, &member(*n, status, 2, "ann"));
+        }
+        store.write(batch).unwrap();
+    };
+    let page = |after: &[u8]| members(&*store, &place, &Sorted::Banned, after, 2).unwrap();
+    let banned = |n| member(n, MemberStatus::Banned, 2, "ann");
+    write(&(0..200).collect::<Vec<u8>>(), MemberStatus::Member);
+    assert_eq!(page(&[]), (vec![], Bytes::new()));
+
+    write(&[7, 50, 100, 190], MemberStatus::Banned);
+    write(&[50], MemberStatus::Left);
+    let (first, next) = page(&[]);
+    assert_eq!(first, [banned(7), banned(100)]);
+    assert_eq!(next, banned(100).key);
+    assert_eq!(page(&next), (vec![banned(190)], Bytes::new()));
 }

@@ -12,7 +12,7 @@ use super::read_counts::{self, ReadCounts, each_counted};
 use super::related::RelatedEntries;
 use super::sizes::Sizes;
 use super::tombstones::Tombstones;
-use super::{Entry, ROLES, deleted, member_of, names, place_of};
+use super::{Entry, ROLES, Standing, deleted, member_of, names, place_of};
 use crate::keys;
 use crate::{Batch, Direction, Op, Read, StoreError, Table, value};
 
@@ -94,7 +94,7 @@ struct Pass<'a> {
     read: &'a dyn Read,
     out: Batch,
     /// The members that the batch has changed so far, by the keys of their rows.
-    entries: HashMap<Bytes, Option<Entry>>,
+    entries: HashMap<Bytes, Standing>,
     /// The member counts of the changed places so far.
     counts: BTreeMap<Bytes, Counts>,
     /// The rows with a cursor that the batch has changed so far, by key.
@@ -132,37 +132,47 @@ impl Pass<'_> {
         let Some((place, user)) = member_of(key) else {
             return Ok(());
         };
-        let entry = value.and_then(Entry::stored);
+        let now = value.map(Standing::stored).unwrap_or_default();
         let before = self.before(key)?;
-        if before == entry {
+        if before == now {
+            return Ok(());
+        }
+        self.entries.insert(key.clone(), now.clone());
+        if now.is_banned {
+            let ban = keys::index::ban(place, &user);
+            self.out.put(Table::Index, ban, Bytes::new());
+        } else if before.is_banned {
+            self.out
+                .delete(Table::Index, keys::index::ban(place, &user));
+        }
+        if before.entry == now.entry {
             return Ok(());
         }
         let mut counts = self.counts_of(place)?;
-        if let Some(before) = &before {
+        if let Some(before) = &before.entry {
             let (role, nick) = keys_of(place, &user, before);
             self.out.delete(Table::Index, role);
             self.out.delete(Table::Index, nick);
             let count = &mut counts[usize::from(before.role)];
             *count = count.saturating_sub(1);
         }
-        if let Some(entry) = &entry {
+        if let Some(entry) = &now.entry {
             put_entry(&mut self.out, place, &user, entry);
             counts[usize::from(entry.role)] += 1;
         }
         self.counts.insert(Bytes::copy_from_slice(place), counts);
-        self.entries.insert(key.clone(), entry);
         Ok(())
     }
 
-    fn before(&self, key: &Bytes) -> Result<Option<Entry>, StoreError> {
-        if let Some(entry) = self.entries.get(key) {
-            return Ok(entry.clone());
+    fn before(&self, key: &Bytes) -> Result<Standing, StoreError> {
+        if let Some(standing) = self.entries.get(key) {
+            return Ok(standing.clone());
         }
         if self.is_cleared(key) {
-            return Ok(None);
+            return Ok(Standing::default());
         }
         let stored = self.read.get(Table::Rows, key)?;
-        Ok(stored.as_ref().and_then(Entry::stored))
+        Ok(stored.as_ref().map(Standing::stored).unwrap_or_default())
     }
 
     fn counts_of(&self, place: &[u8]) -> Result<Counts, StoreError> {

@@ -8,6 +8,7 @@
 //! | 1 | role (1), user (16) | none |
 //! | 2 | folded nick, 0, user (16) | none |
 //! | 3 | level (1), number of the span (8) | a `StoredTally`, in large groups |
+//! | 4 | banned user (16) | none |
 
 use bytes::Bytes;
 use folkmoot_wire::UserId;
@@ -17,6 +18,7 @@ const COUNTS: u8 = 0;
 const ROLE: u8 = 1;
 const NICK: u8 = 2;
 const TALLY: u8 = 3;
+const BAN: u8 = 4;
 
 /// Maximum length of a folded nick in bytes; folding can make a nick longer. A
 /// longer nick is truncated, and sorted by what remains.
@@ -58,6 +60,18 @@ pub fn by_role(place: &[u8], role: u8, user: &UserId) -> Bytes {
 #[must_use]
 pub fn role_range(place: &[u8], role: u8) -> (Bytes, Bytes) {
     super::prefix_range(&key(place, &[&[ROLE, role]]))
+}
+
+/// The key of a banned user.
+#[must_use]
+pub fn ban(place: &[u8], user: &UserId) -> Bytes {
+    key(place, &[&[BAN], user.as_bytes()])
+}
+
+/// The keys of all banned users.
+#[must_use]
+pub fn ban_range(place: &[u8]) -> (Bytes, Bytes) {
+    super::prefix_range(&key(place, &[&[BAN]]))
 }
 
 /// The key of a member with a folded nick.
@@ -108,7 +122,7 @@ pub fn span_of(key: &[u8]) -> Option<(u8, u64)> {
     Some((*level, u64::from_be_bytes(*span)))
 }
 
-/// The user at the end of a key by role or by nick.
+/// The user at the end of a key by role or by nick, or of a ban.
 #[must_use]
 pub fn user_of(key: &[u8]) -> Option<UserId> {
     let user = key.last_chunk::<{ UserId::LEN }>()?;

@@ -137,16 +137,25 @@ async fn by_user(
     };
     let cluster_port = &session.core.cluster_port;
     let (kind, limit) = (Some(RowKind::Member), limit(request));
+    if request.banned {
+        let wanted = MembersWanted {
+            sorted: Sorted::Banned,
+            after,
+            limit,
+        };
+        let found = cluster_port.members(group, &wanted).await?;
+        return Ok(Members {
+            group: group.to_bytes(),
+            members: banned_users(session, found.rows),
+            next: user_of(&found.next)
+                .map(|user| user.to_bytes())
+                .unwrap_or_default(),
+            counts: Vec::new(),
+        });
+    }
     let mut row_limit = limit;
     let (members, next) = loop {
         let (rows, more) = cluster_port.rows(group, kind, after, row_limit).await?;
-        if request.banned {
-            let last = rows.last().and_then(user_of).filter(|_| !more.is_empty());
-            break (
-                banned_users(session, rows),
-                last.map(|user| user.to_bytes()),
-            );
-        }
         // A page ends at a member: its token must not name a user who is banned or has left.
         let mut members = users_among(rows, is_member);
         let has_more = !more.is_empty() || members.len() > limit as usize;
@@ -200,8 +209,8 @@ fn counts(by_role: &[u64]) -> Vec<RoleCount> {
         .collect()
 }
 
-fn user_of(row: &Row) -> Option<UserId> {
-    match RowKey::from_slice(&row.key) {
+fn user_of(key: &[u8]) -> Option<UserId> {
+    match RowKey::from_slice(key) {
         Ok(RowKey::Member(user)) => Some(user),
         _ => None,
     }
