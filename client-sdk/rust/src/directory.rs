@@ -10,7 +10,8 @@ use crate::client::Client;
 use crate::error::Result;
 
 impl Client {
-    /// The colleagues whose name contains `search`, by name. The list can be a minute old.
+    /// Returns the colleagues whose name contains `search`, sorted by name. The list can be a
+    /// minute old.
     ///
     /// # Errors
     /// When the cluster has no team, or this user is a guest.
@@ -20,7 +21,7 @@ impl Client {
         Ok(entries.filter_map(with_id).collect())
     }
 
-    /// The same for the groups that every colleague can join.
+    /// Like [`Client::colleagues`], but lists the groups that every colleague can join.
     ///
     /// # Errors
     /// As [`Client::colleagues`].

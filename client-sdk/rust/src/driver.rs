@@ -37,9 +37,9 @@ use nearest_edge::NearestEdge;
 use pause::Pausing;
 use renewal::Renewal;
 
-/// Commands to handle in a row before the network gets a turn.
+/// Maximum number of commands to handle in a row before the network gets a turn.
 const COMMANDS_AT_ONCE: usize = 64;
-/// How long the last frames can take when the client closes.
+/// Timeout for sending the last frames when the client closes.
 const CLOSE_WAIT: Duration = Duration::from_secs(2);
 
 type Dialing = BoxFuture<'static, Result<(Dialed, String)>>;
@@ -53,21 +53,20 @@ pub(crate) struct Driver {
     pub(crate) commands: mpsc::Receiver<Command>,
     pub(crate) wakers: Arc<Wakers>,
     pub(crate) backoff: Backoff,
-    /// Receives one message: the user after the first Welcome, or the reason
-    /// for a failure.
+    /// Reports the result of the start: the user's id after the first `Welcome`, or the error.
     pub(crate) ready: Option<oneshot::Sender<Result<UserId>>>,
-    /// Receives the reason for the end.
+    /// Set to the reason when the client stops.
     pub(crate) ended: Arc<OnceLock<ClientError>>,
-    /// Receives the edge of the current session.
+    /// Publishes the address of the current session's edge.
     pub(crate) edge: watch::Sender<Option<String>>,
 }
 
 enum State {
-    /// Until this time.
+    /// Waiting until this time before connecting.
     Waiting(Instant),
     Dialing(Dialing),
     Connected(Box<EdgeConnection>),
-    /// Until the application resumes the client.
+    /// Disconnected until the application resumes the client.
     Paused,
 }
 
@@ -87,10 +86,10 @@ struct Run {
     pausing: Option<Pausing>,
     /// The next attempt to connect begins with this edge.
     last_edge: Option<LastEdge>,
-    /// Connection attempts in a row that failed.
+    /// The number of consecutive failed connection attempts.
     failures: u32,
     greeted: bool,
-    /// How often edges have refused the token since the last session.
+    /// The number of times that edges have refused the token since the last session.
     refusals: usize,
 }
 
@@ -113,7 +112,7 @@ impl Driver {
         };
         let (reason, closed) = run.serve().await;
         run.finish(&reason).await;
-        // The next client can use the local store.
+        // Release the local store before confirming the close, so that the next client can open it.
         drop(run);
         if let Some(closed) = closed {
             let _ = closed.send(());
@@ -230,7 +229,8 @@ impl Run {
         step
     }
 
-    /// Handles waiting commands and readers, however busy the network is.
+    /// Handles waiting commands and readers after each step, so that a busy network cannot starve
+    /// them.
     fn drain(&mut self) -> Step {
         self.driver.engine.readers_woke();
         for _ in 0..COMMANDS_AT_ONCE {
@@ -275,7 +275,8 @@ impl Run {
 
     fn broken(&mut self, reason: ClientError) -> Step {
         match &self.state {
-            // An early Hello is only a try: its failure causes neither an event nor a delay.
+            // A `Hello` sent as early data is optimistic: if it fails, reconnect without an event
+            // or a delay.
             State::Connected(connection) if connection.is_early() => {
                 self.last_edge = Some(connection.last_edge());
                 self.disconnected();
@@ -325,7 +326,8 @@ impl Run {
         else {
             return;
         };
-        // The name of the cluster may lead to another edge the next time.
+        // Remember this edge's own address, because the cluster's name may resolve to another edge
+        // next time.
         if let Some(address) = &greeting.address {
             connection.rename(address);
         }
@@ -347,7 +349,7 @@ impl Run {
         });
     }
 
-    /// Returns to the last edge, or else connects to any edge.
+    /// Starts to connect to the last edge, or to any edge if that fails.
     fn dialing_any(&self) -> Dialing {
         let (last_edge, edges) = (self.last_edge.clone(), self.driver.edges.all().to_vec());
         let dialers = self.driver.dialers.clone();
@@ -390,7 +392,7 @@ impl Run {
         self.renewal = Renewal::default();
     }
 
-    /// Replaces the session by one with another edge.
+    /// Replaces the current session with a session at the edge in `dialed`.
     fn switch(&mut self, dialed: Dialed, token: String, reason: ClientError) {
         self.disconnected();
         self.driver.engine.emit(Event::Disconnected {
@@ -401,8 +403,8 @@ impl Run {
         self.begin_session(dialed, token);
     }
 
-    /// Handles the end of a session or of an attempt. Returns the reason if it
-    /// is final.
+    /// Handles a lost session or a failed connection attempt. Schedules a reconnect, or returns the
+    /// error if the client must stop.
     fn lost(&mut self, mut end: End) -> Option<ClientError> {
         let refusal = self.final_refusal(&end.reason);
         let is_refused = refusal.is_some();
@@ -443,7 +445,7 @@ impl Run {
         None
     }
 
-    /// Why the client must stop, if the token provider has failed permanently.
+    /// Returns the error that stops the client, if the token provider has failed permanently.
     fn final_refusal(&self, reason: &ClientError) -> Option<ClientError> {
         match reason {
             ClientError::Token(why) if !self.driver.token.renews() => {
@@ -454,8 +456,9 @@ impl Run {
         }
     }
 
-    /// Whether the next token of a known user may work. An application that starts again often
-    /// begins with the token of its last run, or passes on the error page of its server.
+    /// Whether to retry with a new token after this error, which requires that the user is already
+    /// known. A restarted application often begins with the token of its last run, or passes its
+    /// server's error page as the token.
     fn may_get_better_token(&self, reason: &ClientError) -> bool {
         let may_pass = matches!(
             reason.code(),
@@ -464,8 +467,8 @@ impl Run {
         may_pass && self.driver.token.renews() && self.driver.engine.identity().is_some()
     }
 
-    /// Whether there will be no other token, and every edge has refused this
-    /// one. A single edge may be wrong, for example about the time.
+    /// Whether every edge has refused the token and the provider cannot renew it. One refusal is
+    /// not enough, because a single edge may be wrong, for example about the time.
     fn is_token_useless(&self) -> bool {
         !self.driver.token.renews() && self.refusals >= self.driver.edges.all().len()
     }
@@ -484,12 +487,12 @@ impl Run {
     }
 
     async fn finish(&mut self, reason: &ClientError) {
-        // Nobody else sets it.
+        // This cannot fail, because nothing else sets `ended`.
         let _ = self.driver.ended.set(reason.clone());
         if let Some(ready) = self.driver.ready.take() {
             let _ = ready.send(Err(reason.clone()));
         }
-        // The client ends, whether the store has failed or not.
+        // The client stops even if the store fails here.
         let _ = self.say_goodbye().await;
         // Commands that are still waiting fail with the same reason.
         self.driver.commands.close();
@@ -501,7 +504,7 @@ impl Run {
     }
 }
 
-/// An event of the network.
+/// What happened to the connection in one call of `advance`.
 enum Moved {
     Due,
     Dialed(Result<(Dialed, String)>),
@@ -510,7 +513,8 @@ enum Moved {
     Broken(ClientError),
 }
 
-/// Can be cancelled at any time: `state` keeps the progress.
+/// Waits for the next event of the connection. Can be cancelled at any time, because `state` keeps
+/// the progress.
 async fn advance(state: &mut State) -> Moved {
     match state {
         State::Waiting(until) => {

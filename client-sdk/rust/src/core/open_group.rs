@@ -176,7 +176,7 @@ impl OpenGroup {
         self.last = None;
     }
 
-    /// Takes pushed entries.
+    /// Updates the head, the read cursor and the last message from pushed entries.
     pub(crate) fn take_entries(&mut self, entries: &[SealedEntry]) {
         for entry in entries {
             let header = entry.decode_header().ok();
@@ -197,7 +197,8 @@ impl OpenGroup {
         }
     }
 
-    /// Returns false if only the edge knows what the entry does to the row.
+    /// Applies one entry. Returns false if only the edge can tell how the entry changes the group's
+    /// row in the chat list.
     fn take_entry(&mut self, header: &EntryHeader, entry: &SealedEntry) -> bool {
         if header.countable && !header.scheduled && header.sender == self.user.to_bytes() {
             self.raise_cursor(header.seq, header.count);
@@ -217,19 +218,21 @@ impl OpenGroup {
                 last => last.is_some(),
             },
             Kind::Recall => {
-                // It removes the pin too.
+                // Recalling a pinned message also removes its pin.
                 if self.profile.pins.contains(&header.target) {
                     self.freshness = Freshness::Outdated;
                 }
                 let is_known = match &mut self.last {
-                    // After a timer or an erasure, the row shows an earlier message or no nick.
+                    // If a timer or an erasure caused the recall, the row shows an earlier message
+                    // or no nick, which only the edge knows.
                     Some(last) if last.seq == header.target => {
                         (last.text, last.recalled) = (String::new(), true);
                         !header.sender.is_empty() && !header.forgets
                     }
                     last => last.is_some(),
                 };
-                // The header does not say whether an unread message counted, or mentioned the user.
+                // If the recalled message was unread, the header does not say whether it counted as
+                // unread or mentioned the user.
                 is_known && header.target <= self.read.seq
             }
             Kind::Join
@@ -240,7 +243,8 @@ impl OpenGroup {
             | Kind::Ban
             | Kind::Unban
             | Kind::Slow => true,
-            // An older node drops the push of a changed profile if the session's queue is full.
+            // Other entries may change the profile, and an older node drops the push of a changed
+            // profile if the session's queue is full.
             _ => {
                 self.freshness = Freshness::Outdated;
                 false
@@ -277,7 +281,8 @@ impl OpenGroup {
         self.read.seq >= seq
     }
 
-    /// Moves the cursor to an entry, if its running count is known.
+    /// Moves the read cursor to the entry `seq`, if the running message count at that entry is
+    /// known.
     pub(crate) fn read_to(&mut self, seq: u64) {
         let back = self.head.seq.checked_sub(seq);
         let count = back.and_then(|back| self.counts.get(usize::try_from(back).ok()?));
@@ -292,11 +297,11 @@ impl OpenGroup {
         }
     }
 
-    /// Brings a row of the edge up to date. Returns false, and leaves the row as it is, if only the
-    /// edge can.
+    /// Updates a chat list row that came from the edge with what was pushed since. Returns false,
+    /// and leaves the row unchanged, if it must be requested from the edge again.
     pub(crate) fn update(&self, row: &mut GroupSummary) -> bool {
-        // In a smaller group, the request tells the others that a message has arrived. In an encrypted
-        // one, the list opens the entries of the answer.
+        // In a small group, the request for the row tells the other members that a message was
+        // delivered. In an encrypted group, the chat list decrypts the entries of the response.
         if self.value.member_count <= limits::DELIVERY_GROUP || self.group.is_encrypted() {
             return false;
         }
@@ -335,7 +340,8 @@ fn may_have_threads(inbox: &Inbox) -> bool {
     !inbox.unknown.is_empty() || inbox.groups.iter().any(|group| !group.threads.is_empty())
 }
 
-/// The beginning of the text.
+/// Returns the beginning of the entry's text, at most `TEXT_MAX` bytes. Empty if the entry is
+/// encrypted.
 fn text(header: &EntryHeader, entry: &SealedEntry) -> String {
     if header.cipher() != Cipher::None {
         return String::new();

@@ -34,8 +34,7 @@ use super::backoff::Backoff;
 use accepted::Accepted;
 use lane::Lane;
 
-/// The number of a message in the queue of this device. It rises with each
-/// call.
+/// The number of a message in the queue of this device. Each new message gets a higher one.
 pub type LocalId = u64;
 
 /// The state of a message.
@@ -53,11 +52,11 @@ pub enum State {
 /// A message that is neither committed nor refused.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Item {
-    /// The number in this queue.
+    /// The message's number in this queue.
     pub local: LocalId,
     /// The group.
     pub group: GroupId,
-    /// The id, if the message was sent.
+    /// The message's id, which is assigned when it is first sent.
     pub id: Option<ClientMsgId>,
     /// The request.
     pub send: Send,
@@ -81,7 +80,7 @@ pub struct Attempt {
     pub send: Send,
 }
 
-/// The consequence of a failure.
+/// What happens to a message after a failed attempt to send it.
 #[derive(Debug, Clone, PartialEq)]
 pub enum Verdict {
     /// The message is sent again at this time.
@@ -103,11 +102,11 @@ pub struct Full {
 /// The limits of a queue.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct OutboxOptions {
-    /// Messages of one group in flight at once, at least 1.
+    /// Maximum number of messages of one group in flight at once. At least 1.
     pub window: usize,
-    /// Messages of all groups in flight at once.
+    /// Maximum number of messages in flight at once, over all groups.
     pub in_flight: usize,
-    /// Messages in the queue.
+    /// Maximum number of messages in the queue.
     pub capacity: usize,
     /// The backoff between attempts.
     pub backoff: Backoff,
@@ -134,18 +133,17 @@ pub struct Outbox {
     groups: BTreeMap<LocalId, GroupId>,
     /// Groups with a message that can be sent now.
     ready: BTreeSet<GroupId>,
-    /// Groups that wait for their next attempt.
+    /// Groups that wait for a retry, ordered by its time.
     held: BTreeSet<(Duration, GroupId)>,
     accepted: Accepted,
-    /// The group that sent last. The other groups come first.
+    /// The group that sent last. The other groups get their turn before it sends again.
     turn: Option<GroupId>,
     next_local: LocalId,
     in_flight: usize,
 }
 
-/// The client's part of a message id. It rises within the queue, which spares
-/// the home a lookup. The random part distinguishes it from the ids of another
-/// queue of the same device.
+/// Returns the client's part of a message id. The value rises within the queue, which saves the
+/// home a lookup. Its random bits distinguish it from the ids of another queue of the same device.
 fn unique(local: LocalId, rng: &mut dyn RngCore) -> u64 {
     (local << 32) | u64::from(rng.next_u32())
 }
@@ -188,7 +186,8 @@ impl Outbox {
         self.insert(local, group, id, send);
     }
 
-    /// Takes the next number, at least `least`, for something else that the local store keeps.
+    /// Reserves the next local number, at least `least`, for a record in the local store that is
+    /// not a queued message.
     pub(crate) fn reserve_from(&mut self, least: LocalId) -> LocalId {
         let local = self.next_local.max(least);
         self.next_local = local + 1;
@@ -209,8 +208,8 @@ impl Outbox {
         self.refresh(group);
     }
 
-    /// The next message to send in this session at `now`. `stamp` is the newest
-    /// stamp of an edge.
+    /// Returns the next message to send in this session, and marks it as in flight. `stamp` is the
+    /// newest timestamp received from an edge.
     pub fn next(&mut self, now: Duration, stamp: Hlc, rng: &mut dyn RngCore) -> Option<Attempt> {
         self.release(now);
         if self.in_flight >= self.options.in_flight {
@@ -227,7 +226,7 @@ impl Outbox {
         let lane = self.lanes.get_mut(&group)?;
         let item = lane.next(window)?;
         let first = item.id.is_none();
-        // The answer of a bot comes with its id.
+        // A bot's reply already has an id, which is kept.
         let id = *item.id.get_or_insert_with(|| {
             ClientMsgId::from_slice(&item.send.client_msg_id)
                 .unwrap_or_else(|_| ClientMsgId::new(stamp, unique(item.local, rng)))
@@ -259,8 +258,8 @@ impl Outbox {
         self.groups.get(&local).copied()
     }
 
-    /// The queued message with this id, if no edge has accepted it or answered
-    /// it finally.
+    /// Finds the queued message with this id, unless an edge has already accepted it or given a
+    /// final response.
     #[must_use]
     pub fn waiting(&self, group: GroupId, id: ClientMsgId) -> Option<LocalId> {
         let mut items = self.lanes.get(&group)?.items.iter();
@@ -322,7 +321,7 @@ impl Outbox {
         }
     }
 
-    /// When a waiting group can continue.
+    /// The earliest time at which a group's retry or the resending of accepted messages is due.
     #[must_use]
     pub fn wake_at(&self) -> Option<Duration> {
         let held = self.held.first().map(|&(until, _)| until);
@@ -347,7 +346,8 @@ impl Outbox {
         self.groups.is_empty()
     }
 
-    /// Encrypted messages travel one by one: one with a newer key could overtake a refused one.
+    /// Maximum number of this group's messages in flight. It is 1 in encrypted groups, where a
+    /// message with a newer key could otherwise overtake a refused one.
     fn window(&self, group: GroupId) -> usize {
         match self.options.window {
             window if window > 1 && !group.is_encrypted() => window,
@@ -360,7 +360,7 @@ impl Outbox {
         self.turn
     }
 
-    /// A message that no edge has accepted.
+    /// Returns the queued message with this number, unless an edge has already accepted it.
     pub(crate) fn get_mut(&mut self, local: LocalId) -> Option<&mut Item> {
         let lane = self.lanes.get_mut(self.groups.get(&local)?)?;
         let at = lane.find(local)?;
@@ -381,7 +381,7 @@ impl Outbox {
         self.resend_accepted(now);
     }
 
-    /// The queue of a message in flight, and its position there.
+    /// Returns the group's queue and the message's index in it, if the message is in flight.
     fn sending(&mut self, local: LocalId) -> Option<(&mut Lane, usize)> {
         let lane = self.lanes.get_mut(self.groups.get(&local)?)?;
         let at = lane.find(local)?;
@@ -427,9 +427,8 @@ impl Outbox {
     }
 }
 
-/// Whether the same message may succeed soon, perhaps at another edge. A mute
-/// is temporary too, but a message must not appear hours later without the
-/// user's action.
+/// Whether a retry of the same message may succeed soon, perhaps at another edge. A mute is
+/// temporary too, but is excluded: a message must not appear hours later without the user's action.
 fn is_temporary(fault: &Fault) -> bool {
     let code = fault.code;
     (code.temporary() && code != Code::Muted) || code == Code::StorageFailed

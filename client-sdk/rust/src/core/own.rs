@@ -1,9 +1,8 @@
-//! What the user keeps for themselves about groups, as this device knows it: the
-//! state of the home, and drafts that the home does not have yet.
+//! The user's private state for each group, as this device knows it: the state stored at the home,
+//! and drafts that the home does not have yet.
 //!
-//! The home accepts a draft only from a device that knows the current one. If
-//! two devices have written different texts, this device puts both into one
-//! draft, so that none is lost.
+//! The home accepts a draft only from a device that knows the current draft. If two devices have
+//! written different texts, this device merges both into one draft, so that neither is lost.
 
 #[cfg(test)]
 mod tests;
@@ -28,22 +27,22 @@ impl Unsaved {
     }
 }
 
-/// What the user keeps about all groups.
+/// The user's private state for all groups, such as drafts and hidden entries.
 #[derive(Debug, Default)]
 pub(crate) struct Owned {
     groups: BTreeMap<GroupId, OwnValue>,
     unsaved: BTreeMap<GroupId, Unsaved>,
-    /// The changes up to this time are known.
+    /// The sync cursor: all changes up to this time are known.
     since: u64,
 }
 
-/// What is different after a new state.
+/// What has changed on this device after a new state arrived from the home.
 #[derive(Debug, Default, PartialEq, Eq)]
 pub(crate) struct Changed {
-    /// The group, if other entries are hidden now.
+    /// The group, if its set of hidden entries has changed.
     pub(crate) hidden: Option<GroupId>,
-    /// The unsaved draft of a group, if it is another one now. `None`: the home
-    /// has it.
+    /// The group and its new unsaved draft, if that has changed. The text is `None` if the home now
+    /// has the draft.
     pub(crate) unsaved: Option<(GroupId, Option<String>)>,
 }
 
@@ -52,13 +51,13 @@ impl Owned {
         self.since
     }
 
-    /// The answer to a request for all changes is complete.
+    /// Records that all changes up to `since` have been received.
     pub(crate) fn knows(&mut self, since: u64) {
         self.since = self.since.max(since);
     }
 
-    /// From now on, each state of the home replaces the known one, even an older
-    /// state.
+    /// Marks all known states as unconfirmed, so that the next state from the home replaces the
+    /// known one even if it is older.
     pub(crate) fn doubt(&mut self) {
         self.since = 0;
         for value in self.groups.values_mut() {
@@ -66,7 +65,7 @@ impl Owned {
         }
     }
 
-    /// Empty states for the groups of which the home has sent none since
+    /// Returns an empty state for each group whose state the home has not sent since
     /// [`Owned::doubt`].
     pub(crate) fn unconfirmed(&self) -> OwnStates {
         let doubted = self.groups.iter().filter(|(_, value)| value.changed == 0);
@@ -98,7 +97,7 @@ impl Owned {
         }
     }
 
-    /// The user has written this.
+    /// Sets the unsaved draft of a group to what the user has typed.
     pub(crate) fn write(&mut self, group: GroupId, text: String) {
         self.unsaved.entry(group).or_default().text = text;
     }
@@ -115,13 +114,14 @@ impl Owned {
         self.unsaved.remove(group);
     }
 
-    /// Whether the home has all drafts. Long ones stay on this device.
+    /// Whether the home has all drafts, except those too long to upload, which stay on this device.
     pub(crate) fn is_saved(&self) -> bool {
         let mut unsaved = self.unsaved.iter();
         unsaved.all(|(group, unsaved)| !unsaved.can_travel(self.groups.get(group)))
     }
 
-    /// The drafts that the home should get.
+    /// Returns the requests that upload the unsaved drafts to the home, and remembers their texts
+    /// as sent.
     pub(crate) fn begin_saving(&mut self) -> Vec<(GroupId, UpdateOwn)> {
         let mut updates = Vec::new();
         for (group, unsaved) in &mut self.unsaved {
@@ -141,7 +141,8 @@ impl Owned {
         updates
     }
 
-    /// Takes a state of the home. `None` if this device knows it, or a later one.
+    /// Applies a state received from the home, and returns what changed. `None` if this device
+    /// already has that state or a later one.
     pub(crate) fn take(&mut self, state: OwnState) -> Option<Changed> {
         let group = GroupId::from_slice(&state.group).ok()?;
         let now = state.value?;
@@ -157,7 +158,8 @@ impl Owned {
             && let Some(unsaved) = self.unsaved.get_mut(&group)
         {
             if unsaved.sent.take().as_ref() == Some(&now.draft) {
-                // It is from this device, whose user may have written more.
+                // The new draft came from this device. Keep the local text, because the user may
+                // have typed more.
             } else if unsaved.text == before.draft {
                 unsaved.text.clone_from(&now.draft);
             } else {
@@ -173,7 +175,7 @@ impl Owned {
         Some(changed)
     }
 
-    /// Everything that the home has told.
+    /// Returns all states received from the home.
     pub(crate) fn states(&self) -> OwnStates {
         let groups = self.groups.iter().map(|(group, value)| OwnState {
             group: group.to_bytes(),
@@ -187,7 +189,7 @@ impl Owned {
     }
 }
 
-/// One text with what the user has written on two devices.
+/// Merges the drafts of two devices into one text.
 fn both(mine: &str, theirs: &str) -> String {
     if theirs.contains(mine) {
         theirs.to_owned()

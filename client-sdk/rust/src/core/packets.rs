@@ -1,4 +1,4 @@
-//! Red packets with what members took out of them.
+//! Red packets (gifts of money), with the shares that members have taken.
 
 use folkmoot_wire::proto::{self, PacketState, PacketValue};
 
@@ -8,7 +8,7 @@ use folkmoot_wire::proto::{self, PacketState, PacketValue};
 pub struct RedPacket {
     /// The greeting of the sender. May be empty.
     pub greeting: String,
-    /// The amount.
+    /// The total amount in the packet.
     pub cents: u64,
     /// The number of shares.
     pub shares: u32,
@@ -18,17 +18,17 @@ pub struct RedPacket {
     pub state: PacketState,
     /// The number of members who took a share.
     pub taken: u32,
-    /// What these members took together.
+    /// The sum of all shares taken so far.
     pub taken_cents: u64,
-    /// From when on nobody can take a share, in milliseconds since 1970. The
-    /// sender then gets the rest back.
+    /// When the packet expires, in milliseconds since 1970. After that, nobody can take a share,
+    /// and the sender gets the rest back.
     pub ends_at_ms: u64,
-    /// The share of this user.
+    /// The share that this user took, if any.
     pub own_cents: Option<u64>,
 }
 
 impl RedPacket {
-    /// The packet of a message, of which nothing is known yet.
+    /// Creates the packet from a message's content, without any information on taken shares.
     pub(super) fn of(packet: &proto::Packet) -> Self {
         Self {
             greeting: packet.greeting.clone(),

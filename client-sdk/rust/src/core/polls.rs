@@ -12,7 +12,7 @@ pub struct Poll {
     pub options: Vec<PollOption>,
     /// Whether a member may choose several options.
     pub several: bool,
-    /// Whether nobody can see who voted.
+    /// Whether the names of the voters are hidden from everybody.
     pub anonymous: bool,
     /// When the poll closes by itself, in milliseconds since 1970.
     pub closes_at_ms: Option<u64>,
@@ -30,7 +30,7 @@ pub struct PollOption {
     pub text: String,
     /// The number of members who chose it.
     pub votes: u64,
-    /// Whether this user is one of them.
+    /// Whether this user chose the option.
     pub own: bool,
 }
 
@@ -51,7 +51,7 @@ impl Poll {
         }
     }
 
-    /// Sets the votes, and which of them are those of this user.
+    /// Sets the vote counts from `told`, and marks the options in `own` as chosen by this user.
     pub(super) fn count(&mut self, told: &PollValue, own: &[u32]) {
         for (at, option) in (0..).zip(&mut self.options) {
             option.votes = told.votes.get(at as usize).copied().unwrap_or_default();
@@ -60,7 +60,8 @@ impl Poll {
         (self.voters, self.closed) = (told.voters, told.closed);
     }
 
-    /// As [`Poll::count`], if the nodes count the options in another `order`.
+    /// Like [`Poll::count`], for a poll whose options the nodes count in a shuffled order. `order`
+    /// gives the option for each counted position.
     pub(super) fn count_shuffled(&mut self, told: &PollValue, own: &[u32], order: &[u32]) {
         let mut votes: Vec<(&u32, &u64)> = order
             .iter()
@@ -77,7 +78,7 @@ impl Poll {
         );
     }
 
-    /// The same poll for another group, where it begins again.
+    /// Copies the poll for another group, without its votes and closing time.
     pub(crate) fn again(self) -> proto::Poll {
         proto::Poll {
             question: self.question,
@@ -89,7 +90,7 @@ impl Poll {
     }
 }
 
-/// The options at these positions of a shuffled poll.
+/// Maps positions in a shuffled poll back to the indexes of its options, sorted.
 pub(crate) fn options_at(order: &[u32], positions: &[u32]) -> Vec<u32> {
     let options = positions.iter().filter_map(|at| order.get(*at as usize));
     let mut options: Vec<u32> = options.copied().collect();

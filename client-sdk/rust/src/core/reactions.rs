@@ -4,11 +4,12 @@ use folkmoot_wire::proto::{self, MessageReactions, OwnReactions};
 
 use crate::entry::Entry;
 
-/// Opens the responses to a message of an encrypted conversation.
+/// Decrypts the reactions and votes on a message in an encrypted conversation.
 pub(crate) trait ResponseKeys: std::fmt::Debug + Send + Sync {
     fn open_reaction(&self, message: &Entry, encrypted: &str) -> Option<String>;
 
-    /// The option of the poll for each position that nodes count. Empty without a poll or its key.
+    /// Returns the poll's option for each position in the nodes' vote counts. Empty if the message
+    /// has no poll, or its key is missing.
     fn poll_order(&self, message: &Entry) -> Vec<u32>;
 }
 
@@ -20,26 +21,27 @@ pub struct Reaction {
     pub emoji: String,
     /// The number of members.
     pub count: u64,
-    /// Whether this user is one of them.
+    /// Whether this user reacted with the emoji.
     pub own: bool,
 }
 
-/// What the edge told about one message.
+/// The reactions, votes and reply counts that the edge has reported for one message.
 #[derive(Debug, Default)]
 pub(super) struct KnownResponses {
     pub(super) reactions: MessageReactions,
     pub(super) own: OwnReactions,
-    /// The moments at which `reactions` and `own` arrived.
+    /// The values of the view's counter `Messages::moment` when `reactions` and `own` arrived.
     reactions_moment: u64,
     own_moment: u64,
-    /// The replies in its thread up to the entry `counted_to`.
+    /// The number of replies in the message's thread, up to the entry `counted_to`.
     pub(super) replies: u64,
     pub(super) last_reply: u64,
     pub(super) counted_to: u64,
 }
 
 impl KnownResponses {
-    /// An answer can be older than a push before it, so the higher change wins.
+    /// Merges reported reactions. A response can be older than a push that arrived before it, so
+    /// the higher `change` number wins.
     pub(super) fn update(&mut self, news: &proto::MessageResponses, moment: u64) {
         if let Some(reactions) = &news.reactions
             && reactions.change >= self.reactions.change
@@ -55,8 +57,8 @@ impl KnownResponses {
         }
     }
 
-    /// Forgets what an answer leaves out, unless it arrived after the request.
-    /// A restored backup can lack reactions that the view has.
+    /// Clears the reactions that `answer` omits, unless they arrived after the request was sent at
+    /// `since`. A cluster restored from a backup can lack reactions that the view has.
     pub(super) fn forget_omitted(&mut self, answer: Option<&proto::MessageResponses>, since: u64) {
         if self.reactions_moment <= since && answer.is_none_or(|answer| answer.reactions.is_none())
         {

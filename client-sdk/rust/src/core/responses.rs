@@ -10,19 +10,19 @@ use super::call_summary::CallSummary;
 use super::messages::{Message, Messages};
 use super::reactions::KnownResponses;
 
-/// Messages whose reactions and votes the local store keeps.
+/// Maximum number of messages whose reactions and votes the local store keeps.
 const KEPT: usize = 100;
 
-/// A request for the responses to messages.
+/// A pending request for the reactions, votes and reply counts of a range of messages.
 #[derive(Debug)]
 pub(crate) struct Asked {
     pub(crate) seqs: RangeInclusive<u64>,
-    /// The [`Messages::moment`] at which the view sent it.
+    /// The [`Messages::moment`] at which the view sent the request.
     pub(crate) since: u64,
 }
 
 impl Messages {
-    /// Adds changed reactions. Returns the messages that look different now.
+    /// Applies changed reactions. Returns the seqs of the messages that look different now.
     pub(crate) fn react(&mut self, news: &proto::Responses) -> Vec<u64> {
         self.moment += 1;
         for message in &news.messages {
@@ -53,14 +53,14 @@ impl Messages {
         }
     }
 
-    /// Adds the answer for the messages in `asked`. Returns the messages that
+    /// Applies the edge's response to the request `asked`. Returns the seqs of the messages that
     /// look different now.
     pub(crate) fn answer(&mut self, asked: &Asked, answer: &proto::Responses) -> Vec<u64> {
         self.moment += 1;
         let threads = answer.messages.iter().map(|message| (message.seq, message));
         let threads: BTreeMap<u64, _> = threads.collect();
         let all = self.all().iter().map(Message::seq);
-        // An answer can arrive before its messages.
+        // The response can arrive before the messages that it is about.
         let all = all.chain(threads.keys().chain(self.responses.keys()).copied());
         let all = all.filter(|seq| asked.seqs.contains(seq) && *seq >= self.first());
         let all: BTreeSet<u64> = all.collect();
@@ -79,7 +79,8 @@ impl Messages {
             known.replies = thread.map_or(0, |message| message.replies);
             known.last_reply = thread.map_or(0, |message| message.last_reply);
         }
-        // Most messages have no responses, and a refresh looks at all later messages.
+        // Refresh only messages that may have changed: most have no responses, and each refresh
+        // scans all later messages.
         let roots: BTreeSet<u64> = self.all().iter().filter_map(Message::thread).collect();
         let mut changed = Vec::from_iter(all);
         changed.retain(|seq| {

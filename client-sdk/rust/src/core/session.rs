@@ -16,24 +16,23 @@ use prost::Message;
 
 /// An edge counts as dead after this many unanswered heartbeats.
 const SILENT_HEARTBEATS: u32 = 2;
-/// If an edge sends nothing for this time while a request is open, the client
-/// sends a ping. If the answer to the request still does not arrive, it sends
-/// further pings, each after twice the time...
+/// The client sends a ping if the edge is silent for this long while a request is open. While the
+/// response is missing, further pings follow, each after twice the previous delay.
 const ASK_AFTER: Duration = Duration::from_millis(300);
-/// ...up to this limit.
+/// Maximum delay between pings while a response is missing.
 const ASK_AFTER_MAX: Duration = Duration::from_millis(1_500);
-/// If the edge does not answer the ping within this many round trips, it is in
-/// doubt, and the client tries other edges in parallel...
+/// Number of round trips that the edge has to answer a ping. After that it is "in doubt", and the
+/// client tries other edges in parallel.
 const DOUBT_ROUND_TRIPS: u32 = 4;
-/// ...but not before this time...
+/// Minimum time that the edge has to answer a ping before the client tries other edges.
 const DOUBT_MIN: Duration = Duration::from_millis(300);
-/// ...and the edge counts as dead after this time, which is several times the
+/// The edge counts as dead if a ping is unanswered for this long, which is several times the
 /// longest round trip.
 const ASKED_WAIT: Duration = Duration::from_millis(2_500);
 /// The slowest upload speed to allow for, in bytes per second. An edge cannot
 /// answer before it has received the request.
 const SLOWEST_WAY_UP: u64 = 16 * 1024;
-/// The limits for the heartbeat that an edge can ask for, in milliseconds.
+/// The range of heartbeat intervals that an edge can ask for, in milliseconds.
 const HEARTBEAT_MS: std::ops::RangeInclusive<u32> = 100..=300_000;
 
 /// A session.
@@ -41,21 +40,21 @@ const HEARTBEAT_MS: std::ops::RangeInclusive<u32> = 100..=300_000;
 pub struct Session<T> {
     next_id: u64,
     open: BTreeMap<u64, Waiting<T>>,
-    /// The size of all open requests.
+    /// The total size of the open requests, in bytes.
     bytes: u64,
     deadlines: BTreeSet<(Duration, u64)>,
     heartbeat: Duration,
     heard: Duration,
     pinged: Duration,
-    /// There are no heartbeats before the Welcome.
+    /// Whether the edge's `Welcome` has arrived. There are no heartbeats before it.
     is_welcome: bool,
-    /// The time since which a request is open and the edge has sent nothing. It
-    /// includes the time that the upload of the open requests may take.
+    /// The start of the edge's current silence while a request is open, moved later by the time
+    /// that uploading the open requests may take.
     waits: Option<Duration>,
     /// When the client sent a ping that the edge has not answered.
     asked: Option<Duration>,
     ask_after: Duration,
-    /// The last heartbeat and the time at which it was sent.
+    /// The request id of the last ping, and when it was sent.
     beat: Option<(u64, Duration)>,
     /// The round trip time, smoothed as in RFC 6298.
     round_trip: Option<Duration>,
@@ -164,7 +163,7 @@ impl<T> Session<T> {
         self.waits = Some(now + Duration::from_millis(leaving));
     }
 
-    /// Closes the request `id`. `None` if it is not open.
+    /// Closes the request `id` and returns its tag, or `None` if it is not open.
     pub fn answered(&mut self, id: u64, now: Duration) -> Option<T> {
         if let Some((_, left)) = self.beat.take_if(|(beat, _)| *beat == id) {
             let sample = now.saturating_sub(left);
@@ -197,9 +196,8 @@ impl<T> Session<T> {
         tags
     }
 
-    /// The next heartbeat, if it is due or an answer takes too long. A dead
-    /// edge answers nothing, but a live edge answers a ping quickly, even if
-    /// the request itself takes long.
+    /// Returns a ping to send if a heartbeat is due or a response takes too long. A live edge
+    /// answers a ping quickly even if the request itself is slow, which tells it from a dead edge.
     pub fn ping(&mut self, now: Duration, tag: T) -> Option<ClientFrame> {
         let asks = self.ask_at().is_some_and(|at| at <= now);
         if !asks && now < self.pinged + self.heartbeat {
@@ -216,13 +214,13 @@ impl<T> Session<T> {
         Some(frame)
     }
 
-    /// Makes the next heartbeat due now, with the short wait for its answer.
+    /// Makes a ping due now, with the short timeout `ASKED_WAIT` for its response.
     pub fn check(&mut self, now: Duration) {
         self.waits = Some(now.saturating_sub(self.ask_after));
     }
 
-    /// Whether the client should try other edges in parallel, because the edge
-    /// had enough time to answer a ping.
+    /// Whether a ping has been unanswered for so long that the client should try other edges in
+    /// parallel.
     #[must_use]
     pub fn is_in_doubt(&self, now: Duration) -> bool {
         self.doubt_at().is_some_and(|at| at <= now)
@@ -255,8 +253,8 @@ impl<T> Session<T> {
             .map_or(silent, |asked| silent.min(asked + ASKED_WAIT))
     }
 
-    /// When to check this session again. The start of a doubt is checked only
-    /// once, because waiting does not end it.
+    /// When to check this session again. The time at which the edge comes into doubt counts only
+    /// while it is in the future, because waiting does not end the doubt.
     #[must_use]
     pub fn wake_at(&self, now: Duration) -> Duration {
         let next = self.silent_at().min(self.pinged + self.heartbeat);

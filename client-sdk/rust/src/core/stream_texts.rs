@@ -1,4 +1,5 @@
-//! The texts that a view has put together from the pieces of messages that are being written.
+//! Assembles the texts of streamed messages from their pieces, while the messages are still being
+//! written.
 
 #[cfg(test)]
 mod tests;
@@ -10,23 +11,24 @@ use folkmoot_wire::proto::{StreamPiece, Streaming};
 
 use super::messages::{Change, Message, Messages};
 
-/// The messages of a view that grow by pieces. Older ones show the text of the log.
+/// Maximum number of streamed messages that a view assembles at once. Older ones show the text from
+/// the log.
 const TEXTS_MAX: usize = 32;
 
 #[derive(Debug, Default)]
 struct Text {
     revision: u64,
-    /// From the beginning, without gaps.
+    /// The text received so far, from its beginning and without gaps.
     text: String,
     /// Whether the message still shows a text that the writer has replaced.
     is_replaced: bool,
-    /// Whether the writer has more than this.
+    /// Whether pieces were missed, so that the text must be requested.
     is_lacking: bool,
     is_asked: bool,
 }
 
 impl Text {
-    /// Returns whether the text has grown.
+    /// Appends a piece. Returns whether the text has grown.
     fn add(&mut self, piece: &StreamPiece) -> bool {
         if piece.revision < self.revision {
             return false;
@@ -48,7 +50,8 @@ impl Text {
         is_added
     }
 
-    /// Returns whether the message looks different now. An edit can be ahead of the pieces.
+    /// Copies the assembled text into the message, unless an edit is already ahead of the pieces.
+    /// Returns whether the message changed.
     fn show(&mut self, message: &mut Message) -> bool {
         let shown = message.text.as_deref().unwrap_or_default();
         let is_news = !self.text.is_empty()
@@ -63,12 +66,12 @@ impl Text {
 #[derive(Debug, Default)]
 pub(crate) struct StreamTexts {
     texts: BTreeMap<u64, Text>,
-    /// The highest seq of a piece for which the view had no message.
+    /// The highest seq for which a piece arrived while the view had no such streamed message.
     early: u64,
 }
 
 impl StreamTexts {
-    /// Returns whether the message looks different now.
+    /// Adds a piece to its streamed message. Returns whether the message looks different now.
     pub(crate) fn take(&mut self, piece: &StreamPiece, messages: &mut Messages) -> bool {
         let Some(message) = being_written(messages, piece.seq) else {
             self.early = self.early.max(piece.seq);
@@ -81,7 +84,8 @@ impl StreamTexts {
         text.add(piece) && text.show(message)
     }
 
-    /// Call this after each entry, with what it has changed.
+    /// Keeps the assembled texts in step with the view. Call this after each entry, with the
+    /// changes that it caused.
     pub(crate) fn follow(&mut self, changes: &[Change], messages: &mut Messages) {
         self.texts
             .retain(|seq, _| being_written(messages, *seq).is_some());
@@ -104,7 +108,8 @@ impl StreamTexts {
         }
     }
 
-    /// Notes messages whose beginning the view may have missed.
+    /// Marks streamed messages whose first pieces the view may have missed, so that their text is
+    /// requested.
     pub(crate) fn note_late<'a>(&mut self, messages: impl IntoIterator<Item = &'a Message>) {
         for message in messages {
             if message.streaming == Streaming::Writing {
@@ -114,7 +119,8 @@ impl StreamTexts {
         }
     }
 
-    /// The messages whose text to ask for now. Call [`StreamTexts::answered`] for each.
+    /// Returns the seqs of the messages whose text must be requested now. Call
+    /// [`StreamTexts::answered`] for each.
     pub(crate) fn begin_requests(&mut self) -> Vec<u64> {
         while self.texts.len() > TEXTS_MAX {
             self.texts.pop_first();
@@ -129,7 +135,8 @@ impl StreamTexts {
         seqs
     }
 
-    /// Ends a request. If the text still lacks something, the next piece shows that.
+    /// Marks the request for a text as finished. If the text still has a gap, the next piece
+    /// reveals it.
     pub(crate) fn answered(&mut self, seq: u64) {
         if let Some(text) = self.texts.get_mut(&seq) {
             (text.is_lacking, text.is_asked) = (false, false);

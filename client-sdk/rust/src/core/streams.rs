@@ -28,7 +28,7 @@ pub struct Streams {
     ended: BTreeSet<u32>,
 }
 
-/// The streams of the edge cannot be read in any order.
+/// A protocol violation by the edge, which leaves no valid order in which to read its streams.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 pub enum Disorder {
     /// The number of a stream is invalid.
@@ -84,8 +84,8 @@ impl Streams {
         if self.open.len() > limits::GROUP_STREAMS_TAKEN {
             return Err(Disorder::TooMany);
         }
-        // Streams that start after them can arrive before the first stream
-        // reports their end.
+        // Allow some ended streams without a barrier: later streams can arrive before the barriers
+        // that report those ends.
         if self.ended.len() >= limits::GROUP_STREAMS_AHEAD {
             return Err(Disorder::Unnamed);
         }

@@ -23,16 +23,16 @@ use reorder_buffer::ReorderBuffer;
 /// with the edge.
 const FUTILE_FETCHES: u32 = 3;
 
-/// A reader of recent entries that misses more than this continues with the
-/// newest ones.
+/// If a reader of recent entries is more than this many entries behind, it skips to the newest
+/// ones.
 const CATCH_UP_ENTRIES: u64 = 1_000;
-/// A reader that stays at the end fetches at most this many entries before it.
+/// Maximum number of missed entries to fetch for a reader that stays at the end of the log.
 const NEWEST_ENTRIES: u64 = 50;
 
 /// A position in a log, after the entry `seq`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Point {
-    /// The last seq. 0: none.
+    /// The seq of the last entry before this position. 0 at the beginning of the log.
     pub seq: u64,
     /// The chain at this entry. `None` if it is not known yet.
     pub chain: Option<Chain>,
@@ -82,7 +82,7 @@ pub struct Fetch {
     pub limit: u32,
 }
 
-/// News about the history that the reader must know.
+/// A notice to the reader about a break in the log's history.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Note {
     /// The entries read so far do not belong to this log. The reader must
@@ -95,12 +95,12 @@ pub enum Note {
         /// The last seq of the gap.
         to: u64,
     },
-    /// The entries of the edge do not continue from the resume point. Activate
-    /// the group again to check it.
+    /// The edge's entries do not continue from the reader's position. Activate the group again to
+    /// check that position.
     Suspect,
 }
 
-/// The result of an event.
+/// What the timeline passes to its reader after an activation, a push or a fetch.
 #[derive(Debug, Default, PartialEq)]
 pub struct Output {
     /// Entries for the reader, in order.
@@ -115,7 +115,7 @@ pub struct Timeline {
     group: GroupId,
     start: Start,
     position: Option<Point>,
-    /// The start of the current reader.
+    /// The position at which the current reader started.
     base: Option<Point>,
     genesis: Option<Chain>,
     /// The highest known seq of the log.
@@ -130,7 +130,7 @@ pub struct Timeline {
     credit: usize,
     follows: bool,
     futile: u32,
-    /// Whether the reader shows recent entries, and not all of them.
+    /// Whether the reader wants only recent entries, so that older ones may be skipped.
     recent: bool,
     reorder_buffer: ReorderBuffer,
 }
@@ -179,8 +179,8 @@ impl Timeline {
         self.active
     }
 
-    /// Whether nobody has let the user into this encrypted conversation yet. Only another activation
-    /// tells where their history begins.
+    /// Whether the user still waits to be admitted to this encrypted conversation. Only a new
+    /// activation tells where the user's history begins.
     pub(crate) fn waits(&self) -> bool {
         self.visible_from == WAITING
     }
@@ -235,7 +235,7 @@ impl Timeline {
             self.start = Start::Beginning;
             output.notes.push(Note::Reset);
         }
-        // A view may have brought its position while the request was under way.
+        // A view may have set the position while the activation was in flight.
         if let Some(position) = self.position.filter(|at| at.seq != self.resumed_with) {
             self.check_if_ahead(position);
         }
@@ -267,7 +267,7 @@ impl Timeline {
         self.reorder_buffer.clear();
     }
 
-    /// The reader can take `entries` more entries.
+    /// Adds credit: the reader is ready for `entries` more entries.
     pub fn grant(&mut self, entries: usize) {
         self.credit = self.credit.saturating_add(entries);
     }
@@ -300,8 +300,9 @@ impl Timeline {
         self.reorder_buffer.clear();
     }
 
-    /// Activates the group again if the edge has not reported this position.
-    /// After a restored backup it may not exist, and no push would continue it.
+    /// Forces a new activation if the position is beyond the newest seq that the edge has reported.
+    /// After a restore from a backup, the position may not exist, and no push would continue from
+    /// it.
     fn check_if_ahead(&mut self, position: Point) {
         if position.seq > self.known && position.chain.is_some() {
             self.active = false;
@@ -330,12 +331,13 @@ impl Timeline {
         output
     }
 
-    /// Handles a gap: the session was too slow, or the edge lost its position.
+    /// Handles the edge's notice that pushes were skipped, because the session was too slow or the
+    /// edge lost its position.
     pub fn gap(&mut self, head: &Head) {
         self.note_head(head);
     }
 
-    /// Gives up all missing entries but the newest.
+    /// Skips all missing entries except the newest `NEWEST_ENTRIES`.
     pub(crate) fn skip_to_newest(&mut self) {
         let seq = self.known.saturating_sub(NEWEST_ENTRIES);
         if !self.fetching && self.position.is_some_and(|position| position.seq < seq) {
@@ -365,8 +367,8 @@ impl Timeline {
         })
     }
 
-    /// Handles a fetch that failed. A reader of recent entries does not wait
-    /// for the archive, and continues after it.
+    /// Handles a failed fetch. A reader of recent entries does not wait for the archive: it skips
+    /// the archived entries.
     pub fn fetch_failed(&mut self) {
         self.fetching = false;
         if self.recent
@@ -408,9 +410,8 @@ impl Timeline {
         (output, false)
     }
 
-    /// Uses the chain before a page if the chain at the position is unknown.
-    /// This happens at the first entry that this client can see or wants to
-    /// read.
+    /// Takes the chain hash at the current position from a fetched page, if it is not known yet.
+    /// This happens at the first entry that this client can see or wants to read.
     fn anchor(&mut self, slice: &LogSlice) {
         let from = slice.covers.map_or(0, |covers| covers.from);
         if let Some(position) = &mut self.position
@@ -421,8 +422,8 @@ impl Timeline {
         }
     }
 
-    /// Passes on the entries that continue the log. Returns false if one does
-    /// not.
+    /// Verifies entries and appends those that continue the log to `out`. Returns false if an entry
+    /// fails verification.
     fn advance(&mut self, entries: &[SealedEntry], out: &mut Vec<Entry>) -> bool {
         for sealed in entries {
             let Some(Point {

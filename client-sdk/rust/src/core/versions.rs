@@ -1,17 +1,18 @@
-//! The entries of which a message of an encrypted conversation is made.
+//! Remembers the entries (the original and its edits) that make up a message in an encrypted
+//! conversation.
 //!
-//! No signature covers a seq, so a node can answer with another message or another edit than the
-//! one that the user has seen. It would then get that one forwarded or reported.
+//! No signature covers a seq, so a node could respond with a different message or edit than the
+//! user has seen, and so get that one forwarded or reported.
 
 use folkmoot_wire::{ClientMsgId, UserId};
 
 use crate::entry::Entry;
 
-/// A message or an edit, as this device has opened it.
+/// Identifies a message or an edit as this device has decrypted it.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct Version {
     pub(crate) seq: u64,
-    /// The signed fields that tell one entry from all others.
+    /// The sender, device and message id: the signed fields that identify the entry.
     authorship: (Option<UserId>, u64, Option<ClientMsgId>),
     body_hash: [u8; 32],
     has_files: bool,
@@ -27,14 +28,14 @@ impl Version {
         }
     }
 
-    /// Whether both are the same entry, opened or not.
+    /// Whether both versions are the same entry, whether decrypted or not.
     pub(crate) fn is_same_entry(&self, other: &Self) -> bool {
         self.authorship == other.authorship
     }
 }
 
-/// Adds an edit to the versions of its message. The first version stays, and the edit that has
-/// brought the present files.
+/// Adds an edit to the versions of its message. Of the earlier versions, only the original and the
+/// edit that added the current files are kept.
 pub(crate) fn add_edit(versions: &mut Vec<Version>, edit: Version) {
     let author = versions.first().map(|first| first.authorship.0);
     if author == Some(edit.authorship.0) {

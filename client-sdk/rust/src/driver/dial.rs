@@ -18,7 +18,7 @@ use tokio::time::Instant;
 
 use crate::error::{ClientError, Result};
 
-/// The number of addresses to try for each name.
+/// Maximum number of addresses to try for each host name.
 const ADDRESSES_MAX: usize = 4;
 /// The head start of an address before the next one is tried too, as RFC 8305
 /// recommends.
@@ -27,28 +27,28 @@ const ADDRESS_HEAD_START: Duration = Duration::from_millis(250);
 /// edge does not answer. It is longer than the head start of QUIC, so that
 /// WebSocket has a chance in networks that drop UDP.
 const EDGE_HEAD_START: Duration = Duration::from_millis(800);
-/// Edges to try at once.
+/// Maximum number of edges to try at once.
 const EDGES_AT_ONCE: usize = 3;
 
 /// Round trips until a WebSocket is open: for TCP, for TLS and for the upgrade.
 const WEBSOCKET_ROUND_TRIPS: u32 = 3;
 
-/// A connection with its stream.
+/// A newly opened connection to an edge, with its first stream.
 pub(crate) struct Dialed {
     pub(crate) edge: String,
     /// The name that TLS has checked.
     pub(crate) host: String,
-    /// Whether the edge has not answered yet: the Hello travels with the handshake.
+    /// Whether the `Hello` is sent as early data with the handshake, before the edge has answered.
     pub(crate) is_early: bool,
     pub(crate) connection: Arc<dyn Connection>,
     pub(crate) stream: FramedStream,
     pub(crate) round_trip: Duration,
 }
 
-/// A connection with its stream and the round trip.
+/// A connection, its first stream and the round trip time.
 type Opened = (Arc<dyn Connection>, FramedStream, Duration);
 
-/// The ways to reach edges.
+/// The dialers with which the client connects to edges: a preferred one and an optional fallback.
 pub(crate) struct Dialers {
     pub(crate) first: Arc<dyn Dial>,
     /// Tried in parallel with the first dialer after the head start.
@@ -155,9 +155,9 @@ impl Dialers {
     }
 }
 
-/// The result of the first attempt that succeeds, or the last error. Another
-/// attempt starts when one fails, or after `head_start`, but at most `at_once`
-/// run at the same time. `none`: the error if there are no attempts.
+/// Races the attempts, and returns the first success or the last error. The next attempt starts
+/// when one fails, or after `head_start`, but at most `at_once` run at the same time. `none` is the
+/// error to return if there are no attempts.
 async fn first<T>(
     attempts: Vec<impl Future<Output = Result<T>>>,
     head_start: Duration,
@@ -183,8 +183,8 @@ async fn first<T>(
     }
 }
 
-/// Lets IPv6 and IPv4 take turns, so that a client waits only once if one of
-/// them does not work. The system has put the best address first.
+/// Interleaves IPv6 and IPv4 addresses, so that a client waits only once if one family does not
+/// work. The first address stays first, because the system's resolver ranks it best.
 fn alternate(addresses: Vec<SocketAddr>) -> Vec<SocketAddr> {
     let is_v6 = addresses.first().is_some_and(SocketAddr::is_ipv6);
     let (same, other): (Vec<_>, Vec<_>) = addresses
@@ -224,13 +224,13 @@ async fn resolve(edge: &str) -> Result<(&str, Vec<SocketAddr>)> {
     Ok((host, addresses.collect()))
 }
 
-/// Connects over QUIC, each time from a new socket: iOS takes the sockets of a
-/// suspended app away, and a change of the network can break them too.
+/// Connects over QUIC, each time from a new socket: iOS closes the sockets of a suspended app, and
+/// a change of the network can break them too.
 #[derive(Debug)]
 pub(crate) struct QuicDialer {
     trust: Trust,
     keep_alive: Duration,
-    /// The endpoint of the last attempt. It passes the TLS tickets on.
+    /// The endpoint of the last attempt, from which the next one inherits the TLS session tickets.
     last: Mutex<Option<Arc<QuicEndpoint>>>,
 }
 
@@ -243,7 +243,8 @@ impl QuicDialer {
         }
     }
 
-    /// Binds a socket, which closes when neither `last` nor a connection needs it.
+    /// Returns an endpoint on a new socket. The socket closes when neither `last` nor a connection
+    /// uses it.
     async fn endpoint(&self, to: SocketAddr) -> folkmoot_transport::Result<Arc<QuicEndpoint>> {
         let any: IpAddr = match to {
             SocketAddr::V4(_) => Ipv4Addr::UNSPECIFIED.into(),

@@ -17,14 +17,14 @@ use super::dial::Dialed;
 use super::last_edge::LastEdge;
 use super::streams::{GroupStreams, broken};
 
-/// Frames to write at once.
+/// Maximum number of frames in one write.
 const FRAMES_AT_ONCE: usize = 128;
 
 type Receiving<'a> = Pin<&'a mut (dyn Future<Output = (bool, Result<Option<Bytes>>)> + Send)>;
 type Writing = BoxFuture<'static, (Box<dyn FrameSend>, Result<()>)>;
 
-/// A sender is idle, or it is inside a write that must not be cancelled: that
-/// could leave half a frame on the stream.
+/// The state of the sending half of the stream. A write in progress is kept here because it must
+/// not be cancelled: that could leave half a frame on the stream.
 enum Writer {
     Idle(Box<dyn FrameSend>),
     Busy(Writing),
@@ -45,7 +45,7 @@ pub(super) struct EdgeConnection {
     /// group's stream.
     from_first: bool,
     writer: Writer,
-    /// Limited by the number of requests that can be open at once.
+    /// Frames that wait to be written. The limit on open requests bounds their number.
     queue: VecDeque<Bytes>,
 }
 
@@ -69,7 +69,7 @@ impl EdgeConnection {
         &self.edge
     }
 
-    /// Changes the name of the edge, which is its address.
+    /// Sets the address under which the client knows this edge.
     pub(super) fn rename(&mut self, edge: &str) {
         edge.clone_into(&mut self.edge);
     }
@@ -119,8 +119,8 @@ impl EdgeConnection {
         Ok(())
     }
 
-    /// Writes waiting frames and receives the next one. `None`: call again. Can
-    /// be cancelled at any time.
+    /// Writes waiting frames and receives the next frame. Returns `None` if there was progress but
+    /// no frame: call it again. Can be cancelled at any time.
     pub(super) async fn advance(&mut self) -> Result<Option<Bytes>> {
         self.start_writing();
         tokio::select! {
@@ -169,8 +169,8 @@ impl EdgeConnection {
     }
 }
 
-/// The next frame, and whether it comes from the first stream. If both sides
-/// have frames, they take turns, so that a busy one does not block the other.
+/// Returns whether the next frame comes from the first stream, and that frame. The first stream and
+/// the groups' streams take turns, so that neither starves the other.
 async fn receive(
     rx: &mut dyn FrameRecv,
     groups: &mut GroupStreams,

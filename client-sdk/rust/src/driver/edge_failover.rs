@@ -17,26 +17,26 @@ use super::renewal::Renewal;
 use super::{Dialing, Run, State};
 use crate::error::{ClientError, Result};
 
-/// Attempts that can follow each other at once. If edges are slow rather than
-/// dead, further attempts must not add to their load, so they wait...
+/// Maximum number of failover attempts in a burst. Further attempts wait, so that they do not add
+/// load to edges that are slow rather than dead.
 const BURST: u32 = 3;
-/// ...and one more attempt is allowed after each of these intervals.
+/// After each such interval, one more failover attempt is allowed.
 const REFILL: Duration = Duration::from_secs(5);
 
 #[derive(Default)]
 pub(super) struct EdgeFailover {
     dialing: Option<Dialing>,
-    /// Recent attempts.
+    /// The number of recent attempts, which count against `BURST`.
     made: u32,
-    /// When the next attempt stops counting as recent.
+    /// When `made` is next decremented.
     refill: Option<Instant>,
-    /// Edges that the client has left. The future tells whether they answered
+    /// One future for each edge that the client has left, which returns whether that edge answered
     /// after all.
     left: FuturesUnordered<BoxFuture<'static, bool>>,
 }
 
 impl EdgeFailover {
-    /// Waits for a connection to another edge; forever if none is tried. Can be
+    /// Waits for the connection to another edge, or forever if no attempt is running. Can be
     /// cancelled at any time.
     pub(super) async fn advance(&mut self) -> Result<(Dialed, String)> {
         loop {
@@ -54,8 +54,8 @@ impl EdgeFailover {
         }
     }
 
-    /// An attempt does not count if the old edge was really dead, because
-    /// several edges can die one after the other.
+    /// Refunds a failover attempt if the old edge was really dead, because several edges can die
+    /// one after the other.
     fn judge(&mut self, is_alive: bool) {
         if !is_alive {
             self.made = self.made.saturating_sub(1);
@@ -63,16 +63,15 @@ impl EdgeFailover {
         }
     }
 
-    /// Listens to an edge that the client has left, until it counts as dead.
-    /// Listens to at most as many edges as there can be attempts at once; for
-    /// more edges, each attempt counts.
+    /// Watches an edge that the client has left until `until`, to learn whether it was really dead.
+    /// At most `BURST` edges are watched at once; attempts beyond that are never refunded.
     fn listen(&mut self, connection: EdgeConnection, until: Instant) {
         if self.left.len() < BURST as usize {
             self.left.push(Box::pin(connection.sends_before(until)));
         }
     }
 
-    /// Whether another attempt is allowed. Counts the attempt.
+    /// Returns whether the rate limit allows another attempt, and counts the attempt if so.
     fn take(&mut self, now: Instant) -> bool {
         while let Some(at) = self.refill.filter(|at| *at <= now) {
             self.made -= 1;
@@ -88,8 +87,8 @@ impl EdgeFailover {
 }
 
 impl Run {
-    /// Starts to try other edges if the current one is in doubt, or stops when
-    /// it answers.
+    /// Starts to try other edges if the current one is late in answering a ping, and stops trying
+    /// when it answers.
     pub(super) fn check_failover(&mut self) {
         let now = self.now();
         let connected = match &self.state {

@@ -4,7 +4,7 @@
 /// edge recommends others, and these come first.
 #[derive(Debug)]
 pub(crate) struct EdgeList {
-    /// From the application.
+    /// The edges that the application has configured.
     configured: Vec<String>,
     /// Whether the client follows recommendations.
     pub(crate) follows: bool,
@@ -12,7 +12,7 @@ pub(crate) struct EdgeList {
 }
 
 impl EdgeList {
-    /// `remembered`: the best edges of an earlier session.
+    /// Creates the list. `remembered` holds the best edges of an earlier session, which come first.
     pub(crate) fn new(configured: Vec<String>, follows: bool, remembered: Vec<String>) -> Self {
         let mut list = Self {
             configured,
@@ -33,12 +33,12 @@ impl EdgeList {
         }
     }
 
-    /// All edges, the next one to try first.
+    /// All edges, in the order in which to try them.
     pub(crate) fn all(&self) -> &[String] {
         &self.order
     }
 
-    /// Tries the next edge first after the first one has failed.
+    /// Moves the first edge to the end of the list, after it has failed.
     pub(crate) fn first_failed(&mut self) {
         if !self.order.is_empty() {
             self.order.rotate_left(1);

@@ -1,5 +1,5 @@
-//! After a pause, a client returns to its last edge in one round trip: it needs no name server,
-//! and its Hello travels with the TLS handshake. If that fails, it connects as usual.
+//! After a pause, a client reconnects to its last edge in one round trip: it needs no DNS lookup,
+//! and sends its `Hello` with the TLS handshake. If that fails, it connects as usual.
 
 use std::net::SocketAddr;
 use std::sync::Arc;
@@ -9,8 +9,8 @@ use folkmoot_transport::{Connection, TransportError};
 
 use super::dial::{Dialed, Dialers};
 
-/// How many of the last round trips an edge has for its answer, in addition to the head start of
-/// QUIC. The new network may drop UDP, so the client must not wait long.
+/// The timeout for the last edge's answer is the head start of QUIC plus this many round trips, as
+/// last measured. It is short because the new network may drop UDP.
 const ROUND_TRIPS: u32 = 2;
 
 /// The edge of an earlier session.
@@ -20,8 +20,8 @@ pub(super) struct LastEdge {
     pub(super) host: String,
     pub(super) address: SocketAddr,
     pub(super) round_trip: Duration,
-    /// A connection whose early Hello failed. It still works if the edge has only forgotten the
-    /// ticket.
+    /// A connection whose early `Hello` failed. It is still usable if the edge has only forgotten
+    /// the TLS session ticket.
     pub(super) connection: Option<Arc<dyn Connection>>,
 }
 

@@ -17,16 +17,16 @@ use super::dial::{Dialed, Dialers};
 use super::{Dialing, Run, State};
 use crate::error::{ClientError, Result};
 
-/// Clients measure and move at a random time within this, so that they do not all do it at once
-/// after an outage.
+/// Maximum random delay before a client measures round trips or changes its edge, so that clients
+/// do not all do so at once after an outage.
 const SPREAD: Duration = Duration::from_secs(5);
-/// Measurements of each edge. The shortest one counts, because a busy device makes the others
-/// longer.
+/// Number of round trip measurements for each edge. The shortest counts, because a busy device
+/// inflates the others.
 const MEASUREMENTS: usize = 3;
 /// After moving to a recommended edge, the client stays there for this time.
 const STAY: Duration = Duration::from_secs(600);
 
-/// What the client does to find a nearer edge.
+/// The state of the client's search for a nearer edge.
 #[derive(Default)]
 pub(super) struct NearestEdge {
     work: Option<BoxFuture<'static, Found>>,
@@ -36,7 +36,7 @@ pub(super) struct NearestEdge {
     /// Until this time, the client follows no recommendation.
     stays_until: Option<Instant>,
     looks_again: Option<Instant>,
-    /// The address of this device on its way to the edge.
+    /// The local IP address from which this device reaches the edge.
     source: Option<IpAddr>,
 }
 
@@ -46,7 +46,8 @@ pub(super) enum Found {
 }
 
 impl NearestEdge {
-    /// Waits for a result; forever if the client looks for nothing. Can be cancelled at any time.
+    /// Waits for the result of the running measurement or connection attempt, or forever if there
+    /// is none. Can be cancelled at any time.
     pub(super) async fn advance(&mut self) -> Found {
         match &mut self.work {
             Some(work) => work.await,
@@ -54,7 +55,7 @@ impl NearestEdge {
         }
     }
 
-    /// Forgets what concerns the last session.
+    /// Resets the state that belongs to the ended session.
     pub(super) fn disconnected(&mut self) {
         self.work = None;
         self.has_measured = false;
@@ -64,7 +65,8 @@ impl NearestEdge {
 }
 
 impl Run {
-    /// Takes the edges that the current edge recommends.
+    /// Handles the list of edges that the current edge recommends: stores it, and may measure round
+    /// trips or move to the first edge.
     pub(super) async fn edges_recommended(&mut self, edges: Edges) {
         if !self.driver.edges.follows {
             return;
@@ -96,7 +98,8 @@ impl Run {
         }
     }
 
-    /// Reports the round trips to the edges. Measures them if that is long ago.
+    /// Reports the round trip times to `edges`. Measures them first unless recent measurements
+    /// exist.
     fn report_round_trips(&mut self, edges: Vec<EdgeInfo>, here: NodeId, delay: Duration) {
         if let Some((known, until)) = &self.nearest.round_trips
             && *until > Instant::now()
@@ -109,7 +112,7 @@ impl Run {
         self.nearest.work = Some(Box::pin(measure(dialers, others.collect(), delay)));
     }
 
-    /// Handles what the client found.
+    /// Handles a finished measurement, or a finished attempt to connect to a nearer edge.
     pub(super) fn nearest_found(&mut self, found: Found) {
         self.nearest.work = None;
         let (dialed, token) = match found {

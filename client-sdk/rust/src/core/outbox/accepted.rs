@@ -7,11 +7,11 @@ use folkmoot_wire::{ClientMsgId, GroupId};
 
 use super::{Item, LocalId, Outbox};
 
-/// The edge reports the result of a message by itself. After this time without
-/// a report, the client asks by sending the message again.
+/// Time to wait for the edge to report the result of an accepted message. After it, the client asks
+/// by sending the message again.
 const ASK: Duration = Duration::from_secs(30);
 
-/// Accepted messages, by group and in the order of the calls.
+/// Accepted messages, by group and in the order in which they were queued.
 #[derive(Debug, Default)]
 pub(super) struct Accepted(BTreeMap<GroupId, Kept>);
 
@@ -42,7 +42,7 @@ impl Accepted {
         item
     }
 
-    /// Removes the messages of a group.
+    /// Removes and returns the accepted messages of a group.
     pub(super) fn of(&mut self, group: GroupId) -> VecDeque<Item> {
         self.0
             .remove(&group)
@@ -50,7 +50,7 @@ impl Accepted {
             .unwrap_or_default()
     }
 
-    /// Removes all messages.
+    /// Removes and returns all accepted messages, by group.
     pub(super) fn all(&mut self) -> impl Iterator<Item = (GroupId, VecDeque<Item>)> + use<> {
         let all = std::mem::take(&mut self.0);
         all.into_iter().map(|(group, kept)| (group, kept.items))
@@ -62,7 +62,7 @@ impl Accepted {
         due.map(|(group, _)| *group).collect()
     }
 
-    /// Delays the next repetition for a group.
+    /// Postpones the resending of a group's accepted messages by `ASK`.
     pub(super) fn later(&mut self, group: GroupId, now: Duration) {
         if let Some(kept) = self.0.get_mut(&group) {
             kept.ask_at = now + ASK;
@@ -90,9 +90,8 @@ impl Outbox {
         id
     }
 
-    /// Removes an accepted message that has a result. `None` if there is no
-    /// such message, or if it is being sent again: then the answer has the
-    /// result.
+    /// Removes an accepted message whose result was reported. Returns `None` if there is no such
+    /// message, or if it is being resent: the response to that attempt then brings the result.
     pub fn settled(&mut self, group: GroupId, id: ClientMsgId) -> Option<Item> {
         let item = self.accepted.take(group, id)?;
         self.groups.remove(&item.local);
@@ -102,7 +101,7 @@ impl Outbox {
         Some(item)
     }
 
-    /// Whether an accepted message of an encrypted conversation has another key than this one.
+    /// Whether an accepted message of this encrypted conversation uses a key other than `key`.
     pub(crate) fn has_accepted_with_other_key(&self, group: GroupId, key: u64) -> bool {
         let mut items = self
             .accepted
@@ -120,8 +119,8 @@ impl Outbox {
         }
     }
 
-    /// The home has answered, so waiting messages can be sent at once. After a
-    /// long outage, their next attempt could be far away.
+    /// Cancels the backoff of a group whose home is reachable again. After a long outage, the next
+    /// retry could be far away.
     fn resume_after_outage(&mut self, group: GroupId) {
         let Some(lane) = self.lanes.get_mut(&group).filter(|lane| lane.for_home) else {
             return;
@@ -132,7 +131,7 @@ impl Outbox {
         self.refresh(group);
     }
 
-    /// Sends messages again that had no report for a long time.
+    /// Queues accepted messages again if their result has not been reported for a long time.
     pub(super) fn resend_accepted(&mut self, now: Duration) {
         for group in self.accepted.due(now) {
             let lane = self.lanes.entry(group).or_default();

@@ -5,13 +5,13 @@ use std::time::Duration;
 
 use super::{Item, LocalId, State};
 
-/// The messages of one group, in the order of the calls.
+/// The send queue of one group, in the order in which the messages were queued.
 #[derive(Debug, Default)]
 pub(super) struct Lane {
     pub(super) items: VecDeque<Item>,
     /// The number of messages in flight.
     pub(super) sending: usize,
-    /// The number of messages that have failed before.
+    /// The number of messages in the queue with at least one failed attempt.
     pub(super) failed: usize,
     /// No message is sent before this time.
     pub(super) held_until: Option<Duration>,
@@ -20,8 +20,8 @@ pub(super) struct Lane {
 }
 
 impl Lane {
-    /// The next message to send: the first queued one within the window.
-    /// Nothing is sent after a message that has failed before.
+    /// Returns the next message to send: the first queued one within the window. A message with a
+    /// failed attempt blocks all later ones.
     pub(super) fn next(&mut self, window: usize) -> Option<&mut Item> {
         let at = self.next_at(window)?;
         self.items.get_mut(at)
@@ -70,8 +70,7 @@ impl Lane {
         Some(item)
     }
 
-    /// Puts accepted messages back, in the order of the calls, to send them
-    /// again.
+    /// Puts accepted messages back into the queue, in their original order, to send them again.
     pub(super) fn put_back(&mut self, items: VecDeque<Item>) {
         let queued = items.into_iter().map(|item| Item {
             state: State::Queued,

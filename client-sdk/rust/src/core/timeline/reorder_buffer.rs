@@ -4,10 +4,10 @@ use std::collections::VecDeque;
 
 use folkmoot_wire::proto::{Deliver, SealedEntry};
 
-/// The maximum number of entries. Above it, the buffer is cleared and the
-/// entries are fetched.
+/// Maximum number of buffered entries. Above it, the buffer is cleared and the entries are fetched.
 const ENTRIES_MAX: usize = 1_024;
-/// The maximum size in bytes, with the same rule.
+/// Maximum size of the buffered entries, in bytes. Above it, the buffer is cleared and the entries
+/// are fetched.
 const BYTES_MAX: usize = 1024 * 1024;
 
 /// A sequence of pushes without gaps.
