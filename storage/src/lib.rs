@@ -38,10 +38,10 @@ pub use commit::TaskCommit;
 pub use commit::{Commit, CommitOptions, Done, ThreadCommit};
 pub use error::StoreError;
 pub use index::{
-    ArchivedUnread, DeletedRange, Indexed, ROLES, ReadersOf, Recalled, Sorted, archived_unread,
-    check_index, deleted_ranges, find_readers, find_tombstones, heads_named, inbox, member_counts,
-    members, mentions, messages, messages_from, readers, recalled_entries, recalls, threads,
-    without_recalled,
+    ArchivedUnread, DeletedRange, Indexed, ROLES, ReadersOf, Recalled, Sorted, account_candidates,
+    archived_unread, check_index, deleted_ranges, find_readers, find_tombstones, heads_named,
+    inbox, member_counts, members, mentions, messages, messages_from, readers, recalled_entries,
+    recalls, threads, without_recalled,
 };
 pub use journal::Journal;
 pub use keyspace::Keyspace;

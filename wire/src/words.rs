@@ -3,6 +3,26 @@
 
 use icu_normalizer::{ComposingNormalizerBorrowed, DecomposingNormalizerBorrowed};
 
+/// The form in which names are compared: in lower case, and without differences of width, spaces and
+/// invisible characters. The directory stores it, so it must never change.
+#[must_use]
+pub fn sign_in_name(name: &str) -> String {
+    let visible: String = crate::text::clean_name(name)
+        .chars()
+        .filter(is_visible)
+        .collect();
+    let normalizer = ComposingNormalizerBorrowed::new_nfkc();
+    let lower = normalizer.normalize(&visible).to_lowercase();
+    lower.split_whitespace().collect::<Vec<_>>().join(" ")
+}
+
+fn is_visible(character: &char) -> bool {
+    !matches!(
+        character,
+        '\u{ad}' | '\u{200b}'..='\u{200f}' | '\u{2060}'..='\u{2064}' | '\u{fe00}'..='\u{fe0f}' | '\u{feff}'
+    )
+}
+
 /// The text in lower case, without accents, and in one normal form.
 #[must_use]
 pub fn search_form(text: &str) -> String {

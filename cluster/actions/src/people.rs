@@ -7,25 +7,16 @@ use std::collections::BTreeSet;
 use folkmoot_ports::ClusterPort;
 use folkmoot_wire::proto::CredentialsValue;
 use folkmoot_wire::row::RowKey;
-use folkmoot_wire::{Code, Fault, UserId, limits, providers, text};
-use icu_normalizer::ComposingNormalizerBorrowed;
+use folkmoot_wire::{Code, Fault, UserId, limits, providers};
 
 use crate::commands::check_sub;
 use crate::provider_people;
 
+pub use folkmoot_wire::words::sign_in_name;
+
 /// The issuer of the tokens of accounts, and the realm of sign-in names in the directory. It differs
 /// from that of the application, so that nobody becomes a user of the application by choosing a name.
 pub const ACCOUNT_REALM: &str = "folkmoot:accounts";
-
-/// The form in which names are compared: in lower case, and without differences of width, spaces and
-/// invisible characters. The directory stores it, so it must never change.
-#[must_use]
-pub fn sign_in_name(name: &str) -> String {
-    let visible: String = text::clean_name(name).chars().filter(is_visible).collect();
-    let normalizer = ComposingNormalizerBorrowed::new_nfkc();
-    let lower = normalizer.normalize(&visible).to_lowercase();
-    lower.split_whitespace().collect::<Vec<_>>().join(" ")
-}
 
 /// The form in which a search compares texts. Unlike in a [`sign_in_name`], which the directory
 /// stores, `ß` equals `ss`, and `İ` and `ı` equal `i`.
@@ -36,13 +27,6 @@ pub fn search_form(text: &str) -> String {
     let folded = upper.flat_map(char::to_lowercase);
     // The dot of `İ`.
     folded.filter(|letter| *letter != '\u{307}').collect()
-}
-
-fn is_visible(character: &char) -> bool {
-    !matches!(
-        character,
-        '\u{ad}' | '\u{200b}'..='\u{200f}' | '\u{2060}'..='\u{2064}' | '\u{fe00}'..='\u{fe0f}' | '\u{feff}'
-    )
 }
 
 /// How somebody has named a person.

@@ -106,7 +106,7 @@ pub trait DirectoryPort: Send + Sync + 'static {
         Err(Code::Unavailable.into())
     }
 
-    /// Reads all accounts, and returns the first ones that a name fits, by `PersonName::fits`.
+    /// Asks all shards, and returns the first accounts that a name fits, by `PersonName::fits`.
     /// Without a cluster, this always fails.
     ///
     /// # Errors

@@ -10,7 +10,7 @@ use folkmoot_wire::{Code, Fault, GroupId, UserId, limits};
 
 use crate::cluster_port::NodePort;
 
-/// Most scans for one name. Each reads [`limits::GROUPS_SCANNED`] groups, or the rest of a shard.
+/// Most scans for one name. Each reads up to [`limits::GROUPS_SCANNED`] candidates of a shard.
 const SCANS_PER_NAME: usize = 2_000;
 /// After this many people with one name, the search for more ends.
 const NAMESAKES: usize = 10;

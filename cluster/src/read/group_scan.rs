@@ -3,7 +3,7 @@
 use folkmoot_actions::access::sessions_of;
 use folkmoot_actions::people::{PersonName, search_form};
 use folkmoot_replication::placement::Shard;
-use folkmoot_storage::{Direction, Place, Table, keys};
+use folkmoot_storage::{Direction, Place, Table, account_candidates, keys};
 use folkmoot_wire::id::Class;
 use folkmoot_wire::proto::{CredentialsValue, ScanGroups, ScannedGroup, ScannedGroups, row};
 use folkmoot_wire::row::RowKey;
@@ -35,19 +35,26 @@ impl LocalReads {
             return Err(Fault::new(Code::Unavailable, "the shard is being split"));
         }
         let most = limits::GROUPS_SCANNED;
-        let heads = self
-            .store
-            .scan(Table::Heads, &scan.from, &end, most, Direction::Forward);
-        let heads = heads.map_err(storage)?;
-
-        let limit = scan.limit.clamp(1, limits::PAGE_ROWS) as usize;
-        let search = search_form(&scan.search);
         let named = match scan.named.as_str() {
             "" => None,
             text => Some(PersonName::parse(text)?),
         };
+        let (store, from) = (&*self.store, &scan.from);
+        let places = match named {
+            Some(PersonName::Mail(name) | PersonName::Plain(name)) => {
+                account_candidates(store, name, from, &end, most)
+            }
+            _ => {
+                let heads = store.scan(Table::Heads, from, &end, most, Direction::Forward);
+                heads.map(|heads| heads.into_iter().map(|(key, _)| key).collect())
+            }
+        };
+        let places = places.map_err(storage)?;
+
+        let limit = scan.limit.clamp(1, limits::PAGE_ROWS) as usize;
+        let search = search_form(&scan.search);
         let mut groups = Vec::new();
-        for (count, (key, _)) in (1..).zip(&heads) {
+        for (count, key) in (1..).zip(&places) {
             let (place, _) = Place::split(key).map_err(storage)?;
             let is_wanted = match scan.users {
                 true => place.group.class() == Class::SelfGroup,

@@ -8,7 +8,7 @@ use super::read_counts::{self, ReadCounts};
 use super::related::RelatedEntries;
 use super::tombstones::{is_tombstone, may_be};
 use super::update::{Counts, put_entry, put_member_counts};
-use super::{Standing, member_of, names, place_of};
+use super::{Standing, accounts, member_of, names, place_of};
 use crate::{Batch, Direction, Pair, Store, StoreError, Table, keys};
 
 /// Number of rows and entries that are processed at once.
@@ -27,7 +27,7 @@ pub(super) fn build_missing(store: &dyn Store, small: u64) -> Result<(), StoreEr
     pages(store, Table::Heads, |heads| names::index_of(store, heads))?;
     let mut batch = Batch::new();
     if marked.as_deref() == Some(WITHOUT_NAMES) {
-        pages(store, Table::Rows, |rows| Ok(bans_of(rows)))?;
+        pages(store, Table::Rows, |rows| Ok(bans_and_accounts(rows)))?;
         batch.put(Table::Node, keys::node::INDEXED, VERSION);
         return store.write(batch);
     }
@@ -46,7 +46,7 @@ pub(super) fn build_missing(store: &dyn Store, small: u64) -> Result<(), StoreEr
         for (key, value) in rows {
             building.row(key, value);
         }
-        building.batch.extend(bans_of(rows));
+        building.batch.extend(bans_and_accounts(rows));
         Ok(std::mem::take(&mut building.batch))
     })?;
     building.end_place();
@@ -86,9 +86,10 @@ fn pages(
     }
 }
 
-fn bans_of(rows: &[Pair]) -> Batch {
+fn bans_and_accounts(rows: &[Pair]) -> Batch {
     let mut batch = Batch::new();
     for (key, stored) in rows {
+        accounts::put(key, stored, &mut batch);
         if let Some((place, user)) = member_of(key)
             && Standing::stored(stored).is_banned
         {

@@ -12,7 +12,7 @@ use super::read_counts::{self, ReadCounts, each_counted};
 use super::related::RelatedEntries;
 use super::sizes::Sizes;
 use super::tombstones::Tombstones;
-use super::{Entry, ROLES, Standing, deleted, member_of, names, place_of};
+use super::{Entry, ROLES, Standing, accounts, deleted, member_of, names, place_of};
 use crate::keys;
 use crate::{Batch, Direction, Op, Read, StoreError, Table, value};
 
@@ -78,6 +78,7 @@ pub(super) fn with_index(
         gone.index(&op, &mut pass.out)?;
         deleted::note(read, &op, &mut pass.out)?;
         names::note(read, &op, &mut pass.out)?;
+        accounts::note(read, &op, &mut pass.out)?;
         pass.out.push(op);
     }
     mentions.finish(&mut pass.out);

@@ -20,6 +20,7 @@ const PURGE: &[u8] = b"purge/";
 const ENDING: &[u8] = b"ending/";
 const CUT: &[u8] = b"cut/";
 const NAMED: &[u8] = b"named/";
+const ACCOUNT: &[u8] = b"account/";
 const WAITING_ERASURE: &[u8] = b"erasure/waiting/";
 const PURGED_ERASURE: &[u8] = b"erasure/purged/";
 
@@ -86,6 +87,12 @@ pub fn lease(shard: ShardId) -> Bytes {
 #[must_use]
 pub fn named(checksum: u32, place: &[u8]) -> Bytes {
     Bytes::from([NAMED, &checksum.to_be_bytes()[..], place].concat())
+}
+
+/// Exists if the account at a place has an address or a user name with this checksum.
+#[must_use]
+pub fn account(checksum: [u8; 2], place: &[u8]) -> Bytes {
+    Bytes::from([ACCOUNT, &checksum[..], place].concat())
 }
 
 /// The keys of all records of [`lease`].

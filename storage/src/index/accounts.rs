@@ -1,0 +1,135 @@
+//! Finds accounts by an e-mail address, or by a user name at a provider. A key has only 16 bits of a
+//! checksum, which fit too many names to reveal one, and stays when a range of rows is deleted. So a
+//! reader compares the row.
+
+use std::collections::BTreeSet;
+
+use bytes::Bytes;
+use folkmoot_wire::proto::{Row, row};
+use folkmoot_wire::row::RowKey;
+use folkmoot_wire::words::sign_in_name;
+
+use super::place_of;
+use crate::{Batch, Direction, Op, Read, StoreError, Table, keys, value};
+
+/// The keys of the places in `[from, to)` whose account may have this address or user name: at most
+/// `limit`, in order.
+///
+/// # Errors
+/// When the store fails.
+pub fn account_candidates(
+    read: &dyn Read,
+    name: &str,
+    from: &[u8],
+    to: &[u8],
+    limit: usize,
+) -> Result<Vec<Bytes>, StoreError> {
+    let key = |place: &[u8]| keys::node::account(checksum(name), place);
+    let found = read.scan(Table::Node, &key(from), &key(to), limit, Direction::Forward)?;
+    let prefix = key(&[]).len();
+    Ok(found.iter().map(|(key, _)| key.slice(prefix..)).collect())
+}
+
+/// Follows a write of an account's row.
+pub(super) fn note(read: &dyn Read, op: &Op, out: &mut Batch) -> Result<(), StoreError> {
+    let (table, key, row) = match op {
+        Op::Put { table, key, value } => (*table, key, Some(value)),
+        Op::Delete { table, key } => (*table, key, None),
+        Op::DeleteRange { .. } => return Ok(()),
+    };
+    if table == Table::Rows && matches!(place_of(key), Some((_, RowKey::Credentials))) {
+        let before = read.get(Table::Rows, key)?;
+        for former in before.iter().flat_map(|before| keys_of(key, before)) {
+            out.delete(Table::Node, former);
+        }
+        if let Some(row) = row {
+            put(key, row, out);
+        }
+    }
+    Ok(())
+}
+
+/// Adds the keys for a row, if it is that of an account.
+pub(super) fn put(key: &[u8], stored: &Bytes, out: &mut Batch) {
+    for key in keys_of(key, stored) {
+        out.put(Table::Node, key, Bytes::new());
+    }
+}
+
+/// Empty for an unreadable row too: reads of the row itself report the error.
+fn keys_of(key: &[u8], stored: &Bytes) -> BTreeSet<Bytes> {
+    let Some((place, RowKey::Credentials)) = place_of(key) else {
+        return BTreeSet::new();
+    };
+    let decoded: Row = value::decode_value(stored.clone()).unwrap_or_default();
+    let Some(row::Value::Credentials(account)) = decoded.value else {
+        return BTreeSet::new();
+    };
+    let identities = account.identities.iter();
+    let names = identities.flat_map(|held| [&held.email, &held.user_name]);
+    let names = names
+        .chain([&account.email])
+        .filter(|name| !name.is_empty());
+    names
+        .map(|name| keys::node::account(checksum(name), place))
+        .collect()
+}
+
+fn checksum(name: &str) -> [u8; 2] {
+    let [first, second, ..] = crc32fast::hash(sign_in_name(name).as_bytes()).to_be_bytes();
+    [first, second]
+}
+
+#[cfg(test)]
+mod tests {
+    use std::sync::Arc;
+
+    use folkmoot_wire::proto::{CredentialsValue, ProviderIdentity};
+    use folkmoot_wire::{GroupId, RegionId, Slot, UserId};
+
+    use super::*;
+    use crate::{Indexed, MemStore, Place, Store};
+
+    fn home(slot: u16) -> GroupId {
+        UserId::new(RegionId(1), Slot(slot), [7; 11]).self_group()
+    }
+
+    fn set(store: &dyn Store, slot: u16, name: &str) {
+        let account = CredentialsValue {
+            email: format!("{name}@example.org"),
+            identities: vec![ProviderIdentity {
+                user_name: name.to_owned(),
+                ..ProviderIdentity::default()
+            }],
+            ..CredentialsValue::default()
+        };
+        let row = Row {
+            key: RowKey::Credentials.to_bytes(),
+            value: Some(row::Value::Credentials(account)),
+        };
+        let mut batch = Batch::new();
+        let key = keys::rows::key(&home(slot), &RowKey::Credentials);
+        batch.put(Table::Rows, key, value::encode_value(&row));
+        store.write(batch).unwrap();
+    }
+
+    #[test]
+    fn a_name_has_one_candidate_among_many_accounts_also_after_an_upgrade() {
+        let below: Arc<dyn Store> = Arc::new(MemStore::new());
+        for slot in 0..300 {
+            set(&*below, slot, &format!("user{slot}"));
+        }
+        let mut batch = Batch::new();
+        batch.put(Table::Node, keys::node::INDEXED, vec![7_u8]);
+        below.write(batch).unwrap();
+        let store = Indexed::over(below).unwrap();
+        let find =
+            |name: &str| account_candidates(&*store, name, &[], keys::TABLE_END, 1_000).unwrap();
+        let place = [Place::of_origin(home(29)).key()];
+        assert_eq!(find("USER29"), place);
+        assert_eq!(find("user29@example.org"), place);
+        set(&*store, 29, "ann");
+        assert_eq!(find("ann"), place);
+        assert!(find("user29").is_empty());
+    }
+}
