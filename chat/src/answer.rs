@@ -8,7 +8,7 @@ use folkmoot_wire::proto::{Done, Outcome, Outcomes, Rejected, outcome};
 use folkmoot_wire::{Code, Fault, GroupId, ShardId, version};
 use prost::Message;
 
-/// Apply cannot continue, and the replica must stop.
+/// An error after which the state machine cannot continue, so the replica must stop.
 #[derive(Debug, thiserror::Error)]
 pub enum ApplyError {
     /// The store failed.
@@ -39,7 +39,7 @@ impl ApplyError {
     }
 }
 
-/// The refusal of whatever needs a higher apply version than the shard has.
+/// The error text for anything that needs a higher apply version than the shard has.
 pub(crate) const TOO_NEW: &str = "the shard does not know this command yet";
 
 /// Why a command did not succeed.
@@ -77,13 +77,13 @@ impl From<StoreError> for Failure {
     }
 }
 
-/// The result of code that can refuse a command. Code that cannot returns [`ApplyError`].
+/// The result of code that can refuse a command. Code that never refuses returns [`ApplyError`].
 pub(crate) type Checked<T> = Result<T, Failure>;
 
 /// The answer to one command.
 pub(crate) type Answer = Checked<Outcome>;
 
-/// The answer to a command that succeeded without an entry.
+/// Returns the answer to a command that succeeded without appending an entry.
 pub(crate) fn done() -> Answer {
     answer(outcome::Result::Done(Done {}))
 }
@@ -98,12 +98,13 @@ pub(crate) fn refuse<T>(code: Code, detail: impl Into<String>) -> Checked<T> {
     Err(Fault::new(code, detail).into())
 }
 
-/// The refusal of a command with a wrong form.
+/// Returns the refusal of a malformed command.
 pub(crate) fn invalid(detail: impl Display) -> Fault {
     Fault::new(Code::Invalid, detail.to_string())
 }
 
-/// The outcome that the proposer of a command gets.
+/// Converts an answer into the outcome for the command's proposer. Only a fatal failure stays an
+/// error.
 pub(crate) fn outcome_of(result: Answer) -> Result<Outcome, ApplyError> {
     match result {
         Ok(outcome) => Ok(outcome),

@@ -33,7 +33,7 @@ fn require_version(state: &State, first: u32) -> Checked<()> {
     }
 }
 
-/// Writes [`run`]. A row has the command, its rule and its first apply version.
+/// Generates [`run`] from a table. Each line has a command, its rule and its first apply version.
 macro_rules! commands {
     (
         group: { $($group_op:ident: $group_rule:path, $group_first:ident;)* }
@@ -84,7 +84,7 @@ commands! {
         AddPart:        archive::add_part,          APPLY_16;
         ReplacePart:    archive::replace_part,      APPLY_16;
         Delivery:       deliveries::deliver,        APPLY_12;
-        // Changes nothing before `AskToJoin` has made an applicant.
+        // Has no effect until `AskToJoin` has stored a request to join.
         TurnDown:       applicants::turn_down,      APPLY_12;
         NewDelivery:    deliveries::deliver,        APPLY_14;
         React:          reactions::react,           APPLY_14;
@@ -162,7 +162,7 @@ commands! {
         SplitOff:        split::split_off,            APPLY_12;
         BeginOutbox:     split::begin_outbox,         APPLY_12;
         OutboxAck:       acks::outbox_ack,            APPLY_12;
-        // Changes nothing before a red packet has made a task.
+        // Has no effect until a red packet has added a task.
         DueDone:         acks::due_done,              APPLY_12;
         KeepPositions:   positions::keep,             APPLY_14;
         FenceCuts:       fence_cuts,                  APPLY_15;
@@ -228,7 +228,7 @@ fn append_reported(group: &mut Group, op: Box<Reported>) -> Answer {
     Ok(outcome)
 }
 
-/// Judges an append, unless an earlier attempt already has its answer.
+/// Checks and applies an append. A retry gets the stored answer of the earlier attempt.
 fn append(group: &mut Group, mut append: Append, source: &Source) -> Answer {
     if group.id().is_record() && group.supports(version::APPLY_15) {
         return Err(Code::NotFound.into());

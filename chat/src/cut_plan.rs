@@ -18,20 +18,20 @@ use folkmoot_wire::{GroupId, safeguard};
 use crate::rules::cut::has_open_packet;
 use crate::state::dedup::may_have_record;
 
-/// The bytes of entries that apply may read for one proposal. New messages wait meanwhile.
+/// Maximum bytes of entries that apply may read for one proposed cut. New messages wait meanwhile.
 pub const CUT_BYTES: usize = 4 << 20;
-/// The entries that are read at once for their sizes.
+/// Number of entries that are read at once to add up their sizes.
 const SIZES: usize = 16;
 
-/// The entries, and their bytes, that are read at once to count imported messages.
+/// Maximum number of entries, and of bytes, in one read that counts imported messages.
 const PAGE: (usize, usize) = (1_000, 1 << 20);
 
-/// What the leader does about a group. Times are in milliseconds since 1970.
+/// The leader's next action on a group's expired data. Times are in milliseconds since 1970.
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub enum Plan {
     /// Propose this step, then plan again.
     Cut(Step),
-    /// Something has expired at this time, but a hook or a red packet still needs it.
+    /// Something expired at this time, but a hook or a red packet still needs it.
     Blocked(u64),
     /// Nothing expires before this time.
     Wait(u64),
@@ -42,16 +42,17 @@ pub enum Plan {
 /// The expired data that a group still has.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct Expired {
-    /// The entries that a cut deletes, and the later ones that a recall erases.
+    /// Number of entries that a cut deletes, plus the later ones that a recall erases.
     pub entries: u64,
-    /// The messages among them, with the imported ones.
+    /// Number of messages among `entries`, including imported ones.
     pub messages: u64,
-    /// The group was dissolved, and goes as a whole.
+    /// Whether the group was dissolved and is due to be deleted as a whole.
     pub is_whole_group: bool,
 }
 
-/// Shortens a step so that apply reads at most [`CUT_BYTES`], and returns it with these bytes. Apply
-/// reads each recent entry that it deletes, to erase its hash. This reads them too.
+/// Shortens a step so that apply reads at most [`CUT_BYTES`]. Returns the step and the number of
+/// bytes that apply will read. Apply reads each recent entry that it deletes, to erase its hash,
+/// and this function reads those entries too.
 ///
 /// # Errors
 /// When the store fails.
@@ -85,7 +86,7 @@ pub fn shorten(
     Ok((step, bytes))
 }
 
-/// One group at one time.
+/// Plans cuts and archiving for one group at one point in time.
 pub struct Planner<'a> {
     read: &'a dyn Read,
     group: GroupId,
@@ -98,7 +99,7 @@ pub struct Planner<'a> {
 }
 
 impl<'a> Planner<'a> {
-    /// `read` is the store as the shard of the group sees it.
+    /// Creates a planner. `read` is the store as the group's shard sees it.
     ///
     /// # Errors
     /// When the store fails.
@@ -128,14 +129,14 @@ impl<'a> Planner<'a> {
         })
     }
 
-    /// With `true`, the entries that a hook lacks wait for it beyond [`HOOK_WAIT_MS`].
+    /// Sets whether entries that a hook has not received are kept for longer than [`HOOK_WAIT_MS`].
     #[must_use]
     pub fn held_for_hook(mut self, is_held: bool) -> Self {
         self.is_held_for_hook = is_held;
         self
     }
 
-    /// What the limits and the period of the group would delete now.
+    /// Counts what the retention limits and the group's retention period would delete now.
     ///
     /// # Errors
     /// When the store fails.
@@ -154,11 +155,11 @@ impl<'a> Planner<'a> {
         })
     }
 
-    /// Counts the imported messages up to `last`, and the later ones that have expired by their own
-    /// time. They are never unread, so the running count of the headers leaves them out. The second
-    /// number is that of the expired entries after `last`.
+    /// Returns two counts. The first is of the imported messages up to `last`, plus the later ones
+    /// that have expired by their own time. Imported messages are never unread, so the running
+    /// count in the headers omits them. The second is of the expired entries after `last`.
     fn imports(&self, last: u64) -> Result<(u64, u64), StoreError> {
-        // An import also adds to a direct chat that it has not created.
+        // An import can also add messages to a direct chat that it did not create.
         if !self.value.imported && self.group.class() != Class::Direct {
             return Ok((0, 0));
         }
@@ -185,7 +186,8 @@ impl<'a> Planner<'a> {
         Ok(messages)
     }
 
-    /// The messages, and all entries, after `last` that `Step::LateImports` would recall.
+    /// Counts what `Step::LateImports` would recall after `last`: first the messages, then all
+    /// entries.
     fn late_imports(&self, last: u64) -> Result<(u64, u64), StoreError> {
         let is_past = |ms: Option<u64>| ms.is_some_and(|ms| ms <= self.now_ms);
         let (mut messages, mut entries) = (0, 0);
@@ -231,7 +233,7 @@ impl<'a> Planner<'a> {
         }
     }
 
-    /// The next step. `first_owed` returns the first entry that a consumer of events lacks.
+    /// Plans the next step. `first_owed` returns the first entry that a consumer of events lacks.
     ///
     /// # Errors
     /// When the store fails.
@@ -264,8 +266,9 @@ impl<'a> Planner<'a> {
         })
     }
 
-    /// The last entry of the next part of the archive, among the entries `ends`. `None`: not even the
-    /// first of them is `age_ms` old and free to go. `first_owed` is as in [`Self::plan`].
+    /// Chooses the last entry of the next archive part from the seqs in `ends`. Returns `None` if
+    /// not even the first of them is `age_ms` old and may be archived. `first_owed` returns the
+    /// first entry that a consumer of events lacks.
     ///
     /// # Errors
     /// When the store fails.
@@ -282,7 +285,7 @@ impl<'a> Planner<'a> {
             })
         };
         let mut last = last_older_than(age_ms)?;
-        // What has expired must not get a longer life in the bucket.
+        // Expired entries are not archived, because they would live longer in the bucket.
         if !ends.contains(&last)
             || self.has_expired(self.head.seq_before_stored() + 1, self.now_ms)?
         {
@@ -298,8 +301,8 @@ impl<'a> Planner<'a> {
         Ok(Some(self.before_open_packet(last)?).filter(|last| ends.contains(last)))
     }
 
-    /// The last expired entry, if it is within the first part of the archive, and that part was
-    /// written at least `pause_ms` ago or needs a new object anyway.
+    /// Returns the last expired entry if it lies within the first part of the archive, and that
+    /// part either was written at least `pause_ms` ago or must be rewritten anyway.
     ///
     /// # Errors
     /// When the store fails.
@@ -324,7 +327,7 @@ impl<'a> Planner<'a> {
         Ok((floor < last && last < part.last).then_some(last))
     }
 
-    /// When the oldest message expires that was imported behind newer entries.
+    /// Returns the expiry time of the oldest message that was imported after newer entries.
     fn late_import_expires_at(&self) -> Result<Option<u64>, StoreError> {
         if !self.period.limits_age() {
             return Ok(None);
@@ -358,7 +361,8 @@ impl<'a> Planner<'a> {
         if let Some(owed) = first_owed()?
             && safeguard!(CutWaitsForHooks, owed <= last + 1)
         {
-            // One delivered entry stays too. It shows a new leader that the consumer lost nothing.
+            // Also keep one delivered entry, which shows a new leader that the consumer lost
+            // nothing.
             let waited_enough = match self.is_held_for_hook {
                 true => floor,
                 false => self.last_expired(last, self.now_ms.saturating_sub(HOOK_WAIT_MS))?,
@@ -374,7 +378,7 @@ impl<'a> Planner<'a> {
         if let Some(part) = self.part_with(last)?
             && part.last > last
         {
-            // The rest needs a new object, for which cuts and timers must not wait.
+            // Cutting within a part needs a new object, and cuts and timers must not wait for that.
             last = part.after();
             if last == floor {
                 let end = part
@@ -392,8 +396,8 @@ impl<'a> Planner<'a> {
         })
     }
 
-    /// When to look again at a group in which nothing has expired. `is_bare`: its log has only an
-    /// entry that stays.
+    /// Returns when to check a group again in which nothing has expired. `is_bare` means that the
+    /// log has only one entry, which must stay.
     fn wait(&self, is_bare: bool) -> Result<Plan, StoreError> {
         let keep_ms = self.period.keep_ms();
         let oldest = match is_bare {
@@ -416,7 +420,8 @@ impl<'a> Planner<'a> {
         self.head.rows_count > 1 && self.period.ends_ms().is_some_and(|ms| ms <= self.now_ms)
     }
 
-    /// The last entry up to `last` that had expired at this time, or else the floor.
+    /// Returns the last entry up to `last` that has expired by `at_ms`, or the floor if there is
+    /// none.
     fn last_expired(&self, last: u64, at_ms: u64) -> Result<u64, StoreError> {
         let floor = self.head.floor_seq();
         if !self.period.is_limited() {
@@ -430,7 +435,7 @@ impl<'a> Planner<'a> {
         Ok(header.is_some_and(|header| self.period.has_expired(&header, at_ms)))
     }
 
-    /// `last`, or the entry before the first red packet up to it that has not ended.
+    /// Returns `last`, or a lower seq: the one before the first red packet that has not ended.
     fn before_open_packet(&self, last: u64) -> Result<u64, StoreError> {
         let after = self.head.seq_before_stored();
         let (key, limit) = (
@@ -460,7 +465,8 @@ impl<'a> Planner<'a> {
         Ok(newest.as_ref().and_then(expiry::message_of).is_some())
     }
 
-    /// `None` also for a damaged header: a cut must not rely on it.
+    /// Reads an entry's header. Returns `None` if it is missing or damaged: a cut must not rely on
+    /// a damaged one.
     fn header(&self, seq: u64) -> Result<Option<EntryHeader>, StoreError> {
         archive::position(self.read, &self.group, self.head, seq)
     }

@@ -10,14 +10,14 @@ use folkmoot_storage::{Direction, Read, StoreError, Table, keys, log, value};
 use folkmoot_wire::proto::{EntryHeader, Epoch, EventPosition, Head, KeptPosition, StoredHome};
 use folkmoot_wire::{GroupId, ShardId};
 
-/// A batch of a shard's Raft log. Later batches are greater.
+/// The position of a batch in a shard's Raft log. Later batches compare as greater.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Position {
     /// Index in the Raft log. A shard that was split off continues the numbers.
     pub index: u64,
     pub generation: u32,
     pub term: u64,
-    /// The stamp of the batch.
+    /// The timestamp of the batch.
     pub hlc: Hlc,
 }
 
@@ -49,13 +49,13 @@ impl From<Position> for EventPosition {
 /// Where a consumer starts in a shard.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Start {
-    /// It has everything up to this position.
+    /// The consumer has everything up to this position.
     After(Position),
-    /// It needs the entries from this time on, in milliseconds since 1970.
+    /// The consumer needs the entries from this time on, in milliseconds since 1970.
     Since(u64),
 }
 
-/// The kept positions of a shard, by the number of the consumer.
+/// Returns the number and the stored position of each consumer of a shard.
 ///
 /// # Errors
 /// When the store fails or a record does not decode.
@@ -70,9 +70,9 @@ pub fn kept_positions(read: &dyn Read, shard: ShardId) -> Result<Vec<(u32, Posit
     pairs.into_iter().map(position).collect()
 }
 
-/// The first entry of a group that a consumer may not have. If entries at the beginning of the log
-/// were deleted, and perhaps were new to the consumer, returns the last deleted one. `read` is the
-/// store as the shard sees it, `home` the shard's record of a group that moved.
+/// Returns the first entry of a group that a consumer may lack. If deleted entries at the start of
+/// the log may have been new to the consumer, returns the last deleted one. `read` is the store as
+/// the shard sees it, and `home` is the shard's record of the group, if the group has moved.
 ///
 /// # Errors
 /// When the store fails or an entry does not decode.
@@ -95,7 +95,8 @@ pub fn first_missing(
     let home = home.copied().unwrap_or_default();
     let found = first_of(read, group, head, |entry| {
         let epoch = entry.epoch.unwrap_or_default();
-        // Entries from an earlier home have a lower generation than the shard after this.
+        // After this subtraction, entries from an earlier home have a lower generation than the
+        // shard.
         let generation = epoch.generation.saturating_sub(home.lift);
         let entry = (generation, epoch.term, Hlc::from_u64(entry.hlc));
         entry > (at.generation, at.term, at.hlc)
@@ -105,7 +106,8 @@ pub fn first_missing(
     Ok(found.into_iter().chain(owed).min())
 }
 
-/// The first entry of the log for which `is_new` holds. It also holds for all later ones.
+/// Finds the first entry of the log for which `is_new` is true. It must be true for all later
+/// entries too.
 fn first_of(
     read: &dyn Read,
     group: &GroupId,
@@ -115,7 +117,7 @@ fn first_of(
     let deleted = head.seq_before_stored();
     let is_new = |seq: u64| {
         let entry = log::read_entry(read, group, seq)?;
-        // Rather repeat entries than lose them because one is damaged.
+        // A damaged entry counts as new: repeating entries is better than losing them.
         let header = entry.and_then(|entry| entry.decode_header().ok());
         Ok::<_, StoreError>(header.is_none_or(|header| is_new(&header)))
     };
@@ -145,8 +147,8 @@ fn first_of(
     }))
 }
 
-/// The first entry of a group that some consumer may not have; 0: all have everything. The next
-/// home of the group continues there.
+/// Returns the first entry of a group that some consumer may lack, or 0 if none lacks any. The
+/// group's next home continues from that entry.
 ///
 /// # Errors
 /// As [`first_missing`].

@@ -8,13 +8,13 @@ use folkmoot_wire::row;
 
 use crate::answer::ApplyError;
 
-/// The key of row fingerprints. All nodes of a cluster have the same key.
+/// Derives the hash key for row fingerprints. All nodes of a cluster have the same key.
 #[must_use]
 pub fn digest_key(cluster: &[u8; 16]) -> [u8; 32] {
     blake3::derive_key("folkmoot v1 rows", cluster)
 }
 
-/// The digest in a head.
+/// Returns the digest of a group's rows that is stored in its head.
 pub fn digest_of(head: &Head) -> RowSetDigest {
     let mut digest = RowSetDigest::default();
     if let Ok(sum) = <[u8; 32]>::try_from(&head.rows_digest[..]) {
@@ -29,7 +29,7 @@ pub fn fingerprint(key: &[u8; 32], group: &GroupId, row: &Row) -> Result<Fingerp
     fingerprint_with(&mut Vec::with_capacity(256), key, group, row)
 }
 
-/// The same without an allocation. `buffer` may hold anything.
+/// Like [`fingerprint`], but reuses `buffer` to avoid an allocation. Its contents are overwritten.
 pub(crate) fn fingerprint_with(
     buffer: &mut Vec<u8>,
     key: &[u8; 32],

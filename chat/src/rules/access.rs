@@ -14,8 +14,8 @@ pub(crate) fn set(group: &mut Group, set: SetAccess) -> Answer {
     if set.disabled != Some(false) && group.is_erased()? {
         return done();
     }
-    // Before version 17, a missing self group stays missing. From then on, a change after a loss
-    // creates it.
+    // Before version 17, a missing self group stays missing. From then on, a command with
+    // `after_loss` creates it.
     if set.after_loss
         && group.supports(version::APPLY_17)
         && let Some(user) = group.id().self_user()
@@ -24,19 +24,21 @@ pub(crate) fn set(group: &mut Group, set: SetAccess) -> Answer {
     }
     group.require_self_group()?;
     let before: PersonValue = group.row_or_default(RowKey::Person)?;
-    // Enabling counts too, because an earlier release may have disabled the user.
+    // Enabling also revokes everything, because an earlier release may have disabled the user
+    // without doing so.
     let ends_all = set.disabled == Some(!before.disabled) && group.supports(version::APPLY_16);
     // Before version 15, devices outlast a sign-out. From then on, a sign-out removes them, and
     // from version 16 on so does disabling.
     if ends_all || (set.end_sessions && group.supports(version::APPLY_15)) {
         push::remove_devices(group)?;
     }
-    // A link that was made for a disabled person is their way back. An earlier release has kept the
-    // links from before, and has noted no time.
+    // Keep a password link that was made while the person was disabled: it lets them return. An
+    // earlier release kept older links too, and left `disabled_ms` at 0.
     if ends_all && (!before.disabled || before.disabled_ms == 0) {
         credentials::end_link(group)?;
     }
-    // Only accounts have such sessions. Those of a disabled person must not return with the person.
+    // Only accounts have stored sessions. They end on disabling too, so that enabling does not
+    // revive them.
     if set.end_sessions || set.disabled == Some(true) {
         sessions::end_all(group)?;
     }
@@ -59,11 +61,12 @@ pub(crate) fn set(group: &mut Group, set: SetAccess) -> Answer {
     if person == before {
         return done();
     }
-    // It must win over the current value, which an edge may have stamped ahead of the log.
+    // The new timestamp must win over the current one, which an edge may have set ahead of the
+    // log's clock.
     let lowest = Hlc::from_u64(before.hlc).next();
     person.hlc = match set.disabled.is_some() || set.end_sessions {
         true => now.max(lowest).as_u64(),
-        // The `sub` alone must not win over a new name that is on its way.
+        // A change of only `sub` must not win over a change of the name that is still in transit.
         false => lowest.as_u64(),
     };
     group.put(RowKey::Person, person)?;

@@ -1,5 +1,5 @@
-//! Users who ask to join. A link can let admins decide. Then its users become applicants, with a
-//! row each.
+//! Requests to join. An invitation link can require an admin's approval. Its users then become
+//! applicants, with one row each.
 
 use folkmoot_wire::proto::{
     ApplicantValue, AskToJoin, GroupValue, InvitesValue, MemberStatus, TurnDown,
@@ -13,7 +13,8 @@ use crate::answer::{Answer, ApplyError, done, refuse};
 use crate::state::group::Group;
 use crate::state::order::Age;
 
-/// A user with a link asks the admins to be added. A user who already waits changes the request.
+/// Stores a request to join, made with an invitation link. If the user already has a request,
+/// updates it.
 pub(crate) fn ask_to_join(group: &mut Group, ask: AskToJoin) -> Answer {
     let Ok(user) = UserId::from_slice(&ask.user) else {
         return refuse(Code::Invalid, "the user is missing");
@@ -74,13 +75,13 @@ pub(crate) fn ask_to_join(group: &mut Group, ask: AskToJoin) -> Answer {
     let owner = UserId::from_slice(&value.owner);
     group.put_value(age, value)?;
     if is_new && let Ok(owner) = owner {
-        // The clients of the owner then ask for the group again.
+        // Listing the group again makes the owner's clients reload it.
         group_list::add(group, owner, age, None)?;
     }
     done()
 }
 
-/// An admin does not let an applicant join. The user can ask again.
+/// Rejects a request to join, for an admin. The user can ask again.
 pub(crate) fn turn_down(group: &mut Group, turn: TurnDown) -> Answer {
     let (Ok(by), Ok(user)) = (UserId::from_slice(&turn.by), UserId::from_slice(&turn.user)) else {
         return refuse(Code::Invalid, "the user is missing");
@@ -98,7 +99,7 @@ pub(crate) fn turn_down(group: &mut Group, turn: TurnDown) -> Answer {
     done()
 }
 
-/// Whether a user waits for the answer of an admin.
+/// Whether the user has a pending request to join.
 pub(super) fn has_asked(group: &mut Group, user: UserId) -> Result<bool, ApplyError> {
     let applicant: ApplicantValue = group.row_or_default(RowKey::Applicant(user))?;
     Ok(applicant.waits)

@@ -1,4 +1,5 @@
-//! Moves old entries into the archive. The leader has written their object, and read it back.
+//! Moves old entries into the archive. The leader has already uploaded their object and read it
+//! back.
 
 use folkmoot_wire::archive::Part;
 use folkmoot_wire::limits::retention::{CUT_ENTRIES, ENTRIES_SINCE_COPY};
@@ -12,7 +13,7 @@ use crate::state::group::Group;
 
 const OUTDATED: &str = "the entries have changed since their object was written";
 
-/// Replaces the oldest entries of the store with the rows of a part.
+/// Replaces the oldest entries in the store with rows that describe their part of the archive.
 pub(crate) fn add_part(group: &mut Group, add: AddPart) -> Answer {
     cut::require_staying(group)?;
     let head = group.head()?.ok_or(Code::NotFound)?;
@@ -61,8 +62,9 @@ pub(crate) fn add_part(group: &mut Group, add: AddPart) -> Answer {
     done()
 }
 
-/// Whether an entry after `read_to` may recall one up to `last`. The erased entry does not show it:
-/// the store erases when it gets a batch, and the batches of the replicas differ.
+/// Whether an entry after `read_to` may recall an entry up to `last`. Apply cannot tell from
+/// whether the target is erased: the store erases when it gets a write batch, and replicas batch
+/// differently.
 fn may_have_recall(group: &mut Group, last: u64, read_to: u64) -> Result<bool, ApplyError> {
     let newest = group.last_seq()?;
     if !(last..=newest).contains(&read_to) || newest - read_to > ENTRIES_SINCE_COPY {
@@ -77,15 +79,15 @@ fn may_have_recall(group: &mut Group, last: u64, read_to: u64) -> Result<bool, A
     Ok(false)
 }
 
-/// Gives a part a new object.
+/// Points a part of the archive to a new object, which replaces its old one.
 pub(crate) fn replace_part(group: &mut Group, replace: ReplacePart) -> Answer {
     cut::require_staying(group)?;
     let part = group.part_with(replace.last)?;
     let Some(mut part) = part.filter(|part| part.value.object == replace.old_object) else {
         return refuse(Code::Conflict, OUTDATED);
     };
-    // An object that begins behind the part's last entry has only blanks: the part was given up.
-    // Its files get deleted, so the backup must neither miss them nor bring them back.
+    // An object that begins after the part's last entry has only blanks: the part was abandoned.
+    // Its files get deleted, so the backup must neither report them as missing nor restore them.
     if group.supports(version::APPLY_17) && replace.floor_chain == part.value.chain {
         part.value.files.clear();
         part.value.mentions.clear();

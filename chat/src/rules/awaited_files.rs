@@ -1,5 +1,5 @@
-//! Notes the reported files of which moderators have no copy yet. Their owners ask for these rows
-//! before they delete a file.
+//! Tracks the reported files that are not yet copied as evidence for moderators. The owner of a
+//! file checks these rows before deleting it.
 
 use bytes::Bytes;
 use folkmoot_wire::ObjectId;
@@ -10,11 +10,12 @@ use folkmoot_wire::row::RowKey;
 use crate::answer::ApplyError;
 use crate::state::group::Group;
 
-/// Begins to await these files for `id`.
+/// Records that the case `id` waits for copies of these files.
 pub(super) fn add(group: &mut Group, id: &CaseId, files: &[Bytes]) -> Result<(), ApplyError> {
     for key in keys(files) {
         let mut value: AwaitedFileValue = group.row_or_default(key)?;
-        // Only a sticker is in more messages, and its group keeps it.
+        // Only a sticker appears in more messages than this limit, and its group keeps the file
+        // anyway.
         if !value.seqs.contains(&id.seq) && value.seqs.len() < OPEN_CASES as usize {
             value.group.clone_from(&id.group);
             value.seqs.push(id.seq);
@@ -25,7 +26,8 @@ pub(super) fn add(group: &mut Group, id: &CaseId, files: &[Bytes]) -> Result<(),
     Ok(())
 }
 
-/// Ends the wait of `id` for these files. Returns whether it awaited any of them.
+/// Records that the case `id` no longer waits for these files. Returns whether it waited for any of
+/// them.
 pub(super) fn remove(group: &mut Group, id: &CaseId, files: &[Bytes]) -> Result<bool, ApplyError> {
     let mut was_awaited = false;
     for key in keys(files) {

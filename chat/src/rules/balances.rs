@@ -15,7 +15,7 @@ pub(crate) fn change_account(group: &mut Group, change: ChangeAccount) -> Answer
     let Ok(id) = payment.id[..].try_into() else {
         return refuse(Code::Invalid, "the payment has no valid id");
     };
-    // The red packets of an erased user still end.
+    // Accept an erased user's self group too, because their red packets must still be settled.
     group.require_any_self_group()?;
     if group.raw_row(RowKey::Payment(id))?.is_some() {
         return done();
@@ -39,7 +39,7 @@ pub(crate) fn change_account(group: &mut Group, change: ChangeAccount) -> Answer
     done()
 }
 
-/// Returns the money of reservations that nobody confirmed in time.
+/// Refunds the reservations that nobody confirmed in time.
 fn end_holds(account: &mut AccountValue, now: u64) {
     account.holds.retain(|hold| {
         let lasts = hold.ends_at_ms > now;

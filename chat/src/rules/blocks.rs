@@ -1,8 +1,8 @@
-//! What a block prevents in the direct group of the two users: whatever adds to it or changes it for
-//! the other one. The blocked user still reads, and recalls their own messages.
+//! Enforces a block in the direct group of the two users. The blocked user cannot add or change
+//! anything that the other user sees, but can still read, and recall their own messages.
 //!
-//! The block is stored as a mute. No `match` here has a default arm, so the compiler asks about each
-//! new command and kind of entry.
+//! The block is stored as a mute. No `match` here has a default arm, so the compiler demands a
+//! decision for each new command and kind of entry.
 
 use folkmoot_wire::proto::command::Op;
 use folkmoot_wire::proto::{Kind, RekeyBody};
@@ -12,7 +12,8 @@ use crate::answer::Checked;
 use crate::state::group::Group;
 use crate::state::request::Request;
 
-/// The user who must not be blocked for this command.
+/// Returns the user to check for a block before this command runs, or `None` if no check is needed
+/// here.
 #[rustfmt::skip]
 pub(crate) fn actor_of(op: &Op) -> Option<UserId> {
     let user = match op {
@@ -21,16 +22,16 @@ pub(crate) fn actor_of(op: &Op) -> Option<UserId> {
         Op::SetSticker(op) => &op.user,
         Op::AddScheduled(op) => &op.user,
         Op::ReplaceScheduled(op) => &op.user,
-        // They make entries: see `check_entry`.
+        // These commands append entries, which `check_entry` checks.
         Op::Append(_) | Op::Reported(_) | Op::ForApplication(_)
         | Op::SendScheduled(_) => return None,
-        // Their rules refuse each muted member.
+        // The rules of these commands already refuse muted members.
         Op::React(_) | Op::Vote(_) | Op::EditNote(_) | Op::Tell(_)
         | Op::ChangeCall(_) => return None,
-        // They take nothing from the other user, and show no text.
+        // These commands take nothing from the other user, and show no text.
         Op::Cursors(_) | Op::SelfRows(_) | Op::SetThread(_) | Op::Take(_) | Op::MoveScheduled(_)
         | Op::RestartNote(_) | Op::EndLeaves(_) => return None,
-        // No member of a direct group runs these there.
+        // Members never run these commands in a direct group.
         Op::Collect(_) | Op::CutLog(_) | Op::DropCopies(_) | Op::AddPart(_) | Op::ReplacePart(_)
         | Op::Delivery(_) | Op::TurnDown(_) | Op::NewDelivery(_) | Op::SettlePacket(_)
         | Op::ChangeAccount(_) | Op::SetInvite(_) | Op::AskToJoin(_) | Op::SetPerson(_)
@@ -56,11 +57,12 @@ pub(crate) fn actor_of(op: &Op) -> Option<UserId> {
 pub(crate) fn check_entry(group: &mut Group, request: &Request) -> Checked<()> {
     let is_prevented = match request.kind {
         Kind::Profile | Kind::Rename => true,
-        // A restart ends the keys of the other user. Other rekeys let new devices read.
+        // A restart invalidates the other user's keys. Other rekeys are allowed, so that new
+        // devices can read.
         Kind::Rekey => {
             (request.body::<RekeyBody>()).is_ok_and(|body| body.restart && body.number > 1)
         }
-        // Their rules refuse each muted member.
+        // The rules of these kinds already refuse muted members.
         Kind::Message | Kind::Action | Kind::Notice | Kind::Edit => false,
         Kind::Recall | Kind::Create => false,
         // No member of a direct group may send these.
@@ -79,7 +81,7 @@ pub(crate) fn check_entry(group: &mut Group, request: &Request) -> Checked<()> {
     check(group, is_checked.then_some(request.sender))
 }
 
-/// Refuses a user whom the other member has blocked, in the same way as their messages.
+/// Refuses a user whom the other member has blocked, with the same error that their messages get.
 pub(crate) fn check(group: &mut Group, user: Option<UserId>) -> Checked<()> {
     // Before version 17, a mute in a direct chat is not checked here. From then on, it refuses the
     // command.

@@ -32,7 +32,7 @@ pub(crate) fn change(group: &mut Group, change: ChangeBots) -> Answer {
     done()
 }
 
-/// Ends the webhooks of a user who is no longer an admin. The user knows their URLs, and could
+/// Revokes the webhooks of a user who is no longer an admin. The user knows their URLs, and could
 /// otherwise post after a ban.
 pub(super) fn end_webhooks_by(group: &mut Group, user: UserId) -> Result<(), ApplyError> {
     // Before version 15, webhooks outlast the rights of their creator. From then on, they end with
@@ -51,7 +51,8 @@ pub(super) fn end_webhooks_by(group: &mut Group, user: UserId) -> Result<(), App
     group.put(RowKey::Bots, value)
 }
 
-/// A change without a user comes from an application.
+/// Checks that this change of webhooks or bots is allowed. A change without a user comes from an
+/// application.
 fn check_allowed(group: &mut Group, change: &ChangeBots) -> Checked<()> {
     let value = group.value()?.ok_or(Code::NotFound)?;
     if !change.user.is_empty() {

@@ -1,8 +1,8 @@
-//! Voice and video calls. A call begins with a message, and all that follows makes no entry.
+//! Voice and video calls. A call begins with a message; its later changes append no entry.
 //!
-//! The row of the group has the running call. The row of reactions to its message has what its line
-//! says, and that of a member their answer to the ring. A recall or a cut can remove these two, and
-//! the call then goes on without them.
+//! The group's row has the running call. The message's row of reactions has the summary that the
+//! chat shows (the call's "line"), and each member's row of reactions has their answer to the ring.
+//! A recall or a cut can remove the rows of reactions, and the call then continues without them.
 
 use folkmoot_wire::entry::APPEND_CALL;
 use folkmoot_wire::limits::calls::{
@@ -24,7 +24,7 @@ use crate::state::order::Age;
 use crate::state::permissions::Actor;
 use crate::state::request::{Request, Source};
 
-/// The call `seq`, if it runs in this group.
+/// Returns the group's running call, if the message `seq` started it.
 ///
 /// # Errors
 /// `target_not_found` if it does not.
@@ -35,12 +35,12 @@ pub fn running_call(group: &GroupValue, seq: u64) -> Result<RunningCall, Fault> 
     call.ok_or_else(|| Fault::new(Code::TargetNotFound, "the call has ended"))
 }
 
-/// Whether a member may send sound and pictures in a call, or only listens.
+/// Whether a member may send audio and video in a call. If not, they only listen.
 ///
 /// # Errors
-/// `forbidden` in a direct conversation, where nobody only listens: a block mutes the other member.
-/// The same after an admin has removed the member from the running call, and while the member has no
-/// keys of an encrypted conversation.
+/// `forbidden` if the member may not talk in a direct conversation: nobody only listens there, and
+/// a block mutes the other member. Also `forbidden` after an admin has removed the member from the
+/// running call, and while the member has no keys of an encrypted conversation.
 pub fn may_talk(group: &GroupValue, member: &MemberAuthority, now_ms: u64) -> Result<bool, Fault> {
     if member.waits_for_keys() {
         return Err(encrypted::not_let_in());
@@ -61,7 +61,8 @@ pub fn may_talk(group: &GroupValue, member: &MemberAuthority, now_ms: u64) -> Re
     }
 }
 
-/// Makes an ordinary message out of an append that begins a call.
+/// Converts an append that starts a call into an ordinary message. Removes `call` from any other
+/// append.
 pub(crate) fn take_kind(group: &Group, append: &mut Append, source: &Source) -> Checked<()> {
     if append.kind != APPEND_CALL {
         append.call = None;
@@ -122,7 +123,7 @@ pub(super) fn check_start(group: &Group, request: &Request, actor: &Actor) -> Ch
         .into())
 }
 
-/// The calls with which the sender of this request has rung in vain.
+/// Returns the recent unanswered calls by the sender of this request.
 fn unanswered(value: &GroupValue, request: &Request, now_ms: u64) -> UnansweredCalls {
     let counts = |calls: &UnansweredCalls| {
         calls.caller == request.append.sender && now_ms < calls.last_ms + UNANSWERED_KEPT_MS
@@ -130,7 +131,8 @@ fn unanswered(value: &GroupValue, request: &Request, now_ms: u64) -> UnansweredC
     value.unanswered.clone().filter(counts).unwrap_or_default()
 }
 
-/// Lets a caller ring again when somebody writes to them. `before`: the row before that message.
+/// Resets a caller's count of unanswered calls when somebody writes to them, so that they can ring
+/// again. `before` is the group's row before that message.
 pub(super) fn end_pause(
     group: &mut Group,
     request: &Request,
@@ -211,7 +213,7 @@ pub(super) fn start(
     Ok(())
 }
 
-/// Changes a running call. Each change can be repeated.
+/// Changes a running call. Every change is safe to retry.
 pub(crate) fn change(group: &mut Group, op: ChangeCall) -> Answer {
     let change = op.change.ok_or_else(|| invalid("the change is missing"))?;
     let value = group.value()?.unwrap_or_default();
@@ -238,7 +240,7 @@ pub(crate) fn change(group: &mut Group, op: ChangeCall) -> Answer {
             })?;
         }
         (Change::Check(check), Ok(call)) => {
-            // A forwarder that has just taken over was not asked yet.
+            // If the forwarder has changed since this check, the new one must be asked first.
             if check.has_call || check.forwarder != call.forwarder {
                 add_check(group, &call, now_ms, false);
             } else if !check.was_missing {
@@ -259,8 +261,9 @@ pub(crate) fn change(group: &mut Group, op: ChangeCall) -> Answer {
     done()
 }
 
-/// Notes a removal in the row of the member, which outlasts a departure and a recall. The row keeps
-/// its age, which names the cause of its status and its role: the higher seq of the call wins merges.
+/// Records a member's removal from the call `seq` in the member's row, where it outlasts a
+/// departure and a recall. The row's age stays unchanged, because it identifies the change that set
+/// the status and the role. In a merge, the higher seq of a call wins.
 fn remove(group: &mut Group, user: UserId, seq: u64) -> Result<(), ApplyError> {
     let row: MemberValue = group.row_or_default(RowKey::Member(user))?;
     let Some(mut authority) = row.authority.filter(|held| held.removed_from_call < seq) else {
@@ -325,7 +328,7 @@ fn answer_ring(group: &mut Group, seq: u64, answer: &AnswerCall, value: GroupVal
     Ok(())
 }
 
-/// Ends the running call. `end` writes its line, if that is still there.
+/// Ends the running call. The callback `end` updates the call's summary, if its row still exists.
 fn finish(
     group: &mut Group,
     value: GroupValue,
@@ -351,8 +354,8 @@ fn put_call(
     group.put_value(age, value)
 }
 
-/// Lets the leader ask the forwarder later. The times count from the start of the call, so a check
-/// that is done twice leaves one next task.
+/// Schedules a task for the leader to ask the forwarder whether the call still runs. Due times
+/// count from the start of the call, so a repeated check schedules only one next task.
 fn add_check(group: &mut Group, call: &RunningCall, seen_ms: u64, was_missing: bool) {
     let age_ms = group.proposed().millis().saturating_sub(call.started_ms);
     let number = (age_ms + CHECK_EVERY_MS / 2) / CHECK_EVERY_MS + 1;

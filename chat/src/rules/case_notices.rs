@@ -35,7 +35,7 @@ pub(super) fn tell_author(
     tell(record, &case.author, verdict, about);
 }
 
-/// Whether a measure since the last copy still stands.
+/// Whether a moderator has taken a measure since the last copy of evidence, and has not lifted it.
 pub(super) fn is_acted_on(case: &CaseValue) -> bool {
     let mut verdicts = case.verdicts.iter().rev().enumerate();
     let measure = verdicts.find(|(_, verdict)| verdict.decision() != CaseDecision::Dismiss);
@@ -45,7 +45,8 @@ pub(super) fn is_acted_on(case: &CaseValue) -> bool {
     })
 }
 
-/// Tells the reporters who know of no decision yet. They learn neither the measure nor its reason.
+/// Notifies the reporters who were not yet told of a decision. They learn neither the measure nor
+/// its reason.
 pub(super) fn tell_reporters(record: &mut Group, id: &CaseId, case: &mut CaseValue) {
     let Some(verdict) = case.verdicts.last() else {
         return;
@@ -74,7 +75,8 @@ fn tell(record: &mut Group, user: &[u8], verdict: &CaseVerdict, about: CaseNotic
     let Ok(user) = UserId::from_slice(user) else {
         return;
     };
-    // The same in all regions, so a user who has reported in two gets one notice.
+    // The notice's id is equal in all regions, so a user who has reported in two regions gets one
+    // notice.
     let mut hasher = blake3::Hasher::new_derive_key("folkmoot v1 case notice");
     hasher.update(&about.group).update(&about.seq.to_be_bytes());
     hasher.update(&verdict.id.to_be_bytes());
@@ -99,7 +101,8 @@ fn tell(record: &mut Group, user: &[u8], verdict: &CaseVerdict, about: CaseNotic
     record.send_effect(user.self_group(), Effect::Told(effect));
 }
 
-/// Takes a notice for the user of this self group. It replaces an earlier one about its case.
+/// Stores a notice for the user of this self group. It replaces an earlier notice about the same
+/// case.
 pub(super) fn receive(group: &mut Group, notice: &PrivateNotice) -> Result<(), ApplyError> {
     let mut own: OwnValue = group.row_or_default(RowKey::Own(group.id()))?;
     if own.notices.iter().any(|held| held.id == notice.id) {

@@ -1,5 +1,5 @@
-//! Cases: what people have reported, and what moderators have decided. They are rows of the record
-//! with the reports of a region, whose entries hold the evidence.
+//! Moderation cases: what people have reported, and what moderators have decided. Cases are rows in
+//! a region's record of reports. The entries of that record hold the evidence.
 
 use bytes::Bytes;
 use folkmoot_wire::limits::reports::{
@@ -20,14 +20,15 @@ use crate::answer::{Answer, ApplyError, Checked, done, invalid, refuse};
 use crate::state::group::Group;
 use crate::state::sequence::committed;
 
-/// The first part of the key of a place: the queue of open cases...
+/// The first part of a `CasePlace` row key in the queue of open cases.
 pub const OPEN_PLACES: u64 = 0;
-/// ...and the decided ones.
+/// The first part of a `CasePlace` row key in the list of decided cases.
 const DECIDED_PLACES: u64 = 1;
-/// The entries with files that a case names: the first half of them, and the latest ones.
+/// Maximum number of evidence entries with only files that a case refers to. The first half stays,
+/// and the rest are the latest ones.
 const LATE_COPIES: usize = 2 * EVIDENCE_FILES;
 
-/// Whether a report must bring evidence. Exactly these reports open a case.
+/// Whether a report must include evidence. A report opens a case if and only if this is true.
 #[must_use]
 pub fn needs_evidence(case: &CaseValue, file: &FileReport, now_ms: u64) -> bool {
     let reporter = file.report.as_ref().map(|report| report.reporter.clone());
@@ -36,21 +37,23 @@ pub fn needs_evidence(case: &CaseValue, file: &FileReport, now_ms: u64) -> bool 
         return true;
     }
     if let Some(id) = file.id.as_ref().filter(|id| id.seq > 0) {
-        // Only its reporters can quote an encrypted message, and the first one may not have.
+        // Only reporters can supply the text of an encrypted message, and the first reporter may
+        // not have done so.
         if GroupId::from_slice(&id.group).is_ok_and(|group| group.is_encrypted())
             && case.reporters.len() < CASE_COPIES
             && !case.reporters.contains(&reporter)
         {
             return true;
         }
-        // The report of a rule may have the only copy of a recalled text.
+        // An automatic report by a rule may have the only copy of a recalled text.
         if file.judged > 0
             && !case.texts.contains(&file.judged)
             && (case.texts.len() < CASE_COPIES || file.judged == id.seq)
         {
             return true;
         }
-        // Otherwise an author could make a rule copy large files with each edit.
+        // A rule's report on an open case makes no new copy. Otherwise an author could have large
+        // files copied with each edit.
         return file.edit > case.copied_edit && !(case.open && reporter.is_empty());
     }
     // Unlike a message, a person or a group can do something new after a decision.
@@ -58,7 +61,8 @@ pub fn needs_evidence(case: &CaseValue, file: &FileReport, now_ms: u64) -> bool 
     !case.open && (is_news || now_ms >= case.news_ms + DAY_MS)
 }
 
-/// Whether a report adds something to a case. A person counts once, and rules once for each text.
+/// Whether a report adds something to a case. Each person counts once, and automatic rules count
+/// once per text.
 fn is_news(case: &CaseValue, report: &CaseReport) -> bool {
     let is_same = |known: &CaseReport| known.reporter.is_empty() && known.text == report.text;
     match report.reporter.is_empty() {
@@ -67,7 +71,7 @@ fn is_news(case: &CaseValue, report: &CaseReport) -> bool {
     }
 }
 
-/// Checks that a region with so many open cases takes another one.
+/// Checks that a region with `open` open cases has room for another one.
 ///
 /// # Errors
 /// `busy` if it does not.
@@ -88,7 +92,7 @@ struct Case {
     id: CaseId,
     about: GroupId,
     value: CaseValue,
-    /// Where the case was before the command.
+    /// The key of the case's `CasePlace` row before the command; `None` for a new case.
     place: Option<RowKey>,
 }
 
@@ -117,7 +121,8 @@ impl Case {
         })
     }
 
-    /// The body of an entry that tells hooks of this case. It has no text of a user.
+    /// Builds the body of an entry that notifies hooks of an event in this case. It contains no
+    /// text by a user.
     fn news(&self, event: &str) -> Vec<u8> {
         let text = format!(
             r#"{{"event":"{event}","case":"{}/{}"}}"#,
@@ -165,7 +170,7 @@ fn count_place(record: &mut Group, place: RowKey, change: i32) -> Result<(), App
     record.put(RowKey::CaseCount, count)
 }
 
-/// Adds a report to its case. Answers with the entry if it has stored the evidence.
+/// Adds a report to its case. If evidence was stored, the answer names the entry that holds it.
 pub(crate) fn report(record: &mut Group, file: FileReport) -> Answer {
     let mut case = Case::read(record, file.id.clone())?;
     let now_ms = record.proposed().millis();
@@ -193,7 +198,7 @@ pub(crate) fn report(record: &mut Group, file: FileReport) -> Answer {
         check_room(count.open, &report)?;
         (case.value.answer, case.value.answered_ms) = (String::new(), 0);
     }
-    // Two encoded messages in a row decode as one with the fields of both.
+    // Two concatenated protobuf messages decode as one with the fields of both.
     let body = [&case.news("reported")[..], &file.evidence[..]].concat();
     let header = records::append_evidence(record, body.into())?;
     awaited_files::add(record, &case.id, &file.files)?;
@@ -226,18 +231,18 @@ pub(crate) fn report(record: &mut Group, file: FileReport) -> Answer {
     committed(&header)
 }
 
-/// The number of copies with only files. They stand before the oldest copy, so that the last one
-/// still gives the case its place.
+/// Counts the copies of evidence that have only files. They come before the oldest copy in
+/// `copies`, so that the last element still determines the case's place in the queue.
 fn late_copies(case: &CaseValue) -> usize {
     let oldest = (0..case.copies.len()).min_by_key(|position| case.copies[*position]);
     oldest.unwrap_or(0)
 }
 
-/// Neither opens the case nor moves it in the queue.
+/// Adds evidence with only files to a case. Neither opens the case nor moves it in the queue.
 pub(super) fn add_files(record: &mut Group, id: CaseId, evidence: &[u8]) -> Answer {
     let mut case = Case::read(record, Some(id))?;
     if case.place.is_none() {
-        // It has expired meanwhile.
+        // The case has expired meanwhile.
         return done();
     }
     if late_copies(&case.value) >= LATE_COPIES {
@@ -250,7 +255,8 @@ pub(super) fn add_files(record: &mut Group, id: CaseId, evidence: &[u8]) -> Answ
     committed(&header)
 }
 
-/// The report that opens a case again is always shown, and its reporter is always told.
+/// Makes room in a case's lists, so that the report that reopens it is always shown, and its
+/// reporter is always notified.
 fn make_room(case: &mut CaseValue, reporter: &Bytes) {
     let known = case.reporters.iter().position(|known| known == reporter);
     if let Some(position) = known.or((case.reporters.len() >= CASE_REPORTERS).then_some(0)) {
@@ -321,7 +327,8 @@ pub(crate) fn decide(record: &mut Group, decide: DecideCase) -> Answer {
     done()
 }
 
-/// Takes the one answer of the author, which opens the case again, even in a full queue.
+/// Stores the author's one allowed answer to a decision. It reopens the case, even if the queue is
+/// full.
 pub(crate) fn answer(record: &mut Group, answer: AnswerCase) -> Answer {
     let mut case = Case::read(record, answer.id)?;
     check_length("text", &answer.text, REPORT_TEXT_MAX)?;

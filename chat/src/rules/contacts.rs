@@ -45,7 +45,7 @@ pub(crate) fn set(group: &mut Group, set: SetContact) -> Answer {
     done()
 }
 
-/// Takes a copy of what another user decided about the user of this self group.
+/// Stores a copy of what another user decided about the user of this self group.
 pub(crate) fn receive(group: &mut Group, effect: &ContactEffect) -> Result<(), ApplyError> {
     let (Some(me), Ok(user), Some(half)) = (
         group.id().self_user(),
@@ -63,7 +63,7 @@ pub(crate) fn receive(group: &mut Group, effect: &ContactEffect) -> Result<(), A
         && mine.wants
         && half.ended >= mine.hlc
     {
-        // The lowest timestamp that is later, so that each further decision wins.
+        // Use the smallest later timestamp, so that any further decision by the user wins.
         mine.hlc = Hlc::from_u64(mine.hlc).next().as_u64();
         mine.wants = false;
         mine.text.clear();
@@ -98,8 +98,8 @@ pub(crate) fn receive_block(group: &mut Group, effect: &BlockEffect) -> Result<(
     put(group, user, contact)
 }
 
-/// The user of this self group is in a new direct group with `peer`. A block from before the group
-/// existed applies there too.
+/// Resends an existing block of `peer`, after the user of this self group has got a new direct
+/// group with them. A block from before the group existed applies there too.
 pub(super) fn repeat_block(group: &mut Group, peer: UserId) -> Result<(), ApplyError> {
     let contact = get(group, peer)?;
     if let Some(me) = group.id().self_user()
@@ -129,7 +129,7 @@ fn send_block(
         blocked: contact.blocked,
         hlc: contact.blocked_hlc,
     };
-    // A chat that enters the list later gets the block then.
+    // An encrypted chat that is not yet in the user's list gets the block when it is listed.
     let encrypted = GroupId::encrypted_direct(&me, &user);
     if group.raw_row(RowKey::Listed(encrypted))?.is_some() {
         group.send_effect(encrypted, Effect::Block(block.clone()));
@@ -138,7 +138,7 @@ fn send_block(
     Ok(())
 }
 
-/// Whether a contact is new and cannot be stored.
+/// Whether a contact is new and the self group is too full to store it.
 pub(super) fn has_no_room(group: &mut Group, contact: &ContactValue) -> Result<bool, ApplyError> {
     Ok(*contact == ContactValue::default() && group.is_full()?)
 }
@@ -172,8 +172,8 @@ fn check_form(group: &Group, set: &SetContact) -> Result<(), Fault> {
     group.check_timestamp(set.hlc, "contact")
 }
 
-/// The contact after a decision. The later one by timestamp wins, so a late retry changes
-/// nothing.
+/// Returns the contact with the user's decision applied. The later timestamp wins, so a late retry
+/// changes nothing.
 fn decide(before: &ContactValue, set: SetContact) -> Result<ContactValue, Fault> {
     let mut now = before.clone();
     let mut wants = set.wants;
@@ -181,7 +181,7 @@ fn decide(before: &ContactValue, set: SetContact) -> Result<ContactValue, Fault>
         && set.hlc > now.blocked_hlc
     {
         if blocked != now.blocked {
-            // Requests from the time of the block never appear.
+            // Friend requests that arrived during the block are never shown.
             now.answered = received(before);
             now.invitations.clear();
         }
@@ -229,7 +229,7 @@ fn decide(before: &ContactValue, set: SetContact) -> Result<ContactValue, Fault>
                 },
             });
             if is_friend && let Some(theirs) = &mut now.theirs {
-                // As the other user's home will do.
+                // The other user's home will make this change too.
                 theirs.wants = false;
             }
         }
@@ -237,7 +237,7 @@ fn decide(before: &ContactValue, set: SetContact) -> Result<ContactValue, Fault>
     Ok(now)
 }
 
-/// When the other user decided last, as far as this home knows.
+/// Returns the timestamp of the other user's last decision that has arrived here, or 0.
 fn received(contact: &ContactValue) -> u64 {
     contact.theirs.as_ref().map_or(0, |theirs| theirs.hlc)
 }

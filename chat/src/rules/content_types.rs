@@ -15,7 +15,7 @@ use super::{invites, notes, scheduled, stickers};
 use crate::answer::{Answer, ApplyError, Checked, done, refuse};
 use crate::state::group::Group;
 
-/// Removes what a user has made at these times, in milliseconds since 1970.
+/// Removes what a user has created within `times`, in milliseconds since 1970.
 pub(super) fn sweep(
     group: &mut Group,
     user: UserId,
@@ -29,7 +29,7 @@ pub(super) fn sweep(
     let id = user.to_bytes();
     for content_type in ContentType::ALL {
         match content_type {
-            // The leader finds them in the log, and recalls them.
+            // The leader finds messages and posts in the log, and recalls them.
             ContentType::Message | ContentType::WebhookPost => {}
             ContentType::Scheduled => scheduled::cancel_all(group, user)?,
             ContentType::Note => notes::delete_where(group, held, |_, note| {
@@ -42,7 +42,8 @@ pub(super) fn sweep(
                         && times.contains(&sticker.added_ms)
                 })?
             }
-            // Invitations show it to outsiders. Members keep it until a moderator dissolves the group.
+            // Invitations show the profile to outsiders. Members keep seeing it until a moderator
+            // dissolves the group.
             ContentType::GroupProfile => invites::end_where(group, &value, |invite| {
                 invite.by == id && times.contains(&invite.made_ms)
             })?,
@@ -69,7 +70,8 @@ pub(super) fn is_personal(
 /// The rows that an erasure deletes in a personal group. A group with other members keeps them.
 fn erased_rows(content_type: ContentType) -> &'static [RowKind] {
     match content_type {
-        // An erasure recalls and cancels the user's messages in all groups, and spares these posts.
+        // An erasure recalls and cancels the user's messages in all groups, and leaves the posts of
+        // webhooks alone.
         ContentType::Message | ContentType::Scheduled | ContentType::WebhookPost => &[],
         ContentType::Note => &[RowKind::Note, RowKind::NoteVersions],
         ContentType::Sticker | ContentType::Emoji => &[RowKind::Stickers],
@@ -77,8 +79,9 @@ fn erased_rows(content_type: ContentType) -> &'static [RowKind] {
     }
 }
 
-/// Deletes what an erased user has made in a personal group, apart from its log. The erasure waits
-/// while something is held: nothing else would delete it after the hold.
+/// Deletes what an erased user has created in a personal group, except its log. Refuses while any
+/// item is under a legal hold, so that the erasure waits: nothing else would delete the item after
+/// the hold.
 pub(super) fn empty_personal(
     group: &mut Group,
     value: &mut GroupValue,
@@ -112,8 +115,8 @@ pub(super) fn clear_value(group: &mut Group, value: &mut GroupValue) -> Result<(
     group.put_value(age, value.clone())
 }
 
-/// Deletes notes and stickers for a moderator, also in a frozen or dissolved group. Under a hold they
-/// stay, as in a sweep, and the rest of the decision goes on.
+/// Deletes notes and stickers for a moderator, also in a frozen or dissolved group. Items under a
+/// legal hold stay, as in a sweep, and the rest of the decision is still carried out.
 pub(crate) fn remove_items(group: &mut Group, remove: RemoveItems) -> Answer {
     group.shared_value()?.ok_or(Code::NotFound)?;
     let held = HeldItems::of(group, remove.hold_check.as_ref())?;

@@ -1,5 +1,6 @@
-//! The accounts of people who sign in at Folkmoot itself. Edges check passwords and passkeys, which
-//! takes time. These rules check that the account still has what the edge has checked.
+//! The accounts of people who sign in at Folkmoot itself. Edges verify passwords and passkeys,
+//! which takes time. These rules check that the verified credential is still the account's current
+//! one.
 
 use bytes::Bytes;
 use folkmoot_wire::proto::change_sign_in::Change;
@@ -68,7 +69,8 @@ pub(crate) fn change(group: &mut Group, mut command: ChangeSignIn) -> Answer {
     }
 }
 
-/// Leaves out what a voter from before apply version 16 does not read.
+/// Removes the fields about providers, and refuses the changes, that a voter before apply version
+/// 16 does not know.
 fn without_providers(command: &mut ChangeSignIn) -> Checked<()> {
     match &mut command.change {
         Some(Change::Create(new)) => new.identities.clear(),
@@ -158,7 +160,8 @@ fn set_password(group: &mut Group, mut held: CredentialsValue, set: SetPassword)
     put(group, held)
 }
 
-/// A thief of the password may have added a passkey or a provider, so only the link works afterwards.
+/// Stores a link for setting a new password, and disables every other way to sign in. Somebody who
+/// stole the password may have added a passkey or a provider.
 fn make_link(group: &mut Group, mut held: CredentialsValue, mut link: PasswordLink) -> Answer {
     // Before version 16, a link does not record its creator. From then on, it does.
     link.by.take_if(|_| !group.supports(version::APPLY_16));
@@ -186,7 +189,8 @@ fn make_link(group: &mut Group, mut held: CredentialsValue, mut link: PasswordLi
     put(group, credentials)
 }
 
-/// The first key stays, because a browser may have encrypted with it.
+/// Stores the account's `unsent_key`, unless it has one: a browser may already have encrypted with
+/// the first key.
 fn set_unsent_key(group: &mut Group, mut held: CredentialsValue, key: Bytes) -> Answer {
     if !group.supports(version::APPLY_18) {
         return refuse(Code::UnknownRequest, TOO_NEW);
@@ -198,7 +202,7 @@ fn set_unsent_key(group: &mut Group, mut held: CredentialsValue, key: Bytes) -> 
     put(group, held)
 }
 
-/// Ends the password link of the person, if there is one.
+/// Revokes the person's link for setting a password, if there is one.
 pub(super) fn end_link(group: &mut Group) -> Checked<()> {
     let held: Option<CredentialsValue> = group.row(RowKey::Credentials)?;
     if let Some(held) = held.filter(|held| held.link.is_some()) {
@@ -211,7 +215,8 @@ fn add_passkey(group: &mut Group, mut held: CredentialsValue, passkey: Passkey) 
     if passkey.id.is_empty() || passkey.public_key.is_empty() {
         return refuse(Code::Invalid, "the passkey has no id or no key");
     }
-    // Otherwise a slow request could undo a password link.
+    // A password is required, or a slow request could add a passkey after a password link has
+    // removed them all.
     let is_of_provider = held.name.is_empty() && group.supports(version::APPLY_16);
     if held.password.is_empty() && !is_of_provider {
         return refuse(
@@ -259,7 +264,8 @@ fn begin_session(group: &mut Group, held: &CredentialsValue, begin: BeginSession
         return Err(Code::UserDisabled.into());
     }
     let by_password = !begin.password.is_empty() && begin.password == held.password;
-    // A passkey alone would outlast the account at a provider.
+    // A provider's user cannot sign in with a passkey alone, which would outlast their account at
+    // the provider.
     let by_passkey = held.passkeys.iter().any(|known| known.id == begin.passkey);
     let by_passkey = by_passkey && !held.name.is_empty();
     let is_attached =
@@ -281,7 +287,8 @@ fn begin_session(group: &mut Group, held: &CredentialsValue, begin: BeginSession
             "the password or the passkey has changed",
         );
     }
-    // A token that two sessions had would be used twice.
+    // Drop any refresh token in the new session: a token that two sessions shared would be used
+    // twice.
     let (id, grant) = (session.id, None);
     let session = AccountSession { grant, ..session };
     sessions::begin(group, session)?;

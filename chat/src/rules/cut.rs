@@ -51,8 +51,8 @@ pub(crate) fn cut(group: &mut Group, cut: CutLog) -> Answer {
     }
 }
 
-/// Raises the floor into the first part of the archive, whose new object begins there. `chain` is
-/// that of the last deleted entry. Returns its seq.
+/// Raises the floor to an entry inside the first part of the archive, where the part's new object
+/// begins. `chain` is the chain hash of the last deleted entry. Returns that entry's seq.
 pub(super) fn cut_within(
     group: &mut Group,
     part: &Part,
@@ -105,7 +105,8 @@ fn period_of(group: &mut Group, cut: &CutLog) -> Checked<(Head, GroupValue, Peri
     Ok((head, value, period))
 }
 
-/// `responses` are keys of the kind `Reactions`.
+/// Refuses if one of these rows has a red packet that has not ended. `responses` are
+/// `RowKey::Reactions` keys.
 pub(super) fn require_ended_packets(group: &mut Group, responses: &[RowKey]) -> Checked<()> {
     for key in responses {
         if has_open_packet(&group.row_or_default(*key)?) {
@@ -115,13 +116,14 @@ pub(super) fn require_ended_packets(group: &mut Group, responses: &[RowKey]) -> 
     Ok(())
 }
 
-/// Whether the ledger still needs the row of this message.
+/// Whether a message has a red packet that has not ended, so that the ledger still needs its row.
 pub(crate) fn has_open_packet(message: &ReactionsValue) -> bool {
     let state = message.packet.as_ref().map(|packet| packet.state());
     matches!(state, Some(PacketState::Waiting | PacketState::Open))
 }
 
-/// `new_floor` is `None` if the log cannot begin after `seq`.
+/// Deletes the expired entries up to `seq`, with their rows. `new_floor` is `None` if the log
+/// cannot begin after `seq`.
 fn raise_floor(
     group: &mut Group,
     head: &Head,
@@ -141,7 +143,7 @@ fn raise_floor(
         let Some((last, new_floor)) = last.zip(new_floor) else {
             return refuse(Code::Invalid, NOT_EXPIRED);
         };
-        // Each message has at most one such row.
+        // Each message has at most one `Reactions` row, so this limit finds them all.
         let mut totals = group.row_keys(&[RowKind::Reactions as u8], (seq - floor) as usize)?;
         totals.retain(|key| matches!(key, RowKey::Reactions(of) if *of <= seq));
         require_ended_packets(group, &totals)?;
@@ -165,8 +167,8 @@ fn raise_floor(
     delete_responses(group, seq.max(floor))
 }
 
-/// Deletes who has reacted to the deleted messages, or voted in them. The leader repeats the step
-/// if there are more.
+/// Deletes the members' reactions and votes for the messages up to `floor`. The leader repeats the
+/// step if more remain.
 fn delete_responses(group: &mut Group, floor: u64) -> Answer {
     for key in group.row_keys(&[RowKind::Reaction as u8], CUT_ROWS as usize)? {
         if matches!(key, RowKey::Reaction(seq, _) if seq <= floor) {
@@ -176,8 +178,8 @@ fn delete_responses(group: &mut Group, floor: u64) -> Answer {
     done()
 }
 
-/// The newest entry never goes: cursors, resuming clients and copies need it. So a recall takes the
-/// place of an expired message.
+/// Recalls the expired message in the newest entry. A cut never deletes that entry, because
+/// cursors, resuming clients and replicas need it.
 fn recall_newest(group: &mut Group, head: &Head, period: &Period, seq: u64) -> Answer {
     let now_ms = group.proposed().millis();
     let newest = group.header(head.seq)?.filter(|newest| newest.seq == seq);
@@ -192,8 +194,9 @@ fn recall_newest(group: &mut Group, head: &Head, period: &Period, seq: u64) -> A
     done()
 }
 
-/// Deletes rows of a dissolved group whose log is cut. Its head, its last entry and its blank row
-/// stay for ever, so that no old copy can bring it back and nobody can create it again.
+/// Deletes rows of a dissolved group whose log is cut. Its head, its last entry and a blank group
+/// row stay for ever, so that no old replica can bring the group back and nobody can create it
+/// again.
 fn remove_rows(
     group: &mut Group,
     head: &Head,
@@ -224,7 +227,7 @@ fn remove_rows(
         ..GroupValue::default()
     };
     let age = group.next_age(&value)?;
-    // First, because the effects contain the name of the group.
+    // Store the blank row first, because the effects below contain the group's name.
     group.put_value(age, blank)?;
     for user in members {
         group_list::remove(group, user, age)?;

@@ -1,5 +1,6 @@
-//! The devices that have a user's own keys, and these keys, encrypted: two rows in the user's self
-//! group, which change together. Only devices can sign them, so the end of a session leaves them alone.
+//! A user's encrypted own keys, and the list of the devices that have them: two rows in the user's
+//! self group, which change together. Only devices can sign these rows, so ending a session leaves
+//! them unchanged.
 
 use std::collections::BTreeSet;
 
@@ -13,7 +14,8 @@ use super::sessions;
 use crate::answer::{Answer, Checked, done, refuse};
 use crate::state::group::Group;
 
-/// Replaces both rows, unless another device has done so since this one read them.
+/// Replaces the rows of devices and of own keys, unless another device has changed them since this
+/// one read them.
 pub(crate) fn change(group: &mut Group, change: ChangeDevices) -> Answer {
     let set = change.set.unwrap_or_default();
     let mut after = set.devices.unwrap_or_default();
@@ -76,7 +78,8 @@ fn check_successor(before: &DevicesValue, after: &DevicesValue, replaces: u64) -
         let detail = "another device has changed the keys meanwhile: read them again";
         return refuse(Code::Conflict, detail);
     }
-    // The number need not rise: a device that signs out cannot make a key that it does not know.
+    // The history key's number need not rise: a device that signs out cannot create a key that is
+    // unknown to itself.
     let keeps_identity =
         !after.identity_key.is_empty() && after.identity_key == before.identity_key;
     if keeps_identity && after.history < before.history {

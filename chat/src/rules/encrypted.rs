@@ -16,7 +16,8 @@ use crate::answer::{ApplyError, Checked, TOO_NEW, invalid, refuse};
 use crate::state::group::Group;
 use crate::state::request::{Request, Source};
 
-/// Reads the id of a group. Older builds know no encrypted ones, and refuse them with the same code.
+/// Parses a group id. Without `has_encryption`, refuses the id of an encrypted group with the same
+/// code as older builds, which know no such ids.
 pub(crate) fn group_id(bytes: &[u8], has_encryption: bool) -> Result<GroupId, Fault> {
     let id = GroupId::from_slice(bytes).map_err(invalid)?;
     match id.is_encrypted() && !has_encryption {
@@ -25,7 +26,8 @@ pub(crate) fn group_id(bytes: &[u8], has_encryption: bool) -> Result<GroupId, Fa
     }
 }
 
-/// Leaves an append its encrypted parts only where they count.
+/// Removes `encrypted` from an append, unless it is a user's message, action, edit or rekey in an
+/// encrypted group.
 pub(crate) fn take_parts(group: &Group, append: &mut Append, source: &Source) -> Checked<()> {
     let kind = append.kind();
     // Older builds refuse this kind too, with the same code.
@@ -39,7 +41,7 @@ pub(crate) fn take_parts(group: &Group, append: &mut Append, source: &Source) ->
         _ if !group.id().is_encrypted() || *source != Source::User => append.encrypted = None,
         Kind::Message | Kind::Action | Kind::Edit => {}
         Kind::Rekey => {
-            // An erasure leaves rekeys alone, so they have no name and no files.
+            // An erasure does not recall rekeys, so they must carry no name and no files.
             parts.files.clear();
             append.sender_name.clear();
         }
@@ -48,7 +50,8 @@ pub(crate) fn take_parts(group: &Group, append: &mut Append, source: &Source) ->
     Ok(())
 }
 
-/// Refuses a feature whose content nodes would read. Call it for members only.
+/// Refuses the feature `what` in an encrypted conversation, because nodes could read its content.
+/// Call it only for members.
 pub(super) fn refuse_feature(group: &Group, what: &str) -> Checked<()> {
     match group.id().is_encrypted() {
         true => refuse(
@@ -79,10 +82,10 @@ pub(super) fn check_settings(group: &Group, change: &SettingsChange) -> Checked<
 }
 
 /// Checks a message or an edit against the keys of its encrypted conversation, and returns its
-/// encrypted parts. A region does the same with its copy while the home is unreachable.
+/// encrypted parts. While the home is unreachable, a region runs this check on its replica.
 ///
 /// # Errors
-/// The refusal of the home.
+/// The refusal that the home gives.
 pub fn check_encrypted<'a>(
     keys: &GroupKeysValue,
     append: &'a Append,
@@ -114,7 +117,8 @@ pub(super) fn not_let_in() -> Fault {
     Fault::new(Code::Forbidden, detail)
 }
 
-/// Refuses a message or an edit that a node or a former member could read, or a present one could not.
+/// In an encrypted conversation, refuses a message or an edit that a node or a former member could
+/// read, or that a current member could not.
 pub(super) fn check_message(group: &mut Group, request: &Request) -> Checked<()> {
     if !group.id().is_encrypted() {
         return Ok(());
@@ -132,8 +136,8 @@ pub(super) fn check_message(group: &mut Group, request: &Request) -> Checked<()>
     Ok(())
 }
 
-/// Notes a new member, who would see the entries from `first_seq` on. Returns their `visible_from`.
-/// `by` tells who has added or invited them.
+/// Records that a new member of an encrypted conversation waits for keys. Returns the member's
+/// `visible_from`, which is `first_seq` in other groups. `by` returns who added or invited them.
 pub(super) fn admit(
     group: &mut Group,
     user: UserId,
@@ -159,7 +163,8 @@ pub(super) fn admit(
     Ok(if waits { WAITING } else { first_seq })
 }
 
-/// Notes that a member has gone. Messages then wait for a rekey without their leaves.
+/// Records that a member has left an encrypted conversation. Messages then wait for a rekey that
+/// removes the member's MLS leaves.
 pub(super) fn depart(group: &mut Group, user: UserId) -> Result<(), ApplyError> {
     if !group.id().is_encrypted() {
         return Ok(());
@@ -198,7 +203,7 @@ pub(super) fn keys(group: &mut Group) -> Result<GroupKeysValue, ApplyError> {
     group.row_or_default(RowKey::GroupKeys)
 }
 
-/// Stores the row as its next version.
+/// Stores the row of the group's keys, with its change counter incremented.
 pub(super) fn put_keys(group: &mut Group, mut keys: GroupKeysValue) -> Result<(), ApplyError> {
     keys.change += 1;
     keys.joins.retain(|join| keys.waiting.contains(&join.user));

@@ -1,5 +1,5 @@
-//! What must not even be proposed for an encrypted conversation. Apply refuses all of it too, but
-//! only after the command has reached the journal of each voter.
+//! Checks that stop a command for an encrypted conversation before it is proposed. Apply refuses
+//! such commands too, but only after they have reached the journal of each voter.
 
 use bytes::Bytes;
 use folkmoot_wire::entry::{
@@ -47,7 +47,7 @@ fn plain_in(append: &Append) -> Option<&'static str> {
     }
 }
 
-/// Whether the body of a change of the profile may have a topic or an announcement.
+/// Whether the body of a profile change may contain a topic or an announcement.
 #[must_use]
 pub fn has_profile_text(body: &Bytes) -> bool {
     let Ok(body) = ProfileBody::decode(body.clone()) else {
@@ -57,10 +57,11 @@ pub fn has_profile_text(body: &Bytes) -> bool {
     !(body.changes.is_empty() && change.topic().is_empty() && change.announcement().is_empty())
 }
 
-/// Takes the content from a message whose key has ended, which a former member or device could open.
-/// The home still answers the rest: with the result of an earlier attempt, or with its refusal.
+/// Removes the content of a message that was encrypted with a retired key, because a former member
+/// or device could decrypt it. The home still answers the emptied message, with the result of an
+/// earlier attempt or with a refusal.
 ///
-/// `keys` may be outdated, because a key that has ended never serves again.
+/// `keys` may be outdated, because a retired key never becomes valid again.
 pub fn empty_if_key_has_ended(keys: &GroupKeysValue, append: &mut Append) {
     let Some(parts) = append.encrypted.as_deref_mut() else {
         return;

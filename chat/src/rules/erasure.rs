@@ -23,8 +23,9 @@ use crate::state::group::Group;
 use crate::state::order::Age;
 use crate::state::request::Request;
 
-/// Whether a sweep of `user` recalls this entry. With `forgets`, that is each one that can have their
-/// name. It ignores what a recall changes, because the stores of the replicas do that at different times.
+/// Whether a sweep of `user` recalls this entry. With `forgets`, it recalls every entry that may
+/// contain the user's name. Fields that a recall changes are ignored, because replicas change them
+/// at different times.
 #[must_use]
 pub fn is_swept(header: &EntryHeader, user: &[u8], forgets: bool) -> bool {
     let (is_sender, is_subject) = (header.sender == user, header.subject == user);
@@ -34,9 +35,9 @@ pub fn is_swept(header: &EntryHeader, user: &[u8], forgets: bool) -> bool {
             is_sender || (!forgets && header.author() == user)
         }
         Kind::Join | Kind::Rename => forgets && (is_sender || is_subject),
-        // An application gives the first owner a nick.
+        // When an application creates a group, the entry has the first owner's nick.
         Kind::Create => forgets && (is_sender || (is_subject && header.sender.is_empty())),
-        // It has no name, and the other members need it for their keys.
+        // A rekey contains no name, and the other members need it for their keys.
         Kind::Rekey => false,
         _ => forgets && is_sender,
     }
@@ -57,7 +58,7 @@ pub(crate) fn recall_all(group: &mut Group, recall: RecallAll) -> Answer {
     let (mut messages, mut names, mut waiting) = (Vec::new(), Vec::new(), Vec::new());
     for (seq, is_message) in targets(group, &recall)? {
         let responses = reactions::of_message(group, seq)?;
-        // Until its end, even an empty packet has a task with the `sub` of its sender.
+        // Until a red packet ends, it has a task with the `sub` of its sender, even if it is empty.
         if packets::has_money(&responses) || (forgets && cut::has_open_packet(&responses)) {
             waiting.push(seq);
         } else if is_message && !responses.closed {
@@ -116,12 +117,13 @@ fn targets(group: &Group, recall: &RecallAll) -> Result<BTreeSet<(u64, bool)>, A
     Ok(targets)
 }
 
-/// Refuses an entry of an erased user, or one that would bring them back. Messages need no further
-/// read for this: the user is no member, or may only read.
+/// Refuses an entry by an erased user, or one that would bring them back. Messages skip this extra
+/// read, because an erased user is either no member or read-only.
 pub(crate) fn check_append(group: &mut Group, request: &Request) -> Checked<()> {
     match (request.kind, request.subject) {
         (Kind::Message | Kind::Action, _) => return Ok(()),
-        // Outsiders learn nothing about the group.
+        // Check the subject only if the sender is a member, so that outsiders learn nothing about
+        // the group.
         (Kind::Join | Kind::Role, Some(subject)) if group.sender(request)?.is_member() => {
             group.refuse_forgotten(subject)?;
         }
@@ -130,8 +132,8 @@ pub(crate) fn check_append(group: &mut Group, request: &Request) -> Checked<()> 
     group.refuse_forgotten(request.sender)
 }
 
-/// Takes an erased user out of the rows. The group accepts nothing of theirs afterwards, so one pass
-/// through its log finds everything.
+/// Removes an erased user from the group's rows. The group accepts nothing from that user
+/// afterwards, so one pass through its log finds everything.
 pub(crate) fn forget_user(group: &mut Group, forget: ForgetUser) -> Answer {
     let user = UserId::from_slice(&forget.user).map_err(invalid)?;
     holds::require_known_holds(group, forget.meta_version)?;
@@ -159,7 +161,7 @@ pub(crate) fn forget_user(group: &mut Group, forget: ForgetUser) -> Answer {
     let member = group.member(user)?;
     if !member.own.nick.is_empty() {
         let hlc = Hlc::from_u64(member.own.hlc).next().as_u64();
-        // The stored authority stays, also that of a ban which has ended.
+        // Keep the stored `authority` unchanged, even if it has a ban that has expired.
         let blank = MemberValue {
             self_: Some(MemberSelf {
                 hlc,
@@ -180,7 +182,8 @@ fn is_present(group: &mut Group, user: UserId) -> Result<bool, ApplyError> {
         || applicants::has_asked(group, user)?)
 }
 
-/// Empties what this self group has of another user, with the name that its user has given them.
+/// Clears what this self group stores about another user, including the name that the group's owner
+/// gave them.
 fn forget_contact(group: &mut Group, user: UserId, notices_in: &[Bytes]) -> Result<(), ApplyError> {
     if let Some(ContactValue { changed, .. }) = group.row(RowKey::Contact(user))? {
         contacts::put(
@@ -206,8 +209,9 @@ fn forget_contact(group: &mut Group, user: UserId, notices_in: &[Bytes]) -> Resu
     Ok(())
 }
 
-/// Nobody can leave a direct group or a self group. The other member keeps their own messages, and
-/// cannot write to somebody who will never read it.
+/// Makes the members of an erased user's direct group or self group read-only, because nobody can
+/// leave such a group. The other member keeps their own messages, and cannot write to somebody who
+/// will never read it.
 fn end_conversation(group: &mut Group, user: UserId, value: GroupValue) -> Result<(), ApplyError> {
     if !group.member(user)?.is_member() || group.has_forgotten(user)? {
         return Ok(());
@@ -222,8 +226,8 @@ fn end_conversation(group: &mut Group, user: UserId, value: GroupValue) -> Resul
     group.put_value(age, value)
 }
 
-/// Ends the membership of a user, or their request for one. False: the command lacks a valid heir, and
-/// nothing has changed.
+/// Ends a user's membership or request to join. Returns false, and changes nothing, if the user
+/// owns the group and `heir` is no valid successor.
 fn leave(
     group: &mut Group,
     user: UserId,
@@ -255,13 +259,14 @@ fn leave(
         };
         Age::of(&group.commit_system(header, Bytes::new())?)
     };
-    // First, so that this departure does not begin the erasure again.
+    // Write this row first, so that the departure does not start the erasure again.
     group.put(RowKey::Forgotten(user), ForgottenValue {})?;
     members::depart(group, user, &member, age, MemberStatus::Left)?;
     Ok(true)
 }
 
-/// Gives the group of `owner` to the heir, or dissolves it if nobody else is there. False: as for [`leave`].
+/// Makes `heir` the group's owner, or dissolves the group if it has no other member. Returns false,
+/// and changes nothing, if a valid heir is needed and missing.
 fn pass_on(
     group: &mut Group,
     owner: UserId,

@@ -1,5 +1,6 @@
-//! Keeps expired messages expired. Readers hide a message long before a cut deletes it, and a hold
-//! stops all cuts. So the row of a group notes how far its log was hidden when its period changed.
+//! Keeps expired messages hidden when retention changes. Readers hide a message long before a cut
+//! deletes it, and a hold stops all cuts. So the group's row has a mark that says how far the log
+//! was hidden when the retention period changed.
 
 use folkmoot_wire::expiry::{self, Period};
 use folkmoot_wire::proto::{ExpiredMark, GroupValue, RetentionLimits};
@@ -9,8 +10,8 @@ use folkmoot_wire::{Code, version};
 use crate::answer::{ApplyError, Checked, refuse};
 use crate::state::group::Group;
 
-/// The mark for what has expired until now in a group with the row `value`. `limits` come from the
-/// proposer, because a shard does not know them. Without them, the mark stays as it is.
+/// Computes the mark of what has expired so far; `value` is the group's row. `limits` come from the
+/// proposer, because a shard does not know them. Without them, the mark stays unchanged.
 pub(super) fn until_now(
     group: &mut Group,
     value: &GroupValue,
@@ -44,8 +45,9 @@ pub(super) fn of_new_import(group: &Group, limits: Option<RetentionLimits>) -> O
     (limits.former).map(|_| including_former(&GroupValue::default(), &limits))
 }
 
-/// Keeps former periods and limits from hiding the messages that an import is about to add. They
-/// hide imported messages by their time alone, so the import waits until those are deleted.
+/// Keeps former retention periods and limits from hiding the messages that an import is about to
+/// add. They hide imported messages by time alone, so the import is refused until the hidden
+/// messages of earlier imports are deleted.
 pub(super) fn before_import(
     group: &mut Group,
     value: &mut GroupValue,
@@ -75,8 +77,8 @@ pub(super) fn before_import(
     Ok(store(group, value, mark)?)
 }
 
-/// Keeps a dissolved group hidden that has expired. Its time counts from its last entry, and a
-/// sweep is about to add further ones.
+/// Keeps an expired, dissolved group hidden. Its expiry counts from its last entry, and a sweep is
+/// about to append entries.
 pub(super) fn before_sweep(
     group: &mut Group,
     limits: Option<RetentionLimits>,
@@ -94,7 +96,7 @@ pub(super) fn before_sweep(
     store(group, &mut value, mark)
 }
 
-/// When the oldest message was said that an import has added behind newer entries.
+/// Returns the original time of the oldest message that was imported after newer entries.
 fn oldest_late_import_ms(group: &Group) -> Result<Option<u64>, ApplyError> {
     let keys = group.row_keys(&[RowKind::LateImport as u8], 1)?;
     Ok(match keys.first() {
@@ -117,8 +119,8 @@ fn store(
     group.put_value(age, value.clone())
 }
 
-/// A mark that includes the former limits. Its times never fall, although this proposer may know
-/// older limits than an earlier one did.
+/// Returns a mark with the times of the former limits. These times never decrease, even if this
+/// proposer knows older limits than an earlier one did.
 fn including_former(value: &GroupValue, limits: &RetentionLimits) -> ExpiredMark {
     let mark = value.expired.unwrap_or_default();
     let former = limits.former.unwrap_or_default();

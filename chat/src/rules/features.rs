@@ -1,4 +1,5 @@
-//! Features that an application has turned off in a group. Applications still use them.
+//! Features that an application has turned off in a group. Applications themselves can still use
+//! them.
 
 use folkmoot_wire::entry::holds;
 use folkmoot_wire::proto::{GroupFeature, GroupValue, SetOff};
@@ -9,7 +10,7 @@ use crate::answer::{Answer, Checked, done, refuse};
 use crate::state::group::Group;
 use crate::state::request::Request;
 
-/// Replaces the list of what is off.
+/// Replaces the list of the features that are turned off.
 pub(crate) fn set_off(group: &mut Group, mut set: SetOff) -> Answer {
     let is_known = |number: &i32| *number > 0 && GroupFeature::try_from(*number).is_ok();
     if !set.off.iter().all(is_known) {
@@ -30,8 +31,8 @@ pub(crate) fn set_off(group: &mut Group, mut set: SetOff) -> Answer {
     done()
 }
 
-/// Refuses notes, stickers or scheduling where they are off. Nodes would read their content, so they
-/// always are in an encrypted conversation.
+/// Refuses notes, stickers or scheduling if that feature is turned off. All three are always off in
+/// an encrypted conversation, because nodes could read their content.
 pub(super) fn require(group: &mut Group, feature: GroupFeature) -> Checked<()> {
     encrypted::refuse_feature(group, "notes, stickers or scheduled messages")?;
     Ok(check(&group.value()?.unwrap_or_default(), feature)?)
@@ -46,7 +47,7 @@ fn check(value: &GroupValue, feature: GroupFeature) -> Result<(), Fault> {
     Err(Fault::new(Code::Forbidden, detail))
 }
 
-/// Refuses a message, a notice or an edit with something that is off.
+/// Refuses a message, a notice or an edit that uses a feature which is turned off.
 pub(super) fn check_entry(value: &GroupValue, request: &Request) -> Result<(), Fault> {
     let is_application = request.by_application || !request.writer.key_name.is_empty();
     if value.off.is_empty() || is_application {

@@ -9,7 +9,7 @@ use crate::answer::{Answer, Checked, done};
 use crate::state::group::Group;
 use crate::state::request::Request;
 
-/// Freezes a group, or ends that. The latest decision holds.
+/// Freezes or unfreezes a group. The latest decision wins.
 pub(crate) fn set(group: &mut Group, freeze: Freeze) -> Answer {
     group.check_timestamp(freeze.hlc, "decision")?;
     let value = group
@@ -27,7 +27,8 @@ pub(crate) fn set(group: &mut Group, freeze: Freeze) -> Answer {
     done()
 }
 
-/// Refuses a user who may know the group, if it is frozen.
+/// Refuses if the group is frozen. Call it only for a user who is allowed to know that the group
+/// exists.
 pub(super) fn check(value: &GroupValue) -> Result<(), Fault> {
     match value.frozen {
         true => Err(Fault::new(Code::Forbidden, Reason::FROZEN.detail)),
@@ -35,14 +36,15 @@ pub(super) fn check(value: &GroupValue) -> Result<(), Fault> {
     }
 }
 
-/// As [`check`], for a rule that has not read the row of the group.
+/// Refuses if the group is frozen. Like [`check`], but reads the group's row itself.
 pub(super) fn require_unfrozen(group: &mut Group) -> Checked<()> {
     Ok(group
         .shared_value()?
         .map_or(Ok(()), |value| check(&value))?)
 }
 
-/// As [`check`], for an entry. Webhooks and bots have no key: the admins of the group control them.
+/// Like [`check`], but allows the entries of an application with an API key. Webhooks and bots have
+/// no API key, because the group's admins control them.
 pub(super) fn check_entry(value: &GroupValue, request: &Request) -> Result<(), Fault> {
     match request.by_application && !request.writer.key_name.is_empty() {
         true => Ok(()),
@@ -50,7 +52,8 @@ pub(super) fn check_entry(value: &GroupValue, request: &Request) -> Result<(), F
     }
 }
 
-/// Refuses the other entries with a text. Messages and joins are checked by their rules.
+/// Refuses notices, edits, renames and profile changes in a frozen group. Messages and joins are
+/// checked by their own rules.
 pub(crate) fn check_change(group: &mut Group, request: &Request) -> Checked<()> {
     if matches!(
         request.kind,

@@ -1,5 +1,6 @@
-//! The refresh tokens with which nodes ask a provider again. Many providers replace a token at each
-//! use, and take a second use for a theft. So a node claims a token before it uses it.
+//! The refresh tokens with which nodes revalidate a session at its provider. Many providers replace
+//! a token at each use, and treat a second use as theft. So a node claims a token before it uses
+//! it.
 
 use folkmoot_wire::proto::{AccountSession, ClaimGrant, ProviderGrant, ReturnGrant, SessionsValue};
 use folkmoot_wire::row::RowKey;
@@ -9,7 +10,7 @@ use super::sessions;
 use crate::answer::{Answer, done, refuse};
 use crate::state::group::Group;
 
-/// Gives a new session its token.
+/// Stores the refresh token of the new session `id`.
 pub(super) fn add(group: &mut Group, id: u64, new: ProviderGrant) -> Answer {
     update(group, id, |held, now| {
         held.get_or_insert(ProviderGrant {
@@ -21,7 +22,7 @@ pub(super) fn add(group: &mut Group, id: u64, new: ProviderGrant) -> Answer {
     })
 }
 
-/// Lets one node use a token.
+/// Claims a session's refresh token, so that only one node uses it.
 pub(super) fn claim(group: &mut Group, claim: &ClaimGrant) -> Answer {
     let all: SessionsValue = group.row_or_default(RowKey::Sessions)?;
     let now = group.now()?.millis();
@@ -41,7 +42,7 @@ pub(super) fn claim(group: &mut Group, claim: &ClaimGrant) -> Answer {
     })
 }
 
-/// Ends a claim.
+/// Releases the claim on a refresh token, and stores the new token if there is one.
 pub(super) fn give_back(group: &mut Group, back: ReturnGrant) -> Answer {
     update(group, back.session, |held, now| {
         let is_claimed = |held: &&mut ProviderGrant| held.claim != 0 && held.claim == back.claim;
@@ -72,7 +73,8 @@ fn update(
     done()
 }
 
-/// The oldest sessions lose their tokens. They last while the provider confirms another one.
+/// Drops the refresh tokens of the oldest sessions until all fit the size limit. Those sessions
+/// last as long as the provider confirms another session.
 fn make_room(all: &mut [AccountSession]) {
     let size = |held: &AccountSession| held.grant.as_ref().map_or(0, |g| g.refresh_token.len());
     while all.iter().map(size).sum::<usize>() > limits::GRANTS_BYTES {

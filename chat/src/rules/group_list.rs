@@ -36,7 +36,8 @@ fn send(
     let member = group.member(user)?;
     // Retention removes a dissolved group with all that its members wrote.
     let is_removed = value.dissolved && member.status() == MemberStatus::None;
-    // Strangers must not fill the self group, by adding and removing its user.
+    // Record no departure for a user who was only added. Otherwise strangers could fill the self
+    // group by adding and removing its user.
     let has_traces = !is_removed && !member.authority.only_added;
     let notes_departure = !listed && has_traces && group.supports(version::APPLY_15);
     let effect = ListedEffect {

@@ -1,5 +1,5 @@
-//! Imports: adds what people said and did before, elsewhere. Only a node proposes this, for an
-//! operator, so the senders need no rights, and need not be members any longer.
+//! Imports history from elsewhere. Only a node proposes an import, for an operator, so the senders
+//! need no rights, and need not be members any longer.
 
 use folkmoot_wire::id::Class;
 use folkmoot_wire::proto::{
@@ -18,7 +18,7 @@ use crate::state::group::Group;
 use crate::state::order::Age;
 use crate::state::request::{Request, Source, Writer};
 
-/// An entry with a valid form.
+/// An imported entry whose form has been validated.
 struct Past {
     request: Request,
     said_ms: u64,
@@ -97,8 +97,9 @@ fn check(group: &Group, entry: PastEntry) -> Checked<Past> {
     })
 }
 
-/// The id of an imported group is no secret. A user who has created a group with this id in
-/// another way must not receive the history.
+/// Returns the group's row if the group may receive an import. The id of an imported group is no
+/// secret, and a user who has created a group with that id in another way must not receive the
+/// history.
 fn require_importable(group: &mut Group) -> Checked<GroupValue> {
     let value = group.value()?.ok_or(Code::NotFound)?;
     if value.dissolved {
@@ -145,7 +146,8 @@ fn append(group: &mut Group, past: &Past) -> Result<(), ApplyError> {
     Ok(())
 }
 
-/// The running count of the log has only messages that can be unread.
+/// Adds to the group's count of imported messages. The log's running count omits them, because they
+/// are never unread.
 fn count_messages(
     group: &mut Group,
     value: &mut GroupValue,
@@ -163,7 +165,8 @@ fn count_messages(
     group.put_value(age, value.clone())
 }
 
-/// `None`: this entry takes no reactions. A message of an earlier import may be archived by now.
+/// Returns the timestamp of the message `seq`, or `None` if that entry accepts no reactions. A
+/// message of an earlier import may be archived by now.
 fn hlc_of_message(group: &mut Group, seq: u64) -> Result<Option<u64>, ApplyError> {
     // Before version 17, archived parts are not searched. From then on, they are.
     let message = if group.supports(version::APPLY_17)
@@ -265,7 +268,7 @@ fn put_member(
 ) -> Result<(), ApplyError> {
     let role = match (wanted.status(), wanted.role()) {
         (MemberStatus::Banned, _) => Role::None,
-        // The creation has named the only owner.
+        // The entry that created the group has already named its only owner.
         (_, Role::Owner | Role::Admin) => Role::Admin,
         (_, Role::ReadOnly) => Role::ReadOnly,
         (_, Role::None | Role::Member) => Role::Member,
@@ -284,7 +287,7 @@ fn put_member(
     group.put_member(user, age.mark(authority), own)
 }
 
-/// Lets a member begin at the end of the log, unless unread messages wait for them.
+/// Moves a member's read cursor to the end of the log, unless the member has unread messages.
 fn skip_history(group: &mut Group, user: UserId) -> Result<(), ApplyError> {
     let head = group.head()?.unwrap_or_default();
     let held: Option<CursorValue> = group.row(RowKey::Cursor(user))?;

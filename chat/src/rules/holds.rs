@@ -1,6 +1,6 @@
-//! Recalls under a hold. A shard does not know the holds, so each recall brings them along. Apply
-//! decides whether one covers the message, and whether the proposer's copy has all its edits.
-//! Notes and stickers get no copies: they stay.
+//! Recalls under a legal hold. A shard does not know the holds, so each recall command carries
+//! them. Apply decides whether a hold covers the message, and whether the proposer's copy includes
+//! all its edits. Held notes and stickers are not copied: they cannot be deleted.
 
 use bytes::Bytes;
 use folkmoot_storage::{Read, StoreError, log};
@@ -33,7 +33,8 @@ pub fn has_held_member(
     Ok(false)
 }
 
-/// Not `unavailable`: from apply, that means that the group moves.
+/// Refuses with `busy` and a retry delay. `unavailable` would be wrong: from apply, it means that
+/// the group is moving.
 fn try_again(detail: &str) -> Checked<()> {
     let fault = Fault::new(Code::Busy, detail);
     Err(fault.retry_after(limits::BUSY_RETRY_MS).into())
@@ -49,8 +50,8 @@ pub(super) fn require_known_holds(group: &Group, meta_version: u64) -> Checked<(
     }
 }
 
-/// Refuses to recall these entries while a hold lacks one of their texts. Call it after all other
-/// checks, so that no node copies for a recall that is not allowed.
+/// Refuses to recall these entries until all their texts that a hold covers are copied. Call it
+/// after all other checks, so that no node makes copies for a recall that is not allowed.
 pub(crate) fn require_copies(
     group: &mut Group,
     check: Option<&HoldCheck>,
@@ -85,12 +86,14 @@ fn covers_group(group: &mut Group, check: &HoldCheck) -> Result<bool, ApplyError
 #[derive(Default)]
 pub(super) struct HeldItems<'a> {
     all: bool,
-    /// The member row of a held author may have been collected.
+    /// The people under a hold. They are listed because the member row of an author may have been
+    /// garbage-collected.
     authors: &'a [Bytes],
 }
 
 impl<'a> HeldItems<'a> {
-    /// Refuses a check that may lack the newest hold.
+    /// Determines the held items from `check`. Refuses if its proposer may not know the newest
+    /// hold.
     pub(super) fn of(group: &mut Group, check: Option<&'a HoldCheck>) -> Checked<Self> {
         // Before version 17, holds do not protect items. From then on, they do.
         let Some(check) = check.filter(|_| group.supports(version::APPLY_17)) else {
@@ -112,7 +115,7 @@ impl<'a> HeldItems<'a> {
     }
 }
 
-/// Refuses a member who would delete a held item. The words must not name the hold.
+/// Refuses a member's attempt to delete a held item. The error text must not reveal the hold.
 pub(super) fn refuse_deletion() -> Answer {
     refuse(Code::Forbidden, "this cannot be deleted at present")
 }

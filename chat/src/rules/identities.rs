@@ -8,7 +8,7 @@ use super::sessions;
 use crate::answer::{Checked, refuse};
 use crate::state::group::Group;
 
-/// Adds an identity, or replaces the one of its realm.
+/// Adds an identity, or replaces the existing one with the same realm.
 pub(super) fn attach(
     group: &mut Group,
     held: &mut CredentialsValue,
@@ -38,7 +38,8 @@ pub(super) fn attach(
     Ok(())
 }
 
-/// Notes the names from a sign-in. A slow sign-in does not bring back a detached identity.
+/// Updates an attached identity with the names from a sign-in. A slow sign-in does not restore a
+/// detached identity.
 pub(super) fn describe(held: &mut CredentialsValue, new: ProviderIdentity) -> Checked<()> {
     let mut all = providers::identities(held);
     let is_same = |old: &&mut ProviderIdentity| old.realm == new.realm && old.sub == new.sub;
@@ -66,8 +67,9 @@ pub(super) fn detach(
     end_sessions(group, &detach.provider, &held.identities)
 }
 
-/// Ends the sessions of an identity that has gone from `provider`. Other providers may share its
-/// realm, so a session at a provider stays only if one of the identities that are `left` names it.
+/// Ends the sessions of an identity that was removed at `provider`. Other providers may share its
+/// realm, so a session at a provider stays only if a remaining identity in `left` names that
+/// provider.
 fn end_sessions(group: &mut Group, provider: &str, left: &[ProviderIdentity]) -> Checked<()> {
     let stays = |name: &str| {
         name.is_empty() || (name != provider && left.iter().any(|held| held.provider == name))
@@ -76,7 +78,8 @@ fn end_sessions(group: &mut Group, provider: &str, left: &[ProviderIdentity]) ->
     Ok(())
 }
 
-/// `issuer` and `sub` follow the first identity of an account without a sign-in name.
+/// Sets the account's identities. In an account without a sign-in name, `issuer` and `sub` come
+/// from the first identity.
 fn keep(held: &mut CredentialsValue, all: Vec<ProviderIdentity>) {
     let first = all.first().filter(|_| held.name.is_empty());
     let key = first.map(|first| (first.realm.clone(), first.sub.clone()));

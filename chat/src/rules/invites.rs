@@ -1,7 +1,7 @@
 //! Invitations into groups.
 //!
-//! One row of the group has all invitations: links, and invitations of single users. An effect
-//! shows the latter to the invited user, in the row of the contact who invited.
+//! One row of the group has all invitations: links, and personal invitations. An effect copies a
+//! personal invitation to the invited user's self group, into the contact row of the inviter.
 
 use bytes::Bytes;
 use folkmoot_wire::proto::outbox_delivery::Effect;
@@ -56,18 +56,19 @@ pub(crate) fn set(group: &mut Group, set: SetInvite) -> Answer {
     change(group, without_kind(set), false)
 }
 
-/// Adds a link with which people can create accounts. The edge has checked that the cluster allows
-/// the sender this.
+/// Adds a link with which people can create accounts. The edge has already checked that the sender
+/// may do this.
 pub(crate) fn set_for_accounts(group: &mut Group, set: SetInvite) -> Answer {
     change(group, without_kind(set), true)
 }
 
-/// The same for accounts with a kind or an end.
+/// Like [`set_for_accounts`], but the created accounts can have a kind or an expiry time.
 pub(crate) fn set_for_guests(group: &mut Group, set: SetInvite) -> Answer {
     change(group, set, true)
 }
 
-/// Older replicas do not know these fields.
+/// Clears the kind and the expiry time of the accounts, because older replicas do not know these
+/// fields.
 fn without_kind(mut set: SetInvite) -> SetInvite {
     if let Some(invite) = &mut set.invite {
         (invite.account_kind, invite.account_until_ms) = (String::new(), 0);
@@ -130,7 +131,7 @@ fn change(group: &mut Group, set: SetInvite, accounts: bool) -> Answer {
     done()
 }
 
-/// Checks a new invitation. `None`: the user is a member already.
+/// Validates a new invitation. Returns `None` if the invited user is already a member.
 fn check_new(group: &mut Group, mut invite: Invite) -> Checked<Option<Invite>> {
     invite.used = 0;
     if invite.user.is_empty() && invite.secret.len() == limits::SECRET_LEN {
@@ -165,7 +166,8 @@ pub(super) fn is_invited(group: &mut Group, request: &Request) -> Result<bool, A
     Ok(!safeguard!(PassNeeded, is_missing))
 }
 
-/// The member who adds the subject of a join, or who has invited them by name. Empty: nobody.
+/// Returns the member who adds the subject of a join, or who invited them by name. Empty if there
+/// is none.
 pub(super) fn chooser(group: &mut Group, request: &Request) -> Result<Bytes, ApplyError> {
     let user = request.subject();
     if user != request.sender && !request.by_application {
@@ -177,7 +179,8 @@ pub(super) fn chooser(group: &mut Group, request: &Request) -> Result<Bytes, App
     Ok(invite.map(|invite| invite.by.clone()).unwrap_or_default())
 }
 
-/// Counts the join of a user for the link, and ends the invitations of the user.
+/// Counts a join as one use of its link, and removes the personal invitations of the user who
+/// joined.
 pub(super) fn count_join(
     group: &mut Group,
     request: &Request,
@@ -212,7 +215,7 @@ pub(super) fn end_all_by(
     end_where(group, value, |invite| invite.by[..] == user.as_bytes()[..])
 }
 
-/// Ends the invitations for which `ends` holds.
+/// Removes the invitations for which `ends` returns true.
 pub(super) fn end_where(
     group: &mut Group,
     value: &GroupValue,
@@ -240,7 +243,8 @@ fn put_after_ending(
     group.put(RowKey::Invites, remaining)
 }
 
-/// Tells the invited user until when an invitation is valid; 0: it has ended. Links name no user.
+/// Tells the invited user until when an invitation is valid; 0 means that it has ended. Does
+/// nothing for a link.
 fn send(group: &mut Group, value: &GroupValue, change: u64, invite: &Invite, until_ms: u64) {
     let Ok(user) = UserId::from_slice(&invite.user) else {
         return;
@@ -283,7 +287,7 @@ pub(crate) fn receive(group: &mut Group, effect: &InviteEffect) -> Result<(), Ap
     contacts::put(group, by, contact)
 }
 
-/// Whether both are the same link, or invite the same user.
+/// Whether two invitations are the same link, or invite the same user.
 fn is_same(a: &Invite, b: &Invite) -> bool {
     (&a.secret, &a.user) == (&b.secret, &b.user)
 }

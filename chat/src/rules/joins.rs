@@ -19,7 +19,7 @@ use crate::state::sequence::{committed, cursor_at};
 
 /// Where a new member begins in the log.
 struct Start {
-    /// The age of the join.
+    /// The version (`Age`) for the rows that the join writes.
     age: Age,
     /// The first entry that the member sees if the group hides its earlier history.
     first_seq: u64,
@@ -27,7 +27,7 @@ struct Start {
     cursor: Option<CursorValue>,
 }
 
-/// A join of a current member changes nothing and makes no entry.
+/// Adds a member. A join of a current member changes nothing and appends no entry.
 pub(crate) fn join(group: &mut Group, request: &Request) -> Answer {
     let body: JoinBody = request.body()?;
     check_nick(group, &body.nick)?;
@@ -60,7 +60,8 @@ fn join_with_entry(
         false => group.sender(request)?.own.nick,
     };
     let header = group.commit(request, &sender_nick)?;
-    // Earlier messages are not unread. Before this version, that held only for hidden ones.
+    // Messages from before the join do not count as unread. Before version 17, that was true only
+    // of hidden history.
     let moves_cursor = value.history_from_join || group.supports(version::APPLY_17);
     let start = Start {
         age: Age::of(&header),
@@ -83,7 +84,7 @@ fn join_without_entry(
     let start = Start {
         age: group.next_age(&value)?,
         first_seq: head.seq + 1,
-        // Earlier messages are not unread.
+        // Messages from before the join do not count as unread.
         cursor: Some(CursorValue {
             seq: head.seq,
             count: head.count,
@@ -137,9 +138,9 @@ fn admit(
     group_list::add(group, user, start.age, None)
 }
 
-/// Every user may join an open group, and invited users a closed one. Admins may also add
-/// other users, and so may all members if the rules of the group say so. Returns the row of the
-/// group.
+/// Checks that a join is allowed, and returns the group's row. Every user may join an open group,
+/// and invited users a closed one. Admins may also add other users, and so may all members if the
+/// group's rules say so.
 fn check_allowed(group: &mut Group, request: &Request) -> Checked<GroupValue> {
     let value = group.value()?.ok_or(Code::NotFound)?;
     let sender = group.sender(request)?;

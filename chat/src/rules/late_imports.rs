@@ -1,6 +1,6 @@
-//! Imported messages behind newer entries. A cut deletes only the beginning of a log, so it would
-//! keep them for as long as those entries. Each has a row with its own time instead, and a recall
-//! erases it when it has expired.
+//! Late imports: old messages that were imported after newer entries. A cut deletes only the
+//! beginning of a log, so it would keep them for as long as those entries. Instead, each has a row
+//! with its original time, and a recall erases it when it has expired.
 
 use std::ops::RangeInclusive;
 
@@ -19,7 +19,7 @@ fn key_of(header: &EntryHeader) -> Option<RowKey> {
     expiry::is_late_import(header).then_some(RowKey::LateImport(header.said_ms, header.seq))
 }
 
-/// Gives an imported entry a row if it needs one.
+/// Adds a `LateImport` row for an imported entry, if it is a late import.
 pub(super) fn note(group: &mut Group, header: &EntryHeader) -> Result<(), ApplyError> {
     // Before version 16, a late import gets no row. From then on, it gets one, so that it expires
     // by its own time.
@@ -43,7 +43,8 @@ pub(super) fn recall_expired(
         match key {
             RowKey::LateImport(said_ms, seq) if has_expired(said_ms) => {
                 group.delete(key)?;
-                // A cut in the archive leaves these rows: it has no headers.
+                // The entry may be gone: a cut in the archive reads no headers, so it leaves these
+                // rows behind.
                 if group.position(seq)?.is_some() && !reactions::of_message(group, seq)?.closed {
                     timers::recall(group, seq)?;
                 }

@@ -15,8 +15,8 @@ use crate::state::permissions::MemberState;
 use crate::state::request::Request;
 use crate::state::sequence::committed;
 
-/// A leave of a user who is not a member changes nothing and makes no
-/// entry.
+/// Removes a member, who leaves or is removed by an admin. For a user who is no member, nothing
+/// changes and no entry is appended.
 pub(crate) fn leave(group: &mut Group, request: &Request) -> Answer {
     let user = request.subject();
     let mut before = group.member(user)?;
@@ -26,7 +26,8 @@ pub(crate) fn leave(group: &mut Group, request: &Request) -> Answer {
         }
         let value = group.value()?.unwrap_or_default();
         if value.dissolved && before.is_member() && group.supports(version::APPLY_14) {
-            // Even the owner can leave now. This makes no entry: the dissolution is the last one.
+            // Even the owner can leave a dissolved group. This appends no entry, so the dissolution
+            // stays the last one.
             let age = group.next_age(&value)?;
             depart(group, user, &before, age, MemberStatus::Left)?;
             return done();
@@ -43,7 +44,7 @@ pub(crate) fn leave(group: &mut Group, request: &Request) -> Answer {
         actor
     };
     if actor.group.kind() != GroupKind::Group {
-        // No member could add the other one again.
+        // In a direct group, neither member could add the other one again.
         return refuse(Code::Forbidden, "direct groups cannot be left, only hidden");
     }
     if !before.is_member() {
@@ -55,7 +56,8 @@ pub(crate) fn leave(group: &mut Group, request: &Request) -> Answer {
     committed(&header)
 }
 
-/// Bans a user, who can append nothing after this entry. A further ban replaces the end.
+/// Bans a user, who can append nothing after this entry. Banning the user again replaces the ban's
+/// end time.
 pub(crate) fn ban(group: &mut Group, request: &Request) -> Answer {
     let (actor, mut subject) = group.require_rank_above_subject(request)?;
     // Before version 15, a ban has no end. From then on, it can have one.
@@ -95,7 +97,8 @@ pub(crate) fn unban(group: &mut Group, request: &Request) -> Answer {
     committed(&header)
 }
 
-/// Gives a user a status outside the group, and ends everything that the user had begun in it.
+/// Sets a user's status to left or banned, and ends what the user had in the group, such as
+/// webhooks and invitations.
 pub(super) fn depart(
     group: &mut Group,
     user: UserId,
@@ -123,7 +126,8 @@ pub(super) fn depart(
         encrypted::depart(group, user)?;
         threads::unfollow_all(group, user)?;
         group_list::remove(group, user, age)?;
-        // Their list notes no departure, but the log may have their name and their notices.
+        // The user's list of groups records no departure, but the log may have their name and their
+        // notices, so leave a trace.
         if before.authority.only_added && !group.has_forgotten(user)? {
             group.send_trace(user, user);
         }
@@ -143,8 +147,8 @@ pub(crate) fn rename(group: &mut Group, request: &Request) -> Answer {
     }
     let actor = group.require_member(request)?;
     let header = group.commit(request, actor.nick())?;
-    // The lowest timestamp that wins over the current row. A setting that
-    // an edge has stamped later still wins over this change.
+    // Use the lowest timestamp that wins over the current row. A setting that an edge has stamped
+    // later still wins over this change.
     let own = MemberSelf {
         nick: body.to,
         hlc: Hlc::from_u64(actor.sender.own.hlc).next().as_u64(),
@@ -152,15 +156,16 @@ pub(crate) fn rename(group: &mut Group, request: &Request) -> Answer {
     };
     let mut authority = actor.sender.authority;
     if authority.changed_seq > 0 {
-        // The row contains more than the time of the last message again.
+        // Reset `changed_seq`: the row's latest change is now more than the time of the last
+        // message.
         (authority.seq, authority.changed_seq) = (header.seq, 0);
     }
     group.put_member(request.sender, authority, own)?;
     committed(&header)
 }
 
-/// The user whom an entry removes from the group, and the new status. Followers
-/// derive the departure from the entry, so that their rows never lag behind it.
+/// Returns the user whom an entry removes from the group, and their new status. Followers derive
+/// the departure from the entry, so that their rows never lag behind it.
 #[must_use]
 pub fn departure(header: &EntryHeader) -> Option<(UserId, MemberStatus)> {
     let status = match header.kind() {

@@ -35,9 +35,8 @@ pub(crate) fn post(group: &mut Group, request: &Request) -> Answer {
     committed(&header)
 }
 
-/// Updates the row of a member who posted, if something changes. A member
-/// who was only added now takes part, and slow mode needs the time of the
-/// message.
+/// Updates the row of a member who posted, if needed: clears `only_added`, because the member now
+/// takes part, and stores the time of the message for slow mode.
 fn update_sender(
     group: &mut Group,
     request: &Request,
@@ -63,7 +62,7 @@ fn update_sender(
     group.put_member(request.sender, authority, actor.sender.own.clone())
 }
 
-/// Notices speak for the group, so only admins and bridges can send them.
+/// Appends a notice. Notices speak for the group, so only admins and bridges can send them.
 pub(crate) fn notice(group: &mut Group, request: &Request) -> Answer {
     let actor = group.require_role(request, Role::Admin)?;
     encrypted::refuse_feature(group, "notices")?;
@@ -82,7 +81,7 @@ pub(crate) fn edit(group: &mut Group, request: &Request) -> Answer {
         return refuse(Code::TargetNotFound, "the message was recalled");
     }
     if responses.poll.is_some() {
-        // Votes would be for something that nobody has read.
+        // After an edit, the existing votes would apply to a text that the voters have not read.
         return refuse(Code::Forbidden, "nobody can edit a message with a poll");
     }
     if responses.packet.is_some() {

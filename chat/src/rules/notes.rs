@@ -31,7 +31,8 @@ pub(crate) fn edit(group: &mut Group, edit: EditNote) -> Answer {
     if value.deleted || (is_new && write.generation > 0) {
         return refuse(Code::TargetNotFound, "the note was deleted");
     }
-    // Before all other checks: after a refusal, the client would repeat the edit in a new change.
+    // Detect a retry before all other checks: after a refusal, the client would repeat the edit in
+    // a new change.
     if value.writes.contains(&write.write) {
         return done();
     }
@@ -69,8 +70,8 @@ pub(crate) fn edit(group: &mut Group, edit: EditNote) -> Answer {
     done()
 }
 
-/// Drops the history of a note if it has writes from before the member's history begins. A write
-/// lies between any two such restarts, so they need no limit of their own.
+/// Drops a note's edit history if it has writes from before the member's visible history. Such
+/// restarts need no rate limit, because there is a write between any two of them.
 pub(crate) fn restart(group: &mut Group, restart: RestartNote) -> Answer {
     let user = UserId::from_slice(&restart.user).map_err(invalid)?;
     let member = group.active_member(user)?;
@@ -82,7 +83,8 @@ pub(crate) fn restart(group: &mut Group, restart: RestartNote) -> Answer {
     let text = Note::load(&value.changes).map_err(refusal)?.text();
     let first = note::restart(value.generation, &text).map_err(refusal)?;
     begin_generation(&mut value, first);
-    // The push has the time of the last write: its writer would seem to write again.
+    // Clear the times of the last writes, or the push of this row would show their writers as
+    // writing again.
     for writer in &mut value.writers {
         writer.at_ms = 0;
     }
@@ -91,7 +93,8 @@ pub(crate) fn restart(group: &mut Group, restart: RestartNote) -> Answer {
     done()
 }
 
-/// Later than all joins until now, and not later than the next one.
+/// Returns the current point in the group's history: after all joins so far, and not after the next
+/// one.
 fn moment(group: &mut Group) -> Checked<NoteMoment> {
     let value = group.shared_value()?.ok_or(Code::NotFound)?;
     let Age { seq, quiet } = group.next_age(&value)?;
@@ -107,13 +110,14 @@ fn begin_generation(value: &mut NoteValue, first: Vec<u8>) {
     }
 }
 
-/// Uses the time of the note for this many bytes and operations.
+/// Charges `weight`, a number of bytes and operations, to the note's rate limit.
 fn spend(value: &mut NoteValue, weight: usize, now_ms: u64) {
     let cost_ms = weight as u64 / limits::NOTE_WEIGHT_PER_MS;
     value.busy_until_ms = value.busy_until_ms.max(now_ms) + cost_ms;
 }
 
-/// The checks that need no document, so that a crowd of writers costs little.
+/// Runs the checks that do not need to load the document, so that many concurrent writers cost
+/// little.
 fn check_fits(value: &NoteValue, write: &WriteNote, now_ms: u64) -> Result<(), Fault> {
     if write.write == 0 || write.changes.is_empty() {
         return Err(invalid("a write needs a number and changes"));
@@ -162,7 +166,8 @@ fn take(value: &mut NoteValue, write: &WriteNote, accepted: Accepted, now_ms: u6
     value.change += 1;
 }
 
-/// Refuses a note too many. Forgets the oldest deleted one if the group has as many of these.
+/// Refuses a new note if the group has the maximum number. If it also keeps that many rows of
+/// deleted notes, removes the oldest one.
 fn make_room(group: &mut Group) -> Checked<()> {
     let (mut present, mut deleted) = (0, Vec::new());
     for key in group.row_keys(&[RowKind::Note as u8], 3 * limits::NOTES)? {
@@ -210,7 +215,7 @@ pub(crate) fn remove(group: &mut Group, remove: RemoveNote) -> Answer {
     done()
 }
 
-/// Deletes the notes for which `goes` is true, unless they are held. It gets the id and the row.
+/// Deletes the notes for which `goes(id, row)` returns true, unless they are under a hold.
 pub(super) fn delete_where(
     group: &mut Group,
     held: &HeldItems,

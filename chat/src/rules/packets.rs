@@ -18,10 +18,11 @@ use crate::answer::{Answer, ApplyError, Checked, TOO_NEW, answer, done, refuse};
 use crate::state::group::Group;
 use crate::state::request::Request;
 
-/// A member who comes before the ledger has answered should try again after this time.
+/// The retry delay for a member who tries to take a share before the ledger has confirmed the
+/// payment.
 const OPENS_SOON_MS: u64 = 300;
 
-/// Checks the red packet of an append, which then is an ordinary message.
+/// Checks the red packet of an append, and converts the append into an ordinary message.
 pub(crate) fn check_rules(group: &Group, append: &mut Append) -> Checked<()> {
     if append.kind != APPEND_PACKET {
         append.packet = None;

@@ -10,15 +10,16 @@ use folkmoot_wire::row::RowKey;
 use crate::answer::ApplyError;
 use crate::state::group::Group;
 
-/// A write that replaces this many bytes is more than the correction of a word.
+/// A write that replaces at least this many bytes counts as more than the correction of a word.
 const LARGE_DELETION: usize = 10;
-/// Smaller deletions make one version in this time.
+/// Deletions below `LARGE_DELETION` create at most one version in this interval.
 const CORRECTIONS_MS: u64 = 60_000;
-/// Younger versions count as this old, so that a burst of writes displaces its own versions.
+/// Minimum age with which a version is rated, so that a burst of writes displaces only its own
+/// versions.
 const RECENT_MS: u64 = 3_600_000;
 
-/// Keeps the text before a write, if the write deletes some of it. Returns the bytes of the texts
-/// that it has stored.
+/// Stores the text from before a write as a version, if the write deletes some of it. Returns the
+/// total bytes of the stored versions, or 0 if it added none.
 pub(super) fn keep(
     group: &mut Group,
     id: u64,
@@ -53,7 +54,8 @@ pub(super) fn keep(
     Ok(stored)
 }
 
-/// Empties the row. A deletion would not reach the new home of a group that is moving.
+/// Empties the row of a note's versions. Deleting the row would not reach the new home of a group
+/// that is moving.
 pub(super) fn erase(group: &mut Group, id: u64) -> Result<(), ApplyError> {
     let key = RowKey::NoteVersions(id);
     let Some(mut value) = group.row::<NoteVersionsValue>(key)? else {
@@ -78,8 +80,9 @@ fn replaced_bytes(before: &[u8], after: &[u8]) -> usize {
     before.len() - start - backwards.take_while(|(a, b)| a == b).count()
 }
 
-/// The worth of any version but the newest: the bytes of its lines that the next one lacks, times
-/// its distance from the previous one in millionths of its age, up to the whole.
+/// Rates how valuable the version at index `at` is; it must not be the newest. The rating is the
+/// bytes of its lines that the next newer version lacks, times a factor: the time since the next
+/// older version, in millionths of its own age, and at most one million.
 fn worth(versions: &[NoteVersion], at: usize, now_ms: u64) -> u64 {
     let (next, version) = (&versions[at - 1], &versions[at]);
     let kept: BTreeSet<&str> = next.text.lines().collect();
