@@ -6,6 +6,8 @@ use folkmoot_wire::{Code, Fault, providers, version};
 
 use super::checks::{invalid, supports};
 use super::creator_roles::end_owner;
+use super::creators::{OWNER, role_of_person};
+use super::setting_creators;
 
 /// The roles, with the most rights first.
 const RANKS: [&str; 4] = ["owner", "operator", "moderator", "auditor"];
@@ -22,28 +24,33 @@ pub(super) fn claim(state: &mut MetaState, now: u64, claim: ClaimRole) -> Result
     }
     let known = state.roles.iter().position(|held| held.user == claim.user);
     let held = known.and_then(|index| state.roles[index].claimed.as_ref());
+    let is_source = held.is_some_and(|held| held.provider == claim.provider);
     // One provider cannot take away what another has given.
-    if claim.groups.is_empty() && held.is_none_or(|held| held.provider != claim.provider) {
+    if claim.groups.is_empty() && !is_source {
         return Ok(0);
     }
+    let was_owner = role_of_person(state, &claim.user) == OWNER;
     if known.is_none() && state.roles.len() >= CLAIMED_MAX {
         let detail = format!("{CLAIMED_MAX} people have a role: a group gives no further one");
         return Err(Fault::new(Code::TooLarge, detail));
     }
     let index = known.unwrap_or_else(|| {
         state.roles.push(RoleRecord {
-            user: claim.user,
+            user: claim.user.clone(),
             ..RoleRecord::default()
         });
         state.roles.len() - 1
     });
     let record = &mut state.roles[index];
     record.claimed = Some(ClaimedRole {
-        provider: claim.provider,
+        provider: claim.provider.clone(),
         groups: claim.groups,
         given: providers::given_role(record).to_owned(),
     });
     settle(state, now);
+    if is_source && was_owner && role_of_person(state, &claim.user) != OWNER {
+        setting_creators::release_provider(state, &claim.provider, &claim.user);
+    }
     Ok(0)
 }
 

@@ -66,6 +66,15 @@ pub(super) fn record_role(state: &mut MetaState, holder: &[u8], user: Option<Byt
     }
 }
 
+/// A provider that has itself ended the role of its creator is not under their control, and must not
+/// lock everybody else out. It counts as of an unknown creator: it works, and is reported until adopted.
+pub(super) fn release_provider(state: &mut MetaState, provider: &str, user: &Bytes) {
+    let name = of_provider(provider);
+    if let Some(held) = (state.setting_creators.iter_mut()).find(|held| held.name == name) {
+        held.by.take_if(|by| by.user == *user);
+    }
+}
+
 /// Lists the providers, and those of these shared keys that give access, with an unknown creator.
 pub(super) fn note_upgrade(state: &mut MetaState, keys: impl Iterator<Item = String>) {
     let providers = state.providers.iter().map(|held| of_provider(&held.name));

@@ -1,8 +1,8 @@
 use folkmoot_wire::limits::retention::HOOK_WAIT_MS;
 use folkmoot_wire::proto::meta_command::Op;
 use folkmoot_wire::proto::{
-    AddApiKey, Bot, BotCommand, ChangeConfig, ClaimedRole, MarkPerson, MetaCommand, Provider,
-    ReplaceSetting, RoleRecord, SetRole, Setting,
+    AddApiKey, Bot, BotCommand, ChangeConfig, ClaimRole, ClaimedRole, MarkPerson, MetaCommand,
+    Provider, ProviderRole, ReplaceSetting, RoleRecord, SetRole, Setting,
 };
 use folkmoot_wire::{RegionId, Slot, UserId};
 
@@ -586,5 +586,40 @@ fn an_old_webhook_of_a_user_waits_for_adoption_if_an_owner_had_a_token_of_that_u
         };
         must(state, Op::AdoptCredentials(adopt));
         assert_eq!(paused(state), [false; 3]);
+    }
+}
+
+#[test]
+fn a_provider_that_has_itself_ended_the_role_of_its_creator_does_not_pause() {
+    let claim = |user: &'static str, groups: &[&str]| {
+        Op::ClaimRole(ClaimRole {
+            user: user.into(),
+            provider: "work".into(),
+            groups: groups.iter().map(|group| (*group).to_owned()).collect(),
+        })
+    };
+    let mut start = cluster(version::APPLY_18);
+    must(&mut start, set_provider("zoe", "https://work.example"));
+    start.providers[0].roles.push(ProviderRole {
+        group: "admins".into(),
+        role: OWNER.into(),
+    });
+    for user in ["zoe", "max"] {
+        must(&mut start, claim(user, &["admins"]));
+    }
+    // How many settings are paused, and how many are in doubt.
+    for (ops, expected) in [
+        (vec![claim("zoe", &[])], (0, 1)),
+        (vec![claim("zoe", &["staff"]), disable("zoe")], (0, 1)),
+        (vec![disable("zoe"), claim("zoe", &[])], (1, 0)),
+        (vec![claim("max", &[]), disable("zoe")], (1, 0)),
+        (vec![claim("zoe", &["admins"]), disable("zoe")], (1, 0)),
+    ] {
+        let state = &mut start.clone();
+        for op in ops {
+            must(state, op);
+        }
+        let found = (paused_settings(state).len(), settings_in_doubt(state).len());
+        assert_eq!(found, expected);
     }
 }
