@@ -406,8 +406,11 @@ test("people sign in without a password of this cluster", { timeout: 600_000 }, 
 
     await command(us, ["user", "disable", second]);
     assert.match((await start()).error.message, /paused.*folkmoot adopt --setting/);
-    assert.ok(await isSignedIn(founder), "its sessions continue");
+    const waiting = await call(founder, us, "/v1/sign-in/token", {});
+    assert.equal(waiting.status, 503, "the app tries again, and keeps its store");
+    assert.match(waiting.error.message, /paused.*folkmoot adopt --setting/);
     await command(us, ["adopt", "--setting", "provider:company"]);
+    assert.ok(await isSignedIn(founder), "its sessions work again");
     assert.equal((await start()).status, 200);
   });
 });

@@ -12,6 +12,7 @@ mod sessions;
 mod tests;
 
 use folkmoot_ports::ClusterPort;
+use folkmoot_replication::meta::creators::is_provider_paused;
 use folkmoot_replication::meta::{has_token_ended, is_disabling, loss_of, role_record};
 use folkmoot_wire::limits::ROLE_CLOCKS_DIFFER_MS;
 use folkmoot_wire::proto::{MetaState, PersonValue, PushDevice, Row, SessionsValue, row};
@@ -58,7 +59,12 @@ pub enum End {
     Outlived,
     /// Its creator could not make it now.
     RightLost,
+    /// Its session began at a provider that is paused. It is valid again after the adoption.
+    Paused,
 }
+
+/// Why a paused provider signs nobody in, and what ends the pause.
+pub const PROVIDER_PAUSED: &str = "this provider is paused, because the owner who added it has left. An owner, or an operator on a node's machine, can resume it with `folkmoot adopt --setting provider:NAME`";
 
 impl From<End> for Fault {
     fn from(end: End) -> Self {
@@ -66,6 +72,8 @@ impl From<End> for Fault {
             End::Disabled => Code::UserDisabled.into(),
             End::Outlived => Self::new(Code::TokenExpired, "the session has ended"),
             End::RightLost => Self::new(Code::Forbidden, "its maker no longer has the right"),
+            // Clients answer this code by trying again, and keep what they have stored.
+            End::Paused => Self::new(Code::Unavailable, PROVIDER_PAUSED),
         }
     }
 }
@@ -87,7 +95,11 @@ pub fn judge(credential: Credential<'_>, person: &PersonValue, now_ms: u64) -> R
             sessions,
             state,
         } => match sessions.sessions.iter().find(|held| held.id == claim.id) {
-            Some(session) => is_live((user, person), session, state, now_ms),
+            Some(session) if !is_live((user, person), session, state, now_ms) => false,
+            Some(session) if is_provider_paused(state, &session.provider) => {
+                return Err(End::Paused);
+            }
+            Some(_) => true,
             // A row that began again no longer shows which sessions had ended.
             None => !claim.has_ended(sessions) && !is_lost(state, user),
         },

@@ -16,6 +16,7 @@ use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use bytes::Bytes;
+use folkmoot_replication::meta::creators::is_provider_paused;
 use folkmoot_transport::{Connection, FrameRecv, FrameSend, FramedStream, finish_and_close};
 use folkmoot_wire::proto::{Closing, server_frame};
 use folkmoot_wire::{Code, Fault, limits};
@@ -212,18 +213,33 @@ fn move_spread(core: &Core) -> Duration {
     Duration::from_millis(sessions as u64).min(MOVE_SPREAD)
 }
 
+fn has_paused_provider(core: &Core) -> bool {
+    let placement = core.cluster_port.placement();
+    let state = placement.state();
+    (state.providers.iter()).any(|provider| is_provider_paused(state, &provider.name))
+}
+
 /// Waits until the token or the time of the user ends, and returns the reason. A token also ends when
-/// its creator leaves, or its key is replaced or paused.
+/// its creator leaves, its key is replaced, or its key or provider is paused.
 async fn time_ends(core: &Core, session: &Session, token_key: u64) -> Code {
     let mut key_ends = std::pin::pin!(async {
         let mut auth = core.auth.subscribe();
         let _ = auth.wait_for(|auth| !auth.has_key(token_key)).await;
     });
     let (recipient, token_ends_ms) = (&session.recipient, session.token_ends_ms);
+    let depends_on_roles = !session.token_creator.is_empty() || recipient.account_session.is_some();
     loop {
         let version = core.cluster_port.placement().state().version;
         if check_creator(&*core.cluster_port, &session.token_creator).is_err() {
             return Code::TokenExpired;
+        }
+        // Only the row of sessions knows at which provider this one began.
+        if let Some(claim) = recipient.account_session
+            && has_paused_provider(core)
+            && let Err(Fault { code, .. }) =
+                Box::pin(core.check_session(recipient.user, claim)).await
+        {
+            return code;
         }
         let (ends_ms, code) = match recipient.until_ms.load(Ordering::Relaxed) {
             until_ms if (1..=token_ends_ms).contains(&until_ms) => (until_ms, Code::UserDisabled),
@@ -237,7 +253,7 @@ async fn time_ends(core: &Core, session: &Session, token_key: u64) -> Code {
         tokio::select! {
             biased;
             _ = timeout(left, recipient.until_changed.notified()) => {}
-            () = roles_may_change, if !session.token_creator.is_empty() => {}
+            () = roles_may_change, if depends_on_roles => {}
             () = &mut key_ends, if recipient.account_session.is_none() => return Code::TokenExpired,
         }
     }

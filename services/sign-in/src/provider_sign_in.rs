@@ -2,9 +2,9 @@
 
 use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
+use folkmoot_actions::access::PROVIDER_PAUSED;
 use folkmoot_actions::provider_people;
-use folkmoot_replication::meta::creators::is_setting_paused;
-use folkmoot_replication::meta::setting_creators;
+use folkmoot_replication::meta::creators::is_provider_paused;
 use folkmoot_wire::proto::change_sign_in::Change;
 use folkmoot_wire::proto::{
     AccountSession, BeginSession, CredentialsValue, Provider, ProviderGrant,
@@ -95,14 +95,11 @@ impl SignIn {
         Ok((provider.clone(), Addresses::new(url.origin(), name)))
     }
 
-    /// A paused provider takes no new sign-ins. Its sessions continue.
     fn check_not_paused(&self, name: &str) -> Result<(), Refusal> {
-        let setting = setting_creators::of_provider(name);
-        if is_setting_paused(self.cluster_port.placement().state(), &setting) {
-            let detail = "this provider is paused, because the owner who added it has left. An owner, or an operator on a node's machine, can resume it with `folkmoot adopt --setting provider:NAME`";
-            return Err(Refusal::OtherWay(detail));
+        match is_provider_paused(self.cluster_port.placement().state(), name) {
+            true => Err(Refusal::OtherWay(PROVIDER_PAUSED)),
+            false => Ok(()),
         }
-        Ok(())
     }
 
     /// Begins a sign-in at the provider with this name.

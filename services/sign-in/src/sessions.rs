@@ -4,7 +4,7 @@ use std::net::IpAddr;
 use std::sync::Arc;
 
 use bytes::Bytes;
-use folkmoot_actions::access::{SessionClaim, is_live, mark_sessions_ended, mark_signed_out};
+use folkmoot_actions::access::{End, SessionClaim, is_live, mark_sessions_ended, mark_signed_out};
 use folkmoot_edge::SigningKey;
 use folkmoot_edge::auth::accounts::{AccountGrant, issue_for_account};
 use folkmoot_wire::proto::change_sign_in::Change;
@@ -134,7 +134,7 @@ impl SignIn {
         let begun = self.change(user, Change::BeginSession(begin)).await;
         begun.map_err(Refusal::WrongPassword.instead_of(Code::TokenSignature))?;
         let account = self.account(user, Source::Home).await?;
-        self.signed(user, &secret, account)
+        self.signed(user, &secret, account)?
             .ok_or(Refusal::SignedOut)
     }
 
@@ -173,8 +173,9 @@ impl SignIn {
     /// The person whose session the header `Cookie` names.
     ///
     /// # Errors
-    /// [`Refusal::SignedOut`], [`Refusal::PasswordChanged`], [`Refusal::AccountDeleted`], or when
-    /// neither the home of the account nor a replica can tell.
+    /// [`Refusal::SignedOut`], [`Refusal::PasswordChanged`], [`Refusal::AccountDeleted`];
+    /// `unavailable` while its provider is paused, or when neither the home of the account nor a replica
+    /// can tell.
     pub async fn session_of(&self, cookie_header: &str) -> Result<Signed, Refusal> {
         let (user, secret) = self.cookie_in(cookie_header).ok_or(Refusal::SignedOut)?;
         // A copy may not have a new session yet, so only the home says no.
@@ -187,7 +188,7 @@ impl SignIn {
             if matches!(source, Source::Home) && ended.iter().any(|hash| secret.has_hash(hash)) {
                 return Err(Refusal::PasswordChanged);
             }
-            if let Some(signed) = self.signed(user, &secret, account) {
+            if let Some(signed) = self.signed(user, &secret, account)? {
                 return Ok(signed);
             }
         }
@@ -200,12 +201,23 @@ impl SignIn {
         value.and_then(Secret::parse_with_user)
     }
 
-    fn signed(&self, user: UserId, secret: &Secret, account: Account) -> Option<Signed> {
+    /// `None`: the session has ended. One that is only paused is an error, so that the browser keeps it.
+    fn signed(
+        &self,
+        user: UserId,
+        secret: &Secret,
+        account: Account,
+    ) -> Result<Option<Signed>, Fault> {
         let mut held = account.sessions.sessions.iter();
-        let session = held.find(|held| secret.has_hash(&held.hash))?.clone();
+        let Some(session) = held.find(|held| secret.has_hash(&held.hash)).cloned() else {
+            return Ok(None);
+        };
         let (id, seen) = (session.id, account.sessions.change);
-        self.judge_session(user, &account, SessionClaim { id, seen })
-            .ok()?;
+        match self.judge_session(user, &account, SessionClaim { id, seen }) {
+            Ok(()) => {}
+            Err(End::Paused) => return Err(End::Paused.into()),
+            Err(_) => return Ok(None),
+        }
         let Account {
             credentials,
             person,
@@ -216,7 +228,7 @@ impl SignIn {
         }
         let needs_provider =
             needs_provider(self.cluster_port.placement().state(), user, &credentials);
-        Some(Signed {
+        Ok(Some(Signed {
             user,
             session,
             name: credentials.name,
@@ -227,7 +239,7 @@ impl SignIn {
             nick: person.name,
             seen,
             cookie: format!("{user}.{secret}"),
-        })
+        }))
     }
 
     /// Makes a token for a session, which then lasts longer.

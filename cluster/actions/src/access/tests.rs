@@ -1,4 +1,6 @@
-use folkmoot_wire::proto::{AccountSession, LostUsers, Provider, RoleRecord, Setting};
+use folkmoot_wire::proto::{
+    AccountSession, Creator, LostUsers, Provider, RoleRecord, Setting, SettingCreator,
+};
 use folkmoot_wire::{RegionId, Slot, limits, providers};
 
 use super::*;
@@ -150,6 +152,42 @@ fn use_does_not_prolong_the_session_of_a_provider() {
     let who = (user(1), &facts.person);
     assert!(is_live(who, session, &facts.state, end - 1));
     assert!(!is_live(who, session, &facts.state, end));
+}
+
+#[test]
+fn only_the_sessions_of_a_paused_provider_wait_for_its_adoption() {
+    let judged = |provider: &str, creator: &'static str, now_ms| {
+        let mut facts = Facts::new();
+        facts.sessions.sessions[0].provider = provider.into();
+        facts
+            .state
+            .providers
+            .extend(["company", "other"].map(|name| Provider {
+                name: name.into(),
+                ..Provider::default()
+            }));
+        facts.state.setting_creators.push(SettingCreator {
+            name: "provider:company".into(),
+            by: Some(Creator {
+                user: creator.into(),
+                ..Creator::default()
+            }),
+        });
+        let session = Credential::Session {
+            user: user(1),
+            claim: CLAIM,
+            sessions: &facts.sessions,
+            state: &facts.state,
+        };
+        judge(session, &facts.person, now_ms)
+    };
+    assert_eq!(judged("company", "leaver", THEN), Err(End::Paused));
+    assert!(Fault::from(End::Paused).code.temporary());
+    let end = MADE + limits::ACCOUNT_SESSION_MS;
+    assert_eq!(judged("company", "leaver", end), Err(End::Outlived));
+    for (provider, creator) in [("company", ""), ("other", "leaver"), ("", "leaver")] {
+        assert_eq!(judged(provider, creator, THEN), Ok(()));
+    }
 }
 
 #[test]

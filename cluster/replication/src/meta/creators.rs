@@ -203,6 +203,12 @@ pub fn is_setting_paused(state: &MetaState, name: &str) -> bool {
     all.any(|held| held.name == name && Credential::Setting(held).pause(state, 0).is_some())
 }
 
+/// Whether the provider with this name is paused: neither its sign-ins nor its sessions work.
+#[must_use]
+pub fn is_provider_paused(state: &MetaState, name: &str) -> bool {
+    !name.is_empty() && is_setting_paused(state, &setting_creators::of_provider(name))
+}
+
 /// The names of the settings that stay in force although an owner who has left has, or may have, set them.
 #[must_use]
 pub fn settings_in_doubt(state: &MetaState) -> Vec<String> {

@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use axum::http::request::Parts;
 use axum::http::{HeaderMap, header};
-use folkmoot_actions::access::{SessionClaim, judge_by_role, predates_role};
+use folkmoot_actions::access::{End, PROVIDER_PAUSED, SessionClaim, judge_by_role, predates_role};
 use folkmoot_audit::Way;
 use folkmoot_node_core::boot::Running;
 use folkmoot_wire::proto::ApiKey;
@@ -214,8 +214,12 @@ async fn of_person(running: &Running, user: UserId, sign_in: SignedIn) -> Result
 /// Refuses a sign-in that has ended. Returns false if the home of the person is cut off: the marks on
 /// their role and a copy of their data can prove an end, but not that there was none.
 async fn check_sign_in(running: &Running, user: UserId, sign_in: SignedIn) -> Result<bool, Fault> {
-    let ended = |_| {
-        let detail = "you were signed out, or disabled: sign in again";
+    // Also for a pause, this code lets the console offer its other ways to sign in.
+    let ended = |end: End| {
+        let detail = match end {
+            End::Paused => PROVIDER_PAUSED,
+            _ => "you were signed out, or disabled: sign in again",
+        };
         Fault::new(Code::TokenExpired, detail)
     };
     let placement = running.node.cluster.view.placement();
