@@ -2,6 +2,7 @@
 
 use folkmoot_chat::{invitation, may_invite};
 use folkmoot_ports::{ClusterPort, member_of};
+use folkmoot_replication::meta::creators::has_old_link_ended;
 use folkmoot_wire::proto::{
     ApplicantValue, GroupKind, GroupValue, Invite, InvitesValue, MemberStatus, Role, Row, row,
 };
@@ -92,6 +93,10 @@ pub async fn invite_holds(
     let Ok(by) = UserId::from_slice(&invite.by) else {
         return Ok(false);
     };
+    let is_link = !invite.secret.is_empty();
+    if is_link && has_old_link_ended(cluster_port.placement().state(), by, invite.made_ms) {
+        return Ok(false);
+    }
     let member = member_of(cluster_port.row_at_home(group, RowKey::Member(by)).await?);
     let role = member.map(|member| member.authority.unwrap_or_default().role);
     let may = role.is_ok_and(|role| match invite.accounts {

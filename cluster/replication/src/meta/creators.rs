@@ -34,8 +34,8 @@ pub enum Credential<'a> {
     Check(Option<&'a Creator>),
     /// The backup, given by [`MetaState::backup_by`]. The owner who sets it up can read all data.
     Backup(Option<&'a Creator>),
-    /// All webhooks that applications or client tokens from the admin API created before apply version 18, given by
-    /// [`MetaState::old_webhooks_by`]. They do not name their keys.
+    /// All webhooks that applications or client tokens from the admin API created before apply version
+    /// 18, given by [`MetaState::old_webhooks_by`]. They do not name their keys.
     OldWebhooks(Option<&'a Creator>),
     /// A provider, a role or a shared key. Those that must not pause are [`settings_in_doubt`] instead.
     Setting(&'a SettingCreator),
@@ -232,12 +232,19 @@ pub fn is_backup_in_doubt(state: &MetaState, now_ms: u64) -> bool {
         && key.is_some_and(|key| key.pause(state, now_ms).is_some())
 }
 
-/// Whether a client token of an earlier release may have created a webhook as this user.
+/// Whether a client token of an earlier release may have created something as this user.
 fn may_be_of_old_token(state: &MetaState, user: UserId, created_ms: u64) -> bool {
     let is_old = times::get(state, times::UPGRADED_TO_18).is_some_and(|time| created_ms <= time);
     let users = (state.settings.iter()).find(|held| held.key == OLD_TOKEN_USERS);
     is_old
         && users.is_some_and(|users| users.value == "*" || users.value.contains(&user.to_string()))
+}
+
+/// Whether an invitation link has ended, because an owner who has left may have created it with a client
+/// token of an earlier release. Nobody adopts it: its user creates a new one.
+#[must_use]
+pub fn has_old_link_ended(state: &MetaState, user: UserId, made_ms: u64) -> bool {
+    may_be_of_old_token(state, user, made_ms) && has_owner_left_since(state, 0)
 }
 
 /// Whether a webhook is paused. Webhooks are stored in their groups, where no owner can list and adopt

@@ -1,7 +1,8 @@
 //! Marks, once after the upgrade to apply version 18, the push devices that a client token from the admin
 //! API may have registered. Only the audit log knows for whom owners and keys have asked for such tokens.
 //! A marked device gets no notifications once an owner has left, until it registers again.
-//! Also notes these users, so that their old webhooks wait for adoption in that case.
+//! Also notes these users, so that in that case their old webhooks wait for adoption, and their old
+//! invitation links end.
 
 use std::collections::BTreeSet;
 use std::time::Duration;

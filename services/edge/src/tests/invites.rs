@@ -4,12 +4,13 @@ use std::sync::Arc;
 
 use bytes::Bytes;
 use folkmoot_ports::WritePort;
+use folkmoot_replication::meta::creators::OLD_TOKEN_USERS;
 use folkmoot_replication::placement::Placement;
 use folkmoot_wire::proto::client_frame::Request;
 use folkmoot_wire::proto::server_frame::Body;
 use folkmoot_wire::proto::{
     AnswerApplicant, ChangeInvite, GetInvites, GroupPreview, Invites, JoinBody, JoinBy, Joined,
-    Kind, MetaState, PreviewGroup, SetAccess, SetCard, UpdateContact, command,
+    Kind, MetaState, PreviewGroup, SetAccess, SetCard, Setting, UpdateContact, command,
 };
 use folkmoot_wire::{Code, GroupId, limits, version};
 use prost::Message;
@@ -298,4 +299,23 @@ async fn a_token_from_the_admin_api_lists_no_links_nor_does_an_old_one_after_the
         let (mut client, _) = Client::hello(&world, hello).await;
         assert_eq!(invites(&mut client, group).await.invites.len(), links);
     }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_link_that_an_old_token_may_have_created_admits_nobody_once_an_owner_has_left() {
+    let (world, mut ann, mut bob, group) = closed().await;
+    change(&mut ann, link(group)).await.unwrap();
+    let mut state = MetaState::clone(fixtures::placement().state());
+    let later = (2 * EPOCH_MS).to_string();
+    for (key, value, expected) in [
+        ("upgraded_to_18", later.clone(), None),
+        (OLD_TOKEN_USERS, ann.user.unwrap().to_string(), None),
+        ("owner_left", later, Some(Code::NotFound)),
+    ] {
+        let key = key.to_owned();
+        state.settings.push(Setting { key, value });
+        *world.placement.lock() = Arc::new(Placement::new(Arc::new(state.clone())));
+        assert_eq!(preview(&mut bob, group, SECRET).await.err(), expected);
+    }
+    assert_eq!(join(&mut bob, group, SECRET, "").await, Err(Code::NotFound));
 }

@@ -623,3 +623,21 @@ fn a_provider_that_has_itself_ended_the_role_of_its_creator_does_not_pause() {
         assert_eq!(found, expected);
     }
 }
+
+#[test]
+fn an_old_link_of_a_user_ends_with_an_owner_who_may_have_had_a_token_of_that_user() {
+    let [cat, dot] = [1, 2].map(|byte| UserId::new(RegionId(1), Slot(2), [byte; 11]));
+    let ended = |state: &MetaState| {
+        [(cat, 0), (cat, NOW), (cat, NOW + 1), (dot, NOW)]
+            .map(|(user, made_ms)| has_old_link_ended(state, user, made_ms))
+    };
+    let state = &mut cluster(version::APPLY_17);
+    must(state, Op::RaiseApplyVersion(version::APPLY_18));
+    state.settings.push(Setting {
+        key: OLD_TOKEN_USERS.into(),
+        value: cat.to_string(),
+    });
+    assert_eq!(ended(state), [false; 4]);
+    must(state, set_role("bob", ""));
+    assert_eq!(ended(state), [true, true, false, false]);
+}
