@@ -38,11 +38,11 @@ pub struct Encryption {
     keyring: Arc<Keyring>,
 }
 
-/// Says when keys may have changed.
+/// Notifies the application when keys may have changed.
 #[derive(Debug)]
 pub struct KeyUpdates {
     changes: watch::Receiver<()>,
-    /// Ends with the client.
+    /// Used only to notice that the client was closed.
     events: Events,
 }
 
@@ -74,7 +74,7 @@ impl Client {
 }
 
 impl Encryption {
-    /// Which new conversations the operator wants encrypted, as the last session has told.
+    /// Which new conversations the operator wants encrypted, as reported in the latest session.
     #[must_use]
     pub fn mode(&self) -> EncryptionMode {
         self.keyring.mode()
@@ -89,14 +89,14 @@ impl Encryption {
         }
     }
 
-    /// The last 200 things that happened to keys, for a report of a problem. They contain neither keys
-    /// nor texts.
+    /// Returns the last 200 events that concerned keys, for a bug report. They contain neither keys
+    /// nor message texts.
     #[must_use]
     pub fn key_events(&self) -> Vec<String> {
         self.keyring.events()
     }
 
-    /// Whether this device has the keys of its user. If it has, this needs no connection.
+    /// Whether this device has its user's keys. If it does, the call works offline.
     ///
     /// # Errors
     /// When no edge answered in time.
@@ -118,9 +118,10 @@ impl Encryption {
         to_the_end(async move { keyring.set_up().await }).await
     }
 
-    /// A key for [`Encryption::new_keys`] or [`Encryption::new_recovery_key`]. This changes nothing. Let
-    /// the user save it first, and keep the old one until that call has succeeded: after an error, one
-    /// of the two works. Then repeat the call with the same key, on this device.
+    /// Generates a recovery key for [`Encryption::new_keys`] or [`Encryption::new_recovery_key`],
+    /// without changing anything. Have the user save it first, and keep the old key until that call
+    /// has succeeded: after an error, either the old or the new key is valid. After an error,
+    /// repeat the call with the same key, on this device.
     ///
     /// # Errors
     /// When the client has ended.
@@ -128,10 +129,10 @@ impl Encryption {
         self.keyring.draw_recovery_key()
     }
 
-    /// Replaces the keys of this user, after a theft or when all is lost. All other devices need a new
-    /// link, and contacts see another safety number. Unless this device has the old keys, earlier
-    /// messages stay unreadable, and members must let the user in. Then wait for
-    /// [`Encryption::finish_rekeys`].
+    /// Replaces this user's keys, after a theft or when all keys are lost. All other devices must
+    /// be linked again, and contacts see a new safety number. Unless this device has the old keys,
+    /// earlier messages stay unreadable, and other members must let the user in again. Afterwards,
+    /// wait for [`Encryption::finish_rekeys`].
     ///
     /// # Errors
     /// `invalid` if the recovery key is mistyped, or was used before: pass a newly
@@ -150,8 +151,9 @@ impl Encryption {
         to_the_end(async move { keyring.new_recovery_key(&key).await }).await
     }
 
-    /// Whether this device has made a recovery key that the user may not have, as after a lost answer.
-    /// Look at each start, and offer a [new one](Encryption::new_recovery_key).
+    /// Whether this device has created a recovery key that the user may not have saved, for example
+    /// after a lost response. Check this at each start, and offer a [new
+    /// one](Encryption::new_recovery_key).
     #[must_use]
     pub fn is_recovery_key_unsaved(&self) -> bool {
         self.keyring.is_recovery_key_unsaved()
@@ -166,8 +168,9 @@ impl Encryption {
         to_the_end(async move { keyring.mark_recovery_key_saved().await }).await
     }
 
-    /// Gives this device the keys. Case, spaces, and O for 0 do not matter. If ten devices have keys,
-    /// one that is overdue with its monthly renewal ends, or else the one that was added last.
+    /// Restores the user's keys on this device from the recovery key. Case and spaces are ignored,
+    /// and O is read as 0. If ten devices already have keys, one of them loses its keys: one that
+    /// is overdue with its monthly renewal, or else the one added last.
     ///
     /// # Errors
     /// `invalid` for a mistyped key, `forbidden` for a replaced one or that of another user.
@@ -181,8 +184,9 @@ impl Encryption {
         .await
     }
 
-    /// On a new device: the text that a device with keys must [approve](Encryption::approve_link).
-    /// Show it as a QR code, and never send it through the chat.
+    /// Call this on a new device. Returns a link text that a device with keys must
+    /// [approve](Encryption::approve_link). Show it as a QR code, and never send it through the
+    /// chat.
     ///
     /// # Errors
     /// `already_exists` if this device has the keys.
@@ -191,7 +195,8 @@ impl Encryption {
         to_the_end(async move { keyring.request_link().await }).await
     }
 
-    /// The name that the device of a link has given itself.
+    /// Returns the name that the new device has given itself in a text from
+    /// [`Encryption::request_link`].
     ///
     /// # Errors
     /// When this is no link, or one of another user.
@@ -203,7 +208,8 @@ impl Encryption {
         Ok(link.name)
     }
 
-    /// Lets the device of a link read everything. Always ask the user first.
+    /// Gives the keys to the device that created `link`, so that it can read everything. Always ask
+    /// the user first.
     ///
     /// # Errors
     /// As [`Encryption::read_link`], when this device has no keys, or ten devices have.
@@ -233,7 +239,7 @@ impl Encryption {
         Ok(())
     }
 
-    /// The devices of this user that have the keys. Empty unless this is one of them.
+    /// Lists this user's devices that have the keys. Empty if this device does not have them.
     ///
     /// # Errors
     /// As [`Encryption::state`].
@@ -251,10 +257,10 @@ impl Encryption {
         to_the_end(async move { keyring.mark_device_seen(device).await }).await
     }
 
-    /// Takes the keys from a device, and returns once it can read no later message in any
-    /// conversation. Call it for this device before the user signs out, after
-    /// [`Self::finish_rekeys`]: it then deletes its keys, and the user's next device changes those of
-    /// the conversations.
+    /// Revokes a device's keys, and returns once it cannot read later messages in any conversation.
+    /// Before the user signs out, call [`Self::finish_rekeys`] and then this for the current
+    /// device: that device deletes its keys, and the user's next device rotates the conversations'
+    /// keys.
     ///
     /// # Errors
     /// `target_not_found` for an unknown device, `forbidden` for the last one while the recovery key is
@@ -273,8 +279,8 @@ impl Encryption {
         .await
     }
 
-    /// Returns once no former device or key of this user opens later messages in any conversation. The
-    /// client works towards that by itself, while it runs.
+    /// Waits until no former device or key of this user can decrypt later messages in any
+    /// conversation. A running client also does these key rotations by itself.
     ///
     /// # Errors
     /// Names a conversation that is not done, with the reason.
@@ -292,7 +298,8 @@ impl Encryption {
         to_the_end(async move { keyring.has_keys(user).await }).await
     }
 
-    /// The number to compare with a contact.
+    /// Returns the safety number, which this user compares with the contact `user` to verify their
+    /// keys.
     ///
     /// # Errors
     /// `forbidden` if one of the two has no keys.
@@ -301,8 +308,9 @@ impl Encryption {
         to_the_end(async move { keyring.safety_number(user).await }).await
     }
 
-    /// Accepts the keys of the `digits` that the user has seen, and notes whether the two have
-    /// compared them. If so, other keys of this contact need this call again.
+    /// Accepts the contact's keys whose safety number is `digits`, and records whether the two
+    /// users have compared that number. If they have, a later change of the contact's keys needs
+    /// this call again.
     ///
     /// # Errors
     /// `conflict` if the number is another one.
@@ -311,7 +319,8 @@ impl Encryption {
         to_the_end(async move { keyring.set_compared(user, &digits, compared).await }).await
     }
 
-    /// Creates an encrypted group, for up to 200 members. They read from their entry on.
+    /// Creates an encrypted group for up to 200 members. A member can read only the messages sent
+    /// after they were let in.
     ///
     /// # Errors
     /// When this device has no keys, or the operator has turned encryption off.
@@ -322,7 +331,8 @@ impl Encryption {
         self.begin(group, is_right).await
     }
 
-    /// Opens the encrypted chat with `peer`, which is another group than their normal one.
+    /// Opens the encrypted direct chat with `peer`. It is a separate group from the unencrypted
+    /// direct chat.
     ///
     /// # Errors
     /// As [`Encryption::create_group`], and when the other user has no keys.
@@ -344,8 +354,8 @@ impl Encryption {
                 "it has answered with another conversation than an encrypted one".into(),
             ));
         }
-        // The group exists, and a caller who tried again would make a second one. Its first message
-        // makes up for a failure, or reports it.
+        // Ignore an error: the group exists, and a caller who retried would create a second one.
+        // Sending the first message repairs the failure or reports it.
         let _ = self.status(group.id).await;
         Ok(group)
     }
@@ -365,7 +375,8 @@ impl Encryption {
         Ok(())
     }
 
-    /// Brings the keys of a conversation up to date, and says who waits and what has changed.
+    /// Brings the keys of a conversation up to date, and reports who waits to be let in and what
+    /// has changed.
     ///
     /// # Errors
     /// When the group is not encrypted, or does not exist for this user.
@@ -373,8 +384,8 @@ impl Encryption {
         self.settle(group, Wish::default()).await
     }
 
-    /// Lets [waiting](KeyStatus::waiting) members read from now on. Every member who reads can do this.
-    /// Ask the user first: a node can make anybody a member.
+    /// Lets [waiting](KeyStatus::waiting) members read from now on. Any member who can read may do
+    /// this. Ask the user first, because a node can make anybody a member.
     ///
     /// # Errors
     /// When this device cannot write, or one of the users has no keys or no room. The others are in.
@@ -405,7 +416,7 @@ impl Encryption {
         to_the_end(async move { keyring.settle(group, wish).await }).await
     }
 
-    /// Makes a user a member with `join`, and lets them in.
+    /// Adds a user to the group by running `join`, and then lets them in, so that they can decrypt.
     pub(crate) async fn add(
         &self,
         group: GroupId,

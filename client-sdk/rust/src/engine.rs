@@ -61,15 +61,15 @@ pub(crate) struct EngineOptions {
     pub(crate) client: String,
     pub(crate) outbox: OutboxOptions,
     pub(crate) backoff: Backoff,
-    /// The time limit for one request in one session.
+    /// Timeout for a single request in one session.
     pub(crate) request_deadline: Duration,
-    /// The time limit for a call with all retries.
+    /// Timeout for a call, including all its retries.
     pub(crate) call_deadline: Duration,
     /// Whether the edge should recommend edges.
     pub(crate) asks_for_edges: bool,
-    /// Whether the user has the application in front.
+    /// Whether the application is in the foreground.
     pub(crate) is_in_front: bool,
-    /// Whether the sessions are visits, which do not make the user online.
+    /// Whether the sessions are "visits", during which the user does not appear online.
     pub(crate) is_visit: bool,
     /// Whether the edge should push the names and pictures of senders.
     pub(crate) wants_faces: bool,
@@ -91,8 +91,8 @@ enum Open {
     Watch(GroupId),
     /// A read mark up to this seq.
     Mark(GroupId, u64),
-    /// A request for a group that has been closed since. If the group is open
-    /// again, the answer is about another position or an earlier membership.
+    /// A request for a group that has since been closed. Its response is ignored: even if the group
+    /// is open again, it concerns another position or an earlier membership.
     Abandoned,
     Edges,
     Away,
@@ -221,7 +221,7 @@ impl Engine {
         self.identity
     }
 
-    /// The data of the edge, during a session.
+    /// What the edge said about itself in its `Welcome`. `None` without a session.
     pub(crate) fn greeting(&self) -> Option<&Greeting> {
         self.greeting.as_ref()
     }
@@ -246,8 +246,8 @@ impl Engine {
         std::mem::take(&mut self.output)
     }
 
-    /// Handles a command of the application. The driver handles those about the
-    /// connection, which arrive here only when the client ends.
+    /// Handles a command of the application. Commands about the connection are the driver's job,
+    /// and reach the engine only while the client shuts down.
     pub(crate) fn command(&mut self, command: Command, now: Duration) {
         match command {
             Command::Submit { group, send, reply } => self.submit(group, *send, reply),
@@ -287,7 +287,7 @@ impl Engine {
         }
     }
 
-    /// Notes that readers have taken entries.
+    /// Handles all readers that have taken entries or were dropped since the last call.
     pub(crate) fn readers_woke(&mut self) {
         for group in self.shared.wakers.take() {
             self.reader_woke(group);
@@ -369,8 +369,8 @@ impl Engine {
     pub(crate) fn connected(&mut self, token: String, now: Duration) {
         self.session = Some(Session::new(now));
         let hello = self.hello(token);
-        // This must be shorter than the first heartbeat, which only starts
-        // after the Welcome.
+        // The timeout for the `Hello` must be shorter than the heartbeat interval, because
+        // heartbeats start only after the `Welcome`.
         let within = self.options.request_deadline.min(HELLO_ANSWER);
         if let Some(session) = &mut self.session {
             let frame = session.request(Request::Hello(hello), Open::Hello, now, within);
@@ -398,7 +398,7 @@ impl Engine {
 
     /// Creates the last frame of a session that this client ends.
     pub(crate) fn goodbye(&mut self, now: Duration) {
-        // Their answers no longer arrive.
+        // Store the read marks, because responses to them will no longer arrive.
         self.store_marks();
         if self.greeting.is_some() {
             self.send_marks(now);

@@ -33,13 +33,15 @@ pub struct Entry {
 }
 
 impl Entry {
-    /// An entry without the ones before it, which could prove it.
+    /// Creates an entry without verifying its chain, for when the preceding entries are not
+    /// available.
     pub(crate) fn unproven(group: GroupId, sealed: &SealedEntry) -> Result<Self, EntryError> {
         let (header, chain) = (sealed.decode_header()?, chain_from(&sealed.chain)?);
         Ok(Self::received(group, header, sealed, chain, false))
     }
 
-    /// Every entry of a node comes through here, so that none can claim to be opened.
+    /// Creates an entry from what a node sent. Every such entry must pass through here, so that a
+    /// node cannot forge one that looks decrypted.
     pub(crate) fn received(
         group: GroupId,
         header: EntryHeader,
@@ -150,8 +152,8 @@ impl Entry {
         Hlc::from_u64(self.header.hlc)
     }
 
-    /// When the timer of this message ends, in milliseconds since 1970. The period of its group
-    /// may end earlier.
+    /// When this message's timer for disappearing ends, in milliseconds since 1970. The group's
+    /// retention period may delete it earlier.
     #[must_use]
     pub fn disappears_at_ms(&self) -> Option<u64> {
         Some(self.header.erase_at_ms).filter(|ms| *ms > 0)
@@ -170,7 +172,8 @@ impl Entry {
         self.content().map(|content| content.text)
     }
 
-    /// The text, unless it only says in words what else the message contains.
+    /// The text to display. `None` if it is only a fallback that describes other content, such as a
+    /// poll.
     pub(crate) fn shown_text(&self) -> Option<String> {
         let content = self.content().filter(|content| !content.fallback);
         content.map(|content| content.text)
@@ -185,7 +188,8 @@ impl Entry {
             return None;
         }
         let mut content = Content::decode(self.body.clone()).ok()?;
-        // A node that did not know polls took the message. Nobody can vote, so show the words.
+        // The node that took this message did not support polls. Nobody can vote, so show the
+        // fallback text.
         if content.poll.is_some() && self.header.holds & holds::POLL == 0 {
             content.poll = None;
             content.fallback = false;

@@ -38,8 +38,8 @@ pub enum ClientError {
         /// The maximum number of open calls.
         limit: usize,
     },
-    /// The local store failed. The client stops sending, because it could send
-    /// a message twice that is not in the store.
+    /// The local store failed. The client stops sending, because a message that is not stored could
+    /// be sent twice.
     #[error(transparent)]
     Store(#[from] StoreError),
     /// The token provider failed.
@@ -69,8 +69,8 @@ pub enum ClientError {
     Closed,
 }
 
-/// Reads the error that answers a request. A code of a newer version becomes
-/// `Internal` if it is temporary, and otherwise `Invalid`, which nobody repeats.
+/// Converts an error response into a `Fault`. An unknown code from a newer version becomes
+/// `Internal` if it is temporary, and otherwise `Invalid`, which is never retried.
 pub(crate) fn fault_of(error: &proto::Error) -> Fault {
     match Code::from_u32(error.code) {
         None if !error.temporary => {
@@ -80,7 +80,8 @@ pub(crate) fn fault_of(error: &proto::Error) -> Fault {
     }
 }
 
-/// For a call that needs the content of a message.
+/// Converts the reason why a message cannot be decrypted into the error of a call that needs its
+/// content.
 impl From<Unreadable> for ClientError {
     fn from(reason: Unreadable) -> Self {
         let code = match reason {
@@ -155,7 +156,7 @@ impl ClientError {
     }
 }
 
-/// An answer that does not match the request.
+/// Creates the error for a response whose type does not match the request.
 pub(crate) fn unexpected_answer(body: &Body) -> ClientError {
     let text = format!("{body:?}");
     let kind = text.split('(').next().unwrap_or_default();

@@ -11,8 +11,7 @@ use crate::core::outbox::LocalId;
 use crate::error::ClientError;
 use crate::receipt::Sent;
 
-/// Events that can wait for a slow reader. When there are more, it gets
-/// [`Event::Missed`].
+/// Maximum number of events queued for a slow reader. Beyond it, the reader gets [`Event::Missed`].
 pub(crate) const EVENT_QUEUE: usize = 1_024;
 
 /// A message that has no place in the log yet.
@@ -42,7 +41,8 @@ pub struct Presence {
     reason = "released programs match these variants"
 )]
 pub enum Event {
-    /// A session began. One with a renewed token follows the last one without [`Event::Disconnected`].
+    /// A session began. After a token renewal, this event comes without a preceding
+    /// [`Event::Disconnected`].
     Connected {
         /// The edge, as passed to the builder or as the cluster names it.
         edge: String,
@@ -67,7 +67,7 @@ pub enum Event {
         group: GroupId,
         /// The new head of the group.
         head: Head,
-        /// The number of unread entries, with the deleted ones. `Client::unread` leaves those out.
+        /// The number of unread entries, including deleted ones. `Client::unread` excludes those.
         unread: u64,
         /// Whether new unread entries mention this user, by name or by
         /// mentioning all members. `Client::unread` returns the number of
@@ -77,11 +77,11 @@ pub enum Event {
     /// Groups in the user's list that changed since the last session. This is
     /// only the first page; `Client::list_groups` returns all groups.
     GroupsChanged(Vec<GroupSummary>),
-    /// The complete list of the user's groups (the first page, as above),
-    /// because the edge no longer knows what changed since the last session.
-    /// The user has no other groups.
+    /// The complete list of the user's groups, sent instead of `GroupsChanged` when the edge no
+    /// longer knows what changed since the last session. It replaces the known list. The event
+    /// holds only the first page; `Client::list_groups` returns all groups.
     GroupsListed(Vec<GroupSummary>),
-    /// Rows of an active group changed.
+    /// Rows (pieces of state, such as memberships) of an active group changed.
     RowsChanged {
         /// The group.
         group: GroupId,
@@ -131,10 +131,10 @@ pub enum Event {
         /// The time at which the edge accepted it.
         hlc: Hlc,
     },
-    /// Messages of this region in an active group whose home is unreachable,
-    /// and the results of earlier ones. Show a message until you read the entry
-    /// with the same sender, device and `client_msg_id`, or until the message
-    /// is in `settled`. A message can be reported twice.
+    /// Messages that this region has accepted for an active group whose home is unreachable, and
+    /// the results of earlier such messages. Show a message until you read the entry with the same
+    /// sender, device and `client_msg_id`, or until the message is in `settled`. A message can be
+    /// reported twice.
     Tentative {
         /// The group.
         group: GroupId,
@@ -143,8 +143,9 @@ pub enum Event {
         /// Results of earlier messages.
         settled: Vec<Settled>,
     },
-    /// A message from before a restart was committed or refused, or one whose receipt was dropped
-    /// unread was refused. Also a refused reaction or vote for which no call waits.
+    /// Reports a result that no caller waits for. This happens when a message queued before a
+    /// restart is committed or refused, when a message is refused whose receipt was dropped unread,
+    /// and when a reaction or vote is refused after its call has ended.
     Settled {
         /// The group.
         group: GroupId,

@@ -1,5 +1,5 @@
-//! What views and lists need to drop messages that have expired: the time of the cluster, and what
-//! the active groups keep.
+//! What views and lists need in order to drop expired messages: the cluster's time, and the
+//! retention of each active group.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -8,15 +8,16 @@ use folkmoot_wire::GroupId;
 use tokio::sync::watch;
 use tokio::time::{Instant, sleep};
 
-/// Longest wait for a deadline. A device that slept has a later time than its timers know.
+/// Maximum time to sleep before checking a deadline again, because timers fall behind while a
+/// device is suspended.
 const WAIT_MAX: Duration = Duration::from_mins(1);
 
 /// Which entries a group still has.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub(crate) struct Kept {
-    /// The last deleted entry.
+    /// The seq of the last deleted entry.
     pub(crate) floor: u64,
-    /// The age at which entries expire, in milliseconds; 0: at none.
+    /// The age at which entries expire, in milliseconds. 0 means never.
     pub(crate) keep_ms: u64,
 }
 
@@ -27,7 +28,8 @@ pub(crate) struct State {
     groups: BTreeMap<GroupId, Kept>,
 }
 
-/// The engine writes it, and the handles of the application read it.
+/// The cluster's time and each active group's retention. The engine writes them, and the
+/// application's handles read them.
 #[derive(Debug, Default)]
 pub(crate) struct Expiry(watch::Sender<State>);
 
@@ -38,8 +40,8 @@ impl Expiry {
             .send_if_modified(|state| state.clock.replace(clock).is_none());
     }
 
-    /// The time of the cluster in milliseconds since 1970; 1 before the first session. The clock of
-    /// the device may be wrong.
+    /// The cluster's time in milliseconds since 1970, or 1 before the first session. It comes from
+    /// the edge, because the device's clock may be wrong.
     pub(crate) fn now_ms(&self) -> u64 {
         let clock = self.0.borrow().clock;
         clock.map_or(1, |(ms, at)| ms + at.elapsed().as_millis() as u64)
@@ -68,7 +70,8 @@ impl Expiry {
         self.0.subscribe()
     }
 
-    /// Waits until this time of the cluster may have come; without one, for ever.
+    /// Sleeps until the cluster time `at_ms`, but at most for `WAIT_MAX`. With `None`, it waits
+    /// forever.
     pub(crate) async fn wait_until(&self, at_ms: Option<u64>) {
         let Some(at_ms) = at_ms else {
             return std::future::pending().await;

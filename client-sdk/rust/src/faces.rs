@@ -1,4 +1,4 @@
-//! The names and pictures that the edge pushes for the senders in large groups.
+//! Caches "faces": the names and pictures that the edge pushes for the senders in large groups.
 
 #[cfg(test)]
 mod tests;
@@ -14,14 +14,15 @@ use tokio::time::{Instant, timeout};
 
 use crate::event::Events;
 
-/// Faces that a client keeps. Beyond it, it forgets the half that was pushed earlier.
+/// Maximum number of cached faces. Beyond it, the client evicts the older half.
 const FACES_MAX: usize = 4_096;
-/// How long a face answers lookups. An edge pushes only the changes of recent senders.
+/// How long a cached face stays valid. An edge pushes changes only for recent senders.
 const FACE_AGE: Duration = Duration::from_secs(300);
-/// How long a lookup waits for a face. One that the edge has to read first can follow its message.
+/// How long a lookup waits for a face to be pushed. A face that the edge must first read can arrive
+/// after its message.
 const LATE_FACE: Duration = Duration::from_millis(500);
 
-/// What a screen shows beside the messages of a user.
+/// A user's name and picture, which a screen shows beside their messages.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Face {
@@ -37,7 +38,8 @@ pub struct Face {
 struct Kept {
     face: Face,
     at: Instant,
-    /// The numbers of its last push, and of the last one that changed it.
+    /// `pushed` is the number of the last push of this face, and `changed` that of the last push
+    /// that changed it.
     pushed: u64,
     changed: u64,
 }
@@ -50,7 +52,7 @@ struct State {
 }
 
 impl State {
-    /// Returns whether the face is new or another one.
+    /// Caches a user's face. Returns whether it is new or has changed.
     fn keep(&mut self, user: UserId, face: Face) -> bool {
         self.pushes += 1;
         let pushed = self.pushes;
@@ -71,7 +73,8 @@ impl State {
     }
 }
 
-/// The engine writes them, and the handles of the application read them.
+/// The cache of users' names and pictures. The engine writes it, and the application's handles read
+/// it.
 #[derive(Debug, Default)]
 pub(crate) struct Faces(watch::Sender<State>);
 
@@ -82,7 +85,7 @@ impl Faces {
             for person in people {
                 let face = Face {
                     name: person.name,
-                    // A part of the frame would keep all of it in memory.
+                    // Copy the bytes, because a slice would keep the whole frame in memory.
                     picture: Bytes::copy_from_slice(&person.picture),
                     erased: person.erased,
                 };
@@ -94,7 +97,7 @@ impl Faces {
         });
     }
 
-    /// The faces that are known of these users, and the other users.
+    /// Returns the cached faces of these users, and the users for whom none is cached.
     pub(crate) fn find(&self, users: &[UserId]) -> (BTreeMap<UserId, Face>, Vec<UserId>) {
         let state = self.0.borrow();
         let (mut known, mut others) = (BTreeMap::new(), Vec::new());
@@ -108,7 +111,8 @@ impl Faces {
         (known, others)
     }
 
-    /// Waits a short time for the faces of these users, if this client gets any.
+    /// Waits up to `LATE_FACE` for the faces of these users. Returns at once if this client has
+    /// never received a face.
     pub(crate) async fn wait_for(&self, users: &[UserId]) {
         let mut state = self.0.subscribe();
         let is_over = |state: &State| {
@@ -139,9 +143,9 @@ impl Faces {
 #[derive(Debug)]
 pub struct FaceChanges {
     state: watch::Receiver<State>,
-    /// The number of the last push that this reader has.
+    /// The number of the last push that this reader has seen.
     seen: u64,
-    /// They end with the client.
+    /// Used only to notice that the client was closed.
     events: Events,
 }
 

@@ -17,7 +17,7 @@ use crate::entry::Entry;
 use crate::keys::{Keys, Patience, Showing};
 use crate::unreadable::Unreadable;
 
-/// Groups whose reader took entries. Wakes the driver.
+/// Collects the groups whose reader has taken entries, and wakes the driver to handle them.
 #[derive(Debug, Default)]
 pub(crate) struct Wakers {
     dirty: Mutex<BTreeSet<GroupId>>,
@@ -38,7 +38,7 @@ impl Wakers {
 /// The state that the reader and the engine share.
 #[derive(Debug, Default)]
 struct Shared {
-    /// Room that the reader has made since the engine last asked.
+    /// The number of queue slots that the reader has freed since the engine last asked.
     credit: usize,
     /// The last entry that the reader received.
     given: Option<Point>,
@@ -47,7 +47,7 @@ struct Shared {
     done: Option<Point>,
     /// The first entry that the reader shows, if it is a view.
     view_from: Option<u64>,
-    /// Whether the reader wants no entries that are far behind the newest one.
+    /// Whether the reader wants to skip entries that are far behind the newest one.
     stays_at_end: bool,
 }
 
@@ -101,9 +101,9 @@ pub struct Entries {
     shared: Arc<Mutex<Shared>>,
     wakers: Arc<Wakers>,
     capacity: usize,
-    /// Those of an encrypted conversation.
+    /// The keys of an encrypted conversation, and how long to wait for a missing one.
     keys: Option<(Arc<dyn Keys>, Patience)>,
-    /// The next entry, while it waits for a key.
+    /// The task that decrypts the next entry, while that entry waits for a key.
     opening: Option<JoinHandle<Vec<Entry>>>,
 }
 
@@ -163,7 +163,8 @@ impl Entries {
         let Some((keys, patience)) = &self.keys else {
             return self.rx.poll_recv(cx);
         };
-        // A view shows an unreadable message, and opens it later.
+        // Only a stream waits for keys without limit. A view shows the message as unreadable, and
+        // decrypts it later.
         let is_stream = *patience == Patience::Endless;
         let entry = loop {
             let entry = if let Some(task) = &mut self.opening {
@@ -197,7 +198,8 @@ impl Entries {
         Poll::Ready(Some(entry))
     }
 
-    /// Ends the stream before an entry that it cannot give. No later one may take its place.
+    /// Ends the stream at an entry that it cannot deliver. Later entries are discarded, so that the
+    /// reader sees no gap.
     fn end(&mut self) -> Poll<Option<Entry>> {
         self.rx.close();
         while self.rx.try_recv().is_ok() {}
@@ -218,8 +220,8 @@ impl Entries {
                     chain: Some(entry.chain),
                 });
                 shared.credit += 1;
-                // Rarely enough that not every entry wakes the driver, and
-                // early enough that new pushes have room.
+                // Wake the driver at half the capacity: not for every entry, but early enough that
+                // new pushes have room.
                 shared.credit >= self.capacity.div_ceil(2)
             }
             Poll::Ready(None) => false,

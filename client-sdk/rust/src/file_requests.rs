@@ -16,17 +16,17 @@ use crate::token::TokenProvider;
 
 /// How long the edge may take to accept a connection.
 const CONNECT_WAIT: Duration = Duration::from_secs(10);
-/// How long an edge may send nothing.
+/// Timeout for a read during which the edge sends nothing.
 const SILENCE: Duration = Duration::from_secs(60);
 
-/// Where files are, and how to get there.
+/// Sends HTTP requests for files to the current edge.
 #[derive(Clone)]
 pub(crate) struct FileRequests {
-    /// The edge of the current session. Ends with the client.
+    /// The address of the current session's edge. The channel closes with the client.
     edge: watch::Receiver<Option<String>>,
     token: Arc<dyn TokenProvider>,
     trust: Result<Trust>,
-    /// Without TLS.
+    /// Whether to use HTTP without TLS.
     plain: bool,
     http: OnceLock<reqwest::Client>,
     pub(crate) cdn: Arc<Cdn>,
@@ -119,7 +119,7 @@ impl FileRequests {
                 ..Error::default()
             })
             .into(),
-            // An answer to HEAD has no text.
+            // A response to `HEAD` has no body.
             None if status == StatusCode::NOT_FOUND => Fault::from(Code::TargetNotFound).into(),
             None if status == StatusCode::PAYLOAD_TOO_LARGE => {
                 Fault::new(Code::TooLarge, format!("a proxy answered {status}")).into()

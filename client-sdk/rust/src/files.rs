@@ -32,36 +32,39 @@ use body::Body;
 use encrypted::{Decryption, EncryptedFile};
 use source::{Source, unreadable};
 
-/// Bytes in one request. Some proxies pass on only whole requests.
+/// Maximum number of bytes in one upload request. Some proxies forward only complete requests.
 const PIECE: u64 = 8 * 1024 * 1024;
-/// A piece that a proxy refuses as too large is halved, down to this size. Then the upload fails.
+/// Minimum size of an upload request. When a proxy refuses a request as too large, its size is
+/// halved; at this size, the upload fails instead.
 const PIECE_MIN: u64 = 64 * 1024;
 /// Bytes that are read from the disk at once.
 const CHUNK: usize = 64 * 1024;
-/// Failures in a row after which an upload fails. Lost connections do not count.
+/// Number of consecutive failures after which an upload gives up. Lost connections do not count.
 const TRIES: u32 = 10;
-/// An upload fails if the edge asks for a longer pause: the user has uploaded too much today.
+/// Maximum retry delay that an upload accepts. A longer one means that the user has uploaded too
+/// much today, and the upload fails.
 const PAUSE_MAX: Duration = Duration::from_secs(60);
-/// Bytes of a file that is forwarded through the memory of this device.
+/// Maximum size in bytes of a file that is forwarded by downloading it into memory and uploading it
+/// again.
 const CARRIED_MAX: usize = 128 * 1024 * 1024;
 
 type Progress = Arc<dyn Fn(u64, u64) + Send + Sync>;
 
-/// A file to send. It remembers how far its upload is.
+/// A file to upload. It tracks its progress, so that an interrupted upload can resume.
 #[derive(Clone)]
 pub struct Upload {
     source: Source,
     name: String,
     kind: String,
     is_group_picture: bool,
-    /// The file as it goes to an encrypted conversation.
+    /// The encrypted form of the file and its group, if it goes to an encrypted conversation.
     encrypted: Option<(GroupId, Arc<EncryptedFile>)>,
     progress: Option<Progress>,
-    /// The path of the upload at the edge.
+    /// The path of the upload at the edge, once it has begun.
     begun: Option<String>,
     /// Number of bytes that the edge has.
     sent: u64,
-    /// Bytes in one request.
+    /// Maximum number of bytes in one request of this upload.
     piece: u64,
 }
 
@@ -115,7 +118,7 @@ impl Upload {
         }
     }
 
-    /// Says that the file becomes the picture of the group, which is never encrypted.
+    /// Marks the file as the group's picture, which is never encrypted.
     #[must_use]
     pub fn group_picture(mut self) -> Self {
         self.is_group_picture = true;
@@ -144,7 +147,8 @@ impl Upload {
         self
     }
 
-    /// False if smaller pieces cannot help: the edge has refused the whole file, or they are small.
+    /// Halves the size of the upload's requests. Returns false if that cannot help, because the
+    /// edge has refused the whole file or the requests are already small.
     fn halve_piece(&mut self) -> bool {
         let refused = self.piece.min(self.size().saturating_sub(self.sent));
         let helps = self.begun.is_some() && refused > PIECE_MIN;
@@ -155,7 +159,7 @@ impl Upload {
     }
 }
 
-/// A file that arrives.
+/// A download in progress.
 #[derive(Debug)]
 pub struct Download(Body, Option<Box<Decryption>>);
 
@@ -163,8 +167,8 @@ impl Download {
     /// The next part of the file; `None` at its end.
     ///
     /// # Errors
-    /// When the connection broke, or an encrypted file is not the one that was sent. That may show
-    /// only at its end: use no part before.
+    /// When the connection broke, or an encrypted file differs from the one that was sent. That may
+    /// show only at the end, so do not use any part until then.
     pub async fn next(&mut self) -> Result<Option<Bytes>> {
         match &mut self.1 {
             Some(decryption) => decryption.next(&mut self.0).await,

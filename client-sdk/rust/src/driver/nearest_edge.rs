@@ -134,8 +134,8 @@ impl Run {
         self.switch(dialed, token, ClientError::Fault(nearer));
     }
 
-    /// Asks for the nearest edges again from time to time, and when this device has changed its
-    /// network. A QUIC connection survives such a change.
+    /// Asks for the nearest edges again, periodically and when this device has changed networks. A
+    /// QUIC connection survives such a change.
     pub(super) fn check_network(&mut self) {
         let (State::Connected(connection), Some(before)) = (&self.state, self.nearest.source)
         else {
@@ -172,7 +172,8 @@ async fn move_later(dialing: Dialing, delay: Duration) -> Found {
     Found::Edge(dialing.await)
 }
 
-/// Connects to each edge and disconnects again. Leaves out those that do not answer.
+/// Measures the round trip to each edge by connecting and disconnecting again. Omits edges that do
+/// not answer.
 async fn measure(dialers: Arc<Dialers>, edges: Vec<EdgeInfo>, delay: Duration) -> Found {
     sleep(delay).await;
     let attempts = edges.into_iter().map(|edge| {
@@ -201,7 +202,8 @@ fn round_trip(node: u32, time: Duration) -> RoundTrip {
     }
 }
 
-/// The address that this device uses towards another one; `None` without a network. Sends nothing.
+/// Returns the local IP address that this device would use to reach `to`, or `None` without a
+/// network. Sends no packets.
 fn source(to: SocketAddr) -> Option<IpAddr> {
     let any = match to {
         SocketAddr::V4(_) => "0.0.0.0:0",

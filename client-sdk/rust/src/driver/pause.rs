@@ -11,13 +11,13 @@ use super::{EdgeFailover, Run, State};
 use crate::error::Result;
 use crate::event::Event;
 
-/// How long the client can send what waits before it pauses.
+/// Maximum time for sending what is still queued before the client pauses.
 const LAST_SENDS: Duration = Duration::from_secs(10);
 
-/// The time between the call and the pause.
+/// A pause that the application has requested, while the client still sends what is queued.
 pub(super) struct Pausing {
     pub(super) until: Instant,
-    /// Dropping them ends the wait of the callers.
+    /// The callers that wait for the pause. Dropping these senders wakes them.
     callers: Vec<oneshot::Sender<()>>,
 }
 
@@ -35,7 +35,7 @@ impl Run {
         pausing.callers.push(caller);
     }
 
-    /// Pauses when nothing is left to send, or the time for it is over.
+    /// Carries out a requested pause once nothing is left to send, or `LAST_SENDS` has passed.
     pub(super) async fn pause_if_due(&mut self) -> Result<()> {
         let engine = &self.driver.engine;
         let is_due = |pausing: &mut Pausing| engine.is_idle() || pausing.until <= Instant::now();

@@ -14,9 +14,10 @@ use crate::engine::End;
 use crate::error::{ClientError, Result};
 use crate::token::expires_at_ms;
 
-/// The first attempt is at most this long before the end of a token.
+/// The first attempt to renew a token starts at most this long before it expires.
 const LEAD: Duration = Duration::from_mins(1);
-/// The least time before an attempt. Edges accept a token for some time after its end.
+/// Minimum delay before an attempt to renew the token. Edges still accept a token for some time
+/// after it expires.
 const PAUSE: Duration = Duration::from_secs(5);
 
 #[derive(Default)]
@@ -34,7 +35,8 @@ impl Renewal {
         }
     }
 
-    /// Waits for the result of the next attempt; forever if there is none. Can be cancelled at any time.
+    /// Waits for the result of the scheduled renewal, or forever if there is none. Can be cancelled
+    /// at any time.
     pub(super) async fn advance(&mut self) -> Result<(Dialed, String)> {
         match &mut self.dialing {
             Some(dialing) => dialing.await,
@@ -44,21 +46,22 @@ impl Renewal {
 }
 
 impl Run {
-    /// Plans the next attempt. Call this during a session.
+    /// Schedules the next attempt to renew the token. Call this during a session.
     pub(super) fn plan_renewal(&mut self) {
         let provider = Arc::clone(&self.driver.token);
         let Some(end_ms) = self.renewal.expires_at_ms.filter(|_| provider.renews()) else {
             return;
         };
         let left = Duration::from_millis(end_ms.saturating_sub(self.driver.engine.cluster_ms()));
-        // Clients that got their tokens together must not all ask at once.
+        // Add jitter, so that clients that got their tokens together do not all renew at once.
         let lead = (left / 2).min(LEAD);
         let lead = self.driver.engine.rng().random_range(lead / 2..=lead);
         let (dialers, edges) = (Arc::clone(&self.driver.dialers), [self.edge().to_owned()]);
         self.renewal.dialing = Some(Box::pin(async move {
             sleep(left.saturating_sub(lead).max(PAUSE)).await;
             let token = provider.token().await.map_err(ClientError::Token)?;
-            // Neither a cached token nor an error page is worth the session.
+            // Keep the current session unless the new token expires later. The provider may have
+            // returned a cached token or an error page.
             if expires_at_ms(&token).is_none_or(|ms| ms <= end_ms) {
                 return Err(ClientError::Token("it gave no later token".into()));
             }
@@ -66,7 +69,8 @@ impl Run {
         }));
     }
 
-    /// Handles the result of an attempt.
+    /// Handles the result of an attempt to renew the token: switches to the new session, or
+    /// schedules a retry.
     pub(super) fn renewed(&mut self, found: Result<(Dialed, String)>) -> Step {
         self.renewal.dialing = None;
         match found {

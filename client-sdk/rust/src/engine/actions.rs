@@ -1,6 +1,6 @@
-//! What a user does that makes no entry: reactions, votes, and marks of threads. The stored outbox
-//! keeps them beside the messages. They wait in a queue of their own, because a region accepts
-//! messages while their home is unreachable, and an action before them would hold them up.
+//! User actions that create no entry: reactions, votes and thread marks. They are stored in the
+//! outbox with the messages, but sent from a separate queue. A region accepts messages while their
+//! home is unreachable, and an action ahead of them in the same queue would block them.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -18,11 +18,12 @@ use crate::error::{ClientError, Result};
 use crate::event::Event;
 use crate::store::{Record, SavedMessage};
 
-/// The kind of a stored `Send` whose body is a `ClientFrame` with another request. In this form,
-/// every implementation of the local store can keep it. If an earlier SDK sends it, the edge refuses it.
+/// The `kind` of a stored `Send` that wraps another request: its body is a `ClientFrame`. Every
+/// implementation of the local store can keep a request in this form. If an older SDK sends it as a
+/// message, the edge refuses it.
 const WRAPPED: i32 = -1;
-/// Actions in flight, of all groups. With messages and calls, this is less than
-/// `limits::SESSION_REQUESTS`.
+/// Maximum number of actions in flight, over all groups. Together with messages and calls, this
+/// stays below `limits::SESSION_REQUESTS`.
 const IN_FLIGHT: usize = 16;
 
 type Reply = oneshot::Sender<Result<Body>>;
@@ -50,7 +51,8 @@ impl Actions {
         self.callers.values().next().map(|(_, deadline)| *deadline)
     }
 
-    /// Ends the wait of callers. They get no error, because their actions will still take effect.
+    /// Reports success to callers whose deadline has passed. It is not an error, because their
+    /// actions stay queued and will still take effect.
     pub(super) fn expire_callers(&mut self, now: Duration) {
         while self.deadline().is_some_and(|at| at <= now)
             && let Some((_, (reply, _))) = self.callers.pop_first()
@@ -66,7 +68,7 @@ impl Actions {
     }
 }
 
-/// The group of a request that is an action.
+/// Returns the request's group if the request is an action, and otherwise `None`.
 pub(super) fn group_of(request: &Request) -> Option<GroupId> {
     match request {
         Request::ReactTo(react) => GroupId::from_slice(&react.group).ok(),
@@ -76,7 +78,7 @@ pub(super) fn group_of(request: &Request) -> Option<GroupId> {
     }
 }
 
-/// The form in which the local store keeps a request.
+/// Wraps a request in a `Send`, so that the local store can keep it like a message.
 pub(super) fn wrap(group: GroupId, request: Request) -> SendRequest {
     let frame = ClientFrame {
         id: 0,
@@ -90,14 +92,15 @@ pub(super) fn wrap(group: GroupId, request: Request) -> SendRequest {
     }
 }
 
-/// The request that [`wrap`] has got. `None` for a message.
+/// Unwraps a request that [`wrap`] has wrapped. `None` for a real message.
 fn wrapped(send: &SendRequest) -> Option<Request> {
     let body = (send.kind == WRAPPED).then(|| send.body.clone())?;
     ClientFrame::decode(body).ok()?.request
 }
 
 impl Engine {
-    /// Continues with an item of the stored outbox. Call this in the order of `local`.
+    /// Restores a message, action or read mark from the stored outbox after a restart. Call this in
+    /// the order of `local`.
     pub(super) fn restore(&mut self, local: LocalId, saved: SavedMessage) {
         let SavedMessage { group, id, send } = saved;
         self.outbox.reserve_from(local);
@@ -141,7 +144,8 @@ impl Engine {
     pub(super) fn pump_actions(&mut self, now: Duration) {
         while let Some(attempt) = self.actions.queue.next(now, self.stamp, &mut *self.rng) {
             let (local, group) = (attempt.local, self.actions.queue.turn());
-            // The home refuses the actions of a user who is no member yet.
+            // Wait for the user's own earlier join, because the home refuses actions from
+            // non-members.
             let is_earlier_join = |item: &Item| {
                 let is_own_join = item.send.kind() == Kind::Join && item.send.subject.is_empty();
                 is_own_join && Some(item.group) == group && item.local < local
@@ -149,7 +153,7 @@ impl Engine {
             let follows_join = self.outbox.items().any(is_earlier_join);
             match wrapped(&attempt.send).filter(|_| !follows_join) {
                 Some(request) => self.request(request, Open::Action(local), now),
-                // Without a delay, this loop would not end.
+                // Retry after a delay. Without one, this loop would never end.
                 None => {
                     let later = Fault::from(Code::Unavailable).retry_after(1);
                     self.action_failed(local, later, now);
@@ -169,7 +173,8 @@ impl Engine {
 
     pub(super) fn action_failed(&mut self, local: LocalId, fault: Fault, now: Duration) {
         let queue = &mut self.actions.queue;
-        // At a daily limit, the action would take effect hours later.
+        // Give up if the edge asks for a long delay, as at a daily limit: the action would take
+        // effect hours later.
         let refused = if Duration::from_millis(fault.retry_after_ms) > self.options.call_deadline {
             queue.committed(local)
         } else if let Verdict::Settled(item) = queue.failed(local, &fault, now, &mut *self.rng) {
@@ -184,7 +189,8 @@ impl Engine {
         let caller = self.actions.callers.remove(&local);
         let is_told =
             caller.is_some_and(|(reply, _)| reply.send(Err(fault.clone().into())).is_ok());
-        // Users miss a reaction or a vote, but not a mark.
+        // Report the failure as an event if no caller got it. Users would miss a reaction or a
+        // vote, but not a thread mark.
         if !is_told && !matches!(wrapped(&item.send), Some(Request::MarkThread(_))) {
             self.output.events.push(Event::Settled {
                 group: item.group,

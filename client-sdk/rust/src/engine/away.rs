@@ -1,5 +1,5 @@
-//! Whether the user has turned away from the application. Only a session in use
-//! holds push notifications back.
+//! Reports to the edge whether the user is away from the application. Only a session that is in use
+//! suppresses push notifications.
 
 use std::time::Duration;
 
@@ -8,12 +8,12 @@ use folkmoot_wire::proto::client_frame::Request;
 
 use super::{Engine, Open};
 
-/// The pause before the engine repeats a report that has failed.
+/// Delay before the engine retries a failed report.
 const RETRY_AFTER: Duration = Duration::from_secs(5);
 
 #[derive(Debug, Default)]
 pub(super) struct AwayReport {
-    /// What the edge of this session got last. `None`: the report has failed.
+    /// The last `away` value sent in this session. `None` if that report failed.
     sent: Option<bool>,
     pub(super) retry_at: Option<Duration>,
 }
@@ -39,7 +39,8 @@ impl Engine {
         self.is_paused || !self.options.is_in_front
     }
 
-    /// A paused client is away, also while it sends its last messages.
+    /// Sets whether the client is paused. A paused client counts as away, even while it still sends
+    /// its last messages.
     pub(crate) fn set_paused(&mut self, is_paused: bool) {
         self.is_paused = is_paused;
     }
@@ -49,7 +50,8 @@ impl Engine {
         let is_due = self.away.retry_at.is_none_or(|at| at <= now);
         if is_due && self.away.sent != Some(away) && !self.shared.rooms.is_visitor() {
             if away {
-                // Otherwise the user would be notified of what they have seen.
+                // Send the read marks first, or the user would be notified of messages that they
+                // have seen.
                 self.send_marks(now);
             }
             self.away = AwayReport::sent(away);

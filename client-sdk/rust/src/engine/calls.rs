@@ -128,7 +128,8 @@ impl Engine {
             if let Some(field) = msg_id(&mut call.request)
                 && field.is_empty()
             {
-                // Lower than the ids of the outbox, which rise.
+                // A 32-bit value is lower than all ids of the outbox, so it does not disturb their
+                // rising order.
                 let unique = u64::from(self.rng.next_u32());
                 *field = ClientMsgId::new(self.stamp, unique).to_bytes();
             }
@@ -151,7 +152,7 @@ impl Engine {
         }
     }
 
-    /// Keeps what saves later requests.
+    /// Updates the engine's own state from the response to a call, which saves later requests.
     fn note_answer(&mut self, id: u64, request: &Request, body: &Body) {
         match (request, body) {
             (Request::MarkRead(mark), _) => {
@@ -180,7 +181,8 @@ impl Engine {
             return;
         };
         let asked = Duration::from_millis(fault.retry_after_ms);
-        // At a daily limit, the caller would wait until the deadline for the same answer.
+        // Fail at once if the edge asks for a long delay, as at a daily limit: the caller would
+        // only wait until the deadline for the same error.
         if !fault.code.temporary() || asked > self.options.call_deadline {
             if let Some(call) = self.calls.take(id) {
                 let _ = call.reply.send(Err(fault.into()));
@@ -209,8 +211,8 @@ impl Engine {
     }
 }
 
-/// The secret in a request that creates a link or a webhook. A repeated request must not create a
-/// second one.
+/// Returns the secret field of a request that creates an invite link or a webhook. Retries keep the
+/// secret, so that they do not create a second one.
 fn secret(request: &mut Request) -> Option<&mut Bytes> {
     match request {
         Request::ChangeInvite(change) if change.user.is_empty() => Some(&mut change.secret),
@@ -219,7 +221,7 @@ fn secret(request: &mut Request) -> Option<&mut Bytes> {
     }
 }
 
-/// The field that makes a request idempotent, if it has one.
+/// Returns the request's idempotency key, if it has one.
 fn msg_id(request: &mut Request) -> Option<&mut Bytes> {
     match request {
         Request::CreateGroup(create) => Some(&mut create.client_msg_id),

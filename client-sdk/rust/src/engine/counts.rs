@@ -1,4 +1,4 @@
-//! The counts that wait for their turn. However often the user taps, the edge gets a few sums.
+//! Batches count signals, such as taps. However often the user taps, the edge gets only a few sums.
 
 use std::collections::VecDeque;
 use std::time::Duration;
@@ -10,9 +10,10 @@ use folkmoot_wire::proto::{ClientFrame, SendSignal, send_signal};
 
 use super::{Engine, Open};
 
-/// The sums in one interval. This leaves some of `SIGNALS_PER_SECOND` for values.
+/// Maximum number of sums sent in each `SIGNAL_INTERVAL`. This leaves part of `SIGNALS_PER_SECOND`
+/// for signals that carry a value.
 const SUMS_AT_ONCE: usize = 4;
-/// The sums that can wait. Counts with further names are dropped.
+/// Maximum number of queued sums. Counts that would need another one are dropped.
 const SUMS_MAX: usize = 64;
 
 #[derive(Debug)]
@@ -24,7 +25,7 @@ struct Sum {
 
 #[derive(Debug, Default)]
 pub(super) struct Counts {
-    /// The oldest one first.
+    /// The queued sums, oldest first.
     sums: VecDeque<Sum>,
     not_before: Duration,
 }
@@ -34,7 +35,7 @@ impl Counts {
         self.sums.front().map(|_| self.not_before)
     }
 
-    /// A count is about its moment, so none waits for the next session.
+    /// Drops the queued sums, because counts would be stale in the next session.
     pub(super) fn disconnected(&mut self) {
         self.sums.clear();
     }
@@ -70,7 +71,7 @@ impl Engine {
                     signal: Some(send_signal::Signal::Count(sum.count)),
                 });
                 if has_signals {
-                    // Id 0 asks for no answer.
+                    // Request id 0 tells the edge not to respond.
                     let request = Some(request);
                     self.push_frame(&ClientFrame { id: 0, request });
                 } else {

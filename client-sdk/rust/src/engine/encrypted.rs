@@ -19,11 +19,12 @@ use crate::unreadable::SignedWith;
 
 #[derive(Debug, Default)]
 pub(super) struct Encrypting {
-    /// The messages on which the keys work.
+    /// The messages that are being encrypted.
     under_way: BTreeSet<LocalId>,
     /// The messages that no edge has got yet.
     unsent: BTreeSet<LocalId>,
-    /// Why messages cannot be encrypted any more that the home may already have.
+    /// Messages that can no longer be encrypted but that the home may already have, each with the
+    /// error.
     given_up: BTreeMap<LocalId, Fault>,
 }
 
@@ -34,14 +35,16 @@ impl Engine {
         }
     }
 
-    /// Tells the keys if an entry of this kind ends them.
+    /// Notifies the keyring if an entry of this kind, a leave or a ban, ends the conversation's
+    /// current key.
     pub(super) fn note_kind(&self, group: GroupId, kind: Kind) {
         if matches!(kind, Kind::Leave | Kind::Ban) {
             self.tell_keys(KeyNews::Ended(group));
         }
     }
 
-    /// Checks an entry before it gets into the outbox.
+    /// Checks and prepares an entry for an encrypted conversation before it is queued in the
+    /// outbox.
     pub(super) fn admit_encrypted(
         &self,
         group: GroupId,
@@ -54,7 +57,8 @@ impl Engine {
         }
     }
 
-    /// Makes an attempt for an entry of the outbox.
+    /// Starts an attempt to send an entry to an encrypted conversation. If the entry needs
+    /// encryption, the attempt continues in `encrypted`.
     pub(super) fn send_encrypted(&mut self, group: GroupId, attempt: Attempt, now: Duration) {
         let Attempt {
             local, send, first, ..
@@ -77,7 +81,7 @@ impl Engine {
         }
     }
 
-    /// Continues the attempt with the answer of the keys.
+    /// Continues an attempt to send a message, once its encryption has finished or failed.
     pub(super) fn encrypted(
         &mut self,
         local: LocalId,
@@ -93,12 +97,14 @@ impl Engine {
             Ok(encrypted) => {
                 let (group, request) =
                     (item.group, encrypted_send::for_edge(&item.send, encrypted));
-                // A region that has accepted the message keeps its first form.
+                // Remember only the first key, because a region that has accepted the message keeps
+                // its first ciphertext.
                 if item.send.key == 0 {
                     item.send.key = request.key;
                 }
                 if self.outbox.has_accepted_with_other_key(group, request.key) {
-                    // The home may refuse those, and this message would overtake them.
+                    // The home may refuse the accepted messages that use another key, and this
+                    // message would overtake them.
                     self.outbox.ask_again(group);
                     return self.send_failed(local, Code::Unavailable.into(), now);
                 }
@@ -116,7 +122,8 @@ impl Engine {
         self.request(Request::Send(request), Open::Send(local), now);
     }
 
-    /// Handles a home that wants another key. Returns what counts for the message.
+    /// Handles the home's refusal of a message's key. Returns the error to act on: the earlier
+    /// encryption error if there was one, and otherwise `fault`.
     pub(super) fn key_refused(&mut self, local: LocalId, fault: Fault) -> Fault {
         if let Some(group) = self.outbox.group(local) {
             self.tell_keys(KeyNews::Ended(group));
@@ -130,8 +137,8 @@ impl Engine {
         self.note_kind(item.group, item.send.kind());
     }
 
-    /// A tentative entry with its plain body. One that does not open at once, or needs a mark, shows
-    /// with its commit.
+    /// Decrypts a tentative entry. Returns `None` if that is not possible at once, or if the
+    /// sender's current keys did not sign it: such an entry appears only once it is committed.
     pub(super) fn open_tentative(
         &self,
         group: GroupId,

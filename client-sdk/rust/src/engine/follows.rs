@@ -26,10 +26,11 @@ use crate::feed::Feed;
 use crate::open_groups::{OpenGroups, ResponseNews, RowChange};
 use crate::store::Record;
 
-/// A member who waits to be let in asks this often, in case that the push is lost.
+/// Interval between activations while a member waits to be let into an encrypted conversation, in
+/// case the push is lost.
 const ASK_WHILE_WAITING: Duration = Duration::from_secs(5);
-/// An opening has the responses to the entries of a view, and to this many that the view lacks: its
-/// first page, or those that it has missed.
+/// An activation asks for the reactions and replies of the entries that the view has, plus this
+/// many more: those of its first page, or of entries that it has missed.
 const FURTHER_RESPONSES: u64 = 100;
 
 type Waiter = oneshot::Sender<Result<Activated>>;
@@ -40,7 +41,7 @@ struct Follow {
     feed: Option<Feed>,
     waiters: Vec<Waiter>,
     activation: Option<Activated>,
-    /// Whether an Activate or a Hello with this group is still unanswered.
+    /// Whether an `Activate` or a `Hello` with this group is still unanswered.
     asked: bool,
     /// Whether the Hello's answer for this group is still expected. A later
     /// Activate replaces it.
@@ -50,12 +51,13 @@ struct Follow {
 }
 
 impl Follow {
-    /// The first entry of the view, if the reader is one.
+    /// The seq of the first entry shown, if the reader is a view.
     fn view_from(&self) -> Option<u64> {
         self.feed.as_ref()?.view_from()
     }
 
-    /// The request to activate the group. Only a view has use for an opening.
+    /// Builds the request to activate the group. For a view, it also asks for the "opening": the
+    /// profile, reactions and inbox that a screen needs at first.
     fn resume(&mut self, group: GroupId, open_groups: &OpenGroups) -> Resume {
         let mut resume = self.timeline.resume();
         if let Some(first) = self.view_from() {
@@ -127,7 +129,8 @@ impl Follows {
         }
     }
 
-    /// Activates a group again into which somebody may have let the user.
+    /// Activates a group again if the user is waiting to be let in, because that may have happened
+    /// now.
     pub(super) fn ask_if_waiting(&mut self, group: GroupId) {
         if let Some(follow) = self.groups.get_mut(&group)
             && follow.timeline.waits()
@@ -196,7 +199,8 @@ impl Engine {
             follow.timeline.show_after(point);
             follow.timeline.grant(feed.take_credit());
             follow.feed = Some(feed);
-            // Otherwise the activation tells the view. An error means that the view has gone.
+            // If the group is not active yet, its activation notifies the view instead. A send
+            // error means that the view was dropped.
             if follow.timeline.is_active() {
                 let _ = self.shared.responses.send(ResponseNews::Begun(group, None));
             }
@@ -237,7 +241,8 @@ impl Engine {
         self.emit(Event::AccessLost { group, fault });
     }
 
-    /// Only members get bumps, so a watcher who gets one was added, or has joined elsewhere.
+    /// Handles a bump. Only members get bumps, so a user who was only watching the group has been
+    /// added, or has joined on another device.
     pub(super) fn bumped(&mut self, group: GroupId, bump: Bump) {
         if self.shared.rooms.is_watching(group) {
             self.joined(group);
@@ -318,7 +323,7 @@ impl Engine {
         let open = |before| OpenGroup::new(group, identity.user, answer, before);
         self.shared.open_groups.replace(group, open);
         if follow.view_from().is_some() {
-            // An error means that the view has just gone.
+            // A send error means that the view was just dropped.
             let _ = self
                 .shared
                 .responses
@@ -335,7 +340,7 @@ impl Engine {
         if let Some(seq) = self.marks.seq(group) {
             self.read_to(group, seq);
         }
-        // The bump for its last entries no longer comes.
+        // An active group gets no bumps, so report its latest entries here.
         self.report_change(group);
         let floor = answer.head.as_ref().map_or(0, Head::floor_seq);
         let (floor, keep_ms) = (floor.max(answer.expired_seq), answer.keep_ms);
@@ -375,13 +380,15 @@ impl Engine {
         }
     }
 
-    /// An active group gets no bumps, so lists and streams learn of its entries here.
+    /// Notifies chat lists and streams that an active group has progressed, because such a group
+    /// gets no bumps.
     pub(super) fn report_change(&self, group: GroupId) {
-        // An error means that there is neither.
+        // A send error means that no list or stream is subscribed.
         let _ = self.shared.changed.send(RowChange::Progress(group));
     }
 
-    /// The same for [`Rings`](crate::Rings). They ask a node, so the entries need no proof.
+    /// Notifies [`Rings`](crate::Rings) if one of the entries is a call that mentions this user.
+    /// `Rings` then asks a node, so the entries need not be verified.
     fn report_calls(&self, group: GroupId, entries: &[SealedEntry]) {
         let Some(identity) = self
             .identity
@@ -395,7 +402,7 @@ impl Engine {
             .filter_map(|entry| entry.decode_header().ok());
         if headers.any(|header| header.holds & holds::CALL != 0 && header.mentions.contains(&user))
         {
-            // An error means that the last reader has just gone.
+            // A send error means that the last subscriber was just dropped.
             let _ = self.shared.called.send(group);
         }
     }
@@ -404,7 +411,7 @@ impl Engine {
         self.shared
             .open_groups
             .with(group, |open| open.take_entries(&deliver.entries));
-        // Also if no reader takes the entries.
+        // Report the change even if no reader takes the entries.
         self.report_change(group);
         self.report_calls(group, &deliver.entries);
         if let Some(follow) = self.follows.groups.get_mut(&group) {
@@ -415,7 +422,8 @@ impl Engine {
 
     pub(super) fn gap(&mut self, group: GroupId, head: &Head) {
         self.shared.open_groups.with(group, |open| open.gap(head));
-        // Changed rows may be lost too. An error means that there is neither a list nor a stream.
+        // Row changes may have been lost too. A send error means that no list or stream is
+        // subscribed.
         let _ = self.shared.changed.send(RowChange::Other(group));
         if let Some(follow) = self.follows.groups.get_mut(&group) {
             follow.timeline.gap(head);
@@ -517,7 +525,8 @@ impl Engine {
                     if self.saved_points.insert(group, point).is_some() {
                         self.output.records.push(Record::Read { group, point });
                     }
-                    // After a restored backup, the user's lists are older too.
+                    // A cluster restored from a backup also has older versions of the user's lists,
+                    // so drop the cached ones.
                     if let Some(archive) = &self.shared.archive {
                         archive.forget(group);
                         archive.keep_contacts(Contacts::default());
@@ -538,7 +547,8 @@ impl Engine {
             return;
         };
         if output.entries.iter().any(Entry::sets_period) {
-            // Only the answer to an activation has the period within the limits of the operator.
+            // Activate the group again: only that response gives the retention period as capped by
+            // the operator's limits.
             follow.timeline.disconnected();
         }
         let Some(feed) = &follow.feed else {

@@ -16,8 +16,8 @@ use crate::keys::KeyNews;
 use crate::open_groups::{ResponseNews, RowChange};
 
 impl Engine {
-    /// Handles one frame. Returns the stream that a barrier names. An error
-    /// means that the session has to end.
+    /// Handles one frame. If it is a barrier, returns the stream that it names. An error means that
+    /// the session has to end.
     pub(crate) fn frame(&mut self, frame: Bytes, now: Duration) -> Result<Option<u32>, End> {
         let frame = deflate::inflate(frame).map_err(|fault| End::protocol(fault.detail))?;
         let frame = ServerFrame::decode(frame).map_err(|e| End::protocol(e.to_string()))?;
@@ -68,7 +68,7 @@ impl Engine {
                 self.deactivate_unwanted(&[activated], now);
             }
             (Open::Ping | Open::Deactivate | Open::Abandoned | Open::Edges | Open::Away, _) => {}
-            // A count may be lost.
+            // Counts are best effort, so their responses are ignored.
             (Open::Count, _) => {}
             (Open::Send(local), Body::Sent(sent)) => self.sent(local, &sent, now)?,
             (Open::Send(local), Body::Error(error)) => {
@@ -91,9 +91,8 @@ impl Engine {
             (Open::Fetch(group), Body::Log(slice)) => self.fetched(group, &slice, now),
             (Open::Fetch(group), Body::Error(error)) => {
                 let fault = fault_of(&error);
-                // A group without history means that this user has no access.
-                // The push with this information may have been lost with an
-                // earlier session.
+                // If the history is not found or the user is banned, the user has lost access. The
+                // push that said so may have been lost with an earlier session.
                 if matches!(fault.code, Code::NotFound | Code::Banned) {
                     self.access_lost(group, fault);
                 } else {
@@ -161,7 +160,7 @@ impl Engine {
                     .with(group, |open| open.take_rows(&rows))
                     == Some(true)
                 {
-                    // An error means that nobody has a list of conversations.
+                    // A send error means that no list of conversations is subscribed.
                     let _ = self.shared.changed.send(RowChange::Other(group));
                 }
                 self.emit(Event::RowsChanged { group, rows });
@@ -174,16 +173,16 @@ impl Engine {
                     .take(group, push, self.follows.has(&group));
             }
             Body::ResponsesChanged(push) => {
-                // An error means that nobody has a view.
+                // A send error means that no view is subscribed.
                 let _ = self.shared.responses.send(ResponseNews::Pushed(push));
             }
             Body::NotesChanged(push) => {
-                // An error means that nobody has a note open.
+                // A send error means that no note is open.
                 let _ = self.shared.notes.send(push);
             }
             Body::ContactsChanged(push) => {
                 self.prepared.contacts.answer = None;
-                // An error means that nobody has a list.
+                // A send error means that no contact list is subscribed.
                 let _ = self.shared.contacts.send(push);
             }
             Body::ThreadsChanged(push) => {
@@ -191,7 +190,7 @@ impl Engine {
                 self.shared
                     .open_groups
                     .with(group, OpenGroup::threads_changed);
-                // An error means that nobody has a list of conversations.
+                // A send error means that no list of conversations is subscribed.
                 let _ = self.shared.changed.send(RowChange::Other(group));
             }
             Body::ProfileChanged(profile) => {
@@ -227,7 +226,8 @@ impl Engine {
             Body::Closing(closing) => {
                 self.output.edges = closing.edges;
                 let code = Code::from_u32(closing.code).unwrap_or(Code::Unavailable);
-                // The reason may begin with the message of the code.
+                // Convert through `proto::Error`, because the reason may already begin with the
+                // code's standard message.
                 let fault = Fault::from(&proto::Error {
                     code: code as u32,
                     message: closing.reason,

@@ -13,7 +13,7 @@ use crate::event::Event;
 use crate::keys::KeyNews;
 use crate::store::{Identity, Record};
 
-/// The data of an edge.
+/// What the edge said about itself and the user in its `Welcome`.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct Greeting {
     pub(crate) region: String,
@@ -83,7 +83,8 @@ impl Engine {
             user,
         };
         match self.identity {
-            // A visitor is another user in each session, and no store belongs to one.
+            // A visitor gets a new user id in each session, and has no local store to check it
+            // against.
             Some(ours)
                 if welcome.visitor
                     && self.shared.rooms.is_visitor()
@@ -105,8 +106,8 @@ impl Engine {
                 self.output.records.push(Record::Identity(identity));
             }
         }
-        // Do not use the highest stamp of all edges: after one edge with a
-        // wrong clock, every other edge would refuse the client's messages.
+        // Replace the stamp instead of keeping the highest: after one edge with a wrong clock,
+        // every other edge would refuse the client's messages.
         self.stamp = Hlc::from_u64(welcome.stamp);
         self.shared.expiry.set_time(self.stamp.millis());
         self.tell_keys(KeyNews::Connected(user, welcome.encryption()));
@@ -149,7 +150,7 @@ impl Engine {
         Ok(())
     }
 
-    /// Within a session, stamps only rise.
+    /// Records a timestamp from the edge. Within a session, the stamp never goes back.
     pub(super) fn note_stamp(&mut self, stamp: u64) {
         self.stamp = self.stamp.max(Hlc::from_u64(stamp));
         self.shared.expiry.set_time(self.stamp.millis());

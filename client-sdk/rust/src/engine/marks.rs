@@ -1,6 +1,7 @@
-//! The read marks of screens. In a large group, the edge passes on one mark for each pause, so the
-//! engine keeps the later ones until then. Without a session, marks wait in the stored outbox. With
-//! one they do not, because a busy group would cost a write to the disk for each message.
+//! Sends the read marks for what the user sees on screen. In a large group, the edge asks for a
+//! pause after each mark, and the engine holds later marks back until it ends. Marks are written to
+//! the stored outbox only while there is no session: otherwise a busy group would cost a disk write
+//! for each message.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -14,31 +15,34 @@ use crate::core::outbox::LocalId;
 use crate::open_groups::RowChange;
 use crate::store::Record;
 
-/// Groups whose marks can wait. The marks of further ones are calls.
+/// Maximum number of groups with a pending read mark. Marks for further groups are sent as ordinary
+/// calls.
 const GROUPS_MAX: usize = 64;
-/// The least time before the engine repeats a mark that has failed.
+/// Minimum delay before the engine retries a failed read mark.
 const RETRY_AFTER: Duration = Duration::from_secs(2);
 
 #[derive(Debug, Default)]
 struct Mark {
     /// The furthest entry that the user has seen.
     seq: u64,
-    /// The furthest one that the edge has, or is getting.
+    /// The highest seq that was sent to the edge, whether confirmed or not.
     sent: u64,
     /// Whether the answer for `sent` is still to come.
     is_open: bool,
     not_before: Duration,
-    /// The number and the seq of its item in the stored outbox.
+    /// The local number and the seq of this mark's record in the stored outbox.
     stored: Option<(LocalId, u64)>,
 }
 
 impl Mark {
-    /// Whether the end of the client could lose it.
+    /// Whether the mark is neither confirmed nor stored, so that it would be lost if the client
+    /// stopped.
     fn is_only_in_memory(&self) -> bool {
         (self.seq > self.sent || self.is_open) && self.stored.is_none_or(|(_, seq)| seq < self.seq)
     }
 
-    /// When it may be sent. `None`: it was sent, or waits for an answer.
+    /// When the mark may be sent. `None` if there is nothing new to send, or a response is still
+    /// pending.
     fn due_at(&self) -> Option<Duration> {
         (self.seq > self.sent && !self.is_open).then_some(self.not_before)
     }
@@ -60,7 +64,8 @@ impl Marks {
         self.0.get(&group).map(|mark| mark.seq)
     }
 
-    /// The next session gets the unanswered marks at once.
+    /// Resets the marks when a session ends, so that the next session sends the unconfirmed ones at
+    /// once.
     pub(super) fn disconnected(&mut self) {
         for mark in self.0.values_mut() {
             if std::mem::take(&mut mark.is_open) {
@@ -72,7 +77,8 @@ impl Marks {
 }
 
 impl Engine {
-    /// Returns false if there is no room for the mark.
+    /// Queues a read mark up to `seq`. Returns false if too many groups already have a pending
+    /// mark.
     pub(super) fn mark_seen(&mut self, group: GroupId, seq: u64) -> bool {
         if self
             .shared
@@ -104,7 +110,8 @@ impl Engine {
         }
     }
 
-    /// Takes a mark of the stored outbox, where it replaces the earlier one of its group.
+    /// Registers a read mark that is in the stored outbox, and removes the group's earlier mark
+    /// from there.
     pub(super) fn restore_mark(&mut self, group: GroupId, local: LocalId, seq: u64) {
         let mark = self.marks.0.entry(group).or_default();
         mark.seq = mark.seq.max(seq);
@@ -115,12 +122,12 @@ impl Engine {
         self.report_change(group);
     }
 
-    /// Drops a mark that no edge must get.
+    /// Drops the group's pending read mark without sending it.
     pub(super) fn forget_mark(&mut self, group: GroupId) {
         if let Some((local, _)) = self.marks.0.remove(&group).and_then(|mark| mark.stored) {
             self.output.records.push(Record::Refused { local });
             self.shared.unsents.set_mark(group, None);
-            // An error means that nobody has a list of conversations.
+            // A send error means that no list of conversations is subscribed.
             let _ = self.shared.changed.send(RowChange::Other(group));
         }
     }
@@ -134,7 +141,7 @@ impl Engine {
         has_read == Some(true)
     }
 
-    /// Tells the list of conversations that the edge has a mark.
+    /// Notifies the list of conversations that the edge has confirmed a read mark.
     pub(super) fn report_read(&self, group: GroupId, seq: u64) {
         let change = match self.read_to(group, seq) {
             true => RowChange::Progress(group),
@@ -154,7 +161,7 @@ impl Engine {
         }
     }
 
-    /// Sends all marks that wait, without their pauses.
+    /// Sends all pending read marks now, ignoring the pauses that the edge asked for.
     pub(super) fn send_marks(&mut self, now: Duration) {
         let groups: Vec<GroupId> = self.marks.0.keys().copied().collect();
         for group in groups {
@@ -162,7 +169,7 @@ impl Engine {
         }
     }
 
-    /// The same for one group. Call it only during a session.
+    /// Sends the group's pending read mark now, if it has one. Call this only during a session.
     pub(super) fn send_mark(&mut self, group: GroupId, now: Duration) {
         if let Some(mark) = self.marks.0.get_mut(&group)
             && mark.seq > mark.sent

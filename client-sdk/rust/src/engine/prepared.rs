@@ -1,23 +1,24 @@
-//! The requests that follow each return travel in the Hello, if the application has sent them before.
-//! The Welcome then answers the calls for them.
+//! Saves round trips after a reconnect. Requests that follow every reconnect are included in the
+//! `Hello` if the application has made them before, and its calls are then answered from the
+//! `Welcome`.
 
 use bytes::Bytes;
 use folkmoot_wire::proto::client_frame::Request;
 use folkmoot_wire::proto::server_frame::Body;
 
-/// The requests for the changes of one list.
+/// The state of the incremental sync of one list, such as the contacts.
 #[derive(Debug, Default)]
 pub(super) struct Changes {
     /// The application has the changes up to this time. `None`: it has never asked.
     since: Option<u64>,
-    /// The time in the last Hello.
+    /// The value of `since` that the last `Hello` carried.
     asked: u64,
-    /// The answer in the Welcome, until the list changes.
+    /// The response that came in the `Welcome`. Cleared when the list changes.
     pub(super) answer: Option<Body>,
 }
 
 impl Changes {
-    /// The time for a Hello.
+    /// Returns the `since` to put into a `Hello`, and remembers it.
     pub(super) fn ask(&mut self) -> Option<u64> {
         self.asked = self.since.unwrap_or_default();
         self.since
@@ -33,13 +34,13 @@ impl Changes {
 pub(super) struct Prepared {
     pub(super) own: Changes,
     pub(super) contacts: Changes,
-    /// The keys in the Welcome, until they change. They answer only the call that begins a session:
-    /// a later one may know of a change whose push is still on its way.
+    /// The keys that came in the `Welcome`, cleared when they change. They answer only the first
+    /// call of a session: a later caller may know of a change whose push is still in flight.
     pub(super) keys: Option<Body>,
 }
 
 impl Prepared {
-    /// Notes a new call, which may wait for a session.
+    /// Remembers the `since` of a new call, so that the next `Hello` can include the request.
     pub(super) fn called(&mut self, request: &Request) {
         match request {
             Request::GetOwn(get) => self.own.since = Some(get.since),
@@ -48,7 +49,8 @@ impl Prepared {
         }
     }
 
-    /// The answer to a call that is due. `None`: the edge has to get it.
+    /// Returns the response to a call from the `Welcome`, or `None` if the request must be sent to
+    /// the edge.
     pub(super) fn answer(&mut self, request: &Request) -> Option<Body> {
         match request {
             Request::GetOwn(get) => return self.own.answer_to(get.since, &get.page),
@@ -62,7 +64,7 @@ impl Prepared {
         None
     }
 
-    /// Notes the answer to a call. After the last page, the application has these changes.
+    /// Advances `since` when the last page of a list's changes has arrived.
     pub(super) fn answered(&mut self, request: &Request, body: &Body) {
         match (request, body) {
             (Request::GetOwn(get), Body::Own(own)) if own.next.is_empty() => {

@@ -225,7 +225,8 @@ impl Engine {
         let outcome = match result {
             Ok(sent) => Outcome::new(Ok(sent)),
             Err(fault) => {
-                // A receipt must not keep the readers of a closed client waiting.
+                // Hold the sender weakly, so that a receipt does not keep the event readers of a
+                // closed client waiting.
                 let events = self.events.downgrade();
                 Outcome::refusal(ClientError::Fault(fault), move || {
                     if let Some(events) = events.upgrade() {
@@ -238,7 +239,7 @@ impl Engine {
     }
 }
 
-/// A message that has no place in the log yet. `None` if it does not decode.
+/// Decodes a message that has no place in the log yet. `None` if its header is invalid.
 fn tentative(entry: SealedEntry) -> Option<TentativeEntry> {
     Some(TentativeEntry {
         header: EntryHeader::decode(entry.header).ok()?,

@@ -134,7 +134,7 @@ fn absent(user: UserId) -> Presence {
     }
 }
 
-/// The users with a valid id.
+/// Converts the reported presences, skipping those with an invalid user id.
 fn known(users: &[UserPresence]) -> impl Iterator<Item = Presence> {
     users.iter().filter_map(|one| {
         Some(Presence {
