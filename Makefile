@@ -9,6 +9,8 @@
 # make upgrade      upgrades nine nodes under load, from the last release
 # make api-fuzz     generated requests to the HTTP API; FUZZ='--seed 7' and more
 # make bench        checks the benchmarks, and runs some of them briefly against a real node
+# make bench-chat   processor time beside other chat servers; SERVERS='folkmoot socketio' for some
+# make bench-growth  fails if an operation's cost grows faster than its job; SIZES='members edits' for some
 # make phones       the Python, Kotlin and Swift SDKs and the Expo example against a real node; PHONES='python swift' for parts
 # make calls        calls in real browsers: closed UDP, weak lines, regions, crashes, crowds; CALLS='https weak' for parts
 # make monitoring   checks the alerts with promtool, and the chart with helm
@@ -22,7 +24,7 @@
 
 SHELL := /bin/bash
 
-.PHONY: help demo release wasm package sdks artifacts install-test check test test-all api-fuzz bench phones calls monitoring
+.PHONY: help demo release wasm package sdks artifacts install-test check test test-all api-fuzz bench bench-chat bench-growth phones calls monitoring
 .PHONY: sim sim-mutants chaos chaos-events upgrade fmt tidy clippy lint lint-scripts deny audit
 .PHONY: rust-tests script-tests web-tests web-checks web-unit-tests sdk-tests browser-tests program
 .PHONY: deps deps-node deps-nextest deps-npm deps-web deps-chaos deps-acme deps-prometheus deps-nginx deps-brokers deps-build
@@ -103,6 +105,17 @@ bench: deps deps-node
 	cargo clippy --locked $(BENCH) --all-targets -- -D warnings
 	$(TEST_CARGO) build --locked --quiet --bin folkmoot
 	@scripts/rust-tests.sh $(BENCH) --bin folkmoot-bench --test smoke
+
+# These two measure the program in FOLKMOOT, or else the release build.
+MEASURED = FOLKMOOT="$${FOLKMOOT:-$$(scripts/target-dir.sh)/release/folkmoot}"
+
+bench-chat: deps-node $(if $(FOLKMOOT),,release)
+	@scripts/ensure-npm.sh benches >&2
+	@$(MEASURED) scripts/bench-chat.sh
+
+bench-growth: deps-node $(if $(FOLKMOOT),,release)
+	@scripts/ensure-npm.sh benches >&2
+	@$(MEASURED) taskset -c 1 node benches/growth/main.mjs
 
 # Runs commands until one fails, and prints their times. One with & runs beside the next.
 PHASES = node scripts/retry/suites.mjs

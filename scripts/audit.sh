@@ -21,7 +21,7 @@ else
     not_checked "the Rust dependencies, because $advisories cannot be reached"
 fi
 
-for package in client-sdk/web client-sdk/web/wasm/test client-sdk/react web scripts/lint; do
+for package in client-sdk/web client-sdk/web/wasm/test client-sdk/react web scripts/lint benches; do
     if report=$(cd "$package" && timeout 60 npm audit --audit-level=moderate --fetch-retries=0 --json 2>/dev/null); then
         status=0
     else

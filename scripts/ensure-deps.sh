@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Installs what is missing, from Debian's packages, when it may; otherwise
-# says what to do. ensure-deps.sh build|node|web|chaos|acme|python|java|debootstrap|package|unpack
+# says what to do. ensure-deps.sh build|node|web|chaos|acme|python|java|debootstrap|package|chat|unpack
 set -euo pipefail
 
 as_root() {
@@ -200,6 +200,36 @@ ensure_package() {
     exit 1
 }
 
+# What these servers of `make bench-chat` need: SERVER…
+ensure_chat() {
+    local name needed=(openssl) wanted=()
+    for name in "$@"; do
+        case $name in
+            socketio) needed+=(postgresql) ;;
+            ejabberd) needed+=(postgresql ejabberd erlang-p1-pgsql) ;;
+            prosody) needed+=(postgresql prosody lua-dbi-postgresql) ;;
+            synapse) needed+=(postgresql libjemalloc2) ;;
+        esac
+    done
+    for name in $(printf '%s\n' "${needed[@]}" | sort -u); do
+        [ "$name" = postgresql ] && compgen -G "/usr/lib/postgresql/*/bin/postgres" >/dev/null && continue
+        dpkg-query -s "$name" 2>/dev/null | grep -x 'Status: install ok installed' >/dev/null || wanted+=("$name")
+    done
+    [ "${#wanted[@]}" -eq 0 ] && return
+    if ! may_install; then
+        echo "Chat servers are missing: apt-get install ${wanted[*]}. Or name fewer in SERVERS." >&2
+        exit 1
+    fi
+    install "${wanted[@]}"
+    # Debian starts the service of a new package, but the benchmark runs its own.
+    for name in "${wanted[@]}"; do
+        if [ -x "/etc/init.d/$name" ]; then
+            as_root invoke-rc.d "$name" stop
+            as_root update-rc.d "$name" disable
+        fi
+    done
+}
+
 # Unpacks a package instead of installing it, which would start its service: DIR PACKAGE
 unpack() {
     if may_install && ! apt-cache show "$2" >/dev/null 2>&1; then
@@ -224,9 +254,10 @@ case "${1:-}" in
     java) ensure_java ;;
     debootstrap) command -v debootstrap >/dev/null || install debootstrap ;;
     package) ensure_package ;;
+    chat) ensure_chat "${@:2}" ;;
     unpack) unpack "${@:2}" ;;
     *)
-        echo "usage: $0 build|node|web|chaos|acme|python|java|debootstrap|package|unpack" >&2
+        echo "usage: $0 build|node|web|chaos|acme|python|java|debootstrap|package|chat|unpack" >&2
         exit 2
         ;;
 esac

@@ -57,6 +57,8 @@ if ((${#scripts[@]})); then
     "$root/scripts/ensure-npm.sh" scripts/lint
     "$here/node_modules/.bin/biome" check --error-on-warnings ${fix:+--write} "${scripts[@]}" || failed=1
     if ((${#script_sources[@]})); then
+        # The benchmarks import packages, and their types.
+        [[ " ${script_sources[*]}" != *" benches/"* ]] || "$root/scripts/ensure-npm.sh" benches
         check_script_types "${script_sources[@]}" || failed=1
     fi
 fi
