@@ -116,10 +116,11 @@ pub(crate) fn take(group: &mut Group, take: Take) -> Answer {
     taken(cents, packet)
 }
 
-/// The command that gives the packet of the message `seq` this state.
+/// Builds the command that sets the state of the packet in the message `seq`.
 ///
-/// The task that ends the packet takes its id from the payment in this command. With the id of
-/// the task that confirms `payment`, it would be removed with that one if both had the same time.
+/// The command's payment gets a new id, which the task that ends the packet then uses. If that task
+/// shared its id and its time with the task that confirms `payment`, both would be removed
+/// together.
 #[must_use]
 pub fn settlement(seq: u64, payment: &Payment, state: PacketState) -> SettlePacket {
     SettlePacket {
@@ -132,8 +133,8 @@ pub fn settlement(seq: u64, payment: &Payment, state: PacketState) -> SettlePack
     }
 }
 
-/// Opens or ends a packet. The leader that does the tasks of the ledger requests this. A
-/// repeated request changes nothing.
+/// Opens or ends a packet, at the request of the leader that runs the ledger's tasks. A repeated
+/// request changes nothing.
 pub(crate) fn settle(group: &mut Group, settle: SettlePacket) -> Answer {
     let mut all = reactions::of_message(group, settle.seq)?;
     let packet = all.packet.take().and_then(with_rules);
@@ -183,7 +184,8 @@ pub(super) fn has_money(message: &ReactionsValue) -> bool {
     }
 }
 
-/// The content of the next share. At least one cent remains for each further share.
+/// Returns the amount of the next share, in cents. At least one cent remains for each further
+/// share.
 fn next_share(cents: u64, shares: u32, equal: bool, random: u64) -> u64 {
     let average = cents / u64::from(shares.max(1));
     match (shares, equal) {
@@ -201,7 +203,7 @@ fn payment_id(packet: &[u8], to: &[u8]) -> Bytes {
     Bytes::copy_from_slice(&hasher.finalize().as_bytes()[..PAYMENT_ID_LEN])
 }
 
-/// Gives the ledger a payment for the packet of the message `seq`.
+/// Schedules a payment for the packet of the message `seq`, as a ledger task that is due at once.
 fn pay_now(group: &mut Group, seq: u64, payment: Payment) -> Result<(), ApplyError> {
     let now = group.now()?.millis();
     group.add_due(now, &task(group, seq, payment));

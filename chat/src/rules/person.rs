@@ -8,7 +8,8 @@ use folkmoot_wire::{Code, ObjectId, app_data, limits, text};
 use crate::answer::{Answer, done, invalid, refuse};
 use crate::state::group::Group;
 
-/// Changes the user of this self group. What the user has chosen wins over what a token says.
+/// Sets the name and the privacy settings of this self group's user. A name that the user has
+/// chosen wins over one from a token.
 pub(crate) fn set(group: &mut Group, set: SetPerson) -> Answer {
     let Some(person) = set.person else {
         return refuse(Code::Invalid, "the person is missing");
@@ -24,7 +25,7 @@ pub(crate) fn set(group: &mut Group, set: SetPerson) -> Answer {
     if set.by_token && before.chosen {
         return done();
     }
-    // Other commands change the other fields.
+    // The remaining fields belong to other commands.
     let person = PersonValue {
         hlc: person.hlc,
         node: person.node,
@@ -64,7 +65,7 @@ fn change_details(person: &mut PersonValue, set: SetDetails) {
     }
 }
 
-/// Changes the kind or the end of the user of this self group. The caller has checked the kind.
+/// Changes the kind or the expiry time of this self group's user. The caller has checked the kind.
 pub(crate) fn set_kind(group: &mut Group, set: SetKind) -> Answer {
     update(group, set.hlc, |person| {
         if set.hlc > person.kind_hlc {
@@ -87,7 +88,8 @@ pub(crate) fn set_quiet_time(group: &mut Group, set: SetQuietTime) -> Answer {
     })
 }
 
-/// Changes fields that have timestamps of their own. `hlc`: that of this change.
+/// Applies `change` to fields of the person that have their own timestamps. `hlc` is the timestamp
+/// of this change.
 fn update(group: &mut Group, hlc: u64, change: impl FnOnce(&mut PersonValue)) -> Answer {
     group.check_timestamp(hlc, "change")?;
     group.require_self_group()?;
@@ -97,7 +99,8 @@ fn update(group: &mut Group, hlc: u64, change: impl FnOnce(&mut PersonValue)) ->
     if person == before {
         return done();
     }
-    // The row must win over its current value, but not over a new name that is on its way.
+    // The row must win over its current value, but not over a change of the name that is still in
+    // transit.
     person.hlc = Hlc::from_u64(before.hlc).next().as_u64();
     group.put(RowKey::Person, person)?;
     done()

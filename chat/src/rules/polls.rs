@@ -12,7 +12,8 @@ use crate::answer::{Answer, ApplyError, Checked, TOO_NEW, done, refuse};
 use crate::state::group::Group;
 use crate::state::request::Request;
 
-/// Takes the rules of a poll out of an append, which then is an ordinary message.
+/// Removes the poll's rules from an append and returns them. The append becomes an ordinary
+/// message.
 pub(crate) fn take_rules(group: &Group, append: &mut Append) -> Checked<Option<PollRules>> {
     if append.kind != APPEND_POLL {
         return Ok(None);
@@ -72,7 +73,8 @@ pub(crate) fn vote(group: &mut Group, mut vote: Vote) -> Answer {
     }
     own.voted_hlc = vote.hlc;
     if own.choices == vote.choices {
-        // The newer timestamp overrules a different vote that is still on its way.
+        // Store the newer timestamp, so that it overrules a different vote that is still in
+        // transit.
         if group.supports(version::APPLY_15) {
             reactions::put_of_member(group, vote.seq, user, own)?;
         }
@@ -93,7 +95,8 @@ pub(crate) fn vote(group: &mut Group, mut vote: Vote) -> Answer {
     done()
 }
 
-/// The row of a poll has all that a vote needs, so an archived poll takes votes without the bucket.
+/// Checks that the user may vote. A poll's row has all that a vote needs, so voting in an archived
+/// poll does not read the archive.
 fn check_voter(group: &mut Group, user: UserId, seq: u64) -> Checked<()> {
     // Before version 17, a vote is always checked like a reaction. From then on, an archived poll
     // has its own check.
@@ -131,7 +134,7 @@ pub(crate) fn close(group: &mut Group, close: ClosePoll) -> Answer {
     done()
 }
 
-/// Also the answer for a recalled message.
+/// Refuses a command for a message without a poll, which includes a recalled message.
 fn no_poll() -> Answer {
     refuse(Code::TargetNotFound, "the message has no poll")
 }

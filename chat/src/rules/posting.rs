@@ -12,17 +12,18 @@ use crate::state::group::Group;
 use crate::state::permissions::{Actor, MemberState};
 use crate::state::request::Request;
 
-/// Whether a member with this role may post. `answers`: in a thread whose first message the member
-/// can see, and for which [`EntryHeader::can_begin_thread`] holds.
+/// Whether a member with this role may post. `answers` means that the post is a reply in a thread
+/// whose first message the member can see, and that message satisfies
+/// [`EntryHeader::can_begin_thread`].
 #[must_use]
 pub fn may_post(group: &GroupValue, role: i32, answers: bool) -> bool {
     !group.frozen && (role >= Role::Admin as i32 || answers || !rules(group).admins_post)
 }
 
-/// Checks whether a member with this role may change these settings.
+/// Checks that a member with this role may change these settings.
 ///
 /// # Errors
-/// If not.
+/// `forbidden` if the member may not.
 pub fn may_set(group: &GroupValue, role: i32, change: &SettingsChange) -> Result<(), Fault> {
     let is_direct = group.kind() == GroupKind::Direct;
     let of_members = SettingsChange {
@@ -91,7 +92,7 @@ pub(super) fn require_writer(group: &mut Group, user: UserId) -> Checked<MemberS
     Ok(member)
 }
 
-/// Checks that the group takes messages of members with this role, outside threads.
+/// Checks that members with this role may post outside threads.
 pub(super) fn check_writer(group: &GroupValue, role: i32) -> Result<(), Fault> {
     freeze::check(group)?;
     if role < Role::Member as i32 || !may_post(group, role, false) {
@@ -101,7 +102,8 @@ pub(super) fn check_writer(group: &GroupValue, role: i32) -> Result<(), Fault> {
     Ok(())
 }
 
-/// Requires a member who may delete notes and stickers. Returns whether those of others too.
+/// Requires a member who may delete notes and stickers. Returns whether the member may also delete
+/// those of others.
 pub(super) fn require_remover(group: &mut Group, user: UserId) -> Checked<bool> {
     // Before version 17, removing needs the right to write. From then on, direct chats have their
     // own rule.
@@ -114,8 +116,8 @@ pub(super) fn require_remover(group: &mut Group, user: UserId) -> Checked<bool> 
     Ok(true)
 }
 
-/// Refuses a message of a member in a frozen group, and in one where only admins post unless it
-/// answers in a thread.
+/// Refuses a member's message in a frozen group. Where only admins post, also refuses it unless it
+/// is a reply in a thread.
 pub(super) fn check_post(group: &mut Group, request: &Request, actor: &Actor) -> Checked<()> {
     let role = actor.sender.rank();
     if may_post(&actor.group, role, false) {

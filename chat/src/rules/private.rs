@@ -12,8 +12,8 @@ use super::{case_notices, contacts, encrypted};
 use crate::answer::{Answer, ApplyError, Checked, done, refuse};
 use crate::state::group::Group;
 
-/// A folder takes the room of this many hidden ranges, so that a page of full rows fits into a
-/// frame.
+/// A folder name counts as this many hidden ranges in a row's size limit, so that a page of full
+/// rows fits into a frame.
 const RANGES_OF_FOLDER: usize = 8;
 
 /// Changes what the user of this self group keeps about another group.
@@ -46,7 +46,8 @@ fn changed(group: &Group, about: GroupId, mut own: OwnValue, set: SetOwn) -> Che
             let detail = format!("a draft can have at most {most} bytes");
             return refuse(Code::TooLarge, detail);
         }
-        // Otherwise another device has changed the draft, and its text must not vanish.
+        // If `after` does not match, another device has changed the draft, and its text must not be
+        // lost.
         if draft != own.draft && set.after == own.drafted {
             own.draft = draft;
             own.drafted = group.timestamp_after(own.changed);
@@ -91,8 +92,8 @@ fn changed(group: &Group, about: GroupId, mut own: OwnValue, set: SetOwn) -> Che
     Ok(own)
 }
 
-/// Shows a notice of an admin or a bot to one member of this group, after the newest entry. Its id
-/// makes sure that a repeated command shows it only once.
+/// Sends a private notice from an admin or a bot to one member of this group, where it appears
+/// after the newest entry. The notice's id ensures that a repeated command shows it only once.
 pub(crate) fn send_notice(group: &mut Group, tell: Tell) -> Answer {
     let sender = match tell.bot.is_empty() {
         true => UserId::from_slice(&tell.sender).map(Some),
@@ -139,12 +140,13 @@ pub(crate) fn send_notice(group: &mut Group, tell: Tell) -> Answer {
     done()
 }
 
-/// Takes a private notice for the user of this self group.
+/// Stores a private notice for the user of this self group.
 pub(crate) fn receive_notice(group: &mut Group, effect: &ToldEffect) -> Result<(), ApplyError> {
     let (Ok(about), Some(notice)) = (GroupId::from_slice(&effect.group), &effect.notice) else {
         return Ok(());
     };
-    // Only a shard with a version that all nodes know sends these.
+    // A notice about a case needs no version check: a shard sends it only at an apply version that
+    // all nodes know.
     if notice.about.is_some() {
         return case_notices::receive(group, notice);
     }
@@ -172,7 +174,7 @@ pub(crate) fn receive_notice(group: &mut Group, effect: &ToldEffect) -> Result<(
     put(group, about, own)
 }
 
-/// Whether a row is new and cannot be stored.
+/// Whether a row is new and the self group is too full to store it.
 fn has_no_room(group: &mut Group, own: &OwnValue) -> Result<bool, ApplyError> {
     Ok(*own == OwnValue::default() && group.is_full()?)
 }

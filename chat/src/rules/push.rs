@@ -11,13 +11,14 @@ use crate::state::group::Group;
 /// Changes how a device of the user of this self group receives push notifications.
 pub(crate) fn change(group: &mut Group, mut change: ChangePush) -> Answer {
     if let Some(target) = &mut change.target {
-        // Older replicas lose it.
+        // Drop the token for calls, because older replicas would lose it.
         target.call.clear();
     }
     change_devices(group, change, changed)
 }
 
-/// The same for a target with a token for calls. If that has ended, the device stays.
+/// Like [`change`], for a target with a token for calls. If that token has expired, only it is
+/// removed, and the device stays.
 pub(crate) fn change_with_call(group: &mut Group, change: ChangePush) -> Answer {
     change_devices(group, change, changed_with_call)
 }
@@ -46,7 +47,7 @@ fn change_devices(
     // Before version 15, the claim of a token is ignored. From then on, a token has one owner.
     change.claimed &= group.supports(version::APPLY_15);
     if !group.supports(version::APPLY_18) {
-        // An older replica would drop it.
+        // An older replica would drop this field.
         change.creator = None;
     }
     if change.ended && change.creator.is_some() {
@@ -119,7 +120,8 @@ fn changed_with_call(before: &[PushDevice], change: ChangePush) -> Vec<PushDevic
     let mut devices = before.to_vec();
     let token = change.target.as_ref().map_or("", |target| &target.call);
     for held in &mut devices {
-        // A phone that has forgotten its device must not get two pushes for one call.
+        // A phone that has lost its device id and registers again must not get two pushes for one
+        // call.
         let loses_it = change.ended || held.device != change.device;
         if let Some(target) = &mut held.target
             && loses_it
@@ -160,7 +162,8 @@ fn changed(before: &[PushDevice], change: ChangePush) -> Vec<PushDevice> {
         known.creator = change.creator;
         return devices;
     }
-    // A browser that has forgotten its device would get each notification twice.
+    // Remove other devices with this target: a browser that has lost its device id would get each
+    // notification twice.
     let is_same = |held: &PushDevice| {
         let service = held.target.as_ref().map(|known| &known.service);
         service == Some(&target.service)

@@ -11,7 +11,8 @@ use folkmoot_wire::{Code, UserId, limits, safeguard, version};
 use crate::answer::{Answer, ApplyError, Checked, done, refuse};
 use crate::state::group::Group;
 
-/// Removed reactions that a row keeps, so that a delayed attempt does not add them again.
+/// Maximum number of removed reactions that a row remembers, so that a delayed attempt does not add
+/// them again.
 const REMOVED_KEPT: usize = 20;
 /// The longest reaction before [`version::APPLY_15`], in bytes.
 const EARLIER_EMOJI_MAX: usize = 32;
@@ -46,7 +47,8 @@ pub(crate) fn react(group: &mut Group, react: React) -> Answer {
             known.removed == reaction.removed || known.hlc >= reaction.hlc
         )
     {
-        // The newer timestamp overrules the opposite change that is still on its way.
+        // Store the newer timestamp, so that it overrules an opposite change that is still in
+        // transit.
         if known.hlc < reaction.hlc && group.supports(version::APPLY_15) {
             known.hlc = reaction.hlc;
             put_of_member(group, react.seq, user, own)?;
@@ -75,7 +77,8 @@ pub(crate) fn react(group: &mut Group, react: React) -> Answer {
     done()
 }
 
-/// Read-only members may react and vote, muted members may not.
+/// Checks that the user may react to the message `seq`, or vote in it. Read-only members may; muted
+/// members may not.
 pub(super) fn check_allowed(group: &mut Group, user: UserId, seq: u64) -> Checked<()> {
     let member = group.active_member(user)?;
     member.require_unmuted(group.now()?)?;
@@ -83,8 +86,8 @@ pub(super) fn check_allowed(group: &mut Group, user: UserId, seq: u64) -> Checke
     super::freeze::require_unfrozen(group)
 }
 
-/// Removes the reactions to a message that is recalled, and its poll, and refuses further
-/// reactions and votes. `before`: the row of the message.
+/// Removes the reactions and the poll of a recalled message, and blocks further reactions and
+/// votes. `before` is the message's current row.
 pub(super) fn close(group: &mut Group, seq: u64, before: ReactionsValue) -> Result<(), ApplyError> {
     if before.change > 0 || before.poll.is_some() {
         delete_rows_of_members(group, seq)?;
@@ -94,7 +97,7 @@ pub(super) fn close(group: &mut Group, seq: u64, before: ReactionsValue) -> Resu
         counts: Vec::new(),
         closed: true,
         poll: None,
-        // The ledger may not be done with it yet.
+        // The ledger may still need the red packet.
         packet: before.packet,
         replaced_by: 0,
         call: None,
@@ -118,7 +121,7 @@ fn delete_rows_of_members(group: &mut Group, seq: u64) -> Result<(), ApplyError>
         if own.share_cents == 0 {
             group.delete(key)?;
         } else if !own.reactions.is_empty() {
-            // The share of a red packet is the record of a payment.
+            // Keep the row, because a share of a red packet is the record of a payment.
             own.reactions.clear();
             put_of_member(group, seq, user, own)?;
         }
@@ -131,7 +134,7 @@ pub(super) fn of_message(group: &mut Group, seq: u64) -> Result<ReactionsValue, 
     group.row_or_default(RowKey::Reactions(seq))
 }
 
-/// Stores the row of a message as its next version.
+/// Stores the row of a message, with its change counter incremented.
 pub(super) fn put_of_message(
     group: &mut Group,
     seq: u64,
@@ -150,7 +153,7 @@ pub(super) fn of_member(
     group.row_or_default(RowKey::Reaction(seq, user))
 }
 
-/// Stores the row of a member as its next version.
+/// Stores a member's row for a message, with its change counter incremented.
 pub(super) fn put_of_member(
     group: &mut Group,
     seq: u64,

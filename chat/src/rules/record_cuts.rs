@@ -1,4 +1,5 @@
-//! Deletes old evidence with its cases. The limits of the operator do not apply to them.
+//! Deletes old evidence together with its cases. The operator's retention limits do not apply to
+//! either.
 
 use bytes::Bytes;
 use folkmoot_wire::Code;
@@ -27,7 +28,8 @@ pub(super) fn cut(record: &mut Group, step: Option<Step>) -> Answer {
         return refuse(Code::Invalid, "the new floor is too high");
     }
     if seq == head.seq {
-        // The newest entry never goes, so one without a text takes its place.
+        // The newest entry is never deleted, so append a recall, which has no text, to become the
+        // newest.
         let recall = EntryHeader {
             kind: Kind::Recall as i32,
             target: seq,

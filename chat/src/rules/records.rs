@@ -36,7 +36,8 @@ pub(crate) fn keep(record: &mut Group, keep: KeepEvidence) -> Answer {
     committed(&append_evidence(record, keep.evidence)?)
 }
 
-/// Appends a notice that may be larger than a message, because it contains some.
+/// Appends evidence to a record, as a notice. It may exceed the size limit of a message, because it
+/// contains messages.
 pub(super) fn append_evidence(record: &mut Group, body: Bytes) -> Checked<EntryHeader> {
     if !record.id().keeps_evidence() {
         return refuse(Code::Invalid, "this is no record for evidence");

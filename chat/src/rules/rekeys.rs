@@ -81,7 +81,8 @@ fn check_sizes(body: &RekeyBody, parts: &EncryptedParts) -> Checked<()> {
         let detail = format!("`info` and `tree` can have at most {TREE_MAX} bytes");
         return refuse(Code::TooLarge, detail);
     }
-    // Leaves that only the home has and those that only the tree has may go at once.
+    // `removed` may be twice as long: it can list both the leaves that only the home knows and
+    // those that only the tree has.
     if body.added.len().max(parts.copies.len()) > LEAVES || body.removed.len() > 2 * LEAVES {
         return too_many_leaves();
     }
@@ -101,12 +102,12 @@ fn staying(keys: &GroupKeysValue) -> impl Iterator<Item = &KeyHolder> {
     (keys.holders.iter()).filter(|holder| !keys.is_leaving(&holder.user))
 }
 
-/// Each member either has a leaf that stays, or waits.
+/// Lists the members: those who have a leaf and are not leaving, and those who wait for a leaf.
 fn members(keys: &GroupKeysValue) -> impl Iterator<Item = &Bytes> {
     (staying(keys).map(|holder| &holder.user)).chain(&keys.waiting)
 }
 
-/// The row with the number and the leaves of a rekey.
+/// Returns the row of the group's keys, updated with the number and the leaves of a rekey.
 fn with_leaves(before: &GroupKeysValue, body: &RekeyBody) -> Checked<GroupKeysValue> {
     let members: BTreeSet<&Bytes> = members(before).collect();
     let kept = before.holders.iter().filter(|_| !body.restart);
@@ -147,8 +148,8 @@ fn with_leaves(before: &GroupKeysValue, body: &RekeyBody) -> Checked<GroupKeysVa
     Ok(after)
 }
 
-/// Returns one copy for each holder who stays, and notes its history key. Others get none: they may
-/// have left while the rekey was on its way.
+/// Selects one offered copy of the key for each holder who is not leaving, and records the holder's
+/// history key. Other copies are dropped: their users may have left while the rekey was in transit.
 fn take_copies(keys: &mut GroupKeysValue, offered: &[KeyCopy]) -> Checked<Vec<KeyCopy>> {
     let mut copies = Vec::with_capacity(keys.holders.len());
     for holder in &mut keys.holders {
@@ -166,8 +167,9 @@ fn take_copies(keys: &mut GroupKeysValue, offered: &[KeyCopy]) -> Checked<Vec<Ke
     Ok(copies)
 }
 
-/// Whether the earlier keys have other readers than the new one. A further device of a holder opens
-/// the copies, so it ends no key, and no message on its way.
+/// Whether a rekey retires the earlier keys, because their readers differ from those of the new
+/// key. A holder's additional device can decrypt the copies, so it retires no key, and invalidates
+/// no message in transit.
 fn ends_keys(before: &GroupKeysValue, after: &GroupKeysValue, body: &RekeyBody) -> bool {
     let pairs = || (after.holders.iter()).map(|new| (before.holder(&new.user), new));
     let adds_user = pairs().any(|(old, _)| old.is_none());
@@ -178,8 +180,8 @@ fn ends_keys(before: &GroupKeysValue, after: &GroupKeysValue, body: &RekeyBody) 
         || safeguard!(HistoryEndsKeys, body.new_history_key || changes_history)
 }
 
-/// Shows the log from this rekey on to a member who has waited. One who had leaves before keeps
-/// their history. `peer`: the other side of a direct chat.
+/// Gives a waiting member access to the log from this rekey on. A member who had leaves before
+/// keeps their history. `peer` is the other member of a direct chat.
 fn let_in(
     group: &mut Group,
     user: &[u8],
@@ -198,7 +200,7 @@ fn let_in(
         group.put_member(user, age.mark(authority), member.own)?;
         group.put(RowKey::Cursor(user), cursor_at(rekey))?;
     }
-    // Their clients then ask for the group again.
+    // Listing the group again makes the member's clients reload it.
     let peer = peer.and_then(|peer| UserId::from_slice(peer).ok());
     group_list::add(group, user, age, peer)
 }
@@ -225,7 +227,8 @@ fn put_rows(
     encrypted::put_keys(group, keys)
 }
 
-/// A member has new own keys. Their leaves go like those of a former member, and they wait again.
+/// Marks a member's leaves for removal, like those of a former member, because the member has new
+/// own keys. The member then waits for a leaf again.
 pub(crate) fn end_leaves(group: &mut Group, end: EndLeaves) -> Answer {
     let user = UserId::from_slice(&end.user).map_err(invalid)?;
     group.active_member(user)?;

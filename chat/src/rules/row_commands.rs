@@ -14,8 +14,8 @@ use crate::answer::{Answer, ApplyError, Failure, done};
 use crate::state::group::Group;
 use crate::state::sequence::cursor_at;
 
-/// Moves read cursors and the marks of delivery forward, never past the head. An
-/// invalid change is skipped: the edge that sent it saw an older head.
+/// Advances read cursors and delivery receipts, never past the head. An invalid change is skipped:
+/// the edge that sent it saw an older head.
 pub(crate) fn move_cursors(group: &mut Group, batch: CursorBatch) -> Answer {
     let seqs = 1..=group.last_seq()?;
     // Before version 15, delivery receipts are ignored. From then on, they are stored.
@@ -65,7 +65,7 @@ fn note_delivery(group: &mut Group, user: UserId, seq: u64) -> Result<(), ApplyE
     }
     let cursor: CursorValue = group.row_or_default(RowKey::Cursor(user))?;
     let before: DeliveredValue = group.row_or_default(RowKey::Delivered(user))?;
-    // What a member has read needs no second row.
+    // A message that the member has read needs no delivery receipt.
     if seq > before.seq.max(cursor.shown_seq()) {
         group.put(RowKey::Delivered(user), DeliveredValue { seq })?;
     }
@@ -78,8 +78,7 @@ pub(crate) fn merge_selves(group: &mut Group, rows: SelfRows) -> Answer {
         let (Ok(user), Some(own)) = (UserId::from_slice(&change.user), change.self_) else {
             continue;
         };
-        // No later change could replace a setting with a timestamp far in the
-        // future.
+        // Skip a timestamp far in the future, because no later change could replace its setting.
         if group.text_unit().length(&own.nick) <= limits::NICK_MAX
             && !group.is_in_future(Hlc::from_u64(own.hlc))
         {
@@ -94,7 +93,7 @@ fn merge_self(group: &mut Group, user: UserId, mut own: MemberSelf) -> Result<()
     let Some(mut member) = group.row::<MemberValue>(key)? else {
         return Ok(());
     };
-    // The log decides about nicks: a rename is an entry.
+    // Keep the stored nick: only a rename entry changes it.
     own.nick = member.self_.take().unwrap_or_default().nick;
     if !group.supports(version::APPLY_14) {
         // Older replicas do not know this field.

@@ -1,5 +1,6 @@
-//! What word lists and the check report. The report is a task in the same write as its message, so no
-//! crash, recall or full queue can part the two. The leader of the shard opens the case.
+//! Automatic reports by word lists and by the moderation webhook (the check). A report is stored as
+//! a task in the same write as its message, so no crash, recall or full queue can separate the two.
+//! The leader of the shard opens the case.
 
 use folkmoot_wire::proto::{CaseId, Outcome, RuleReport, SettleFiles, StoredDue, outcome};
 use folkmoot_wire::{Code, Fault, limits};
@@ -9,10 +10,11 @@ use crate::answer::{Answer, ApplyError, done};
 use crate::state::dues::REPORTS_MS;
 use crate::state::group::Group;
 
-/// A text that makes no entry is stored after its report. The case should show it, so it comes later.
+/// Delay before a report about a text without an entry becomes a case. Such a text is stored after
+/// its report, and the case should show it.
 const PROFILE_DELAY_MS: u64 = 1_000;
 
-/// Stores the task for a command that has this outcome.
+/// Stores `report` as a task for the leader. `outcome` is the result of the reported command.
 pub(crate) fn store(
     group: &mut Group,
     mut report: RuleReport,
@@ -28,10 +30,11 @@ pub(crate) fn store(
         // The remembered refusal of an earlier attempt.
         Some(outcome::Result::Rejected(_)) => return Ok(()),
         _ if !report.about.is_empty() => due_ms += PROFILE_DELAY_MS,
-        // Replicas may differ in whether a recall has erased an earlier entry yet.
+        // Do not copy the earlier entry into the task: replicas may differ in whether a recall has
+        // erased it yet.
         Some(outcome::Result::Committed(earlier)) if earlier.duplicate => {
             task.seq = earlier.seq;
-            // Only the task that has begun the wait for the files may end it.
+            // Only the task that started the wait for the files may end that wait.
             report.files.clear();
         }
         Some(outcome::Result::Committed(committed)) => {
@@ -46,14 +49,14 @@ pub(crate) fn store(
     Ok(())
 }
 
-/// Ends the wait for files. A case also gets their copies.
+/// Ends a case's wait for files, and adds their copies to its evidence.
 pub(crate) fn settle_files(group: &mut Group, settle: SettleFiles) -> Answer {
     if group.is_leaving()? {
         let fault = Fault::new(Code::Busy, "the group moves: try again");
         return Err(fault.retry_after(limits::BUSY_RETRY_MS).into());
     }
     let id = settle.id.unwrap_or_default();
-    // Of two nodes that have copied at the same time, the second one adds nothing.
+    // If two nodes copied the files at the same time, the second one adds nothing.
     match awaited_files::remove(group, &id, &settle.files)? && !settle.evidence.is_empty() {
         true => cases::add_files(group, id, &settle.evidence),
         false => done(),

@@ -19,7 +19,7 @@ use crate::state::request::{Request, Source};
 
 const ALREADY_GONE: &str = "the message is already sent or cancelled";
 
-/// Takes a message for later. The rights at its time decide whether it is posted.
+/// Schedules a message. The member's rights at the scheduled time decide whether it is posted.
 pub(crate) fn add(group: &mut Group, add: AddScheduled) -> Answer {
     let user = UserId::from_slice(&add.user).map_err(invalid)?;
     check_allowed(group, user)?;
@@ -38,7 +38,7 @@ pub(crate) fn add(group: &mut Group, add: AddScheduled) -> Answer {
     done()
 }
 
-/// Puts a message in the place of the one with its id. After a refusal, the old one still waits.
+/// Replaces the scheduled message with the same id. After a refusal, the old one stays scheduled.
 pub(crate) fn replace(group: &mut Group, replace: ReplaceScheduled) -> Answer {
     let user = UserId::from_slice(&replace.user).map_err(invalid)?;
     check_allowed(group, user)?;
@@ -122,7 +122,7 @@ pub(crate) fn send(group: &mut Group, send: SendScheduled) -> Answer {
             let at_ms = group.now()?.millis().max(message.at_ms) + fault.retry_after_ms.max(1);
             wait(group, user, value, message, at_ms)?;
         }
-        // The text stays for its author, who can give it another time.
+        // Keep the refused message, so that its author can reschedule it.
         Err(Failure::Refused(fault)) if group.member(user)?.is_member() => {
             message.refused = fault.code as u32;
             value.messages.push(message);
@@ -134,7 +134,7 @@ pub(crate) fn send(group: &mut Group, send: SendScheduled) -> Answer {
 }
 
 fn post(group: &mut Group, user: UserId, message: &ScheduledMessage) -> Answer {
-    // Slow mode and the time for edits count from the id.
+    // Slow mode and the deadline for edits count from the timestamp in the id.
     let stamp = group.next_stamp()?;
     let id = MessageId {
         hlc: stamp.hlc,
@@ -160,7 +160,7 @@ fn post(group: &mut Group, user: UserId, message: &ScheduledMessage) -> Answer {
     messages::post(group, &request)
 }
 
-/// The time at which a message is due: never a past one.
+/// Validates a scheduled time. A time in the past becomes the present.
 fn checked_time(group: &mut Group, at_ms: u64) -> Checked<u64> {
     let now_ms = group.now()?.millis();
     if at_ms > now_ms + limits::SCHEDULED_AHEAD_MS {

@@ -8,7 +8,7 @@ use super::push;
 use crate::answer::ApplyError;
 use crate::state::group::Group;
 
-/// Adds a session. The least recently used one makes room for it.
+/// Adds a session. If the account has the maximum number, removes the least recently used one.
 pub(super) fn begin(group: &mut Group, mut session: AccountSession) -> Result<(), ApplyError> {
     // Before version 16, a session has no end of its own. From then on, it can have one.
     if !group.supports(version::APPLY_16) {
@@ -36,7 +36,7 @@ pub(super) fn exists(group: &mut Group, id: u64) -> Result<bool, ApplyError> {
     Ok(all.sessions.iter().any(|held| held.id == id))
 }
 
-/// Lets a session last longer.
+/// Extends a session's lifetime by recording that it was used now.
 pub(super) fn prolong(group: &mut Group, id: u64) -> Result<(), ApplyError> {
     update(group, |all, now| {
         if let Some(session) = all.iter_mut().find(|held| held.id == id) {
@@ -45,13 +45,13 @@ pub(super) fn prolong(group: &mut Group, id: u64) -> Result<(), ApplyError> {
     })
 }
 
-/// Ends the sessions whose id `ends` accepts.
+/// Ends the sessions for whose id `ends` returns true.
 pub(super) fn end(group: &mut Group, ends: impl Fn(u64) -> bool) -> Result<(), ApplyError> {
     update(group, |all, _| all.retain(|held| !ends(held.id)))
 }
 
-/// Ends all sessions but `kept` for a new password. Notes which ones, because a time would also
-/// cover a stolen device whose session was ended just before.
+/// Ends all sessions except `kept`, after a change of the password. Records the ended sessions one
+/// by one: a cutoff time would also match a stolen device whose session was ended just before.
 pub(super) fn end_by_password(group: &mut Group, kept: Option<u64>) -> Result<(), ApplyError> {
     // Before version 17, sessions that a password ends are not noted. From then on, they are.
     let is_noted = group.supports(version::APPLY_17);
@@ -66,7 +66,8 @@ pub(super) fn end_by_password(group: &mut Group, kept: Option<u64>) -> Result<()
     })
 }
 
-/// Ends all sessions. Browsers that have not heard of a new password yet now keep nothing either.
+/// Ends all sessions, and forgets those that a new password has ended. So browsers that have not
+/// yet learned of the new password keep no data either.
 pub(super) fn end_all(group: &mut Group) -> Result<(), ApplyError> {
     update_row(group, |row, _| {
         row.sessions.clear();
@@ -74,7 +75,8 @@ pub(super) fn end_all(group: &mut Group) -> Result<(), ApplyError> {
     })
 }
 
-/// Changes the sessions that have not expired. Devices get no notifications after their session.
+/// Drops expired sessions, and applies `change` to the rest. The push devices of ended sessions are
+/// removed.
 pub(super) fn update(
     group: &mut Group,
     change: impl FnOnce(&mut Vec<AccountSession>, u64),

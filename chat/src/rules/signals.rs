@@ -1,4 +1,5 @@
-//! Who may send signals. No voter applies a signal, so the edge checks its nearest copy of the rows.
+//! Who may send signals. Voters never apply a signal, so the edge checks this against its nearest
+//! replica of the rows.
 
 use folkmoot_crdt::hlc::Hlc;
 use folkmoot_wire::proto::{GroupValue, MemberAuthority, MemberSelf, MemberStatus};
@@ -7,11 +8,12 @@ use folkmoot_wire::{Code, Fault, bans, limits};
 use super::posting;
 use crate::state::permissions::MemberState;
 
-/// Checks that a viewer may send a count, or a value. One who is no member watches the group, and
-/// sends counts if they could post after joining. A block is a mute in the direct group.
+/// Checks that a viewer may send a signal: a value if `is_value`, otherwise a count. A viewer who
+/// is no member (a watcher) may send only counts, and only if they could post after joining. A
+/// block is a mute in the direct group.
 ///
 /// # Errors
-/// As for a message, apart from slow mode.
+/// The refusals that a message would get, except for slow mode.
 pub fn may_signal(
     group: &GroupValue,
     authority: MemberAuthority,

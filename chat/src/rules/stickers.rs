@@ -1,4 +1,5 @@
-//! The own emoji and stickers of a group: one row. The edge has checked their names and files.
+//! A group's custom emoji and stickers, stored in one row. The edge has checked their names and
+//! files.
 
 use folkmoot_wire::proto::{GroupFeature, SetSticker, Sticker, StickersValue};
 use folkmoot_wire::row::RowKey;

@@ -1,7 +1,7 @@
-//! Messages whose text grows while members watch.
+//! Streamed messages, whose text grows while members watch.
 //!
-//! The latest entry of such a message has its state, and `ReactionsValue.replaced_by` names that
-//! entry. The edits of nodes name the entry that they follow in `based_on`, so a late one changes
+//! The latest entry of such a message has its state, and `ReactionsValue.replaced_by` points to
+//! that entry. An edit by a node names the preceding entry in `based_on`, so a late edit changes
 //! nothing.
 
 use folkmoot_wire::entry::{APPEND_EXPIRING, APPEND_STREAMED};
@@ -15,7 +15,8 @@ use crate::state::group::Group;
 use crate::state::request::Request;
 use crate::state::sequence::committed;
 
-/// Takes the mark from an append that begins or writes a streamed message.
+/// Clears the `APPEND_STREAMED` flag of an append that begins or continues a streamed message, and
+/// checks that the append may be streamed.
 pub(crate) fn take_kind(group: &Group, append: &mut Append) -> Checked<()> {
     if append.kind < 0 || append.kind & APPEND_STREAMED == 0 {
         // Older replicas do not know this field.
@@ -49,7 +50,8 @@ pub(crate) fn take_kind(group: &Group, append: &mut Append) -> Checked<()> {
 /// Stores the text so far of a streamed message, or ends it.
 pub(crate) fn edit(group: &mut Group, request: &Request) -> Answer {
     let (append, state) = (&request.append, request.append.streaming());
-    // The other states must be possible after the writer has lost the right to post.
+    // Only writing and finishing need the right to post. The other states must stay possible after
+    // the writer has lost it.
     let writer = match state {
         Streaming::Writing | Streaming::Finished => {
             freeze::check_change(group, request)?;
@@ -100,7 +102,7 @@ pub(crate) fn edit(group: &mut Group, request: &Request) -> Answer {
     }
     if let Some(writer) = &writer {
         features::check_entry(&writer.group, request)?;
-        // The time for edits begins when the writing ends.
+        // The deadline for edits counts from the end of the writing.
         if was_interrupted {
             posting::check_deadline(request, writer, &latest)?;
         }
@@ -121,8 +123,8 @@ pub(crate) fn edit(group: &mut Group, request: &Request) -> Answer {
     committed(&header)
 }
 
-/// Refuses an ordinary edit of a message that is being written. Returns whether the edit ends an
-/// interrupted one permanently.
+/// Refuses an ordinary edit of a message that is still being streamed. Returns whether the edit
+/// permanently ends an interrupted stream.
 pub(super) fn check_ordinary_edit(
     group: &Group,
     message: &EntryHeader,
@@ -140,7 +142,8 @@ pub(super) fn check_ordinary_edit(
     }
 }
 
-/// Lets the leader interrupt the message `seq`, unless another entry follows `latest` in time.
+/// Schedules a timeout at which the leader interrupts the message `seq`, unless another entry
+/// follows `latest` before then.
 pub(super) fn await_writer(group: &mut Group, seq: u64, latest: &EntryHeader) {
     if latest.streaming() == Streaming::Writing {
         let task = task(group, seq);

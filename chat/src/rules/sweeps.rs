@@ -1,5 +1,5 @@
-//! The sweep of a person, in their self group: a row with its state, and a task for the leader.
-//! `erasure.rs` has what it does in each group.
+//! A person's sweep, as tracked in their self group: a row with its state, and a task for the
+//! leader. `erasure.rs` has what the sweep does in each group.
 
 use bytes::Bytes;
 use folkmoot_crdt::hlc::Hlc;
@@ -19,7 +19,8 @@ use crate::answer::{Answer, ApplyError, Checked, done, refuse};
 use crate::state::dues::SWEEPS_MS;
 use crate::state::group::Group;
 
-/// The rows that an erased user keeps. They have no text, or a blank one. Late payments need the account.
+/// The kinds of rows that an erased user keeps. They have no text, or a blank one. `Account` stays
+/// for late payments.
 const KEPT: [RowKind; 10] = [
     RowKind::Group,
     RowKind::Member,
@@ -33,12 +34,13 @@ const KEPT: [RowKind; 10] = [
     RowKind::Forgotten,
 ];
 
-/// Begins to recall the messages of the user. It includes what a running sweep has yet to do.
+/// Starts a sweep that recalls the user's messages. It also covers what a running sweep has yet to
+/// do.
 pub(crate) fn begin(group: &mut Group, begin: BeginSweep) -> Answer {
     group.require_any_self_group()?;
     let now_ms = group.now()?.millis();
     if group.is_erased()? {
-        // A hold lets an erasure wait, but must not keep spam visible.
+        // A hold delays an erasure, but must not keep spam visible.
         update(group, |sweep| {
             if sweep.ended_ms == 0 {
                 sweep.since_ms = sweep.since_ms.min(begin.since_ms);
@@ -47,7 +49,8 @@ pub(crate) fn begin(group: &mut Group, begin: BeginSweep) -> Answer {
         })?;
         return done();
     }
-    // One period for both would include the messages between them.
+    // Refuse a gap between the two sweeps: merging their periods would also recall the messages in
+    // that gap.
     let last: SweepValue = group.row_or_default(RowKey::Sweep)?;
     if last.run > 0 && last.ended_ms == 0 && begin.since_ms > last.begun_ms {
         let detail = "an earlier sweep of this person has not ended: \
@@ -72,7 +75,8 @@ fn widened(last: &SweepValue, since_ms: u64) -> u64 {
     }
 }
 
-/// Disables the user for ever. It deletes nothing yet, because only the leader knows the holds.
+/// Starts an erasure, and disables the user for ever. Deletes nothing yet, because only the leader
+/// knows the holds.
 pub(crate) fn erase_user(group: &mut Group, erase: EraseUser) -> Answer {
     if group.is_erased()? {
         update(group, |sweep| {
@@ -111,7 +115,7 @@ pub(crate) fn erase_user(group: &mut Group, erase: EraseUser) -> Answer {
     done()
 }
 
-/// Applies a step of the leader.
+/// Applies the leader's next step of a sweep.
 pub(crate) fn advance(group: &mut Group, advance: AdvanceSweep) -> Answer {
     let held = group.row::<SweepValue>(RowKey::Sweep)?;
     let Some(mut sweep) = held.filter(|sweep| sweep.run == advance.run) else {
@@ -138,7 +142,7 @@ pub(crate) fn advance(group: &mut Group, advance: AdvanceSweep) -> Answer {
             (sweep.progress, sweep.ended_ms) = (Some(progress), group.now()?.millis());
         }
         (Some(Step::Certificate(seq)), true) => sweep.certificate = seq,
-        // A repeated or overtaken step.
+        // Ignore a repeated or outdated step.
         _ => {}
     }
     update(group, |held| *held = sweep)?;
@@ -169,7 +173,8 @@ fn blank(group: &mut Group) -> Result<(), ApplyError> {
     group.delete(RowKey::Credentials)
 }
 
-/// Deletes some of the rows that are not [`KEPT`]. Returns the next one.
+/// Deletes one batch of the rows that are not [`KEPT`]. Returns the key of the next such row, if
+/// any remain.
 fn delete_rows(group: &mut Group) -> Result<Option<RowKey>, ApplyError> {
     let mut keys = Vec::new();
     for kind in (0..u8::MAX).filter(|kind| KEPT.iter().all(|kept| *kept as u8 != *kind)) {
@@ -198,8 +203,9 @@ fn change_person(
     )
 }
 
-/// Whether this self group takes an effect. An erased user takes only the news of a further place
-/// with their data, as from a region that was cut off, and their sweep then runs again.
+/// Whether this self group accepts an effect. An erased user's group accepts only effects that
+/// reveal another place with their data, for example from a region that was cut off. Their sweep
+/// then runs again.
 pub(crate) fn admit_effect(group: &mut Group, effect: &Effect) -> Result<bool, ApplyError> {
     if group.is_erased()? {
         let names_place = match effect {
@@ -244,7 +250,7 @@ fn run_again(sweep: &mut SweepValue) {
     (sweep.ended_ms, sweep.certificate) = (0, 0);
 }
 
-/// Changes the row, and gives the leader the task that follows from it.
+/// Changes the sweep's row, and updates the leader's task to match it.
 fn update(group: &mut Group, change: impl FnOnce(&mut SweepValue)) -> Result<(), ApplyError> {
     let before: SweepValue = group.row_or_default(RowKey::Sweep)?;
     let mut sweep = before.clone();

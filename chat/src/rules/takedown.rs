@@ -11,13 +11,14 @@ use super::{content_types, members, settings};
 use crate::answer::{Answer, refuse};
 use crate::state::group::Group;
 
-/// Removes the next members. The proposer repeats it until the answer has no `next`.
+/// Removes the next batch of members. The proposer repeats the command until the answer has no
+/// `next`.
 pub(crate) fn take_down(group: &mut Group, step: TakeDown) -> Answer {
     let mut value = group.value()?.ok_or(Code::NotFound)?;
     if !value.dissolved {
         return refuse(Code::Invalid, "the group is not dissolved");
     }
-    // First, because the lists of those who leave keep the name.
+    // Clear the name first, because removed members keep it in their lists of groups.
     content_types::clear_value(group, &mut value)?;
     settings::clear_texts(group)?;
     let from = RowKey::from_slice(&step.from).unwrap_or(RowKey::Group);

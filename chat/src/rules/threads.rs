@@ -1,8 +1,10 @@
-//! Finds the users that a message addresses: the author that it answers, and its thread's followers.
+//! Finds the users that a message addresses: the author that it answers, and its thread's
+//! followers.
 //!
-//! In a group with `threads_apart`, a reply is not unread for the group. Each member has a row with
-//! the threads that they follow, and nodes count the replies after its positions when a client asks.
-//! A reply thus changes no row of the followers who only read it.
+//! In a group with `threads_apart`, a reply does not count as unread in the group. Each member has
+//! a row with the threads that they follow, and a read position for each. Nodes count the replies
+//! after these positions when a client asks, so a reply changes no row of the followers who only
+//! read it.
 
 mod edits;
 mod room;
@@ -25,19 +27,20 @@ use room::make_room;
 /// Why a reply concerns a member.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Part {
-    /// The member has sent it, and so has read the thread.
+    /// The member sent the reply, and so has read the thread.
     Wrote,
-    /// The same for a scheduled reply: its sender has read nothing.
+    /// The member sent the reply as a scheduled message, and so has not read the thread.
     Scheduled,
-    /// It mentions or answers the member, and counts only in its thread.
+    /// The reply mentions or answers the member, and counts only in its thread.
     Named,
-    /// The same for a reply whose mention counts in the group.
+    /// The reply mentions or answers the member, and that mention counts in the group.
     NamedInGroup,
     /// The member has written the first message, or is the peer in a direct chat.
     Involved,
 }
 
-/// Appends a message. One without a thread and a quote reads nothing for this.
+/// Appends a message, and updates the followers of its thread. A message without a thread or a
+/// quote needs no extra reads.
 pub(super) fn commit_message(
     group: &mut Group,
     request: &Request,
@@ -85,7 +88,7 @@ fn seen_message(
     }
 }
 
-/// `None`: an application has sent the message.
+/// Returns the sender of a message, or `None` if an application sent it.
 fn author(message: &EntryHeader) -> Option<UserId> {
     UserId::from_slice(&message.sender).ok()
 }
@@ -123,8 +126,8 @@ fn make_followers(
     note_last_reply(group, root.seq, reply.seq)
 }
 
-/// Lets [`make_room`] know who has read a thread. The row of many followers is too large to write
-/// with each reply.
+/// Records a thread's last reply, from which [`make_room`] tells who has read the thread. With many
+/// followers it records 0 (unknown), because the row is then too large to write with each reply.
 fn note_last_reply(group: &mut Group, root: u64, seq: u64) -> Result<(), ApplyError> {
     let mut row: FollowersValue = group.row_or_default(RowKey::Followers(root))?;
     let last_reply = if row.users.len() <= FEW_FOLLOWERS {
@@ -171,8 +174,8 @@ fn take_part(
     }
 }
 
-/// Moves the position of a member in a thread, or takes their decision to follow it. Like a cursor,
-/// this also works in a dissolved group.
+/// Moves a member's read position in a thread, or stores their decision to follow or unfollow it.
+/// Like moving a cursor, this also works in a dissolved group.
 pub(crate) fn mark(group: &mut Group, mark: SetThread) -> Answer {
     let user = UserId::from_slice(&mark.user).map_err(invalid)?;
     if !group.member(user)?.is_member() {
@@ -190,7 +193,7 @@ pub(crate) fn mark(group: &mut Group, mark: SetThread) -> Answer {
     done()
 }
 
-/// `root` 0: in all threads.
+/// Advances the read position in the thread `root`, or in all threads if `root` is 0.
 fn move_positions(row: &mut FollowedValue, root: u64, read: u64) {
     for thread in &mut row.threads {
         let is_meant = safeguard!(ThreadMarked, root == 0 || thread.root == root);
@@ -208,11 +211,11 @@ fn decide(group: &mut Group, user: UserId, mark: &SetThread, follows: bool) -> C
     }
     let held: FollowedValue = group.row_or_default(RowKey::Followed(user))?;
     match held.threads.iter().find(|held| held.root == mark.root) {
-        // A repeated or overtaken attempt.
+        // Ignore a repeated or outdated attempt.
         Some(thread) if thread.decided >= mark.hlc => return Ok(()),
         Some(_) => {}
         None if group.thread_root(user, mark.root)?.is_some() => {
-            // Each reply with `in_thread` leaves this row.
+            // Create this row if it is missing; every reply with `in_thread` creates it too.
             if group.raw_row(RowKey::Followers(mark.root))?.is_none() {
                 note_last_reply(group, mark.root, mark.root)?;
             }
@@ -237,7 +240,7 @@ fn decide(group: &mut Group, user: UserId, mark: &SetThread, follows: bool) -> C
     Ok(set_follower(group, mark.root, user, follows)?)
 }
 
-/// The thread in a row, and whether it is new there.
+/// Finds the thread `root` in a member's row, or inserts it. Also returns whether it was inserted.
 fn thread_in(row: &mut FollowedValue, root: u64) -> (&mut FollowedThread, bool) {
     let threads = &mut row.threads;
     let is_new = threads.iter().all(|held| held.root != root);
@@ -294,7 +297,8 @@ fn set_follower(
     group.put(RowKey::Followers(root), row)
 }
 
-/// Ends what a member follows, who has left, and frees their places among the followers.
+/// Unfollows all threads of a member who has left, which frees their places in the lists of
+/// followers.
 pub(super) fn unfollow_all(group: &mut Group, user: UserId) -> Result<(), ApplyError> {
     let mut threads = Vec::new();
     update(group, user, |row| {
@@ -306,7 +310,8 @@ pub(super) fn unfollow_all(group: &mut Group, user: UserId) -> Result<(), ApplyE
     Ok(())
 }
 
-/// Deletes the followers of the threads whose first message a cut deletes. It deletes `entries`.
+/// Deletes the followers of the threads whose first message is at or below `floor`. `entries` is
+/// the number of entries that the cut deletes.
 pub(super) fn forget_up_to(group: &mut Group, floor: u64, entries: u64) -> Result<(), ApplyError> {
     for key in group.row_keys(&[RowKind::Followers as u8], entries as usize)? {
         if matches!(key, RowKey::Followers(root) if root <= floor) {

@@ -1,5 +1,5 @@
-//! Messages that disappear. Each has a row with the time at which its timer ends. Then a recall
-//! without a sender erases it, so copies, devices and hooks treat it like every recalled message.
+//! Disappearing messages. Each has a row with the time at which its timer ends. Then a recall
+//! without a sender erases it, so replicas, devices and hooks treat it like any recalled message.
 
 use bytes::Bytes;
 use folkmoot_wire::entry::{APPEND_EXPIRING, APPEND_POLL, APPEND_SETTINGS};
@@ -11,7 +11,8 @@ use super::{reactions, settings};
 use crate::answer::{ApplyError, Checked, TOO_NEW, refuse};
 use crate::state::group::Group;
 
-/// Makes an ordinary append out of one that sets a timer or a period.
+/// Clears the `APPEND_EXPIRING` flag of an append that sets a timer or a retention period, and
+/// validates the append.
 pub(crate) fn take_kind(group: &Group, append: &mut Append) -> Checked<()> {
     if append.kind < 0 || append.kind & APPEND_EXPIRING == 0 {
         // Older replicas do not know this field.
@@ -54,12 +55,13 @@ pub(super) fn recall_due(
     Ok(())
 }
 
-/// Appends a recall without a sender. The message may be below the floor: its edits are younger.
+/// Appends a recall without a sender. The message may already be below the floor while its edits,
+/// which are newer, remain.
 pub(super) fn recall(group: &mut Group, seq: u64) -> Result<(), ApplyError> {
     recall_with(group, seq, EntryHeader::default())
 }
 
-/// The same with further fields of the header.
+/// Like [`recall`], but takes the header's other fields from `fields`.
 pub(super) fn recall_with(
     group: &mut Group,
     seq: u64,

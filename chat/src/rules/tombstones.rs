@@ -18,7 +18,7 @@ use crate::state::group::Group;
 pub struct Collectable {
     /// The rows to propose.
     pub rows: Vec<Tombstone>,
-    /// The shard version that is at least as new as all of them.
+    /// A shard version that is at least as new as every row in `rows`.
     pub version: u64,
 }
 
@@ -89,7 +89,8 @@ pub(crate) fn collect(group: &mut Group, collect: CollectRows) -> Answer {
     done()
 }
 
-/// Leaves the traces of members whose rows an earlier apply version has deleted.
+/// Marks these users as former members (see `leave_trace`), because an earlier apply version
+/// deleted their rows without such a mark.
 fn remember(group: &mut Group, users: &[Bytes]) -> Answer {
     if !group.supports(version::APPLY_16) {
         return refuse(Code::Invalid, TOO_NEW);
@@ -107,8 +108,8 @@ fn remember(group: &mut Group, users: &[Bytes]) -> Answer {
     done()
 }
 
-/// Lets erasures and exports find this group for people who left it before their lists noted that.
-/// An erasure that has missed the group runs again.
+/// Lets erasures and exports find this group for people who left it before their lists of groups
+/// recorded departures. An erasure that has missed the group runs again.
 fn tell_authors(group: &mut Group, users: &[Bytes]) -> Answer {
     if !group.supports(version::APPLY_18) {
         return refuse(
@@ -127,9 +128,9 @@ fn tell_authors(group: &mut Group, users: &[Bytes]) -> Answer {
     done()
 }
 
-/// Whether the group must remember a former member, so that a team does not add them again. Any group
-/// can become one of a team. The user's own list notes no departure if they were only added, or if it
-/// is full, which must not open a closed group.
+/// Whether the group must remember a former member, so that a team does not add them again; any
+/// group can become a team's group. The user's own list is not enough: it records no departure if
+/// they were only added, or if it is full, and a full list must not give access to a closed group.
 fn needs_trace(group: &mut Group, user: UserId) -> Result<bool, ApplyError> {
     // Before version 16, nobody needs a trace. From then on, a user can need one.
     let has_traces = group.supports(version::APPLY_16);
@@ -139,7 +140,8 @@ fn needs_trace(group: &mut Group, user: UserId) -> Result<bool, ApplyError> {
     Ok(!value.dissolved && (!value.open || group.member(user)?.authority.only_added))
 }
 
-/// The trace is an empty row of followed threads, which gives no rights and is no tombstone.
+/// Marks a user as a former member. The mark is an empty row of followed threads, which gives no
+/// rights and is no tombstone.
 fn leave_trace(group: &mut Group, user: UserId) -> Result<(), ApplyError> {
     let before: FollowedValue = group.row_or_default(RowKey::Followed(user))?;
     let empty = FollowedValue {

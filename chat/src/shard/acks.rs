@@ -1,4 +1,5 @@
-//! The leader reports the work that it has done for the shard.
+//! Commands with which the leader acknowledges finished work: delivered effects and completed
+//! tasks.
 
 use folkmoot_storage::{Table, keys, value};
 use folkmoot_wire::proto::{DueDone, OutboxAck, StoredDue};
@@ -6,7 +7,7 @@ use folkmoot_wire::proto::{DueDone, OutboxAck, StoredDue};
 use crate::answer::{Answer, done};
 use crate::state::State;
 
-/// Deletes the effects that have arrived.
+/// Deletes the delivered effects from the outbox.
 pub(crate) fn outbox_ack(state: &mut State, ack: OutboxAck) -> Answer {
     let up_to = ack.up_to.min(state.applied.next_outbox.saturating_sub(1));
     for number in state.applied.outbox_acked + 1..=up_to {
@@ -17,7 +18,7 @@ pub(crate) fn outbox_ack(state: &mut State, ack: OutboxAck) -> Answer {
     done()
 }
 
-/// Deletes a task of the ledger, or moves it to a later time.
+/// Deletes a timed task, or postpones it.
 pub(crate) fn due_done(state: &mut State, finished: DueDone) -> Answer {
     let key = keys::outbox::due(state.config.shard, finished.due_ms, &finished.id);
     let Some(bytes) = state.view.get(Table::Outbox, &key)? else {

@@ -1,9 +1,8 @@
-//! The user directory, which maps `(realm, subject)` to a user id. One shard
-//! keeps each directory slot. The first request for a user proposes the id, and
-//! all later requests get the same id.
+//! The user directory, which maps `(realm, subject)` to a user id. One shard keeps each directory
+//! slot. The first request for a user proposes the id, and all later requests get the same id.
 //!
-//! In realms of their own, the directory also maps tokens for push notifications to their owners,
-//! and the application's keys to their groups.
+//! In separate realms, the directory also maps push tokens to their owners, and the keys that an
+//! application gives its groups to those groups.
 
 use bytes::Bytes;
 use folkmoot_storage::{Table, keys, value};
@@ -41,11 +40,11 @@ pub fn directory_place(realm: &str, subject: &str) -> (u16, [u8; 16]) {
     (slot as u16, key)
 }
 
-/// Checks that a token from this time may create a user. Otherwise the open client of an erased user
-/// would connect again, and bring their `sub` back.
+/// Checks that a token issued at `token_ms` may create a user. Otherwise the open client of an
+/// erased user would reconnect, and bring their `sub` back.
 ///
 /// # Errors
-/// `token_expired` if it is older than the erasure that the directory has `found`.
+/// `token_expired` if the token is older than the erasure in `found`.
 pub fn check_token_age(found: &StoredUser, token_ms: Option<u64>) -> Result<(), Fault> {
     if token_ms.is_some_and(|ms| ms < found.erased_ms) {
         let detail = "this token may be that of an erased user: a new user needs a later `iat`";
@@ -89,8 +88,8 @@ pub(crate) fn resolve_user(state: &mut State, resolve: ResolveUser) -> Answer {
     resolved(record.user, true)
 }
 
-/// Answers with the owner of the token afterwards. It changes only if the claim names the
-/// former owner, so that nobody takes a token and leaves it in the devices of another user.
+/// Claims a push token, and answers with its resulting owner. The owner changes only if the claim
+/// names the former owner, so that no claimed token stays among another user's devices.
 pub(crate) fn claim_push_token(state: &mut State, claim: ClaimPushToken) -> Answer {
     let user = UserId::from_slice(&claim.user).map_err(invalid)?.to_bytes();
     let (slot, hash) = directory_place(PUSH_TOKEN_REALM, &claim.token_hash);
@@ -111,7 +110,8 @@ pub(crate) fn claim_push_token(state: &mut State, claim: ClaimPushToken) -> Answ
     resolved(record.user, false)
 }
 
-/// Answers with the group of the key afterwards. The first claim decides it.
+/// Claims a key for a group, and answers with the group that the key now maps to. The first claim
+/// wins.
 pub(crate) fn claim_group_key(state: &mut State, claim: ClaimGroupKey) -> Answer {
     check_group_key(&claim.key)?;
     let group = GroupId::from_slice(&claim.group)
@@ -138,8 +138,8 @@ pub(crate) fn claim_group_key(state: &mut State, claim: ClaimGroupKey) -> Answer
     }))
 }
 
-/// Deletes the entries of an erased user in one page of the directory. Nothing else lists them: the
-/// user's rows lack the realm, and former tokens and providers.
+/// Scans one page of the directory, and deletes the entries of an erased user. There is no index of
+/// them: the user's rows lack the realm, and former tokens and providers.
 pub(crate) fn forget_subjects(state: &mut State, forget: ForgetSubjects) -> Answer {
     if forget.meta_version < state.applied.cut_fence {
         return refuse(Code::Busy, "the holds have changed");

@@ -18,7 +18,8 @@ use folkmoot_wire::{Code, GroupId, ShardId};
 use crate::answer::{Answer, Checked, answer, refuse};
 use crate::state::State;
 
-/// The answer to a step that belongs to another shard. Refuses a group that cannot move.
+/// Returns a redirect if a split has given the group to another shard. Refuses a group that cannot
+/// move.
 pub(crate) fn redirect(state: &State, group: &GroupId) -> Checked<Option<Outcome>> {
     if group.class() == Class::SelfGroup {
         return refuse(Code::Invalid, "self groups cannot move");
@@ -26,7 +27,7 @@ pub(crate) fn redirect(state: &State, group: &GroupId) -> Checked<Option<Outcome
     Ok(state.redirect_by_split(group))
 }
 
-/// Begins a move. The group still takes commands.
+/// Begins a move. The group still accepts commands.
 pub(crate) fn begin(state: &mut State, group: GroupId, begin: BeginMove) -> Answer {
     let home = state.home(&group)?;
     let to = ShardId(begin.to_shard);
@@ -75,7 +76,8 @@ pub(crate) fn fence(state: &mut State, group: GroupId, FenceGroup { epoch }: Fen
     home_state(state, &group)
 }
 
-/// The destination has activated the group, so this shard redirects to it.
+/// Ends a move after the destination has activated the group. This shard then redirects to the
+/// destination.
 pub(crate) fn end(state: &mut State, group: GroupId, EndMove { epoch }: EndMove) -> Answer {
     let home = state.home(&group)?;
     match home.phase() {
@@ -94,7 +96,8 @@ pub(crate) fn end(state: &mut State, group: GroupId, EndMove { epoch }: EndMove)
     home_state(state, &group)
 }
 
-/// The destination has cancelled the import, so the group stays. Its epoch cannot be used again.
+/// Aborts a move after the destination has cancelled the import. The group stays here, and the
+/// move's epoch cannot be used again.
 pub(crate) fn abort(state: &mut State, group: GroupId, AbortMove { epoch }: AbortMove) -> Answer {
     let home = state.home(&group)?;
     match home.phase() {

@@ -1,4 +1,4 @@
-//! Keeps the positions of the consumers of events, so that a new leader continues there.
+//! Stores the positions of the consumers of events, so that a new leader resumes from them.
 
 use folkmoot_storage::{Table, keys, value};
 use folkmoot_wire::proto::{KeepPositions, KeptPosition};
@@ -19,7 +19,7 @@ pub(crate) fn keep(state: &mut State, keep: KeepPositions) -> Answer {
             Some(bytes) => value::decode_value::<KeptPosition>(bytes)?,
             None => KeptPosition::default(),
         };
-        // A former leader can be late.
+        // A position never moves back, because a former leader's command can arrive late.
         let at = |kept: &KeptPosition| Position::from(&kept.position.unwrap_or_default());
         if at(new) > at(&old) {
             state.view.put(Table::Outbox, key, value::encode_value(new));
@@ -34,7 +34,7 @@ pub(crate) fn keep(state: &mut State, keep: KeepPositions) -> Answer {
     done()
 }
 
-/// Gives a shard that is split off the positions of this one.
+/// Copies this shard's consumer positions to a shard that is split off.
 pub(super) fn copy_to(state: &mut State, child: ShardId) -> Result<(), ApplyError> {
     let (from, to) = keys::outbox::positions(state.config.shard);
     for (_, bytes) in state.view.range(Table::Outbox, &from, &to)? {

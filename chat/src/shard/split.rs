@@ -65,8 +65,8 @@ fn hand_over_homes(state: &mut State, slots: Slots, child: ShardId) -> Result<()
             continue;
         }
         let mut home: StoredHome = value::decode_value(bytes)?;
-        // The new shard continues the move. The destination knows the group
-        // as one of the old shard.
+        // The new shard continues the move, under the old shard's id, which the destination knows
+        // as the source.
         if matches!(home.phase(), HomePhase::Leaving | HomePhase::Fenced) && home.leaves_as == 0 {
             home.leaves_as = parent.0;
         }
@@ -79,17 +79,17 @@ fn hand_over_homes(state: &mut State, slots: Slots, child: ShardId) -> Result<()
     Ok(())
 }
 
-/// The number up to which the old shard must deliver before the new shard
-/// may deliver: an effect must not overtake an earlier effect of the same
-/// group.
+/// Computes the new shard's `outbox_waits`: the old shard's next outbox number, or 0 if there is
+/// nothing to wait for. The old shard must deliver all lower numbers first, so that no effect
+/// overtakes an earlier one of the same group.
 fn undelivered(applied: &StoredApplied) -> u64 {
     let last = applied.next_outbox.saturating_sub(1);
     let waits = applied.outbox_acked < last || applied.outbox_waits > 0;
     if waits { last + 1 } else { 0 }
 }
 
-/// Lets the outbox start: the old shard has delivered everything up to
-/// `up_to`, and does not wait itself.
+/// Lets a new shard's outbox start delivering. The old shard has delivered everything up to
+/// `up_to`, and is not itself waiting for another shard.
 pub(crate) fn begin_outbox(state: &mut State, begin: BeginOutbox) -> Answer {
     if begin.up_to.saturating_add(1) < state.applied.outbox_waits {
         let detail = "the old shard has not delivered everything from before the split";

@@ -1,4 +1,5 @@
-//! What apply knows about archived entries. It has only their rows, and never reads the bucket.
+//! What apply knows about archived entries. Apply has only the rows that describe them, and never
+//! reads the bucket.
 
 use bytes::Bytes;
 use folkmoot_wire::archive::{NEEDS_HEADERS, Part};
@@ -17,7 +18,8 @@ impl Group<'_> {
         Ok(head.is_some_and(|head| head.is_archived(seq)))
     }
 
-    /// The part that has this entry.
+    /// Returns the part of the archive that contains the entry `seq`, or `None` if the entry is not
+    /// archived.
     pub(crate) fn part_with(&mut self, seq: u64) -> Result<Option<Part>, ApplyError> {
         if !self.is_archived(seq)? {
             return Ok(None);
@@ -46,7 +48,7 @@ impl Group<'_> {
         }
     }
 
-    /// The same for these encoded headers.
+    /// Lets the rules see the archived messages with these encoded headers.
     pub(crate) fn take_headers(&mut self, headers: &[Bytes]) -> Result<(), ApplyError> {
         // Before version 17, these headers are ignored. From then on, they are kept.
         match self.supports(version::APPLY_17) {
@@ -85,7 +87,8 @@ impl Group<'_> {
         Ok(())
     }
 
-    /// Does for the archive what the store does for its own entries when it gets a recall.
+    /// Applies a recall to archived entries. The store does that by itself for the entries that it
+    /// holds.
     pub(super) fn recall_in_archive(&mut self, recall: &EntryHeader) -> Result<(), ApplyError> {
         without!(PartRecalls => { return Ok(()); });
         let (head, seq) = (self.head()?.unwrap_or_default(), recall.target);
@@ -128,7 +131,8 @@ impl Group<'_> {
         self.erase_archived_edits(first, last, false)
     }
 
-    /// An edit has the whole text of its message, so it goes with the messages `first..=last`.
+    /// Marks the archived edits of the messages `first..=last` for erasure, because an edit
+    /// contains the whole text of its message.
     fn erase_archived_edits(
         &mut self,
         first: u64,
@@ -146,7 +150,7 @@ impl Group<'_> {
         Ok(())
     }
 
-    /// Notes that a part loses a message and its edits.
+    /// Records that a message and its edits must be erased from a part of the archive.
     pub(crate) fn mark_stale(
         &mut self,
         part: u64,
@@ -163,7 +167,8 @@ impl Group<'_> {
             return Ok(());
         }
         messages.push(message);
-        // A copy may still have the row that went with the former object.
+        // A replica may still have the `StalePart` row that was deleted with the former object, so
+        // the new row must be later.
         let written = self
             .row_or_default::<PartValue>(RowKey::Part(part))?
             .changed;

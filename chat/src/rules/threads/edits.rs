@@ -1,4 +1,5 @@
-//! The mentions that edits add and remove. An edit that names nobody changes none.
+//! The mentions that edits add and remove. An edit that names no user leaves all mentions
+//! unchanged.
 
 use folkmoot_wire::limits::threads::EDIT_MENTIONS;
 use folkmoot_wire::proto::{EditMention, EntryHeader, FollowedValue};
@@ -11,7 +12,7 @@ use crate::state::group::Group;
 use crate::state::request::Request;
 use crate::state::sequence::Addressed;
 
-/// Appends an edit. The members whom it mentions first have that mention unread.
+/// Appends an edit. Members whom the edit newly mentions get an unread mention.
 pub(crate) fn commit_edit(
     group: &mut Group,
     request: &Request,
@@ -33,7 +34,7 @@ pub(crate) fn commit_edit(
         }
     }
     for id in append.removed_mentions.iter().take(limits::MENTIONS_MAX) {
-        // An answer remains one.
+        // An edit cannot remove the user whom the message answers.
         if *id != message.answers && !append.mentions.contains(id) {
             removed.push(UserId::from_slice(id).map_err(invalid)?);
         }
@@ -60,7 +61,8 @@ pub(crate) fn commit_edit(
     Ok(header)
 }
 
-/// Whether a message names a user after its edits so far. `None`: it cannot be news for the user.
+/// Whether a message mentions or answers a user, after its edits so far. Returns `None` if the
+/// message cannot count as unread for the user.
 fn is_named(
     group: &mut Group,
     user: UserId,
@@ -85,7 +87,8 @@ fn add(row: &mut FollowedValue, message: &EntryHeader, edit: u64) {
         if thread.named <= thread.read {
             thread.named = message.seq;
         }
-        // Only replies after the position count, and the edit is no reply.
+        // Move the read position back: only replies after it count as unread, and the edit is no
+        // reply.
         thread.read = thread.read.min(message.seq - 1);
     }
     let mention = EditMention {
@@ -117,8 +120,8 @@ fn note(row: &mut FollowedValue, mention: EditMention) {
     }
 }
 
-/// The cursor of a member has moved to `seq`. An edit changes no count, so only the changed row tells
-/// their other devices that its mention is read.
+/// Marks the mentions in edits up to `seq` as read, after a member's cursor has moved there. An
+/// edit changes no count, so the member's other devices learn this only from the changed row.
 pub(crate) fn read_edits(group: &mut Group, user: UserId, seq: u64) -> Result<(), ApplyError> {
     update(group, user, |row| {
         for mention in &mut row.edit_mentions {

@@ -1,4 +1,4 @@
-//! Which of a member's followed threads make room for a further one.
+//! Chooses which of a member's followed threads to drop when the member follows another one.
 
 use folkmoot_crdt::hlc::Hlc;
 use folkmoot_wire::UserId;
@@ -10,10 +10,11 @@ use super::set_follower;
 use crate::answer::ApplyError;
 use crate::state::group::Group;
 
-/// Threads that go for a further one, so that a row that has grown shrinks again.
+/// Maximum number of threads that are dropped for one new thread, so that an oversized row shrinks
+/// again.
 const AT_ONCE: usize = 2;
 
-/// What a member would miss without a thread, the least first.
+/// What a member would miss if a thread were dropped, from least to most.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Loss {
     Nothing,
@@ -22,7 +23,8 @@ enum Loss {
     Mention,
 }
 
-/// Drops threads from a row that lacks `root`. Below [`FOLLOWED_MAX`], only read and idle ones go.
+/// Drops threads from a member's row to make room for `root`, unless the row has it. Below
+/// [`FOLLOWED_MAX`] threads, drops only those that are read and idle.
 pub(super) fn make_room(
     group: &mut Group,
     user: UserId,
@@ -47,7 +49,7 @@ pub(super) fn make_room(
     Ok(())
 }
 
-/// The next threads to go, each with the member's position and its root.
+/// Returns the threads to drop first, each as its loss, the member's read position, and its root.
 fn least_missed(
     group: &mut Group,
     threads: &mut [FollowedThread],
@@ -78,7 +80,8 @@ fn loss(group: &mut Group, head: &Head, thread: &mut FollowedThread) -> Result<L
         return Ok(Loss::Mention);
     }
     if thread.root <= head.floor_seq() {
-        // The row of the followers has gone with the first message. Further replies count in the group.
+        // The row of followers was deleted with the first message. Further replies count in the
+        // group.
         if thread.end == 0 {
             thread.end = head.seq;
         }
