@@ -2,7 +2,7 @@
 //! on until it has enough to show.
 
 use crate::limits::PAGE_ENTRIES;
-use crate::proto::{EntryHeader, Kind};
+use crate::proto::{Cipher, EntryHeader, Kind};
 
 /// Number of messages with which a group opens.
 const MESSAGES: u32 = 50;
@@ -10,6 +10,8 @@ const MESSAGES: u32 = 50;
 const SECOND_FETCH: u32 = 200;
 /// Number of entries after which a reader stops, also without enough messages.
 const EXAMINED_MAX: u32 = 5_000;
+/// The bits of `EntryHeader.holds` for media and other files.
+const HOLDS_ATTACHMENTS: u32 = 1 | 2;
 
 /// Decides how many entries to fetch for one page.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -89,4 +91,20 @@ pub fn is_in_timeline(header: &EntryHeader) -> bool {
         Kind::Listed | Kind::Rekey | Kind::Unspecified
     );
     !changes_another && !is_hidden && (header.thread == 0 || header.also_in_group)
+}
+
+/// Whether a reader of the timeline can do without an entry. Of the edits of a message it needs the
+/// latest one, which it can ask for, and those whose files or mentions outlast the next edit.
+#[must_use]
+pub fn is_skippable(header: &EntryHeader) -> bool {
+    header.cipher() == Cipher::None
+        && match header.kind() {
+            Kind::Message | Kind::Action => !is_in_timeline(header),
+            Kind::Edit => {
+                header.holds & HOLDS_ATTACHMENTS == 0
+                    && header.removed_mentions.is_empty()
+                    && !(header.adds_mentions || header.removes_mention_of_all)
+            }
+            _ => false,
+        }
 }

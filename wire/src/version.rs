@@ -59,6 +59,7 @@ pub const FEATURES: &[&str] = &[
     FACES,
     MARK_PAUSES,
     SIGNALS,
+    "follows",
 ];
 /// The feature of clients that take signals, pieces of streamed messages and the number of viewers.
 pub const SIGNALS: &str = "signals";

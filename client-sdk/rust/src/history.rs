@@ -2,9 +2,10 @@
 
 use folkmoot_wire::limits;
 use folkmoot_wire::paging::Pager;
-use folkmoot_wire::proto::GetMessages;
+use folkmoot_wire::proto::{GetMessages, Kind, LogSlice};
 
 use crate::core::messages::{Message, fills_page};
+use crate::entry::Entry;
 use crate::error::{ClientError, Result};
 use crate::group::{Group, Range};
 
@@ -46,7 +47,7 @@ impl Group {
             for sealed in page.entries.iter().rev() {
                 let header = sealed.decode_header();
                 let header = header.map_err(|error| ClientError::Protocol(error.to_string()))?;
-                before = Some(header.seq).filter(|seq| *seq > 1);
+                before = Some(header.seq.saturating_sub(header.skippable)).filter(|seq| *seq > 1);
                 if fills_page(&header) && !sealed.is_erased() {
                     seqs.push(header.seq);
                 }
@@ -75,5 +76,29 @@ impl Group {
         let mut messages = self.current(found).messages;
         messages.retain(|message| !message.recalled);
         Ok(MessagePage { messages, before })
+    }
+
+    /// The latest edit or the recall of each message in a page.
+    pub(crate) async fn latest_changes(&self, page: &LogSlice) -> Result<Vec<Entry>> {
+        let headers = page.entries.iter().filter_map(|it| it.decode_header().ok());
+        let mut seqs: Vec<u64> = headers
+            .filter(|it| matches!(it.kind(), Kind::Message | Kind::Action | Kind::Notice))
+            .map(|it| it.seq)
+            .collect();
+        let mut changes = Vec::new();
+        while !seqs.is_empty() {
+            let asked = seqs.split_off(seqs.len().saturating_sub(limits::MESSAGES));
+            let wanted = GetMessages {
+                seqs: asked.clone(),
+                ..GetMessages::default()
+            };
+            let found = self.look_up_unopened(wanted).await?;
+            // A full answer has the newest messages, so the next request asks for those before them.
+            let oldest = found.entries.first().filter(|_| found.more).map(Entry::seq);
+            let oldest = oldest.filter(|seq| asked.contains(seq)).unwrap_or(0);
+            seqs.extend(asked.into_iter().filter(|seq| *seq < oldest));
+            changes.extend(found.changes);
+        }
+        Ok(changes)
     }
 }

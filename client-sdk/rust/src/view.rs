@@ -7,6 +7,7 @@ mod reopening;
 use std::collections::VecDeque;
 use std::ops::RangeInclusive;
 use std::sync::Arc;
+use std::time::Duration;
 
 use folkmoot_wire::entry::chain_from;
 use folkmoot_wire::paging::Pager;
@@ -14,8 +15,9 @@ use folkmoot_wire::proto::{Kind, LogSlice, Responses};
 use folkmoot_wire::{GroupId, limits};
 use tokio::sync::watch;
 use tokio::task::JoinSet;
+use tokio::time::timeout;
 
-use crate::core::messages::{Change, Message, Messages, count_page};
+use crate::core::messages::{Change, Message, Messages, count_page, fills_page};
 use crate::core::responses::Asked;
 use crate::core::timeline::{Point, Start};
 use crate::entry::Entry;
@@ -35,6 +37,8 @@ const FIRST_PAGE: u32 = 50;
 /// The maximum number of messages in a view. A full view forgets the oldest
 /// quarter.
 const MESSAGES_MAX: usize = 5_000;
+/// How long a view from the store waits for the messages before a long run of edits and replies.
+const SKIP_WAIT: Duration = Duration::from_secs(2);
 
 /// The newest messages of a group as users see them, and what changes in them.
 ///
@@ -109,6 +113,7 @@ impl Group {
             let mut view = self.view_of(messages, end, false).await?;
             view.leave_out_hidden();
             view.fill(pager, Source::Store).await?;
+            view.fill_behind_run().await;
             view.drop_expired();
             return Ok(view);
         }
@@ -420,11 +425,30 @@ impl View {
         !self.complete && !self.messages.is_cleared()
     }
 
+    /// The store has no messages from before a run that was skipped, so this asks an edge for them.
+    async fn fill_behind_run(&mut self) {
+        let all = self.messages.all().iter();
+        let shown = all.filter(|it| fills_page(&it.entry.header)).count();
+        if shown < FIRST_PAGE as usize && self.messages.older_before() < self.messages.first() {
+            // After a failure, `load_older` continues here.
+            let fill = Box::pin(self.fill(Pager::opening(), Source::StoreOrEdge));
+            let _ = timeout(SKIP_WAIT, fill).await;
+            self.entries.set_view_from(self.messages.first());
+        }
+    }
+
     /// Adds older entries until the page has enough messages.
     async fn fill(&mut self, mut pager: Pager, source: Source) -> Result<()> {
         while let Some(limit) = pager.next_fetch().filter(|_| self.has_older()) {
-            let before = self.messages.first();
-            let stored = self.group.stored(Some(before), limit).await;
+            let before = match source {
+                Source::Store => self.messages.first(),
+                _ => self.messages.older_before(),
+            };
+            let skips = before < self.messages.first() || self.messages.has_skipped();
+            let stored = match skips {
+                true => Vec::new(),
+                false => self.group.stored(Some(before), limit).await,
+            };
             if self.messages.fits(&stored) {
                 count(&mut pager, &stored);
                 self.messages.prepend_entries(stored);
@@ -439,6 +463,13 @@ impl View {
                     ..Range::default()
                 };
                 let page = self.group.history(older).await?;
+                if skips {
+                    let latest = self.group.latest_changes(&page).await?;
+                    self.messages.skip_to(before, latest);
+                    // The other requests reach only the entries near the end.
+                    let from = page.covers.unwrap_or_default().from;
+                    self.responses.ask(from, before - 1, self.messages.moment);
+                }
                 self.prepend(&page, &mut pager)?;
             }
         }
@@ -481,7 +512,10 @@ impl View {
         let entries = entries.map_err(|error| ClientError::Protocol(error.to_string()))?;
         self.complete = entries.is_empty() || page.gone || self.messages.first() == 1;
         count(pager, &entries);
-        if let Some(archive) = self.group.client.archive() {
+        // The store would have these messages without their skipped edits.
+        if let Some(archive) = self.group.client.archive()
+            && !self.messages.has_skipped()
+        {
             archive.keep(entries);
         }
         Ok(())

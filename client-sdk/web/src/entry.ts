@@ -237,3 +237,6 @@ export const isMessage = ({ kind }: Entry): boolean => kind === "message" || kin
 export const isOverwritten = (edit: Entry, later: Entry): boolean =>
   edit.kind === "edit" && later.kind === "edit" && !later.erased && edit.sender === later.sender && edit.signer === later.signer
   && edit.attachments.length + edit.mentions.length + edit.header.removedMentions.length === 0 && !edit.header.removesMentionOfAll;
+
+/** @internal */
+export const bySeq = (one: Entry, other: Entry): number => one.seq - other.seq;

@@ -122,6 +122,7 @@ export class Group extends GroupLive {
         this.outbox.saw(entries, this.me);
         this.emit("older", entries);
       },
+      foundEdits: (edits) => this.#view?.prepend(edits),
       reset: () => {
         this.#responses.forgetOpening();
         this.#view?.restart();
@@ -138,6 +139,7 @@ export class Group extends GroupLive {
       head: (head) => this.#sawHead(head),
       keep: (entries) => void (this.watching || this.#store?.keep(this.id, entries)),
       kept: async (before, limit) => (await this.#store?.page(this.id, before, limit)) ?? [],
+      keptChanges: async (from, to) => (await this.#store?.latestChanges(this.id, from, to)) ?? [],
       error: (error) => this.emit("error", error),
       refused: (error) => this.#setLost(error),
       expiring: {
@@ -197,9 +199,15 @@ export class Group extends GroupLive {
     }
     return this.#view;
   }
-  /** The loaded part of the log, oldest first. It lacks only expired entries, and overwritten edits if there are thousands. */
+  /** The loaded part of the log, oldest first. It lacks only expired entries, overwritten edits if there are hundreds, and replies before `repliesFrom`. */
   get entries(): readonly Entry[] {
     return this.#timeline.entries;
+  }
+  /** From this seq on, `entries` and `view` have all replies. `thread` reads the earlier ones. */
+  get repliesFrom(): number {
+    const [run] = this.#timeline.skipped;
+    if (run !== undefined) return run.to + 1;
+    return this.complete ? 0 : (this.entries[0]?.seq ?? Infinity);
   }
   /** Seq and chain value of the newest entry in the timeline; undefined before the first page. */
   get tip(): { readonly seq: number; readonly chain: Uint8Array } | undefined {

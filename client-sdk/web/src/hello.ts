@@ -18,6 +18,7 @@ const FEATURES = [
   "faces",
   "mark_pauses",
   "signals",
+  "follows",
 ];
 
 type Since = { since: bigint } | undefined;

@@ -58,7 +58,9 @@ export const BACKOFF_BASE_MS = 250;
 export const BACKOFF_CAP_MS = 10_000;
 /** Messages and changes that wait in one group. Further ones fail with `queue_full`. */
 export const OUTBOX_MAX = 10_000;
-/** Entries of one history page. */
+/** Messages of one group that leave together. */
+export const SENDS_AT_ONCE = 64;
+/** Entries of one history page. A timeline skips a run of as many edits and replies. */
 export const PAGE = 200;
 /** Entries with which a timeline begins: enough for a screen. */
 export const FIRST_PAGE = 50;

@@ -1,7 +1,10 @@
 /**
  * The one way of all that a user can do without a connection: messages, edits, recalls, reactions, votes, read marks,
- * joins and leaves. The tab that leads sends for all tabs: in each group one request at a time, in the order of writing,
+ * joins and leaves. The tab that leads sends for all tabs: in each group one round at a time, in the order of writing,
  * and again with the same client message id until a server answers. A group need not be open for that.
+ *
+ * A round is one request, or several messages. Each of these names the one before it, which the node does not let it
+ * overtake. Rounds double while all succeed, so a client at its rate limit sends little in vain.
  *
  * An accepted message is stored in the region of the node, so the next one can follow. It is sent again in the next
  * session, or if its result takes too long. The read mark of a group goes beside the rest: in a large group, the server
@@ -9,9 +12,9 @@
  */
 import { fullJitter } from "./backoff.ts";
 import { asError, canSucceedLater, closedError, Code, FolkmootError, LocalCode } from "./errors.ts";
-import { clientMsgIdText, hex, newClientMsgId, randomBytes } from "./ids.ts";
+import { clientMsgIdText, hex, isEncrypted, newClientMsgId, randomBytes } from "./ids.ts";
 import {
-  ACCEPTED_ASK_MS, CANCELLED_LAST_LOOK_MS, CANCELLED_WATCH_MS, MARK_PAUSE_MAX_MS, OUTBOX_MAX, QUEUED_REQUEST_MS,
+  ACCEPTED_ASK_MS, CANCELLED_LAST_LOOK_MS, CANCELLED_WATCH_MS, MARK_PAUSE_MAX_MS, OUTBOX_MAX, QUEUED_REQUEST_MS, SENDS_AT_ONCE,
 } from "./limits.ts";
 import { type Item, type ItemsHooks, type Note, OutboxItems } from "./outbox_items.ts";
 import { type Action, type Anchor, CHANGE, errorFields, isMark, type Waiting } from "./outbox_records.ts";
@@ -30,8 +33,8 @@ export interface Answer {
 export interface OutboxHooks extends ItemsHooks {
   /** Whether this tab sends for all. */
   leads(): boolean;
-  /** Sends a record once. Rejects with a FolkmootError. */
-  transmit(session: Session, record: Waiting): Promise<Answer>;
+  /** Sends a record once. `follows`: the client message id before it in its round. Rejects with a FolkmootError. */
+  transmit(session: Session, record: Waiting, follows?: Uint8Array): Promise<Answer>;
   /** Whether the server has the history in which the user did it. Rejects with a FolkmootError. */
   hasHistory(session: Session, record: Waiting): Promise<boolean>;
   random(): number;
@@ -222,7 +225,7 @@ export class Outbox extends OutboxItems {
     if (typeof result === "number") this.committed(record.group, record.clientMsgId, result);
   }
 
-  protected kick(group: string): void {
+  protected kick(group: string, most = 1): void {
     this.#wakeFlushes();
     const { session } = this;
     if (!session?.alive || this.#isLoading || this.closed !== undefined) return;
@@ -230,7 +233,7 @@ export class Outbox extends OutboxItems {
     const item = this.#busy.has(group) || !this.#hooks.leads() ? undefined : this.#next(group);
     if (item === undefined) return;
     this.#busy.add(group);
-    void this.#attempt(session, item);
+    void this.#attempt(session, item, most > 1 ? this.#behind(session, item, most - 1) : []);
   }
 
   #wakeFlushes(): void {
@@ -272,6 +275,16 @@ export class Outbox extends OutboxItems {
     return undefined;
   }
 
+  /** The messages that can leave in one round with this item. An encrypted one with a newer key could overtake a refused one. */
+  #behind(session: Session, first: Item, most: number): Item[] {
+    const { group, kind } = first.record;
+    if (kind !== "message" || isEncrypted(group) || !session.welcome.features.includes("follows")) return [];
+    const items = this.of(group);
+    const later = items.slice(items.indexOf(first) + 1).filter((item) => item.record.kind !== "mark" && this.waits(item));
+    const end = later.findIndex(({ record, state }, at) => at === most || record.kind !== "message" || state !== "sending");
+    return end < 0 ? later : later.slice(0, end);
+  }
+
   /** Each tab sends its own marks: only it can do so while its page closes. */
   #kickMark(group: string, isAtOnce: boolean): void {
     const [{ session }, mark, items] = [this, this.markOf(group), this.of(group)];
@@ -282,25 +295,44 @@ export class Outbox extends OutboxItems {
     if (isAtOnce || !(isPaused || items.some((item) => item.record.kind === "mark" && item.isSending))) void this.#attempt(session, mark);
   }
 
-  async #attempt(session: Session, item: Item): Promise<void> {
-    const { group, kind } = item.record;
+  async #attempt(session: Session, first: Item, behind: readonly Item[] = []): Promise<void> {
+    const { group, kind } = first.record;
     const key = `${group} ${kind}`;
-    item.isSending = true;
-    try {
-      if ("seq" in item.record && item.checkedIn !== session) {
-        if (!(await this.#hooks.hasHistory(session, item.record))) throw OTHER_HISTORY;
-        item.checkedIn = session;
-      }
-      if (makesEntry(item.record) && item.clientMsgId === undefined) await this.#giveId(session, item);
-      if (this.waits(item)) this.#answered(item, key, await this.#hooks.transmit(session, item.record));
-    } catch (thrown) {
+    const round = [first, ...behind];
+    let most = Math.min(2 * round.length, SENDS_AT_ONCE);
+    const failed = (item: Item, thrown: unknown): void => {
+      most = 1;
+      const error = asError(thrown);
+      // It may have failed because of the one before it. It begins a later round.
+      if (item !== first && canSucceedLater(error) && error.code !== Code.Muted) return;
       // Without a session, the next one continues.
-      if (session.alive && this.waits(item)) this.#failed(item, key, asError(thrown));
+      if (session.alive && this.waits(item)) this.#failed(item, key, error);
+    };
+    const send = async (item: Item, follows: Uint8Array | undefined): Promise<void> => {
+      try {
+        this.#answered(item, key, await this.#hooks.transmit(session, item.record, follows));
+      } catch (thrown) {
+        failed(item, thrown);
+      }
+      item.isSending = false;
+    };
+    for (const item of round) item.isSending = true;
+    try {
+      if ("seq" in first.record && first.checkedIn !== session) {
+        if (!(await this.#hooks.hasHistory(session, first.record))) throw OTHER_HISTORY;
+        first.checkedIn = session;
+      }
+      const unnamed = round.filter((item) => makesEntry(item.record) && item.clientMsgId === undefined);
+      if (unnamed.length > 0) await Promise.all(unnamed.map((item) => this.#giveId(session, item)));
+      const leaving = round.filter((item) => this.waits(item));
+      await Promise.all(leaving.map((item, at) => send(item, leaving[at - 1]?.clientMsgId)));
+    } catch (thrown) {
+      failed(first, thrown);
     }
-    item.isSending = false;
+    for (const item of round) item.isSending = false;
     if (kind !== "mark") this.#busy.delete(group);
-    this.dropReplaced(item);
-    this.kick(group);
+    this.dropReplaced(first);
+    this.kick(group, most);
   }
 
   /** Stores the id before the first attempt. Clients that share the store and no session agree on it there. */

@@ -12,7 +12,7 @@ import { type Anchor, ASKED, type Waiting } from "./outbox_records.ts";
 import { sendOf } from "./posts.ts";
 import type { RequestShape, Session } from "./session.ts";
 
-export async function transmit(session: Session, record: Waiting): Promise<Answer> {
+export async function transmit(session: Session, record: Waiting, follows?: Uint8Array): Promise<Answer> {
   const { clientMsgId } = record;
   const group = groupIdBytes(record.group);
   const seq = BigInt("seq" in record ? record.seq : 0);
@@ -22,11 +22,11 @@ export async function transmit(session: Session, record: Waiting): Promise<Answe
   // The reply to a read mark can name a pause.
   const ask = (request: RequestShape) => session.request(request, "ok") as Promise<Answer>;
   switch (record.kind) {
-    case "message":
-      return session.request(
-        { case: "send", value: sendOf(group, { ...record, clientMsgId, data: dataFromWire(record.data ?? "") }) },
-        "sent",
-      );
+    case "message": {
+      const value = sendOf(group, { ...record, clientMsgId, data: dataFromWire(record.data ?? "") });
+      if (follows !== undefined) value.follows = follows;
+      return session.request({ case: "send", value }, "sent");
+    }
     case "edit": {
       if (record.body !== undefined)
         return entry(Kind.EDIT, { ...record.options, target: record.seq, body: record.body });

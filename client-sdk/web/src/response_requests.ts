@@ -80,12 +80,14 @@ export class ResponseRequests {
 
   /** Asks for the newest messages up to the seq `head`, including those that are still missing. */
   askNewest(head: number): void {
-    const [view, opened, { started, first, tip }] = [this.#view(), this.#opened, this.#timeline];
+    const [view, opened, { started, first, tip, skipped }] = [this.#view(), this.#opened, this.#timeline];
     if (view === undefined || !started) return;
     this.#opened = undefined;
     if (opened !== undefined) view.respond(...opened);
     const last = Math.max(tip, head);
     this.ask(Math.max(first, last - RESPONSES_MAX + 1), Math.min(last, this.#coveredFrom - 1));
+    // The messages before a skipped run are among the newest ones too.
+    for (const [at, { from }] of skipped.entries()) this.ask(Math.max(skipped[at + 1]?.to ?? first, from - RESPONSES_MAX), from - 1);
   }
 
   /** Asks for the messages `from` to `to`, in this session or in the next one. */

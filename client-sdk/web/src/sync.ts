@@ -1,7 +1,7 @@
 /** Keeps a timeline complete: it resumes after a disconnect, takes new entries, and fetches the missing ones. */
 import { create } from "@bufbuild/protobuf";
 import { fullJitter } from "./backoff.ts";
-import { readEntry, type Entry } from "./entry.ts";
+import { isMessage, readEntry, type Entry } from "./entry.ts";
 import { Code, FolkmootError, LocalCode, asError, protocolError } from "./errors.ts";
 import type { ExpiringGroup } from "./expiry.ts";
 import {
@@ -9,7 +9,7 @@ import {
 } from "./gen/folkmoot/v1/client_pb.ts";
 import type { Floor, Head, SealedEntry } from "./gen/folkmoot/v1/entry_pb.ts";
 import type { OpenOptions } from "./group_types.ts";
-import { CATCH_UP_ENTRIES, CHAIN_TRIES, FETCH_TRIES, FIRST_PAGE, LARGE_PAGE, PAGE, PAGE_MESSAGES, PUSHES_AHEAD, SCANNED_ENTRIES } from "./limits.ts";
+import { CATCH_UP_ENTRIES, CHAIN_TRIES, FETCH_TRIES, FIRST_PAGE, LARGE_PAGE, MESSAGES_AT_ONCE, PAGE, PAGE_MESSAGES, PUSHES_AHEAD, SCANNED_ENTRIES } from "./limits.ts";
 import { pause } from "./platform/platform.ts";
 import type { Session } from "./session.ts";
 import { Timeline, batchOf, verifyOlder, type Batch } from "./timeline.ts";
@@ -29,6 +29,8 @@ export interface SyncHooks {
   appended(entries: readonly Entry[]): void;
   /** The timeline has older entries at its start. */
   prepended(entries: readonly Entry[]): void;
+  /** The timeline has the latest edits from a run that it has skipped. `prepended` follows with their messages. */
+  foundEdits(edits: readonly Entry[]): void;
   /** The timeline was cleared and is read again. */
   reset(): void;
   /** The server's log does not contain the timeline, for example after a restored backup. `reset` follows. */
@@ -37,6 +39,8 @@ export interface SyncHooks {
   keep(entries: readonly SealedEntry[]): void;
   /** Returns the entries before this seq from the local store. */
   kept(before: number, limit: number): Promise<readonly SealedEntry[]>;
+  /** Returns the latest change of each of these messages from the local store. */
+  keptChanges(from: number, to: number): Promise<readonly SealedEntry[]>;
   head(head: Head): void;
   error(error: FolkmootError): void;
   /** The server will not send this group. */
@@ -230,12 +234,13 @@ export class Sync {
   #loadMessages(wanted: number, limit: number, most: number): Promise<boolean> {
     const load = async (): Promise<boolean> => {
       const end = this.timeline.first;
-      for (let size = limit; ; size = LARGE_PAGE) {
+      for (let size = limit, left = most; ; size = LARGE_PAGE) {
         const before = this.timeline.first;
-        if (!(await this.#loadOlder(Math.min(size, most - (end - before))))) return false;
+        if (!(await this.#loadOlder(Math.min(size, left)))) return false;
         const { entries, first, started } = this.timeline;
-        const found = entries.filter((entry) => entry.seq < end && fillsPage(entry)).length;
-        if (!started || first >= before || found >= wanted || end - first >= most) return true;
+        const older = entries.filter(({ seq }) => seq < end);
+        left = most - older.length;
+        if (!started || first >= before || older.filter(fillsPage).length >= wanted || left <= 0) return true;
       }
     };
     return (this.#older ??= load().finally(() => (this.#older = undefined)));
@@ -244,11 +249,25 @@ export class Sync {
   async #loadOlder(limit: number): Promise<boolean> {
     if (!this.timeline.started || this.complete) return false;
     const before = this.timeline.first;
-    const kept = await this.#hooks.kept(before, limit);
+    const [oldest] = this.timeline.entries;
+    const run = oldest?.seq === before ? Number(oldest.header.skippable) : 0;
+    const end = run < PAGE ? before : Math.max(before - run, this.start + 1);
+    const hasSkipped = end < before || this.timeline.skipped.length > 0;
+    /** Adds a page that ends before `end`, with the latest changes of its messages. */
+    const prepend = (batch: Batch, verified: readonly Entry[], changes: readonly SealedEntry[]): readonly Entry[] => {
+      if (this.timeline.first !== before) return [];
+      const entries = this.timeline.prepend({ ...batch, to: before - 1 }, verified);
+      if (entries.length === 0) return entries;
+      if (end < before) this.timeline.skipped.push({ from: end, to: before - 1 });
+      if (changes.length > 0) this.#hooks.foundEdits(this.timeline.addSkipped(changes.map((one) => readEntry(one))));
+      return entries;
+    };
+    const kept = await this.#hooks.kept(end, limit);
     if (kept.length > 0 && this.timeline.first === before) {
       try {
-        const batch = { from: before - kept.length, to: before - 1, entries: kept, proven: true };
-        this.#hooks.prepended(this.timeline.prepend(batch, await verifyOlder(batch, pause)));
+        const batch = { from: end - kept.length, to: end - 1, entries: kept, proven: true };
+        const changes = hasSkipped ? await this.#hooks.keptChanges(batch.from, batch.to) : [];
+        this.#hooks.prepended(prepend(batch, await verifyOlder(batch, pause), changes));
         return !this.complete;
       } catch {
         // The store has another history. The pages of the server replace it.
@@ -256,19 +275,32 @@ export class Sync {
     }
     const session = this.#session;
     if (session === undefined) return false;
-    const slice = await this.#history(session, { before, limit, backward: true });
+    const slice = await this.#history(session, { before: end, limit, backward: true });
     const batch = batchOf(slice);
     const verified = await verifyOlder(batch, pause);
+    const changes = hasSkipped ? await this.#latestChanges(session, verified.filter(isMessage).map(({ header }) => header.seq)) : [];
     if (!this.timeline.started || this.timeline.first !== before) return !this.complete;
     if (slice.gone && slice.entries.length === 0) this.#floor = before - 1;
-    if (batch.to !== before - 1) return !this.complete;
-    const entries = this.timeline.prepend(batch, verified);
+    if (batch.to !== end - 1) return !this.complete;
+    const entries = prepend(batch, verified, changes);
     if (slice.gone || batch.from > batch.to) this.#floor = this.timeline.first - 1;
     if (entries.length > 0) {
+      // These come first: the store must not have a message without its latest edit.
+      for (const change of changes) if (readEntry(change).seq <= (this.timeline.skipped[0]?.to ?? 0)) this.#hooks.keep([change]);
       this.#hooks.keep(slice.entries);
       this.#hooks.prepended(entries);
     }
     return !this.complete;
+  }
+
+  /** The latest edit or the recall of each of these messages. */
+  async #latestChanges(session: Session, seqs: readonly bigint[]): Promise<SealedEntry[]> {
+    if (seqs.length === 0) return [];
+    const asked = seqs.slice(-MESSAGES_AT_ONCE);
+    const { entries: [oldest], changes, more } = await session.request({ case: "getMessages", value: { group: this.#group, seqs: asked } }, "messages");
+    // Of too many bytes, the server sends the newest messages.
+    const missing = more && oldest ? Math.max(0, asked.indexOf(readEntry(oldest).header.seq)) : 0;
+    return [...(await this.#latestChanges(session, seqs.slice(0, seqs.length - asked.length + missing))), ...changes];
   }
 
   /** Drops the entries that have expired, now and later. `added` are new in the timeline. */

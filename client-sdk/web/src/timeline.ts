@@ -1,8 +1,8 @@
 /**
- * The timeline of one group: a part of its log without gaps, from `first` to `tip`. The chain values prove that each
- * entry follows the previous one. This module does no I/O.
+ * The timeline of one group: a part of its log, from `first` to `tip`, without long runs of edits and replies. The chain
+ * values prove that each entry follows the previous one. This module does no I/O.
  */
-import { follows, isMessage, isOverwritten, readEntry, type Entry } from "./entry.ts";
+import { bySeq, follows, isMessage, isOverwritten, readEntry, type Entry } from "./entry.ts";
 import { FolkmootError, LocalCode } from "./errors.ts";
 import type { LogSlice } from "./gen/folkmoot/v1/client_pb.ts";
 import type { SealedEntry } from "./gen/folkmoot/v1/entry_pb.ts";
@@ -111,6 +111,8 @@ export class Timeline {
   #tipChain: Uint8Array | undefined; // undefined if the server left out the entry at the tip
   #resume: Point | undefined;
   #max: number;
+  /** The runs of edits and replies that were skipped, the newest first. */
+  skipped: { readonly from: number; readonly to: number }[] = [];
 
   constructor(max: number = TIMELINE_ENTRIES) {
     this.#max = max;
@@ -189,8 +191,17 @@ export class Timeline {
     return entries;
   }
 
+  /** Adds those of these edits that were skipped, and returns them. */
+  addSkipped(edits: readonly Entry[]): readonly Entry[] {
+    const known = new Set(this.#entries.map(({ seq }) => seq));
+    const added = edits.filter(({ seq }) => !known.has(seq) && this.skipped.some(({ from, to }) => from <= seq && seq <= to));
+    this.#entries = [...this.#entries, ...added].sort(bySeq);
+    return added;
+  }
+
   /** Clears the timeline. */
   reset(): void {
+    this.skipped = [];
     this.#entries = [];
     this.#started = false;
     this.#base = this.#tip = 0;
@@ -226,6 +237,7 @@ export class Timeline {
       this.#entries = this.#entries.slice(cut);
       this.#base = edge.seq;
       this.#baseChain = edge.chain;
+      this.skipped = this.skipped.filter(({ to }) => to > edge.seq);
     }
   }
 }

@@ -3,7 +3,7 @@ import type { AppData } from "./app_data.ts";
 import { NO_EXTRAS, type Attachment } from "./attachments.ts";
 import { beginsCall, summaryOf, type CallSummary } from "./calls/summary.ts";
 import { Emitter } from "./emitter.ts";
-import { isMessage, isOverwritten, type Entry, type EntryKind } from "./entry.ts";
+import { bySeq, isMessage, isOverwritten, type Entry, type EntryKind } from "./entry.ts";
 import { userIdText } from "./ids.ts";
 import type { Responses as Answer } from "./gen/folkmoot/v1/responses_pb.ts";
 import type { LinkPreview } from "./link_preview.ts";
@@ -317,7 +317,7 @@ export class View extends Emitter<ViewEvents> {
     older.append(entries, 0);
     const messages = older.messages.map((message) => (this.#changes.get(message.seq) ?? []).reduce(changed, message));
     for (const [target, changes] of older.#changes) {
-      this.#changes.set(target, [...changes, ...(this.#changes.get(target) ?? [])]);
+      this.#changes.set(target, [...changes, ...(this.#changes.get(target) ?? [])].sort(bySeq));
     }
     for (const { thread, seq, sender } of messages.filter(isReply)) this.#responses.reply(thread, seq, sender);
     this.#messages = [...messages, ...this.#messages];

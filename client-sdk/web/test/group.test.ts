@@ -4,7 +4,9 @@ import { create } from "@bufbuild/protobuf";
 import { Code } from "../src/errors.ts";
 import { ActivatedSchema } from "../src/gen/folkmoot/v1/client_pb.ts";
 import { Kind } from "../src/gen/folkmoot/v1/entry_pb.ts";
+import { SqliteStore } from "../src/store/sqlite.ts";
 import { ANN, BOB, GROUP, range, until, watch, world } from "./support/harness.ts";
+import { Phone } from "./support/phone.ts";
 
 test("the timeline of an empty log receives the first entry", async () => {
   const w = world();
@@ -188,4 +190,30 @@ test("a timeline is complete when the server has deleted the older entries", asy
   assert.equal(group.entries[0]?.seq, 271);
   assert.equal(group.complete, true);
   w.close();
+});
+
+test("behind 400 or 6,700 edits and replies, a group opens with the same few entries, and again from its store", async (t) => {
+  for (const size of [400, 6_700]) {
+    const w = world(150);
+    for (let skippable = 0; skippable < size; skippable++) {
+      const what = skippable < size - 300 ? { kind: Kind.EDIT, target: skippable < 50 ? 3 : 152 } : { thread: 152 };
+      w.log.append({ sender: BOB, nick: "bob", text: `new ${skippable}`, skippable, ...what });
+    }
+    const phone = new Phone();
+    t.after(() => phone.remove());
+    for (const isOnline of [true, false]) {
+      if (!isOnline) w.network.down.add("ws://a");
+      const store = new SqliteStore(() => phone.expoSqlite("ann.db"));
+      const client = w.connect({ store });
+      const group = client.group(GROUP);
+      await until(() => group.view.get(3) !== undefined, "the messages");
+      assert.deepEqual([3, 4, 152].map((seq) => group.view.get(seq)?.text), ["new 49", "old 1", `new ${size - 301}`]);
+      assert.deepEqual([group.entries.length, group.repliesFrom], [152 + 2 + 50, 152 + size - 49]);
+      await until(() => !isOnline || group.view.get(152)?.replies === 300, "the number of replies");
+      client.close();
+      await store.written;
+      await store.close();
+    }
+    w.close();
+  }
 });

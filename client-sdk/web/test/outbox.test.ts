@@ -134,3 +134,30 @@ test("each change of a view shows a message once: unsent, or in the log", async 
   assert.deepEqual([...shown], ["1 unsent, 0 in the log", "0 unsent, 1 in the log"]);
   w.close();
 });
+
+test("a burst of 255 messages takes 9 round trips, and 255 with a node that cannot keep their order", async () => {
+  for (const [features, expected] of [[["follows"], 9], [[], 255]] as const) {
+    let [rounds, seq] = [0, 0];
+    const { send, connect } = bareOutbox(async (_, __, follows) => {
+      if (follows === undefined) rounds++;
+      return { seq: ++seq };
+    });
+    const sent = range(1, 255).map((number) => send(`${number}`).done);
+    connect([...features]);
+    assert.deepEqual([await Promise.all(sent), rounds], [range(1, 255), expected]);
+  }
+});
+
+test("a burst keeps its order and makes each entry once, whichever message is put off or loses its answer", async () => {
+  for (let at = 0; at < 16; at++) {
+    const w = world();
+    const group = w.connect().group(GROUP);
+    await until(() => group.tip?.seq === 2, "the head");
+    w.edge.refuseSends = new Array(at).concat(Code.TooManyRequests);
+    const sent = range(3, 22).map((number) => group.send(`${number}`).done);
+    void sent[15 - at]?.then(() => (w.edge.loseAnswers = 1));
+    assert.deepEqual(await Promise.all(sent), range(3, 22));
+    assert.equal(w.log.entries.length, 22);
+    w.close();
+  }
+});

@@ -482,7 +482,12 @@ impl Api {
                 if listed.len() - events == limit as usize || events == limits::live::PAGE_EVENTS {
                     break;
                 }
-                examined = Some(header.seq);
+                let unlisted = match (backward, query.replies) {
+                    (false, _) => 0,
+                    (true, Some(false)) => header.skippable,
+                    (true, _) => header.skippable_edits,
+                };
+                examined = Some(header.seq.saturating_sub(unlisted));
                 if is_listed(&header) && !has_timed_out(sealed, now_ms) {
                     bytes += sealed.body.len();
                     events += usize::from(!counts_events && is_event(&header));

@@ -60,7 +60,7 @@ fn the_inbox_has_three_regions_and_reading_empties_it_everywhere() {
 }
 
 #[test]
-fn after_3000_replies_a_page_has_50_messages() {
+fn after_6000_replies_a_page_has_50_messages() {
     let cluster = Cluster::start(
         &["eu"],
         &["--sends-per-second=100000", "--sends-burst=100000"],
@@ -72,9 +72,11 @@ fn after_3000_replies_a_page_has_50_messages() {
         let ann = super::people::builder(node, "ann", Carrier::Quic).pipeline(32);
         let ann = ann.connect().await.expect("a session");
         let group = ann.group(id);
+        let apart = || async { group.set(Settings::new().threads_apart()).await.ok() };
+        until("the node has raised the apply version", apart).await;
         let mut receipts = Vec::new();
-        for number in 0..3_060 {
-            let post = Post::text("tea").thread(if number < 60 { 0 } else { 2 });
+        for number in 0..6_060 {
+            let post = Post::text("tea").thread(if number < 60 { 0 } else { 3 });
             receipts.push(group.submit(post).await.expect("queued"));
             if receipts.len() == 60 {
                 for receipt in receipts.drain(..) {
@@ -85,13 +87,14 @@ fn after_3000_replies_a_page_has_50_messages() {
         let view = group.view().await.expect("a member");
         let in_timeline = view.messages().filter(|one| one.thread().is_none());
         assert!(in_timeline.count() >= 50);
+        assert!(view.messages().count() <= 112, "the view skips the replies");
 
         let path = format!("/v1/groups/{name}/messages?replies=false");
         let (status, page) = app.get(&path).await;
         assert_eq!(status, 200, "{page}");
         let entries = page["entries"].as_array().expect("a list");
-        assert_eq!((entries.len(), &entries[49]["seq"]), (50, &json!(61)));
+        assert_eq!((entries.len(), &entries[49]["seq"]), (50, &json!(62)));
         let (_, rest) = app.get(&format!("{path}&before={}", page["next"])).await;
-        assert_eq!(rest["entries"].as_array().map(Vec::len), Some(11));
+        assert_eq!(rest["entries"].as_array().map(Vec::len), Some(12));
     });
 }

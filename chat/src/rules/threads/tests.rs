@@ -373,3 +373,28 @@ fn nothing_is_new_before_all_nodes_are() {
     assert!(matches!(set(&mut home, 2, pin), Got::Seq(_)));
     assert!(reply(&mut home, 2, root).in_thread);
 }
+
+#[test]
+fn edits_and_replies_count_the_run_before_them() {
+    for (apply, counts) in [(version::APPLY_17, 0), (version::APPLY_18, 1)] {
+        let mut home = Home::at(apply);
+        home.create(group(1), user(1), open_body());
+        let root = send(&mut home, 1, |_| {}).seq;
+        // An edit, a reply, a reply that is also in the group, and a message.
+        let headers = "rreeerbrme".chars().map(|sort| {
+            send(&mut home, 1, |append| match sort {
+                'e' => (append.kind, append.target) = (Kind::Edit as i32, root),
+                'r' | 'b' => (append.thread, append.also_in_group) = (root, sort == 'b'),
+                _ => {}
+            })
+        });
+        let (all, edits): (Vec<u64>, Vec<u64>) = headers
+            .map(|header| (header.skippable, header.skippable_edits))
+            .unzip();
+        assert_eq!(all, [0, 1, 2, 3, 4, 5, 0, 0, 0, 0].map(|run| run * counts));
+        assert_eq!(
+            edits,
+            [0, 0, 0, 1, 2, 0, 0, 0, 0, 0].map(|run| run * counts)
+        );
+    }
+}

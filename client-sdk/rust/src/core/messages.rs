@@ -238,6 +238,9 @@ pub enum Change {
     Streamed(u64),
 }
 
+/// A view skips a run of at least this many edits and replies.
+const SKIPPED_MIN: u64 = 200;
+
 /// Why a page of the log was not added.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error("the page before entry {before} does not fit: {why}")]
@@ -252,6 +255,10 @@ pub(crate) struct Messages {
     group: GroupId,
     /// The entry before the first one.
     base: Point,
+    /// The number of edits and replies right before the first entry.
+    skippable: u64,
+    /// The newest entry that was skipped.
+    skipped_to: u64,
     pub(super) messages: VecDeque<Message>,
     /// What the edge told about reactions and threads, by message.
     pub(super) responses: BTreeMap<u64, KnownResponses>,
@@ -274,6 +281,8 @@ impl Messages {
         Self {
             group,
             base,
+            skippable: 0,
+            skipped_to: 0,
             messages: VecDeque::new(),
             responses: BTreeMap::new(),
             moment: 0,
@@ -481,6 +490,39 @@ impl Messages {
         Ok(entries)
     }
 
+    /// The entry before which the next older page ends: the first one, or the beginning of a long
+    /// run of edits and replies.
+    pub(crate) fn older_before(&self) -> u64 {
+        match self.skippable {
+            run @ SKIPPED_MIN.. => self.first().saturating_sub(run).max(2).min(self.first()),
+            _ => self.first(),
+        }
+    }
+
+    /// Whether older messages may have edits that were skipped.
+    pub(crate) fn has_skipped(&self) -> bool {
+        self.skipped_to >= self.first()
+    }
+
+    /// Continues with the page that ends before this entry. `latest`: the latest changes of its messages.
+    pub(crate) fn skip_to(&mut self, before: u64, latest: Vec<Entry>) {
+        if before < self.first() {
+            self.skipped_to = self.skipped_to.max(self.base.seq);
+            self.skippable = 0;
+            self.base = Point {
+                seq: before - 1,
+                chain: None,
+            };
+        }
+        let skipped = before..=self.skipped_to;
+        for change in latest.into_iter().filter(|it| skipped.contains(&it.seq())) {
+            let known = self.changes.entry(change.header.target).or_default();
+            if let Err(at) = known.binary_search_by_key(&change.seq(), Entry::seq) {
+                known.insert(at, change);
+            }
+        }
+    }
+
     /// Whether these entries end right before the first one, in the same history.
     pub(crate) fn fits(&self, entries: &[Entry]) -> bool {
         entries.last().is_some_and(|last| {
@@ -498,6 +540,7 @@ impl Messages {
             seq: first.seq() - 1,
             chain: None,
         };
+        self.skippable = first.header.skippable;
         let mut older = Self::new(self.group, self.base, usize::MAX);
         for entry in entries {
             older.add(entry);
@@ -536,6 +579,7 @@ impl Messages {
             seq: last.seq(),
             chain: Some(last.entry.chain),
         };
+        self.skippable = 0;
         self.responses = self.responses.split_off(&(last.seq() + 1));
         // Later changes of forgotten messages stay: the application can load
         // these messages again.

@@ -168,7 +168,7 @@ export class Delivery {
       const page = await this.#persist((session) => session.request({ case: "history", value }, "log"));
       const entries = page.entries.map(readEntry);
       seqs.unshift(...entries.filter((entry) => fillsPage(entry) && !entry.erased).map(({ seq }) => seq));
-      first = entries[0]?.seq ?? 1;
+      first = (entries[0]?.seq ?? 1) - Number(entries[0]?.header.skippable ?? 0);
       scanned += entries.length;
     }
     const next = seqs.length > limit ? seqs.at(-limit) : first;

@@ -247,6 +247,14 @@ export abstract class Store {
     }, []);
   }
 
+  /** @internal Returns the latest edit or the recall of each message with these seqs. */
+  latestChanges(group: string, from: number, to: number): Promise<SealedEntry[]> {
+    return this.#database.read(async (db) => {
+      const latest = new Map((await db.changes(group, from, to)).map((row) => [row.target, row]));
+      return this.#openedEntries(group, [...latest.values()]);
+    }, []);
+  }
+
   /** @internal Deletes the entries of a group, and the reactions to them. */
   forget(group: string): Promise<void> {
     const run = async (db: Tables): Promise<void> => {

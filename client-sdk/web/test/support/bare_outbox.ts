@@ -14,6 +14,6 @@ export function bareOutbox(transmit: OutboxHooks["transmit"], store?: Store) {
   return {
     outbox,
     send: (text: string) => outbox.add(GROUP, { ...message, kind: "message", text }),
-    connect: () => outbox.attach({ alive: true, stamp: 1n } as Session),
+    connect: (features: string[] = []) => outbox.attach({ alive: true, stamp: 1n, welcome: { features } } as Session),
   };
 }

@@ -18,12 +18,13 @@ export interface Context {
 }
 
 const known = new WeakMap<SealedEntry, Entry>();
-/** The entries of a log, each of which is read only once. */
-const entriesOf = (log: FakeLog): Entry[] => log.entries.map((sealed) => {
+/** Reads each entry only once. */
+function decoded(sealed: SealedEntry): Entry {
   const entry = known.get(sealed) ?? readEntry(sealed);
   known.set(sealed, entry);
   return entry;
-});
+}
+const entriesOf = (log: FakeLog): Entry[] => log.entries.map(decoded);
 
 /** The replies in each thread, without recalled ones. */
 function threads(entries: readonly Entry[]): Map<number, number[]> {
@@ -48,7 +49,7 @@ export function responses(log: FakeLog, user: string, from: number, to: number) 
 
 /** Returns the latest edit of a message, or its recall. */
 function latestChange(log: FakeLog, seq: number): SealedEntry[] {
-  const changes = log.entries.filter((sealed) => Number(readEntry(sealed).header.target) === seq);
+  const changes = log.entries.filter((sealed) => decoded(sealed).header.target === BigInt(seq));
   const recall = changes.find((sealed) => readEntry(sealed).kind === "recall");
   return [recall ?? changes.at(-1)].filter((sealed) => sealed !== undefined);
 }

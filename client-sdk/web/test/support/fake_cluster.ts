@@ -24,6 +24,7 @@ export interface Said {
   /** Seq of the first message of the thread. */
   thread?: number;
   replyTo?: number;
+  skippable?: number;
   streaming?: Streaming;
 }
 
@@ -121,7 +122,7 @@ export class FakeLog {
       mentions: (said.mentions ?? []).map(userIdBytes),
       subject: said.subject === undefined ? new Uint8Array() : userIdBytes(said.subject),
       target: BigInt(said.target ?? 0), thread: BigInt(said.thread ?? 0), replyTo: BigInt(said.replyTo ?? 0),
-      streaming: said.streaming,
+      streaming: said.streaming, skippable: BigInt(said.skippable ?? 0),
     }));
     const salt = new Uint8Array(16).fill(seq);
     this.entries.push(seal(this.chain(seq - 1), header, salt, body));

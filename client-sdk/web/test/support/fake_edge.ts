@@ -370,15 +370,19 @@ export class FakeSession {
     }) };
   }
 
+  #lastSend = "";
+
   #send(send: Send, answer: (body: Body) => void): void {
     const settings = this.#settings;
     const log = this.#log(send.group);
     settings.sends.push(clientMsgIdText(send.clientMsgId));
-    const refuse = settings.refuseSends.shift();
+    const overtakes = send.follows.length > 0 && hex(send.follows) !== this.#lastSend;
+    const refuse = overtakes ? Code.Busy : settings.refuseSends.shift();
     if (refuse !== undefined) {
       const fault = FolkmootError.of(refuse, 1);
       return answer({ case: "error", value: create(ErrorSchema, { ...fault, retryAfterMs: 1n }) });
     }
+    this.#lastSend = hex(send.clientMsgId);
     if (log.typing.has(this.#user)) log.is(this.#user, true);
     const key = this.#user + hex(send.clientMsgId);
     let seq = log.byClientMsgId.get(key);

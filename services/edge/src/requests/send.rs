@@ -56,6 +56,10 @@ struct RawJoin {
 }
 
 pub(super) async fn send(session: &Arc<Session>, request: PendingRequest, mut send: Send) {
+    if !send.follows.is_empty() && !session.sends.ends_with(&send.follows) {
+        let fault = Fault::new(Code::Busy, "the message before this one must be sent first");
+        return request.reply_first(Err(fault)).await;
+    }
     if let Some(body) = with_clean_names(&send) {
         send.body = body.into();
     }

@@ -105,6 +105,27 @@ async fn pipelined_sends_keep_their_order_and_share_calls() {
 }
 
 #[tokio::test(start_paused = true)]
+async fn a_message_does_not_overtake_the_one_that_it_follows() {
+    let world = World::new();
+    let mut ann = Client::connect(&world, "ann").await;
+    let group = ann.create("tea", |_| {}).await;
+    let mut sends = ["one", "two", "three"].map(|said| ann.entry(group, Kind::Message, text(said)));
+    sends[1].follows = sends[0].client_msg_id.clone();
+    sends[2].follows = sends[1].client_msg_id.clone();
+    world.calls.lock().clear();
+    // The first one has not reached the queue.
+    for send in &sends[1..] {
+        let (code, _) = error(ann.call(Request::Send(send.clone())).await);
+        assert_eq!(code, Code::Busy);
+    }
+    assert!(world.calls.lock().is_empty());
+    for (seq, send) in (2..).zip(sends) {
+        let answer = ann.call(Request::Send(send)).await;
+        assert!(matches!(answer, Body::Sent(sent) if sent.seq == seq));
+    }
+}
+
+#[tokio::test(start_paused = true)]
 async fn a_client_resumes_only_from_an_entry_of_this_log() {
     let world = World::new();
     let mut ann = Client::connect(&world, "ann").await;

@@ -130,3 +130,32 @@ fn events_can_take_half_of_the_first_page() {
         assert_eq!(pager.next_fetch(), next_fetch);
     }
 }
+
+#[test]
+fn a_view_skips_a_long_run_and_shows_the_latest_edit_in_it() {
+    let entry = |kind: Kind, (target, thread): (u64, u64), skippable: u64, said: &str| {
+        let header = EntryHeader {
+            kind: kind as i32,
+            target,
+            thread,
+            skippable,
+            ..EntryHeader::default()
+        };
+        (header, text(said), false)
+    };
+    let messages = ["one", "two"].map(|said| entry(Kind::Message, (0, 0), 0, said));
+    let run = (0..400).map(|before| match before {
+        0..100 => entry(Kind::Edit, (1, 0), before, &format!("edit {before}")),
+        _ => entry(Kind::Message, (0, 2), before, "reply"),
+    });
+    let log = Log::new(messages.into_iter().chain(run));
+    let mut view = Messages::new(group(), log.point(402), 100);
+    view.prepend(&log.page(393, 402)).expect("the newest page");
+    assert_eq!((view.older_before(), view.has_skipped()), (3, false));
+    view.skip_to(3, log.entries(102, 102));
+    view.prepend(&log.page(1, 2))
+        .expect("the page before the run");
+    assert_eq!((view.all().len(), view.has_skipped()), (12, true));
+    let text = view.get(1).and_then(|message| message.text.as_deref());
+    assert_eq!(text, Some("edit 99"));
+}
