@@ -334,7 +334,7 @@ impl Group {
     async fn begin_upload(&self, upload: &Upload) -> Result<String> {
         let (name, kind) = match (self.id.is_encrypted(), upload.is_group_picture) {
             (true, false) => ("", "application/octet-stream"),
-            // Only with such a type does the edge look into the file.
+            // The edge inspects a file only if it is declared with an image type.
             (true, true) => ("", "image/jpeg"),
             (false, _) => (upload.name.as_str(), upload.kind.as_str()),
         };
@@ -357,9 +357,9 @@ impl Group {
         Ok(format!("/uploads/{id}"))
     }
 
-    /// Reads a file of a message: `object` or `thumbnail` of an attachment.
-    /// In an encrypted conversation, this reads only the picture of the group: use
-    /// [`Group::download_file`].
+    /// Downloads a file by its id, which is the `object` or `thumbnail` of an attachment. In an
+    /// encrypted conversation, this works only for the group's picture: use
+    /// [`Group::download_file`] for attachments.
     ///
     /// # Errors
     /// When there is no such file in this group, or no edge is reachable.
@@ -372,7 +372,7 @@ impl Group {
         Ok(download)
     }
 
-    /// Reads a file of a message, also an encrypted one.
+    /// Downloads an attachment, and decrypts it if it is encrypted.
     ///
     /// # Errors
     /// As [`Group::download`].
@@ -381,7 +381,7 @@ impl Group {
             .await
     }
 
-    /// Reads the thumbnail of such a file.
+    /// Downloads the thumbnail of an attachment, and decrypts it if it is encrypted.
     ///
     /// # Errors
     /// As [`Group::download`].
@@ -399,7 +399,8 @@ impl Group {
         Ok(Download(body, decryption.map(Box::new)))
     }
 
-    /// Brings a file out of an encrypted conversation or into one, so that no node sees the same file twice.
+    /// Copies a file into or out of an encrypted conversation by downloading and uploading it
+    /// again, so that no node sees the same file twice.
     pub(crate) async fn carry_file(&self, file: &Attachment, to: &Group) -> Result<Attachment> {
         let start = self.download_file(file).await?.at_most(CARRIED_MAX).await?;
         let source = Source {
@@ -418,7 +419,7 @@ impl Group {
         Ok(copy)
     }
 
-    /// As [`Group::download`], with a query at the end of the address.
+    /// Downloads a file by its id without decrypting it. `query` is appended to the URL.
     pub(crate) async fn download_with(&self, file: &[u8], query: &str) -> Result<Download> {
         let file = ObjectId::from_slice(file).map_err(|error| {
             let fault = Fault::new(Code::Invalid, error.to_string());
@@ -455,7 +456,8 @@ fn offset_of(response: &Response) -> Result<u64> {
     offset.ok_or_else(|| ClientError::Protocol("an upload without an offset".into()))
 }
 
-/// Reads the next piece from the disk while it is sent.
+/// Returns the body of the upload request that starts at `offset`. An unencrypted file is read from
+/// disk while it is sent.
 async fn piece(upload: &Upload, offset: u64) -> Result<reqwest::Body> {
     if let Some((_, file)) = &upload.encrypted {
         let (size, report) = (upload.source.size, upload.progress.clone());

@@ -285,13 +285,15 @@ impl Group {
         }
     }
 
-    /// Like [`Group::mark_read`], for a screen that calls it for each message. It does not wait for
-    /// the edge, which gets one mark for each of its pauses in a large group, and the last one before
-    /// the user turns away, the group is deactivated, or the client pauses or closes. Without a
-    /// connection, the list of conversations shows the mark at once, and it waits in the stored outbox.
+    /// Like [`Group::mark_read`], but for a screen that calls it for each message: it does not wait
+    /// for the edge. In a large group, the client sends one mark after each pause that the edge
+    /// asks for. It sends the latest mark before the user leaves the application, the group is
+    /// deactivated, or the client pauses or closes. Offline, the mark waits in the stored outbox,
+    /// and the list of conversations shows it at once.
     ///
     /// # Errors
-    /// When the client has ended. While marks wait in 64 other groups, as [`Group::mark_read`].
+    /// When the client has ended. If 64 other groups have pending marks, this falls back to
+    /// [`Group::mark_read`] and has its errors.
     pub async fn mark_seen(&self, seq: u64) -> Result<()> {
         if self.is_watching() {
             return Ok(());
@@ -459,7 +461,7 @@ impl Group {
             self_: Some(own),
         });
         self.client.request::<()>(request).await?;
-        // An error means that nobody has a list of conversations.
+        // A send error means that no list of conversations is subscribed.
         let _ = self.client.changed_groups().send(RowChange::Other(self.id));
         Ok(())
     }

@@ -15,13 +15,14 @@ use crate::group::{Group, Range};
 pub struct MessagePage {
     /// The messages with their current texts, the oldest one first.
     pub messages: Vec<Message>,
-    /// Ask with this for the page before. `None`: there is none.
+    /// Pass this as `before` to get the previous page. `None` if there is no earlier page.
     pub before: Option<u64>,
 }
 
 impl Group {
-    /// The last `limit` messages, at most 100, or those before a seq. Joins, recalled messages and the
-    /// replies of [threads](Group::thread) are left out. This disturbs no view and no stream.
+    /// Returns the last `limit` messages (at most 100), or with `before`, the last ones before that
+    /// seq. Joins, recalled messages and replies in [threads](Group::thread) are left out. The call
+    /// does not affect any view or stream.
     ///
     /// # Errors
     /// When the group does not exist for this user.
@@ -32,7 +33,7 @@ impl Group {
     ) -> Result<MessagePage> {
         let limit = limit.clamp(1, limits::MESSAGES as u32);
         let mut pager = Pager::for_messages(limit);
-        // The newest one first.
+        // Collected newest first.
         let mut seqs = Vec::new();
         while let Some(entries) = pager.next_fetch() {
             let range = Range {
@@ -60,7 +61,8 @@ impl Group {
                 break;
             }
         }
-        // A new device must not show what the user has deleted.
+        // Wait for the user's private state, so that a new device does not show messages that the
+        // user has deleted.
         self.client.own().asked().await;
         seqs.reverse();
         // The edits of these messages can be anywhere later in the log.
@@ -93,7 +95,8 @@ impl Group {
                 ..GetMessages::default()
             };
             let found = self.look_up_unopened(wanted).await?;
-            // A full answer has the newest messages, so the next request asks for those before them.
+            // A truncated response has the newest messages, so the next request asks for those
+            // before them.
             let oldest = found.entries.first().filter(|_| found.more).map(Entry::seq);
             let oldest = oldest.filter(|seq| asked.contains(seq)).unwrap_or(0);
             seqs.extend(asked.into_iter().filter(|seq| *seq < oldest));

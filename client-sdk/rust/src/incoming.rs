@@ -1,7 +1,8 @@
 //! One stream of the new messages of all groups, for bots and inboxes.
 //!
-//! It activates no group, so it has no part in their limit, and views run beside it. It compares the
-//! heads in the user's list with its positions, fetches what is missing, and wakes at bumps.
+//! The stream activates no group, so it does not count against the limit of active groups, and
+//! views can run beside it. It compares each group's head in the user's list with its saved
+//! position, fetches what is missing, and wakes up on bumps.
 
 mod message;
 mod positions;
@@ -38,11 +39,14 @@ use crate::group::Group;
 use crate::open_groups::RowChange;
 use crate::receipt::Sent;
 
-/// The pause after the list could not be read, or lacked a group with news.
+/// Delay before a retry, when the user's list of groups could not be read or lacked a group that
+/// has new entries.
 const LIST_RETRY: Duration = Duration::from_millis(500);
-/// How often the stream asks for a group with news: the list follows a moment after a join.
+/// Maximum number of attempts to find a changed group in the user's list, which lags a moment
+/// behind a join.
 const LIST_ATTEMPTS: u32 = 6;
-/// The stream reads the whole list this often, so that a lost bump only delays a message.
+/// Interval at which the stream reads the user's whole list of groups, so that a lost bump only
+/// delays a message.
 const LIST_EVERY: Duration = Duration::from_mins(1);
 
 /// Where a stream keeps its positions, and where it begins.
@@ -54,7 +58,8 @@ pub struct IncomingOptions {
 }
 
 impl IncomingOptions {
-    /// Only one stream at a time may use the position of a group.
+    /// Creates options that save the stream's progress in `positions`. Only one stream at a time
+    /// may use the position of a group.
     pub fn new(positions: impl Positions) -> Self {
         Self {
             positions: Arc::new(positions),
@@ -62,7 +67,7 @@ impl IncomingOptions {
         }
     }
 
-    /// Where the stream begins in a group without a position.
+    /// Sets where the stream begins in a group that has no saved position.
     pub fn start(mut self, start: IncomingStart) -> Self {
         self.start = start;
         self
@@ -77,7 +82,7 @@ impl fmt::Debug for IncomingOptions {
     }
 }
 
-/// What a stream gives.
+/// An item of an [`Incoming`] stream.
 #[derive(Debug, Clone)]
 pub enum Arrival {
     /// A message of another sender.
@@ -113,28 +118,33 @@ pub struct Incoming {
     schedule: Schedule,
     fetches: JoinSet<(GroupId, Result<(Position, Turn)>)>,
     current: Option<CurrentTurn>,
-    /// For each group that is set aside, the wait for its overdue answers.
+    /// One task for each group that is set aside, which waits for the results of the application's
+    /// overdue answers.
     aside: JoinSet<(GroupId, Vec<Sent>)>,
-    /// Their results, until the application has finished the postponed message.
+    /// The results of overdue answers, kept until the application has finished the postponed
+    /// message.
     late: BTreeMap<GroupId, Vec<Sent>>,
-    /// At most one request for the list, with the groups that it must have if the user is in them.
+    /// The running request for the user's list of groups, if any. It returns the groups that were
+    /// expected, and those that were listed.
     listing: JoinSet<(Vec<GroupId>, Result<Vec<Listed>>)>,
-    /// Groups with news that the schedule lacks: when to ask for each, and the attempts left.
+    /// Changed groups that are not in the schedule yet, each with the time of the next lookup and
+    /// the attempts left.
     unlisted: BTreeMap<GroupId, (Instant, u32)>,
     list_all_at: Instant,
 }
 
-/// The turn whose messages the application gets now.
+/// The "turn" in progress: one fetched page of a group, whose messages the application is
+/// receiving.
 struct CurrentTurn {
     group: GroupId,
     gap: Option<Gap>,
     messages: VecDeque<Entry>,
     streamed: BTreeMap<u64, Message>,
     own_ids: Arc<BTreeMap<ClientMsgId, u64>>,
-    /// That of the message that the application has.
+    /// Collects the overdue answers to the message that the application is handling.
     overdue: Option<Overdue>,
     saved: Position,
-    /// After the message that the application has.
+    /// The position after the message that the application is handling.
     given: Position,
     end: Position,
     head: u64,
@@ -149,8 +159,8 @@ impl fmt::Debug for Incoming {
 }
 
 impl Client {
-    /// The new messages of all groups of this user, also of those that the user joins later. Waits
-    /// for a connection.
+    /// Opens a stream of the new messages in all of this user's groups, including groups joined
+    /// later. Waits for a connection.
     ///
     /// # Errors
     /// When the user is in more than 10,000 groups, the positions fail, or the client has ended.
@@ -182,7 +192,7 @@ impl Incoming {
                 start: options.start,
                 only,
             },
-            // Before the first request, so that no change is lost.
+            // Subscribe before the first request, so that no change is lost.
             events: client.events(),
             active_changes: client.changed_groups().subscribe(),
             schedule: Schedule::default(),
@@ -212,7 +222,8 @@ impl Incoming {
     /// this again.
     pub async fn next(&mut self) -> Result<Arrival> {
         if self.source.client.has_ended() {
-            // The answer to the previous message may have failed for that, so it is not finished.
+            // The answer to the previous message may have failed because the client ended, so do
+            // not save that message as finished.
             return Err(self.source.client.ended());
         }
         while let Some(Some(event)) = self.events.next().now_or_never() {
@@ -224,7 +235,8 @@ impl Incoming {
             }
             let wake_at = self.start_requests(Instant::now());
             tokio::select! {
-                // News first, so that a lost group gives no more pages.
+                // Handle events first, so that a group to which the user has lost access yields no
+                // more pages.
                 biased;
                 event = self.events.next() => {
                     let event = event.ok_or_else(|| self.source.client.ended())?;
@@ -293,7 +305,8 @@ impl Incoming {
         let streamed = turn.streamed.remove(&entry.seq());
         let late = self.late.get(&turn.group).cloned().unwrap_or_default();
         let (postponement, overdue) = Postponement::new(late);
-        // The stream of one group has nothing else to give.
+        // A stream of a single group never postpones a message, because it has no other group to
+        // serve.
         turn.overdue = self.source.only.is_none().then_some(overdue);
         Ok(Some(Arrival::Message(Box::new(IncomingMessage {
             group: self.source.client.group(turn.group),
@@ -304,7 +317,7 @@ impl Incoming {
         }))))
     }
 
-    /// Returns when the next request is due.
+    /// Starts the requests that are due, and returns when the next one will be.
     fn start_requests(&mut self, now: Instant) -> Instant {
         while let Some(fetch) = self.schedule.next_fetch(now) {
             let source = self.source.clone();
@@ -377,7 +390,7 @@ impl Incoming {
             missing.remove(&listed.group);
             self.schedule.add(listed, now);
             if self.unlisted.remove(&listed.group).is_some() {
-                // Its news can be later than this answer.
+                // The change that caused the lookup may be newer than this response.
                 self.schedule.changed(listed.group, None);
             }
         }
@@ -426,7 +439,8 @@ fn may_pass(error: &ClientError) -> bool {
     error.is_temporary() || matches!(error, ClientError::TooManyCalls { .. })
 }
 
-/// Passes on a panic of the application's [`Positions`].
+/// Returns a task's output. If the task panicked in the application's [`Positions`], resumes that
+/// panic.
 fn output<T>(task: std::result::Result<T, JoinError>) -> Result<T> {
     task.map_err(|error| match error.try_into_panic() {
         Ok(panic) => std::panic::resume_unwind(panic),

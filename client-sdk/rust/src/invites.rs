@@ -19,11 +19,11 @@ use crate::files::Download;
 use crate::group::Group;
 use crate::people::People;
 
-/// A link into a group, from [`Group::create_link`]. Everybody who has it can join. Its text is
-/// safe at the end of a web address: the link is read from such an address too.
+/// An invite link for a group, from [`Group::create_link`]. Everybody who has it can join. Its text
+/// can be appended to a URL, and can be parsed from such a URL too.
 ///
-/// A link that is made from the id of a group has no secret. With it, users join open groups, and
-/// groups into which somebody invited them.
+/// A link made from a group's id alone has no secret. With it, users can join open groups, and
+/// groups to which they were invited.
 #[derive(Clone, PartialEq, Eq)]
 pub struct Link {
     group: GroupId,
@@ -109,7 +109,7 @@ impl NewLink {
 
     /// Ends the link after this time, at most a year.
     pub fn valid_for(mut self, time: Duration) -> Self {
-        // 0 would be the default.
+        // At least 1, because 0 would select the default.
         self.request.valid_ms = u64::try_from(time.as_millis()).unwrap_or(u64::MAX).max(1);
         self
     }
@@ -120,15 +120,16 @@ impl NewLink {
         self
     }
 
-    /// Lets people without an account create one with the link. Admins of the group can do this,
-    /// if they are owners or operators of the cluster.
+    /// Lets people without an account create one with the link. Only group admins who are also
+    /// owners or operators of the cluster can create such a link.
     pub fn accounts(mut self) -> Self {
         self.request.accounts = true;
         self
     }
 
-    /// The same for accounts of guests, who see only the groups to which somebody adds them. They end
-    /// at `until_ms`, in milliseconds since 1970; 0: never.
+    /// Like [`NewLink::accounts`], but creates guest accounts, which see only the groups to which
+    /// somebody adds them. The accounts expire at `until_ms`, in milliseconds since 1970; 0 means
+    /// never.
     pub fn guests(mut self, until_ms: u64) -> Self {
         self.request.account_kind = "guest".to_owned();
         self.request.account_until_ms = until_ms;
@@ -140,7 +141,7 @@ impl NewLink {
 #[derive(Debug, Clone, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Invitation {
-    /// The link. That of an invited user has no secret.
+    /// The link. It has no secret if the invitation is for a specific user.
     pub link: Link,
     /// The invited user; `None`: anybody with the link.
     pub user: Option<UserId>,
@@ -152,7 +153,7 @@ pub struct Invitation {
     pub uses: u32,
     /// How many users have joined with it, or asked to.
     pub used: u32,
-    /// The admins decide about each user.
+    /// Whether an admin must approve each user.
     pub approval: bool,
 }
 
@@ -180,7 +181,7 @@ pub struct Preview {
     pub picture: Bytes,
     /// The number of members.
     pub members: u32,
-    /// The admins decide who joins.
+    /// Whether an admin must approve new members.
     pub approval: bool,
     /// This user is a member already.
     pub member: bool,
@@ -193,7 +194,7 @@ pub struct Preview {
 pub enum Joined {
     /// This user is a member.
     Member(Group),
-    /// The admins decide. If they agree, the group appears in the user's list.
+    /// This user has asked to join. If an admin agrees, the group appears in the user's list.
     Asked,
 }
 
@@ -219,7 +220,7 @@ impl Client {
         })
     }
 
-    /// Reads the picture of a group before this user joins it: that of the [`Preview`].
+    /// Downloads a group's picture before this user joins. Pass the `picture` of the [`Preview`].
     ///
     /// # Errors
     /// As [`Client::preview`].
@@ -368,7 +369,7 @@ impl Group {
         self.client.request(request).await
     }
 
-    /// Reads the invitations, and all pages of applicants unless `first` is true.
+    /// Reads the invitations and the applicants. With `first`, reads only the first page.
     async fn invites(&self, first: bool) -> Result<(Vec<proto::Invite>, Vec<proto::Applicant>)> {
         let (mut invites, mut applicants) = (Vec::new(), Vec::new());
         let mut page = Bytes::new();

@@ -1,7 +1,8 @@
-//! The keys of a client. `folkmoot-keys` decides; this module stores and sends.
+//! The encryption keys of a client. `folkmoot-keys` makes the decisions; this module does the
+//! storing and sending.
 //!
-//! Each call that locks or writes runs in a task of its own, so that no caller can stop it halfway.
-//! The locks are taken in this order: a group, the self group, the vault.
+//! Each call that locks or writes runs in its own task, so that no caller can cancel it halfway.
+//! Locks are taken in this order: a group, the self group, the vault.
 
 mod devices;
 mod reading;
@@ -45,31 +46,34 @@ pub(crate) use rekeys::Wish;
 use shown::Shown;
 use vault::Vault;
 
-/// Open calls for keys, and as many again before messages. The others stay free for the application.
+/// Maximum number of concurrent calls for keys. Key checks before sending a message have a separate
+/// limit of the same size. The remaining calls stay free for the application.
 const CALLS: usize = 16;
-/// Key events that a client remembers.
+/// Maximum number of key events that a client remembers.
 const EVENTS: usize = 200;
-/// How long a reader or a writer waits for an answer without which it can go on.
+/// How long a reader or a writer waits for a response that it can do without.
 const BRIEF: Duration = Duration::from_secs(3);
-/// After such a wait, the next ones do not wait for this time.
+/// After a wait has timed out at `BRIEF`, waits for the same thing are skipped for this long.
 const GIVEN_UP: Duration = Duration::from_secs(10);
-/// Meanwhile a writer still waits this long, because the home may be back.
+/// How long a writer still waits during `GIVEN_UP`, because the home may be back.
 const GLANCE: Duration = Duration::from_millis(700);
-/// How often a device that waits for its keys asks for them: it can miss the node's push.
+/// Interval at which a device that waits for its keys asks for them, because it can miss the node's
+/// push.
 pub(crate) const ASK_FOR_KEYS_EVERY: Duration = Duration::from_secs(5);
-/// Devices look at changed keys within this time, so that one of them is first.
+/// Maximum random delay before a device checks a group's changed keys, so that the devices do not
+/// all act at once.
 const SPREAD: Duration = Duration::from_secs(5);
 
-/// What the keys get from their client.
+/// The parts of the client that the keyring uses.
 pub(crate) struct Parts {
     /// The name of this device.
     pub(crate) name: String,
     pub(crate) device: DeviceId,
-    /// Does not keep the client alive.
+    /// Sends commands to the client. It is weak, so that it does not keep the client alive.
     pub(crate) commands: mpsc::WeakSender<Command>,
-    /// Has the time of the cluster. The clock of the device counts nowhere.
+    /// Used only to read the cluster's time. The device's clock is never used.
     pub(crate) expiry: Arc<Expiry>,
-    /// Groups whose list entry is outdated.
+    /// Announces groups whose row in the list of conversations is outdated.
     pub(crate) changed: broadcast::Sender<RowChange>,
 }
 
@@ -79,11 +83,11 @@ pub(crate) struct Keyring {
     state: Mutex<State>,
     calls: Semaphore,
     looks: Semaphore,
-    /// Wakes the upkeep.
+    /// Wakes the background task that maintains the keys.
     work: Notify,
 }
 
-/// What somebody waits for only briefly.
+/// Identifies a wait with a short timeout; see `Keyring::briefly`.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Wait {
     OwnKeys,
@@ -96,19 +100,20 @@ struct State {
     user: Option<UserId>,
     mode: EncryptionMode,
     is_online: bool,
-    /// Whether the user has keys at the nodes, even if they are invalid.
+    /// Whether the nodes store keys for this user, even invalid ones.
     has_rows: bool,
-    /// Whether the nodes know with which session of the account this device runs.
+    /// Whether the nodes know which sign-in session of the account this device uses.
     is_tied: bool,
-    /// The groups whose keys must be read before the next message, with the number of that news. The
-    /// self group stands for the own keys, here and below.
+    /// The groups whose keys may be outdated and must be read again before the next message, each
+    /// with the number of the notification that said so. Here and in the following fields, the self
+    /// group stands for the user's own keys.
     doubted: BTreeMap<GroupId, u64>,
     news: u64,
-    /// When the upkeep looks at a group.
+    /// When the background task next checks each group.
     due: BTreeMap<GroupId, Instant>,
     locks: BTreeMap<GroupId, Arc<tokio::sync::Mutex<()>>>,
     given_up_until: BTreeMap<Wait, Instant>,
-    /// The unreadable entries that the nodes have counted.
+    /// The unreadable entries that were already reported to the nodes.
     reported: BTreeSet<(GroupId, u64)>,
     events: VecDeque<String>,
     shown: Shown,
@@ -135,7 +140,8 @@ impl Keyring {
                 let what = "the local store has the keys of another device: leave `device` out, or use another store";
                 return Err(ClientError::Config(what.into()));
             }
-            // Until now, the edges have left out the invitations to encrypted groups.
+            // Drop the cached contacts: while the device had no keyring, the edges left out
+            // invitations to encrypted groups.
             (Err(_), Some(archive)) => {
                 archive.keep_contacts(folkmoot_wire::proto::Contacts::default())
             }
@@ -182,7 +188,7 @@ impl Keyring {
         self.state.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// The application has no client before the user is known.
+    /// The user's id. It is always known by the time that the application has a client.
     fn user(&self) -> Result<UserId> {
         self.state().user.ok_or(ClientError::Closed)
     }
@@ -199,7 +205,7 @@ impl Keyring {
         self.state().events.iter().cloned().collect()
     }
 
-    /// Remembers an event, which must contain no key and no text of a user.
+    /// Records a key event for bug reports. The text must contain no key and no user content.
     fn log(&self, event: &str) {
         tracing::debug!(event, "keys");
         let line = format!("{} {event}", self.parts.expiry.now_ms());
@@ -234,7 +240,7 @@ impl Keyring {
         self.state().doubted.get(&group).copied()
     }
 
-    /// Ends a doubt, unless a later one has come.
+    /// Marks a group's keys as current, unless a notification newer than `doubt` has arrived.
     fn end_doubt(&self, group: GroupId, doubt: Option<u64>) {
         let mut state = self.state();
         if state.doubted.get(&group).copied() == doubt {
@@ -248,7 +254,8 @@ impl Keyring {
         state.given_up_until.contains_key(&wait)
     }
 
-    /// `None`: `work` took too long, now or a moment ago.
+    /// Runs `work` with a short timeout. Returns `None` if it times out, or is skipped because the
+    /// same wait timed out a moment ago.
     async fn briefly<T>(&self, wait: Wait, work: impl Future<Output = T>) -> Option<T> {
         if self.has_given_up(wait) {
             return match wait {
@@ -265,7 +272,7 @@ impl Keyring {
         done
     }
 
-    /// The key and the id of a message that has opened.
+    /// Returns the key and the `client_msg_id` of a message that was decrypted.
     fn key_of(&self, message: &Entry) -> Option<(Key, Id)> {
         message.signed_with()?;
         let key = self.vault.key(message.group, message.header.key)?;
@@ -273,7 +280,7 @@ impl Keyring {
     }
 }
 
-/// Runs `work` to its end, also if the caller stops waiting.
+/// Runs `work` to completion in its own task, even if the caller stops waiting.
 pub(crate) async fn to_the_end<T: Send + 'static>(
     work: impl Future<Output = Result<T>> + Send + 'static,
 ) -> Result<T> {
@@ -297,7 +304,7 @@ impl From<KeysError> for ClientError {
     }
 }
 
-/// Whether the same work may succeed later without the user.
+/// Whether a retry may succeed without any action by the user.
 fn may_pass(error: &ClientError) -> bool {
     error.is_temporary()
         || matches!(
@@ -354,7 +361,7 @@ impl Keys for Keyring {
             KeyNews::Disconnected => self.state().is_online = false,
             KeyNews::Changed(group) if group.is_encrypted() => {
                 self.doubt(group);
-                // The home answers again.
+                // The push shows that the home is reachable again.
                 self.state().given_up_until.remove(&Wait::Writing(group));
                 self.schedule(group, self.random_up_to(SPREAD));
                 self.vault.announce();
@@ -412,7 +419,8 @@ impl Keys for Keyring {
     }
 
     fn encrypt_draft(&self, group: GroupId, text: &str) -> Result<String> {
-        // A device that was ended meanwhile has the history key that this one knows.
+        // While the user's own keys may be outdated, a device that was just revoked may know the
+        // history key that this one would use.
         if self.doubt_of(self.user()?.self_group()).is_some() {
             return Err(KeysError::RefreshFirst.into());
         }

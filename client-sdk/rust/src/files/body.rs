@@ -1,4 +1,5 @@
-//! The bytes of a download: from the edge, or from the CDN that it offers for as long as that works.
+//! Reads the bytes of a download: from the CDN that the edge offers, for as long as that works, and
+//! otherwise from the edge.
 
 #[cfg(test)]
 mod tests;
@@ -16,15 +17,15 @@ use crate::file_requests::{FileRequests, broken};
 
 const OFFER_TYPE: &str = "application/vnd.folkmoot.cdn+json";
 
-/// Where a CDN has the file.
+/// The edge's offer to download a file from a CDN.
 #[derive(Deserialize)]
 struct Offer {
     url: String,
     r#type: String,
     size: u64,
-    /// Bytes for each hash.
+    /// The size in bytes of each part that has its own hash.
     part: u64,
-    /// Of the next parts.
+    /// The hashes of the next parts, in order.
     hashes: VecDeque<String>,
 }
 
@@ -37,7 +38,7 @@ pub(super) struct Body {
     files: FileRequests,
     path: String,
     origin: Origin,
-    /// Bytes that came from the CDN.
+    /// The number of bytes received from the CDN so far.
     done: u64,
 }
 
@@ -52,7 +53,7 @@ fn content_type(response: &Response) -> &str {
     kind.and_then(|kind| kind.to_str().ok()).unwrap_or_default()
 }
 
-/// Asks the edge for a file from the byte `from` on.
+/// Requests a file from the edge, starting at the offset `from`.
 async fn ask(files: &FileRequests, path: &str, from: u64) -> Result<Origin> {
     let takes_offer = files.cdn.is_usable();
     let mut request = files.request(Method::GET, path).await?;
@@ -96,7 +97,7 @@ impl Body {
         }
     }
 
-    /// The next bytes; `None` at the end. Dropping the future loses none.
+    /// The next bytes; `None` at the end. Dropping the future loses no bytes.
     pub(super) async fn chunk(&mut self) -> Result<Option<Bytes>> {
         loop {
             let offer = match &mut self.origin {

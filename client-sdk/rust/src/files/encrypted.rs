@@ -1,7 +1,7 @@
-//! The files of encrypted conversations: pieces that are encrypted one by one.
+//! Files in encrypted conversations, which are split into pieces that are encrypted separately.
 //!
-//! The hash of a file is the SHA-256 of the SHA-256 of each encrypted piece. Every member has the key,
-//! so only the hash in the signed message says that the file is the sender's.
+//! A file's hash is the SHA-256 over the SHA-256 hashes of its encrypted pieces. Every member has
+//! the file's key, so only this hash in the signed message proves that the file is the sender's.
 
 use std::fmt;
 use std::sync::Arc;
@@ -16,13 +16,13 @@ use super::source::Source;
 use crate::error::{ClientError, Result};
 use crate::keys::Keys;
 
-/// Bytes of a full piece, before and after encryption.
+/// The size in bytes of a full piece: `PLAIN` before encryption, and `ENCRYPTED` after it.
 const PLAIN: u64 = 64 * 1024;
 const ENCRYPTED: u64 = PLAIN + 16;
 /// Bytes of the hash of one piece.
 const HASH: usize = 32;
 
-/// A file as the edge gets it.
+/// The encrypted form of a file to upload. Its pieces are encrypted as they are read.
 pub(super) struct EncryptedFile {
     keys: Arc<dyn Keys>,
     source: Source,
@@ -32,7 +32,7 @@ pub(super) struct EncryptedFile {
 }
 
 impl EncryptedFile {
-    /// Draws a key, and reads the file once.
+    /// Generates a random key, and reads the file once to hash its encrypted pieces.
     pub(super) async fn new(keys: Arc<dyn Keys>, source: Source) -> Result<Self> {
         let mut key = [0; 32];
         SystemRandom::new()
@@ -73,7 +73,8 @@ impl EncryptedFile {
         let mut bytes = Vec::new();
         for index in offset / ENCRYPTED..end.div_ceil(ENCRYPTED) {
             let piece = self.piece(index).await?;
-            // Two contents under one key and number would give both away.
+            // Refuse a piece that has changed: encrypting two contents with the same key and index
+            // would reveal both.
             if self.hashes.chunks(HASH).nth(index as usize)
                 != Some(digest(&SHA256, &piece).as_ref())
             {
@@ -100,7 +101,8 @@ impl EncryptedFile {
     }
 }
 
-/// The media type by the name, because no edge can look into the file.
+/// Guesses the media type from the file's extension, because the edge cannot inspect an encrypted
+/// file.
 fn kind_of(name: &str) -> &'static str {
     let (_, ending) = name.rsplit_once('.').unwrap_or_default();
     match ending.to_ascii_lowercase().as_str() {
@@ -120,7 +122,7 @@ fn kind_of(name: &str) -> &'static str {
     }
 }
 
-/// Opens a file while it arrives.
+/// Decrypts and verifies a file while it is downloaded.
 pub(super) struct Decryption {
     keys: Arc<dyn Keys>,
     key: [u8; 32],
@@ -128,7 +130,7 @@ pub(super) struct Decryption {
     hashes: Context,
     index: u64,
     arrived: BytesMut,
-    /// How the file has ended.
+    /// The final result, once the file has ended or failed verification.
     end: Option<Result<()>>,
 }
 

@@ -1,14 +1,14 @@
-//! Overwrites the place in a JPEG or HEIF photo, which no node can do for an encrypted file. All other
-//! bytes stay where they are.
+//! Erases the GPS location in a JPEG or HEIF photo, which no node can do for an encrypted file. All
+//! other bytes keep their offsets.
 
 #[cfg(test)]
 mod tests;
 
-/// The Exif tag that points to the directory with the place.
+/// The Exif tag that points to the directory with the GPS location.
 const GPS: usize = 0x8825;
-/// Bytes of a field in a directory.
+/// The size in bytes of a field in an Exif directory.
 const FIELD: usize = 12;
-/// A directory has no more fields, and a photo no more blocks of metadata.
+/// Maximum number of fields in an Exif directory, and of metadata blocks in a photo.
 const MOST: usize = 256;
 
 pub(super) fn erase(photo: &mut [u8]) {
@@ -35,7 +35,7 @@ pub(super) fn erase(photo: &mut [u8]) {
     }
 }
 
-/// The positions after each `mark`.
+/// Returns the offset just after each occurrence of `mark`, for at most `MOST` occurrences.
 fn ends_of(bytes: &[u8], mark: &[u8]) -> Vec<usize> {
     let found = bytes
         .windows(mark.len())
@@ -44,7 +44,7 @@ fn ends_of(bytes: &[u8], mark: &[u8]) -> Vec<usize> {
     found.map(|(at, _)| at + mark.len()).take(MOST).collect()
 }
 
-/// `None`: there is no place.
+/// Zeroes the GPS directory in Exif data. Returns `None` if there is no location.
 fn erase_in_exif(tiff: &mut [u8]) -> Option<()> {
     let is_big_endian = match tiff.get(..4)? {
         b"MM\0*" => true,
@@ -78,7 +78,7 @@ fn erase_in_exif(tiff: &mut [u8]) -> Option<()> {
             unit.saturating_mul(number(tiff, at + 4, 4)?),
             number(tiff, at + 8, 4)?,
         );
-        // A short value stands in the field itself.
+        // A value of up to four bytes is stored in the field itself. A longer one is at `start`.
         if (5..=MOST).contains(&length)
             && let Some(value) = tiff.get_mut(start..start.saturating_add(length))
         {

@@ -13,18 +13,19 @@ use tokio::io::{AsyncReadExt, AsyncSeekExt};
 use super::place;
 use crate::error::{ClientError, Result};
 
-/// Cameras write the place into this many bytes at the start of a photo.
+/// Cameras write the GPS location within this many bytes from the start of a photo.
 const METADATA: u64 = 1024 * 1024;
-/// Boxes of a movie that are looked at.
+/// Maximum number of MP4 boxes to inspect in a movie.
 const BOXES: usize = 10_000;
 
 #[derive(Clone)]
 pub(super) struct Source {
     pub(super) path: PathBuf,
     pub(super) size: u64,
-    /// Replaces the start of the file, or all of it.
+    /// Bytes in memory that replace the start of the file, or all of it.
     pub(super) start: Bytes,
-    /// Boxes of a movie that go as empty space: where the name of each is, and its content.
+    /// The boxes of a movie that are uploaded as empty `free` boxes: the offset of each box's name,
+    /// and the range of its content.
     pub(super) blanked: Vec<(u64, Range<u64>)>,
 }
 
@@ -61,7 +62,7 @@ impl Source {
         Ok(bytes)
     }
 
-    /// The boxes of an MP4 or MOV file in which phones note the place.
+    /// Finds the boxes of an MP4 or MOV file in which phones store the GPS location.
     async fn metadata_of_movie(&self) -> Result<Vec<(u64, Range<u64>)>> {
         let (mut found, mut unread) = (Vec::new(), vec![(0, self.size, false)]);
         let number = |bytes: &[u8]| {
@@ -92,7 +93,7 @@ impl Source {
         Ok(found)
     }
 
-    /// The same file without the place at which a photo or a movie was taken.
+    /// Returns this source without the GPS location at which a photo or a movie was taken.
     pub(super) async fn without_place(self) -> Result<Self> {
         let mut start = self.read(0, METADATA.max(self.start.len() as u64)).await?;
         place::erase(&mut start);

@@ -19,8 +19,8 @@ use crate::group::Group;
 use crate::message::SendOptions;
 use crate::receipt::{Receipt, Sent};
 
-/// The seconds with a session for which an answer may hold up the other groups of a stream. They
-/// allow for a second attempt.
+/// The number of seconds for which an unconfirmed answer may block the other groups of a stream.
+/// Only time with a session counts. It is long enough for a second attempt.
 const PATIENCE_SECONDS: u32 = 15;
 
 /// A message of another sender.
@@ -28,12 +28,13 @@ const PATIENCE_SECONDS: u32 = 15;
 pub struct IncomingMessage {
     /// Its group.
     pub group: Group,
-    /// The message as it was first sent. A streamed one has the text and the state of its end.
+    /// The message as it was first sent. A streamed message has the text and the state with which
+    /// it ended.
     pub message: Message,
-    /// The ids and seqs of this user's entries near the message. The home knows an id again only from
-    /// the same device, and only for a week.
+    /// The ids and seqs of this user's entries near the message, for detecting repeated answers.
+    /// The home detects a repeated id only from the same device, and only for a week.
     pub(super) own_ids: Arc<BTreeMap<ClientMsgId, u64>>,
-    /// The number of answers without a key.
+    /// Counts the answers sent without a key, which are identified by their order.
     pub(super) answers: Arc<AtomicU32>,
     pub(super) postponement: Arc<Postponement>,
 }
@@ -43,7 +44,8 @@ pub struct IncomingMessage {
 pub struct Answered {
     /// The position of the answer in the log. 0 while it waits for the home of the group.
     pub seq: u64,
-    /// Whether it was sent before, perhaps with other words. Nothing was added then.
+    /// Whether this answer was already sent, perhaps with a different text. In that case, nothing
+    /// was added to the log.
     pub repeated: bool,
 }
 
@@ -64,15 +66,16 @@ impl Answered {
 }
 
 impl IncomingMessage {
-    /// Sends a message to the group, in the thread of this one. If the stream gives this message again
-    /// after a restart, its first, second and further answers are each sent only once: one that was
-    /// sent before is `repeated`, and has its first seq. For that, keep the client's store, which has
-    /// its device. This holds for a week after the message.
+    /// Sends an answer to the group, in the thread of this message. Answers are idempotent by their
+    /// order: if the stream yields this message again after a restart, a first, second or later
+    /// answer that was already sent is not sent again, and is returned as `repeated` with its
+    /// original seq. This needs the same client store, which has the device id, and holds for a
+    /// week after the message.
     ///
-    /// While the home of the group is unreachable, this returns once the region of the edge keeps the
-    /// answer; the seq is 0 then. It is also 0 if the message is [postponed](Self::is_postponed). If you
-    /// drop the future after a timeout, the answer is still sent. [`Event::Settled`] reports a refusal
-    /// for which nobody waits.
+    /// While the group's home is unreachable, this returns with seq 0 once the edge's region has
+    /// accepted the answer. The seq is also 0 if the message is [postponed](Self::is_postponed). If
+    /// you drop the future after a timeout, the answer is still sent. [`Event::Settled`] reports a
+    /// refusal for which nobody waits.
     ///
     /// # Errors
     /// As [`Group::send`].
@@ -81,8 +84,9 @@ impl IncomingMessage {
         self.send_answer(None, send).await
     }
 
-    /// Like [`IncomingMessage::answer`], once for each key. Use it if the order of your answers can
-    /// differ from run to run. A refusal stays with its key: try again with another one.
+    /// Like [`IncomingMessage::answer`], but identifies the answer by the idempotency key `key`.
+    /// Use it if the order of your answers can differ from run to run. A refused key stays refused:
+    /// retry with another one.
     ///
     /// # Errors
     /// As [`IncomingMessage::answer`].
@@ -95,10 +99,10 @@ impl IncomingMessage {
         self.send_answer(Some(key), send).await
     }
 
-    /// Whether an answer has held up the stream of all groups for 15 seconds with a connection. The
-    /// client keeps sending that answer, and further ones return at once and send nothing. The stream
-    /// serves the other groups, and yields this message again when the answer has a result. The
-    /// same answer then returns its seq.
+    /// Whether this message is postponed, because an answer to it has blocked the stream of all
+    /// groups for 15 seconds while connected. The client keeps sending that answer; further answers
+    /// return at once and send nothing. The stream serves the other groups, and yields this message
+    /// again when the answer has a result. Repeating the answer then returns its seq.
     #[must_use]
     pub fn is_postponed(&self) -> bool {
         self.postponement.has_begun()
@@ -142,7 +146,8 @@ impl IncomingMessage {
         }
     }
 
-    /// An error instead of `waiting` would end the programs that pass on every error.
+    /// Waits for the answer's result, or postpones the message and returns `waiting` if that takes
+    /// too long. An error instead would end programs that propagate every error.
     async fn wait_or_postpone(&self, mut receipt: Receipt, waiting: Sent) -> Result<Sent> {
         tokio::select! {
             biased;
@@ -155,7 +160,8 @@ impl IncomingMessage {
         }
     }
 
-    /// Time without a session does not count: no other group could go on then.
+    /// Waits for `PATIENCE_SECONDS`. Time without a session does not count, because no other group
+    /// could make progress then.
     async fn lose_patience(&self) {
         for _ in 0..PATIENCE_SECONDS {
             self.group.client.files().wait_for_edge().await;
@@ -164,7 +170,8 @@ impl IncomingMessage {
     }
 }
 
-/// The seq of an earlier answer with other words.
+/// Extracts the seq from a `Conflict` error, which means that this answer was already sent with a
+/// different text.
 fn earlier_seq(error: &ClientError) -> Option<u64> {
     match error {
         ClientError::Fault(fault) if fault.code == Code::Conflict => {
@@ -186,7 +193,7 @@ fn without_entry(client_msg_id: ClientMsgId, hlc: Hlc) -> Sent {
     }
 }
 
-/// Waits until the region of the edge keeps the message with this id.
+/// Waits until the edge's region has accepted the message with this id.
 async fn accepted(mut events: Events, id: ClientMsgId) -> Option<Sent> {
     loop {
         if let Event::Accepted {

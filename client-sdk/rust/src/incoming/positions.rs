@@ -1,5 +1,5 @@
-//! Where a stream keeps its positions. Neither the read cursor nor the position in the local store
-//! serves: sending moves the first, and views move the second.
+//! Storage for the positions of a stream. It cannot use the read cursor, which sending moves, or
+//! the position in the local store, which views move.
 
 use std::io::{self, ErrorKind, Write};
 use std::path::PathBuf;
@@ -10,8 +10,8 @@ use folkmoot_wire::GroupId;
 use crate::core::incoming::Position;
 use crate::store::StoreError;
 
-/// The positions of one stream of one user, for example in your database. An error of either method
-/// is an error of the stream.
+/// Stores the positions of one stream of one user, for example in your database. The stream returns
+/// any error of either method.
 #[async_trait]
 pub trait Positions: Send + Sync + 'static {
     /// The position that was last saved for this group.
@@ -21,14 +21,14 @@ pub trait Positions: Send + Sync + 'static {
     async fn save(&self, group: GroupId, position: Position) -> Result<(), StoreError>;
 }
 
-/// A folder with a small file for each group.
+/// Stores a stream's positions in a folder, with a small file for each group.
 #[derive(Debug, Clone)]
 pub struct PositionFiles {
     folder: PathBuf,
 }
 
 impl PositionFiles {
-    /// The first position creates the folder.
+    /// Uses `folder`, which is created when the first position is saved.
     pub fn new(folder: impl Into<PathBuf>) -> Self {
         Self {
             folder: folder.into(),
@@ -47,7 +47,7 @@ impl PositionFiles {
         }
     }
 
-    /// Replaces the file at once, so that a crash leaves the old or the new position.
+    /// Replaces the file atomically, so that a crash leaves the old or the new position.
     fn write(&self, group: GroupId, position: Position) -> io::Result<()> {
         let mut folder = std::fs::DirBuilder::new();
         #[cfg(unix)]
@@ -62,7 +62,7 @@ impl PositionFiles {
     }
 }
 
-// Not on another thread: a cancelled save could overtake the next one there.
+// The I/O blocks on purpose: on another thread, a cancelled save could finish after the next one.
 #[async_trait]
 impl Positions for PositionFiles {
     async fn load(&self, group: GroupId) -> Result<Option<Position>, StoreError> {

@@ -1,5 +1,5 @@
-//! A message whose answer no node takes must not hold up the other groups. It stays unfinished, and
-//! comes again when the answer has a result.
+//! Postpones a message whose answer no node accepts, so that it does not block the other groups.
+//! The message stays unfinished, and is yielded again when the answer has a result.
 
 use std::sync::atomic::{AtomicBool, Ordering};
 
@@ -8,16 +8,18 @@ use tokio::sync::mpsc;
 
 use crate::receipt::{Receipt, Sent};
 
-/// The side of the message.
+/// The half that an `IncomingMessage` holds, through which it hands overdue answers to the stream.
 #[derive(Debug)]
 pub(super) struct Postponement {
     overdue: mpsc::UnboundedSender<Receipt>,
     has_begun: AtomicBool,
-    /// The answers for which this message was postponed before. The application lacks their seqs.
+    /// The results of the answers for which this message was postponed earlier. The application has
+    /// not seen their seqs yet.
     late: Vec<Sent>,
 }
 
-/// The side of the stream. Without it, the message is not postponed.
+/// The half that the stream holds, which receives the receipts of overdue answers. Once it is
+/// dropped, the message cannot be postponed.
 #[derive(Debug)]
 pub(super) struct Overdue(mpsc::UnboundedReceiver<Receipt>);
 
@@ -32,7 +34,8 @@ impl Postponement {
         (postponement, Overdue(receipts))
     }
 
-    /// Gives the receipt back if no stream waits for the message.
+    /// Postpones the message by handing the receipt to the stream. Returns the receipt if the
+    /// stream no longer waits for the message.
     pub(super) fn begin(&self, receipt: Receipt) -> Result<(), Receipt> {
         self.overdue.send(receipt).map_err(|error| error.0)?;
         self.has_begun.store(true, Ordering::Relaxed);
@@ -50,14 +53,16 @@ impl Postponement {
 }
 
 impl Overdue {
-    /// Ends the wait for the message. It is finished if there are no receipts.
+    /// Closes the channel, and returns the receipts of the overdue answers. If there are none, the
+    /// message is finished.
     pub(super) fn into_receipts(mut self) -> Vec<Receipt> {
         self.0.close();
         std::iter::from_fn(|| self.0.try_recv().ok()).collect()
     }
 }
 
-/// Waits for all results. A refusal comes again with the repeated answer.
+/// Waits for all receipts, and returns the committed answers. Refusals are dropped, because
+/// repeating the answer reports them again.
 pub(super) async fn committed(receipts: Vec<Receipt>) -> Vec<Sent> {
     let mut committed = Vec::new();
     for receipt in receipts {

@@ -1,4 +1,5 @@
-//! Which group of a stream has the next turn. No I/O.
+//! Decides which group of a stream has the next "turn", in which one page is fetched and its
+//! messages are yielded. No I/O.
 
 #[cfg(test)]
 mod tests;
@@ -12,9 +13,10 @@ use tokio::time::Instant;
 use crate::core::backoff::Backoff;
 use crate::core::incoming::Position;
 
-/// Groups that are fetched at once, or wait with their page.
+/// Maximum number of groups that are being fetched, or whose fetched page waits to be read.
 const FETCHES: usize = 16;
-/// Those of them that may hang, because their home did not answer before.
+/// Maximum number of concurrent turns for "doubtful" groups, whose fetch may hang because their
+/// home did not answer before.
 const DOUBTFUL_FETCHES: usize = 4;
 const RETRY: Backoff = Backoff {
     base: Duration::from_millis(250),
@@ -26,18 +28,18 @@ const RETRY: Backoff = Backoff {
 pub(super) struct Listed {
     pub(super) group: GroupId,
     pub(super) joined: Option<u64>,
-    /// `None`: its home is unreachable.
+    /// The group's head. `None` if its home is unreachable.
     pub(super) head: Option<Position>,
 }
 
-/// What the turn of a group begins with.
+/// The parameters for the fetch that begins a group's turn.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct Fetch {
     pub(super) group: GroupId,
     pub(super) joined: Option<u64>,
-    /// `None`: load it.
+    /// The stream's position in the group. `None` if it must be loaded from storage.
     pub(super) position: Option<Position>,
-    /// There is no need for a page if the position is at this head.
+    /// The group's head, if known. If the position is already there, no page is fetched.
     pub(super) head: Option<Position>,
     pub(super) is_doubtful: bool,
 }
@@ -49,7 +51,7 @@ enum State {
     Due,
     DoubtfulFrom(Instant),
     InTurn,
-    /// An answer waits for the home.
+    /// Set aside while an answer waits for the group's home.
     Aside,
 }
 
@@ -57,9 +59,10 @@ enum State {
 struct Followed {
     joined: Option<u64>,
     position: Option<Position>,
-    /// The head of the latest news that had one.
+    /// The most recently reported head.
     head: Option<Position>,
-    /// News has come since the last turn began, of which `head` may not be the newest.
+    /// Whether the next turn must fetch a page, because the group has changed since the last turn
+    /// began and `head` may be outdated.
     needs_page: bool,
     state: State,
     failures: u32,
@@ -70,8 +73,8 @@ pub(super) struct Schedule {
     groups: BTreeMap<GroupId, Followed>,
     due: VecDeque<GroupId>,
     doubtful: BTreeSet<(Instant, GroupId)>,
-    /// The groups whose turn has begun, and whether each was doubtful. One that the user has lost
-    /// stays until its turn ends, so that a group never has two turns at once.
+    /// The groups whose turn has begun, and whether each was doubtful. A group that the user has
+    /// lost stays here until its turn ends, so that it never has two turns at once.
     turns: BTreeMap<GroupId, bool>,
 }
 
@@ -109,7 +112,8 @@ impl Schedule {
         }
     }
 
-    /// The group has this head, or an unknown one.
+    /// Notes that a group has changed, and schedules a turn if needed. `head` is its new head, if
+    /// known.
     pub(super) fn changed(&mut self, group: GroupId, head: Option<Position>) {
         let Some(followed) = self.groups.get_mut(&group) else {
             return;
@@ -153,7 +157,8 @@ impl Schedule {
         })
     }
 
-    /// When a doubtful group can have a turn.
+    /// When the next doubtful group may be retried. `None` if there is no such group, or no free
+    /// slot for it.
     pub(super) fn wake_at(&self) -> Option<Instant> {
         let doubtful = self.turns.values().filter(|is_doubtful| **is_doubtful);
         let has_room = self.turns.len() < FETCHES && doubtful.count() < DOUBTFUL_FETCHES;
@@ -190,7 +195,7 @@ impl Schedule {
         }
     }
 
-    /// Ends a turn at `end`. The group has no further one until [`Schedule::resume`].
+    /// Ends a group's turn at `end`, and gives it no further turn until [`Schedule::resume`].
     pub(super) fn set_aside(&mut self, group: GroupId, end: Position) {
         self.turns.remove(&group);
         if let Some(followed) = self.groups.get_mut(&group) {
@@ -207,7 +212,8 @@ impl Schedule {
         }
     }
 
-    /// The groups that were created in one region mostly fail together, so the others go first.
+    /// Moves the due groups that were created in the same region as `failed` to the end of the
+    /// queue, because they mostly fail together.
     pub(super) fn postpone_region_of(&mut self, failed: GroupId) {
         let due = self.due.make_contiguous();
         due.sort_by_key(|group| group.region() == failed.region());

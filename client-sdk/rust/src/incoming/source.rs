@@ -21,9 +21,10 @@ use crate::keys::{Patience, Showing};
 use crate::responses::only;
 use crate::unreadable::Unreadable;
 
-/// Entries of one turn.
+/// Maximum number of entries that one turn of a group fetches.
 const TURN: u32 = 50;
-/// A group that takes longer for its page becomes doubtful, and makes room for others.
+/// Timeout for the first attempt to fetch a group's page. A slower group becomes doubtful, and
+/// frees its slot for others.
 const FIRST_ATTEMPT: Duration = Duration::from_secs(3);
 
 #[derive(Clone)]
@@ -36,7 +37,8 @@ pub(super) struct Source {
 }
 
 impl Source {
-    /// Makes a call once the client has a session, and room beside the calls of the application.
+    /// Runs a call once the client has a session and a permit is free. The permits leave room for
+    /// the application's own calls.
     async fn call<T>(&self, call: impl Future<Output = T>) -> T {
         self.client.files().wait_for_edge().await;
         let _permit = self.client.stream_calls().acquire().await;
@@ -58,7 +60,7 @@ impl Source {
         Ok(groups.iter().filter_map(listed).collect())
     }
 
-    /// Those of these groups that the user's list has.
+    /// Looks up these groups in the user's list, and returns those that are in it.
     pub(super) async fn list(&self, groups: &[GroupId]) -> Result<Vec<Listed>> {
         let request = Request::ListGroups(ListGroups {
             groups: groups.iter().map(GroupId::to_bytes).collect(),
@@ -69,7 +71,8 @@ impl Source {
         Ok(listed.filter(|one| groups.contains(&one.group)).collect())
     }
 
-    /// Lists the groups, and fixes what "now" is at the very first start.
+    /// Lists the groups. At the very first start with `IncomingStart::Now`, also saves each group's
+    /// head as its position.
     pub(super) async fn open(&self) -> Result<Vec<Listed>> {
         let groups = self.list_all().await?;
         check_number(groups.len())?;
@@ -78,7 +81,7 @@ impl Source {
         if self.start != IncomingStart::Now || self.positions.load(marker).await?.is_some() {
             return Ok(groups);
         }
-        // The time serves for a group whose home is unreachable.
+        // A group whose home is unreachable has no known head, so it starts at the current time.
         let now = Position {
             hlc: Hlc::from_parts(self.client.expiry().now_ms(), 0).as_u64(),
             ..Position::default()
@@ -96,7 +99,8 @@ impl Source {
         Ok(groups)
     }
 
-    /// The position of a group, and its next turn.
+    /// Fetches the next turn of a group. Returns the position at which the turn starts, and the
+    /// turn.
     pub(super) async fn fetch(&self, fetch: Fetch) -> Result<(Position, Turn)> {
         let reader = Reader {
             group: fetch.group,
@@ -136,7 +140,8 @@ impl Source {
         turn.messages = group.open(turn.messages, Patience::Brief).await?;
         turn.messages
             .retain(|entry| entry.unreadable() != Some(Unreadable::NotEncrypted));
-        // The stream gives a message only once, so it waits for one that can still open.
+        // The stream yields a message only once, so retry later if one may still become
+        // decryptable.
         let mut reasons = turn.messages.iter().filter_map(Entry::unreadable);
         if let Some(reason) = reasons.find(|reason| reason.may_pass()) {
             return Err(Fault::new(Code::Unavailable, reason.to_string()).into());
@@ -146,8 +151,8 @@ impl Source {
         Ok((position, turn))
     }
 
-    /// Finds the messages that the edits of a turn end. Leaves out recalled ones, and those that
-    /// were cut off before their first piece.
+    /// Looks up the streamed messages that the edits in a turn have ended. Leaves out recalled
+    /// messages, and those that were cut off before their first piece.
     async fn find_streamed(&self, group: &Group, turn: &mut Turn) -> Result<()> {
         for entry in std::mem::take(&mut turn.messages) {
             if entry.kind() == Kind::Edit {
@@ -177,7 +182,8 @@ impl Source {
         if saved.is_some() || reader.joined.is_some() || self.start == IncomingStart::History {
             return Ok(saved.unwrap_or_default());
         }
-        // The node cannot tell where the user joined. Both guesses move, so save them now.
+        // The node cannot tell where the user joined, so estimate it from the read cursor and the
+        // membership's seq. Both can move, so save the position now.
         let info = self.call(self.client.group(reader.group).info()).await?;
         let membership = info.me.and_then(|member| member.authority);
         let position = Position::default()
@@ -188,7 +194,7 @@ impl Source {
     }
 }
 
-/// Refuses more groups than get bumps.
+/// Fails if the user is in more groups than an edge sends bumps for.
 pub(super) fn check_number(groups: usize) -> Result<()> {
     if groups <= limits::PASSIVE_GROUPS_MAX {
         return Ok(());

@@ -1,4 +1,4 @@
-//! An answer whose text grows.
+//! Streamed answers to an incoming message, whose text grows while it is written.
 
 use super::message::IncomingMessage;
 use crate::error::Result;

@@ -1,4 +1,4 @@
-//! The own keys of the user, their devices, and the keys of contacts.
+//! Manages the user's own keys and devices, and the keys of contacts.
 
 use std::time::Duration;
 
@@ -15,16 +15,19 @@ use super::values::{KeyDevice, KeyState, SafetyNumber};
 use super::vault::{DAMAGED, Writes};
 use crate::error::{ClientError, Result};
 
-/// How often other devices may be first. All ten renew their packages after a new history key.
+/// Maximum number of attempts to write the user's keys while other devices write them too. After a
+/// new history key, all ten devices renew their key packages.
 const ATTEMPTS: usize = 12;
 const PAUSE: Duration = Duration::from_millis(200);
-/// Stored lists of devices: those that the user has not seen here, and those that this one has ended.
+/// The names of two stored lists of devices: `NEW` has those that the user has not seen on this
+/// device, and `ENDED` those that this device has revoked.
 const NEW: &str = "new devices";
 const ENDED: &str = "ended devices";
-/// Bytes of such a list.
+/// Maximum size in bytes of the stored lists `NEW` and `ENDED`.
 const LIST_BYTES: usize = 32 * 8;
 
-/// Not empty while the user may lack the recovery key that this device has made.
+/// The name of a stored flag, which is set while the user may not have saved the recovery key that
+/// this device made.
 const UNSAVED: &str = "unsaved recovery key";
 
 fn rows_of(own: &OwnKeys) -> Rows {
@@ -52,7 +55,7 @@ impl Keyring {
         }
     }
 
-    /// As this device knows it, without asking.
+    /// The state of the user's keys as this device last knew it. Sends no request.
     pub(crate) fn key_state(&self) -> KeyState {
         match self.vault.device().map(|device| device.status().standing) {
             Ok(Standing::Ready) => KeyState::Ready,
@@ -63,7 +66,7 @@ impl Keyring {
         }
     }
 
-    /// Changes when a device ends or the user has other keys.
+    /// A number that changes when a device is revoked or the user's keys are replaced.
     pub(super) fn generation(&self) -> u64 {
         self.vault
             .device()
@@ -86,7 +89,8 @@ impl Keyring {
         );
     }
 
-    /// Reads the user's rows, and repairs them if need be.
+    /// Reads the rows with the user's keys and devices from the nodes, and repairs them if
+    /// necessary.
     pub(crate) async fn refresh(&self) -> Result<Rows> {
         let _lock = self.lock(self.user()?.self_group()).await;
         Ok(rows_of(&self.refresh_locked().await?))
@@ -106,8 +110,9 @@ impl Keyring {
         Err(overtaken())
     }
 
-    /// Writes the rows as they are, once for each client: the user may have signed in again. After a
-    /// failure, the next look at the rows tries again.
+    /// Ties this device to the current sign-in session by writing the user's key rows back
+    /// unchanged. This happens once for each client, because the user may have signed in again.
+    /// After a failure, the next check of the rows retries it.
     pub(super) async fn tie_to_session(&self) {
         if self.key_state() != KeyState::Ready || self.state().is_tied {
             return;
@@ -131,14 +136,15 @@ impl Keyring {
         self.request(request).await
     }
 
-    /// Returns the repair that the rows need.
+    /// Applies the user's key rows to this device. Returns the write that repairs them, if they
+    /// need one.
     async fn take_rows(&self, rows: &Rows) -> Result<Option<Write>> {
         let before = (self.key_state(), self.generation());
         self.state().has_rows = !rows.signed.is_empty();
         let taking = self.vault.change(|device, writes| {
             let refreshed = match device.refresh(rows, &self.about()) {
-                // Any session of the user can write invalid rows. A device with keys repairs it, and
-                // for the others new keys must stay possible.
+                // Any session of the user can write invalid rows. A device with keys repairs them;
+                // a device without keys must still be able to create new ones.
                 Err(KeysError::Invalid) => {
                     self.log("the rows of the own keys are invalid");
                     if before.0 != KeyState::Ready {
@@ -171,7 +177,8 @@ impl Keyring {
         Ok(repair)
     }
 
-    /// Replaces the rows `before`. False: another device was first.
+    /// Replaces the key rows `before` at the nodes. Returns false if another device changed them
+    /// first.
     async fn write_rows(&self, before: &OwnKeys, write: &Write) -> Result<bool> {
         let listed = |&device: &u64| proto::KeyDevice {
             device,
@@ -204,7 +211,8 @@ impl Keyring {
         }
     }
 
-    /// Writes the rows that `change` makes of the current ones.
+    /// Applies `change` to the user's current key rows and writes the result, with retries after
+    /// conflicts.
     pub(crate) async fn change_own(
         &self,
         change: impl Fn(&mut Device, &Rows, &About) -> Result<Write>,
@@ -219,12 +227,13 @@ impl Keyring {
         Ok(self.vault.device()?.draw_recovery_key())
     }
 
-    /// Returns the first recovery key.
+    /// Creates the user's first keys, and returns the recovery key.
     pub(crate) async fn set_up(&self) -> Result<String> {
         let key = self.draw_recovery_key()?;
         let creating = self.write_own(false, |device, rows, about, writes| {
             let created = device.create_keys(rows, about, false, &key)?;
-            // Before the request: its answer may be lost, or the app may end.
+            // Set the flag before the request, because its response may be lost or the app may
+            // stop.
             writes.set(UNSAVED.to_owned(), vec![1]);
             Ok((created.write, created.recovery_key))
         });
@@ -245,7 +254,8 @@ impl Keyring {
         self.finish_key_change().await
     }
 
-    /// The user has saved the recovery key before the change.
+    /// Completes a change of keys, and marks the recovery key as saved: the user had to save it
+    /// before the change.
     async fn finish_key_change(&self) -> Result<()> {
         let finishing = self.vault.change(|device, writes| {
             device.finish_key_change();
@@ -321,7 +331,7 @@ impl Keyring {
         marking.await
     }
 
-    /// Takes a device from the list. A second call for it succeeds too.
+    /// Removes a device from the user's list of devices. Repeating the call succeeds too.
     pub(crate) async fn unlist(&self, id: DeviceId) -> Result<()> {
         self.refresh().await?;
         if id == self.parts.device && self.devices()?.len() == 1 && self.is_recovery_key_unsaved() {
@@ -350,8 +360,8 @@ impl Keyring {
         }
     }
 
-    /// Takes note of the keys of users. Returns those whose home has answered, and whether each can
-    /// be let in.
+    /// Fetches and records the keys of these users. Returns each user whose home answered, and
+    /// whether that user has keys and so can be let in.
     pub(super) async fn see(&self, users: &[Id]) -> Result<Vec<(Id, bool)>> {
         let lists = self.lists(users).await?;
         let seeing = self.vault.change(|device, _| {
@@ -372,7 +382,8 @@ impl Keyring {
             .ok_or_else(no_devices_yet)
     }
 
-    /// Without a connection, it is that of the keys which this device knows.
+    /// Returns the safety number for a contact. Offline, it uses the keys that this device already
+    /// knows.
     pub(crate) async fn safety_number(&self, user: UserId) -> Result<SafetyNumber> {
         let known = || self.vault.device().ok()?.contact(*user.as_bytes());
         if self.is_online() || known().is_none() {

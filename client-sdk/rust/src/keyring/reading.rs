@@ -1,4 +1,5 @@
-//! Opens entries, and fetches what that needs: copies of keys, and the keys of senders.
+//! Decrypts entries, and fetches what that needs: copies of the group's keys, and the keys of
+//! senders.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -24,18 +25,19 @@ use crate::error::Result;
 use crate::keys::Patience;
 use crate::unreadable::{SignedWith, Unreadable, cipher_of};
 
-/// The pause before a patient reader asks again.
+/// Delay before a reader that waits for a missing key asks again.
 const RETRY: Duration = Duration::from_secs(2);
-/// Unreadable entries that one client reports.
+/// Maximum number of unreadable entries that one client reports.
 const REPORTED_MAX: usize = 10_000;
 
-/// What an entry needs to open.
+/// What this device lacks in order to decrypt an entry.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Lack {
     Key,
-    /// The key with this number does not fit. A restored backup gives numbers out again.
+    /// This device has a key with the entry's key number, but it is the wrong one. A cluster
+    /// restored from a backup assigns numbers again.
     OtherKey,
-    /// The keys of this user, or the tree in which they are a reader.
+    /// The keys of this sender, or the version of the group's key tree that lists them as a reader.
     Sender(Id),
 }
 
@@ -44,7 +46,7 @@ fn mark(entry: &mut Entry, reason: Unreadable) {
 }
 
 impl Keyring {
-    /// `NotReady`: this device lacks the key.
+    /// Decrypts an entry. Fails with `NotReady` if this device lacks the key.
     pub(super) fn decrypt(
         &self,
         device: &Device,
@@ -79,7 +81,8 @@ impl Keyring {
         device.open(&key, &header, &sealed)
     }
 
-    /// Opens an entry with what this device has. Returns what a node could add.
+    /// Decrypts an entry in place with the keys that this device has. Returns what is missing, if a
+    /// node could supply it.
     pub(super) fn try_to_open(
         &self,
         entry: &mut Entry,
@@ -128,8 +131,9 @@ impl Keyring {
         None
     }
 
-    /// A node can make a copy of a key of its own, and write with it from any account that it has.
-    /// In a direct chat, the id names both readers.
+    /// Whether this device knows `user` as a reader of the group. The check is needed because a
+    /// node can hand out a key of its own, and write with it from any account that it controls. In
+    /// a direct chat, the group's id names both readers.
     fn is_known_reader(&self, group: GroupId, user: Id) -> bool {
         let known = self.vault.get(&name(group, KNOWN_READERS));
         group.is_direct()
@@ -137,7 +141,7 @@ impl Keyring {
             || known.chunks(size_of::<Id>()).any(|reader| reader == user)
     }
 
-    /// Brings the tree up to date if one of these users may be a new reader.
+    /// Brings the group's key tree up to date if one of these users may be a new reader.
     async fn look_for_readers(&self, group: GroupId, users: &[Id]) -> Result<()> {
         let are_known = || users.iter().all(|user| self.is_known_reader(group, *user));
         if are_known() {
