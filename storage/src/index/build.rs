@@ -15,7 +15,7 @@ use crate::{Batch, Direction, Pair, Store, StoreError, Table, keys};
 const PAGE: usize = 1_024;
 /// The version of the indexes. They are rebuilt after a change of this number.
 const VERSION: &[u8] = &[8];
-/// The version that lacks only names and bans.
+/// The version that lacks only the names of groups, bans and accounts.
 const WITHOUT_NAMES: &[u8] = &[7];
 
 /// Builds the indexes if they are missing. An interrupted build starts again.
