@@ -1,5 +1,5 @@
-//! What the rest of the client asks of the keys of encrypted conversations. Only the feature
-//! `encryption` implements it, so that a node links no MLS.
+//! The interface through which the rest of the client uses the keys of encrypted conversations.
+//! Only the feature `encryption` implements it, so that a node need not link MLS.
 
 use std::sync::Arc;
 
@@ -17,15 +17,17 @@ use crate::entry::Entry;
 use crate::error::Result;
 use crate::unreadable::SignedWith;
 
-/// What the engine has learned.
+/// A notification from the engine to the keyring.
 #[derive(Debug, Clone, Copy)]
 #[cfg_attr(not(feature = "encryption"), allow(dead_code))]
 pub(crate) enum KeyNews {
     Connected(UserId, EncryptionMode),
     Disconnected,
-    /// The keys of a group have changed, or with the self group, the user's devices.
+    /// The keys of a group have changed. For the self group, it means that the user's devices have
+    /// changed.
     Changed(GroupId),
-    /// The present key must encrypt nothing more, as after a member has gone.
+    /// The group's current key must not be used for further messages, for example because a member
+    /// has left.
     Ended(GroupId),
 }
 
@@ -34,9 +36,10 @@ pub(crate) enum KeyNews {
 pub(crate) enum Patience {
     /// A few seconds, and not at all without a session.
     Brief,
-    /// As long as calls take.
+    /// Until one attempt to fetch the keys has succeeded or failed.
     OneAttempt,
-    /// Until the nodes have answered. Without keys, for a while.
+    /// Retries until the nodes have answered. A device without its user's keys waits only for a
+    /// while.
     Endless,
 }
 
@@ -48,7 +51,7 @@ pub(crate) enum Showing<'a> {
     InView(&'a Message, &'a Arc<()>),
     /// An edit of a message that the view does not have.
     PastView(&'a Entry),
-    /// An entry of the log, also an edit.
+    /// An entry of the log, delivered by a stream. It can be an edit.
     InStream(&'a Entry),
     LookedUp(&'a Message),
 }
@@ -56,29 +59,32 @@ pub(crate) enum Showing<'a> {
 pub(crate) trait Keys: ResponseKeys {
     fn note(&self, news: KeyNews);
 
-    /// Reports when further entries may open.
+    /// Returns a receiver that is notified when more entries may have become decryptable.
     fn changes(&self) -> watch::Receiver<()>;
 
-    /// Opens an entry if this device has all that it needs.
+    /// Decrypts an entry in place, if this device already has all that it needs.
     fn open_at_once(&self, entry: &mut Entry);
 
-    /// Opens the entries of one group, or marks them with the reason. It is a task, because a reader
-    /// who stops polling must not hold a lock.
+    /// Decrypts entries of one group, and marks each one that fails with the reason. It runs as a
+    /// task, so that a reader who stops polling cannot hold a lock.
     fn open(self: Arc<Self>, entries: Vec<Entry>, patience: Patience) -> JoinHandle<Vec<Entry>>;
 
-    /// Encrypts a message of the outbox, after a rekey if that is due. Answers with a command.
+    /// Encrypts a message of the outbox, after a rekey if one is due. The result arrives as
+    /// `Command::Encrypted`.
     fn encrypt(self: Arc<Self>, local: LocalId, group: GroupId, send: SendRequest);
 
-    /// Remembers which message the application has got for a seq, which no signature covers.
+    /// Remembers which message the application was given for a seq, because no signature covers the
+    /// seq.
     fn note_shown(&self, showing: Showing<'_>);
 
-    /// The versions of that message. Empty if the application has got different messages.
+    /// Returns the versions of the message that the application was given for `seq`. Empty if it
+    /// was given conflicting messages.
     fn shown(&self, group: GroupId, seq: u64) -> Option<Vec<Version>>;
 
-    /// Whether the key that this device has now opens an entry, which is not opened yet.
+    /// Whether the key that this device has now can decrypt `entry`, which must still be encrypted.
     fn has_key_of(&self, entry: &Entry) -> bool;
 
-    /// What proves to others who wrote an entry, which is not opened yet.
+    /// Returns the data that proves to others who wrote `entry`, which must still be encrypted.
     fn proof(&self, entry: &Entry) -> Option<Bytes>;
 
     fn encrypt_reaction(&self, message: &Entry, emoji: &str) -> Result<String>;
@@ -104,14 +110,15 @@ pub(crate) trait Keys: ResponseKeys {
     ) -> Option<Vec<u8>>;
 }
 
-/// The refusal of a client without keys.
+/// The error for an encrypted conversation when this client has encryption turned off.
 pub(crate) fn turned_off() -> Fault {
     let detail =
         "this client has no encrypted conversations: turn `encryption` on when you create it";
     Fault::new(Code::Forbidden, detail)
 }
 
-/// Refuses a reaction or a vote that a node could read: it may have made the key of the message.
+/// Fails if a node could read a reaction or a vote on this message, because the node may have made
+/// the message's key itself.
 pub(crate) fn require_trusted_key(message: &Entry) -> Result<()> {
     match message.signed_with() {
         Some(SignedWith::Unconfirmed | SignedWith::NonReader) => {

@@ -5,9 +5,9 @@ use crate::commands::Command;
 use crate::error::Result;
 
 impl Client {
-    /// Says whether the user has the application in front. Only then does this
-    /// client hold back the push notifications of the user's devices. The user
-    /// stays online in both cases. The value also holds for later sessions.
+    /// Sets whether the application is in the foreground. Only then does this client suppress push
+    /// notifications to the user's devices. The user stays online either way. The value also
+    /// applies to later sessions.
     pub async fn set_in_front(&self, is_in_front: bool) {
         // An error means that the client has ended.
         let _ = self.command(Command::SetInFront(is_in_front)).await;
@@ -42,9 +42,8 @@ impl Client {
         let _ = self.command(Command::Resume).await;
     }
 
-    /// Says that the device has another network. The client checks its
-    /// connection at once, or connects without waiting for its next attempt. A
-    /// paused client stays paused.
+    /// Tells the client that the device has changed networks. The client checks its connection at
+    /// once, or connects without waiting for its next attempt. A paused client stays paused.
     pub async fn network_changed(&self) {
         // An error means that the client has ended.
         let _ = self.command(Command::NetworkChanged).await;

@@ -1,4 +1,4 @@
-//! Groups made face to face.
+//! Groups that people in the same place create by typing the same four digits.
 
 use std::time::Duration;
 
@@ -11,7 +11,7 @@ use crate::client::Client;
 use crate::error::Result;
 use crate::group::Group;
 
-/// The time between two questions who is there.
+/// Interval between requests for who is in the meeting.
 const INTERVAL: Duration = Duration::from_secs(2);
 
 /// The position of a device. Nodes do not store it, and send it to no user.
@@ -36,7 +36,7 @@ impl Place {
 pub struct Attendee {
     /// The user.
     pub user: UserId,
-    /// The user's name, or nothing.
+    /// The user's name. May be empty.
     pub name: String,
     /// Whether this person has entered the group.
     pub entered: bool,
@@ -93,7 +93,7 @@ impl Meeting {
         &self.people
     }
 
-    /// The number of people, with this user.
+    /// The number of people, including this user.
     #[must_use]
     pub fn count(&self) -> u32 {
         self.count

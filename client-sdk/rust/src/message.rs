@@ -25,8 +25,8 @@ pub struct SendOptions {
     pub target: u64,
     /// The seq of the entry that this one answers. 0: none.
     pub reply_to: u64,
-    /// A hint for readers when the message is outdated, in milliseconds since 1970. 0: none.
-    /// Nothing enforces it: nodes and stores keep the message, and show it after this time too.
+    /// The time after which readers may treat the message as outdated, in milliseconds since 1970.
+    /// 0: none. It is only a hint: nodes and stores keep the message, and still show it afterwards.
     pub expires_at_ms: u64,
     /// The user whom the entry changes (join, leave, role, ban). `None`: the
     /// sender.

@@ -11,7 +11,7 @@ use crate::error::Result;
 use crate::event::Events;
 use crate::reports::check_length;
 
-/// A decision about this user, or about a report of this user.
+/// A moderator's decision on a report that is about this user, or that this user has made.
 #[derive(Debug, Clone, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct ModeratorNotice {
@@ -29,12 +29,14 @@ pub struct ModeratorNotice {
     pub user: Option<UserId>,
     /// The name of the group or the person. Empty for a direct chat.
     pub name: String,
-    /// Whether this user was reported, or their message or group. Otherwise this user is a reporter.
+    /// Whether this user, their message or their group was reported. Otherwise this user made the
+    /// report.
     pub is_author: bool,
-    /// Reporters learn only `Dismiss` or `Acted`. For an author, `Dismiss` means that the decision
-    /// stands despite the answer. A decision of a newer version is `Acted`.
+    /// The decision. Reporters learn only `Dismiss` or `Acted`. For an author, `Dismiss` means that
+    /// the decision stands despite their objection. An unknown decision from a newer version
+    /// becomes `Acted`.
     pub decision: CaseDecision,
-    /// Only for the author.
+    /// The reason for the decision. Only the author gets it.
     pub reason: Option<ReportReason>,
     /// The end of a mute or a ban, in milliseconds since 1970.
     pub ends_ms: Option<u64>,
@@ -74,7 +76,7 @@ pub struct ModeratorNotices {
     client: Client,
     list: Vec<ModeratorNotice>,
     changes: watch::Receiver<()>,
-    /// They end with the client.
+    /// Used only to notice that the client was closed.
     events: Events,
 }
 
@@ -121,7 +123,7 @@ impl Client {
     /// the list begins with those of the local store.
     pub async fn moderator_notices(&self) -> ModeratorNotices {
         self.own().asked().await;
-        // Before the list, so that no change is lost.
+        // Subscribe before reading the list, so that no change is lost.
         let changes = self.own().changes();
         ModeratorNotices {
             client: self.clone(),

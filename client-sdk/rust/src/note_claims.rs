@@ -12,7 +12,7 @@ pub(crate) struct NoteClaims {
 }
 
 impl NoteClaims {
-    /// Returns whether the draft with this key was free.
+    /// Claims the draft with this key. Returns false if it is already in use.
     pub(crate) fn claim(&self, key: u64) -> bool {
         let mut keys = self.keys.lock().unwrap_or_else(PoisonError::into_inner);
         keys.insert(key)

@@ -17,9 +17,10 @@ use crate::group::Group;
 use unsent::Claim;
 pub(crate) use unsent::send_stored;
 
-/// Pushes get lost with a session, so a waiting reader also asks this often.
+/// Interval at which a waiting reader polls for changes, because pushes get lost when a session
+/// ends.
 const ASK_AGAIN: Duration = Duration::from_secs(15);
-/// Conflicts in one call of [`Note::sync`] after which it gives up.
+/// Number of conflicts after which one call of [`Note::sync`] gives up.
 const CONFLICTS: u32 = 10;
 
 /// A note in the list of a group.
@@ -42,7 +43,7 @@ pub struct NoteSummary {
 #[non_exhaustive]
 pub struct NoteVersion {
     pub text: String,
-    /// When an edit deleted some of it, in milliseconds since 1970.
+    /// When an edit deleted part of this text, in milliseconds since 1970.
     pub replaced_ms: u64,
 }
 
@@ -74,7 +75,7 @@ impl Group {
         Ok(notes)
     }
 
-    /// An empty note. The group has it after the first edit and [`Note::sync`].
+    /// Creates an empty note. It is saved in the group after the first edit and [`Note::sync`].
     #[must_use]
     pub fn new_note(&self) -> Note {
         self.unread_note(rand::random())
@@ -175,13 +176,14 @@ impl Note {
     pub async fn sync(&mut self) -> Result<()> {
         let synced = self.exchange().await;
         if synced.as_ref().is_err_and(|error| self.is_refusal(error)) {
-            // The application knows of the refusal, so the edits must not leave without it.
+            // The application is told of the refusal, so the client must not send the stored edits
+            // later by itself.
             self.delete_stored().await;
         }
         synced
     }
 
-    /// Whether the home has refused the edits, so that a repetition does not help.
+    /// Whether the home has refused the edits for good, so that a retry does not help.
     fn is_refusal(&self, error: &ClientError) -> bool {
         let may_pass = error.is_temporary() || error.is_about_the_token();
         let is_final = error.code().is_some_and(|code| code != Code::Conflict);
@@ -192,7 +194,8 @@ impl Note {
         let mut conflicts = 0;
         loop {
             let write = self.draft.next_write().map_err(damaged)?;
-            // Before the write leaves, so that a later client repeats exactly this one.
+            // Store the draft before sending the write, so that a restarted client repeats exactly
+            // this write.
             self.store().await;
             let Some(write) = write else {
                 self.read().await?;

@@ -9,7 +9,8 @@ use folkmoot_wire::proto::{Activated, Responses};
 
 use crate::core::open_group::OpenGroup;
 
-/// The active groups for which the edge has sent an opening.
+/// The state of the active groups for which the edge has sent an `Opening`, the data that a client
+/// needs to show a group.
 #[derive(Debug, Default)]
 pub(crate) struct OpenGroups(Mutex<BTreeMap<GroupId, OpenGroup>>);
 
@@ -18,7 +19,7 @@ impl OpenGroups {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// The result of `work`, if the group is one of these.
+    /// Runs `work` on the state of a group. `None` if the group is not open.
     pub(crate) fn with<T>(
         &self,
         group: GroupId,
@@ -27,7 +28,8 @@ impl OpenGroups {
         self.lock().get_mut(&group).map(work)
     }
 
-    /// Whether the faces of senders come with the entries of one of them.
+    /// Whether any open group is large, so that the edge pushes its senders' names and pictures
+    /// with the entries.
     pub(crate) fn has_large(&self) -> bool {
         self.lock().values().any(OpenGroup::is_large)
     }
@@ -48,9 +50,10 @@ impl OpenGroups {
 /// Why the row of a group in the list of conversations may be outdated.
 #[derive(Debug, Clone, Copy)]
 pub(crate) enum RowChange {
-    /// New entries, or another read position. An [`OpenGroup`] may know the row.
+    /// The group has new entries, or the read position has moved. An [`OpenGroup`] may be able to
+    /// update the row locally.
     Progress(GroupId),
-    /// Only the edge knows the row.
+    /// Any other change: the row must be requested from the edge.
     Other(GroupId),
 }
 
@@ -62,11 +65,13 @@ impl RowChange {
     }
 }
 
-/// News about reactions, votes and replies, in the order of their arrival.
+/// A notification for views about reactions, votes and replies. Notifications are delivered in the
+/// order of their arrival.
 #[derive(Debug, Clone)]
 pub(crate) enum ResponseNews {
     Pushed(Responses),
-    /// The pushes for a view begin. With an opening: the responses to these entries so far.
+    /// The edge has begun to push for a view. If the activation had an `Opening`, this includes a
+    /// range of seqs and the responses to those entries so far.
     Begun(GroupId, Option<(RangeInclusive<u64>, Responses)>),
 }
 

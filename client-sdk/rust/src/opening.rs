@@ -1,4 +1,4 @@
-//! How the calls of a group use the keys of an encrypted conversation.
+//! The methods of a group that decrypt ("open") the entries of an encrypted conversation.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -20,11 +20,12 @@ use crate::keys::{Keys, Patience, Showing, turned_off};
 use crate::responses::{Found, only};
 use crate::unreadable::{SignedWith, Unreadable};
 
-/// Characters of a last line.
+/// Maximum number of characters in a "last line", the preview of a conversation's last message.
 const LINE: usize = 100;
-/// Last lines that are opened at once.
+/// Maximum number of last messages to decrypt at once for the list of conversations.
 const LINES_AT_ONCE: usize = 16;
-/// How long a list waits for a message that was too long to come with it.
+/// Timeout for fetching a last message that was too long to be included in the list of
+/// conversations.
 const LINE_WAIT: Duration = Duration::from_secs(3);
 
 fn exchanged() -> Fault {
@@ -41,7 +42,8 @@ impl Group {
         }
     }
 
-    /// Opens entries of this group. Those of a normal conversation stay as they are.
+    /// Decrypts entries of this group. Entries of an unencrypted conversation are returned
+    /// unchanged.
     pub(crate) async fn open(&self, entries: Vec<Entry>, patience: Patience) -> Result<Vec<Entry>> {
         match self.keys()?.filter(|_| !entries.is_empty()) {
             Some(keys) => keys
@@ -60,7 +62,7 @@ impl Group {
         })
     }
 
-    /// As [`Keys::note_shown`].
+    /// Calls [`Keys::note_shown`] for each item, if this conversation is encrypted.
     pub(crate) fn note_shown<'a>(&self, showings: impl IntoIterator<Item = Showing<'a>>) {
         if let Ok(Some(keys)) = self.keys() {
             for showing in showings {
@@ -69,8 +71,9 @@ impl Group {
         }
     }
 
-    /// Exactly the versions of a message that the application has got, each unopened and opened.
-    /// Empty if the message is gone. What leaves the conversation must come from here.
+    /// Fetches exactly the versions of a message that the application was given, each as a pair of
+    /// the encrypted and the decrypted entry. Empty if the message is gone. Content that leaves the
+    /// conversation must come from here.
     async fn shown_versions(&self, seq: u64, keys: &dyn Keys) -> Result<Vec<(Entry, Entry)>> {
         let detail = "this client has not shown that message: read it first";
         let shown = keys.shown(self.id, seq);
@@ -94,7 +97,8 @@ impl Group {
         }
     }
 
-    /// A message to forward: in an encrypted conversation, as the application has got it.
+    /// Fetches a message to forward. In an encrypted conversation, it is exactly the one that the
+    /// application was given.
     pub(crate) async fn as_shown(&self, seq: u64) -> Result<Found> {
         let Some(keys) = self.keys()? else {
             return self.target(seq).await;
@@ -111,8 +115,8 @@ impl Group {
         })
     }
 
-    /// A message that the user edits or responds to, not opened yet. If the application has got one
-    /// for this seq, it is that one.
+    /// Fetches the message that the user edits or responds to, without decrypting it. Fails if it
+    /// differs from the message that the application was given for this seq.
     async fn target_unopened(&self, seq: u64) -> Result<Found> {
         let mut found = self.look_up_unopened(only(seq)).await?;
         let Some(keys) = self.keys()? else {
@@ -137,7 +141,7 @@ impl Group {
         Ok(found)
     }
 
-    /// The same, opened.
+    /// Like `target_unopened`, but also decrypts the message.
     pub(crate) async fn target(&self, seq: u64) -> Result<Found> {
         let found = self.target_unopened(seq).await?;
         self.open_found(found, Patience::OneAttempt).await
@@ -165,7 +169,8 @@ impl Group {
         let result = work(&opened);
         match (opened.unreadable(), opened.signed_with()) {
             (Some(reason), _) => Err(reason.into()),
-            // A forged copy may have replaced the key since.
+            // A forged copy of the key may have replaced the real one since the message was
+            // decrypted.
             (None, Some(_)) if !keys.has_key_of(&unopened) => Err(Unreadable::KeyPending.into()),
             (None, Some(_)) => Ok(result),
             (None, None) => Err(missing().into()),
@@ -190,8 +195,9 @@ impl Group {
         Ok(page)
     }
 
-    /// The text of an encrypted message as the application has got it, and the proof of its author.
-    /// `None` if this device cannot read it, or if the application has only its own quote.
+    /// Returns the evidence for a report: the text of an encrypted message as the application was
+    /// given it, and the proof of its author. `None` if this device cannot read the message, or if
+    /// the application has only its own quote of it.
     pub(crate) async fn evidence(
         &self,
         seq: u64,
@@ -231,7 +237,8 @@ impl Group {
 }
 
 impl Client {
-    /// Gives encrypted conversations their last lines. Returns those whose keys are still on their way.
+    /// Decrypts the last message of each encrypted conversation in `groups`. Returns the groups
+    /// whose keys have not arrived yet.
     pub(crate) async fn open_last_lines(&self, groups: &mut [GroupSummary]) -> Vec<GroupId> {
         let mut pending = Vec::new();
         for groups in groups.chunks_mut(LINES_AT_ONCE) {
@@ -250,7 +257,8 @@ impl Client {
         pending
     }
 
-    /// A node must not pass an encrypted chat off as one with somebody else.
+    /// Clears the peer of an encrypted chat if it does not match the group's id, so that a node
+    /// cannot pass the chat off as one with somebody else.
     fn check_peer(&self, summary: &mut GroupSummary) {
         if let (Ok(group), Ok(peer)) = (
             GroupId::from_slice(&summary.group),
@@ -263,7 +271,7 @@ impl Client {
     }
 
     async fn open_last_line(&self, group: GroupId, last: &mut LastMessage) -> Option<GroupId> {
-        // Only a node can have written this.
+        // Discard any plain text, which only a node can have written.
         last.text.clear();
         if last.recalled || last.seq == 0 {
             return None;
@@ -272,7 +280,7 @@ impl Client {
         last.sender.clone_from(&message.entry.header.sender);
         last.text = match message.unreadable {
             Some(reason) => reason.to_string(),
-            // A line has no room for a mark.
+            // A preview has no room for a warning about the signature, so show no text.
             None if message.signed_with != Some(SignedWith::Current) => String::new(),
             None => {
                 let line = message.text.or_else(|| message.entry.text());

@@ -1,6 +1,5 @@
-//! What the user keeps for themselves about a group: a draft, deleted messages,
-//! private notices, and a time without notifications. All devices of the user
-//! have it, and nobody else.
+//! The user's private state for a group: a draft, deleted messages, private notices, and a
+//! temporary mute. All of the user's devices share it, and nobody else sees it.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -16,18 +15,17 @@ use crate::group::Group;
 use crate::own_state::{Notice, Own};
 
 impl Group {
-    /// What the user has written in this group and not sent, on any device.
+    /// The user's unsent draft in this group, from any of their devices.
     pub async fn draft(&self) -> String {
         let own = self.client.own();
         own.restored().await;
         own.lock().draft(&self.id).to_owned()
     }
 
-    /// Keeps what the user is writing. The local store has it at once, and the
-    /// other devices some seconds after the last change. If the user writes on
-    /// two devices at once, both texts are kept. A draft of more than 4 KiB
-    /// stays on this device. Sending a message does not change it: clear it with
-    /// an empty text.
+    /// Saves what the user is writing. The local store has it at once, and the user's other devices
+    /// a few seconds after the last change. If the user writes on two devices at once, both texts
+    /// are kept. A draft of more than 4 KiB stays on this device. Sending a message does not clear
+    /// the draft: set an empty text for that.
     pub fn set_draft(&self, text: impl Into<String>) {
         self.client.own().set_draft(self.id, text.into());
     }
@@ -109,7 +107,8 @@ impl Group {
 }
 
 impl Client {
-    /// What the user keeps about groups. The first call begins to follow it.
+    /// The user's private state for all groups. The first call starts the task that keeps it in
+    /// sync.
     pub(crate) fn own(&self) -> &Arc<Own> {
         let own = self.own_state();
         own.follow(|| (self.commands(), self.events()));

@@ -1,5 +1,4 @@
-//! The copy of what the user keeps about all groups, and the task that keeps it
-//! up to date.
+//! The local copy of the user's private state for all groups, and the task that keeps it in sync.
 
 use std::fmt;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -25,7 +24,7 @@ use crate::store::Archive;
 
 /// A draft is saved when its user has not written for this time.
 const SAVE_AFTER: Duration = Duration::from_secs(3);
-/// The time until the client asks or saves again after a failure.
+/// Delay before the client retries a failed request for changes, or a failed save of drafts.
 const RETRY: Duration = Duration::from_secs(5);
 /// How long a new view waits to learn which messages the user has deleted.
 const PATIENCE: Duration = Duration::from_secs(5);
@@ -42,7 +41,7 @@ pub struct Notice {
     pub sender: Option<UserId>,
     /// The bot that sent it. Empty: none.
     pub bot: String,
-    /// The seq of the entry after which it belongs.
+    /// The seq of the entry after which to show the notice.
     pub behind: u64,
     /// When it was sent, in milliseconds since 1970.
     pub sent_ms: u64,
@@ -65,33 +64,34 @@ impl Notice {
     }
 }
 
-/// How much the client knows.
+/// How far the client has got in loading the user's private state.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Stage {
     New,
-    /// What the local store has.
+    /// The state from the local store is loaded.
     Restored,
-    /// Everything, or there is no answer now.
+    /// The first request to an edge has finished, whether it succeeded or failed.
     Asked,
 }
 
-/// What the user keeps about all groups. All handles of a client share it, and a
-/// task keeps it up to date from its first use on.
+/// The user's private state for all groups, such as drafts and deleted messages. All handles of a
+/// client share it, and a task keeps it in sync from its first use on.
 pub(crate) struct Own {
     state: Mutex<Owned>,
-    /// Changes whenever the state does.
+    /// Notifies subscribers whenever the state changes.
     changes: watch::Sender<()>,
     save_at: watch::Sender<Option<Instant>>,
     stage: watch::Sender<Stage>,
-    /// Changes may have been missed.
+    /// Wakes the task when changes may have been missed.
     missed: Notify,
-    /// The home may have lost changes.
+    /// Whether the home may have lost changes, so that the whole state must be read again.
     is_doubted: AtomicBool,
     is_used: AtomicBool,
-    /// Applications can write drafts outside of it.
+    /// The runtime for the task. It is kept here because applications can write drafts from outside
+    /// a runtime.
     runtime: Handle,
     archive: Option<Arc<dyn Archive>>,
-    /// Groups whose list entry is outdated.
+    /// Announces groups whose row in the list of conversations is outdated.
     groups: broadcast::Sender<RowChange>,
     keys: Option<Arc<dyn Keys>>,
 }
@@ -103,7 +103,7 @@ impl fmt::Debug for Own {
 }
 
 impl Own {
-    /// Call this in a runtime.
+    /// Must be called inside a Tokio runtime.
     pub(crate) fn new(
         archive: Option<Arc<dyn Archive>>,
         groups: broadcast::Sender<RowChange>,
@@ -141,7 +141,8 @@ impl Own {
         }
     }
 
-    /// For a visitor, who keeps nothing. Call this before the first use.
+    /// Keeps the state empty and never starts the task, for a visitor, who has no private state.
+    /// Call this before the first use.
     pub(crate) fn stay_empty(&self) {
         self.is_used.store(true, Ordering::Release);
         self.stage.send_replace(Stage::Asked);
@@ -181,7 +182,7 @@ impl Own {
         self.changes.subscribe()
     }
 
-    /// Waits for what the local store has.
+    /// Waits until the state from the local store is loaded.
     pub(crate) async fn restored(&self) {
         self.reached(Stage::Restored).await;
     }
@@ -192,7 +193,7 @@ impl Own {
     }
 
     async fn reached(&self, stage: Stage) {
-        // The sender lives as long as this value.
+        // This cannot fail, because the sender lives as long as `self`.
         let _ = self.stage.subscribe().wait_for(|now| *now >= stage).await;
     }
 
@@ -201,12 +202,13 @@ impl Own {
         self.missed.notify_one();
     }
 
-    /// Replaces everything with what the home has. Deleted seqs that it has lost would hide new
-    /// messages.
+    /// Has the task replace the whole state with the home's. If the home has lost changes, seqs
+    /// that are marked as deleted only here would hide new messages.
     pub(crate) fn read_again(&self) {
         self.is_doubted.store(true, Ordering::Release);
         self.missed();
-        // Without the task, the store would keep the lost states for the next client.
+        // The task is not running, so clear the store here. Otherwise the next client would load
+        // the lost states.
         if let Some(archive) = &self.archive
             && !self.is_used.load(Ordering::Acquire)
         {
@@ -214,8 +216,8 @@ impl Own {
         }
     }
 
-    /// Takes states from an edge. Before anybody uses them, they are ignored: the first request
-    /// asks for all.
+    /// Applies states from an edge. Before the first use they are ignored, because the first
+    /// request asks for all of them.
     pub(crate) fn take(&self, states: OwnStates) {
         if *self.stage.borrow() == Stage::New {
             return;
@@ -227,8 +229,8 @@ impl Own {
             return;
         }
         if let Some(archive) = &self.archive {
-            // The drafts come first: without them, the store would take the text of another
-            // device for the one on which this draft is based.
+            // Store the drafts first. Otherwise the store could hold another device's text as if
+            // this device's draft were based on it.
             for (group, text) in changed.iter().filter_map(|one| one.unsaved.clone()) {
                 archive.keep_draft(group, text);
             }
@@ -236,13 +238,14 @@ impl Own {
         }
         drop(state);
         for group in changed.iter().filter_map(|one| one.hidden) {
-            // An error means that nobody has a list of conversations.
+            // A send error means that no list of conversations is subscribed.
             let _ = self.groups.send(RowChange::Other(group));
         }
         self.changes.send_replace(());
     }
 
-    /// The state with its plain draft. One that does not open counts as none.
+    /// Decrypts the draft in the state of an encrypted conversation. A draft that cannot be
+    /// decrypted becomes empty.
     fn opened(&self, mut state: OwnState) -> OwnState {
         if let (Ok(group), Some(value)) = (GroupId::from_slice(&state.group), &mut state.value)
             && group.is_encrypted()
@@ -252,7 +255,7 @@ impl Own {
                 .as_ref()
                 .and_then(|keys| keys.open_draft(group, &value.draft));
             value.draft = draft.unwrap_or_default();
-            // Only a node can have written these.
+            // Discard the notices: in an encrypted conversation, only a node can have written them.
             value.notices.clear();
         }
         state
@@ -282,10 +285,10 @@ impl Own {
 /// Asks for changes and saves drafts, as long as the client lives.
 struct Task {
     own: Arc<Own>,
-    /// Does not keep the client alive.
+    /// Sends commands to the client. It is weak, so that it does not keep the client alive.
     commands: mpsc::WeakSender<Command>,
     events: Events,
-    /// When to ask for changes. `None`: all are known.
+    /// When to ask for changes next. `None` if no request is needed.
     ask_at: Option<Instant>,
 }
 
@@ -325,7 +328,7 @@ impl Task {
                         // A new cluster supports drafts after some seconds, an older one never.
                         Err(_) => Some(6 * RETRY),
                     };
-                    // The user may have written more meanwhile.
+                    // Keep a newer `save_at`, because the user may have typed more in the meantime.
                     self.own.save_at.send_if_modified(|at| {
                         let is_same = *at == save;
                         if is_same {
@@ -423,7 +426,8 @@ impl Task {
     }
 }
 
-/// An older version has kept only the texts of moderators' notices.
+/// Whether stored moderators' notices lack their decisions, because an older version stored only
+/// their texts.
 fn lacks_decisions(kept: &OwnState) -> bool {
     let mut notices = kept.value.iter().flat_map(|own| &own.notices);
     GroupId::from_slice(&kept.group).is_ok_and(|group| group.self_user().is_some())

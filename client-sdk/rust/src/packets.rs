@@ -1,4 +1,4 @@
-//! New red packets, and shares.
+//! Sending red packets (gifts of money), and taking shares of them.
 
 use std::time::Duration;
 
@@ -43,7 +43,7 @@ impl Packet {
         self
     }
 
-    /// Returns the rest after this time instead of 24 hours, in whole seconds.
+    /// Refunds the unclaimed money after this time, in whole seconds, instead of after 24 hours.
     pub fn ends_after(mut self, time: Duration) -> Self {
         self.request.seconds = u32::try_from(time.as_secs().max(1)).unwrap_or(u32::MAX);
         self

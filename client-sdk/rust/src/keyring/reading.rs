@@ -155,7 +155,8 @@ impl Keyring {
         }
     }
 
-    /// Returns the positions of the entries that lack something.
+    /// Tries to decrypt each entry in place. Returns the indexes of the entries that lack
+    /// something, with what each lacks.
     fn try_all(&self, entries: &mut [Entry]) -> Vec<(usize, Lack)> {
         let entries = entries.iter_mut().enumerate();
         entries
@@ -182,7 +183,7 @@ impl Keyring {
         entries
     }
 
-    /// The upkeep reads the own keys.
+    /// Has the background task read the user's own keys now.
     fn schedule_refresh(&self) {
         if let Ok(user) = self.user() {
             self.schedule(user.self_group(), Duration::ZERO);
@@ -267,7 +268,8 @@ impl Keyring {
         }
     }
 
-    /// Gets keys from their copies. Returns the numbers of the copies that do not open.
+    /// Fetches this user's encrypted copies of the keys with these numbers, and stores the keys.
+    /// Returns the numbers of the copies that cannot be decrypted.
     async fn fetch_keys(&self, group: GroupId, numbers: &BTreeSet<u64>) -> Result<Vec<u64>> {
         let (mut copies, mut asked_to) = (Vec::new(), 0);
         for &from in numbers {
@@ -285,7 +287,8 @@ impl Keyring {
             .last()
             .is_some_and(|copy| copy.number > known && copy.history < history)
         {
-            // Somebody may have used a list with a device that has ended since.
+            // Check the group's keys, because somebody may have rekeyed with a device list that
+            // includes a device that has since been revoked.
             self.schedule(group, Duration::ZERO);
         }
         copies.retain(|copy| numbers.contains(&copy.number));
@@ -299,7 +302,7 @@ impl Keyring {
         if let Some(&last) = unopened.last()
             && (1..last).contains(&self.vault.conversation(group).number())
         {
-            // The rekeys have these keys too.
+            // The rekey entries in the log provide these keys too.
             if let Err(error) = self.settle(group, Wish::default()).await
                 && may_pass(&error)
             {
@@ -309,7 +312,8 @@ impl Keyring {
         Ok(unopened)
     }
 
-    /// Stores the keys in these copies, and leaves those that do not open.
+    /// Decrypts these copies and stores their keys. Only the copies that cannot be decrypted remain
+    /// in `copies`.
     async fn open_copies(&self, group: GroupId, copies: &mut Vec<OwnKeyCopy>) -> Result<()> {
         let opening = self.vault.change(|device, writes| {
             copies.retain(|copy| {
@@ -326,7 +330,7 @@ impl Keyring {
         opening.await
     }
 
-    /// Has the nodes count the messages that this device should read and cannot.
+    /// Reports to the nodes how many messages this device should be able to decrypt but cannot.
     fn report(self: &Arc<Self>, entries: &[Entry]) {
         let mut counts: BTreeMap<i32, u32> = BTreeMap::new();
         for entry in entries {

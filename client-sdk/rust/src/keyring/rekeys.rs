@@ -17,41 +17,47 @@ use super::vault::{CHANGES, KNOWN_READERS, READERS, STATE, Writes, name};
 use super::{Keyring, ids, users};
 use crate::error::Result;
 
-/// Steps of one attempt, and the rekeys among them that the home may accept.
+/// Limits for one attempt: `STEPS` is the maximum number of steps, and `REKEYS` the maximum number
+/// of accepted rekeys among them.
 const STEPS: usize = 100;
 const REKEYS: usize = 12;
-/// How often the list of members may lag behind the keys.
+/// Maximum number of attempts to read a conversation while its list of members lags behind its
+/// keys.
 const READS: u32 = 8;
-/// The pause after a lost race grows by up to this time.
+/// With each lost race against another device, the maximum delay before the retry grows by this
+/// much.
 const PAUSE: Duration = Duration::from_millis(100);
-/// Changes of the readers that are kept for a conversation.
+/// Maximum number of changes of the readers that are stored for a conversation.
 const CHANGES_KEPT: usize = 500;
-/// Bytes of the readers that are kept for a conversation. Beyond it, the earliest are forgotten.
+/// Maximum size in bytes of a conversation's stored list of known readers. Beyond it, the earliest
+/// are forgotten.
 const KNOWN_READERS_BYTES: usize = 2_000 * size_of::<Id>();
 
-/// What the user wants beyond current keys.
+/// What the user wants besides up-to-date keys: to let members in, or to restart the conversation's
+/// keys.
 #[derive(Debug, Default)]
 pub(crate) struct Wish {
     pub(crate) let_in: Vec<UserId>,
     pub(crate) restart: bool,
 }
 
-/// One attempt.
+/// The state of one attempt to bring a conversation's keys up to date.
 struct Run<'a> {
     keyring: &'a Keyring,
     group: GroupId,
     user: UserId,
     view: View,
-    /// From which the view was made.
+    /// The home's description of the keys, from which `view` was built.
     keys: GroupKeysValue,
-    /// The key after which the log was read for this view.
+    /// The key number after which the log's rekeys were last read for this view.
     followed: Option<u64>,
     accepted: usize,
     lost_races: u32,
 }
 
 impl Keyring {
-    /// Makes this device able to write, if it can do that by itself.
+    /// Brings a conversation's keys up to date so that this device can write, as far as it can
+    /// without help from others.
     pub(crate) async fn settle(&self, group: GroupId, wish: Wish) -> Result<KeyStatus> {
         let _lock = self.lock(group).await;
         self.settle_locked(group, wish).await
@@ -166,7 +172,7 @@ impl Run<'_> {
         Err(Fault::new(code, format!("{user} was not let in: {why}")).into())
     }
 
-    /// Reads the conversation as its home describes it.
+    /// Reads the conversation's keys and members from its home into `view`.
     async fn read(&mut self, with_tree: bool) -> Result<()> {
         for attempt in 1..=READS {
             let answer = self.keyring.group_keys(self.group, with_tree).await?;
@@ -180,7 +186,7 @@ impl Run<'_> {
             let (view, tree) = (&mut self.view, answer.tree.unwrap_or_default());
             if view.number != number {
                 (view.skip_log, self.followed) = (false, None);
-                // The new rekey may be from a device that these lack.
+                // The new rekey may come from a device that the cached device lists lack.
                 view.lists.clear();
             }
             (view.number, view.members) = (number, members);
@@ -198,8 +204,9 @@ impl Run<'_> {
         .into())
     }
 
-    /// `None`: the list that applications show lacks a reader. It may only be late, so that reader
-    /// neither loses the leaves nor gets a message.
+    /// Returns the members who have keys or wait for them. `None` if a reader is missing from the
+    /// member list that applications show. That list may only be lagging, so the reader is neither
+    /// removed from the key tree nor sent a message.
     async fn members(&self) -> Result<Option<Vec<Id>>> {
         let mut members: Vec<Id> = leaves_of(&self.keys).iter().map(|leaf| leaf.user).collect();
         members.dedup();
@@ -235,14 +242,15 @@ impl Run<'_> {
         Ok(())
     }
 
-    /// The next step. What it depends on is stored.
+    /// Decides the next step, and stores the state that it depends on before returning it.
     async fn next(&self) -> Result<Next> {
         let vault = &self.keyring.vault;
         let deciding = vault.change(|device, writes| {
             let mut conversation = vault.conversation(self.group);
             let known = conversation.key();
             let next = conversation.next(device, &self.view)?;
-            // An unchanged key may be from before a restored backup, and must not replace that of a copy.
+            // An unchanged key may date from before a restore from a backup, and must not overwrite
+            // a key obtained from a copy.
             if conversation.key() != known || matches!(next.step, Step::Ready) {
                 self.keep_key(&conversation, writes);
             }
@@ -339,7 +347,8 @@ impl Run<'_> {
         changes.retain(|change| !all.contains(change));
         all.append(&mut changes);
         while all.len() > CHANGES_KEPT {
-            // Many new devices must not push a new reader out.
+            // Drop minor changes first, so that many new devices cannot push the record of a new
+            // reader out.
             let is_minor = |change: &KeyChange| {
                 matches!(change.kind, KeyChangeKind::NewDevice | KeyChangeKind::Left)
             };
@@ -371,7 +380,8 @@ impl Run<'_> {
         self.read(false).await
     }
 
-    /// The tree has only keys that the user has lost. Others must see that the user waits.
+    /// Gives up this user's leaves in the key tree, which hold only keys that the user has lost.
+    /// Other members then see that the user waits to be let in.
     async fn give_up_leaves(&mut self) -> Result<()> {
         let request = GiveUpLeaves {
             group: self.group.to_bytes(),
@@ -382,7 +392,8 @@ impl Run<'_> {
         self.read(false).await
     }
 
-    /// False: another device was first.
+    /// Sends a request that competes with other devices. Returns false, after a random delay, if
+    /// another device was first.
     async fn race(&mut self, what: &str, request: Request) -> Result<bool> {
         let answer = self.keyring.call(request).await.map(drop);
         self.log(&format!("{what}: {answer:?}"));

@@ -1,4 +1,4 @@
-//! What the keys ask the nodes.
+//! The requests that the keyring sends to the nodes.
 
 use std::collections::BTreeMap;
 
@@ -19,7 +19,7 @@ use crate::answer::Answer;
 use crate::commands::Command;
 use crate::error::{ClientError, Result};
 
-/// A list with more pages is endless.
+/// Maximum number of pages to read of one list. A longer list counts as a protocol violation.
 const PAGES: u32 = limits::PAGE_ROWS;
 
 fn endless() -> ClientError {
@@ -55,7 +55,7 @@ impl Keyring {
         answer.await.unwrap_or(Err(ClientError::Closed))
     }
 
-    /// A call whose answer must be an `A`.
+    /// Makes a call whose response must be of type `A`.
     pub(super) async fn request<A: Answer>(&self, request: Request) -> Result<A> {
         A::from_body(self.call(request).await?)
     }
@@ -66,7 +66,7 @@ impl Keyring {
             .await
     }
 
-    /// This user's copies of the keys `from` to `to`.
+    /// Fetches this user's encrypted copies of the keys numbered `from` to `to`.
     pub(super) async fn copies(
         &self,
         group: GroupId,
@@ -88,14 +88,14 @@ impl Keyring {
         Err(endless())
     }
 
-    /// Those of the rekeys with these seqs that the log still has.
+    /// Fetches the rekey entries with these seqs, as far as the log still has them.
     pub(super) async fn rekeys(
         &self,
         group: GroupId,
         mut seqs: Vec<u64>,
     ) -> Result<BTreeMap<u64, RekeyBody>> {
         let mut rekeys = BTreeMap::new();
-        // An answer has only as many as fit.
+        // A response holds only as many entries as fit, so ask again for the rest.
         while !seqs.is_empty() {
             let wanted = GetMessages {
                 group: group.to_bytes(),
@@ -120,7 +120,7 @@ impl Keyring {
         Ok(rekeys)
     }
 
-    /// The signed lists of devices. A user whose home does not answer is missing.
+    /// Fetches the signed device lists of these users. Omits users whose home does not answer.
     pub(super) async fn lists(&self, users: &[Id]) -> Result<Vec<Listed>> {
         let mut lists = Vec::new();
         for users in users.chunks(limits::keys::DEVICES_USERS) {
@@ -152,7 +152,7 @@ impl Keyring {
         Ok(lists)
     }
 
-    /// The members as applications show them.
+    /// Fetches the group's member list, the one that applications show.
     pub(super) async fn members(&self, group: GroupId) -> Result<Vec<Id>> {
         let (mut members, mut page) = (Vec::new(), Bytes::new());
         for _ in 0..PAGES {

@@ -1,4 +1,4 @@
-//! Which message the application has got for each seq.
+//! Remembers which message the application was given for each seq.
 
 #[cfg(test)]
 mod tests;
@@ -14,14 +14,14 @@ use crate::core::versions::{self, Version};
 use crate::entry::Entry;
 use crate::keys::Showing;
 
-/// Messages that a client remembers: those of ten full views. Beyond it, the earliest must be read
-/// again before it is forwarded.
+/// Maximum number of messages that a client remembers: enough for ten full views. Beyond it, the
+/// earliest are forgotten, and must be read again before they can be forwarded.
 const SHOWN: usize = 50_000;
 
 #[derive(Default)]
 struct Place {
     versions: Vec<Version>,
-    /// The node has answered with different messages.
+    /// Whether the node has returned different messages for this seq.
     is_disputed: bool,
     /// The view that shows the message.
     view: Weak<()>,
@@ -58,8 +58,10 @@ impl Shown {
         }
     }
 
-    /// An open view has the last word: the user does not see what the application looks up for a
-    /// quote. Without one, only the log can bring another message, as after a restored backup.
+    /// Records a message that the application got outside of a view. An open view takes precedence,
+    /// because the user does not see what the application looks up for a quote. Without a view,
+    /// only the log may replace the message, as after a restore from a backup; a lookup that
+    /// differs marks it as disputed.
     fn note_outside_view(&mut self, message: &Message, is_from_log: bool) {
         let place = self.place(message);
         if place.view.strong_count() > 0 {
@@ -71,7 +73,8 @@ impl Shown {
         place.versions.clone_from(&message.versions);
     }
 
-    /// `None`: the application has not got this message. Empty: it has got different ones.
+    /// Returns the versions of the message that the application was given for `seq`. `None` if it
+    /// was given no message, and empty if it was given conflicting ones.
     pub(super) fn get(&self, group: GroupId, seq: u64) -> Option<Vec<Version>> {
         let place = self.places.get(&(group, seq))?;
         Some(match place.is_disputed {

@@ -1,5 +1,6 @@
-//! What a device does for its keys without being asked: it enters the trees of its conversations, and
-//! removes the leaves of ended devices and former members. It resumes after a restart.
+//! The background task that maintains a device's keys: it joins the key trees of the user's
+//! conversations, and removes the leaves of revoked devices and former members. It resumes after a
+//! restart.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -20,20 +21,20 @@ use crate::event::{Event, Events};
 use crate::open_groups::RowChange;
 use crate::own_state::Own;
 
-/// Conversations on which a device works at once.
+/// Maximum number of conversations that a device checks at once.
 const AT_ONCE: usize = 4;
-/// The pause after a failure grows by [`SPREAD`] this many times.
+/// The retry delay grows by [`SPREAD`] with each failure, at most this many times.
 const SLOWEST: u32 = 12;
-/// A session can last longer than a key package.
+/// Interval between checks of the user's own keys, because a session can outlast a key package.
 const RENEW_EVERY: Duration = Duration::from_hours(24);
 
-/// Conversations that need a look, each with the chain of its head, if that is known.
+/// Conversations whose keys need a check, each with the chain of its head if that is known.
 type Unchecked = Vec<(GroupId, Bytes)>;
 
 struct Upkeep {
     keyring: Arc<Keyring>,
     own: Arc<Own>,
-    /// The own keys with which the drafts were opened.
+    /// The generation of the user's own keys with which the drafts were decrypted.
     generation: u64,
     jobs: JoinSet<(GroupId, Result<Unchecked>)>,
     running: BTreeSet<GroupId>,
@@ -57,7 +58,7 @@ impl Keyring {
 
     pub(super) fn schedule(&self, group: GroupId, after: Duration) {
         let (mut state, at) = (self.state(), Instant::now() + after);
-        // The next session finds the others.
+        // Conversations beyond the limit are not scheduled; the next session finds them.
         if state.due.len() < limits::PASSIVE_GROUPS_MAX || !group.is_encrypted() {
             let due = state.due.entry(group).or_insert(at);
             *due = at.min(*due);
@@ -69,8 +70,8 @@ impl Keyring {
         [&self.generation().to_be_bytes()[..], head].concat()
     }
 
-    /// The conversations whose log or own keys have changed since their last check, and those that
-    /// the user's list lacks.
+    /// Returns the conversations to check: those whose log or whose user's own keys have changed
+    /// since their last check, and those with stored keys that are no longer in the user's list.
     async fn unchecked(&self) -> Result<Unchecked> {
         self.refresh().await?;
         if self.key_state() != KeyState::Ready {
@@ -90,7 +91,8 @@ impl Keyring {
         Ok(unchecked)
     }
 
-    /// Succeeds once only the present devices of this user can read what comes next.
+    /// Brings a conversation's keys up to date. Succeeds once only this user's current devices can
+    /// read future messages.
     async fn check(&self, group: GroupId, head: &[u8]) -> Result<()> {
         let _lock = self.lock(group).await;
         let (mark, doubt) = (self.mark_of(head), self.doubt_of(group));
@@ -101,7 +103,8 @@ impl Keyring {
             Err(error) => match error.code() {
                 Some(Code::Dissolved) => Some(mark),
                 Some(Code::NotFound | Code::Banned) => {
-                    // Without its tree, this device could not tell who is new in the next one.
+                    // Keep the key tree while the user's list has the group. Without it, this
+                    // device could not tell who is new in the next tree.
                     let listed = self.listed().await?;
                     listed
                         .iter()
@@ -123,7 +126,7 @@ impl Keyring {
         noting.await
     }
 
-    /// Checks all conversations now, and names the first one that fails.
+    /// Checks the keys of all conversations now. The error names the first one that fails.
     pub(crate) async fn check_all(&self) -> Result<()> {
         let unchecked = self.unchecked().await?;
         if self.key_state() != KeyState::Ready {
@@ -183,10 +186,10 @@ impl Upkeep {
             {
                 *group
             }
-            // The user's list has changed.
+            // A bump of the self group means that the user's list has changed.
             Event::Bump { group, .. } if group.self_user().is_some() => *group,
             Event::HistoryReset { group } if group.is_encrypted() => *group,
-            // One of them may have been such a bump.
+            // One of the missed events may have been a bump that needs a check.
             Event::Missed(_) => match keyring.user() {
                 Ok(user) => user.self_group(),
                 Err(_) => return,
@@ -200,7 +203,8 @@ impl Upkeep {
 
     fn next_due(&self) -> Option<(Instant, GroupId)> {
         let state = self.keyring.state();
-        // Conversations with an unreachable home must not hold up the own keys.
+        // The user's own keys are exempt from the limit, so that conversations with an unreachable
+        // home cannot block them.
         let can_start = |group: &GroupId| {
             state.is_online
                 && !self.running.contains(group)
@@ -240,7 +244,8 @@ impl Upkeep {
                 for (turn, (group, head)) in (0..).zip(unchecked) {
                     self.heads.insert(group, head);
                     self.keyring.schedule(group, Duration::from_millis(turn));
-                    // Its last line may open now. An error means that nobody has a list.
+                    // The group's last message may be decryptable now. A send error means that no
+                    // list is subscribed.
                     let _ = self.keyring.parts.changed.send(RowChange::Other(group));
                 }
             }

@@ -6,13 +6,13 @@ use folkmoot_wire::{Code, DeviceId, Fault, UserId};
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum KeyState {
-    /// The user has none: set them up.
+    /// The user has no keys yet: set them up.
     NoKeys,
     /// The user has keys, and this device needs a link or the recovery key.
     Locked,
-    /// The same, because the user has ended this device.
+    /// The user has revoked this device. As with `Locked`, it needs a link or the recovery key.
     Ended,
-    /// It has them.
+    /// This device has the keys.
     Ready,
 }
 
@@ -22,17 +22,19 @@ pub enum KeyState {
 pub struct KeyDevice {
     /// The device.
     pub id: DeviceId,
-    /// As the device has named itself.
+    /// The name that the device has given itself.
     pub name: String,
-    /// Whether it is this one.
+    /// Whether it is the current device.
     pub is_this: bool,
-    /// Whether it came after this one, and the user has not seen it here. Tell the user.
+    /// Whether the device was added after the current one, and the user has not yet seen it here.
+    /// If so, tell the user.
     pub is_new: bool,
-    /// It was in use at this time, in milliseconds since 1970. A device renews it every 30 days.
+    /// A time at which the device was in use, in milliseconds since 1970. A device renews this
+    /// value every 30 days.
     pub renewed_ms: u64,
 }
 
-/// What two people compare to know that nobody stands between them.
+/// The number that two people compare to rule out a man in the middle.
 #[derive(Debug, Clone, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct SafetyNumber {
@@ -40,7 +42,8 @@ pub struct SafetyNumber {
     pub digits: String,
     /// Whether the user has compared a number with this contact, on this device.
     pub compared: bool,
-    /// Whether the contact has other keys since. Nothing is sent until the user confirms them.
+    /// Whether the contact's keys have changed since the comparison. Nothing is sent until the user
+    /// confirms the new keys.
     pub changed: bool,
 }
 
@@ -48,13 +51,14 @@ pub struct SafetyNumber {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum KeyAccess {
-    /// It can.
+    /// This device can write.
     Ready,
-    /// It lacks the keys of its user.
+    /// This device lacks its user's keys.
     NoKeys,
     /// A member must let this user in.
     Waiting,
-    /// Compared contacts have other keys, which the user must confirm.
+    /// The keys of contacts whose safety number the user has compared have changed, and the user
+    /// must confirm them.
     Unconfirmed,
     /// The keys of the conversation are unusable: an admin must restart them.
     Stuck,
@@ -63,7 +67,8 @@ pub enum KeyAccess {
 }
 
 impl KeyAccess {
-    /// Says why this device cannot write, and what helps.
+    /// Succeeds for `Ready`. Otherwise returns an error that says why this device cannot write, and
+    /// what helps.
     pub(crate) fn require_ready(self) -> Result<(), Fault> {
         let detail = match self {
             Self::Ready => return Ok(()),
@@ -89,14 +94,15 @@ impl KeyAccess {
 pub struct KeyStatus {
     /// Whether this device can write.
     pub access: KeyAccess,
-    /// The users for whom this device encrypts. Show them: the list of members comes from a node.
+    /// The users for whom this device encrypts. Show this list, because the list of members comes
+    /// from a node, which could falsify it.
     pub readers: Vec<UserId>,
-    /// The members who read nothing until somebody lets them in.
+    /// The members who cannot read anything until somebody lets them in.
     pub waiting: Vec<UserId>,
     /// The contacts whose new keys this user must confirm.
     pub unconfirmed: Vec<UserId>,
-    /// The last 500 changes of the readers that this device has seen, the oldest one first. Show them
-    /// as lines: unlike joins, no node can hide them.
+    /// The last 500 changes of the readers that this device has seen, oldest first. Show them as
+    /// lines in the conversation: unlike joins, no node can hide them.
     pub changes: Vec<KeyChange>,
 }
 
@@ -106,26 +112,26 @@ pub struct KeyStatus {
 pub struct KeyChange {
     /// What has happened.
     pub kind: KeyChangeKind,
-    /// To whom.
+    /// The user whom the change concerns.
     pub user: UserId,
-    /// The seq of the entry after which it belongs.
+    /// The seq of the entry after which to show the change.
     pub behind: u64,
 }
 
-/// What has happened to a reader. Stores keep the numbers.
+/// What has happened to a reader. The numeric values are stored, so they must not change.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum KeyChangeKind {
-    /// The user reads from here on.
+    /// The user can read from here on.
     Joined = 0,
-    /// The user reads no further.
+    /// The user cannot read from here on.
     Left = 1,
-    /// The user has another device.
+    /// The user has added a device.
     NewDevice = 2,
-    /// The user has other keys, and another safety number.
+    /// The user has new keys, and therefore a new safety number.
     NewKeys = 3,
-    /// A device has entered in the user's name although nobody let it in. It goes before the next
-    /// message.
+    /// A device has entered in the user's name although nobody let it in. It is removed before the
+    /// next message.
     Intruder = 4,
 }
 

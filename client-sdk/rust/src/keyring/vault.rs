@@ -1,4 +1,5 @@
-//! The values of the key store, and their copy in memory, which changes last.
+//! The key store's values with a cache in memory, which is updated only after a write has
+//! succeeded.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -13,14 +14,16 @@ use crate::store::KeyStore;
 
 const DEVICE: &str = "device";
 pub(super) const DAMAGED: &str = "damaged device";
-/// The parts of a conversation: its tree, the changes of its readers, and for which own keys and which
-/// head the upkeep has looked at it.
+/// The names of a conversation's stored parts: `STATE` is its key tree, `CHANGES` the changes of
+/// its readers, and `CHECKED` the generation of the user's keys and the head at its last check.
 pub(super) const STATE: &str = "state";
 pub(super) const CHANGES: &str = "changes";
 pub(super) const CHECKED: &str = "checked";
-/// The users of its last tree. They outlast it, like the changes: a node can make a device forget a tree.
+/// The name of the stored list of the users in a conversation's latest key tree. Like `CHANGES`, it
+/// is kept when the tree is forgotten, because a node can make a device forget a tree.
 pub(super) const READERS: &str = "readers";
-/// The users of all its trees that this device has seen.
+/// The name of the stored list of the users in all key trees of a conversation that this device has
+/// seen.
 pub(super) const KNOWN_READERS: &str = "known readers";
 
 fn outlasts(name: &str) -> bool {
@@ -37,7 +40,7 @@ fn key_name(group: GroupId, number: u64) -> String {
     format!("{group}/key/{number}")
 }
 
-/// The values of one write.
+/// The values to set or delete in one write to the key store.
 #[derive(Default)]
 pub(super) struct Writes(BTreeMap<String, Option<Bytes>>);
 
@@ -64,7 +67,8 @@ pub(super) struct Vault {
 }
 
 impl Vault {
-    /// A damaged device begins again, and needs a link or the recovery key.
+    /// Loads the key store. If the device's state is damaged, the device starts afresh, and needs a
+    /// link or the recovery key.
     pub(super) async fn load(store: Arc<dyn KeyStore>, seed: Key) -> Result<Self> {
         let values = store.load().await?;
         let device = values
@@ -72,7 +76,7 @@ impl Vault {
             .and_then(|saved| Device::load(saved, seed).ok())
             .map(Arc::new);
         if let (None, Some(saved)) = (&device, values.get(DEVICE)) {
-            // A newer version may have written it.
+            // Keep the unreadable state, because a newer version may have written it.
             store
                 .write(vec![(DAMAGED.to_owned(), Some(saved.clone()))])
                 .await?;
@@ -89,7 +93,7 @@ impl Vault {
         self.memory.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Makes the device, unless there is one.
+    /// Creates the device's state with `new`, unless it already exists.
     pub(super) fn begin(&self, new: impl FnOnce() -> Device) {
         self.memory().device.get_or_insert_with(|| Arc::new(new()));
     }
@@ -98,7 +102,7 @@ impl Vault {
         self.memory().device.clone().ok_or(ClientError::Closed)
     }
 
-    /// Empty if there is no such value.
+    /// Returns the value with this name, or empty bytes if there is none.
     pub(super) fn get(&self, name: &str) -> Bytes {
         self.memory().values.get(name).cloned().unwrap_or_default()
     }
@@ -117,7 +121,8 @@ impl Vault {
         })
     }
 
-    /// A damaged conversation starts empty, and rejoins its tree.
+    /// Loads a conversation's state. If that is damaged, it starts empty, and the device rejoins
+    /// the key tree.
     pub(super) fn conversation(&self, group: GroupId) -> Conversation {
         Conversation::load(&self.get(&name(group, STATE)))
             .unwrap_or_else(|_| Conversation::new(*group.as_bytes()))
@@ -172,7 +177,8 @@ impl Vault {
     }
 
     fn remember(&self, device: Device, writes: Vec<(String, Option<Bytes>)>) {
-        // A mere look at a conversation can write these, and would wake the one who looked.
+        // Do not announce changes of `STATE` and `CHECKED`: merely checking a conversation can
+        // write them, which would wake the checker again.
         let is_news = writes
             .iter()
             .any(|(name, _)| !name.ends_with(STATE) && !name.ends_with(CHECKED));

@@ -27,7 +27,7 @@ impl Keyring {
             .user()
             .is_ok_and(|user| self.doubt_of(user.self_group()).is_some())
         {
-            // Another device may have ended while this one was away.
+            // Another device may have been revoked while this one was offline.
             let keyring = Arc::clone(&self);
             self.briefly(
                 Wait::OwnKeys,
@@ -38,7 +38,7 @@ impl Keyring {
         let result = self.encrypt_with_current_key(group, &send).await;
         let result = Box::new(result.map_err(|error| match error {
             ClientError::Fault(fault) if fault.code != Code::StorageFailed => fault,
-            // The message stays in the outbox.
+            // Report other errors as temporary, so that the message stays in the outbox.
             other => Fault::new(Code::Unavailable, other.to_string()),
         }));
         // An error means that the client has ended.
@@ -64,10 +64,11 @@ impl Keyring {
         self.seal(group, send)
     }
 
-    /// Doubts the key unless it is the home's. The home would refuse an ended one too, but its disks
-    /// would then have a message that a former member can open.
+    /// Asks the home for the current key before writing, and marks this device's key as outdated
+    /// unless it matches. The home would refuse an outdated key too, but its disks would then hold
+    /// a message that a former member can decrypt.
     ///
-    /// While the home does not answer, members write on with the key they have.
+    /// While the home does not answer, members keep writing with the key that they have.
     async fn look_before_writing(&self, group: GroupId) -> Result<()> {
         if self.doubt_of(group).is_some() {
             return Ok(());

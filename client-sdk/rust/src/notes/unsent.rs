@@ -1,4 +1,4 @@
-//! Keeps the unsent edits of notes in the local store, and sends those that no open note has.
+//! Keeps the unsent edits of notes in the local store, and sends those that belong to no open note.
 
 use std::collections::BTreeSet;
 use std::sync::{Arc, Weak};
@@ -26,7 +26,8 @@ struct StoredEdits {
     draft: StoredDraft,
 }
 
-/// The right to continue a draft. Two notes with one draft would make contradicting changes.
+/// The exclusive right to continue a draft. Two notes that shared a draft would make conflicting
+/// changes.
 #[derive(Debug)]
 pub(super) struct Claim {
     claims: Arc<NoteClaims>,
@@ -79,8 +80,8 @@ impl Note {
     }
 }
 
-/// Opens a note with stored edits that no open note has. `is_wanted` gets their key, their group
-/// and the id of their note.
+/// Opens a note from stored edits that no open note has claimed. `is_wanted` selects the edits by
+/// their key, their group and the id of their note.
 pub(super) async fn restore(
     client: &Client,
     is_wanted: impl Fn(u64, GroupId, u64) -> bool,
@@ -112,8 +113,8 @@ pub(super) async fn restore(
     None
 }
 
-/// Sends the stored edits that no open note has, whenever the client is connected. Ends with the
-/// client.
+/// Sends the stored edits that no open note has claimed, whenever the client is connected. Runs
+/// until the client ends.
 pub(crate) async fn send_stored(client: Weak<Inner>, claims: Arc<NoteClaims>, mut events: Events) {
     let (mut is_connected, mut refused) = (false, BTreeSet::new());
     loop {
@@ -136,8 +137,8 @@ pub(crate) async fn send_stored(client: Weak<Inner>, claims: Arc<NoteClaims>, mu
     }
 }
 
-/// Makes one attempt for each stored note that is not among the `refused`. Returns whether none
-/// needs another one.
+/// Tries once to send each stored note that is not in `refused`. Returns false if any of them needs
+/// a retry.
 async fn send_each(client: Client, refused: &mut BTreeSet<u64>) -> bool {
     let (mut tried, mut is_done) = (refused.clone(), true);
     while let Some(mut note) = restore(&client, |key, _, _| !tried.contains(&key)).await {
