@@ -12,26 +12,28 @@ use folkmoot_wire::{ClientMsgId, DeviceId, GroupId, UserId, without};
 
 use super::view::Map;
 
-/// Senders to remember. Above this limit, the watermark forgets everything and
-/// learns it again.
+/// Maximum number of cached groups and senders. Above it, the watermark is cleared and rebuilt on
+/// demand.
 const SENDERS: usize = 65_536;
 
 /// The highest client message ids by group.
 #[derive(Default)]
 pub(super) struct DedupWatermark {
-    /// The highest id that the store held at the first read of a group, of any sender.
+    /// For each group, the highest id of any sender that the store held when the group was first
+    /// read.
     floors: Map<GroupId, Option<ClientMsgId>>,
-    /// The highest id of each sender since then, or the floor if that is higher.
+    /// For each sender, the highest id since the group was first read, or the group's floor if that
+    /// is higher.
     senders: Map<(GroupId, (UserId, DeviceId)), ClientMsgId>,
 }
 
 impl DedupWatermark {
-    /// Whether there can be no record of this id, in `store` or staged for it.
+    /// Whether this id certainly has no dedup record, neither in `store` nor among the staged
+    /// writes.
     ///
-    /// Call this before each write of a record. The first call for a group
-    /// reads the store, so it must precede the first staged record of the
-    /// group. [`DedupWatermark::settled`] forgets groups only when nothing is
-    /// staged.
+    /// Call this before each write of a record. The first call for a group reads the store, so it
+    /// must precede the first staged record of the group. [`DedupWatermark::settled`] forgets
+    /// groups only when nothing is staged.
     pub(super) fn excludes(
         &mut self,
         store: &dyn Read,
@@ -49,7 +51,7 @@ impl DedupWatermark {
         Ok(floor.is_none_or(|floor| *id > floor))
     }
 
-    /// Apply has staged a record of this id.
+    /// Notes that apply has staged a dedup record for this id.
     pub(super) fn remember(
         &mut self,
         group: &GroupId,
@@ -64,7 +66,8 @@ impl DedupWatermark {
         *highest = id.max(*highest);
     }
 
-    /// The store has written all staged records.
+    /// Clears the cache if it is too large. Call it only when the store has written all staged
+    /// records.
     pub(super) fn settled(&mut self) {
         if self.floors.len() + self.senders.len() > SENDERS {
             *self = Self::default();

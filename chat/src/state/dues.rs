@@ -1,6 +1,6 @@
-//! Tasks with a time: the payments that follow from applied commands, scheduled messages, the checks
-//! of calls and of streamed messages, and the reports of rules. The leader of the shard does them, at
-//! least once, and in no particular order.
+//! Timed tasks ("dues"): the payments that follow from applied commands, scheduled messages, the
+//! checks of calls and of streamed messages, and the reports of rules. The leader of the shard runs
+//! them, at least once, and in no particular order.
 //!
 //! They are not in the outbox itself, because a ledger that does not answer would delay all later
 //! deliveries.
@@ -13,20 +13,21 @@ use prost::Message;
 
 use super::State;
 
-/// The time under which the tasks of sweeps are stored. It never comes: they take long, so the leader
-/// does them apart from the others. Erasures that only wait for their certificate have the next time.
+/// The due time under which the tasks of sweeps are stored. This time is never reached: sweeps take
+/// long, so the leader runs them separately. Erasures that only wait for their certificate use
+/// `SWEEPS_MS + 1`.
 pub const SWEEPS_MS: u64 = 1 << 62;
 
-/// What the times of the tasks with reports begin from. They may have to wait for moderators, so the
-/// leader does them apart from the others.
+/// The offset that is added to the due times of tasks with reports. These tasks may have to wait
+/// for moderators, so the leader runs them separately.
 pub const REPORTS_MS: u64 = 1 << 61;
 
-/// A task with its time.
+/// A task and the time at which it is due.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Due {
     /// The time from which it is due, in milliseconds since 1970.
     pub ms: u64,
-    /// What tells it from the other tasks of that time.
+    /// Distinguishes the task from others with the same due time.
     pub id: Bytes,
     /// What to do.
     pub task: StoredDue,
@@ -44,8 +45,8 @@ impl Due {
     }
 }
 
-/// Two tasks may share an id only if either does the work of both. A postponed task can get any
-/// time, and replaces the one with the same time and id.
+/// Derives the id of a task. Two tasks may share an id only if either one does the work of both,
+/// because a postponed task can get any time, and replaces a task with the same time and id.
 fn task_id(task: &StoredDue) -> Vec<u8> {
     if let Some(report) = &task.report {
         let hash = blake3::hash(&report.encode_to_vec());

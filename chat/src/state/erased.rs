@@ -20,7 +20,8 @@ impl Group<'_> {
         Ok(self.raw_row(RowKey::Forgotten(user))?.is_some())
     }
 
-    /// Refuses such a user. A region that was cut off hands their commands over days later.
+    /// Refuses a user whose erasure has reached this group. A region that was cut off can still
+    /// hand over their commands days later.
     pub(crate) fn refuse_forgotten(&mut self, user: UserId) -> Checked<()> {
         match self.has_forgotten(user)? {
             true => refuse(Code::Forbidden, "this person is erased"),
@@ -28,8 +29,9 @@ impl Group<'_> {
         }
     }
 
-    /// Lets the erasure of `author` find a text to which their list of groups does not lead: in this
-    /// group, or in the row of another `holder` about it.
+    /// Sends `author` a trace: a pointer to their text in a place that their list of groups does
+    /// not show, so that their erasure finds it. The text is in this group, or in another
+    /// `holder`'s row about this group.
     pub(crate) fn send_trace(&mut self, author: UserId, holder: UserId) {
         // Before version 16, no trace is sent. From then on, one is.
         if self.supports(version::APPLY_16) {

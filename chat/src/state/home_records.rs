@@ -7,8 +7,8 @@ use folkmoot_storage::{Direction, Read, StoreError, Table, keys, value};
 use folkmoot_wire::proto::{GroupMoved, HomePhase, Moved, StoredHome};
 use folkmoot_wire::{GroupId, ShardId, limits};
 
-/// The redirect for requests about a group with this record. `None` if the
-/// group is at home in this shard.
+/// Returns the redirect for requests about a group with this home record, or `None` if the group is
+/// at home in this shard.
 #[must_use]
 pub fn away(home: &StoredHome) -> Option<Moved> {
     match home.phase() {
@@ -20,7 +20,8 @@ pub fn away(home: &StoredHome) -> Option<Moved> {
     }
 }
 
-/// The notice for followers of a group with this record.
+/// Returns the notification that tells followers of the group's new home, or `None` if the record
+/// names none.
 pub(super) fn moved(home: &StoredHome) -> Option<GroupMoved> {
     let to = away(home).filter(|to| to.shard != 0)?;
     Some(GroupMoved {
@@ -30,7 +31,7 @@ pub(super) fn moved(home: &StoredHome) -> Option<GroupMoved> {
     })
 }
 
-/// A home record of a shard.
+/// A shard's record of where one group has its home.
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub struct HomeRecord {
     /// The group.

@@ -53,8 +53,8 @@ impl State {
         self.moved.retain(|group, _| has_slot(slots, group));
     }
 
-    /// The answer to a command for a group whose home is another shard. Refuses a command for a
-    /// group that has no home at the moment.
+    /// Returns a redirect if the group's home is another shard. Refuses a command for a group that
+    /// has no home at the moment.
     pub(crate) fn redirect(&mut self, group: &GroupId) -> Checked<Option<Outcome>> {
         if let Some(redirect) = self.redirect_by_split(group) {
             return Ok(Some(redirect));
@@ -69,9 +69,8 @@ impl State {
         Ok(away(&home).map(redirect_to))
     }
 
-    /// The answer to a command for a group whose slot was split off. It names
-    /// the last shard that was split off. If that is not the right one, the
-    /// sender learns the right one there.
+    /// Returns a redirect if the group's slot was split off. It names the last shard that was split
+    /// off. If that shard is not the right one, the sender learns the right one there.
     pub(crate) fn redirect_by_split(&self, group: &GroupId) -> Option<Outcome> {
         let shard = self.applied.split_off;
         (!has_slot(self.slots(), group)).then(|| redirect_to(Moved { shard, epoch: 0 }))

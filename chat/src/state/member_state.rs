@@ -4,7 +4,7 @@ use folkmoot_crdt::hlc::Hlc;
 use folkmoot_wire::proto::{MemberAuthority, MemberSelf, MemberStatus, Role};
 use folkmoot_wire::{Code, Fault};
 
-/// The state of a member, or of a user who is not one.
+/// A user's membership and own settings in a group. Non-members have such a state too.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct MemberState {
     pub(crate) authority: MemberAuthority,

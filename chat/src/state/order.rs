@@ -4,13 +4,13 @@ use folkmoot_crdt::hlc::Hlc;
 use folkmoot_wire::MessageId;
 use folkmoot_wire::proto::{EntryHeader, MemberAuthority, MemberSelf};
 
-/// Orders the versions of a row that apply writes.
+/// The version of a row that apply writes. The higher version wins a merge.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct Age {
-    /// The entry that wrote the row, or the last entry before the change.
+    /// The seq of the entry that wrote the row, or of the last entry before the change.
     pub(crate) seq: u64,
-    /// 0 if that entry wrote the row. Otherwise the number of the change after
-    /// it.
+    /// 0 if the entry `seq` wrote the row. Otherwise counts the changes without an entry since
+    /// then, from 1.
     pub(crate) quiet: u64,
 }
 
@@ -23,7 +23,7 @@ impl Age {
         }
     }
 
-    /// `authority`, as a change of this age.
+    /// Returns `authority` with this age as its version.
     pub(crate) fn mark(self, authority: MemberAuthority) -> MemberAuthority {
         MemberAuthority {
             seq: self.seq,
@@ -34,7 +34,7 @@ impl Age {
     }
 }
 
-/// Orders the versions of a member's own settings that apply writes.
+/// The version of a member's own settings when apply writes them. The higher version wins a merge.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct Stamp {
     pub(crate) hlc: Hlc,
@@ -50,8 +50,8 @@ impl Stamp {
         }
     }
 
-    /// The own settings of a user who joins. They must win every merge with the
-    /// settings from before, which an edge may have stamped ahead of the log.
+    /// Builds the own settings of a user who joins. They must win every merge with the settings in
+    /// `before`, which an edge may have stamped ahead of the log.
     pub(crate) fn first_settings(self, before: &MemberSelf, nick: String) -> MemberSelf {
         MemberSelf {
             hlc: self.hlc.max(Hlc::from_u64(before.hlc).next()).as_u64(),

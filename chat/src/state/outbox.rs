@@ -12,11 +12,11 @@ use super::{State, applied};
 /// A waiting delivery: its number, and the command for its target.
 #[derive(Debug, Clone)]
 pub struct Pending {
-    /// Number in the outbox of the source shard.
+    /// The delivery's number in the outbox of the source shard.
     pub number: u64,
-    /// The group that receives it.
+    /// The group that receives the delivery.
     pub target: GroupId,
-    /// The command to propose to the shard of that group.
+    /// The command to propose to the shard of `target`.
     pub command: Command,
 }
 

@@ -1,5 +1,5 @@
-//! Checks whether membership and role let a user run a command. Where an edge checks the same
-//! earlier, only this check is binding. The rights of a user's kind are not checked here: see
+//! Checks whether membership and role let a user run a command. An edge may run such a check
+//! earlier, but only the one here is binding. The rights of a user's kind are not checked here: see
 //! `docs/design/permissions.md`.
 
 use std::sync::Arc;
@@ -91,14 +91,15 @@ impl Group<'_> {
             return self.actor(sender);
         }
         let sender = Arc::new(self.member(user)?);
-        // Others are not cached: a ban ends without a change of the row.
+        // Non-members are not cached, because a ban can expire without a change of the row.
         if sender.is_member() {
             self.state.view.cache_member(id, user, Arc::clone(&sender));
         }
         self.actor(sender)
     }
 
-    /// Outsiders get the answer for a group that does not exist, so that they learn nothing.
+    /// Requires that `sender` is a member of a group that is not dissolved. Outsiders get
+    /// `not_found`, as if the group did not exist, so that they learn nothing.
     fn actor(&mut self, sender: Arc<MemberState>) -> Checked<Actor> {
         match sender.status() {
             MemberStatus::Member => {}
@@ -155,7 +156,8 @@ impl Group<'_> {
         }
     }
 
-    /// Requires the self group of a user. It is created a moment after its user.
+    /// Requires that this is an existing self group, even that of an erased user. A self group is
+    /// created a moment after its user.
     pub(crate) fn require_any_self_group(&mut self) -> Checked<()> {
         match self.value()? {
             Some(value) if value.kind() == GroupKind::Self_ => Ok(()),
@@ -176,7 +178,8 @@ impl Group<'_> {
         Ok(header.filter(|header| matches!(header.kind(), Kind::Message | Kind::Action)))
     }
 
-    /// The same if it can begin a thread. Of an archived message, only the position may be known.
+    /// The message with this seq, if the user can see it and it can begin a thread. For an archived
+    /// message, the header may have only the fields of its position.
     pub(crate) fn thread_root(
         &mut self,
         user: UserId,

@@ -1,4 +1,4 @@
-//! Decodes the body of an entry as the released versions do.
+//! Decodes the body of an entry as older releases do, by skipping newer fields.
 //!
 //! A client chooses these bytes. An older voter skips a field that it does not know, whatever it
 //! contains. If a newer voter refused a malformed one, the two would have different logs.
@@ -8,14 +8,14 @@ use folkmoot_wire::proto::{Attachment, ProfileBody, SettingsChange};
 use prost::encoding::{DecodeContext, WireType, message, skip_field};
 use prost::{DecodeError, Message};
 
-/// The fields that bodies have gained with apply version 15 have numbers from this one on...
+/// The lowest number of the fields that apply version 15 added to bodies.
 pub(crate) const SINCE_15: u32 = 100;
-/// ...those of version 16 from this one...
+/// The lowest number of the fields that apply version 16 added to bodies.
 pub(crate) const SINCE_16: u32 = 240;
-/// ...and those of version 17 from this one.
+/// The lowest number of the fields that apply version 17 added to bodies.
 pub(crate) const SINCE_17: u32 = 500;
 
-/// A message without its fields from the number `NEW` on.
+/// A protobuf message whose decoding skips the fields numbered `NEW` or higher.
 #[derive(Debug, Default)]
 pub(crate) struct Released<M, const NEW: u32 = SINCE_15>(pub(crate) M);
 
@@ -49,7 +49,7 @@ impl<M: Message, const NEW: u32> Message for Released<M, NEW> {
 /// The number of the field `picture` in a [`SettingsChange`].
 const PICTURE: u32 = 10;
 
-/// Settings without their new fields, and without those of their picture.
+/// A [`SettingsChange`] whose decoding skips new fields, also within its picture.
 #[derive(Debug, Default)]
 struct ReleasedSettings<const NEW: u32>(Released<SettingsChange, NEW>);
 
@@ -86,7 +86,8 @@ impl<const NEW: u32> Message for ReleasedSettings<NEW> {
     }
 }
 
-/// A [`ProfileBody`] whose settings lack their new fields.
+/// A [`ProfileBody`] whose decoding skips the fields of its settings that are numbered `NEW` or
+/// higher.
 #[derive(Message)]
 pub(crate) struct ReleasedProfileBody<const NEW: u32> {
     #[prost(bytes = "bytes", repeated, tag = "1")]

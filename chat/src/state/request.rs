@@ -22,22 +22,22 @@ pub(crate) enum Source {
     },
 }
 
-/// The key or the webhook that writes an entry. Both names are empty for a client.
+/// The API key or the webhook that writes an entry. Both names are empty for a client.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub(crate) struct Writer {
     pub(crate) key_name: String,
     pub(crate) webhook_name: String,
     /// The user who created the webhook.
     pub(crate) webhook_by: Bytes,
-    /// The team adds or removes a colleague.
+    /// Whether a team is adding or removing one of its people.
     pub(crate) is_team: bool,
 }
 
-/// An append with a valid form.
+/// An append whose form has been validated.
 pub(crate) struct Request {
-    /// For entries of an application, the id that no user has.
+    /// The sending user. For an application's own entry, a reserved id that no user has.
     pub(crate) sender: UserId,
-    /// An application acts, and not a user.
+    /// Whether an application acts by itself, and not as a user.
     pub(crate) by_application: bool,
     pub(crate) writer: Writer,
     pub(crate) subject: Option<UserId>,
@@ -45,12 +45,12 @@ pub(crate) struct Request {
     pub(crate) client_msg_id: Option<ClientMsgId>,
     pub(crate) append: Append,
     pub(crate) poll: Option<PollRules>,
-    /// The home posts the message at the time that its sender has chosen.
+    /// Whether this is a scheduled message, which the home posts at the time that its sender chose.
     pub(crate) is_scheduled: bool,
 }
 
 impl Request {
-    /// Checks everything that needs no state.
+    /// Validates everything in an append that does not depend on stored state.
     pub(crate) fn check(
         append: Append,
         poll: Option<PollRules>,
@@ -109,9 +109,8 @@ impl Request {
         MessageId::from_slice(&self.append.id).map_or(0, |id| id.hlc.millis())
     }
 
-    /// Whether the sender alone decided that `user` becomes a member. Other
-    /// members must not see the presence of a user who was only added or
-    /// written to.
+    /// Whether another user adds `user` without their consent. Other members must not see the
+    /// presence of a user who was only added or written to.
     pub(crate) fn only_adds(&self, user: UserId) -> bool {
         user != self.sender && !self.by_application
     }
@@ -141,7 +140,8 @@ fn check_content(append: &Append, kind: Kind) -> Result<(), Fault> {
     Ok(())
 }
 
-/// The name of a sender with this nick in the group. Members of direct groups have no nick.
+/// Returns the sender's name for an entry: `nick`, or `append.sender_name` if `nick` is empty, as
+/// in direct groups.
 #[must_use]
 pub fn sender_name<'a>(append: &'a Append, nick: &'a str, unit: Unit) -> &'a str {
     match nick.is_empty() && unit.length(&append.sender_name) <= limits::NICK_MAX {

@@ -1,6 +1,6 @@
-//! Notes which files the entries of the last days have named. The news to a file's owner can be lost,
-//! and a recalled or cut entry names nothing. Without these rows, its file would look like an unsent
-//! one, which members may read and send for a day.
+//! Records which files the entries of the last days have referred to. The notification to a file's
+//! owner can be lost, and a recalled or cut entry refers to nothing. Without these rows, its file
+//! would look like an unsent one, which members may read and send for a day.
 
 use folkmoot_wire::entry::files;
 use folkmoot_wire::limits::reports::EVIDENCE_FILES;
@@ -11,7 +11,7 @@ use folkmoot_wire::{ObjectId, version};
 use super::group::Group;
 use crate::answer::ApplyError;
 
-/// Old rows that one entry deletes: more than it can add.
+/// Maximum number of old rows that one entry deletes. It exceeds the number that an entry can add.
 const OLD_ROWS: usize = 2 * EVIDENCE_FILES;
 
 impl Group<'_> {
@@ -32,9 +32,9 @@ impl Group<'_> {
         if named.is_empty() {
             return Ok(());
         }
-        // Not the time of the entry: that of an imported one is long past.
+        // Use the proposal's time, because the time of an imported entry is long past.
         let now_ms = self.proposed().millis();
-        // During a move, the new home may already have the rows.
+        // Delete nothing during a move, because the new home may already have the rows.
         if !self.is_leaving()? {
             let needed = files::oldest_needed_day(now_ms);
             for key in self.row_keys(&[RowKind::SentFile as u8], OLD_ROWS)? {

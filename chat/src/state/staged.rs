@@ -1,7 +1,7 @@
 //! The writes that the store does not have yet.
 //!
-//! Apply seldom reads them again, because it caches what it needs. So a table gets its index only
-//! when somebody reads it.
+//! Apply seldom reads them again, because it caches what it needs. So the index of a table's writes
+//! is built only when somebody reads that table.
 
 use std::cell::{RefCell, RefMut};
 use std::collections::HashMap;
@@ -50,14 +50,14 @@ impl Staged {
         })
     }
 
-    /// Ends a batch, and returns its writes. Reads go on finding them.
+    /// Ends a batch, and returns its writes. They stay visible to reads until `settled`.
     pub(super) fn finish(&mut self) -> Batch {
         self.earlier.push(self.batch.share());
         let next = Batch::with_capacity(self.batch.len() * 3 / 2);
         std::mem::replace(&mut self.batch, next)
     }
 
-    /// The store has written all finished batches.
+    /// Drops the finished batches, after the store has written them all.
     pub(super) fn settled(&mut self) {
         self.earlier.clear();
         for index in self.indexes.get_mut() {

@@ -2,13 +2,13 @@
 import { type ConnectOptions, Folkmoot } from "@folkmoot/client";
 import { useEffect, useRef, useState } from "react";
 
-/** A client that closes has this time to send what waits. Its store keeps the rest. */
+/** Maximum time for a closing client to send its queued messages. Its store keeps the rest. */
 const FLUSH_MS = 3_000;
 
 export interface UseConnectOptions extends Omit<ConnectOptions, "store"> {
-  /** Any text that tells your users apart. Another one makes another client. */
+  /** Any string that identifies the current user. When it changes, the hook creates a new client. */
   readonly user: string;
-  /** Makes the store of this user, never on a server. The hook closes it. */
+  /** Creates this user's store. It is never called during server rendering. The hook closes the store. */
   readonly store?: () => NonNullable<ConnectOptions["store"]>;
 }
 
@@ -27,12 +27,13 @@ async function close(client: Folkmoot): Promise<void> {
 }
 
 /**
- * Makes the client for `FolkmootProvider`, and closes it with the component. It is undefined in the first render, on a
- * server, and without `options`, as after a sign-out. Another `user`, address or fixed `token` makes another client.
- * A function as `token` is always that of the latest render; other changes of the options have no effect.
+ * Creates the client for `FolkmootProvider`, and closes it when the component unmounts. Returns undefined in the first
+ * render, on a server, and without `options`, as after a sign-out. A change of `user`, of the address or of a fixed
+ * `token` creates a new client. If `token` is a function, the one from the latest render is called. Other changes of
+ * the options have no effect.
  */
 export function useConnect(options: UseConnectOptions | undefined): Folkmoot | undefined {
-  // JSON has null for a function.
+  // A `token` function becomes null in JSON, so a new function does not change the key.
   const key = options && JSON.stringify([options.user, options.cluster, options.urls, options.token]);
   const latest = useRef(options);
   const [made, setMade] = useState<{ key: string; client: Folkmoot }>();
@@ -45,7 +46,7 @@ export function useConnect(options: UseConnectOptions | undefined): Folkmoot | u
     let client: Folkmoot | undefined;
     let isOver = false;
     const token = () => {
-      // After the end, the application may answer with the token of its next user.
+      // Do not ask after the cleanup: the application may answer with the token of its next user.
       const source = isOver ? undefined : latest.current?.token;
       return typeof source === "function" ? source() : null;
     };

@@ -6,12 +6,15 @@ import { EMPTY_MAP, useLive, type Watch } from "./live.ts";
 
 const watchViewers: Watch<Group> = (group, changed) => [group.on("viewers", changed)];
 
-/** The number of sessions that have the group open; undefined until a server has named it. */
+/** The number of sessions that have the group open; undefined until a server has reported it. */
 export function useViewers(id: string | undefined, options?: OpenOptions): number | undefined {
   return useLive(useOpened(id, options).group, watchViewers, ({ viewers }) => viewers, undefined);
 }
 
-/** Any viewer can invent names. Beyond this number, the one that has been silent longest is dropped. */
+/**
+ * Maximum number of count names to keep, because any viewer can invent names. Beyond it, the least recently updated one
+ * is dropped.
+ */
 const NAMES_MAX = 100;
 
 /** The sums of `group.sendCount` by name, since the component has begun to show this group. */

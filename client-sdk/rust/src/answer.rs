@@ -5,9 +5,9 @@ use folkmoot_wire::proto::server_frame::Body;
 
 use crate::error::{Result, unexpected_answer};
 
-/// What one kind of answer contains.
+/// The payload of one kind of response from the edge.
 pub(crate) trait Answer: Sized {
-    /// Fails if the edge has sent another kind.
+    /// Extracts the payload. Fails if the edge has sent another kind of response.
     fn from_body(body: Body) -> Result<Self>;
 }
 

@@ -3,8 +3,8 @@
 /// A JSON object that belongs to the application.
 pub type AppData = serde_json::Map<String, serde_json::Value>;
 
-/// Reads data. `None`: there is none, or a node of an older version has passed on a text that is
-/// not a JSON object.
+/// Parses an application's data. Returns `None` if it is empty, or if a node of an older version
+/// has passed on text that is not a JSON object.
 pub(crate) fn parse(data: &str) -> Option<AppData> {
     match data.is_empty() {
         true => None,
@@ -12,7 +12,7 @@ pub(crate) fn parse(data: &str) -> Option<AppData> {
     }
 }
 
-/// The text in which data travels.
+/// Serializes an application's data as JSON text; `None` becomes the empty string.
 pub(crate) fn to_text(data: Option<AppData>) -> String {
     data.map_or_else(String::new, |data| {
         serde_json::Value::Object(data).to_string()

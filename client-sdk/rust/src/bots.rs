@@ -36,8 +36,8 @@ pub struct SlashCommand {
 }
 
 impl Group {
-    /// Creates a URL with which another system posts into this group, in the form that Slack's
-    /// webhooks take. Everybody who knows the URL can post, and nobody can read it again. Only
+    /// Creates a URL with which another system posts into this group, in the format of Slack's
+    /// webhooks. Everybody who knows the URL can post, and it cannot be retrieved again. Only
     /// admins can do this.
     ///
     /// # Errors

@@ -35,8 +35,7 @@ use crate::token::{StaticToken, TokenError, TokenFn, TokenProvider};
 
 /// The port of the edges if the application names none.
 const PORT: u16 = 7443;
-/// Commands that can wait for the client's task. When the queue is full,
-/// callers wait.
+/// Capacity of the queue of commands for the client's task. When it is full, callers wait.
 const COMMAND_QUEUE: usize = 256;
 /// How long QUIC is tried alone before WebSocket is tried too.
 const HEAD_START: Duration = Duration::from_millis(400);
@@ -301,7 +300,7 @@ impl ClientBuilder {
         self
     }
 
-    /// Only for the simulator: draws all keys from [`ClientBuilder::rng`].
+    /// Only for the simulator: generates all keys from [`ClientBuilder::rng`].
     #[cfg(feature = "encryption")]
     #[doc(hidden)]
     #[must_use]
@@ -326,7 +325,7 @@ impl ClientBuilder {
         self
     }
 
-    /// Sets how many entries can wait for the reader of a group.
+    /// Sets the maximum number of entries that are buffered for the reader of a group.
     #[must_use]
     pub fn room(mut self, entries: usize) -> Self {
         self.room = entries.max(1);
@@ -340,7 +339,7 @@ impl ClientBuilder {
         self
     }
 
-    /// Sets whether the application starts in front, which is the default. See
+    /// Sets whether the application starts in the foreground, which is the default. See
     /// [`Client::set_in_front`].
     #[must_use]
     pub fn in_front(mut self, is_in_front: bool) -> Self {
@@ -348,9 +347,9 @@ impl ClientBuilder {
         self
     }
 
-    /// Makes a client for a short task without the user, such as fetching a
-    /// message for a notification. It does not make the user online, holds no
-    /// push notifications back, and gets neither bumps nor presence.
+    /// Makes a client for a short background task, such as fetching a message for a notification.
+    /// It does not show the user as online, does not suppress push notifications, and gets neither
+    /// bumps nor presence.
     #[must_use]
     pub fn visit(mut self) -> Self {
         self.is_visit = true;
@@ -365,17 +364,18 @@ impl ClientBuilder {
         self
     }
 
-    /// Sets whether the edge pushes [signals](crate::Group::signals), the number of viewers, and the
-    /// pieces of streamed messages. Without them, a view shows such a text as the log gets it.
+    /// Sets whether the edge pushes [signals](crate::Group::signals), the number of viewers, and
+    /// the pieces of streamed messages. Without the pieces, a view updates a streamed text only
+    /// when the log stores it.
     #[must_use]
     pub fn signals(mut self, wants_signals: bool) -> Self {
         self.wants_signals = wants_signals;
         self
     }
 
-    /// Sets the time between two signs of life of an idle session: 1 to 30 seconds, by default 5.
-    /// Client and edge notice a broken connection 10 seconds after a missing sign. On phones, use
-    /// [`PHONE_KEEP_ALIVE`](crate::PHONE_KEEP_ALIVE), so that the radio can sleep.
+    /// Sets the interval between the keep-alives of an idle session: 1 to 30 seconds, by default 5.
+    /// Client and edge notice a broken connection 10 seconds after a missing keep-alive. On phones,
+    /// use [`PHONE_KEEP_ALIVE`](crate::PHONE_KEEP_ALIVE), so that the radio can sleep.
     #[must_use]
     pub fn keep_alive(mut self, every: Duration) -> Self {
         self.keep_alive = every;
@@ -397,7 +397,7 @@ impl ClientBuilder {
         self
     }
 
-    /// Sets how long a call can take with all retries. Messages have no such
+    /// Sets how long a request can take in total, with all its retries. Messages have no such
     /// limit.
     #[must_use]
     pub fn call_deadline(mut self, deadline: Duration) -> Self {
@@ -405,17 +405,16 @@ impl ClientBuilder {
         self
     }
 
-    /// All events of the client, also those before [`ClientBuilder::connect`]
-    /// returns. They say why the first session does not begin.
+    /// Subscribes to all events of the client, including those before [`ClientBuilder::connect`]
+    /// returns. They show why the first session does not begin.
     #[must_use]
     pub fn events(&self) -> Events {
         Events::new(self.events.subscribe())
     }
 
-    /// Starts the client and waits for its first session. If the local store
-    /// already knows its user, this also returns a client when no edge is
-    /// reachable. Messages then wait in the outbox. With a store that keeps what
-    /// the user has seen, it returns at once.
+    /// Starts the client and waits for its first session. If the local store already knows its
+    /// user, this also returns a client when no edge is reachable. Messages then wait in the
+    /// outbox. If that store also caches what the user has seen, this returns at once.
     ///
     /// # Errors
     /// When the configuration is invalid, the store cannot be used, the token
@@ -551,7 +550,8 @@ impl ClientBuilder {
             ended,
         });
         if client.archive().is_some() && !self.is_visit {
-            // This reader has the events since the start, with the first connection.
+            // `failures` has buffered all events since the start, including that of the first
+            // connection.
             let (claims, events) = (Arc::clone(client.note_claims()), Events::new(failures));
             tokio::spawn(send_stored(client.downgrade(), claims, events));
         }

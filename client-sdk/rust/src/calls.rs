@@ -1,5 +1,5 @@
-//! The signals of voice and video calls. The sound and the pictures need a WebRTC library, whose
-//! offer and answer pass here as text.
+//! Signaling for voice and video calls. Audio and video need a WebRTC library, whose SDP offer and
+//! answer pass through here as text.
 
 use bytes::Bytes;
 use folkmoot_wire::UserId;
@@ -14,8 +14,9 @@ use crate::error::{ClientError, Result};
 use crate::group::Group;
 
 impl Group {
-    /// Begins a call, and returns the seq of its message, which names it. It rings up to 50
-    /// members, or the other one of a direct conversation. Then [join](Self::join_call) it.
+    /// Starts a call, and returns the seq of its message, which identifies the call. Rings up to 50
+    /// members, or the other member of a direct conversation. Afterwards, [join](Self::join_call)
+    /// the call.
     ///
     /// # Errors
     /// `already_exists` when a call is running. Also when this user may not post, or no edge
@@ -58,7 +59,8 @@ impl Group {
         self.client.call(request).await.map(drop)
     }
 
-    /// Takes a seat in a call with an SDP offer. `seat`: that of a broken connection.
+    /// Takes a seat in a call, with an SDP offer. To reconnect after a broken connection, pass its
+    /// seat as `seat`.
     ///
     /// After each new session, [renew](Self::renew_seat) the seat.
     ///
@@ -76,11 +78,12 @@ impl Group {
         self.client.request(request).await
     }
 
-    /// Keeps a seat, which otherwise ends a minute after the token of an application. Call it after
-    /// each [`Event::Connected`](crate::Event::Connected). The connection of the call stays.
+    /// Renews a seat, which otherwise ends a minute after the application's token expires. Call
+    /// this after each [`Event::Connected`](crate::Event::Connected). The call's connection stays
+    /// open.
     ///
     /// # Errors
-    /// `target_not_found` when the call has ended, `not_found` when the seat has.
+    /// `target_not_found` when the call has ended, `not_found` when the seat has ended.
     pub async fn renew_seat(&self, seq: u64, seat: u64) -> Result<()> {
         self.join_call(seq, "", Some(seat)).await.map(drop)
     }
@@ -99,16 +102,17 @@ impl Group {
     }
 }
 
-/// A binary message for the data channel of a call.
+/// Encodes a message to the forwarder, for the data channel of a call.
 #[must_use]
 pub fn encode_for_forwarder(what: to_forwarder::What) -> Bytes {
     ToForwarder { what: Some(what) }.encode_to_vec().into()
 }
 
-/// Reads a message from the data channel of a call. `None`: it is of a newer kind.
+/// Decodes a message from the data channel of a call. Returns `None` for a kind that this SDK does
+/// not know.
 ///
 /// # Errors
-/// When it is no message of a forwarder.
+/// When the bytes are not a forwarder's message.
 pub fn decode_from_forwarder(message: &[u8]) -> Result<Option<from_forwarder::What>> {
     let decoded = FromForwarder::decode(message);
     let unreadable = |error| ClientError::Protocol(format!("a message of a call: {error}"));

@@ -1,4 +1,5 @@
-//! Reads parts of files from a CDN. It gets no credentials, and nothing that it sends is trusted.
+//! Reads parts of files from a CDN. The CDN gets no credentials, and nothing that it sends is
+//! trusted.
 
 use std::sync::{Mutex, OnceLock};
 use std::time::Duration;
@@ -24,7 +25,8 @@ pub(crate) struct Cdn {
 }
 
 impl Cdn {
-    /// For a client with this trust in edges. A pinned certificate cannot be that of a CDN.
+    /// Creates a CDN reader. `trust` is the client's trust in edges. A pinned certificate cannot be
+    /// that of a CDN, so the public authorities replace it.
     pub(crate) fn new(trust: Option<&Trust>) -> Self {
         Self {
             trust: match trust {
@@ -36,13 +38,14 @@ impl Cdn {
         }
     }
 
-    /// Whether it has not failed lately.
+    /// Whether the CDN has had no failure within the last `PAUSE`.
     pub(crate) fn is_usable(&self) -> bool {
         let failed_at = self.failed_at.lock().ok().and_then(|at| *at);
         failed_at.is_none_or(|at| at.elapsed() >= PAUSE)
     }
 
-    /// `length` bytes from `from` on, if they arrive in time and have this hash.
+    /// Downloads `length` bytes at the offset `from`. Returns `None` unless they arrive in time and
+    /// have this hash.
     pub(crate) async fn part(
         &self,
         url: &str,
@@ -56,7 +59,7 @@ impl Cdn {
         {
             return Some(bytes.into());
         }
-        // Without the address, with which anybody can read the file.
+        // Do not log the URL: anybody could read the file with it.
         tracing::warn!("the CDN did not send the right bytes in time: reading from the edge");
         if let Ok(mut failed_at) = self.failed_at.lock() {
             *failed_at = Some(Instant::now());

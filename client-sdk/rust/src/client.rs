@@ -29,7 +29,8 @@ use crate::shared::Shared;
 use crate::store::{Archive, StoreError};
 use crate::unsent::Unsents;
 
-/// Half of the calls that a client can have open: the others stay free for the application.
+/// Maximum number of concurrent requests for streams. It is half of a client's limit, so the rest
+/// stays free for the application.
 pub(crate) const STREAM_CALLS: usize = 48;
 
 /// A client of one user on one device. Clones are handles of the same client.
@@ -45,13 +46,14 @@ pub(crate) struct Inner {
     pub(crate) shared: Shared,
     pub(crate) note_claims: Arc<NoteClaims>,
     pub(crate) files: FileRequests,
-    /// The same value as the keys in `shared`.
+    /// The object in `shared.keys`, with its concrete type.
     #[cfg(feature = "encryption")]
     pub(crate) keyring: Option<Arc<Keyring>>,
     pub(crate) user: UserId,
     pub(crate) device: DeviceId,
     pub(crate) room: usize,
-    /// The calls that all streams of incoming messages and all writers of pieces may have open.
+    /// Limits the concurrent requests of all streams of incoming messages and all writers of
+    /// streamed messages.
     pub(crate) stream_calls: Semaphore,
     /// Why the client has ended.
     pub(crate) ended: Arc<OnceLock<ClientError>>,
@@ -194,7 +196,8 @@ impl Client {
         &self.inner.shared.contacts
     }
 
-    /// Use [`Client::own`](crate::own) instead, which also follows it.
+    /// The user's private state for each group. Prefer [`Client::own`](crate::own), which also
+    /// keeps it up to date.
     pub(crate) fn own_state(&self) -> &Arc<Own> {
         &self.inner.shared.own
     }
@@ -207,7 +210,8 @@ impl Client {
         &self.inner.shared.expiry
     }
 
-    /// The groups with a view. `open_groups` lists those that everybody can join.
+    /// The groups that have an open view. Not to be confused with `open_groups`, which lists the
+    /// groups that everybody can join.
     pub(crate) fn viewed_groups(&self) -> &OpenGroups {
         &self.inner.shared.open_groups
     }
@@ -274,14 +278,15 @@ impl Client {
         reason.cloned().unwrap_or(ClientError::Closed)
     }
 
-    /// Only for a request whose content the keys have encrypted.
+    /// Sends a request that bypasses the guard against plain text. Use it only for content that is
+    /// already encrypted.
     pub(crate) async fn call_encrypted(&self, request: Request) -> Result<Body> {
         let request = Box::new(request);
         self.ask(|reply| Command::EncryptedCall { request, reply })
             .await?
     }
 
-    /// A call whose answer must be an `A`.
+    /// Sends a request, and requires a response of the type `A`.
     pub(crate) async fn request<A: Answer>(&self, request: Request) -> Result<A> {
         A::from_body(self.call(request).await?)
     }

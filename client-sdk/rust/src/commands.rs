@@ -1,4 +1,4 @@
-//! What the handles of the application ask of the engine.
+//! The commands that the application's handles send to the engine.
 
 use std::collections::BTreeSet;
 
@@ -26,12 +26,13 @@ pub(crate) enum Command {
         request: Box<Request>,
         reply: oneshot::Sender<Result<Body>>,
     },
-    /// A call whose content the keys have encrypted. Only this passes by the guard.
+    /// A request whose content is already encrypted. Only this command bypasses the guard against
+    /// plain text.
     EncryptedCall {
         request: Box<Request>,
         reply: oneshot::Sender<Result<Body>>,
     },
-    /// The keys have encrypted a message of the outbox, or cannot.
+    /// The result of encrypting a message of the outbox.
     #[cfg_attr(not(feature = "encryption"), allow(dead_code))]
     Encrypted {
         local: LocalId,
@@ -54,7 +55,7 @@ pub(crate) enum Command {
     Deactivate {
         group: GroupId,
     },
-    /// A read mark that can wait. The answer says whether the engine has room for it.
+    /// A read mark that may be sent later. The reply says whether the engine had room to queue it.
     MarkSeen {
         group: GroupId,
         seq: u64,
@@ -65,13 +66,13 @@ pub(crate) enum Command {
         users: BTreeSet<UserId>,
         reply: oneshot::Sender<Result<()>>,
     },
-    /// A signal that the engine adds to others of its name.
+    /// A count signal, which the engine adds to the other counts with the same name.
     Count {
         group: GroupId,
         name: String,
         count: u32,
     },
-    /// Answers when the local store has the records of all earlier commands.
+    /// Replies once the local store has written the records of all earlier commands.
     Store {
         reply: oneshot::Sender<()>,
     },

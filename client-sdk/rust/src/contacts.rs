@@ -21,7 +21,7 @@ use crate::people::People;
 /// The time until the client asks again after a failure.
 const RETRY: Duration = Duration::from_secs(5);
 
-/// How two users stand to each other.
+/// The relationship between this user and another one.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Relation {
@@ -43,10 +43,10 @@ pub enum Relation {
 pub struct Contact {
     /// The other user.
     pub user: UserId,
-    /// How both stand to each other.
+    /// The relationship between this user and the other one.
     pub relation: Relation,
-    /// The name of the other user when it last sent or accepted a request.
-    /// [`People::get`] has the current one.
+    /// The other user's name when they last sent or accepted a request. [`People::get`] has the
+    /// current one.
     pub name: String,
     /// The name that this user gave the other one. Nobody else sees it.
     pub remark: String,
@@ -129,9 +129,8 @@ impl People {
         .await
     }
 
-    /// Accepts the request of a user. Or, with `false`, declines it, withdraws
-    /// one's own request, or ends the friendship. The other user does not learn
-    /// that a request was declined.
+    /// Accepts a user's friend request. With `false`, declines it, withdraws one's own request, or
+    /// ends the friendship. The other user does not learn that a request was declined.
     ///
     /// # Errors
     /// As [`People::ask`].
@@ -157,8 +156,8 @@ impl People {
         .await
     }
 
-    /// Blocks a user, or no longer does. A blocked user is no friend, and cannot
-    /// write to this user, send requests, or add this user to groups.
+    /// Blocks or unblocks a user. A blocked user is no friend, and cannot write to this user, send
+    /// requests, or add this user to groups.
     ///
     /// # Errors
     /// When no edge answered in time.
@@ -171,9 +170,9 @@ impl People {
         .await
     }
 
-    /// Watches which of these friends are online, instead of the ones from the
-    /// previous call. [`Event::Presence`](crate::Event::Presence) reports it for
-    /// the group [`UserId::self_group`] of this user.
+    /// Watches which of these friends are online, replacing the friends from the previous call.
+    /// [`Event::Presence`](crate::Event::Presence) reports changes under this user's
+    /// [`UserId::self_group`].
     ///
     /// # Errors
     /// As [`Group::watch_presence`](crate::Group::watch_presence).
@@ -190,7 +189,7 @@ impl People {
     pub async fn contacts(&self) -> Result<Contacts> {
         let client = self.client.clone();
         let mut contacts = Contacts {
-            // Before the first request, so that no change is lost.
+            // Subscribe before the first request, so that no change is lost.
             events: client.events(),
             changed: client.changed_contacts().subscribe(),
             known: BTreeMap::new(),
@@ -219,7 +218,7 @@ impl People {
         let answer = self.client.call(Request::UpdateContact(update)).await?;
         match &answer {
             Body::Contacts(told) => {
-                // An error means that nobody has a list.
+                // An error only means that no `Contacts` list is subscribed.
                 let _ = self.client.changed_contacts().send(told.clone());
                 let contact = told.contacts.first().and_then(Contact::new);
                 contact.ok_or_else(|| unexpected_answer(&answer))
@@ -253,7 +252,7 @@ pub struct Contacts {
     events: Events,
     changed: broadcast::Receiver<proto::Contacts>,
     known: BTreeMap<UserId, proto::Contact>,
-    /// The changes up to this time are known.
+    /// The sync cursor: all changes up to this time are known.
     since: u64,
     list: Vec<Contact>,
     /// Whether the list has changed since the last call of `next`.
@@ -318,7 +317,7 @@ impl Contacts {
 
     /// Asks the edge for what has changed.
     async fn ask(&mut self) -> Result<()> {
-        // 0 means that nothing is known.
+        // Start at 1 or higher, because a `since` of 0 means that nothing is known.
         let (mut page, mut latest) = (Bytes::new(), self.since.max(1));
         for _ in 0..limits::PAGE_ROWS {
             let since = self.since;
@@ -331,7 +330,7 @@ impl Contacts {
                 break;
             }
         }
-        // The answer did not confirm these after `doubt`.
+        // Drop the contacts that `doubt` has marked and the answer did not confirm.
         self.known.retain(|_, contact| contact.changed > 0);
         self.update(Vec::new());
         self.since = latest;

@@ -23,11 +23,12 @@ use crate::event::{Event, Events};
 use crate::faces::FaceChanges;
 use crate::open_groups::RowChange;
 
-/// Groups that the edge accepts in one request.
+/// Maximum number of groups that the edge accepts in one request.
 pub(crate) const AT_ONCE: usize = 50;
-/// The time between two requests for changed groups, and between two writes to the local store.
+/// Minimum interval between two requests for changed groups, and between two writes to the local
+/// store.
 const PAUSE: Duration = Duration::from_secs(1);
-/// The same after a failure.
+/// The delay before a failed request for groups is retried.
 const RETRY: Duration = Duration::from_secs(5);
 
 pub(crate) type Summaries = BTreeMap<GroupId, GroupSummary>;
@@ -52,7 +53,7 @@ pub struct Conversation {
     pub mentions: u64,
     /// The number of [followed threads](crate::Group::follow_thread) with unread replies.
     pub threads: u32,
-    /// Those of them in which an unread reply mentions or answers this user.
+    /// The number of followed threads in which an unread reply mentions or answers this user.
     pub thread_mentions: u32,
     /// The number of users who have asked to join, if this user is an admin:
     /// [`Group::applicants`](crate::Group::applicants).
@@ -136,23 +137,22 @@ pub struct Conversations {
     groups: Summaries,
     events: Events,
     changed: broadcast::Receiver<RowChange>,
-    /// Reports what the user keeps about groups.
+    /// Reports changes of the user's private state about groups, such as drafts.
     own: watch::Receiver<()>,
     faces: FaceChanges,
-    /// The groups to ask for.
+    /// The groups whose summaries are stale and must be fetched.
     stale: BTreeSet<GroupId>,
     /// Whether to ask for the whole list.
     all_stale: bool,
     ask_at: Instant,
-    /// Whether the local store lacks a row that the client has computed.
+    /// Whether a summary that the client has computed is not yet in the local store.
     is_unkept: bool,
     keep_at: Instant,
 }
 
 impl Client {
-    /// The user's conversations with their last lines and unread counts. With a
-    /// local store that keeps what the user has seen, this also works without a
-    /// connection.
+    /// Returns the user's conversations with their last messages and unread counts. With a local
+    /// store that caches what the user has seen, this also works without a connection.
     ///
     /// # Errors
     /// When no edge answered in time.
@@ -161,7 +161,7 @@ impl Client {
             client: self.clone(),
             list: Vec::new(),
             groups: BTreeMap::new(),
-            // Before the first request, so that no change is lost.
+            // Subscribe before the first request, so that no change is lost.
             events: self.events(),
             changed: self.changed_groups().subscribe(),
             own: self.own().changes(),
@@ -197,7 +197,8 @@ impl Conversations {
     /// drop the future, no change is lost.
     pub async fn next(&mut self) -> Option<()> {
         loop {
-            // A new connection makes the whole list stale, so asking before it asks twice.
+            // Wait for a connection: a new one makes the whole list stale, so an earlier request
+            // would be repeated.
             let is_due =
                 (self.all_stale || !self.stale.is_empty()) && self.client.files().has_edge();
             let expires_ms = self.next_expiry_ms();
@@ -244,7 +245,8 @@ impl Conversations {
                 }
                 () = sleep_until(self.keep_at), if self.is_unkept => self.keep(),
                 () = sleep_until(self.ask_at), if is_due => {
-                    // After a return, one request answers for the open groups too.
+                    // Handle queued events first, so that after a reconnect one request covers the
+                    // open groups too.
                     while let Some(Some(event)) = self.events.next().now_or_never() {
                         if self.note(event) {
                             return Some(());
@@ -262,7 +264,7 @@ impl Conversations {
         }
     }
 
-    /// Returns whether the list has changed.
+    /// Handles an event of the client. Returns whether the list has changed.
     fn note(&mut self, event: Event) -> bool {
         match event {
             Event::Bump { group, .. } | Event::AccessLost { group, .. } => {
@@ -288,7 +290,8 @@ impl Conversations {
         false
     }
 
-    /// Computes the row of a group, or else asks for it soon. Returns whether the list has changed.
+    /// Updates a group's summary locally if possible, or else marks it as stale. Returns whether
+    /// the list has changed.
     fn follow(&mut self, group: GroupId) -> bool {
         let known = self.groups.get(&group);
         let computed = known.and_then(|row| self.computed(group, row));
@@ -309,7 +312,8 @@ impl Conversations {
         self.list != before
     }
 
-    /// A row with what the pushes of its group have brought since. `None`: only the edge knows it.
+    /// Returns a group's summary updated from the pushes since it was fetched, or `None` if only
+    /// the edge can compute it.
     fn computed(&self, group: GroupId, row: &GroupSummary) -> Option<GroupSummary> {
         let computed = self.client.viewed_groups().with(group, |open| {
             let mut row = row.clone();
@@ -318,8 +322,8 @@ impl Conversations {
         computed.flatten()
     }
 
-    /// A row after the read mark that waits for a connection. Only entries after the mark can be
-    /// unread, and the edge tells later how many of them are.
+    /// Lowers a summary's unread counts for a read mark that is queued until there is a connection.
+    /// Only entries after the mark can be unread; the edge reports the exact counts later.
     fn with_stored_mark(&self, group: GroupId, mut row: GroupSummary) -> GroupSummary {
         if let (Some(seq), Some(head)) = (self.client.unsents().mark(group), &row.head) {
             let newest = row.last.as_ref().map_or(head.seq, |last| last.seq);
@@ -385,7 +389,7 @@ impl Conversations {
 
     fn update(&mut self, groups: Vec<GroupSummary>, before: &Summaries) {
         for (group, row) in with_last_messages(groups, before) {
-            // The edge lacks a mark that waits.
+            // The edge does not know about a read mark that is still queued.
             let row = self.computed(group, &row).unwrap_or(row);
             let row = self.with_stored_mark(group, row);
             self.groups.insert(group, row);
@@ -403,7 +407,8 @@ impl Conversations {
         }
     }
 
-    /// When the next last message disappears, in milliseconds since 1970.
+    /// The earliest time at which the last message of a conversation disappears, in milliseconds
+    /// since 1970.
     fn next_expiry_ms(&self) -> Option<u64> {
         let lasts = self
             .list
@@ -416,9 +421,9 @@ impl Conversations {
     }
 }
 
-/// The groups of an answer. If the edge could not read the last message of one,
-/// because the home is unreachable, the one from `before` stays. So do picture, data
-/// and the user's settings, if the edge could not read the head either.
+/// Indexes the summaries of a response by group, and fills their gaps from `before`. If the edge
+/// could not read a group's last message because the home is unreachable, the earlier one stays. If
+/// it could not read the head either, the picture, the data and the user's settings stay too.
 pub(crate) fn with_last_messages(groups: Vec<GroupSummary>, before: &Summaries) -> Summaries {
     let complete = |mut summary: GroupSummary| {
         let group = GroupId::from_slice(&summary.group).ok()?;
@@ -436,7 +441,7 @@ pub(crate) fn with_last_messages(groups: Vec<GroupSummary>, before: &Summaries) 
     groups.into_iter().filter_map(complete).collect()
 }
 
-/// The pinned conversations first, then by the newest message.
+/// Builds the list of conversations: the pinned ones first, then by the newest message.
 pub(crate) fn in_order(groups: &Summaries, own: &Owned) -> Vec<Conversation> {
     let mut newest: Vec<&GroupSummary> = groups.values().collect();
     newest.sort_by_key(|summary| std::cmp::Reverse((summary.pinned, time(summary))));

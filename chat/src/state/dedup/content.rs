@@ -1,6 +1,6 @@
-//! The hash that tells a retry from another command with the same id.
+//! The content hash that distinguishes a retry from a different command with the same id.
 //!
-//! It need not resist an attacker: a record belongs to one sender, who gains nothing from a
+//! It need not resist an attacker: a dedup record belongs to one sender, who gains nothing from a
 //! collision but the answer to their own earlier command.
 
 use bytes::Bytes;
@@ -12,9 +12,10 @@ use super::HASH_LEN;
 use crate::state::group::Group;
 use crate::state::request::Request;
 
-/// Whether `hash` is that of the request. A record keeps its hash through upgrades and moves, so
-/// the apply version of the shard does not say which one it has. A build before apply version 16
-/// knows only BLAKE3, and answers the retry of a record with XXH3 with `conflict`.
+/// Whether `hash` is the request's content hash. Tries both algorithms: a record keeps its hash
+/// through upgrades and moves, so the shard's apply version does not say which one was used. A
+/// build before apply version 16 knows only BLAKE3, and answers `conflict` to a retry whose record
+/// uses XXH3.
 pub(super) fn matches(request: &Request, hash: &[u8]) -> bool {
     let mut content = Vec::new();
     write(request, &mut content);
@@ -22,7 +23,7 @@ pub(super) fn matches(request: &Request, hash: &[u8]) -> bool {
 }
 
 impl Group<'_> {
-    /// The hash for a new record.
+    /// Computes the content hash for a new dedup record.
     pub(super) fn content_hash(&mut self, request: &Request) -> Bytes {
         let is_fast = self.supports(version::APPLY_16);
         self.state.view.arena.write(|buffer| {
@@ -47,7 +48,8 @@ fn blake3(content: &[u8]) -> [u8; HASH_LEN] {
     std::array::from_fn(|at| hash.as_bytes()[at])
 }
 
-/// Appends the command, without the id and the salt that each attempt adds.
+/// Appends the bytes to hash to `content`: the command without its id and salt, which differ in
+/// each attempt.
 fn write(request: &Request, content: &mut Vec<u8>) {
     let append = &request.append;
     content.extend_from_slice(&append.kind.to_be_bytes());
@@ -62,12 +64,12 @@ fn write(request: &Request, content: &mut Vec<u8>) {
     for mention in &append.mentions {
         content.extend_from_slice(mention);
     }
-    // A message stays the same when it is encrypted again. Both forms can be on their way at once,
-    // from a region that was cut off or from a restored device.
+    // Skip an encrypted body, because encrypting a message again does not make it another one. Both
+    // forms can be in transit at once, from a region that was cut off or from a restored device.
     if append.encrypted.is_none() || request.kind == Kind::Rekey {
         content.extend_from_slice(&append.body);
     }
-    // Hashes of earlier releases must still match.
+    // Add `keep_ms` only if it is set, so that the hashes from earlier releases still match.
     if append.keep_ms > 0 {
         content.extend_from_slice(&append.keep_ms.to_be_bytes());
     }

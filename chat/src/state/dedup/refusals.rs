@@ -1,5 +1,5 @@
-//! Refusals by word lists and the check. A node cannot refuse a message by itself: an earlier
-//! attempt may be committed under older rules, or still be on its way.
+//! Refusals by word lists and by the moderation webhook (the check). A node cannot refuse a message
+//! by itself: an earlier attempt may be committed under older rules, or still be in transit.
 
 use bytes::Bytes;
 use folkmoot_wire::entry::SALT_LEN;
@@ -27,7 +27,7 @@ pub(crate) fn refuse_once(group: &mut Group, op: Refuse) -> Answer {
     let writer = Writer::default();
     let request = Request::check(append, None, &Source::Application { earlier, writer })?;
     if group.is_in_future(id.stamp()) || group.is_expired(&id)? {
-        // No record decides about such an id, so it gets the answer of any append.
+        // Dedup records do not cover such an id, so answer as for any other append.
         group.deduplicate(&request)?;
         return refuse(Code::Forbidden, op.detail);
     }

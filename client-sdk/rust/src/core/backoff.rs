@@ -36,9 +36,9 @@ impl Backoff {
         self.base.saturating_mul(1 << doublings).min(self.cap)
     }
 
-    /// A random delay after `failures` failures in a row, starting with 1. The
-    /// server asked for a delay of `at_least`. The jitter is added to it, so
-    /// that clients with the same answer do not return at the same time.
+    /// Returns a random delay after `failures` consecutive failures, counted from 1. `at_least` is
+    /// the delay that the server asked for. The jitter is added to it, so that clients with the
+    /// same answer do not return at the same time.
     pub fn delay(&self, failures: u32, at_least: Duration, rng: &mut dyn RngCore) -> Duration {
         let bound = u64::try_from(self.bound(failures).as_micros()).unwrap_or(u64::MAX);
         at_least.saturating_add(Duration::from_micros(rng.random_range(0..=bound)))

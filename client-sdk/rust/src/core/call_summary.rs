@@ -13,25 +13,27 @@ const CALL_TEXT: &str = "📞 Call";
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct CallSummary {
-    /// A video call.
+    /// Whether this is a video call.
     pub camera: bool,
     /// When the first other member accepted.
     pub answered_ms: Option<u64>,
-    /// `None`: it is running, or its state is unknown.
+    /// When the call ended. `None` if it is running, or its state is unknown.
     pub ended_ms: Option<u64>,
-    /// The caller, and all who have accepted. 0: no node has told the state of this call yet.
+    /// The number of participants: the caller, and all who have accepted. 0 until a node has
+    /// reported the call's state.
     pub people: u32,
-    /// A direct call that the other person has declined.
+    /// Whether this is a direct call that the other person has declined.
     pub declined: bool,
-    /// What this user has done, on any device. The caller has accepted.
+    /// This user's answer to the ring, on any device. The caller counts as having accepted.
     pub own: RingAnswer,
 }
 
 impl CallSummary {
-    /// The call of a message, of which nothing is known yet.
+    /// Returns an empty summary if the entry starts a call.
     pub(super) fn of(entry: &Entry) -> Option<Self> {
         let has_bit = entry.header.holds & holds::CALL != 0 && !entry.erased;
-        // No signature covers the bit, so an encrypted message also needs the text.
+        // No signature covers the bit, so an encrypted message must also have `CALL_TEXT` as its
+        // text.
         let is_meant = || !entry.group.is_encrypted() || entry.text().as_deref() == Some(CALL_TEXT);
         (has_bit && is_meant()).then(Self::default)
     }

@@ -1,7 +1,7 @@
-//! A message of an encrypted conversation in the outbox.
+//! Sends the outbox's messages for encrypted conversations.
 //!
-//! It keeps its plain body, and is encrypted for each attempt with the key of that moment. The home
-//! knows it again by its id. Only this file makes requests of it.
+//! A queued message keeps its plain body, and is encrypted for each attempt with the current key.
+//! The home recognizes a retry by its id. Only this file builds requests from such a message.
 
 use bytes::Bytes;
 use folkmoot_wire::proto::{Cipher, Content, EncryptedBody, Kind, Poll, PollRules, Send};
@@ -21,7 +21,8 @@ pub(crate) fn needs_key(group: GroupId, send: &Send) -> bool {
     group.is_encrypted() && matches!(send.kind(), Kind::Message | Kind::Action | Kind::Edit)
 }
 
-/// Checks what an edge checks in a plain message, and notes what nodes need to know of the content.
+/// Runs the checks that an edge runs on a plain message, and copies what nodes need to know (file
+/// ids, poll rules) out of the content.
 pub(crate) fn prepare(send: &mut Send) -> Result<(), Fault> {
     let invalid = |detail: &str| Fault::new(Code::Invalid, detail);
     let content =
@@ -69,7 +70,7 @@ fn rules_of(poll: &Poll) -> Result<PollRules, Fault> {
     })
 }
 
-/// The request, without the plain body.
+/// Builds the request for the edge, with the encrypted body in place of the plain one.
 pub(crate) fn for_edge(send: &Send, encrypted: Encrypted) -> Send {
     Send {
         body: encrypted.body,
@@ -80,7 +81,8 @@ pub(crate) fn for_edge(send: &Send, encrypted: Encrypted) -> Send {
     }
 }
 
-/// A request that only asks for the result of an earlier attempt: no conversation has its key.
+/// Builds a request that only asks for the result of an earlier attempt. It uses a key that no
+/// conversation has.
 pub(crate) fn inquiry(send: &Send) -> Send {
     let nothing = Bytes::from_static(&[0; 16]);
     let body = EncryptedBody {
@@ -97,7 +99,7 @@ pub(crate) fn inquiry(send: &Send) -> Send {
     )
 }
 
-/// Whether the home wants another key.
+/// Whether the home refused a message because it needs another key.
 pub(crate) fn is_about_the_key(fault: &Fault) -> bool {
     matches!(fault.code, Code::RekeyFirst | Code::OldKey)
 }

@@ -1,6 +1,6 @@
-//! Keeps what members write in an encrypted conversation from the nodes. A node's refusal would come
-//! too late. The engine passes each call and each message through here, and a new request or kind of
-//! entry does not compile until it has its line.
+//! Keeps the plain text of encrypted conversations from reaching nodes, whose refusal would come
+//! too late. The engine passes each request and each message through here. A new request or kind of
+//! entry does not compile until it has a `match` arm.
 
 #[cfg(test)]
 mod tests;
@@ -45,7 +45,7 @@ pub(crate) fn check(request: &Request) -> Result<(), Fault> {
                 .try_for_each(|message| check_files(&message.body))?;
             (group, "scheduled messages")
         }
-        // These have only what nodes see anyway, or what a user shows to moderators.
+        // These requests contain only what nodes see anyway, or what a user shows to moderators.
         Request::Hello(_)
         | Request::Ping(_)
         | Request::StartCall(_)
@@ -131,7 +131,8 @@ pub(crate) fn check(request: &Request) -> Result<(), Fault> {
     refuse_if_encrypted(group, what)
 }
 
-/// The same for an entry that travels as it is.
+/// Refuses an entry that would be sent unencrypted, if it would reveal content of an encrypted
+/// conversation.
 pub(crate) fn check_send(send: &Send) -> Result<(), Fault> {
     let what = match send.kind() {
         Kind::Recall | Kind::Leave | Kind::Unban | Kind::Dissolve if send.body.is_empty() => {
@@ -159,9 +160,10 @@ fn has_text(change: &SettingsChange) -> bool {
     change.topic.is_some() || change.announcement.is_some()
 }
 
-/// Refuses a plain body with the key of a file, whatever its conversation is.
+/// Refuses a plain body that contains the key of a file, in any conversation.
 pub(crate) fn check_files(body: &[u8]) -> Result<(), Fault> {
-    // The tags of `key` and `thumbnail_key`. Other messages must not pay for decoding.
+    // Search for the protobuf tags of `key` and `thumbnail_key` first, so that other messages need
+    // no decoding.
     if !body
         .windows(2)
         .any(|tag| matches!(tag, [0xa2 | 0xb2, 0x0b]))

@@ -1,5 +1,5 @@
-//! What a stream of incoming messages makes of a page of a log. The TypeScript SDK decides alike:
-//! both run `client-sdk/web/test/incoming_vectors.json`.
+//! Turns a page of a log into the output of a stream of incoming messages. The TypeScript SDK must
+//! behave identically: both run `client-sdk/web/test/incoming_vectors.json`.
 
 #[cfg(test)]
 mod tests;
@@ -20,8 +20,8 @@ pub enum IncomingStart {
     /// Where this user joined the group.
     #[default]
     Joined,
-    /// After the messages that exist at the very first start. A group that the user joins later
-    /// begins at the join, also if the program is stopped then.
+    /// After the messages that exist when the stream starts for the very first time. A group that
+    /// the user joins later begins at the join, even if the program was not running then.
     Now,
     /// At the first message that this user may see.
     History,
@@ -34,7 +34,7 @@ pub enum Gap {
     /// Entries expired before the stream read them.
     Expired,
     /// An operator restored a backup from before the position. The stream continues with what was
-    /// written since. Its seqs can be those of messages that the stream gave before.
+    /// written since, and may repeat seqs that it has already delivered.
     Restored,
 }
 
@@ -43,12 +43,13 @@ pub enum Gap {
 pub struct Position {
     pub(crate) seq: u64,
     pub(crate) chain: Option<Chain>,
-    /// After a restore, seqs repeat, and only the time tells which messages are new. 0: unknown.
+    /// The timestamp reached so far, or 0 if unknown. After a restore, seqs repeat, and only the
+    /// time tells which messages are new.
     pub(crate) hlc: u64,
 }
 
 impl Position {
-    /// At most 48 bytes: the seq, the chain if it is known, and the time.
+    /// Encodes the position in at most 48 bytes: the seq, the chain if it is known, and the time.
     #[must_use]
     pub fn to_bytes(&self) -> Vec<u8> {
         let mut bytes = self.seq.to_be_bytes().to_vec();
@@ -57,7 +58,8 @@ impl Position {
         bytes
     }
 
-    /// `None` unless [`Position::to_bytes`] made the bytes. Earlier releases wrote no time.
+    /// Decodes the output of [`Position::to_bytes`], or returns `None` for other bytes. Also
+    /// accepts the form of earlier releases, which has no time.
     #[must_use]
     pub fn from_bytes(bytes: &[u8]) -> Option<Self> {
         let (seq, rest) = bytes.split_first_chunk()?;
@@ -124,28 +126,28 @@ pub(crate) struct Reader {
     pub(crate) group: GroupId,
     pub(crate) user: UserId,
     pub(crate) start: IncomingStart,
-    /// As `GroupSummary::joined`.
+    /// The seq at which the user joined the group, from `GroupSummary::joined`.
     pub(crate) joined: Option<u64>,
 }
 
-/// What a group gives in one turn.
+/// The result of reading one page of a group's log.
 #[derive(Debug, Default)]
 pub(crate) struct Turn {
     pub(crate) gap: Option<Gap>,
-    /// For a streamed message, the edit that ends or interrupts it.
+    /// The new messages. A streamed message is represented by the edit that ends or interrupts it.
     pub(crate) messages: Vec<Entry>,
-    /// The streamed messages, by the seqs of these edits.
+    /// The streamed messages, by the seq of their edit in `messages`.
     pub(crate) streamed: BTreeMap<u64, Message>,
     /// The ids and seqs of the user's own entries in the page.
     pub(crate) own_ids: BTreeMap<ClientMsgId, u64>,
-    /// The position once the messages are finished.
+    /// The stream's position after all of `messages` are handled.
     pub(crate) end: Position,
     /// The newest seq of the log.
     pub(crate) head: u64,
 }
 
 impl Reader {
-    /// The stream gives nothing up to this seq, whatever its position is.
+    /// The seq up to which the stream skips all entries, whatever its position is.
     pub(crate) fn lowest_seq(&self) -> u64 {
         match self.start {
             IncomingStart::History => 0,
@@ -195,7 +197,7 @@ impl Reader {
     }
 }
 
-/// Whether the position is no part of the history that the page is from.
+/// Whether the position is not part of the page's history, as after a restore.
 fn is_undone(position: &Position, page: &LogSlice, head: &Head) -> bool {
     let differs = |chain: &[u8]| position.differs_from(chain_from(chain).ok());
     match page.covers.filter(|_| !page.entries.is_empty()) {
@@ -211,13 +213,15 @@ fn is_new_message(entry: &Entry) -> bool {
     let is_whole = match entry.streaming() {
         Streaming::None => matches!(entry.kind(), Kind::Message | Kind::Action),
         Streaming::Writing => false,
-        // The writer may never resume an interrupted message. All these entries name the writer.
+        // An interrupted message counts as complete, because its writer may never resume. All these
+        // entries have the writer as sender.
         Streaming::Finished | Streaming::Stopped | Streaming::Interrupted => true,
     };
     is_whole && !entry.erased && !is_imported
 }
 
-/// The id of an answer, which is the same in each run of a bot. The hash is FNV-1a.
+/// Derives the id of a bot's answer, so that it is identical in each run of the bot. The hash is
+/// FNV-1a.
 pub(crate) fn answer_id(asked: Hlc, question: &[u8], key: &str) -> ClientMsgId {
     let bytes = question.iter().chain(key.as_bytes());
     let hash = bytes.fold(0xcbf2_9ce4_8422_2325_u64, |hash, byte| {

@@ -1,6 +1,5 @@
-//! A group's log as users see it: edits change their message, and recalled
-//! messages lose their text. It is a part of the log without gaps that ends at
-//! the newest entry that the reader has.
+//! A group's log as users see it: edits change their message, and recalled messages lose their
+//! text. It covers a contiguous range of the log, which ends at the reader's newest entry.
 
 #[cfg(test)]
 mod tests;
@@ -27,8 +26,8 @@ use crate::core::versions::{self, Version};
 use crate::entry::Entry;
 use crate::unreadable::{SignedWith, Unreadable};
 
-/// Events can take half of the first page. Otherwise one leave would cost each viewer of a room a
-/// second, larger page.
+/// Maximum number of events, such as joins, for which the first page has room: half of it.
+/// Otherwise one leave would cost each viewer of a room a second, larger page.
 const FIRST_PAGE_EVENTS: usize = 25;
 
 /// A message, or another entry that users see, such as a join.
@@ -43,9 +42,10 @@ pub struct Message {
     pub text: Option<String>,
     /// In an encrypted conversation: why this device cannot read the message. Show it as a line.
     pub unreadable: Option<Unreadable>,
-    /// In an encrypted conversation: which keys of the sender have signed it; of several, the least certain.
+    /// In an encrypted conversation: which of the sender's keys signed the message. If there are
+    /// several, the least certain one.
     pub signed_with: Option<SignedWith>,
-    /// What the message is in the application, such as `shop.order`. Show the text if you do not
+    /// The application's own kind of content, such as `shop.order`. Show the text if you do not
     /// know the kind.
     pub content_kind: Option<String>,
     /// The application's own data. Every member can send any data: check it before you use it.
@@ -63,7 +63,7 @@ pub struct Message {
     pub call: Option<CallSummary>,
     /// How many times the message was forwarded.
     pub forwarded: u32,
-    /// The name of its first author, as the sender claims it.
+    /// The name of a forwarded message's original author, as the sender claims it.
     pub forwarded_from: Option<String>,
     /// The seq of the latest edit. The edits that write a streamed message do not count.
     pub edited: Option<u64>,
@@ -75,13 +75,14 @@ pub struct Message {
     pub reactions: Vec<Reaction>,
     /// The number of replies in the thread that begins with this message.
     pub replies: u64,
-    /// The seq of the latest one.
+    /// The seq of the latest reply in that thread.
     pub last_reply: Option<u64>,
     /// Empty in a normal conversation.
     pub(crate) versions: Vec<Version>,
 }
 
-/// Nodes of older versions pass on the preview of any address, such as one of a script.
+/// Whether a preview's URL is that of a web page. Nodes of older versions pass on previews of any
+/// URL, such as a script's.
 fn is_of_page(preview: &LinkPreview) -> bool {
     link_preview::check_url(&preview.url).is_ok()
 }
