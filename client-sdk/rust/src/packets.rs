@@ -68,9 +68,9 @@ impl Group {
         Ok(sent.seq)
     }
 
-    /// Takes a share out of the red packet of a message. Returns its content in
-    /// cents, or `None` if this user came too late. A second call returns the same
-    /// share. [`Group::reactors`] tells who got what.
+    /// Takes a share of the red packet in a message. Returns the share's amount in cents, or `None`
+    /// if this user came too late. A second call returns the same share. [`Group::reactors`] tells
+    /// who got what.
     ///
     /// # Errors
     /// When the message has no red packet, this user is not a member, or no edge

@@ -21,10 +21,10 @@ use crate::files::{Download, Upload};
 pub struct Card {
     /// The name, at most 64 characters. Empty: the nick in the user's token.
     pub name: String,
-    /// Whether [`People::find`] does not find this user. `None`: as before.
+    /// Whether to hide this user from [`People::find`]. `None` keeps the current setting.
     pub unlisted: Option<bool>,
-    /// Whether only friends can begin a direct chat with this user and add this
-    /// user to groups. `None`: as before.
+    /// Whether only friends can begin a direct chat with this user and add this user to groups.
+    /// `None` keeps the current setting.
     pub friends_only: Option<bool>,
 }
 
@@ -51,8 +51,8 @@ pub struct Details {
     pub status: String,
     /// The application's own data. Only the application's server can change it.
     pub data: Option<AppData>,
-    /// Whether the user has turned [receipts](People::set_receipts) off. Users learn this only of
-    /// themselves.
+    /// Whether the user has turned [receipts](People::set_receipts) off. Reported only in a user's
+    /// own details.
     pub hides_receipts: bool,
     /// The user is disabled, and so reads no messages.
     pub disabled: bool,
@@ -60,9 +60,10 @@ pub struct Details {
     pub erased: bool,
     /// The kind of the user, such as `guest`. Empty in a cluster without kinds.
     pub kind: String,
-    /// When the user's time in the cluster ends, in milliseconds since 1970. 0: never.
+    /// When the user's access to the cluster expires, in milliseconds since 1970. 0: never.
     pub until_ms: u64,
-    /// When the user wants no notifications. Users learn this only of themselves.
+    /// The time during which the user wants no notifications. Reported only in a user's own
+    /// details.
     pub quiet_time: Option<QuietTime>,
 }
 
@@ -114,8 +115,9 @@ impl People {
     }
 
     /// The names and pictures of users, for a screen. With
-    /// [`ClientBuilder::faces`](crate::ClientBuilder::faces), those of the senders in a large group
-    /// cost no request. Users whose home is unreachable are missing.
+    /// [`ClientBuilder::faces`](crate::ClientBuilder::faces), the edge pushes them for the senders
+    /// in a large group, so that these need no request. Users whose home is unreachable are
+    /// missing.
     ///
     /// # Errors
     /// When no edge answered in time.
@@ -135,8 +137,8 @@ impl People {
         Ok(faces)
     }
 
-    /// The faces that the edge pushes from now on, such as the new name of a member of an active
-    /// group. Needs [`ClientBuilder::faces`](crate::ClientBuilder::faces).
+    /// Subscribes to the names and pictures that the edge pushes from now on, such as the new name
+    /// of a member of an active group. Needs [`ClientBuilder::faces`](crate::ClientBuilder::faces).
     #[must_use]
     pub fn face_changes(&self) -> FaceChanges {
         self.client.faces().changes(self.client.events())
@@ -180,7 +182,7 @@ impl People {
         self.client.group(user.self_group()).download(picture).await
     }
 
-    /// Uploads a picture, which all users then see as that of this user. `None` removes it.
+    /// Uploads this user's profile picture, which all users can see. `None` removes it.
     ///
     /// # Errors
     /// When the file is no picture, or as [`Group::upload`](crate::Group::upload).
@@ -210,8 +212,8 @@ impl People {
         self.update(Request::UpdateDetails(update)).await
     }
 
-    /// Turns receipts on or off, for all devices. While they are off, others do not learn what has
-    /// reached this user and what this user has read, and this user does not learn it of them.
+    /// Turns delivery and read receipts on or off, for all devices. While they are off, others do
+    /// not see this user's receipts, and this user does not see theirs.
     ///
     /// # Errors
     /// When no edge answered in time.
@@ -223,10 +225,11 @@ impl People {
         self.update(Request::UpdateDetails(update)).await
     }
 
-    /// Sets when this user gets no push notifications, on all devices. `None` removes that time.
+    /// Sets the quiet time, during which none of this user's devices gets push notifications.
+    /// `None` removes it.
     ///
     /// # Errors
-    /// When a minute is not one of a day, or no edge answered in time.
+    /// When a value is not a valid minute of the day, or no edge answered in time.
     pub async fn set_quiet_time(&self, time: Option<QuietTime>) -> Result<()> {
         let update = UpdateDetails {
             quiet_time: Some(time.unwrap_or_default()),

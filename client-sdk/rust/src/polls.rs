@@ -37,7 +37,7 @@ impl NewPoll {
         self
     }
 
-    /// Shows nobody who voted.
+    /// Hides the names of the voters from everybody.
     pub fn anonymous(mut self) -> Self {
         self.poll.anonymous = true;
         self
@@ -50,7 +50,7 @@ impl NewPoll {
     }
 }
 
-/// What clients show that do not know polls.
+/// Returns the poll as plain text, for clients that do not support polls.
 pub(crate) fn in_words(poll: &proto::Poll) -> String {
     let options = poll.options.iter().map(|option| format!("\n• {option}"));
     format!("📊 {}{}", poll.question, options.collect::<String>())

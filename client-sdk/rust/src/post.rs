@@ -21,7 +21,7 @@ use crate::receipt::Sent;
 use crate::responses::Found;
 use crate::unreadable::SignedWith;
 
-/// An edit without a connection looks for its message among this many stored entries.
+/// Number of the newest stored entries in which an offline edit looks for its message.
 const STORED_ENTRIES: usize = 1_000;
 
 /// A new message. It needs a text, a file or a poll.
@@ -64,8 +64,8 @@ impl Post {
         self
     }
 
-    /// Says what the message is in the application, such as `shop.order`: at most 64 bytes. Apps
-    /// that do not know the kind show the text.
+    /// Sets the application's own type for the message, such as `shop.order`: at most 64 bytes.
+    /// Apps that do not know the kind show the text.
     pub fn kind(mut self, kind: impl Into<String>) -> Self {
         self.content.kind = kind.into();
         self
@@ -140,14 +140,14 @@ impl Group {
         self.send_with(post.request()).await
     }
 
-    /// Like [`Group::post`]. The message disappears `after` its commit, on the nodes and on all
-    /// devices.
+    /// Like [`Group::post`], but the message disappears from the nodes and from all devices once
+    /// the time `after` has passed since its commit.
     ///
     /// # Errors
     /// As [`Group::send`], and unless `after` is 1 second to 100 years.
     pub async fn post_disappearing(&self, post: Post, after: Duration) -> Result<Sent> {
         let mut send = post.request().request(self.id());
-        // 0 would be "for ever".
+        // At least 1, because 0 would mean "forever".
         send.keep_ms = u64::try_from(after.as_millis()).unwrap_or(u64::MAX).max(1);
         self.queue(send).await?.await
     }
@@ -163,8 +163,9 @@ impl Group {
         self.queue(send).await?.await
     }
 
-    /// Replaces text, kind and data of this user's own message with those of `post`. Also replaces
-    /// the files, if `post` has any. Users whom only `post` mentions learn of the message.
+    /// Replaces the text, kind and data of this user's own message with those of `post`. Also
+    /// replaces the files, if `post` has any. Users whom `post` newly mentions are told of the
+    /// message.
     ///
     /// # Errors
     /// As [`Group::edit`].
@@ -207,7 +208,8 @@ impl Group {
         self.edit_text_once(seq, &text).await
     }
 
-    /// The message of an edit. If the stored one is outdated, the home answers with `conflict`.
+    /// Finds the message to edit; offline, in the local store. If the stored version is outdated,
+    /// the home refuses the edit with `conflict`.
     async fn target_of_edit(&self, seq: u64) -> Result<Found> {
         let is_offline = || !self.client.files().has_edge() && !self.client.has_ended();
         loop {
@@ -240,7 +242,8 @@ impl Group {
     async fn edit_text_once(&self, seq: u64, text: &str) -> Result<Sent> {
         let mut post = Post::text(text);
         let found = self.target_of_edit(seq).await?;
-        // The edit signs what it repeats.
+        // An encrypted edit signs the content that it copies, so this user's current keys must have
+        // signed that content.
         let is_own = |entry: &Entry| {
             entry.sender() == Some(self.client.user())
                 && entry.signed_with() == Some(SignedWith::Current)
@@ -266,9 +269,9 @@ impl Group {
         self.send_edit(seq, post, based_on).await
     }
 
-    /// Forwards a message with its files to another group. The copy names
-    /// neither this group nor the author. A poll begins again there. Of an encrypted
-    /// message, it forwards the version that this client has last given you.
+    /// Forwards a message with its files to another group. The copy names neither this group nor
+    /// the author. A poll starts again there without votes. For an encrypted message, it forwards
+    /// the version that this client last returned to you.
     ///
     /// # Errors
     /// When this user cannot see the message, or cannot post there. Also for

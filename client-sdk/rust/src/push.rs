@@ -24,8 +24,8 @@ impl PushDevice {
         Self::of(Service::Fcm(token.into()))
     }
 
-    /// A device that the application notifies itself. The names are those of
-    /// the application.
+    /// A device that the application notifies by itself. The application defines the meaning of
+    /// `service` and `token`.
     pub fn other(service: impl Into<String>, token: impl Into<String>) -> Self {
         Self::of(Service::Other(OtherPush {
             service: service.into(),
@@ -57,16 +57,16 @@ impl PushDevice {
         self
     }
 
-    /// Leaves out what others have written.
+    /// Leaves the texts of messages out of the notifications.
     #[must_use]
     pub fn hide_text(mut self) -> Self {
         self.0.hide_text = true;
         self
     }
 
-    /// Seals the notifications, so that the push service cannot read them. The
-    /// device then gets one for each conversation, and the number for its icon.
-    /// The app must show them itself, with [`PushKey::open`].
+    /// Encrypts the notifications with `key`, so that the push service cannot read them. The device
+    /// then gets one notification for each conversation, and the badge count for its icon. The app
+    /// must decrypt them with [`PushKey::open`] and show them itself.
     #[must_use]
     pub fn key(mut self, key: &PushKey) -> Self {
         self.0.key = key.as_bytes().to_vec().into();
@@ -80,16 +80,16 @@ impl PushDevice {
         self
     }
 
-    /// The token belongs to Apple's service for development, as in an app that
-    /// Xcode has started.
+    /// Marks the token as one for Apple's development (sandbox) service, as in an app that Xcode
+    /// has started.
     #[must_use]
     pub fn sandbox(mut self) -> Self {
         self.0.sandbox = true;
         self
     }
 
-    /// The token of PushKit of an Apple device, in hexadecimal form. Rings then arrive as VoIP
-    /// pushes, and the app must report each to CallKit.
+    /// Sets the PushKit token of an Apple device, in hexadecimal form. Incoming calls then arrive
+    /// as VoIP pushes, and the app must report each to CallKit.
     #[must_use]
     pub fn call_token(mut self, token: impl Into<String>) -> Self {
         self.0.call = token.into();
@@ -107,9 +107,9 @@ impl Client {
         self.request(Request::GetPush(GetPush {})).await
     }
 
-    /// Registers this device: while the user has no session in use, it gets
-    /// push notifications about new messages. Call it at each start of the app, and
-    /// when the token changes. A former user of the token loses it.
+    /// Registers this device for push notifications about new messages, which it gets while the
+    /// user has no session in use. Call it at each start of the app, and when the token changes. If
+    /// another user had registered the token, that registration ends.
     ///
     /// # Errors
     /// `invalid` for a phone without a [key](PushDevice::key), or if the cluster is not set up for

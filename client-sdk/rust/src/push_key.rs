@@ -1,4 +1,4 @@
-//! The key of a device, and the sealed push notifications that it opens.
+//! A device's push key, and the encrypted push notifications that it decrypts.
 
 use std::fmt;
 use std::str::FromStr;
@@ -12,8 +12,8 @@ use ring::aead::{AES_256_GCM, Aad, LessSafeKey, NONCE_LEN, Nonce, UnboundKey};
 use serde::de::Error;
 use serde::{Deserialize, Deserializer};
 
-/// The secret with which nodes seal the push notifications of this device. Make
-/// one for each user of the device, and keep it in the system's store for secrets.
+/// The secret with which nodes encrypt the push notifications for this device. Make one for each
+/// user of the device, and keep it in the system's store for secrets.
 #[derive(Clone)]
 pub struct PushKey([u8; PUSH_KEY_BYTES]);
 
@@ -42,8 +42,8 @@ impl PushKey {
         &self.0
     }
 
-    /// Opens the field `sealed` of a push. Needs no client and no network.
-    /// `None`: the push is for another key, damaged, or of a newer kind.
+    /// Decrypts the field `sealed` of a push. Needs no client and no network. `None` if the push is
+    /// for another key, damaged, or of a newer kind.
     #[must_use]
     pub fn open(&self, sealed: &str) -> Option<OpenedPush> {
         let mut bytes = BASE64_STANDARD.decode(sealed).ok()?;
@@ -55,7 +55,7 @@ impl PushKey {
     }
 }
 
-/// The content of a sealed push.
+/// The decrypted content of a push.
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize)]
 #[serde(tag = "kind", rename_all = "lowercase")]
 #[non_exhaustive]
@@ -86,9 +86,9 @@ pub struct PushNotification {
     pub sender: Option<UserId>,
     /// The number of messages that the notification stands for.
     pub messages: u64,
-    /// The number of conversations that they are in.
+    /// The number of conversations that the notification stands for.
     pub conversations: u64,
-    /// The number for the icon. `None`: leave it as it is.
+    /// The badge count for the app's icon. `None`: leave it as it is.
     pub badge: Option<u64>,
     /// When the node sent the push, in milliseconds since 1970. Pushes can
     /// overtake each other.
@@ -97,25 +97,26 @@ pub struct PushNotification {
     pub call: Option<PushedCall>,
 }
 
-/// A call that rings. No push ends the ring: ask [`Group::running_call`](crate::Group::running_call).
+/// An incoming call that is ringing. No push announces the end of the ringing: ask
+/// [`Group::running_call`](crate::Group::running_call).
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize)]
 #[non_exhaustive]
 pub struct PushedCall {
-    /// A video call.
+    /// Whether it is a video call.
     pub camera: bool,
-    /// How much longer it rang at [`PushNotification::at_ms`], in milliseconds.
+    /// The ringing time that was left at [`PushNotification::at_ms`], in milliseconds.
     pub ring_ms: u32,
 }
 
-/// What to remove, because the user has read it.
+/// The notifications to remove, because the user has read their messages.
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize)]
 #[non_exhaustive]
 pub struct PushClearing {
     /// The tags of the notifications to remove.
     pub tags: Vec<String>,
-    /// The number for the icon.
+    /// The badge count for the app's icon.
     pub badge: u64,
-    /// As [`PushNotification::at_ms`].
+    /// When the node sent the push, in milliseconds since 1970. Pushes can overtake each other.
     pub at_ms: u64,
 }
 

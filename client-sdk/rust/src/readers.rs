@@ -12,9 +12,10 @@ use crate::error::Result;
 use crate::group::Group;
 
 impl Group {
-    /// For each member, the last entry that has reached one of their devices or that they have
-    /// read. A message reaches a device with its [conversations](crate::Client::conversations). In
-    /// groups with more than 20 members, only reading counts.
+    /// For each member, the seq of the last entry that was delivered to one of their devices, or
+    /// that they have read. A message counts as delivered when a device gets it with its list of
+    /// [conversations](crate::Client::conversations). In groups with more than 20 members, only
+    /// reading counts.
     ///
     /// # Errors
     /// As [`Group::cursors`].

@@ -17,10 +17,11 @@ pub struct Report {
 }
 
 impl Report {
-    /// Reports a message. Moderators get a copy, which stays if its author recalls it. A file
-    /// whose store is slow or out of reach is copied later, if it still exists then.
-    /// In an encrypted conversation, it is the version that this client has last given you, with the
-    /// signature of the author. Read the message first, or add a [quote](Report::quote).
+    /// Reports a message. Moderators get a copy, which stays even if the author recalls the
+    /// message. If the storage of an attached file is slow or unreachable, the file is copied
+    /// later, provided that it still exists. In an encrypted conversation, the report has the
+    /// version that this client last returned to you, with the author's signature: read the message
+    /// first, or add a [quote](Report::quote).
     pub fn message(group: GroupId, seq: u64, reason: ReportReason) -> Self {
         let mut report = Self::group(group, reason);
         (report.request.seq, report.is_of_message) = (seq, true);
@@ -41,7 +42,7 @@ impl Report {
         report
     }
 
-    /// Adds the words of the user: at most 300 characters.
+    /// Adds the reporting user's comment: at most 300 characters.
     pub fn text(mut self, text: impl Into<String>) -> Self {
         self.request.text = text.into();
         self
@@ -54,8 +55,8 @@ impl Report {
         self
     }
 
-    /// In a direct chat, moderators also get the five entries before and after the message. In other
-    /// groups they always do.
+    /// Also gives moderators the five entries before and after the message in a direct chat. In
+    /// other groups, they always get these.
     pub fn with_context(mut self) -> Self {
         self.request.with_context = true;
         self
@@ -80,7 +81,7 @@ impl Client {
     /// When this user cannot see what is reported or is its author, has sent 20 reports in a day
     /// (`TooManyRequests`), or no edge answered in time.
     pub async fn report(&self, mut report: Report) -> Result<()> {
-        // The whole group would be reported.
+        // A seq of 0 would report the whole group.
         if report.is_of_message && report.request.seq == 0 {
             return Err(Fault::new(Code::Invalid, "no message has the seq 0").into());
         }
@@ -100,7 +101,8 @@ impl Client {
     }
 }
 
-/// The edge would close the session instead of reading a very large request.
+/// Fails if the text is too long. The client checks this itself, because the edge would close the
+/// session instead of reading a very large request.
 pub(crate) fn check_length(text: &str) -> Result<()> {
     if text.chars().count() > REPORT_TEXT_MAX {
         let detail = format!("the text can have {REPORT_TEXT_MAX} characters");

@@ -29,24 +29,24 @@ use crate::open_groups::ResponseNews;
 pub struct Replies {
     /// The replies, the oldest one first.
     pub messages: Vec<Message>,
-    /// Whether the thread has earlier ones.
+    /// Whether the thread has earlier replies.
     pub more: bool,
 }
 
 /// The answer to `GetMessages`.
 pub(crate) struct Found {
     pub(crate) entries: Vec<Entry>,
-    /// The latest edit of each, or its recall.
+    /// The latest edit or the recall of each message in `entries`.
     pub(crate) changes: Vec<Entry>,
     pub(crate) more: bool,
 }
 
 impl Group {
-    /// Adds a reaction to a message, or removes it with `on` false. A user can
-    /// have up to 5 reactions to a message.
+    /// Adds a reaction to a message, or removes it if `on` is false. A user can have up to 5
+    /// reactions to a message.
     ///
-    /// The change goes through the stored outbox. If no edge has taken it by the
-    /// deadline for calls, this returns `Ok`: the client keeps sending it, and
+    /// The change goes through the stored outbox. If no edge has confirmed it by the deadline for
+    /// calls, this returns `Ok`: the client keeps sending it, and
     /// [`Event::Settled`](crate::Event::Settled) reports a refusal.
     ///
     /// # Errors
@@ -158,7 +158,8 @@ impl Group {
         })
     }
 
-    /// The messages as this user sees them now.
+    /// Turns found entries into messages as this user sees them now: with edits and recalls
+    /// applied, and without those that the user has deleted.
     pub(crate) fn current(&self, found: Found) -> Replies {
         let Found {
             entries,
@@ -190,17 +191,18 @@ pub(crate) fn only(seq: u64) -> GetMessages {
     }
 }
 
-/// News about the messages of a view.
+/// An update of the reactions, votes and reply counts in a view.
 pub(crate) enum News {
     Push(Responses),
     Answer(Asked, Responses),
-    /// The responses to these entries, from the opening of the group.
+    /// The responses to this range of entries, which came with the activation of the group.
     Opened(RangeInclusive<u64>, Responses),
     /// Pushes may have been missed: ask again.
     Missed,
 }
 
-/// Receives the reactions in one group, and asks for them.
+/// Receives the pushed reactions, votes and reply counts of one group, and requests them when
+/// needed.
 #[derive(Debug)]
 pub(crate) struct ResponseFeed {
     client: Client,
@@ -222,8 +224,8 @@ impl ResponseFeed {
         }
     }
 
-    /// Asks for the responses to these messages. Without a connection there is
-    /// no answer: the next session asks again.
+    /// Requests the responses to the messages from `first` to `last` in the background. Offline, no
+    /// result arrives, and the next session asks again.
     pub(crate) fn ask(&self, first: u64, last: u64, since: u64) {
         let from = first
             .max((last + 1).saturating_sub(limits::RESPONSES))
@@ -240,7 +242,7 @@ impl ResponseFeed {
                     Ok(Body::Responses(answer)) => {
                         drop(asked.send((Asked { seqs, since }, answer)))
                     }
-                    // Encrypted reactions are long.
+                    // Encrypted reactions are long, so the response may not fit. Split the range.
                     Err(ClientError::Fault(fault)) if fault.code == Code::TooLarge && from < to => {
                         let middle = from.midpoint(to);
                         ranges.extend([(from, middle), (middle + 1, to)]);
@@ -251,7 +253,7 @@ impl ResponseFeed {
         });
     }
 
-    /// Waits for news. If you drop the future, none are lost.
+    /// Waits for the next update. If you drop the future, none is lost.
     pub(crate) async fn next(&mut self) -> News {
         loop {
             tokio::select! {

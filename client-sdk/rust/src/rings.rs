@@ -18,15 +18,16 @@ use crate::error::{ClientError, Result};
 use crate::event::{Event, Events};
 use crate::group::Group;
 
-/// How often a ringing device asks whether the call still rings. So its group need not be active.
+/// Interval at which a ringing device polls whether the call still rings. Because it polls, the
+/// call's group need not be active.
 const ASK_AGAIN: Duration = Duration::from_millis(700);
-/// How many times to repeat a question that has no useful answer.
+/// Maximum number of retries of a request that gave no useful response.
 const RETRIES: usize = 3;
-/// How long the nearest copy of a group may lack a new call.
+/// How long the nearest replica of a group may lag behind a new call.
 const COPY_LAG: Duration = Duration::from_secs(3);
-/// An older message rings no more.
+/// The age in milliseconds beyond which a call's message no longer rings.
 const FRESH_MS: u64 = RING_MS + 15_000;
-/// Questions and rings at once. Further groups wait.
+/// Maximum number of concurrent tasks that look for a call or follow a ring. Further groups wait.
 const TASKS_MAX: usize = 16;
 
 /// A call that rings for this user.
@@ -37,19 +38,19 @@ pub struct Ring {
     pub group: GroupId,
     /// The seq of the call's message.
     pub seq: u64,
-    /// A video call.
+    /// Whether it is a video call.
     pub camera: bool,
     /// The user who started the call.
     pub caller: UserId,
     /// The nick of the caller.
     pub caller_name: String,
-    /// The latest end, by the clock of this device.
+    /// The latest time at which the ringing ends, by the clock of this device.
     pub until: SystemTime,
 }
 
 #[derive(Debug)]
 enum Step {
-    /// These groups may ring.
+    /// These groups may have a ringing call.
     Suspected(Vec<GroupId>),
     Began(Ring, RunningCall),
     Ended(GroupId, u64),
@@ -71,11 +72,14 @@ pub struct Rings {
     list: Vec<Ring>,
     events: Events,
     called: broadcast::Receiver<GroupId>,
-    /// The groups to ask about. With a seq: only if the mention up to it is not one of all members.
+    /// The groups to check for a ringing call. If a group has a seq, it is skipped when its unread
+    /// mentions up to that seq address only all members.
     waiting: BTreeMap<GroupId, Option<u64>>,
-    /// Whether to look for calls that began without this session.
+    /// Whether to look for calls that this client may have missed, such as those that began before
+    /// this session.
     may_have_missed: bool,
-    /// The last call of each group that has rung. A slow answer must not begin it again.
+    /// The last call that has rung in each group, so that a slow response cannot make it ring
+    /// again.
     rung: BTreeMap<GroupId, RunningCall>,
     tasks: JoinSet<Option<Step>>,
 }
@@ -169,7 +173,7 @@ impl Rings {
         }
     }
 
-    /// Returns whether the list has changed.
+    /// Applies the result of a task. Returns whether the list has changed.
     fn take(&mut self, step: Step) -> bool {
         match step {
             Step::Suspected(groups) => {
@@ -201,15 +205,16 @@ impl Rings {
 }
 
 impl Group {
-    /// Returns when this device should stop ringing for a call, such as one of a push: the user has
-    /// answered on any device, the call has ended, or its time is over. That takes 45 seconds at
-    /// most, also without a connection.
+    /// Waits until this device should stop ringing for the call `seq`, such as one announced by a
+    /// push: the user has answered on any device, the call has ended, or its ringing time is over.
+    /// That takes at most 45 seconds, even without a connection.
     pub async fn wait_for_ring_end(&self, seq: u64) {
         let until = SystemTime::now() + Duration::from_millis(RING_MS);
         self.follow_ring(seq, until, COPY_LAG).await;
     }
 
-    /// For `lag`, a group without a call may not have got this one yet.
+    /// Polls until the call `seq` stops ringing, or at most until `until`. During the first `lag`,
+    /// a response without a call may only mean that the replica is behind.
     async fn follow_ring(&self, seq: u64, until: SystemTime, lag: Duration) {
         let mut followed = FollowedRing {
             seq,
@@ -221,7 +226,7 @@ impl Group {
             }
         };
         let waiting = async {
-            // Timers stand still while a device sleeps.
+            // Check the wall clock repeatedly, because timers stand still while a device sleeps.
             while let Ok(left) = until.duration_since(SystemTime::now()) {
                 sleep(left.min(ASK_AGAIN)).await;
             }
@@ -232,14 +237,15 @@ impl Group {
         }
     }
 
-    /// After a failure, the user sees a missed call.
+    /// Looks for a call that rings in this group. If that fails, the device does not ring, and the
+    /// user sees a missed call.
     async fn find_ring(self, mention: Option<u64>) -> Option<Step> {
         if let Some(seq) = mention
             && self.mentions_only_all(seq).await
         {
             return None;
         }
-        // In a large group, only the nearest copy answers, and it may lack the call yet.
+        // In a large group, only the nearest replica answers, and it may not have the call yet.
         let is_final = |info: &CallInfo| info.call.is_some() || self.id.is_direct();
         let info = ask_with_retries(|| self.running_call(), is_final).await?;
         let call = info.call.filter(|_| info.ring_ms > 0)?;
@@ -254,7 +260,8 @@ impl Group {
         Some(Step::Began(ring, call))
     }
 
-    /// A mention of all in a huge group must not make all members ask for its call.
+    /// Whether the unread mentions up to `seq` address only all members. Such a mention in a huge
+    /// group must not make every member ask for a call.
     async fn mentions_only_all(&self, seq: u64) -> bool {
         let request = Request::ListGroups(ListGroups {
             groups: vec![self.id.to_bytes()],
@@ -274,7 +281,8 @@ impl Group {
 /// A ring whose end is awaited.
 struct FollowedRing {
     seq: u64,
-    /// Until then, no call means "not yet". `None`: an answer has had the call.
+    /// Until this time, a response without a call means that the call has not arrived yet. `None`
+    /// once a response has included it.
     awaited_until: Option<Instant>,
 }
 
@@ -286,7 +294,7 @@ impl FollowedRing {
         };
         match info.call {
             None => self.awaited_until.is_some_and(|until| now < until),
-            // An old copy of the group still has the call before.
+            // A lagging replica of the group still has the previous call.
             Some(call) if call.seq < self.seq => true,
             Some(call) => {
                 self.awaited_until = None;
@@ -296,8 +304,9 @@ impl FollowedRing {
     }
 }
 
-/// Returns whether the call is newer than the last of its group that has rung. Seqs go back with a
-/// restored backup, and the clocks of nodes differ, so either sign is enough.
+/// Records the call if it is newer than the last one that rang in its group, and returns whether it
+/// is. A higher seq or a later start is enough, because seqs go back after a restore from a backup,
+/// and the clocks of nodes differ.
 fn note_rung(rung: &mut BTreeMap<GroupId, RunningCall>, group: GroupId, call: RunningCall) -> bool {
     let is_new = rung
         .get(&group)

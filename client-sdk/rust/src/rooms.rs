@@ -8,7 +8,7 @@ use folkmoot_wire::GroupId;
 use folkmoot_wire::proto::{Resume, Signals};
 use tokio::sync::{broadcast, oneshot};
 
-/// Pushes that wait for a slow reader. Beyond it, the reader loses the oldest.
+/// Maximum number of pushes queued for a slow reader. Beyond it, the reader loses the oldest.
 const PUSHES_MAX: usize = 16;
 
 pub(crate) type Pushes = broadcast::Receiver<Arc<Signals>>;
@@ -29,7 +29,8 @@ struct State {
     watched: BTreeSet<GroupId>,
     viewers: BTreeMap<GroupId, u64>,
     readers: BTreeMap<GroupId, broadcast::Sender<Arc<Signals>>>,
-    /// By the group and the seq of their message.
+    /// The current writers of streamed messages, by the group and the seq of their message. Sending
+    /// on the channel stops a writer.
     writers: BTreeMap<(GroupId, u64), oneshot::Sender<()>>,
 }
 
@@ -76,7 +77,8 @@ impl Rooms {
         }
     }
 
-    /// Makes an activation that of a watcher, if the client may watch the group.
+    /// Turns an activation into a request to watch the group without joining, if the client may
+    /// watch it.
     pub(crate) fn with_watch(&self, mut resume: Resume) -> Resume {
         resume.watch = GroupId::from_slice(&resume.group).is_ok_and(|group| self.may_watch(group));
         if let Some(opening) = &mut resume.opening {
@@ -89,7 +91,7 @@ impl Rooms {
         self.lock().viewers.get(&group).copied()
     }
 
-    /// The pushes of a group from now on. `None` if the client does not ask for any.
+    /// Subscribes to the signals of a group. `None` if this client has not enabled signals.
     pub(crate) fn pushes(&self, group: GroupId) -> Option<Pushes> {
         if !self.wants_signals {
             return None;
@@ -108,7 +110,8 @@ impl Rooms {
 
     pub(crate) fn take(&self, group: GroupId, mut push: Signals, is_active: bool) {
         if group.is_encrypted() {
-            // Members can send none there, so only a node can have written these.
+            // Members cannot send signals in an encrypted group, so only a node can have written
+            // these.
             push.counts.clear();
             push.values.clear();
         }
@@ -117,7 +120,7 @@ impl Rooms {
             state.viewers.insert(group, viewers);
         }
         if let Some(sender) = state.readers.get(&group) {
-            // An error means that the last reader has gone.
+            // A send error means that the last reader was dropped.
             let _ = sender.send(Arc::new(push));
         }
     }
@@ -132,20 +135,21 @@ impl Rooms {
         self.lock().readers.remove(&group);
     }
 
-    /// Ends an earlier writer of this message: the two would keep replacing each other's text. The
-    /// result tells the new one of its successor, and fails when the client ends.
+    /// Registers a new writer of a streamed message and stops the earlier one, because the two
+    /// would keep replacing each other's text. The returned receiver resolves when another writer
+    /// takes over, and fails when the client ends.
     pub(crate) fn take_over_stream(&self, group: GroupId, seq: u64) -> oneshot::Receiver<()> {
         let (sender, taken_over) = oneshot::channel();
         let mut state = self.lock();
         state.writers.retain(|_, writer| !writer.is_closed());
         if let Some(earlier) = state.writers.insert((group, seq), sender) {
-            // An error means that it has just gone.
+            // A send error means that the earlier writer was just dropped.
             let _ = earlier.send(());
         }
         taken_over
     }
 
-    /// The client has ended.
+    /// Ends all readers and writers, because the client has ended.
     pub(crate) fn shut(&self) {
         let mut state = self.lock();
         state.has_ended = true;

@@ -11,15 +11,16 @@ use crate::error::Result;
 use crate::group::Group;
 use crate::post::Post;
 
-/// A message of this user that waits for its time.
+/// A message that this user has scheduled for a later time.
 #[derive(Debug, Clone, PartialEq)]
 #[non_exhaustive]
 pub struct Scheduled {
     pub id: u64,
-    /// Its time, in milliseconds since 1970.
+    /// When it is to be posted, in milliseconds since 1970.
     pub at_ms: u64,
     pub content: Content,
-    /// Why the group refused it at its time. It stays until it is cancelled or gets another time.
+    /// Why the group refused the message when it was due. A refused message stays until it is
+    /// cancelled or rescheduled.
     pub refused: Option<Code>,
 }
 
@@ -68,7 +69,8 @@ impl Group {
         Ok(messages.collect())
     }
 
-    /// Gives a scheduled message another time. A past one means now, and `None` cancels it.
+    /// Changes the time of a scheduled message. A time in the past posts it now, and `None` cancels
+    /// it.
     ///
     /// # Errors
     /// `target_not_found` if it is already sent or cancelled.

@@ -16,7 +16,8 @@ use crate::error::{ClientError, Result};
 use crate::group::Group;
 use crate::keys::Showing;
 
-/// How long [`Client::search`] waits for the server. The connection may be lost without a notice.
+/// How long [`Client::search_all`] waits for the server, because the connection may have been lost
+/// unnoticed.
 const SERVER_WAIT: Duration = Duration::from_secs(5);
 
 /// What to find on the server. All conditions must hold.
@@ -26,11 +27,11 @@ pub struct Search {
     /// `has:file`, `has:link`, `has:poll`, `before:2026-01-31`, `after:2026-01-31` and
     /// `mentions:me`. Dates are in UTC. Without words, the filters list messages.
     pub query: String,
-    /// `None`: all groups of this user.
+    /// The group to search. `None`: all groups of this user.
     pub group: Option<GroupId>,
-    /// `None`: anybody.
+    /// The sender whose messages to find. `None`: anybody.
     pub sender: Option<UserId>,
-    /// The number of hits in a page, at most 100. 0: 50.
+    /// Maximum number of hits in a page, at most 100. 0 selects the default of 50.
     pub limit: u32,
     /// [`SearchPage::next`] of the previous page.
     pub page: Option<Bytes>,
@@ -53,24 +54,25 @@ impl Search {
 pub struct Hit {
     /// The message, without reactions. `entry.group` is its group.
     pub message: Message,
-    /// Whether the message has a word that differs by a letter or two. Such hits follow the others,
-    /// if there are fewer than 10 of those.
+    /// Whether this is a fuzzy hit: a word of the message differs from the query by a letter or
+    /// two. Fuzzy hits follow the exact ones, and appear only if there are fewer than 10 exact
+    /// hits.
     pub similar: bool,
-    /// What matched, in lower case and without accents.
+    /// The words that matched, in lower case and without accents.
     pub words: Vec<String>,
 }
 
-/// Some hits, the newest one first.
+/// One page of hits, the newest one first.
 #[derive(Debug, Clone, PartialEq)]
 #[non_exhaustive]
 pub struct SearchPage {
-    /// May be fewer than the limit although more follow.
+    /// The hits. There may be fewer than the limit even if more pages follow.
     pub hits: Vec<Hit>,
     /// Selects the next page. `None`: this is the last one.
     pub next: Option<Bytes>,
     /// Messages of groups with a home in these regions may be missing.
     pub incomplete_regions: Vec<String>,
-    /// Old messages of these groups are in the archive, which no search covers.
+    /// Whether the searched groups have old messages in the archive, which search does not cover.
     pub archived: bool,
 }
 
@@ -81,7 +83,8 @@ impl Client {
         self.search_store_in(text, None, limit).await
     }
 
-    /// The same, joined with up to 100 hits of the server while there is a connection.
+    /// Like [`Client::search`], but also merges in up to 100 hits from the server while there is a
+    /// connection.
     pub async fn search_all(&self, text: &str, limit: usize) -> Vec<Message> {
         self.search_in(text, None, limit).await
     }
@@ -139,7 +142,8 @@ impl Client {
         };
         if let Ok(Ok(page)) = tokio::time::timeout(SERVER_WAIT, self.search_server(search)).await {
             let exact = page.hits.into_iter().filter(|hit| !hit.similar);
-            // The server's version comes first, and so remains: it has the latest edit.
+            // Put the server's hits first, so that deduplication keeps them: they have the latest
+            // edits.
             found.splice(..0, exact.map(|hit| hit.message));
         }
         found.sort_by_key(|found| {
@@ -164,7 +168,7 @@ impl Group {
             .await
     }
 
-    /// The same with the hits of the server. See [`Client::search_all`].
+    /// Like [`Group::search`], but also merges in hits from the server. See [`Client::search_all`].
     pub async fn search_all(&self, text: &str, limit: usize) -> Vec<Message> {
         self.client.search_in(text, Some(self.id), limit).await
     }

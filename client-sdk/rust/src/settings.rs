@@ -26,7 +26,7 @@ const DAY: Duration = Duration::from_secs(24 * 3600);
 pub struct Rules {
     /// Only admins post. Members answer in threads.
     pub admins_post: bool,
-    /// Members add other users, and not only admins.
+    /// Whether members can add other users too, and not only admins.
     pub members_add: bool,
     /// How long members can edit their own messages. `None`: at any time.
     pub edit_within: Option<Duration>,
@@ -78,7 +78,7 @@ impl From<GroupRules> for Rules {
 
 impl From<Rules> for GroupRules {
     fn from(rules: Rules) -> Self {
-        // 0 would be "at any time".
+        // At least 1, because 0 would mean "at any time".
         let ms = |time: Duration| u64::try_from(time.as_millis()).unwrap_or(u64::MAX).max(1);
         Self {
             admins_post: rules.admins_post,
@@ -112,7 +112,7 @@ pub struct GroupSettings {
     pub applicants: u32,
     /// What members may do.
     pub rules: Rules,
-    /// The age at which the group deletes messages. The limits of the operator come first.
+    /// The age at which the group deletes messages. The operator's limits take precedence.
     pub keep_for: Option<Duration>,
     /// The group keeps only this many of its newest messages.
     pub keep_messages: Option<u64>,
@@ -133,7 +133,8 @@ pub struct GroupSettings {
     pub members_pin: bool,
     /// Whether users can [watch](crate::Client::watch_group) the group while it is open.
     pub watchable: bool,
-    /// Whether members send [values](Group::send_value) also if there are more than 200 of them.
+    /// Whether members may send [values](Group::send_value) even if the group has more than 200
+    /// members.
     pub members_send_values: bool,
     /// The members who may start a call.
     pub callers: Callers,
@@ -163,7 +164,7 @@ pub struct Settings {
 /// Admins change name, topic, announcement and pins, and the owner everything. In a direct group,
 /// both members pin messages.
 impl Settings {
-    /// A change of nothing.
+    /// Creates an empty change.
     pub fn new() -> Self {
         Self::default()
     }
@@ -186,8 +187,8 @@ impl Settings {
         self
     }
 
-    /// Says that the user edited the announcement of these settings. What others have changed
-    /// since then remains.
+    /// Names the settings whose announcement the user started from when editing it. Changes that
+    /// others have made since then are kept.
     pub fn since(mut self, seen: &GroupSettings) -> Self {
         self.change.announcement_version = seen.version.clone();
         self
@@ -212,7 +213,7 @@ impl Settings {
         self
     }
 
-    /// Deletes messages of this age, also those that the group has now: 1 second to 100 years.
+    /// Deletes messages when they reach this age, including existing ones: 1 second to 100 years.
     /// `None` keeps them. In a direct group, both members can set it.
     pub fn keep_for(mut self, time: Option<Duration>) -> Self {
         let ms = |time: Duration| u64::try_from(time.as_millis()).unwrap_or(u64::MAX).max(1);
@@ -232,7 +233,7 @@ impl Settings {
         self
     }
 
-    /// Sets the maximum number of members. If there are more, they stay.
+    /// Sets the maximum number of members. If the group already has more, nobody is removed.
     pub fn member_cap(mut self, members: u32) -> Self {
         self.change.member_cap = Some(members);
         self
@@ -256,7 +257,8 @@ impl Settings {
         self
     }
 
-    /// Decides whether members send [values](Group::send_value) also if there are more than 200 of them.
+    /// Decides whether members may send [values](Group::send_value) even if the group has more than
+    /// 200 members.
     pub fn members_send_values(mut self, allowed: bool) -> Self {
         self.change.members_send_values = Some(allowed);
         self
@@ -287,9 +289,9 @@ impl Group {
         Ok(self.settings_in(found))
     }
 
-    /// The settings for a screen, which can call this after each change in its [view](Group::view):
-    /// they come from pushes, and cost a request only if these do not tell. Unlike
-    /// [`Group::settings`], they can lack a change that has just been made.
+    /// The settings for a screen, cheap enough to call after each change in its
+    /// [view](Group::view). They come from pushes, and a request is sent only if the pushes are not
+    /// enough. Unlike [`Group::settings`], the result can lack a change that has just been made.
     ///
     /// # Errors
     /// As [`Group::settings`].
@@ -308,7 +310,8 @@ impl Group {
         let value = found.value.unwrap_or_default();
         let mut profile = found.profile.unwrap_or_default();
         if self.id.is_encrypted() {
-            // Only a node can have written these.
+            // Discard the topic and the announcement: in an encrypted group, only a node can have
+            // written them.
             (profile.topic, profile.announcement) = Default::default();
         }
         let direct = value.kind() == GroupKind::Direct;
@@ -382,7 +385,7 @@ impl Group {
 
     async fn request_change(&self, request: Request) -> Result<()> {
         self.client.request::<proto::Sent>(request).await?;
-        // An error means that nobody has a list of conversations.
+        // A send error means that no list of conversations is subscribed.
         let _ = self.client.changed_groups().send(RowChange::Other(self.id));
         Ok(())
     }

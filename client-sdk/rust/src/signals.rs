@@ -15,7 +15,7 @@ use crate::error::{ClientError, Result};
 use crate::group::Group;
 use crate::rooms::Pushes;
 
-/// The signals of one group since the last batch, with those of this client.
+/// The signals of one group since the last batch, including those that this client sent.
 #[derive(Debug, Clone, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct SignalBatch {
@@ -23,7 +23,7 @@ pub struct SignalBatch {
     pub counts: BTreeMap<String, u64>,
     /// The newest value for each sender and name.
     pub values: Vec<SignalValue>,
-    /// The number of sessions that have the group active. `None`: no news.
+    /// The number of sessions that have the group active. `None` if this batch does not report it.
     pub viewers: Option<u64>,
 }
 
@@ -118,8 +118,9 @@ impl Group {
         self.client.command(command).await
     }
 
-    /// Replaces this user's value of a name, with at most 1 KiB. Only the current viewers get it. The
-    /// group must be active. Await one value before you send the next of the same name.
+    /// Sets this user's value for `name`, replacing the previous one. A value has at most 1 KiB,
+    /// and only the current viewers get it. The group must be active. Await one value before you
+    /// send the next for the same name.
     ///
     /// # Errors
     /// When name or value is too long, this user may send no values here, or no edge answered in time.

@@ -1,4 +1,4 @@
-//! The own emoji and stickers of a group.
+//! The custom emoji and stickers of a group.
 
 use folkmoot_wire::proto::client_frame::Request;
 use folkmoot_wire::proto::{
@@ -39,7 +39,7 @@ impl Group {
         self.add_picture(name, picture, false).await
     }
 
-    /// Makes an emoji of such a picture.
+    /// Makes a custom emoji of a picture that this user has [uploaded](Group::upload) to the group.
     ///
     /// # Errors
     /// As [`Group::add_sticker`].

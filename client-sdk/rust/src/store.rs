@@ -1,6 +1,6 @@
-//! The local store has everything that must survive a restart of the
-//! application: the outbox, the number of the device, and the read position of
-//! each group. With an [`Archive`], it also has what the user has seen.
+//! The local store has everything that must survive a restart of the application: the outbox, the
+//! id of the device, and the read position of each group. With an [`Archive`], it also has what the
+//! user has seen.
 
 mod archive;
 mod file;
@@ -41,7 +41,7 @@ pub struct Identity {
 /// One change of the stored state.
 #[derive(Debug, Clone, PartialEq)]
 pub enum Record {
-    /// The number of the device.
+    /// The id of this device.
     Device(DeviceId),
     /// The owner of the store, known since the first session.
     Identity(Identity),
@@ -51,8 +51,8 @@ pub enum Record {
         local: LocalId,
         /// The group.
         group: GroupId,
-        /// The request, without an id. Keep all of it: a reaction or a read mark has a kind that
-        /// the schema lacks.
+        /// The request, without an id. Store every field unchanged: a reaction or a read mark uses
+        /// a `kind` that the schema does not define.
         send: Box<SendRequest>,
     },
     /// A message got its id, just before it is sent for the first time.
@@ -105,7 +105,7 @@ pub struct SavedMessage {
 /// The complete stored state.
 #[derive(Debug, Clone, Default, PartialEq)]
 pub struct Saved {
-    /// The number of the device.
+    /// The id of this device.
     pub device: Option<DeviceId>,
     /// The owner of the store.
     pub identity: Option<Identity>,
@@ -235,15 +235,15 @@ pub trait LocalStore: Send {
     /// begins with the name of the cluster.
     async fn remember_edges(&mut self, _edges: &[String]) {}
 
-    /// Gives up the locks on files: iOS ends a suspended application that holds
-    /// one. The store must still work. By default, does nothing.
+    /// Releases the locks on files, because iOS terminates a suspended application that holds one.
+    /// The store must keep working while paused. By default, does nothing.
     async fn pause(&mut self) {}
 
     /// Ends a pause. By default, does nothing.
     fn resume(&mut self) {}
 
-    /// What the user has seen. By default, the store has none, and the client
-    /// reads everything from the edge.
+    /// The cache of what the user has seen. By default, the store has none, and the client reads
+    /// everything from the edge.
     fn archive(&self) -> Option<Arc<dyn Archive>> {
         None
     }

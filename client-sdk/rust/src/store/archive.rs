@@ -26,10 +26,9 @@ pub trait Archive: Send + Sync {
     /// them. Returns at once. By default, deletes nothing.
     fn forget(&self, _group: GroupId) {}
 
-    /// Deletes the entries of a group up to `floor`, and from now on those that
-    /// are `keep_ms` old; 0: none because of their age. An archive also deletes
-    /// the texts of messages when their [timers](Entry::disappears_at_ms) end.
-    /// Returns at once. By default, deletes nothing.
+    /// Deletes the entries of a group up to the seq `floor`, and from now on entries that reach the
+    /// age `keep_ms` (0: no age limit). An archive also deletes the texts of messages when their
+    /// [timers](Entry::disappears_at_ms) end. Returns at once. By default, deletes nothing.
     fn expire(&self, _group: GroupId, _floor: u64, _keep_ms: u64) {}
 
     /// The seqs of up to `limit` stored messages, the newest first, that lie before a gap and were
@@ -43,8 +42,8 @@ pub trait Archive: Send + Sync {
     /// returned, and deletes the texts of the `recalled` ones. Returns at once.
     fn checked(&self, _group: GroupId, _seqs: Vec<u64>, _recalled: Vec<Entry>) {}
 
-    /// The last entries before `before`, or the newest ones. They are in order,
-    /// and none is missing between them or before `before`.
+    /// Returns up to `limit` entries that directly precede the seq `before`, or the newest ones.
+    /// They are in order and without gaps.
     async fn page(&self, group: GroupId, before: Option<u64>, limit: usize) -> Vec<Entry>;
 
     /// The newest messages with this text, in one group or in all. Case and
@@ -55,17 +54,16 @@ pub trait Archive: Send + Sync {
     /// none.
     fn keep_groups(&self, _groups: Vec<GroupSummary>) {}
 
-    /// The list of the user's groups.
+    /// The list of groups that [`Archive::keep_groups`] has stored.
     async fn groups(&self) -> Vec<GroupSummary> {
         Vec::new()
     }
 
-    /// Keeps what the user has written in a group and this device has not saved
-    /// anywhere else. `None`: it is saved. Returns at once. By default, keeps
-    /// none.
+    /// Keeps a group's draft that this device has not saved anywhere else. `None` deletes it,
+    /// because it is saved now. Returns at once. By default, keeps none.
     fn keep_draft(&self, _group: GroupId, _text: Option<String>) {}
 
-    /// These drafts.
+    /// The drafts that [`Archive::keep_draft`] has stored.
     async fn drafts(&self) -> Vec<(GroupId, String)> {
         Vec::new()
     }
@@ -74,17 +72,16 @@ pub trait Archive: Send + Sync {
     /// when this returns. By default, keeps none.
     async fn keep_note_edits(&self, _key: u64, _edits: Option<Bytes>) {}
 
-    /// These edits by their keys.
+    /// The edits that [`Archive::keep_note_edits`] has stored, by their keys.
     async fn note_edits(&self) -> BTreeMap<u64, Bytes> {
         BTreeMap::new()
     }
 
-    /// Keeps what the user keeps about groups on all devices. Returns at once.
-    /// Searches leave out the messages that the user has deleted. By default,
-    /// keeps none.
+    /// Keeps the user's private state for their groups, which all their devices share. Returns at
+    /// once. Searches leave out the messages that the user has deleted. By default, keeps none.
     fn keep_own(&self, _own: OwnStates) {}
 
-    /// The same.
+    /// The private state that [`Archive::keep_own`] has stored.
     async fn own(&self) -> OwnStates {
         OwnStates::default()
     }
@@ -106,7 +103,8 @@ pub trait Archive: Send + Sync {
         Contacts::default()
     }
 
-    /// Why the archive works without its file, or lost a part of it.
+    /// The reason why the archive works without its file or has lost a part of it. `None` if there
+    /// is no problem.
     fn problem(&self) -> Option<StoreError> {
         None
     }

@@ -13,14 +13,14 @@ use super::{LocalStore, Record, Saved, StoreError};
 
 /// The start of the file. The number is the version of the format.
 const MAGIC: &[u8] = b"folkmoot client store 1\n";
-/// Smaller files are not rewritten.
+/// Minimum size of a file before it is compacted, in bytes.
 const COMPACT_BYTES: u64 = 1024 * 1024;
 /// The file is rewritten when it is this many times larger than necessary.
 const COMPACT_FACTOR: u64 = 4;
 
-/// The ending of the file of edges.
+/// The suffix of the separate file that lists the best edges.
 const EDGES: &str = ".edges";
-/// Most edges to read from the file of edges.
+/// Maximum number of edges to read from the file of edges.
 const EDGES_MAX: usize = 8;
 
 /// Keeps records in a file, and the best edges in another one next to it. Only one client at a time can use it.
@@ -76,8 +76,7 @@ impl LocalStore for FileStore {
                 path: self.path.display().to_string(),
             });
         };
-        // After an error, the store stays without its file and refuses all
-        // writes.
+        // After an error, `inner` is not put back, so the store refuses all further writes.
         let inner = blocking(&self.path, move || {
             inner.append(records)?;
             Ok(inner)
@@ -93,8 +92,8 @@ impl LocalStore for FileStore {
         text.lines().take(EDGES_MAX).map(str::to_owned).collect()
     }
 
-    /// The next client finds the edges without this file too, so errors do not
-    /// matter.
+    /// Writes the file of edges. Errors are ignored, because the next client can find the edges
+    /// without it.
     async fn remember_edges(&mut self, edges: &[String]) {
         let _ = tokio::fs::write(beside(&self.path, EDGES), edges.join("\n")).await;
     }
@@ -226,7 +225,7 @@ fn lock(path: &Path, file: &File) -> Result<(), StoreError> {
     }
 }
 
-/// Messages are private, so only the owner may read the file.
+/// Makes a new file readable and writable only by its owner, because messages are private.
 pub(super) fn private(options: &mut OpenOptions) -> &mut OpenOptions {
     #[cfg(unix)]
     std::os::unix::fs::OpenOptionsExt::mode(options, 0o600);

@@ -16,8 +16,8 @@ pub trait KeyStore: Send + Sync {
     /// When the values cannot be read.
     async fn load(&self) -> Result<BTreeMap<String, Bytes>, StoreError>;
 
-    /// Replaces values, and deletes those that are `None`: all of them or none. They are on disk when
-    /// this returns.
+    /// Writes the changes atomically: sets each value, or deletes it if it is `None`. The changes
+    /// are on disk when this returns.
     ///
     /// # Errors
     /// When the write failed. The client then sends nothing that depends on it.

@@ -10,7 +10,7 @@ use prost::Message;
 use super::{Identity, Record};
 use crate::core::timeline::Point;
 
-/// Bytes before each message.
+/// The size in bytes of the length and the checksum before each Protobuf message.
 const PREFIX: usize = 12;
 /// The maximum size of a record, in bytes. Frames of the client protocol are
 /// smaller.
@@ -28,13 +28,13 @@ const REFUSED: u32 = 7;
 struct Stored {
     #[prost(uint32, tag = "1")]
     kind: u32,
-    /// `local`, `seq` or `device`.
+    /// The record's `local`, `seq` or `device`, depending on `kind`.
     #[prost(uint64, tag = "2")]
     number: u64,
-    /// `group` or `user`.
+    /// The record's `group` or `user`, depending on `kind`.
     #[prost(bytes = "bytes", tag = "3")]
     place: Bytes,
-    /// `id`, `chain` or `cluster`.
+    /// The record's `id`, `chain` or `cluster`, depending on `kind`.
     #[prost(bytes = "bytes", tag = "4")]
     value: Bytes,
     #[prost(message, optional, tag = "5")]
@@ -123,7 +123,8 @@ pub(super) fn encode(record: &Record, out: &mut BytesMut) {
 /// The content of a file of records.
 pub(super) struct Decoded {
     pub(super) records: Vec<Record>,
-    /// The length of the complete records, in bytes. A crash cut off the rest.
+    /// The length in bytes of the complete records. Anything after them was cut off by a crash,
+    /// unless `damaged` is set.
     pub(super) whole: usize,
     /// Whether the record after `whole` is complete but invalid.
     pub(super) damaged: bool,
@@ -151,7 +152,8 @@ pub(super) fn decode(bytes: Bytes) -> Decoded {
             .then(|| Stored::decode(message).ok().and_then(from_stored))
             .flatten();
         let Some(record) = record else {
-            // A crash of the machine may have damaged the last record.
+            // An invalid last record does not count as damage, because a crash of the machine can
+            // cause it.
             decoded.damaged = !rest.is_empty();
             break;
         };

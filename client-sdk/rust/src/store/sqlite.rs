@@ -29,7 +29,7 @@ use database::{CONTACTS, Database, OWN, responses_name};
 const MAX_BYTES: u64 = 500 * 1024 * 1024;
 const MAX_AGE: Duration = Duration::from_secs(365 * 24 * 3600);
 
-/// Work for the thread of the store. Without a database, the store is closed.
+/// Work for the store's thread. Its argument is `None` while the store is closed.
 type Job = Box<dyn FnOnce(&mut Option<Database>) + Send>;
 
 /// The settings of a store.
