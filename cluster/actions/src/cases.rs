@@ -234,7 +234,7 @@ impl Filing<'_> {
         Ok(())
     }
 
-    /// Names the author by their nick in the group, if they have one.
+    /// Sets the author's name in the report to their nick in the group, if they have a member row.
     async fn read_nick(&mut self, author: &[u8]) -> Result<(), Fault> {
         if let Ok(author) = folkmoot_wire::UserId::from_slice(author)
             && let Some(row::Value::Member(member)) = self.row(RowKey::Member(author)).await?
@@ -300,7 +300,8 @@ impl Filing<'_> {
         self.read_nick(&header.webhook_by).await
     }
 
-    /// Also refuses a report for a full queue, before it copies anything.
+    /// Whether the case still needs evidence. Fails if the report would open a case while the queue
+    /// of open cases is full, so that nothing is copied in vain.
     async fn lacks_evidence(&self) -> Result<bool, Fault> {
         let case = read(self.port, self.record, self.new.group, self.new.seq).await?;
         let case = case.unwrap_or_default();
@@ -311,7 +312,8 @@ impl Filing<'_> {
         Ok(lacks)
     }
 
-    /// Adds what can be had in time.
+    /// Adds earlier edits, shown items and neighbouring messages to the evidence, as far as they
+    /// can be read within `EVIDENCE_WAIT`, and stores the evidence in the command.
     async fn complete_evidence(&mut self) {
         let deadline = Instant::now() + EVIDENCE_WAIT;
         let needed = self.evidence.versions.clone();
@@ -328,7 +330,8 @@ impl Filing<'_> {
             let optional = versions
                 .iter()
                 .position(|version| !needed.contains(version));
-            // Of a message, a judged edit and a later one, the message goes.
+            // If only needed versions remain (the message, a judged edit and a later edit), drop
+            // the oldest: the message.
             versions.remove(optional.unwrap_or(0));
         }
         let items = items::shown_by(self.port, self.new.group, &self.evidence);
@@ -362,7 +365,8 @@ impl Filing<'_> {
         }
     }
 
-    /// The edits before the latest one: an author may have edited an insult in, and out again.
+    /// Reads the edits before the latest one, because an author may have added an insult in one
+    /// edit and removed it in the next.
     async fn earlier_edits(&self) -> Result<Vec<SealedEntry>, Fault> {
         let (group, seq, latest) = (self.new.group, self.new.seq, self.op.edit);
         let (mut kept, mut after, mut room) = (Vec::new(), seq, EDITS_BYTES);

@@ -1,13 +1,14 @@
-//! Builds the commands that several services propose, so that all check their form alike.
+//! Builds the commands that several services propose, so that all services validate them in the
+//! same way.
 //!
-//! To an [`Append`], the caller adds the sender, the ids and the salt.
+//! The caller adds the sender, the ids and the salt to each [`Append`].
 
 use folkmoot_wire::proto::{Append, CreateBody, GroupKind, Kind, SetAccess, command};
 use folkmoot_wire::text::{check_length, clean_name};
 use folkmoot_wire::{Code, Fault, UserId, limits};
 use prost::Message;
 
-/// An ordinary group, as somebody has asked for it.
+/// The requested settings of a new ordinary group.
 #[derive(Debug, Clone, Copy, Default)]
 pub struct NewGroup<'a> {
     /// May be empty, unless the caller uses [`require_name`].
@@ -20,13 +21,15 @@ pub struct NewGroup<'a> {
     pub history_from_join: bool,
     /// Every user can join.
     pub open: bool,
-    /// Replies count only for the followers of their thread.
+    /// Replies in a thread count as unread only for the users who follow that thread.
     pub threads_apart: bool,
-    /// It belongs to a team: threads count apart, and members add others and pin.
+    /// Whether the group belongs to a team. This implies `threads_apart`, and lets members add
+    /// others and pin messages.
     pub in_team: bool,
 }
 
-/// Operators and applications must name their groups. Clients and imports need not.
+/// Checks that a group's name is not empty. Operators and applications must name their groups;
+/// clients and imports need not.
 ///
 /// # Errors
 /// `invalid` if nothing remains of the name once it is cleaned.
@@ -93,7 +96,8 @@ pub fn dissolve() -> Append {
     }
 }
 
-/// Stores the `sub` of the user of a self group, unless the user has one.
+/// Builds the command for a user's self group that stores their `sub` (the application's id for the
+/// user). The command does not replace an existing `sub`.
 ///
 /// # Errors
 /// Like [`check_sub`].

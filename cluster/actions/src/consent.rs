@@ -5,14 +5,14 @@ use folkmoot_wire::proto::{ContactHalf, ContactValue, row};
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, Fault, GroupId, UserId};
 
-/// What a user allows another one.
+/// What a user allows another user.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Consent {
-    /// The other one is blocked, or no friend of a user who accepts only friends.
+    /// The other user is blocked, or is not a friend while the user accepts only friends.
     Refused,
-    /// The other one may write to the user, and add it to groups within the daily limits.
+    /// The other user may write to the user, and add them to groups, within the daily limits.
     Stranger,
-    /// The other one may do both without limits.
+    /// The other user may write to the user, and add them to groups, without limits.
     Friend,
 }
 
@@ -23,10 +23,10 @@ pub fn is_friend(value: &ContactValue) -> bool {
     wants(value.mine.as_ref()) && wants(value.theirs.as_ref())
 }
 
-/// What the self group `own` says about another user.
+/// Reads the contact row about `user` from the self group `own`.
 ///
 /// # Errors
-/// When no copy of it can be reached.
+/// When no replica of the self group can be reached.
 pub async fn contact_in(
     cluster_port: &dyn ReadPort,
     own: GroupId,

@@ -12,11 +12,11 @@ use folkmoot_wire::{Code, Fault, GroupId, UserId, bans};
 use crate::access;
 use crate::kinds::{self, UserRight};
 
-/// A group, for a user who may join it or ask to.
+/// What a user sees of a group that they may join, or may ask to join.
 #[derive(Debug, Clone)]
 pub struct Entrance {
     pub group: GroupValue,
-    /// An admin decides about the user.
+    /// Whether an admin must approve the user's request to join.
     pub approval: bool,
     /// The user is a member already.
     pub member: bool,
@@ -24,7 +24,8 @@ pub struct Entrance {
     pub asked: bool,
 }
 
-/// Reads a group for a user who wants to join. `secret`: of a link; empty without one.
+/// Reads a group for a user who wants to join. `secret` is the secret of an invitation link, or
+/// empty if the user has no link.
 ///
 /// # Errors
 /// `not_found` if the user has no valid invitation and the group is not open, as for a group that

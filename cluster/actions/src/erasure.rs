@@ -1,5 +1,5 @@
-//! Begins the sweep or the erasure of a person, for the console, both APIs and the app. The leader of
-//! the person's self group does the rest.
+//! Begins the sweep (the recall of all their messages) or the erasure of a person, for the console,
+//! both APIs and the app. The leader of the person's self group does the rest.
 
 use std::time::Duration;
 
@@ -14,7 +14,7 @@ use tokio::time::timeout;
 
 use crate::access::{self, By, Change, person_of};
 
-/// How long a cached id waits for the home of its user.
+/// Timeout for checking whether a cached user has been erased.
 const CACHE_CHECK: Duration = Duration::from_millis(500);
 
 /// Begins to recall what a person has sent since this time, in milliseconds since 1970. It does not
@@ -48,7 +48,8 @@ pub async fn erase(port: &dyn ClusterPort, user: UserId, by: By) -> Result<(), F
     }
 }
 
-/// Only the meta shard can keep two last owners from going at the same time.
+/// Disables a person who has a role. This goes through the meta shard, because only that shard can
+/// keep the last two owners from being erased at the same time.
 async fn disable_role(port: &dyn ClusterPort, user: UserId, by: By) -> Result<(), Fault> {
     let by = match by {
         By::Application => {
@@ -78,8 +79,9 @@ pub fn check_not_last_owner(port: &dyn ClusterPort, user: UserId) -> Result<(), 
     check_mark(port.placement().state(), &mark)
 }
 
-/// Whether the self group of a person names all groups that have something of theirs. It does not
-/// while an upgrade still completes the lists, nor if it has too many rows to take further ones.
+/// Whether the self group of a person lists all groups that hold data of theirs. False while an
+/// upgrade is still completing these lists, and if the self group has too many rows to list further
+/// groups.
 ///
 /// # Errors
 /// When neither their home nor a replica answers.
@@ -100,8 +102,8 @@ pub async fn progress(port: &dyn ClusterPort, user: UserId) -> Result<Option<Swe
     })
 }
 
-/// The erasure that [`erase`] has just confirmed. It never fails, because the caller needs the id in
-/// its answer: the name by which it has found the person may be gone.
+/// Returns the state of the erasure that [`erase`] has just confirmed. Never fails, because the
+/// caller must return the person's id: the name by which it found the person may already be erased.
 pub async fn just_begun(port: &dyn ClusterPort, user: UserId) -> SweepValue {
     match progress(port, user).await {
         Ok(Some(sweep)) if sweep.erases => sweep,
@@ -113,7 +115,7 @@ pub async fn just_begun(port: &dyn ClusterPort, user: UserId) -> SweepValue {
     }
 }
 
-/// How far a sweep is.
+/// The progress of a sweep.
 #[derive(Debug, Clone, Copy)]
 pub enum Stage {
     Running,
@@ -139,8 +141,8 @@ pub async fn is_erased(port: &dyn ClusterPort, user: UserId) -> Result<bool, Fau
     Ok(person_of(port.row(user.self_group(), RowKey::Person).await?).erased_ms > 0)
 }
 
-/// Whether a cache must drop the id of this user. Without an answer it keeps the id, because caches
-/// serve outages, and an id gives no access.
+/// Whether a cache must drop the id of this user, because the user is erased. False if no answer
+/// comes in time: caches must keep working during outages, and an id alone gives no access.
 pub async fn is_outdated(port: &dyn ClusterPort, cached: UserId) -> bool {
     check_cached(port, cached).await == Some(true)
 }

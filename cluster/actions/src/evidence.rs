@@ -23,14 +23,15 @@ pub fn own_region(port: &dyn ClusterPort) -> Result<RegionId, Fault> {
     region.ok_or_else(|| Code::Unavailable.into())
 }
 
-/// The copy in an entry of a record. `None`: the entry has none.
+/// Decodes the evidence (the copy of a message) in an entry of a record. `None`: the entry has no
+/// evidence.
 #[must_use]
 pub fn evidence_of(entry: &SealedEntry) -> Option<Evidence> {
     let evidence = Evidence::decode(entry.body.clone()).ok()?;
     (!evidence.group.is_empty()).then_some(evidence)
 }
 
-/// The copy of a file of the message. It belongs to the record.
+/// Finds the copy of the file whose id is `original`. The copy belongs to the record.
 #[must_use]
 pub fn copy_of<'a>(evidence: &'a Evidence, original: &[u8]) -> Option<&'a Attachment> {
     let position = evidence
@@ -56,7 +57,7 @@ pub async fn keep(
     if seq <= head.floor_seq() || seq > head.seq {
         return Ok(());
     }
-    // A copy that has the newest entry also knows the latest edit.
+    // Also ask for the newest entry: a replica that has it knows the latest edit.
     let mut wanted = one_message(group, seq);
     wanted.seqs.push(head.seq);
     let mut found = port.stored_messages(group, wanted).await?;
@@ -115,7 +116,7 @@ async fn keep_version(
     Ok(())
 }
 
-/// The question for one message and its latest change.
+/// Builds the request for one message and its latest change.
 #[must_use]
 pub fn one_message(group: GroupId, seq: u64) -> GetMessages {
     GetMessages {
@@ -133,8 +134,9 @@ pub(crate) fn is_message(entry: &SealedEntry) -> bool {
     matches!(entry.kind(), Kind::Message | Kind::Action | Kind::Notice)
 }
 
-/// The edits of the message `seq` in the next page between two entries, and where this page ends.
-/// No index lists the edits before the latest one.
+/// Reads one page of the log between the seqs `after` and `before`. Returns the edits of the
+/// message `seq` in that page, and the page's last seq. The log must be scanned, because only the
+/// latest edit is indexed.
 pub(crate) async fn page_of_edits(
     port: &dyn ClusterPort,
     group: GroupId,
@@ -162,7 +164,7 @@ pub(crate) async fn page_of_edits(
     Ok((edits.cloned().collect(), end))
 }
 
-/// The files of what was copied, without those of the neighbours.
+/// The ids of the files that the evidence refers to, without the files of neighbouring messages.
 #[must_use]
 pub fn original_files(evidence: &Evidence) -> BTreeSet<ObjectId> {
     let stickers = evidence.items.iter().flat_map(|item| &item.sticker);
@@ -177,7 +179,8 @@ pub fn original_files(evidence: &Evidence) -> BTreeSet<ObjectId> {
         .collect()
 }
 
-/// Only the id: hooks see these attachments, and the message says the rest.
+/// Records in the evidence that `copy` is the copy of the file `original`. Stores only the id,
+/// because hooks see these attachments, and the message has the other details.
 pub(crate) fn add_copy(evidence: &mut Evidence, original: ObjectId, copy: ObjectId) {
     evidence.originals.push(original.to_bytes());
     evidence.attachments.push(Attachment {
@@ -186,7 +189,8 @@ pub(crate) fn add_copy(evidence: &mut Evidence, original: ObjectId, copy: Object
     });
 }
 
-/// Tells the owners of the copies which entry has them. Copies without an entry go after a day.
+/// Tells the nodes that own the copied files which entry refers to them. A copy that no entry
+/// refers to is deleted after a day.
 pub(crate) fn name_copies(
     media: Option<&dyn MediaService>,
     evidence: &Evidence,
@@ -197,8 +201,9 @@ pub(crate) fn name_copies(
     }
 }
 
-/// The messages around the entry `seq`, as members see them now. With 0: the last ones of the group.
-/// `answered`: the root of its thread and the message that it quotes; 0: none.
+/// Returns the messages around the entry `seq`, as members see them now, or the last messages of
+/// the group if `seq` is 0. `answered` has the seqs of the entry's thread root and of the message
+/// that it quotes, each 0 if there is none.
 pub(crate) async fn context(
     port: &dyn ClusterPort,
     group: GroupId,

@@ -1,4 +1,4 @@
-//! Reads what a hold covers: its groups, and the copies of recalled messages.
+//! Reads what a legal hold covers: its groups, and the copies of recalled messages.
 
 use std::collections::btree_map::Entry;
 use std::collections::{BTreeMap, BTreeSet};
@@ -15,11 +15,11 @@ use folkmoot_wire::{Code, Fault, GroupId, UserId, limits};
 
 use crate::evidence::evidence_of;
 
-/// The groups of a person, by their own list.
+/// The groups of a person, according to the list in their self group.
 #[derive(Debug, Default)]
 pub struct GroupsOfPerson {
     pub current: BTreeSet<GroupId>,
-    /// The person may have joined some of them again.
+    /// The groups that the person has left. They may have joined some of them again.
     pub left: BTreeSet<GroupId>,
 }
 
@@ -32,7 +32,7 @@ pub async fn groups_of_person(
     user: UserId,
 ) -> Result<GroupsOfPerson, Fault> {
     let (own, mut groups) = (user.self_group(), GroupsOfPerson::default());
-    // Without the home, an old copy would answer.
+    // Confirm that the home is reachable. Otherwise a stale replica would answer.
     if cluster_port.confirmed_head(own).await?.is_none() {
         return Ok(groups);
     }
@@ -75,7 +75,8 @@ pub async fn left_groups(
     Ok(left.into_iter().map(|group| group.to_bytes()).collect())
 }
 
-/// The groups that a hold names, and those of its people. None for a hold of all groups.
+/// The groups that a hold names, and the groups of the people that it names. Empty for a hold on
+/// all groups.
 ///
 /// # Errors
 /// As [`groups_of_person`].
@@ -94,7 +95,7 @@ pub async fn groups_of_hold(
     Ok(groups)
 }
 
-/// The records of held copies of all regions.
+/// The ids of the records that store held copies, one for each region.
 #[must_use]
 pub fn records(placement: &Placement) -> BTreeSet<GroupId> {
     let regions = placement.shards().map(|shard| shard.region);
@@ -104,14 +105,14 @@ pub fn records(placement: &Placement) -> BTreeSet<GroupId> {
 /// One version of a recalled message: the message itself, or an edit.
 #[derive(Debug, Clone)]
 pub struct HeldCopy {
-    /// Its entry in the record.
+    /// The seq of this copy's entry in the record.
     pub record_seq: u64,
     /// The group of the original.
     pub group: GroupId,
     /// The header of the original.
     pub header: EntryHeader,
     pub original: SealedEntry,
-    /// Names the copies of the files.
+    /// Lists the copies of the message's files.
     pub evidence: Evidence,
 }
 
@@ -172,7 +173,7 @@ pub async fn copies(
     }
 }
 
-/// Decides which copies the holds cover.
+/// Decides which copies of recalled messages the legal holds cover.
 #[derive(Debug, Default)]
 pub struct Coverage {
     pub retention: Retention,
@@ -181,7 +182,7 @@ pub struct Coverage {
 }
 
 impl Coverage {
-    /// For the holds in these settings.
+    /// Creates the coverage of the holds in these retention settings.
     #[must_use]
     pub fn new(retention: Retention) -> Self {
         Self {
@@ -190,7 +191,7 @@ impl Coverage {
         }
     }
 
-    /// Those of the copies that no hold covers.
+    /// Returns the copies that no hold covers.
     ///
     /// # Errors
     /// When the home of a group or of a held person does not answer.
@@ -231,7 +232,7 @@ impl Coverage {
         if self.listed.contains(&group) {
             return Ok(true);
         }
-        // The list of a person and the rows of a group can each be late, so both must say no.
+        // A person's list of groups and a group's member rows can each lag behind, so check both.
         for hold in &self.retention.holds {
             self.listed.extend(groups_of_hold(port, hold).await?);
         }

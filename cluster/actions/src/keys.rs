@@ -1,7 +1,7 @@
 //! Reads the keys of encrypted conversations and of users. The caller checks who may see them.
 //!
-//! A client acts on what is missing: it gives a message up, or makes new keys. So only the home says
-//! that something is missing.
+//! When a key is missing, a client gives up on a message or makes new keys. So a key is reported as
+//! missing only if the home says so, never on the word of a replica that may be stale.
 
 use std::collections::BTreeMap;
 
@@ -15,7 +15,7 @@ use folkmoot_wire::row::{RowKey, RowKind};
 use folkmoot_wire::{Code, Fault, GroupId, UserId};
 use futures_util::future::{try_join, try_join_all};
 
-/// How often two rows that change together are read until they match.
+/// Maximum number of attempts to read matching versions of two rows that change together.
 const ATTEMPTS: usize = 3;
 
 async fn at_home(port: &dyn ReadPort, group: GroupId, key: RowKey) -> Result<Option<Value>, Fault> {
@@ -26,8 +26,9 @@ fn changing() -> Fault {
     Fault::new(Code::Busy, "the keys are changing: try again").retry_after(BUSY_RETRY_MS)
 }
 
-/// The first member of a group brings this row, so only a voter that is behind lacks it. An empty
-/// value would tell a member that nobody has let them in.
+/// Reads the group's `GroupKeys` row at its home. The row is written with the first member, so a
+/// missing row means that the voter is behind. That is an error, because an empty value would tell
+/// a member that nobody has given them the keys.
 async fn keys_value(port: &dyn ReadPort, group: GroupId) -> Result<GroupKeysValue, Fault> {
     match at_home(port, group, RowKey::GroupKeys).await? {
         Some(Value::GroupKeys(value)) => Ok(value),
@@ -38,7 +39,8 @@ async fn keys_value(port: &dyn ReadPort, group: GroupId) -> Result<GroupKeysValu
     }
 }
 
-/// Who has the keys of a group, and on request the tree of the same key.
+/// Reads who has the keys of a group. With `with_tree`, also reads the key tree that belongs to the
+/// same key number.
 ///
 /// # Errors
 /// When the home does not answer; `busy` while rekeys follow each other too fast.
@@ -69,8 +71,8 @@ pub async fn group_keys(
     Err(changing())
 }
 
-/// A page of the copies that a user has of the keys `from` to `to`. It needs no home if the local
-/// copy of the group has all these keys.
+/// Reads a page of a user's copies of the group keys with the numbers `from` to `to`. Does not ask
+/// the home if the local replica of the group has all these keys.
 ///
 /// # Errors
 /// When no node that can tell answers.
@@ -99,7 +101,8 @@ pub async fn key_copies(
     if !missing.is_empty() {
         let mut newest = keys_value(port, group).await?.number;
         if newest < from {
-            // Without a leader, a voter answers that may lack the latest rekey.
+            // Confirm that there is a leader. Without one, the voter that answers may lack the
+            // latest rekey.
             port.confirmed_head(group).await?;
             newest = keys_value(port, group).await?.number;
         }
@@ -136,7 +139,7 @@ pub async fn devices(port: &dyn ReadPort, user: UserId) -> Result<Option<Devices
     )
 }
 
-/// The devices of a user, and the own keys that were written with them.
+/// Reads a user's `Devices` and `OwnKeys` rows, in versions that the same change wrote.
 ///
 /// # Errors
 /// As [`group_keys`].
@@ -170,8 +173,8 @@ pub async fn is_listed(port: &dyn ReadPort, user: UserId, group: GroupId) -> Res
     }
 }
 
-/// Whether the copy from which this node reads a user's list of groups has this change of the
-/// user's devices, and so all groups that were listed before it.
+/// Whether the replica from which this node reads a user's list of groups has applied this change
+/// of the user's devices. If so, it also has all groups that were listed before that change.
 ///
 /// # Errors
 /// When no node answers.

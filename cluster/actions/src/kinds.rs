@@ -1,4 +1,5 @@
-//! What the kind of a user allows. Edges ask at each use; applications and operators do not ask.
+//! Decides what the kind of a user allows. Edges check this at each use of a right; requests of
+//! applications and operators are not checked.
 
 use folkmoot_ports::ClusterPort;
 use folkmoot_replication::meta::{ALL_KINDS, BUILT_IN_KINDS};
@@ -10,8 +11,8 @@ use folkmoot_wire::{Code, Fault, UserId, text};
 
 use crate::access::person_of;
 
-/// Whether any user with access can have a kind. If not, everybody may do everything, and nobody
-/// needs to read a row for that.
+/// Whether kinds are in use in this cluster. If not, every user with access may do everything, and
+/// no row needs to be read to check a right.
 #[must_use]
 pub fn are_in_use(state: &MetaState) -> bool {
     state.kinds.is_some() || state.team.is_some()
@@ -30,7 +31,7 @@ fn configured<'a>(state: &'a MetaState, name: &str) -> Option<&'a UserKind> {
     all.find(|kind| kind.name == name)
 }
 
-/// What a kind allows. One that was removed allows nothing.
+/// Returns the rights of the kind with this name. A kind that was removed allows nothing.
 #[must_use]
 pub fn describe(state: &MetaState, name: &str) -> UserKind {
     let mut kind = configured(state, name).cloned().unwrap_or_default();
@@ -51,7 +52,7 @@ pub fn names(state: &MetaState) -> Vec<&str> {
     BUILT_IN_KINDS.into_iter().chain(own).collect()
 }
 
-/// What a client learns of its user.
+/// The kind and the rights of a user, as they are sent to the user's clients.
 #[must_use]
 pub fn rights(state: &MetaState, person: &PersonValue) -> Rights {
     let UserKind { name, reach, may } = describe(state, kind_of(state, person));
@@ -73,7 +74,8 @@ pub fn may(state: &MetaState, person: &PersonValue, right: UserRight) -> bool {
     }
 }
 
-/// Whether a user can find, write to, add and befriend those of a kind. `None`: those of every kind.
+/// Whether a user can find, write to, add and befriend users of the kind `other`. With `None`:
+/// users of every kind.
 #[must_use]
 pub fn reaches(state: &MetaState, person: &PersonValue, other: Option<&str>) -> bool {
     let name = kind_of(state, person);
@@ -84,10 +86,11 @@ pub fn reaches(state: &MetaState, person: &PersonValue, other: Option<&str>) -> 
     }
 }
 
-/// The row of a user, from the nearest copy. A new user has none yet.
+/// Reads a user's `Person` row from the nearest replica. Returns the default value for a new user,
+/// who has no row yet.
 ///
 /// # Errors
-/// When no copy answers: that does not say that the user has the default kind.
+/// When no replica answers. The caller must not assume the default kind then.
 pub async fn person(cluster_port: &dyn ClusterPort, user: UserId) -> Result<PersonValue, Fault> {
     let found = |answer| match answer {
         Err(Fault {
@@ -99,13 +102,14 @@ pub async fn person(cluster_port: &dyn ClusterPort, user: UserId) -> Result<Pers
     let own = user.self_group();
     let mut row = found(cluster_port.row(own, RowKey::Person).await)?;
     if row.is_none() && are_in_use(cluster_port.placement().state()) {
-        // This copy may be behind, and the user a new guest.
+        // This replica may be behind, and the user may be a new guest.
         row = found(cluster_port.row_at_home(own, RowKey::Person).await)?;
     }
     Ok(person_of(row))
 }
 
-/// Checks a kind and an end that somebody wants to give to users. An empty kind is the default one.
+/// Checks that users can be given this kind, or an expiry time for their access. An empty `kind`
+/// means the default kind.
 ///
 /// # Errors
 /// `invalid` if the kind does not exist, or no user can have one.
@@ -124,11 +128,13 @@ pub fn check(state: &MetaState, kind: &str) -> Result<(), Fault> {
     Ok(())
 }
 
-/// The command for a user's self group that changes their kind or their end. `None` stays as it is.
+/// Builds the command for a user's self group that changes their kind, or the time at which their
+/// access expires. An argument that is `None` leaves its value unchanged.
 ///
 /// # Errors
-/// As [`check`], and `invalid` for an end of a person with a role. Making a member without an end
-/// needs no kinds: it admits a person who has returned after an erasure.
+/// As [`check`], and `invalid` for an expiry time for a person with a role. Making somebody a
+/// member without expiry works even if kinds are not in use: it admits a person who has returned
+/// after an erasure.
 pub fn change(
     cluster_port: &dyn ClusterPort,
     user: UserId,
@@ -139,7 +145,8 @@ pub fn change(
     if !matches!((kind.as_deref(), until_ms), (Some("" | MEMBER), Some(0))) {
         check(placement.state(), kind.as_deref().unwrap_or_default())?;
     }
-    // The marks on a role know no end, and the last owner must not lose their access by waiting.
+    // The marks on a role have no expiry time, and the last owner must not lose access through
+    // expiry.
     let mut roles = placement.state().roles.iter();
     if until_ms.is_some_and(|ms| ms > 0) && roles.any(|held| held.user == user.to_bytes()) {
         let detail = "a person with a role cannot have an end: remove the role first";

@@ -1,7 +1,7 @@
-//! What several services and the cluster do alike, above the traits of [`folkmoot_ports`]. Most
-//! modules read and propose through [`ClusterPort`](folkmoot_ports::ClusterPort). [`meetings`],
-//! [`presence`] and [`signals`] do no I/O: they have the state behind the requests that the traits
-//! carry.
+//! Logic that several services and the cluster share, built on the traits of [`folkmoot_ports`].
+//! Most modules read and propose through [`ClusterPort`](folkmoot_ports::ClusterPort).
+//! [`meetings`], [`presence`] and [`signals`] do no I/O: they hold the state that answers the
+//! requests of those traits.
 
 pub mod access;
 pub mod blocks;

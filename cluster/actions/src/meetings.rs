@@ -24,7 +24,7 @@ const BANDS: f64 = 1_000.0;
 /// Mean radius of the earth in metres.
 const EARTH: f64 = 6_371_000.0;
 
-/// Issuer, digits and band.
+/// The key under which meetings are stored: token issuer, the four digits, and band of latitude.
 type Key = (String, String, i32);
 
 /// The meetings that the leader of a shard has in memory, for one term.
@@ -39,9 +39,9 @@ pub struct Meetings {
 struct Meeting {
     place: Place,
     door: Door,
-    /// In the order in which they came.
+    /// The people in the meeting, in order of arrival.
     people: Vec<Person>,
-    /// When the group closes. `None`: nobody has entered yet.
+    /// When the meeting's group closes to new people. `None`: nobody has entered the group yet.
     until: Option<Duration>,
 }
 
@@ -66,7 +66,7 @@ pub fn check(digits: &str, place: Option<&Place>) -> Result<Place, Fault> {
         latitude: f64::NAN,
         ..Place::default()
     });
-    // Comparisons with a value that is no number are false.
+    // This also rejects NaN, because every comparison with NaN is false.
     if !(place.latitude.abs() <= 90.0 && place.longitude.abs() <= 180.0 && place.accuracy >= 0.0) {
         return invalid("place: this is no position on earth");
     }
@@ -207,7 +207,7 @@ impl Meetings {
         self.people -= before - meeting.people.len();
     }
 
-    /// Forgets what has ended in one band.
+    /// Removes the ended meetings and the absent people under one key.
     fn tidy(&mut self, key: &Key, now: Duration) {
         let Some(meetings) = self.at.get_mut(key) else {
             return;
@@ -221,7 +221,7 @@ impl Meetings {
         }
     }
 
-    /// Forgets everything that has ended. Returns whether any meeting continues.
+    /// Removes all ended meetings and absent people. Returns whether any meeting continues.
     pub fn tidy_all(&mut self, now: Duration) -> bool {
         let keys: Vec<Key> = self.at.keys().cloned().collect();
         for key in keys {

@@ -1,19 +1,19 @@
-//! Remembers the results of a costly function of bytes.
+//! Caches the results of a costly function from bytes to bytes.
 
 use bytes::Bytes;
 use foldhash::fast::RandomState;
 use moka::policy::EvictionPolicy;
 use moka::sync::Cache;
 
-/// The memory of an entry beside its input and its result, in bytes.
+/// The memory overhead of a cache entry, in bytes, in addition to its input and its result.
 const ENTRY_BYTES: usize = 256;
 
-/// The results of one function. The whole input is the key, so a result is never outdated, and
-/// never shows more than the caller already has.
+/// A cache for the results of one function. The whole input is the key, so a result is never stale,
+/// and never reveals more than the caller already has.
 pub struct Memo(Cache<Vec<u8>, Bytes, RandomState>);
 
 impl Memo {
-    /// Beyond `max_bytes`, it forgets the least recently used results.
+    /// Creates a cache that evicts the least recently used results when it exceeds `max_bytes`.
     #[must_use]
     pub fn new(max_bytes: u64) -> Self {
         let weigh = |input: &Vec<u8>, result: &Bytes| {
@@ -26,7 +26,8 @@ impl Memo {
         Self(cache.build_with_hasher(RandomState::default()))
     }
 
-    /// The result for `input`. While one thread computes it, the others wait. `None` is not kept.
+    /// Returns the cached result for `input`, or computes it. While one thread computes it, the
+    /// others wait. A result of `None` is not cached.
     pub fn get(&self, input: &[u8], compute: &dyn Fn() -> Option<Bytes>) -> Option<Bytes> {
         self.0.optionally_get_with_by_ref(input, compute)
     }

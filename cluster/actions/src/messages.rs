@@ -22,7 +22,8 @@ pub async fn all_messages(
             ..GetMessages::default()
         };
         let mut found = cluster_port.messages(group, wanted, 0).await?;
-        // A full answer has the newest messages, so the next request asks for those before them.
+        // A truncated response has the newest messages, so the next request asks for those before
+        // them.
         let oldest = found.entries.first().filter(|_| found.more);
         let oldest = oldest.and_then(|entry| entry.decode_header().ok());
         let before = oldest.map_or(0, |header| header.seq);

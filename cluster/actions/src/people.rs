@@ -1,4 +1,5 @@
-//! The one way to name a person: in commands, in both APIs and in imports. A search creates nobody.
+//! Resolves the names of people, in the same way for commands, both APIs and imports. A lookup
+//! never creates a user.
 
 pub mod faces;
 
@@ -25,7 +26,7 @@ pub fn search_form(text: &str) -> String {
     let lower = text.chars().flat_map(char::to_lowercase);
     let upper = lower.flat_map(char::to_uppercase);
     let folded = upper.flat_map(char::to_lowercase);
-    // The dot of `İ`.
+    // Remove the combining dot that lowercasing `İ` leaves.
     folded.filter(|letter| *letter != '\u{307}').collect()
 }
 
@@ -33,17 +34,18 @@ pub fn search_form(text: &str) -> String {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum PersonName<'a> {
     Id(UserId),
-    /// `account:NAME`. This is the `sub` in the tokens of an account, which has
-    /// its id there if it has no sign-in name.
+    /// `account:NAME`, which is also the `sub` in the tokens of an account. `NAME` is the sign-in
+    /// name, or the account's id if it has no sign-in name.
     Account(&'a str),
-    /// `sub:SUB`: a user of the application. For operators, otherwise a person of any provider.
+    /// `sub:SUB`: a user of the application. If there is no such user and an operator asks, a
+    /// person with this `sub` at any identity provider.
     Sub(&'a str),
-    /// `provider:NAME:SUB`
+    /// `provider:NAME:SUB`: the person with this `sub` at the named identity provider.
     Provider {
         name: &'a str,
         sub: &'a str,
     },
-    /// `mail:ADDRESS`. Nobody has verified it.
+    /// `mail:ADDRESS`: an email address, which is not verified.
     Mail(&'a str),
     /// A sign-in name, or otherwise a user name at a provider.
     Plain(&'a str),
@@ -87,8 +89,8 @@ impl<'a> PersonName<'a> {
         })
     }
 
-    /// Whether the account has this address, or this user name at a provider. The directory knows
-    /// all other names.
+    /// Whether this name matches an email address of the account, or its user name at a provider.
+    /// False for all other forms of names, which are looked up in the directory.
     #[must_use]
     pub fn fits(&self, account: &CredentialsValue) -> bool {
         let mut identities = account.identities.iter();
@@ -109,8 +111,9 @@ impl<'a> PersonName<'a> {
 pub enum Asker<'a> {
     /// A person or script with a role.
     Operator(&'a str),
-    /// The server of an application. It can act as a person, so it finds nobody by what people may
-    /// have chosen to resemble somebody else: an address, or a name without `account:`.
+    /// The server of an application. Because it can act as a person, it may not look people up by
+    /// values that they could choose in order to impersonate somebody: an email address, or a name
+    /// without `account:`.
     Application(&'a str),
 }
 
@@ -135,8 +138,9 @@ pub async fn find_person(
     })
 }
 
-/// The other people whom an operator may have meant by the name that has led to `user`: a sign-in
-/// name hides the user names at providers, and a user of the application their `sub`s.
+/// Returns the other people whom an operator may have meant by the name `text`, which resolved to
+/// `user`. There can be such people because a sign-in name takes precedence over user names at
+/// providers, and a user of the application over a provider's person with the same `sub`.
 ///
 /// # Errors
 /// When a shard that may know the name is unreachable.
@@ -150,8 +154,8 @@ pub async fn namesakes(
     Ok(found)
 }
 
-/// Refuses a name that has led to `user`, but fits others too. A change of access must not hit the
-/// wrong one.
+/// Fails if the name `text`, which resolved to `user`, also matches other people. A change of
+/// access must not hit the wrong person.
 ///
 /// # Errors
 /// `invalid` for several people, whom it lists; or as [`namesakes`].
@@ -251,8 +255,8 @@ pub async fn find_people(
     Ok(found)
 }
 
-/// The accounts with this sign-in name, or with this id. A name that an interrupted sign-up has left
-/// in the directory is nobody's: the next person who chooses it gets its user.
+/// Finds the accounts with this sign-in name, or with this id. Ignores a name that an interrupted
+/// sign-up has left in the directory: the next person who chooses that name gets its user id.
 async fn accounts(port: &dyn ClusterPort, name: &str) -> Result<BTreeSet<UserId>, Fault> {
     let plain = sign_in_name(name);
     let named = match check_sub(&plain) {
@@ -269,7 +273,8 @@ async fn accounts(port: &dyn ClusterPort, name: &str) -> Result<BTreeSet<UserId>
     Ok(found)
 }
 
-/// Every node knows these people, so a role can be taken away while the person's home is cut off.
+/// Whether the user has a role. Every node knows the people with roles, so a role can be taken away
+/// while the person's home is unreachable.
 fn has_role(port: &dyn ClusterPort, user: UserId) -> bool {
     let placement = port.placement();
     let mut roles = placement.state().roles.iter();

@@ -34,21 +34,21 @@ pub use table::{Table, Told, TooMany};
 pub struct Bounds {
     /// How long a user counts as online after the last report of an edge.
     pub lease: Duration,
-    /// How often an edge repeats its reports.
+    /// Interval at which an edge repeats its reports.
     pub renew: Duration,
     /// A user who leaves one edge and comes to another within this time stays
     /// online.
     pub grace: Duration,
     /// How long a user counts as typing after the last report.
     pub typing: Duration,
-    /// Users that a home can track. Further users count as offline.
+    /// Maximum number of users that a home tracks. Further users count as offline.
     pub people: usize,
-    /// Pairs of an edge and a watched user that a home can track. An edge with
+    /// Maximum number of pairs of an edge and a watched user that a home tracks. An edge with
     /// further pairs learns of changes only at its renewals.
     pub watches: usize,
-    /// Users that one session may watch. Requests for more are refused.
+    /// Maximum number of users that one session may watch. Requests for more are refused.
     pub watched: usize,
-    /// Users in one message.
+    /// Maximum number of users in one message between an edge and a home.
     pub page: usize,
 }
 
@@ -67,7 +67,7 @@ pub const BOUNDS: Bounds = Bounds {
 /// A change that a home pushes to an edge.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Push {
-    /// The edge.
+    /// The edge that receives the push.
     pub to: NodeId,
     /// The changed users.
     pub states: States,

@@ -1,5 +1,5 @@
-//! The content of a group's profile, for all who only read it. Loading the document takes up to a
-//! tenth of a second, so a process loads each version once.
+//! Provides the content of a group's profile to code that only reads it. Loading the document takes
+//! up to a tenth of a second, so a process caches each version.
 
 use std::sync::LazyLock;
 
@@ -27,7 +27,7 @@ pub fn profile_content(group: &GroupId, row: &Row) -> Option<GroupProfile> {
     })
 }
 
-/// The same without the id of the group.
+/// Like [`profile_content`], but takes the row's bytes and leaves the group's id empty.
 pub(crate) fn content_of(row: &[u8]) -> Option<GroupProfile> {
     let stored = StoredProfile::parse(row).ok()?;
     let document = stored.as_ref().map_or(row, StoredProfile::document);
@@ -35,7 +35,7 @@ pub(crate) fn content_of(row: &[u8]) -> Option<GroupProfile> {
     if let Some(stored) = &stored {
         (content.pins, content.version) = (stored.pins().to_vec(), stored.version().into());
     }
-    // Pins that were set on both sides of an outage can be more than the limit.
+    // Pins that were set on both sides of a network partition can together exceed the limit.
     let older = content.pins.len().saturating_sub(limits::PINS);
     content.pins.drain(..older);
     Some(content)

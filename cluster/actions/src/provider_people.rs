@@ -1,20 +1,21 @@
 //! Finds the account of a person whom an OpenID Connect provider names.
 //!
-//! Only an erasure changes an entry of the directory, because nodes cache it. So an account can give an
-//! identity up, and the next account gets a further entry. The account decides: an entry counts only
-//! while its account has the identity.
+//! Nodes cache the entries of the directory, so only an erasure changes an entry. When an account
+//! gives up an identity, its entry therefore stays, and the next account with that identity gets an
+//! additional entry. An entry counts only while its account still has the identity.
 
 use folkmoot_ports::ClusterPort;
 use folkmoot_wire::proto::{CredentialsValue, row};
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, Fault, UserId, limits, providers};
 
-/// What the directory has for an identity.
+/// The result of looking up a provider's identity in the directory.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Holder {
-    /// The user who has it, or is getting an account for it.
+    /// The user who has the identity, or whose account for it is being created.
     pub user: Option<UserId>,
-    /// The subject of that user's entry; without a user, of the next entry.
+    /// The subject (directory key) of the entry of `user`. If `user` is `None`, the subject to use
+    /// for the next entry.
     pub subject: String,
     /// The users of the earlier entries, who have given the identity up.
     pub former: Vec<UserId>,
@@ -28,7 +29,7 @@ pub async fn holder(port: &dyn ClusterPort, realm: &str, sub: &str) -> Result<Ho
     let directory = providers::directory_realm(realm);
     let (mut former, mut free) = (Vec::new(), None);
     for index in 0..limits::ACCOUNTS_PER_IDENTITY {
-        // No `sub` has this character.
+        // The separator is NUL, which no `sub` contains.
         let subject = match index {
             0 => sub.to_owned(),
             _ => format!("{sub}\0{index}"),

@@ -1,5 +1,6 @@
-//! Whether a call rings for a user, in a session or by push. Nodes decide it, because the clock of a
-//! device can be wrong, and a laptop that wakes must not ring for an old call.
+//! Decides whether a call rings for a user, in a session or by push. Nodes make this decision,
+//! because the clock of a device can be wrong, and a laptop that wakes must not ring for an old
+//! call.
 
 use bytes::Bytes;
 use folkmoot_chat::may_talk;
@@ -17,14 +18,14 @@ use crate::{kinds, team};
 /// A call that rings.
 #[derive(Debug, Default)]
 pub struct Ring {
-    /// Of the message that rings: that of the call, or a later one.
+    /// The seq of the message that causes the ringing: the call's own message, or a later one.
     pub seq: u64,
     pub left_ms: u32,
     pub caller: Bytes,
     pub caller_name: String,
 }
 
-/// `None`: the devices of this member stay silent.
+/// Decides whether a running call rings for a member. `None`: the member's devices stay silent.
 ///
 /// # Errors
 /// When the rows of the group or of the user cannot be read.

@@ -1,5 +1,5 @@
 //! Digests of a group's rows, one for each kind of row. The digest in the head of a group shows
-//! that two copies differ; these digests show in which rows.
+//! that two replicas differ; these digests show in which kind of rows.
 
 use bytes::Bytes;
 use folkmoot_chat::rows::fingerprint;

@@ -1,4 +1,5 @@
-//! Copies reported files into their cases. Until then, rows keep their owners from deleting them.
+//! Copies reported files into their moderation cases. Until a file is copied, an `AwaitedFile` row
+//! keeps the node that owns it from deleting it.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
@@ -18,9 +19,9 @@ use tokio::time::timeout;
 use super::records;
 use crate::evidence::{add_copy, name_copies};
 
-/// Cases whose files are copied at the same time.
+/// Maximum number of cases whose files are copied at the same time.
 const CASES_AT_ONCE: usize = 8;
-/// How long a file waits for the answer of a log.
+/// Timeout for asking a group or a record whether it still needs a file.
 const ANSWER_WAIT: Duration = Duration::from_secs(5);
 
 /// Whether a report still needs this file of a group.
@@ -36,7 +37,7 @@ pub async fn is_awaited(
         return Ok(false);
     }
     let has_row = |log: GroupId| async move {
-        // Without the home, an old copy of the rows would answer.
+        // Confirm that the home is reachable. Otherwise a stale replica would answer.
         Ok::<_, Fault>(
             port.confirmed_head(log).await?.is_some()
                 && (port.row_at_home(log, RowKey::AwaitedFile(file)).await?).is_some(),
@@ -46,7 +47,7 @@ pub async fn is_awaited(
         let answer = timeout(ANSWER_WAIT, has_row(log)).await;
         answer.unwrap_or_else(|_| Err(Code::Deadline.into()))
     };
-    // The group comes first: its row ends only after that of the record has begun.
+    // Ask the group first: its row is removed only after the record's row has been created.
     let mut answers = vec![ask(group).await];
     if answers != [Ok(true)] {
         answers.extend(join_all(records(port).into_iter().map(ask)).await);
@@ -57,7 +58,8 @@ pub async fn is_awaited(
     }
 }
 
-/// Copies files into the case about `group` and `seq`, as far as their stores answer.
+/// Copies files into the case about `group` and `seq`. A file whose store does not answer stays
+/// awaited.
 pub(super) async fn copy(
     port: &dyn ClusterPort,
     media: &dyn MediaService,
@@ -73,7 +75,7 @@ pub(super) async fn copy(
     for (file, copy) in join_all(copies).await {
         match copy {
             Ok(copy) => add_copy(&mut made, file, copy),
-            // It was deleted before the report, or has left with its node.
+            // The file was deleted before the report, or was lost when its node left.
             Err(fault) if fault.code == Code::NotFound => {}
             Err(_) => continue,
         }
@@ -84,8 +86,8 @@ pub(super) async fn copy(
     }
 }
 
-/// Ends the wait of `log` for these files, and lets their owners delete those that only waited.
-/// `copies`: what a case gets of them.
+/// Records in `log` that these files are no longer awaited, and lets the nodes that own them delete
+/// those that were kept only for the report. `copies` lists the copies to add to the case.
 ///
 /// # Errors
 /// When the home of `log` does not answer.
@@ -116,7 +118,8 @@ pub async fn settle(
     Ok(())
 }
 
-/// Tries once to copy the files that a record awaits, unless their reports are still at it.
+/// Tries once to copy the files that a record awaits. Skips files whose reports are so new that
+/// they may still be copying them.
 ///
 /// # Errors
 /// When the record does not answer.

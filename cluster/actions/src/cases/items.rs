@@ -15,7 +15,8 @@ use crate::evidence::original_files;
 /// `Content.kind` of the message that announces a note.
 const NOTE_KIND: &str = "folkmoot.note";
 
-/// The items of the versions in `evidence`, with as many pictures as it still has room for.
+/// Returns the notes, stickers and emoji that the message versions in `evidence` show. Includes
+/// only as many pictures as still fit into `EVIDENCE_FILES`.
 pub(super) async fn shown_by(
     port: &dyn ReadPort,
     group: GroupId,
@@ -36,7 +37,7 @@ pub(super) async fn shown_by(
         match content_type {
             // The case has these as entries, and as the profile of a reported group.
             ContentType::Message | ContentType::WebhookPost | ContentType::GroupProfile => {}
-            // Nobody else sees it before it is a message.
+            // Only its author sees a scheduled message before it is sent.
             ContentType::Scheduled => {}
             ContentType::Note => {
                 if let Some(id) = contents.iter().find_map(note_id) {
@@ -69,7 +70,7 @@ fn note_id(content: &Content) -> Option<u64> {
     u64::from_str_radix(data["note"].as_str()?, 16).ok()
 }
 
-/// The present text, which all members see.
+/// Reads the current text of a note, which all members see. `None`: the note is deleted or missing.
 async fn note(port: &dyn ReadPort, group: GroupId, id: u64) -> Result<Option<ReportedItem>, Fault> {
     let row = port.row(group, RowKey::Note(id)).await?;
     Ok(match row.and_then(|row| row.value) {

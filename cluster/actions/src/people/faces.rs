@@ -1,4 +1,4 @@
-//! Notices that the face of a user changes: their name or picture, or that they are erased.
+//! Detects changes of a user's "face": their name, their picture, and whether they are erased.
 
 use bytes::Bytes;
 use folkmoot_ports::{FaceChange, ReadPort};
@@ -22,12 +22,14 @@ pub fn may_change(op: &Op) -> bool {
 }
 
 /// Whether these commands, which are about to go to the user's self group, change the user's face.
-/// A first name does not count, so that a crowd of new users causes no messages between nodes.
+/// Setting the initial name does not count, so that a crowd of new users causes no messages between
+/// nodes.
 pub async fn would_change(port: &dyn ReadPort, user: UserId, ops: &[Op]) -> bool {
     if !ops.iter().any(may_change) {
         return false;
     }
-    // Most new users bring a name in their token, and this node has a copy of their row.
+    // Most new users bring a name in their token. For them, read this node's replica of the row,
+    // not the home.
     let by_token = matches!(ops, [Op::SetPerson(set)] if set.by_token);
     let read = match by_token {
         true => port.row(user.self_group(), RowKey::Person),
@@ -64,7 +66,7 @@ pub async fn read_change(port: &dyn ReadPort, user: UserId) -> Option<FaceChange
         (person.name, person.picture) = (held.name, held.picture);
     }
     let mut groups = Vec::new();
-    // Without the groups, the change still corrects the caches.
+    // Ignore a failure: even without the list of groups, the change corrects the caches.
     let _ = timeout(CHANGE_WAIT, add_groups(port, user, &mut groups)).await;
     Some(FaceChange {
         user: user.to_bytes(),

@@ -76,7 +76,7 @@ impl Person {
 }
 
 impl Home {
-    /// Starts without any knowledge, for the leader of a shard in this term.
+    /// Creates an empty state for the leader of a shard in this term.
     #[must_use]
     pub fn new(shard: ShardId, term: u64, bounds: Bounds) -> Self {
         Self {

@@ -10,16 +10,16 @@ use folkmoot_wire::{GroupId, NodeId, ShardId, UserId};
 
 use super::Bounds;
 
-/// The first delay before an unreachable home is asked again. Each further
-/// failure doubles the delay...
+/// The first delay before an unreachable home is asked again. Each further failure doubles the
+/// delay.
 const RETRY_AFTER: Duration = Duration::from_secs(1);
-/// ...at most this many times.
+/// Maximum number of times that the retry delay is doubled.
 const DOUBLINGS: u32 = 4;
 
 /// A session of the edge.
 pub type Session = u64;
 
-/// A session watches the maximum number of users.
+/// The error when a session would watch more users than the maximum, which the field holds.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 #[error("a session can watch at most {0} users")]
 pub struct TooMany(pub usize);
@@ -45,9 +45,9 @@ pub struct Table {
     bounds: Bounds,
     /// The number of sessions of each user.
     here: BTreeMap<UserId, SessionCounts>,
-    /// The sessions that are not in use.
+    /// The sessions that are away: connected, but not in use.
     away: BTreeSet<Session>,
-    /// Those users who also have sessions at other edges.
+    /// The users of this edge who also have sessions at other edges.
     several: BTreeSet<UserId>,
     /// The users whom each session watches, by group.
     sessions: BTreeMap<Session, BTreeMap<GroupId, BTreeSet<UserId>>>,
@@ -74,7 +74,8 @@ struct Watched {
     presence: Presence,
 }
 
-/// What changed for a user. The table has the current values.
+/// Marks what has changed for a user and must still be reported to their home. For `here` and
+/// `watch`, the report takes the current values from the [`Table`].
 #[derive(Debug, Default)]
 struct Unreported {
     here: bool,
@@ -93,9 +94,9 @@ struct HomeState {
     leader: Option<(NodeId, u64)>,
     /// Whether the home may have lost the earlier reports.
     is_new: bool,
-    /// The number of failed reports in a row...
+    /// The number of consecutive failed reports.
     failures: u32,
-    /// ...and the time of the next attempt.
+    /// The earliest time of the next attempt after a failed report.
     retry_at: Option<Duration>,
 }
 
@@ -116,7 +117,7 @@ impl Table {
         }
     }
 
-    /// Starts a session of the user, which is in use.
+    /// Adds a new session of the user. The session counts as in use.
     pub fn came(&mut self, session: Session, user: UserId) {
         self.sessions.insert(session, BTreeMap::new());
         let sessions = self.here.entry(user).or_default();
@@ -174,7 +175,7 @@ impl Table {
         }
     }
 
-    /// Reports a user to the home again, which may have a new leader.
+    /// Schedules another report of a user to their home, which may have a new leader.
     pub fn report_again(&mut self, user: UserId) {
         self.unreported.entry(user).or_default().here = true;
     }
@@ -188,15 +189,16 @@ impl Table {
             && !self.several.contains(user)
     }
 
-    /// Whether a user may have sessions at other edges. The home says this only
-    /// about the users in the table, and not about one who merely visits.
+    /// Whether a user may have sessions at other edges. Always true for a user without a session in
+    /// this table, because the home reports it only for users who have one.
     #[must_use]
     pub fn has_other_edges(&self, user: &UserId) -> bool {
         self.several.contains(user) || !self.here.contains_key(user)
     }
 
-    /// Tells the other edges of a user that the user's own state in a group has
-    /// changed: the running count up to which the user has read, or a setting.
+    /// Queues a notification for a user's other edges that the user's own state in a group has
+    /// changed: the read position (`count`, the running count up to which the user has read), or a
+    /// setting.
     pub fn nudge(&mut self, user: UserId, group: GroupId, count: Option<u64>) {
         if self.has_other_edges(&user) {
             let nudges = &mut self.unreported.entry(user).or_default().nudges;
@@ -213,10 +215,9 @@ impl Table {
         }
     }
 
-    /// Sets the users whom a session watches in a group. The value tells
-    /// whether the session may see that the user is online, or only that the
-    /// user is typing. Returns the known presence of these users. A session
-    /// that has ended watches nobody.
+    /// Sets the users whom a session watches in a group. Each value in `users` tells whether the
+    /// session may see that the user is online, or only that the user is typing. Returns the known
+    /// presence of these users. A session that has ended watches nobody.
     ///
     /// # Errors
     /// When the session would watch too many users. Then nothing changes.
@@ -278,7 +279,8 @@ impl Table {
         all
     }
 
-    /// Changes that value, if the watch still exists. Returns whether the session sees a change.
+    /// Sets whether a session may see that a user is online in a group, if the session still
+    /// watches the user there. Returns whether this changes what the session sees.
     pub fn set_shown(
         &mut self,
         session: Session,
@@ -536,7 +538,8 @@ impl Table {
     }
 }
 
-/// A user who is typing in the group is visibly online there.
+/// The presence of a user as a session sees it in a group. A user who is typing in the group
+/// appears online there, even if `shows` is false.
 fn seen((session, group): (Session, GroupId), user: UserId, shows: bool, is: Presence) -> Told {
     let typing = is.typing == Some(group);
     Told {
