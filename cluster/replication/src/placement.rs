@@ -14,10 +14,11 @@ use folkmoot_wire::{Code, Fault, GroupId, NodeId, RegionId, ShardId, Slot};
 
 use folkmoot_chat::directory_place;
 
-/// The node that creates a cluster, and the node that a restore makes. It can leave like any other.
+/// The id of the node that creates a cluster, or that a restore creates. This node can leave the
+/// cluster like any other.
 pub const FOUNDER: NodeId = NodeId(1);
 
-/// In a cluster of up to this many nodes, each has the key of the CA.
+/// In a cluster of up to this many nodes, every node has the private key of the CA.
 const ALL_HAVE_CA: usize = 3;
 
 /// A shard, as the meta shard placed it.
@@ -27,8 +28,8 @@ pub struct Shard {
     pub id: ShardId,
     /// The region that is the home of the shard's groups.
     pub region: RegionId,
-    /// The slots for which nodes ask this shard. While a split is in progress,
-    /// these still include the slots that it moves away.
+    /// The slots whose requests are routed to this shard. While a split is in progress, they still
+    /// include the slots that move to the new shard.
     pub slots: Slots,
     /// The slots that the shard owns once all splits are done.
     pub own: Slots,
@@ -47,10 +48,10 @@ pub struct Shard {
     pub made: Slots,
     /// The shard from which this one was split off.
     pub parent: Option<ShardId>,
-    /// The parent may not have applied the split yet.
+    /// Whether the split that creates this shard is still in progress, so that the parent may not
+    /// have applied it yet.
     pub unborn: bool,
-    /// A split is in progress that gives slots to this shard or takes some
-    /// away.
+    /// Whether a split in progress moves slots to or from this shard.
     pub splitting: bool,
     /// The shard that is being split off from this one.
     pub child: Option<ShardId>,
@@ -66,7 +67,7 @@ impl Shard {
         }
     }
 
-    /// Whether the group was created in this shard.
+    /// Whether this is the group's birth shard: the one in which it was created.
     #[must_use]
     pub fn bore(&self, group: &GroupId) -> bool {
         slots::contains(self.region, self.slots, group)
@@ -84,8 +85,9 @@ impl Shard {
         self.voters.len() / 2 + 1
     }
 
-    /// Whether its voters may have to create its Raft group. The first change of voters can begin
-    /// before they have started, and only a leader ends it.
+    /// Whether the shard's Raft group may not exist yet, so that its voters may have to create it.
+    /// This includes the first change of voters, which can begin before the voters have started and
+    /// which only a leader can finish.
     #[must_use]
     pub fn may_be_new(&self) -> bool {
         self.change == 0 || (self.change == 1 && !self.next.is_empty())
@@ -135,7 +137,7 @@ impl From<&ShardRecord> for Shard {
 pub struct Placement {
     state: Arc<MetaState>,
     shards: BTreeMap<ShardId, Shard>,
-    /// By region and last slot.
+    /// The shards, keyed by their region and last slot.
     slots: BTreeMap<(RegionId, Slot), ShardId>,
     nodes: BTreeMap<NodeId, NodeRecord>,
     /// The nodes that have not left, by the name of their region.
@@ -221,8 +223,8 @@ impl Placement {
         (shard.region == region && shard.slots.0 <= slot).then_some(shard)
     }
 
-    /// The home of a group, if another node reported the shard `said`. The slot
-    /// may have been split off from that shard in the meantime.
+    /// The current home of a group for which another node reported the shard `said`. The two can
+    /// differ, because the group's slot may have been split off from `said` in the meantime.
     #[must_use]
     pub fn shard_since(&self, said: ShardId, group: &GroupId) -> Option<&Shard> {
         let Some(said) = self.shard(said) else {
@@ -266,7 +268,8 @@ impl Placement {
         Some(RegionId(region.id as u16))
     }
 
-    /// The region that keeps the shards with this region's id: itself, or its heir after a removal.
+    /// The region that holds the shards of the region `id`: that region itself, or its heir if it
+    /// was removed.
     #[must_use]
     pub fn keeper(&self, id: RegionId) -> Option<&RegionRecord> {
         let with_id = |id: u32| self.state.regions.iter().find(|region| region.id == id);
@@ -283,10 +286,11 @@ impl Placement {
         Some(&self.keeper(id)?.name)
     }
 
-    /// Checks the name of a region that somebody has chosen, as for a new group.
+    /// Checks that a region that somebody chose by name, such as for a new group, has not been
+    /// removed.
     ///
     /// # Errors
-    /// `unknown_region` for a removed one: its shards are somewhere else than its name says.
+    /// `unknown_region` for a removed region, because its shards are now in another one.
     pub fn check_not_removed(&self, name: &str) -> Result<(), Fault> {
         let keeper = self.region_id(name).and_then(|id| self.region_name(id));
         let Some(heir) = keeper.filter(|keeper| *keeper != name) else {
@@ -296,7 +300,7 @@ impl Placement {
         Err(Fault::new(Code::UnknownRegion, detail))
     }
 
-    /// The regions that operators see. A removed one goes with its last node.
+    /// The regions that operators see. A removed region is listed until its last node has left.
     pub fn regions(&self) -> impl Iterator<Item = &RegionRecord> {
         let regions = self.state.regions.iter();
         regions.filter(|region| region.heir == 0 || self.regions.contains_key(&region.name))
@@ -316,7 +320,7 @@ impl Placement {
         self.nodes.get(&id)
     }
 
-    /// Whether a node was removed from the cluster. Its record may have gone since.
+    /// Whether a node was removed from the cluster, even if its record has since been deleted.
     #[must_use]
     pub fn has_left(&self, id: NodeId) -> bool {
         let was_admitted = (FOUNDER.0..self.state.next_node).contains(&id.0);
@@ -331,14 +335,14 @@ impl Placement {
             .map(|(id, node)| (*id, node))
     }
 
-    /// The nodes of one region that have not left the cluster, by rising number.
+    /// The nodes of one region that have not left the cluster, in ascending order of id.
     pub fn nodes_in(&self, region: &str) -> impl Iterator<Item = (NodeId, &NodeRecord)> {
         let ids = self.regions.get(region).into_iter().flatten();
         ids.filter_map(|id| self.nodes.get(id).map(|node| (*id, node)))
     }
 
-    /// The nodes that have the private key of the cluster's CA, by rising number. Until one has
-    /// announced the key, this is the founder.
+    /// The nodes that have the private key of the cluster's CA, in ascending order of id. Until
+    /// some node has announced that it has the key, the founder is assumed to have it.
     #[must_use]
     pub fn ca_holders(&self) -> Vec<NodeId> {
         let is_announced = self.nodes().any(|(_, node)| node.has_ca);
@@ -348,9 +352,9 @@ impl Placement {
         holders.map(|(id, _)| id).collect()
     }
 
-    /// Whether a node should have the key of the CA. The voters of the meta shard should, because
-    /// a join needs their majority anyway. Of two nodes only one votes, but either may replace the
-    /// other.
+    /// Whether a node should have the private key of the CA. The voters of the meta shard should,
+    /// because a join needs their majority anyway. In a small cluster all nodes should: of two
+    /// nodes only one votes, but either may replace the other.
     #[must_use]
     pub fn should_have_ca(&self, id: NodeId) -> bool {
         let is_member = self
@@ -361,12 +365,13 @@ impl Placement {
         is_member && (votes || self.nodes_with_votes().count() <= ALL_HAVE_CA)
     }
 
-    /// The nodes that have not left the cluster, and do not only serve clients.
+    /// The nodes that can be voters: those that have not left the cluster and are not marked
+    /// `no_votes`.
     pub fn nodes_with_votes(&self) -> impl Iterator<Item = (NodeId, &NodeRecord)> {
         self.nodes().filter(|(_, node)| !node.no_votes)
     }
 
-    /// Whether a node may go with its disk at any time.
+    /// Whether a node is temporary: it may disappear at any time, together with its disk.
     #[must_use]
     pub fn is_temporary(&self, id: NodeId) -> bool {
         self.node(id).is_some_and(|node| node.temporary)
@@ -380,7 +385,7 @@ impl Placement {
         regions.len() > 1
     }
 
-    /// Whether two nodes fail together with a building: they name the same site in one region.
+    /// Whether two nodes are at the same named site of one region, and so can fail together.
     #[must_use]
     pub fn share_site(&self, first: NodeId, second: NodeId) -> bool {
         let (Some(first), Some(second)) = (self.node(first), self.node(second)) else {

@@ -11,14 +11,14 @@ use crate::meta;
 use crate::placement::Placement;
 use crate::placement::plan::{Action, View, plan};
 
-/// The planner needs few changes for each shard. This bound ends a plan that would not end.
+/// Maximum number of planning rounds per shard. The planner needs only a few, so this merely stops
+/// a plan that would never end.
 const ROUNDS_PER_SHARD: usize = 8;
 
-/// The placement in which the cluster comes to rest after a command, if no node fails or returns
-/// meanwhile.
+/// Predicts the final placement after a command, if no node fails or returns meanwhile.
 ///
 /// # Errors
-/// The refusal of the meta shard.
+/// When the meta shard would refuse the command.
 pub fn preview(view: &View<'_>, op: Op) -> Result<Placement, Fault> {
     let mut state = MetaState::clone(view.placement.state());
     apply(&mut state, op)?;
@@ -36,7 +36,8 @@ pub fn preview(view: &View<'_>, op: Op) -> Result<Placement, Fault> {
             break;
         }
         for step in steps {
-            // A refused step changes nothing, as in the cluster, and is no refusal of the command.
+            // Ignore a refused step: as in the real cluster, it changes nothing and does not fail
+            // the command.
             let _ = apply(&mut state, step);
         }
     }
@@ -60,7 +61,8 @@ fn starts(view: &View<'_>) -> Vec<Op> {
     plan(view).into_iter().filter_map(start).collect()
 }
 
-/// The ends of the splits and changes in progress that have the voters for it.
+/// The commands that finish the splits and voter changes in progress, for shards that have the
+/// necessary quorums.
 fn ends(view: &View<'_>) -> Vec<Op> {
     let mut ends = Vec::new();
     for placed in view.placement.all_shards() {

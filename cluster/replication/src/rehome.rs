@@ -21,9 +21,9 @@ use folkmoot_chat::events::owed;
 use folkmoot_chat::{HomeRecord, applied};
 use rows::Rows;
 
-/// Entries that may still be missing at the target when the group is fenced.
+/// Maximum number of entries that may still be missing at the target when the group is fenced.
 const NEAR: u64 = 256;
-/// Refused activations before the move is aborted.
+/// The move is aborted if the target refuses to activate the group more often than this.
 const REFUSED_MAX: u32 = 3;
 
 /// The shard that receives a proposal.
@@ -33,7 +33,7 @@ pub enum At {
     Source,
     /// The shard that the group moves to.
     Target,
-    /// The shard in which the group was created, if it is neither of them.
+    /// The shard in which the group was created, if it is neither the source nor the target.
     Birth,
 }
 
@@ -47,7 +47,7 @@ pub enum Next {
     /// Call again a little later: deliveries of the shard's outbox are still on
     /// their way.
     Wait,
-    /// Nothing: the move of this epoch has ended here.
+    /// There is nothing more to do: the move of this epoch has ended at the source shard.
     Done,
 }
 
@@ -55,27 +55,26 @@ pub enum Next {
 pub struct Rehoming {
     group: GroupId,
     shard: ShardId,
-    /// The source shard in the records of the target, which differs after a
-    /// split.
+    /// The id under which the target knows the source shard. It differs from `shard` after a split.
     leaves_as: ShardId,
     epoch: u64,
     to: ShardId,
     /// The last answer of the target shard.
     target_state: Option<HomeState>,
-    /// The passes before the fence and after it.
+    /// The progress of the two passes that transfer dedup records: before the fence and after it.
     dedup: [DedupRecords; 2],
-    /// A pass, and what it becomes when the target confirms the last proposal.
+    /// The index of a pass in `dedup`, and its progress once the target confirms the last proposal.
     dedup_in_flight: Option<(usize, DedupRecords)>,
     rows: Rows,
-    /// The outbox numbers that were assigned when the rows were complete:
-    /// before the fence and after it.
+    /// The highest outbox number at the moment when all rows had been sent: for the pass before the
+    /// fence, and for the one after it.
     outbox: [Option<u64>; 2],
     refused: u32,
     give_up: bool,
 }
 
 impl Rehoming {
-    /// Continues the move in the `record` of `shard`.
+    /// Resumes the move that `record`, the group's home record in the source `shard`, describes.
     #[must_use]
     pub fn new(shard: ShardId, record: &HomeRecord) -> Self {
         Self {
@@ -120,8 +119,8 @@ impl Rehoming {
         self.give_up
     }
 
-    /// The next step. `read` is the store as the source shard sees it, and
-    /// `home` is its record, which must be read first.
+    /// The next step. `read` is the store as the source shard sees it. `home` is the group's home
+    /// record in that shard, which the caller must read first.
     ///
     /// # Errors
     /// When the store fails or contains invalid data.
@@ -200,9 +199,9 @@ impl Rehoming {
         }
     }
 
-    /// Whether the group's changes of member lists have arrived: changes from
-    /// the next home must not overtake them. This is also checked before the
-    /// fence, so that there is less to wait for while the group is fenced.
+    /// Whether the outbox has delivered the group's changes of member lists, which changes from the
+    /// next home must not overtake. This is also checked before the fence, so that there is less to
+    /// wait for while the group is fenced.
     fn is_delivered(&mut self, read: &dyn Read, fenced: bool) -> Result<bool, StoreError> {
         let applied = applied(read, self.shard)?.unwrap_or_default();
         let given = applied.next_outbox.saturating_sub(1);
@@ -227,7 +226,7 @@ impl Rehoming {
                     self.rows.arrived();
                 }
             }
-            // The copy at the target is different, so send all rows again.
+            // The target's replica differs, so send all rows again.
             (At::Target, Err(fault)) if fault.code == Code::NotHere => {
                 self.rows = Rows::default();
                 self.refused += 1;
@@ -308,11 +307,11 @@ fn of_group(group: &GroupId, op: command::Op) -> Command {
     }
 }
 
-/// The remaining commands for a shard that is no longer the home of a group, in
-/// order: tell the birth shard the new home, then drop the local copy.
+/// The remaining commands for a shard that is no longer the home of a group, in order: tell the
+/// birth shard the new home, then drop the local replica.
 ///
-/// These commands must wait until the move has ended. While the birth shard is
-/// unreachable, this shard redirects requests.
+/// These commands must wait until the move has ended. While the birth shard is unreachable, this
+/// shard redirects requests.
 #[must_use]
 pub fn leftovers(record: &HomeRecord, shard: ShardId, birth: ShardId) -> Vec<(At, Command)> {
     let home = &record.home;

@@ -1,14 +1,12 @@
-//! Chooses the node through which another node follows a shard. Each node
-//! calculates this by itself, without an agreement.
+//! Chooses the node through which a node follows a shard. Each node calculates this by itself,
+//! without coordination.
 //!
-//! If a region has voters of the shard, its nodes follow one of them. Otherwise
-//! one node of the region is the relay of the shard: it follows a voter, and
-//! the other nodes follow the relay. Rendezvous hashing (Thaler and
-//! Ravishankar, 1998) of region and shard selects the relay. Nodes that follow
-//! every group are preferred, because they never depend on a node with fewer
-//! groups. A relay always follows a voter and never another relay. Nodes that
-//! disagree on which nodes are alive therefore cause a second copy, but never a
-//! loop.
+//! If a region has voters of the shard, its nodes follow one of them. Otherwise one node of the
+//! region is the relay of the shard: it follows a voter, and the other nodes follow the relay.
+//! Rendezvous hashing (Thaler and Ravishankar, 1998) of region and shard selects the relay. Nodes
+//! that follow every group are preferred, because they never depend on a node with fewer groups. A
+//! relay always follows a voter and never another relay. If nodes disagree on which nodes are
+//! alive, the region may therefore receive the data twice, but there is never a loop.
 
 #[cfg(test)]
 mod tests;
@@ -21,7 +19,7 @@ use crate::placement::{Placement, Shard};
 /// The node from which a node receives a shard.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Upstream {
-    /// None: the node has a replica.
+    /// No upstream is needed: the node has a replica itself.
     Local,
     /// A voter.
     Voter(NodeId),
@@ -80,9 +78,8 @@ pub fn upstream(
     }
 }
 
-/// The node with the highest weight. All nodes that see the same candidates
-/// choose the same node, and a change of one candidate affects only the shards
-/// of that node.
+/// Picks one of `nodes` by rendezvous hashing. All nodes that see the same candidates pick the same
+/// one, and adding or removing a candidate affects only the shards of that candidate.
 #[must_use]
 pub fn rendezvous(
     region: &str,

@@ -34,11 +34,11 @@ pub use message::{Attempt, PendingMembership, Tentative, may_be};
 /// The limits for what a node keeps and shows.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Bounds {
-    /// Messages.
+    /// Maximum number of messages.
     pub messages: usize,
-    /// Messages of one sender, so that one user cannot use all the space.
+    /// Maximum number of messages of one sender, so that one user cannot use all the space.
     pub of_sender: usize,
-    /// Bytes of their appends.
+    /// Maximum total size of the messages' append commands, in bytes.
     pub bytes: usize,
     /// A message that is only shown expires after this time without a report.
     pub silence: Duration,

@@ -52,8 +52,8 @@ pub(super) fn start(state: &mut MetaState, split: &SplitShard) -> Result<u32, Fa
         id,
         slot_from: at,
         slot_to: to,
-        // The terms of the new shard start again, so its generation must raise
-        // the epochs.
+        // The Raft terms of the new shard start from the beginning, so it needs a higher generation
+        // to keep its epochs rising.
         generation: record.generation + 1,
         // The new shard starts with the state of its parent.
         change: 1,

@@ -1,4 +1,4 @@
-//! The team, and what each kind of user may do.
+//! Validates and stores the settings of the team, and the rights of each kind of user.
 
 use folkmoot_wire::limits::team::{KIND_NAME_MAX, KINDS, TEAM_GROUPS};
 use folkmoot_wire::proto::{MetaState, Team, UserKinds};
@@ -10,29 +10,29 @@ use super::checks::{invalid, supports};
 pub const MEMBER: &str = "member";
 /// A kind that may do nothing beyond taking part in its groups.
 pub const GUEST: &str = "guest";
-/// The same, for an account whose request to join no admin has accepted yet.
+/// Like [`GUEST`], but for an account whose request to join no admin has accepted yet.
 pub const APPLICANT: &str = "applicant";
 /// The kinds that exist without a setting.
 pub const BUILT_IN_KINDS: [&str; 3] = [MEMBER, GUEST, APPLICANT];
-/// In `reach`: every kind.
+/// The value in a kind's `reach` list that stands for every kind.
 pub const ALL_KINDS: &str = "*";
-/// In `Team.off`: red packets.
+/// The value in `Team.off` that turns off red packets.
 pub const PACKETS: &str = "packets";
-/// In `Team.off`: groups that people make face to face.
+/// The value in `Team.off` that turns off the groups that people create face to face.
 pub const NEARBY: &str = "nearby";
 
-/// What a kind of user can be allowed.
+/// A right that can be granted to a kind of user.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum UserRight {
-    /// Creates groups.
+    /// May create groups.
     Create,
-    /// Joins groups without an invitation of their own.
+    /// May join groups without a personal invitation.
     Join,
-    /// Invites and adds others.
+    /// May invite and add others.
     Invite,
-    /// Chooses their name, and their nicks.
+    /// May choose their own name and nicks.
     Rename,
-    /// Is a colleague in the team.
+    /// Counts as a colleague in the team.
     Directory,
 }
 
@@ -46,7 +46,7 @@ impl UserRight {
         Self::Directory,
     ];
 
-    /// Its name in `may`.
+    /// The name of this right in a kind's `may` list.
     #[must_use]
     pub fn name(self) -> &'static str {
         match self {
@@ -80,7 +80,7 @@ fn check_names(field: &str, names: &[String], known: &[&str]) -> Result<(), Faul
     Ok(())
 }
 
-/// Replaces the team.
+/// Validates and replaces the settings of the team.
 pub(super) fn set_team(state: &mut MetaState, team: Team) -> Result<u32, Fault> {
     check_supported(state)?;
     text::check_length("name", &team.name, limits::NAME_MAX)?;
@@ -97,7 +97,7 @@ pub(super) fn set_team(state: &mut MetaState, team: Team) -> Result<u32, Fault> 
     Ok(0)
 }
 
-/// Replaces the kinds.
+/// Validates and replaces all kinds of users.
 pub(super) fn set_kinds(state: &mut MetaState, all: UserKinds) -> Result<u32, Fault> {
     check_supported(state)?;
     if all.kinds.len() > KINDS {

@@ -1,21 +1,24 @@
-//! The times that the cluster notes among the settings, in milliseconds since 1970.
+//! Timestamps that the cluster stores among its settings, in milliseconds since 1970.
 
 use folkmoot_wire::proto::{MetaState, Setting};
 
-/// When the cluster rose to apply version 17.
+/// The setting that records when the cluster was upgraded to apply version 17.
 const UPGRADED: &str = "upgraded_to_17";
-/// How far [`UPGRADED`] may be ahead. The rechecks of providers count from it too.
+/// How far [`UPGRADED`] may be ahead of the actual time of the upgrade. It is limited because the
+/// rechecks of identity providers also count from that timestamp.
 const AHEAD_MAX_MS: u64 = 10 * 60_000;
-/// When an owner last lost the role or was disabled. Before apply version 18, it was only noted while
-/// there were keys with a role and an unknown creator.
+/// The setting that records when an owner last lost the role or was disabled. Before apply version
+/// 18, it was only updated while there were API keys with a role and an unknown creator.
 pub const OWNER_LEFT: &str = "owner_left";
-/// When a node finished searching the audit log for departures that [`OWNER_LEFT`] lacks.
+/// The setting that records when a node finished searching the audit log for former owners that
+/// [`OWNER_LEFT`] does not cover.
 pub const OWNERS_SEARCHED: &str = "former_owners_searched";
-/// When a node refused a paused webhook that names no key. Nodes note it once in [`REFUSAL_LASTS_MS`].
+/// The setting that records when a node refused a paused webhook that names no API key. Nodes
+/// update it at most once per [`REFUSAL_LASTS_MS`].
 pub const OLD_WEBHOOK_REFUSED: &str = "old_webhook_refused";
-/// How long such a refusal shows that these webhooks are in use.
+/// How long after [`OLD_WEBHOOK_REFUSED`] the cluster assumes that such webhooks are still in use.
 const REFUSAL_LASTS_MS: u64 = 7 * 24 * 3_600_000;
-/// When the cluster rose to apply version 18.
+/// The setting that records when the cluster was upgraded to apply version 18.
 pub const UPGRADED_TO_18: &str = "upgraded_to_18";
 
 pub(super) fn get(state: &MetaState, key: &str) -> Option<u64> {
@@ -23,7 +26,8 @@ pub(super) fn get(state: &MetaState, key: &str) -> Option<u64> {
     setting.value.parse().ok()
 }
 
-/// A time only rises. The end of access depends on it, so the limit of settings does not apply.
+/// Sets the timestamp `key` to `time_ms`, unless it is already later. The limit on the number of
+/// settings does not apply, because revoking access depends on these timestamps.
 pub(super) fn raise(state: &mut MetaState, key: &str, time_ms: u64) {
     let value = time_ms.max(get(state, key).unwrap_or(0)).to_string();
     state.settings.retain(|held| held.key != key);
@@ -31,8 +35,9 @@ pub(super) fn raise(state: &mut MetaState, key: &str, time_ms: u64) {
     state.settings.push(Setting { key, value });
 }
 
-/// Notes the rise to apply version 17, at a time that no key without a creator is dated after. The clock
-/// of the node that made one may have been ahead: a date beyond the bound is set back to it.
+/// Records the upgrade to apply version 17, with a time no earlier than the creation of any API key
+/// without a creator. The node that created such a key may have had a fast clock, so a creation
+/// time more than [`AHEAD_MAX_MS`] in the future is lowered to that limit.
 pub(super) fn note_upgrade(state: &mut MetaState, now: u64) {
     let mut upgraded = now;
     for key in &mut state.api_keys {
@@ -44,21 +49,22 @@ pub(super) fn note_upgrade(state: &mut MetaState, now: u64) {
     raise(state, UPGRADED, upgraded);
 }
 
-/// When the cluster rose to apply version 17. `None`: it began with it, or has not reached it.
+/// When the cluster was upgraded to apply version 17. `None` if it never ran an older version, or
+/// has not reached version 17 yet.
 #[must_use]
 pub fn upgraded_ms(state: &MetaState) -> Option<u64> {
     get(state, UPGRADED)
 }
 
-/// Whether the cluster has risen to apply version 18, and so may have credentials and former owners
-/// that were not recorded.
+/// Whether the cluster was upgraded to apply version 18 from an older one, and so may have
+/// credentials and former owners that were not recorded.
 #[must_use]
 pub fn began_before_18(state: &MetaState) -> bool {
     get(state, UPGRADED_TO_18).is_some()
 }
 
-/// Whether a paused webhook that names no key was refused lately. Nothing else tells the cluster that
-/// it has such webhooks, because they are stored in their groups.
+/// Whether a paused webhook that names no API key was refused recently. This is the cluster's only
+/// sign that such webhooks exist, because they are stored in their groups.
 #[must_use]
 pub fn has_refused_old_webhook(state: &MetaState, now_ms: u64) -> bool {
     let refused_ms = get(state, OLD_WEBHOOK_REFUSED);

@@ -1,6 +1,6 @@
-//! The commands that a meta shard accepts while it is older than the last release. Its leader raises the
-//! apply version once all voters run a newer build. Until then, a voter could drop what it does not
-//! know, and differ from the others.
+//! Restricts the commands of the meta shard while its apply version is older than that of the last
+//! release. The leader raises the version once all voters run a newer build. Until then, an old
+//! voter could drop data that it does not know, and diverge from the others.
 
 use folkmoot_wire::proto::meta_command::Op;
 use folkmoot_wire::proto::{MetaState, NodeRecord};
@@ -8,15 +8,15 @@ use folkmoot_wire::version;
 
 use super::checks::{supports, voters_know_version_15};
 
-/// Whether the meta shard is older than the last release.
+/// Whether the meta shard's apply version is older than that of the last release.
 #[must_use]
 pub fn is_pending(state: &MetaState) -> bool {
     !supports(state, version::APPLY_LAST_RELEASE)
 }
 
-/// Whether a command must wait until the meta shard has risen. The exceptions let the voters find
-/// each other, and let an operator replace one that is lost: a node that the cluster needs can be
-/// removed only after another has joined.
+/// Whether a command must wait until the meta shard's apply version is raised. The commands that
+/// need not wait let the voters find each other, and let an operator replace a lost voter: a node
+/// that the cluster needs can be removed only after another has joined.
 #[must_use]
 pub fn must_wait(state: &MetaState, op: Option<&Op>) -> bool {
     if !is_pending(state) {
@@ -32,7 +32,7 @@ pub fn must_wait(state: &MetaState, op: Option<&Op>) -> bool {
             | Op::SettleShard(_)
             | Op::RemoveNode(_),
         ) => false,
-        // The old rules could give votes to a node that must have none.
+        // The old rules could make a node a voter although it has `no_votes`.
         Some(Op::Register(register)) => (register.node.as_ref()).is_some_and(|node| node.no_votes),
         Some(Op::UpdateNode(update)) => {
             (update.node.as_ref()).is_some_and(|node| changes_newer_fields(state, node))

@@ -66,7 +66,7 @@ pub(super) fn settle(state: &mut MetaState, settled: &SettleShard) -> Result<u32
     Ok(0)
 }
 
-/// Starts or stops moving all voters away from a node.
+/// Starts or stops draining a node, which moves all its replicas to other nodes.
 pub(super) fn drain(state: &mut MetaState, drain: &DrainNode) -> Result<u32, Fault> {
     let node = node(state, drain.node)?;
     if node.left {
@@ -74,7 +74,7 @@ pub(super) fn drain(state: &mut MetaState, drain: &DrainNode) -> Result<u32, Fau
     }
     node.draining = drain.draining;
     if takes_votes(node) {
-        // This undoes the removal of the node's region.
+        // If the node's region was removed, this undoes the removal.
         let name = node.region.clone();
         if let Some(region) = state.regions.iter_mut().find(|region| region.name == name) {
             region.heir = 0;

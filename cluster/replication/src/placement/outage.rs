@@ -1,4 +1,5 @@
-//! Says in words which nodes, regions and majorities a cluster has lost, and what has changed.
+//! Describes for operators which nodes, regions and shard majorities a cluster has lost or
+//! regained.
 
 #[cfg(test)]
 mod tests;
@@ -10,7 +11,7 @@ use folkmoot_wire::{NodeId, ShardId};
 
 use super::{Placement, Shard};
 
-/// Most numbers in one list; the rest is only counted.
+/// Maximum number of ids that a list shows. Further ids are only counted.
 const LISTED: usize = 8;
 
 /// The parts of a cluster that do not work.
@@ -22,21 +23,21 @@ pub struct Outage {
     regions: BTreeSet<String>,
     /// Shards without a majority of reachable voters.
     stopped: BTreeSet<ShardId>,
-    /// Shards that have lost a voter, and stop with the next one.
+    /// Shards that have lost a voter, and would lose their majority with one more.
     endangered: BTreeSet<ShardId>,
 }
 
 /// A change of an outage, for the log.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Change {
-    /// Something is gone.
+    /// A node, region or majority was lost.
     Worse(String),
-    /// Something is back.
+    /// A node, region or majority is back.
     Better(String),
 }
 
 impl Outage {
-    /// The outage, if only the nodes for which `is_alive` holds are reachable.
+    /// Calculates the outage. `is_alive` says which nodes are reachable.
     #[must_use]
     pub fn of(placement: &Placement, is_alive: impl Fn(NodeId) -> bool) -> Self {
         let mut outage = Self::default();
@@ -77,7 +78,7 @@ impl Outage {
         &self.stopped
     }
 
-    /// What is wrong, the worst first. Empty: nothing.
+    /// Describes each problem, the worst first. Empty if nothing is wrong.
     #[must_use]
     pub fn problems(&self) -> Vec<String> {
         let mut problems = majority_lost(&self.stopped);
@@ -92,8 +93,8 @@ impl Outage {
         problems
     }
 
-    /// What happened since `before`. An operator who removes a dead node ends its outage, but it
-    /// is not back.
+    /// The changes since the outage `before`. A dead node that an operator has removed is no longer
+    /// part of the outage, but is not reported as back.
     #[must_use]
     pub fn changes_since(&self, before: &Self, placement: &Placement) -> Vec<Change> {
         let mut worse = Vec::new();
@@ -137,9 +138,9 @@ impl Outage {
     }
 }
 
-/// A voter in `short` whose lack of disk space makes the shard refuse new content. `None` while a
-/// majority of the voters is alive and has room: the shard then survives a full disk as it does the
-/// loss of that node.
+/// Finds a voter whose lack of disk space makes the shard refuse new content. `short` lists the
+/// nodes that are short of space. `None` while a majority of the voters is alive and has space: the
+/// shard then tolerates a full disk like the loss of that node.
 #[must_use]
 pub fn voter_without_space(
     shard: &Shard,

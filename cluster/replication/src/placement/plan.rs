@@ -32,9 +32,9 @@ pub use temporary_nodes::to_remove;
 /// The health of a node, as this node sees it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Health {
-    /// It has answered for this many milliseconds.
+    /// The node has been reachable for this many milliseconds.
     Up(u64),
-    /// It has not answered for this many milliseconds.
+    /// The node has been unreachable for this many milliseconds.
     Gone(u64),
 }
 
@@ -51,19 +51,19 @@ pub struct View<'a> {
     /// A node must be reachable for this many milliseconds before it becomes a
     /// leader.
     pub lead_after_ms: u64,
-    /// Nodes whose build supports fewer apply rules than another node's. They
-    /// get no new voters, because a shard may already use the newer rules.
+    /// Nodes whose build supports fewer apply rules than another node's. They do not become voters
+    /// of further shards, because a shard may already use the newer rules.
     pub behind: &'a BTreeSet<NodeId>,
 }
 
-/// One step.
+/// One step of a plan.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Action {
     /// Change the voters of a shard.
     Move {
         /// The shard.
         shard: ShardId,
-        /// The change count of its record, for the proposal.
+        /// The shard's current [`Shard::change`], which the proposal must name.
         change: u64,
         /// The new voters.
         next: Vec<NodeId>,
@@ -82,7 +82,7 @@ impl View<'_> {
         matches!((self.health)(node), Health::Up(_))
     }
 
-    /// Whether a node may get or keep voters.
+    /// Whether a node may become or remain a voter.
     fn serves(&self, node: NodeId) -> bool {
         let record = self.placement.node(node);
         let here = record.is_some_and(|record| !record.left && takes_votes(record));
@@ -115,22 +115,21 @@ impl View<'_> {
         leader.is_some_and(|leader| self.behind.contains(leader))
     }
 
-    /// The nodes that may get new voters, by region. They must be reachable
-    /// now.
+    /// The nodes that may become voters of further shards, by region. They must be reachable now.
     fn candidates(&self) -> BTreeMap<&str, BTreeSet<NodeId>> {
         let is_behind = |node| self.behind.contains(&node);
         self.nodes_that(|node| self.serves(node) && self.is_up(node) && !is_behind(node))
     }
 }
 
-/// Whether the operator lets a node have voters.
+/// Whether the operator allows a node to be a voter.
 #[must_use]
 pub fn takes_votes(node: &NodeRecord) -> bool {
     !node.draining && !node.no_votes
 }
 
-/// Counts the nodes for the goal of a region. Dead nodes count, because a loss
-/// must not change the goal. Draining nodes and those without votes do not.
+/// Counts the nodes that are available for the survival goal of a region. Dead nodes count, because
+/// a failure must not change the goal. Draining nodes and those with `no_votes` do not.
 fn strength(placement: &Placement, region: &str) -> Strength {
     let nodes = placement.nodes().filter(|(_, node)| takes_votes(node));
     let of: Vec<&str> = nodes.map(|(_, node)| node.region.as_str()).collect();
@@ -158,14 +157,16 @@ pub fn plan(view: &View<'_>) -> Vec<Action> {
         let next = match shard.next.is_empty() {
             // The meta shard would refuse the change.
             true if shard.splitting => None,
-            // An older build would send the start of its log, whose rules the new voter lacks.
+            // A leader with an older build would send the start of its log, which needs apply rules
+            // that the new voter lacks.
             true if !is_meta && view.is_led_by_older_build(shard) => None,
             true if under_way.has_room(shard, &BTreeSet::new()) => {
                 let next = next_of(view, &candidates, &loads, shard, !is_meta);
                 next.filter(|next| under_way.has_room(shard, next))
             }
             true => None,
-            // After a second change, its first voters would no longer create it.
+            // The Raft group may not exist yet. After a second change, its initial voters would no
+            // longer create it.
             false if shard.may_be_new() && !view.leaders.contains_key(&shard.id) => None,
             // The change continues unless a node that it waits for will not
             // return.
@@ -208,7 +209,8 @@ fn next_of(
         true => voters.clone(),
         false => shard.next.iter().copied().collect(),
     };
-    // With a dead voter, a balanced load would only replace a living one, and the shard needs each.
+    // Balance the load only while all voters are alive. Otherwise it would replace a live voter,
+    // which the shard cannot spare.
     if even && next == before && voters.iter().all(|node| view.is_up(*node)) {
         next = choose_voters::even(view.placement, candidates, loads, &shape, &voters)?;
     }

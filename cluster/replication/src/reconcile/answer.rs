@@ -13,14 +13,14 @@ use super::sums::Sums;
 use super::{Range, Shape, fingerprint_word, sum_word};
 use folkmoot_chat::ApplyError;
 
-/// Rows of a list that are read at once.
+/// Number of rows that are read at once to answer a list of fingerprints.
 const CHUNK: usize = 512;
 
 /// The space and the work that are left for one answer.
 struct Room {
     ranges: usize,
     bytes: usize,
-    /// The limit for the total number of rows read.
+    /// The value of [`Sums::reads`] at which the answer must stop reading.
     reads_until: u64,
 }
 

@@ -10,7 +10,7 @@ use super::{Range, span};
 use folkmoot_chat::ApplyError;
 use folkmoot_chat::rows::fingerprint;
 
-/// Rows to read at once.
+/// Maximum number of rows in one read of the store.
 const CHUNK: usize = 512;
 
 /// A row with its fingerprint.

@@ -1,17 +1,15 @@
-//! Finds the rows in which two copies of a group differ. The cost depends on
-//! the difference, not on the size (Meyer, "Range-Based Set Reconciliation",
-//! 2022).
+//! Finds the rows in which two replicas of a group differ. The cost depends on the difference, not
+//! on the size (Meyer, "Range-Based Set Reconciliation", 2022).
 //!
-//! The node that asks keeps a [`Session`]. The node that answers is stateless
-//! and calls [`answer()`]. Both compare the digests of key ranges. They take
-//! turns in splitting the ranges that differ, so each message goes two levels
-//! down. For a range with few rows, the asking node lists a short fingerprint
-//! of each row. The answer contains the rows that are not in the list, and the
-//! positions of listed rows that the answering node lacks. Merging rows is
-//! commutative and idempotent, so both nodes can ask each other in any order.
+//! The node that asks keeps a [`Session`]. The node that answers is stateless and calls
+//! [`answer()`]. Both compare the digests of key ranges. They take turns in splitting the ranges
+//! that differ, so each message goes two levels down. For a range with few rows, the asking node
+//! lists a short fingerprint of each row. The answer contains the rows that are not in the list,
+//! and the positions of listed rows that the answering node lacks. Merging rows is commutative and
+//! idempotent, so both nodes can ask each other in any order.
 //!
-//! [`Sums`] provides the digests of ranges. It keeps digests of blocks of rows
-//! in memory, and reads a block again after one of its rows was written.
+//! [`Sums`] provides the digests of ranges. It keeps digests of blocks of rows in memory, and reads
+//! a block again after one of its rows was written.
 
 mod answer;
 mod local_rows;
@@ -31,9 +29,9 @@ use folkmoot_crdt::digest::{Fingerprint, RowSetDigest};
 /// How ranges are split.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Shape {
-    /// Parts in the first message.
+    /// Number of parts into which the first message splits all rows.
     pub first: usize,
-    /// Parts of a range that differs.
+    /// Number of parts into which a range that differs is split.
     pub parts: usize,
     /// A range with at most this many rows is listed instead of split.
     pub leaf: usize,
@@ -46,8 +44,7 @@ pub const SHAPE: Shape = Shape {
     leaf: 16,
 };
 
-/// Row keys from one key up to another. An empty end includes all following
-/// keys.
+/// The row keys in `[from, to)`. An empty `to` means that there is no upper bound.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 struct Range {
     from: Bytes,
@@ -70,8 +67,8 @@ impl Range {
     }
 }
 
-/// The 32 bits of a digest that are compared. The digest of a range is the sum
-/// of its fingerprints, so both can be cut in the same way.
+/// Extracts the `word`-th 32 bits of a digest or fingerprint; only these bits are compared. The
+/// digest of a range is the sum of its fingerprints, so both can be shortened in the same way.
 fn word_of(bytes: &[u8; 32], word: u32) -> u32 {
     let at = word as usize % 8 * 4;
     bytes[at..at + 4]

@@ -16,14 +16,14 @@ use folkmoot_chat::ApplyError;
 #[derive(Debug, Clone)]
 struct Due {
     range: Range,
-    /// The number of local rows in the range at the last look.
+    /// The number of local rows in the range when they were last counted.
     count: u64,
     /// Whether the range is known to differ, so that it must be split.
     /// Otherwise it must be compared as it is.
     differs: bool,
 }
 
-/// A list that was sent.
+/// A range for which a list of row fingerprints was sent.
 #[derive(Debug, Clone)]
 struct Listed {
     range: Range,
@@ -45,7 +45,7 @@ pub struct Found {
     /// Keys of local rows that are missing at the other node or different
     /// there.
     pub ours: Vec<Bytes>,
-    /// The answer was empty, so asking again at once would not help.
+    /// Whether the answer was empty, so that asking again at once would not help.
     pub stalled: bool,
 }
 
@@ -61,8 +61,8 @@ pub struct Session {
 }
 
 impl Session {
-    /// Compares the `word`-th 32 bits of the digests. Consecutive sessions use
-    /// different words, so that the next session finds what one has missed.
+    /// Creates a session that compares the `word`-th 32 bits of the digests. Consecutive sessions
+    /// use different words, so that each finds what the previous one missed.
     #[must_use]
     pub fn new(shape: Shape, word: u32) -> Self {
         Self {
@@ -88,8 +88,8 @@ impl Session {
         self.dropped
     }
 
-    /// The next message. Returns the same message again if there was no answer,
-    /// and `None` if nothing is left to ask. `sums` must be fresh.
+    /// The next message. Returns the same message again if there was no answer, and `None` if
+    /// nothing is left to ask. `sums` must be up to date (see [`Sums::refresh`]).
     ///
     /// # Errors
     /// When the store fails or contains invalid data.

@@ -1,12 +1,12 @@
-//! The wire format of adjacent ranges. Each end only contains the bytes that
-//! differ from the previous one.
+//! The wire format of adjacent key ranges. The end key of each range omits the prefix that it
+//! shares with the previous key.
 
 use bytes::Bytes;
 use folkmoot_wire::proto::RowSpan;
 
 use super::Range;
 
-/// The maximum length of an end, in bytes. No row key is longer.
+/// The maximum length of a range's end key, in bytes. No row key is longer.
 const END_MAX: usize = 64;
 
 /// Adjacent ranges with their digests.
@@ -67,7 +67,7 @@ pub(super) fn ranges(span: &RowSpan) -> impl Iterator<Item = (Range, u32)> {
         let to = Bytes::from([&begin[..shared], &rest[..len]].concat());
         ends = &rest[len..];
         let range = Range { from: begin, to };
-        // Nothing can follow the end of all keys.
+        // No range can follow one without an upper bound.
         from = (!range.to.is_empty()).then(|| range.to.clone());
         range.is_sound().then_some((range, *sum))
     })

@@ -13,7 +13,7 @@ use super::local_rows::{self, FingerprintedRow};
 use super::{Range, local_rows::between};
 use folkmoot_chat::ApplyError;
 
-/// Rows in a new block.
+/// Number of rows in a new block.
 const FILL: usize = 128;
 /// A block with more rows is split.
 const FULL: usize = 2 * FILL;
@@ -23,7 +23,7 @@ const FULL: usize = 2 * FILL;
 const MANY: usize = 4;
 
 struct Block {
-    /// The first key of the block. It ends where the next block starts.
+    /// The first key of the block. The block ends where the next one starts.
     start: Bytes,
     digest: RowSetDigest,
     /// Whether a row of the block may have changed since the digest was
@@ -46,7 +46,7 @@ pub struct Sums {
     blocks: Vec<Block>,
     /// All blocks before this position are up to date.
     fresh: usize,
-    /// Rows read so far.
+    /// Number of rows read so far.
     reads: u64,
 }
 
@@ -74,7 +74,7 @@ impl Sums {
         self.blocks.len()
     }
 
-    /// Rows read so far.
+    /// The number of rows read so far.
     #[must_use]
     pub fn reads(&self) -> u64 {
         self.reads
@@ -114,8 +114,8 @@ impl Sums {
         next.map_or_else(Bytes::new, |next| next.start.clone())
     }
 
-    /// Reads about `rows` rows of outdated blocks at most. Returns whether all
-    /// blocks are up to date now.
+    /// Updates the digests of outdated blocks, and stops after reading about `rows` rows. Returns
+    /// whether all blocks are up to date now.
     ///
     /// # Errors
     /// When the store fails or contains invalid data.

@@ -10,7 +10,7 @@ use super::Sums;
 
 struct Kept {
     sums: Arc<Mutex<Sums>>,
-    /// The number of the last use.
+    /// The value of `Groups::uses` when this summary was last used.
     used: u64,
     blocks: usize,
 }
@@ -21,8 +21,8 @@ struct Groups {
     uses: u64,
 }
 
-/// Summaries by group and place, with a limit for the total number of blocks. A
-/// summary that was dropped is read again when it is needed.
+/// A cache of row summaries ([`Sums`]) by [`Place`], with a limit on the total number of blocks. An
+/// evicted summary is rebuilt when it is needed.
 pub struct RowSums {
     store: Arc<dyn Read>,
     digest_key: [u8; 32],
@@ -80,8 +80,8 @@ impl RowSums {
         Arc::clone(&kept.sums)
     }
 
-    /// Drops the summaries that were not used for the longest time, except the
-    /// current one.
+    /// Records that the summary of `place` has `blocks` blocks. Then evicts other summaries, the
+    /// least recently used first, until the total is within the limit.
     fn shrink(&self, place: &Place, blocks: usize) {
         let mut groups = lock(&self.groups);
         if let Some(kept) = groups.kept.get_mut(place) {

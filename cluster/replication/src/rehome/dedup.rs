@@ -1,8 +1,9 @@
 //! Transfers the dedup records that do not travel with an entry: those of deleted and archived
-//! entries, and those of commands that made none, such as refused messages.
+//! entries, and those of commands that created no entry, such as refused messages.
 //!
 //! One pass reads all records before the fence. No entry leaves the store during a move, but the
-//! group still refuses commands. So a second, short pass after the fence finds these refusals.
+//! group can still refuse commands, which adds records. A second, short pass after the fence finds
+//! these.
 
 use bytes::Bytes;
 use folkmoot_storage::{Direction, Read, StoreError, Table, keys, value};
@@ -11,7 +12,7 @@ use folkmoot_wire::proto::{
     HomePhase, ImportAnswer, ImportDedup, ImportGroup, StoredDedup, StoredHome,
 };
 
-/// Records that one step reads.
+/// Maximum number of records that one step reads.
 const PAGE: usize = 1_024;
 
 /// The progress of one pass.
@@ -25,8 +26,8 @@ pub(super) enum DedupRecords {
 }
 
 impl DedupRecords {
-    /// The next records, and the progress once the target has them. `None`: it has all. `last` is
-    /// the last entry that has left the store.
+    /// The next records, and the progress once the target has them. `None` if the target has all
+    /// records. `last` is the seq of the last entry that was deleted or archived.
     pub(super) fn next(
         &self,
         read: &dyn Read,

@@ -8,18 +8,20 @@ use folkmoot_wire::proto::Row;
 use folkmoot_wire::{GroupId, limits};
 use prost::Message;
 
-/// Rows in one command.
+/// Maximum number of rows in one command.
 const PAGE: usize = 256;
-/// The same for an encrypted conversation, where the copies of one key can have 40 KiB.
+/// Maximum number of rows in one command for an encrypted conversation, where the copies of one key
+/// can take 40 KiB.
 const ENCRYPTED_PAGE: usize = 32;
-/// A command ends with the row that reaches this size. The row of a part can list many files.
+/// Size limit of one command: the row that reaches it is the last. Rows can be large, because that
+/// of an archive part can list many files.
 const PAGE_BYTES: usize = limits::BATCH_BYTES / 2;
-/// Pages to compare at once.
+/// Maximum number of pages that one step of the second pass compares.
 const AT_ONCE: usize = 32;
 
-/// Rows that were sent, between two keys.
+/// A key range of rows that the first pass has sent.
 struct Page {
-    /// The key before the page. The page ends at the key of the next one.
+    /// The key before the page's first row. The page extends up to the `after` of the next page.
     after: Bytes,
     /// The hash of the rows as they were sent.
     hash: [u8; 32],
@@ -39,14 +41,14 @@ pub(super) enum Next {
 /// The progress of the transfer.
 #[derive(Default)]
 pub(super) struct Rows {
-    /// Ordered by key, from the first row on.
+    /// The pages that the first pass has sent, ordered by key from the first row on.
     sent: Vec<Page>,
     /// Whether the first pass is complete.
     first_pass_done: bool,
     /// The page and the last key that were sent and not yet confirmed.
     in_flight: Option<(Option<Page>, Bytes)>,
-    /// The position in the second pass: the page, and the key to continue
-    /// after.
+    /// The index in `sent` of the page that the second pass is at. `after` is the key after which
+    /// the transfer continues.
     at: usize,
     after: Bytes,
 }
@@ -101,7 +103,8 @@ impl Rows {
         Ok(Next::Send(rows))
     }
 
-    /// Sends everything again if the first pass is not complete.
+    /// Sends the pages that have changed since the first pass, or all rows if that pass is not
+    /// complete.
     fn second_pass(&mut self, read: &dyn Read, group: &GroupId) -> Result<Next, StoreError> {
         if !self.first_pass_done {
             self.sent.clear();
@@ -143,7 +146,7 @@ fn page_size(group: &GroupId) -> usize {
     }
 }
 
-/// Keeps the rows for one command. Returns whether they fill it.
+/// Truncates `rows` to what fits into one command. Returns whether the command is full.
 fn fit(rows: &mut Vec<Row>, most: usize) -> bool {
     let mut bytes = 0;
     let full_at = rows.iter().take(most).position(|row| {

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use folkmoot_wire::{RegionId, UserId};
 
-/// With fewer senders, there is not enough evidence for a move.
+/// Minimum number of recent senders. Fewer are not enough evidence for a move.
 const SENDERS_MIN: usize = 4;
 
 /// Recent senders, and the region of each one's last message.

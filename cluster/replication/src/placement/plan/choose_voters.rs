@@ -1,5 +1,5 @@
-//! Chooses nodes for the voters. They take as many sites as possible. Within that, current voters
-//! stay, and new ones come from the nodes with the lowest load.
+//! Chooses the nodes that vote on a shard, spread over as many sites as possible. Within that
+//! constraint, current voters stay, and the nodes with the lowest load become new voters.
 
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
@@ -23,7 +23,7 @@ impl Loads {
         loads
     }
 
-    /// A change in progress counts as done.
+    /// The voters that count towards the load. A change in progress counts as done.
     fn counted(shard: &Shard) -> &[NodeId] {
         match shard.next.is_empty() {
             true => &shard.voters,
@@ -47,10 +47,10 @@ impl Loads {
     }
 }
 
-/// Chooses voters for the shape. Good voters stay, and nodes with the lowest
-/// load fill the gaps. If nodes are missing, voters stay that should leave: an
-/// additional dead voter is better than a smaller quorum. The number is always
-/// odd, because one more voter would not survive more.
+/// Chooses the number of voters that `shape` requires in each region. Suitable voters stay, and
+/// nodes with the lowest load fill the gaps. If there are too few nodes, even voters that should
+/// leave stay: an additional dead voter is better than a smaller quorum. The total is always odd,
+/// because one more voter would tolerate no more failures.
 pub(super) fn fill(
     view: &View<'_>,
     candidates: &BTreeMap<&str, BTreeSet<NodeId>>,
@@ -88,7 +88,7 @@ pub(super) fn fill(
     let mut rest: Vec<NodeId> = voters.difference(&chosen).copied().collect();
     rest.sort_by_key(|node| (!view.serves(*node), !view.is_up(*node), *node));
     ranked.extend(rest);
-    // Drop the last one of an even number, preferably a new voter.
+    // If the number is even, drop one voter, preferably a new one.
     let size = wanted.min(ranked.len());
     let size = size - usize::from(size % 2 == 0);
     if size < chosen.len() {
@@ -109,7 +109,8 @@ fn neighbours<'a>(
     voters.into_iter().filter(is_neighbour).count()
 }
 
-/// Takes `count` of the nodes: each time the first one at a site with the fewest nodes so far.
+/// Picks `count` of `nodes`. Each pick is the first node whose site has the fewest picked nodes so
+/// far.
 fn spread_over_sites(placement: &Placement, mut nodes: Vec<NodeId>, count: usize) -> Vec<NodeId> {
     let mut chosen: Vec<NodeId> = Vec::new();
     while chosen.len() < count {
@@ -122,8 +123,8 @@ fn spread_over_sites(placement: &Placement, mut nodes: Vec<NodeId>, count: usize
     chosen
 }
 
-/// Moves a voter from a busy node to a node of the same region that has at
-/// least two fewer, unless more voters would then share a site.
+/// Balances the load: replaces one voter with a node of the same region that votes on at least two
+/// shards fewer, unless more voters would then share a site.
 pub(super) fn even(
     placement: &Placement,
     candidates: &BTreeMap<&str, BTreeSet<NodeId>>,

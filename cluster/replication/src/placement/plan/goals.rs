@@ -9,12 +9,12 @@ use folkmoot_wire::proto::{RegionRecord, SurvivalGoal};
 
 use super::{Shape, Shard, View, takes_votes};
 
-/// Regions with voters that are needed to survive the loss of one.
+/// Number of regions with voters that a shard needs to survive the loss of a region.
 const REGIONS: usize = 3;
-/// Nodes that are needed to survive the loss of one.
+/// Number of voters that a shard needs to survive the loss of a node.
 const NODES: usize = 3;
 
-/// The place for the voters of a region's shards.
+/// Where the voters of a region's shards are placed.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum VoterRegions {
     /// Three regions.
@@ -26,7 +26,7 @@ pub(super) enum VoterRegions {
     Home(usize),
 }
 
-/// The nodes that can vote on the shards of a region.
+/// Counts of the nodes that can vote on the shards of a region.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct Strength {
     /// The number of nodes in the region.
@@ -68,8 +68,8 @@ pub fn initial_voters(region: &RegionRecord) -> u32 {
     }
 }
 
-/// The voters of the meta shard. It changes rarely, and every recovery needs
-/// it, so its voters are spread as widely as the nodes allow.
+/// The number of voters of the meta shard in each region. The meta shard changes rarely, and every
+/// recovery needs it, so its voters are spread as widely as the nodes allow.
 pub(super) fn of_meta<'a>(view: &'a View<'_>, shard: &Shard) -> Option<Shape<'a>> {
     let staying = view.placement.nodes().filter(|(_, node)| takes_votes(node));
     if staying.count() >= NODES {
@@ -103,8 +103,7 @@ pub(super) fn over_regions<'a>(view: &'a View<'_>, shard: &Shard, home: &str) ->
     let rank = |region: &str, count: usize| (region == home, voting(region), count.min(2));
     living.sort_by_key(|(region, count)| Reverse(rank(region, *count)));
     living.truncate(REGIONS);
-    // Of the chosen regions, those with two nodes come first. The home region
-    // comes before its equals.
+    // Of the chosen regions, those with at least two nodes come first. The home region wins a tie.
     living.sort_by_key(|(_, count)| *count < 2);
     match living[..] {
         [(first, 2..), (second, 2..), (third, _)] => {

@@ -1,6 +1,7 @@
-//! Limits the changes of voters in each region. A change counts in the home of the shard, which
-//! sends the copy, and in each region that receives one: when a region is lost or returns, the
-//! shards of many homes move to the same place.
+//! Limits the number of concurrent voter changes in each region. A change counts in the shard's
+//! home region, which sends the data, and in each region that receives a new replica. Receivers
+//! count because, when a region is lost or returns, the shards of many homes move to the same
+//! region.
 
 #[cfg(test)]
 mod tests;
@@ -27,7 +28,8 @@ impl<'a> Moves<'a> {
         moves
     }
 
-    /// Whether a change to the voters `next` may begin. Without any, it checks only the home.
+    /// Whether a change to the voters `next` may begin. If `next` is empty, only the limit of the
+    /// shard's home region is checked.
     pub(super) fn has_room(&self, shard: &Shard, next: &BTreeSet<NodeId>) -> bool {
         let regions = self.regions(shard, next).into_iter();
         let mut busy = regions.filter_map(|region| self.shards.get(region));

@@ -21,7 +21,7 @@ pub enum Survives {
 }
 
 impl Survives {
-    /// The word for operators.
+    /// The name that operators see.
     #[must_use]
     pub const fn name(self) -> &'static str {
         match self {
@@ -32,7 +32,7 @@ impl Survives {
     }
 }
 
-/// The further loss that a shard survives, by the regions of its living voters.
+/// The largest further loss that a shard would survive, given the regions of its live voters.
 #[must_use]
 pub fn survives(
     placement: &Placement,

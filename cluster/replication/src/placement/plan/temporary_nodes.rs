@@ -5,12 +5,14 @@ use folkmoot_wire::proto::NodeRecord;
 
 use super::{Health, View};
 
-/// How long a node may be unreachable.
+/// How long a temporary node may be unreachable before it is removed.
 const GONE_MS: u64 = 24 * REGION_UP_MS;
-/// How long its region must be reachable: after an outage, its nodes need time to return.
+/// How long a region must be reachable before its unreachable nodes are removed. After an outage,
+/// they need time to return.
 const REGION_UP_MS: u64 = 3_600_000;
 
-/// The temporary nodes that are gone for ever. One that stops cleanly drains itself, and says goodbye.
+/// The temporary nodes that are gone for good: those that have been unreachable for too long, and
+/// those that stopped cleanly, by draining themselves and saying goodbye.
 #[must_use]
 pub fn to_remove(view: &View<'_>, said_goodbye: impl Fn(NodeId) -> bool) -> Vec<NodeId> {
     let region_is_up = |region: &str| {
