@@ -1,4 +1,4 @@
-//! Writes a message whose text grows on the screens of its viewers.
+//! Writes a streamed message, whose text viewers see grow piece by piece.
 
 use std::time::Duration;
 
@@ -27,18 +27,18 @@ use crate::responses::only;
 
 /// What viewers see until the first piece.
 const PLACEHOLDER: &str = "…";
-/// The pause after each piece, in which the next one gathers.
+/// The pause after sending a piece, during which text accumulates for the next piece.
 const PIECE_PAUSE: Duration = Duration::from_millis(100);
-/// How often a writer without new text asks whether somebody has stopped it, and one whose piece has
-/// failed whether the edge is ready.
+/// Interval at which an idle writer asks whether somebody has stopped its message. Also the minimum
+/// delay before a retry after a failed piece.
 const ASK_EVERY: Duration = Duration::from_secs(1);
 
 #[derive(Debug)]
 enum Phase {
     Writing,
-    /// The edge does not take this text.
+    /// The edge has refused the current text.
     Refused(ClientError),
-    /// The last edit is on its way.
+    /// The final edit, which stores the whole text, is being sent.
     Ending,
     Ended(Streaming),
 }
@@ -46,14 +46,14 @@ enum Phase {
 #[derive(Debug)]
 struct Draft {
     text: String,
-    /// The bytes of it that the edge has.
+    /// Number of bytes of `text` that the edge has confirmed.
     sent: usize,
-    /// How often the text was replaced.
+    /// Number of times that the text was replaced.
     replacements: u64,
     phase: Phase,
 }
 
-/// The text that an open request has.
+/// The byte range of the draft's text that a request in flight carries.
 struct Piece {
     offset: usize,
     end: usize,
@@ -95,7 +95,8 @@ impl Draft {
             // The answer is about an earlier text.
             _ if piece.replacements != self.replacements => {}
             Ok((_, length)) if length == piece.end => self.sent = length,
-            // Another edge may have the beginning of an earlier text, so it gets all of this one.
+            // The edge reports another length. It may be a different edge with the start of an
+            // earlier text, so send the whole text again.
             Ok(_) => self.sent = 0,
             Err(error) => self.phase = Phase::Refused(error),
         }
@@ -122,7 +123,7 @@ pub struct StreamWriter {
     group: Group,
     seq: u64,
     is_repeated: bool,
-    /// What the last edit repeats, and the placeholder.
+    /// The content that the final edit must repeat. Its text is the placeholder.
     content: Content,
     draft: watch::Sender<Draft>,
     last_edit: Mutex<Option<Receipt>>,
@@ -153,7 +154,8 @@ impl Group {
         self.client.request(request).await
     }
 
-    /// The first entry of a streamed message, and its content.
+    /// Builds the request for the first entry of a streamed message, and returns it with its
+    /// content.
     pub(crate) fn placeholder(&self, post: Post) -> Result<(SendRequest, Content)> {
         guard::refuse_if_encrypted(self.id.as_bytes(), "streamed messages")?;
         let mut send = post.request().request(self.id);
@@ -166,7 +168,8 @@ impl Group {
         Ok((send, content))
     }
 
-    /// The writer of a committed message. That of a repeated one continues with its text so far.
+    /// Creates the writer of the committed message `seq`. If `is_repeated`, an earlier run began
+    /// the message, and the writer continues from its text so far.
     pub(crate) async fn writer(
         &self,
         seq: u64,
@@ -209,7 +212,7 @@ impl Group {
     async fn written_so_far(&self, seq: u64) -> Result<(String, Phase)> {
         let mut found = self.look_up_unopened(only(seq)).await?;
         let Some(mut message) = found.entries.pop().map(Message::new) else {
-            // The copy of this edge may be behind.
+            // This edge's replica may not have the message yet.
             return Ok((String::new(), Phase::Writing));
         };
         let placeholder = match message.streaming {
@@ -239,7 +242,8 @@ impl Group {
         Ok((text, phase))
     }
 
-    /// The text that viewers have got of a message that is being written. `None` if no node tells any.
+    /// Fetches the text that viewers have received so far of a message that is being written.
+    /// Returns `None` if no node provides any.
     pub(crate) async fn stream_text(&self, seq: u64) -> Option<StreamPiece> {
         let group = self.id.to_bytes();
         let request = Request::GetStreamText(GetStreamText { group, seq });
@@ -270,8 +274,8 @@ impl StreamWriter {
         self.draft.borrow().text.clone()
     }
 
-    /// Adds text. This never waits, and outlasts lost connections. Returns false if the message takes
-    /// no more text, because it was stopped, recalled or finished.
+    /// Appends text. This never waits, and the text is still delivered after a reconnect. Returns
+    /// false if the message takes no more text, because it was stopped, recalled or finished.
     ///
     /// # Errors
     /// `too_large` if the text would have more than 60 KiB: nothing is added, and you can still end
@@ -280,8 +284,9 @@ impl StreamWriter {
         self.write(text, false)
     }
 
-    /// Replaces the whole text, also one that the edge has refused. After an empty one, viewers keep
-    /// the earlier text until the next piece. Returns the same as [`StreamWriter::append`].
+    /// Replaces the whole text, even if the edge has refused the current one. If the new text is
+    /// empty, viewers keep the earlier text until the next piece. Returns false if the message
+    /// takes no more text, as [`StreamWriter::append`] does.
     ///
     /// # Errors
     /// `too_large` if the text has more than 60 KiB.
@@ -305,7 +310,8 @@ impl StreamWriter {
                     result = Err(Fault::new(Code::TooLarge, detail).into());
                 }
                 _ if replaces => {
-                    // Some models give the whole text each time. The edge needs only its new end.
+                    // Some language models return the whole text each time. If it extends the old
+                    // text, the edge needs only the new part.
                     if !draft.is_writing() || !text.starts_with(&draft.text) {
                         (draft.sent, draft.phase) = (0, Phase::Writing);
                         draft.replacements += 1;
@@ -355,7 +361,7 @@ impl StreamWriter {
         result
     }
 
-    /// Ends the pieces. Returns the state of a message that has ended already.
+    /// Stops sending pieces. If the message has already ended, returns how it ended.
     fn begin_end(&self) -> Option<Streaming> {
         let mut ended = None;
         self.draft.send_modify(|draft| match draft.phase {
@@ -410,7 +416,8 @@ async fn run(
 async fn send_pieces(group: &Group, seq: u64, draft: &watch::Sender<Draft>) {
     let mut changes = draft.subscribe();
     let mut idle_pause = ASK_EVERY;
-    // After a failure, only a request that succeeds lets the text follow: it grows meanwhile.
+    // After a failure, requests carry no text until one succeeds, because the unsent text keeps
+    // growing meanwhile.
     let mut has_failed = false;
     loop {
         // This task has a sender, so the waits cannot fail.
@@ -435,7 +442,8 @@ async fn send_pieces(group: &Group, seq: u64, draft: &watch::Sender<Draft>) {
         idle_pause = ASK_EVERY;
         has_failed = answer.as_ref().is_err_and(may_pass);
         match answer {
-            // Sending the same text again would count as writing, so only new text continues it.
+            // The message was marked as interrupted. Resending its text would count as writing, so
+            // wait for new text.
             Ok(answer) if is_empty && answer.streaming() == Streaming::Interrupted => {
                 idle_pause = Duration::MAX;
             }
@@ -450,8 +458,9 @@ fn asked_pause(error: &ClientError) -> Duration {
     Duration::from_millis(error.retry_after_ms())
 }
 
-/// Whether a piece may succeed before its message is interrupted, unlike after a long mute or at a
-/// daily limit. An edge may not have the message yet.
+/// Whether a retry of a piece may succeed before its message is marked as interrupted. That is not
+/// so after a long mute or at a daily limit. `TargetNotFound` is retried, because an edge may not
+/// have the message yet.
 fn may_pass(error: &ClientError) -> bool {
     (error.is_temporary() && asked_pause(error) < STREAM_SILENCE)
         || matches!(error, ClientError::TooManyCalls { .. })

@@ -10,7 +10,7 @@ use crate::client::Client;
 use crate::error::Result;
 use crate::group::Group;
 
-/// What concerns the user in some groups, from [`Client::inbox`].
+/// The user's mentions, replies and followed threads in some groups. [`Client::inbox`] returns it.
 #[derive(Debug, Clone, Default, PartialEq)]
 #[non_exhaustive]
 pub struct Inbox {
@@ -43,9 +43,9 @@ impl Client {
 /// In a group with [`threads_apart`](crate::GroupSettings::threads_apart), a reply is unread only for
 /// the followers of its thread. Users follow a thread once they write or are mentioned in it.
 impl Group {
-    /// Says that this user has read the thread that begins with `root` up to the entry `seq`, on all
-    /// devices. `root` 0: all threads of the group. This and [`Group::follow_thread`] go through the
-    /// stored outbox like a [reaction](Group::react).
+    /// Marks the thread that begins with `root` as read up to the entry `seq`, on all of this
+    /// user's devices. A `root` of 0 means all threads of the group. This call and
+    /// [`Group::follow_thread`] go through the stored outbox like a [reaction](Group::react).
     ///
     /// # Errors
     /// When the group has no such entry yet.

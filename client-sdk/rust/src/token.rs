@@ -9,17 +9,19 @@ use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use tokio::time::timeout;
 
-/// How long a function can take for a token. A server that hangs must not block the client forever.
+/// Timeout for the application's token function. A server that hangs must not block the client
+/// forever.
 const TOKEN_WAIT: Duration = Duration::from_mins(1);
 
 /// Why the function of [`ClientBuilder::token_source`](crate::ClientBuilder::token_source) has no token.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum TokenError {
-    /// The client asks again later, as after a failed request or a status of 5xx.
+    /// A temporary failure, such as a failed request or an HTTP status of 5xx. The client asks
+    /// again later.
     #[error("{0}")]
     Unavailable(String),
-    /// The user gets no further token, as after a status of 403. The client ends with `token_missing`
-    /// and this reason, and keeps its outbox.
+    /// A final refusal, such as an HTTP status of 403. The client ends with `token_missing` and
+    /// this reason, and keeps its outbox.
     #[error("{0}")]
     Refused(String),
 }
@@ -103,7 +105,8 @@ where
     }
 }
 
-/// The claim `exp` of a JWT, in milliseconds since 1970. Only edges check it.
+/// Returns the claim `exp` of a JWT, in milliseconds since 1970. Does not verify the token: only
+/// edges do that.
 pub(crate) fn expires_at_ms(token: &str) -> Option<u64> {
     let claims = URL_SAFE_NO_PAD.decode(token.split('.').nth(1)?).ok()?;
     let claims: serde_json::Value = serde_json::from_slice(&claims).ok()?;

@@ -1,19 +1,20 @@
-//! What a device has made of an encrypted entry.
+//! The result of decrypting an entry on this device: which keys signed it, or why it is unreadable.
 
 use std::fmt;
 
 use folkmoot_wire::proto::Cipher;
 
-/// Why this device cannot show a message of an encrypted conversation. As a text, it says why and
-/// what happens next.
+/// Why this device cannot show a message of an encrypted conversation. Its `Display` text tells the
+/// user why, and what happens next.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Unreadable {
     /// This device lacks the keys of its user: link it, or enter the recovery key.
     NoKeys,
-    /// The client is still asking for a key. A view shows the message when it has arrived.
+    /// The client is still fetching the key. A view shows the message once the key has arrived.
     KeyPending,
-    /// The message is for keys that the user has lost, or from a time in which the user waited.
+    /// The message was encrypted for keys that the user has lost, or while the user was waiting to
+    /// be let into the conversation.
     BeforeKeys,
     /// The user's copy of the key is wrong.
     BadKey,
@@ -26,7 +27,8 @@ pub enum Unreadable {
 }
 
 impl Unreadable {
-    /// Whether the message can still open. A stream gives it only once, and so waits.
+    /// Whether the message may still become readable. A stream delivers each message only once, so
+    /// it waits in that case.
     pub(crate) fn may_pass(self) -> bool {
         matches!(self, Self::KeyPending | Self::NoKeys)
     }
@@ -46,26 +48,26 @@ impl fmt::Display for Unreadable {
     }
 }
 
-/// Which keys of its sender had signed a message when this device opened it.
+/// Which of its sender's keys had signed a message, as known when this device decrypted it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 #[non_exhaustive]
 pub enum SignedWith {
-    /// The present ones.
+    /// The sender's current keys.
     Current,
-    /// Keys that the sender has replaced. Mark the message.
+    /// Keys that the sender has replaced. Show the message with a warning.
     Former,
-    /// Keys that this user has not confirmed. Mark the message.
+    /// Keys that this user has not confirmed. Show the message with a warning.
     Unconfirmed,
-    /// Those of a user whom this device has never seen among the readers of the group: a former
-    /// member, or an account of a node. Mark the message.
+    /// The keys of a user whom this device has never seen among the readers of the group: a former
+    /// member, or an account of a node. Show the message with a warning.
     NonReader,
 }
 
 pub(crate) type Opening = Result<SignedWith, Unreadable>;
 
-/// Applications and archives build an `Entry` from its fields, so it can get no further one. Its
-/// `header.cipher` has the result instead, as a number that the protocol does not use. Archives keep
-/// these numbers.
+/// The number in `header.cipher` that stands for each result of decryption. `Entry` cannot get a
+/// field for the result, because applications and archives build it from its fields. The protocol
+/// does not use the negative numbers. Archives store these numbers.
 const CIPHERS: [(i32, Opening); 11] = [
     (-1, Ok(SignedWith::Current)),
     (-2, Ok(SignedWith::Former)),

@@ -1,4 +1,5 @@
-//! What waits in the outbox: messages for views, and read marks for the list of conversations.
+//! What is waiting in the outbox: unsent messages, which views show, and unsent read marks, which
+//! the list of conversations needs.
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -15,13 +16,13 @@ use crate::entry::Entry;
 #[derive(Debug, Clone, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Unsent {
-    /// The number in the queue of this device.
+    /// The message's number in this device's outbox.
     pub local: LocalId,
     /// The text.
     pub text: String,
     /// The seq of the message that this one answers.
     pub reply_to: Option<u64>,
-    /// The id, if the message may have been sent.
+    /// The client message id. It is set once the message may have been sent.
     id: Option<ClientMsgId>,
     /// The seq, if the message was committed.
     seq: Option<u64>,
@@ -39,7 +40,7 @@ struct State {
     groups: BTreeMap<GroupId, BTreeMap<LocalId, Unsent>>,
     /// The number of views of each group.
     views: BTreeMap<GroupId, usize>,
-    /// The seqs of the stored read marks.
+    /// For each group, the seq of the read mark that is waiting in the outbox.
     marks: BTreeMap<GroupId, u64>,
 }
 
@@ -59,7 +60,8 @@ impl State {
 }
 
 impl Unsents {
-    /// A message was queued. Edits and other changes are not listed.
+    /// Adds a message that was queued in the outbox. Ignores edits, other changes and encrypted
+    /// messages.
     pub(crate) fn queued(&self, group: GroupId, local: LocalId, send: &Send) {
         if !matches!(send.kind(), Kind::Message | Kind::Action) || send.cipher != 0 {
             return;
@@ -78,16 +80,16 @@ impl Unsents {
         self.changes.send_replace(());
     }
 
-    /// A message got its id.
+    /// Records the client message id that a queued message was assigned.
     pub(crate) fn assigned(&self, group: GroupId, local: LocalId, id: ClientMsgId) {
         if let Some(unsent) = self.lock().get(group, local) {
             unsent.id = Some(id);
         }
     }
 
-    /// A message was committed at `seq`, or refused. While there is a view, a
-    /// committed message stays until the view has its entry, so that it never
-    /// vanishes in between.
+    /// Records that a message was committed at `seq`, or refused if `seq` is `None`. While the
+    /// group has a view, a committed message stays listed until the view has its entry, so that it
+    /// never vanishes in between.
     pub(crate) fn settled(&self, group: GroupId, local: LocalId, seq: Option<u64>) {
         let mut state = self.lock();
         match (seq, state.views.contains_key(&group)) {
@@ -102,7 +104,7 @@ impl Unsents {
         self.changes.send_replace(());
     }
 
-    /// The seq of the read mark that waits for a group.
+    /// Returns the seq of the group's read mark that is waiting in the outbox.
     pub(crate) fn mark(&self, group: GroupId) -> Option<u64> {
         self.lock().marks.get(&group).copied()
     }
@@ -145,7 +147,7 @@ impl UnsentView {
         unsents.flat_map(BTreeMap::values).cloned().collect()
     }
 
-    /// The view has this entry, and all before it.
+    /// Removes the messages that the view now has in its log, which reaches up to `entry`.
     pub(crate) fn seen(&self, entry: &Entry) {
         let (seq, id) = (entry.seq(), entry.client_msg_id());
         self.unsents.lock().remove(self.group, |unsent| {

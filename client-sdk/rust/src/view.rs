@@ -32,12 +32,13 @@ use crate::unsent::{Unsent, UnsentView};
 use growing::Growing;
 use reopening::Reopening;
 
-/// Entries with which a new view begins.
+/// Number of entries that a new view loads first.
 const FIRST_PAGE: u32 = 50;
 /// The maximum number of messages in a view. A full view forgets the oldest
 /// quarter.
 const MESSAGES_MAX: usize = 5_000;
-/// How long a view from the store waits for the messages before a long run of edits and replies.
+/// How long a view that was loaded from the local store waits for an edge to send the messages that
+/// precede a long run of edits and replies.
 const SKIP_WAIT: Duration = Duration::from_secs(2);
 
 /// The newest messages of a group as users see them, and what changes in them.
@@ -65,24 +66,26 @@ pub struct View {
     messages: Messages,
     entries: Entries,
     unsent: UnsentView,
-    /// Whether the first entry is the first one that this user can see.
+    /// Whether the view reaches back to the oldest entry that this user can see.
     complete: bool,
     responses: ResponseFeed,
     growing: Growing,
-    /// Reports what the user keeps about groups.
+    /// Signals changes of the user's private data about groups, such as hidden messages and
+    /// notices.
     own: watch::Receiver<()>,
     notices: Vec<Notice>,
-    /// Reports what the group keeps, and the first time of the cluster.
+    /// Signals changes of a group's retention, and when the cluster's time first becomes known.
     kept: watch::Receiver<expiry::State>,
     /// When the next message expires, in milliseconds since 1970.
     next_expiry_ms: Option<u64>,
     /// Changes that `next` has yet to return.
     changes: VecDeque<Change>,
-    /// Only in an encrypted conversation.
+    /// Decrypts unreadable messages when their keys arrive. `None` unless the conversation is
+    /// encrypted.
     reopening: Option<Reopening>,
-    /// Looks for recalls in the gaps of the local store.
+    /// The task that looks for recalls that were missed in gaps of the local store.
     recall_check: JoinSet<()>,
-    /// For [`Showing::InView`].
+    /// Identifies this view in [`Showing::InView`]. It is replaced when the view skips entries.
     token: Arc<()>,
 }
 
@@ -121,7 +124,8 @@ impl Group {
             // Only the activation makes a user a watcher, who may read the history.
             self.start(Start::Recent(0), None).await?;
         }
-        // A new device must not show what the user has deleted.
+        // Wait for the user's private data: a new device must not show messages that the user has
+        // deleted.
         self.client.own().asked().await;
         let newest = Range {
             limit: FIRST_PAGE,
@@ -165,7 +169,7 @@ impl Group {
         Ok(View {
             group: self.clone(),
             unsent: self.client.unsents().view(self.id),
-            // Before the first request, so that no change is lost.
+            // Subscribe before the first request, so that no change is lost.
             responses: ResponseFeed::new(&self.client, self.id),
             growing: Growing::new(self),
             own: self.client.own().changes(),
@@ -182,7 +186,7 @@ impl Group {
         })
     }
 
-    /// Entries from the local store.
+    /// Reads up to `limit` entries before the seq `before` from the local store.
     async fn stored(&self, before: Option<u64>, limit: u32) -> Vec<Entry> {
         match self.client.archive() {
             Some(archive) => archive.page(self.id, before, limit as usize).await,
@@ -216,15 +220,16 @@ impl View {
         self.unsent.list()
     }
 
-    /// The lines that only this user sees, the oldest one first.
+    /// The private notices that only this user sees, the oldest one first.
     #[must_use]
     pub fn notices(&self) -> &[Notice] {
         &self.notices
     }
 
-    /// For the chat beside a live stream. From now on, the view keeps at most this many messages,
-    /// from 10 to 5,000. If it falls more than 50 entries behind, it does not fetch them, and
-    /// [begins again](Change::Restarted) with the newest.
+    /// Makes the view follow only the newest messages, as for the chat beside a live stream. From
+    /// now on, the view keeps at most `max_messages`, from 10 to 5,000. If it falls more than 50
+    /// entries behind, it does not fetch them, and [begins again](Change::Restarted) with the
+    /// newest.
     pub fn stay_at_end(&mut self, max_messages: usize) {
         self.entries.stay_at_end();
         let first = self.messages.first();
@@ -233,7 +238,8 @@ impl View {
         self.note_dropped(first);
     }
 
-    /// Notes that the view, which began at `first`, may have forgotten its oldest messages.
+    /// Updates the view's state if it has dropped its oldest messages. `first` is the seq at which
+    /// it began before.
     fn note_dropped(&mut self, first: u64) {
         if self.messages.first() > first {
             self.complete = false;
@@ -325,8 +331,9 @@ impl View {
                 reopening.again();
             }
             if let Some(archive) = self.group.client.archive() {
-                // The skipped entries may have recalled any stored message. But this copy of
-                // an encrypted one may be the last that the user can read, so it is checked instead.
+                // The skipped entries may have recalled any stored message, so delete the stored
+                // history. But the stored copy of an encrypted message may be the last that the
+                // user can read, so an encrypted history is checked for recalls instead.
                 if !entry.follows && !self.group.id.is_encrypted() {
                     archive.forget(self.group.id);
                 }
@@ -355,21 +362,22 @@ impl View {
             if changes.contains(&Change::Restarted) {
                 self.complete = false;
                 self.entries.set_view_from(self.messages.first());
-                // The view has one entry now, and the others are still to come.
+                // The view has only one entry now, so also ask for the responses to the entries
+                // that are still to come.
                 self.ask_up_to(self.messages.first() + limits::RESPONSES - 1);
             }
             self.changes.extend(changes);
         }
     }
 
-    /// Leaves out the messages that the user has deleted. Returns whether these are others than
-    /// before.
+    /// Hides the messages that the user has deleted. Returns whether the set of hidden messages has
+    /// changed.
     fn leave_out_hidden(&mut self) -> bool {
         let hidden = self.group.client.own().hidden(&self.group.id);
         self.messages.hide(hidden)
     }
 
-    /// Returns whether messages have expired.
+    /// Removes expired messages and notes the next expiry. Returns whether any message was removed.
     fn drop_expired(&mut self) -> bool {
         let expiry = self.group.client.expiry();
         let (kept, before) = (expiry.of(&self.group.id), self.messages.all().len());
@@ -378,8 +386,8 @@ impl View {
         self.messages.all().len() < before
     }
 
-    /// Takes the responses of an opening, and asks for those to earlier messages. Returns the messages
-    /// that look different now.
+    /// Applies the responses to `seqs` that arrived when the group was opened, and requests the
+    /// responses to earlier messages. Returns the seqs of the messages that changed.
     fn take_opening(&mut self, seqs: RangeInclusive<u64>, answer: &Responses) -> Vec<u64> {
         let since = self.messages.moment;
         let oldest = seqs.end().saturating_sub(limits::RESPONSES - 1);
@@ -401,8 +409,9 @@ impl View {
             .ask(self.messages.first(), last, self.messages.moment);
     }
 
-    /// Adds `limit` older entries at the start, and more if these have few messages: edits, recalls,
-    /// events and replies do not count. Returns whether there may be more.
+    /// Adds `limit` older entries at the start of the view. Adds more if few of them are messages:
+    /// edits, recalls, events and replies do not count. Returns whether there may be still older
+    /// entries.
     ///
     /// # Errors
     /// When no edge answered in time, or the page does not fit.
@@ -411,7 +420,7 @@ impl View {
             return Ok(false);
         }
         let before = self.messages.first();
-        // A later page can fail, and the earlier ones stay.
+        // If a later page fails, the pages loaded before it stay in the view.
         let pager = Pager::older(if limit == 0 { FIRST_PAGE } else { limit });
         let filled = self.fill(pager, Source::StoreOrEdge).await;
         self.drop_expired();
@@ -425,7 +434,8 @@ impl View {
         !self.complete && !self.messages.is_cleared()
     }
 
-    /// The store has no messages from before a run that was skipped, so this asks an edge for them.
+    /// Fetches older messages from an edge if the view shows less than a page and has skipped a
+    /// long run of edits and replies. The local store has no messages from before such a run.
     async fn fill_behind_run(&mut self) {
         let all = self.messages.all().iter();
         let shown = all.filter(|it| fills_page(&it.entry.header)).count();
@@ -484,7 +494,8 @@ impl View {
         Ok(())
     }
 
-    /// Takes and keeps entries that were unreadable. Returns the messages that look different now.
+    /// Replaces unreadable entries with their new decryption results, and stores those. Returns the
+    /// seqs of the messages that changed.
     fn reopen(&mut self, mut entries: Vec<Entry>) -> Vec<u64> {
         let mut changed = Vec::new();
         entries.retain(|entry| {
@@ -506,13 +517,13 @@ impl View {
         (self.group).note_shown(messages.map(|message| Showing::InView(message, &self.token)));
     }
 
-    /// Adds the page before the first entry, and keeps it.
+    /// Adds a page of entries at the start of the view, and saves them in the local store.
     fn prepend(&mut self, page: &LogSlice, pager: &mut Pager) -> Result<()> {
         let entries = self.messages.prepend(page);
         let entries = entries.map_err(|error| ClientError::Protocol(error.to_string()))?;
         self.complete = entries.is_empty() || page.gone || self.messages.first() == 1;
         count(pager, &entries);
-        // The store would have these messages without their skipped edits.
+        // After a skip, do not store the messages: the store would lack their skipped edits.
         if let Some(archive) = self.group.client.archive()
             && !self.messages.has_skipped()
         {
@@ -525,10 +536,11 @@ impl View {
 /// Where older entries may come from.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Source {
-    /// The caller must not wait for a connection.
+    /// Only the local store, because the caller must not wait for a connection.
     Store,
     StoreOrEdge,
-    /// The caller must not wait for the archive of the cluster, which ends with this entry.
+    /// The local store, or an edge for entries after this seq. The cluster's archive ends at this
+    /// seq, and the caller must not wait for it.
     StoreOrEdgeAfter(u64),
 }
 

@@ -12,9 +12,9 @@ use crate::error::{ClientError, Result, unexpected_answer};
 use crate::group::Group;
 
 impl Client {
-    /// Like [`Client::group`]. From now on, this client can also read the group if the user is no
-    /// member and the group is [watchable](crate::Settings::watchable). A watcher sends only
-    /// [counts](Group::send_count). After [`Group::join`], its readers continue.
+    /// Like [`Client::group`], but from now on this client can also read the group without being a
+    /// member, if the group is [watchable](crate::Settings::watchable). A watcher can send only
+    /// [counts](Group::send_count). Existing readers of the group continue after [`Group::join`].
     #[must_use]
     pub fn watch_group(&self, group: GroupId) -> Group {
         self.rooms().allow_watching(group);

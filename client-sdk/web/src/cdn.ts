@@ -1,4 +1,4 @@
-/** Reads files from the CDN that a node offers. It gets no credentials, and nothing that it sends is trusted. */
+/** Reads files from the CDN that a node offers. The CDN gets no credentials, and nothing that it sends is trusted. */
 import type { Offer } from "./cdn_part.ts";
 import { FolkmootError, LocalCode } from "./errors.ts";
 import { CDN_PAUSE_MS } from "./limits.ts";
@@ -14,7 +14,7 @@ async function offerIn(answer: MediaResponse): Promise<Offer | undefined> {
   return JSON.parse(await (answer.file as Blob).text()) as Offer;
 }
 
-/** All groups of a client share it. */
+/** Downloads files, from the CDN where possible. All groups of a client share one instance. */
 export class Downloads {
   readonly #access: MediaAccess;
   #pausedUntil = 0;
@@ -23,13 +23,16 @@ export class Downloads {
     this.#access = access;
   }
 
-  /** Pages without TLS cannot hash, and React Native cannot make a `Blob` of bytes. */
+  /**
+   * Whether the CDN can be used now. It cannot for a while after a failure, on pages without TLS, which cannot hash, or
+   * in React Native, which cannot make a `Blob` of bytes.
+   */
   #takesOffers(): boolean {
     const canCheck = globalThis.crypto?.subtle !== undefined && globalThis.navigator?.product !== "ReactNative";
     return canCheck && Date.now() >= this.#pausedUntil;
   }
 
-  /** Reads a whole file. The node sends what the CDN does not. */
+  /** Reads a whole file. Any part that the CDN fails to deliver comes from the node. */
   async read(path: string, signal: Signal | undefined): Promise<FileData> {
     const parts: Blob[] = [];
     let done = 0;
@@ -56,7 +59,7 @@ export class Downloads {
     }
   }
 
-  /** Returns the address of a file at the CDN, if the first part there is right. */
+  /** Returns the URL of a file at the CDN, if the first part there has the expected hash. */
   async address(path: string): Promise<string | undefined> {
     if (!this.#takesOffers()) return undefined;
     // A node that makes no offer sends only one byte.

@@ -8,13 +8,15 @@ export interface Offer {
   readonly url: string;
   readonly type: string;
   readonly size: number;
-  /** Bytes for each hash. */
+  /** The size of a part in bytes. Each hash covers one part. */
   readonly part: number;
-  /** Of the next parts. */
+  /** The SHA-256 hashes of the next parts of the file, in order. */
   readonly hashes: readonly string[];
 }
 
-/** Rejects unless the CDN sends the part with this hash in time. */
+/**
+ * Fetches the part that begins at the offset `from`. Rejects if it does not arrive in time, or does not match `hash`.
+ */
 export async function fetchPart(offer: Offer, from: number, hash: string, signal?: Signal): Promise<Blob> {
   const request = new AbortController();
   const abort = (): void => request.abort();

@@ -22,7 +22,7 @@ function showMark(list: Conversations | undefined, { record }: Item): void {
   if (record.kind === "mark") list?.read(record.group, { seq: record.seq, count: record.count ?? 0, atAll: 0 });
 }
 
-/** Gives a new list what waits already. */
+/** Shows the messages and read marks that are already in the outbox in a new list of conversations. */
 export function fillList(list: Conversations, outbox: Outbox): void {
   for (const group of outbox.groups) {
     list.outbox(group, outbox.messages(group));
@@ -40,7 +40,7 @@ export function outboxOf(store: Store | undefined, host: OutboxHost): Outbox {
   const failed = ({ record: { kind, group }, isOwn }: Item, error: FolkmootError): void => {
     if (kind === "mark") list()?.dropRead(group);
     else if (kind === "cancel") {
-      // In another history, the message is gone.
+      // The group's history was replaced, so the message is gone anyway.
       if (error.code === LocalCode.Closed) return;
       groups.get(group)?.report(error);
       host.emit("notRecalled", { group, error });
@@ -50,7 +50,7 @@ export function outboxOf(store: Store | undefined, host: OutboxHost): Outbox {
     ...host,
     transmit,
     async hasHistory(session, { group, anchor }) {
-      // An open group learns it with its activation.
+      // An open group learns during its activation whether the history is still the same.
       const open = groups.get(group);
       await open?.opening.activation;
       return anchor === undefined || open?.outbox.confirms(session, anchor) === true || isInLog(session, group, anchor);

@@ -1,4 +1,4 @@
-/** The calls of a client that only ask a server, and need none of the client's state. */
+/** The client's methods that only send requests to a server, and need none of the client's state. */
 import { create } from "@bufbuild/protobuf";
 import type { ClientEvents, NewGroup } from "./client_types.ts";
 import { Emitter } from "./emitter.ts";
@@ -19,7 +19,7 @@ import type { SearchOptions, SearchPage } from "./search_pages.ts";
 import type { Reply, ReplyCase, RequestShape, Session } from "./session.ts";
 import type { Store } from "./store/store.ts";
 
-/** A part of `Folkmoot`. */
+/** The base class of `Folkmoot`, with the methods that only send requests. */
 export abstract class ClientRequests extends Emitter<ClientEvents> {
   readonly #random: () => number;
 
@@ -63,7 +63,10 @@ export abstract class ClientRequests extends Emitter<ClientEvents> {
     return this.group(groupIdText(made.group));
   }
 
-  /** The id of the group to which your server has given this key. Undefined: there is none that this user may know of. */
+  /**
+   * Returns the id of the group to which your server has given this key. Undefined if there is no such group, or this
+   * user may not know of it.
+   */
   async findGroup(key: string): Promise<string | undefined> {
     try {
       const found = await this.request({ case: "findGroup", value: { key } }, "foundGroup");
@@ -81,16 +84,18 @@ export abstract class ClientRequests extends Emitter<ClientEvents> {
   }
 
   /**
-   * Shows a group before this user joins it. `link`: from `group.invites.link`, or an address that ends with it; or the id
-   * of a group that is open, or into which somebody has invited this user. Rejects with `not_found` if the link has ended.
+   * Fetches a preview of a group before this user joins it. `link` is a link from `group.invites.link`, or a URL that
+   * ends with one. It can also be the id of a group that is open, or to which this user is invited. Rejects with
+   * `not_found` if the link is no longer valid.
    */
   async preview(link: string): Promise<GroupPreview> {
     return previewGroup(this.need(), link, (group) => this.media(group));
   }
 
   /**
-   * Returns a ZIP archive with the user's profile, contacts, messages and files. It can take minutes. With `encryption`, this
-   * device adds those of the user's encrypted conversations. `onSkipped` gets each one that it could not read completely.
+   * Returns a ZIP archive with the user's profile, contacts, messages and files. It can take minutes. With
+   * `encryption`, this device adds the messages and files of the user's encrypted conversations. `onSkipped` is called
+   * for each conversation that it could not read completely.
    */
   async exportData(onSkipped: (group: string) => void = () => {}): Promise<FileData> {
     const user = userIdText((await whenOpen(this.need())).welcome.user);
@@ -105,8 +110,8 @@ export abstract class ClientRequests extends Emitter<ClientEvents> {
   }
 
   /**
-   * Asks the server to read a page, for `preview` of a post. Undefined if the page has no preview, or the server cannot or
-   * may not reach it. Rejects with `forbidden` if the operator has turned previews off.
+   * Asks the server for the preview of a web page, to use as `preview` of a post. Undefined if the page has no preview,
+   * or the server cannot or may not reach it. Rejects with `forbidden` if the operator has turned previews off.
    */
   async previewLink(url: string): Promise<LinkPreview | undefined> {
     return previewOf(await this.request({ case: "previewLink", value: { url } }, "linkPreview"));
@@ -118,10 +123,10 @@ export abstract class ClientRequests extends Emitter<ClientEvents> {
   }
 
   /**
-   * Finds a page of messages that this user can read, on the server and in the store. `query` has at most 1,000 characters:
-   * words that must all occur, and the filters `from:NAME`, `in:NAME`, `has:media`, `has:file`, `has:link`, `has:poll`,
-   * `before:2026-01-31`, `after:2026-01-31` and `mentions:me`. Without a connection, the page has only the hits of the store.
-   * With `encryption`, so has a search in all groups, unless `onDevice` is false.
+   * Finds a page of messages that this user can read, on the server and in the store. `query` has at most 1,000
+   * characters: words that must all occur, and the filters `from:NAME`, `in:NAME`, `has:media`, `has:file`, `has:link`,
+   * `has:poll`, `before:2026-01-31`, `after:2026-01-31` and `mentions:me`. Without a connection, only the store is
+   * searched. With `encryption`, a search in all groups also uses only the store, unless `onDevice` is false.
    */
   async search(query: string, options: SearchOptions = {}): Promise<SearchPage> {
     // A further page continues a search that the server already knows.
@@ -135,17 +140,20 @@ export abstract class ClientRequests extends Emitter<ClientEvents> {
     return readUnreadCounts(this);
   }
 
-  /** One page of `groups` in the form of the protocol: ids are bytes, and numbers `bigint`. The next page begins at `next` of the answer. */
+  /**
+   * Returns one page of what `groups` returns, in the protocol's types: ids are bytes, and numbers `bigint`. Pass
+   * `next` of the result as `page` to get the next page.
+   */
   listGroups(page: Uint8Array = new Uint8Array(), limit = 100): Promise<Groups> {
     return this.request({ case: "listGroups", value: { page, limit } }, "groups");
   }
 
-  /** `unreadCounts` in the form of the protocol: ids are bytes, and numbers `bigint`. */
+  /** Like `unreadCounts`, but in the protocol's types: ids are bytes, and numbers `bigint`. */
   unread(): Promise<Unread> {
     return readUnread(this);
   }
 
-  /** Reads the money of this user for red packets, in cents. Undefined if your application keeps the accounts. */
+  /** Reads this user's balance for red packets, in cents. Undefined if your application keeps the accounts. */
   async balance(): Promise<number | undefined> {
     const { cents } = await this.request({ case: "getBalance", value: {} }, "balance");
     return cents === undefined ? undefined : Number(cents);

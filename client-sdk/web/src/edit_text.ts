@@ -11,10 +11,16 @@ import { openings } from "./opened.ts";
 import type { TextEdit } from "./outbox_records.ts";
 import type { Session } from "./session.ts";
 
-/** The time before the message is read again, after each `conflict`: the node's copy may be behind the home. */
+/**
+ * The delays before each retry after a `conflict`. A retry reads the message again, because the node's replica may be
+ * behind the home.
+ */
 const PAUSES_MS = [0, 100, 400, 1_500];
 
-/** Returns the seq of the edit. A call with the client message id of an earlier one makes no second edit. */
+/**
+ * Changes the text of a message, and returns the seq of the edit. A repeated call with the same client message id makes
+ * no second edit.
+ */
 export async function editText(...edit: Parameters<typeof editOnce>): Promise<number> {
   for (const pauseMs of PAUSES_MS) {
     try {
@@ -36,7 +42,7 @@ async function editOnce(
   { preview: newPreview, ...mentions }: TextEdit,
   clientMsgId: Uint8Array | undefined,
 ): Promise<number> {
-  // A view may lack the latest edit, and its parsed data has lost the digits of large numbers.
+  // Fetch the message: a view may lack the latest edit, and its parsed data has lost the digits of large numbers.
   const found = await session.request({ case: "getMessages", value: { group, seqs: [BigInt(seq)] } }, "messages");
   const [message] = messagesOf(found);
   const latest = found.changes[0] ?? found.entries[0];
@@ -50,7 +56,7 @@ async function editOnce(
     signer === "current" &&
     sameBytes(header.sender, session.welcome.user) &&
     Number(header.target || header.seq) === seq;
-  // The edit signs what it repeats.
+  // The edit signs the content that it repeats, so that content must be this user's own.
   if (isEncrypted(group) && !isOwn)
     throw new FolkmootError(
       Code.Forbidden,

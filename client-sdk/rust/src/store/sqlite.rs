@@ -82,7 +82,7 @@ impl SqliteStore {
         };
         let thread = std::thread::Builder::new().name("folkmoot-store".into());
         if let Err(error) = thread.spawn(work) {
-            // Each job then finds that nobody works.
+            // Without the thread, every job fails, which its caller notices.
             warn!(%error, "cannot start the thread of the local store");
         }
         Self {
@@ -99,9 +99,8 @@ impl SqliteStore {
         }
     }
 
-    /// Seals texts, names, keys and unsent messages with this key. Searches then read
-    /// all messages, because there is no index. Always open the file with the
-    /// same key.
+    /// Encrypts texts, names, keys and unsent messages with this key. An encrypted store has no
+    /// search index, so searches read all messages. Always open the file with the same key.
     #[must_use]
     pub fn key(mut self, key: [u8; 32]) -> Self {
         self.settings.key = Some(key);
@@ -206,7 +205,7 @@ impl LocalStore for SqliteStore {
 
 struct KeyShelf {
     shelf: Arc<Shelf>,
-    /// The error once the store is closed.
+    /// The error to return once the store is closed.
     closed: StoreError,
 }
 
@@ -242,7 +241,8 @@ impl Shelf {
         let _ = self.jobs.send(job);
     }
 
-    /// Runs `work` on the thread of the store. `None` if there is no thread.
+    /// Runs `work` on the thread of the store, and returns its result. Returns `None` if the thread
+    /// is not running.
     async fn run<T: Send + 'static>(
         &self,
         work: impl FnOnce(&mut Option<Database>) -> T + Send + 'static,
@@ -256,7 +256,7 @@ impl Shelf {
         answer.await.ok()
     }
 
-    /// The same for work on the database. `None` also if the store is closed.
+    /// Like `run`, but `work` gets the open database. Also returns `None` if the store is closed.
     async fn run_if_open<T: Send + 'static>(
         &self,
         work: impl FnOnce(&mut Database) -> T + Send + 'static,
@@ -265,7 +265,8 @@ impl Shelf {
         self.run(work).await.flatten()
     }
 
-    /// Reads from the log. After an error, returns what there is without it.
+    /// Runs a query on the thread of the store. Returns `T::default()` if the query fails or the
+    /// store is closed.
     async fn read<T: Default + Send + 'static>(
         &self,
         work: impl FnOnce(&Database) -> rusqlite::Result<T> + Send + 'static,
@@ -287,7 +288,7 @@ impl Archive for Shelf {
         self.post(move |database| {
             if let Err(error) = database.keep(&entries) {
                 let error = database.failed("write to it", &error);
-                // Entries come often, and the first error says enough.
+                // Entries arrive often, so only the first error is logged.
                 if lock(&problem).is_none() {
                     warn!(%error, "the local store cannot keep messages");
                 }
@@ -400,7 +401,8 @@ impl Archive for Shelf {
     }
 }
 
-/// Runs `work`. During a pause, the file is open only for this time.
+/// Runs `work`, after deleting expired messages. While the store is paused, opens the file before
+/// `work` and closes it afterwards.
 fn with_file<T>(
     database: &mut Option<Database>,
     problem: &Mutex<Option<StoreError>>,

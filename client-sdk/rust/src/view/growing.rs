@@ -12,7 +12,8 @@ use crate::core::stream_texts::StreamTexts;
 use crate::group::Group;
 use crate::rooms::Pushes;
 
-/// The pause after a request that brought no text. All viewers lack it at the same time.
+/// The delay after a request that returned no text. It limits the load, because all viewers lack
+/// the text at the same time.
 const RETRY: Duration = Duration::from_secs(1);
 
 pub(super) enum PieceNews {
@@ -25,7 +26,8 @@ pub(super) enum PieceNews {
 pub(super) struct Growing {
     group: Group,
     texts: StreamTexts,
-    /// `None`: the client gets no signals.
+    /// The subscription to the group's signals, which carry the pieces. `None` if the client gets
+    /// no signals.
     pushes: Option<Pushes>,
     answers: JoinSet<(u64, Option<StreamPiece>)>,
 }
@@ -40,7 +42,8 @@ impl Growing {
         }
     }
 
-    /// Waits for news. If you drop the future, none are lost.
+    /// Waits for pushed pieces, or for the response to a request for missing text. If you drop the
+    /// future, nothing is lost.
     pub(super) async fn next(&mut self) -> PieceNews {
         let Some(pushes) = &mut self.pushes else {
             return std::future::pending().await;
@@ -51,7 +54,7 @@ impl Growing {
                 Some(Ok((seq, text))) = self.answers.join_next() => return PieceNews::Answered(seq, text),
                 push = pushes.recv() => match push {
                     Ok(push) if !push.pieces.is_empty() => return PieceNews::Pushed(push),
-                    // The next piece shows a gap.
+                    // Lost pushes need no handling here: the next piece reveals the gap.
                     Ok(_) | Err(RecvError::Lagged(_)) => {}
                     Err(RecvError::Closed) => return std::future::pending().await,
                 },
@@ -59,7 +62,8 @@ impl Growing {
         }
     }
 
-    /// Returns what users notice.
+    /// Applies pieces to the messages, and requests text that is missing. Returns the changes that
+    /// users can see.
     pub(super) fn take(&mut self, news: &PieceNews, messages: &mut Messages) -> Vec<Change> {
         let pieces = match news {
             PieceNews::Pushed(push) => push.pieces.as_slice(),
@@ -78,7 +82,8 @@ impl Growing {
         changes
     }
 
-    /// Call this after each entry, with what it has changed.
+    /// Tracks which messages are being written. Call this after each entry, with the changes that
+    /// the entry caused.
     pub(super) fn follow(&mut self, changes: &[Change], messages: &mut Messages) {
         if self.pushes.is_some() {
             self.texts.follow(changes, messages);
@@ -86,7 +91,8 @@ impl Growing {
         }
     }
 
-    /// Call this after the view has got older messages.
+    /// Requests the text so far of messages that are being written. Call this after the view has
+    /// loaded older messages.
     pub(super) fn catch_up(&mut self, messages: &Messages) {
         if self.pushes.is_some() {
             self.texts.note_late(messages.all());

@@ -16,8 +16,8 @@ const PAUSE: Duration = Duration::from_millis(500);
 /// The pause after a temporary failure.
 const RETRY: Duration = Duration::from_secs(30);
 
-/// Checks the stored messages before a gap, until the result is dropped. The next check of the
-/// group continues there.
+/// Starts a task that checks the stored messages before a gap for missed recalls. Dropping the
+/// result stops the task, and the group's next check resumes where it stopped.
 pub(super) fn check(group: &Group) -> JoinSet<()> {
     let mut task = JoinSet::new();
     let Some(archive) = group.client.archive().cloned() else {
@@ -49,7 +49,8 @@ async fn recalled_among(group: &Group, mut seqs: Vec<u64>) -> Result<Vec<Entry>>
             ..GetMessages::default()
         };
         let found = group.look_up_unopened(wanted).await?;
-        // A full answer has the newest messages, so the next request asks for those before them.
+        // A truncated response has the newest messages, so the next request asks for those before
+        // them.
         let oldest = found.entries.first().filter(|_| found.more).map(Entry::seq);
         let oldest = oldest.filter(|seq| seqs.contains(seq)).unwrap_or(0);
         seqs.retain(|seq| *seq < oldest);

@@ -33,13 +33,15 @@ impl Reopening {
         }
     }
 
-    /// Makes another attempt: keys may have arrived while an entry was on its way into the view.
+    /// Triggers another attempt to decrypt: keys may have arrived while an entry was on its way
+    /// into the view.
     pub(super) fn again(&mut self) {
         self.changes.mark_changed();
     }
 
-    /// The result of the next attempt. A normal conversation has none. If you drop the future,
-    /// nothing is lost.
+    /// Waits for the next attempt to decrypt the unreadable messages, and returns their entries.
+    /// Never returns if `this` is `None`, as in an unencrypted conversation. If you drop the
+    /// future, nothing is lost.
     pub(super) async fn next(this: Option<&mut Self>, messages: &Messages) -> Vec<Entry> {
         let Some(this) = this else {
             return std::future::pending().await;
@@ -55,7 +57,7 @@ impl Reopening {
                 .any(|entry| entry.unreadable() == Some(Unreadable::KeyPending));
             tokio::select! {
                 biased;
-                // The keys have the sender, so this never fails.
+                // `keys` owns the sender of this channel, so the wait never fails.
                 _ = this.changes.changed() => {}
                 () = sleep_until(this.retry_at), if is_pending => {}
             }

@@ -1,15 +1,19 @@
-/** Makes the answer of a node safe for a sealed call. This module does no I/O. */
+/** Makes a node's SDP answer safe for an encrypted call. This module does no I/O. */
 import { protocolError } from "../errors.ts";
 
 const DIRECTION = /^a=(sendonly|recvonly|sendrecv|inactive)/i;
 
-/** The lines of the session, and of each track. As in browsers, only a line feed ends a line. */
+/**
+ * Splits an SDP into sections of lines: one for the session, and one for each track. As in browsers, only a line feed
+ * ends a line.
+ */
 const sectionsOf = (sdp: string): string[][] => sdp.split(/\r?\n(?=m=)/).map((section) => section.split(/\r?\n/));
 
 /**
- * Chromium decodes each stream that arrives in a place for a voice, also if the answer names another one or calls the
- * place unused. So that no transform depends on a node's word, this removes the names, and throws unless each such place
- * is in use. Pictures keep their names: a place shows no other stream.
+ * Removes the stream ids (`a=ssrc`) from the answer's sections for incoming audio, and throws unless each of these
+ * sections is in use. Chromium decodes every stream that arrives for such a section, even if the answer names another
+ * stream or marks the section as unused, and decryption must not depend on what a node claims. Video sections keep
+ * their ids, because they show no other stream.
  */
 export function safeAnswer(offer: string, answer: string): string {
   const [asked, given] = [sectionsOf(offer), sectionsOf(answer)];

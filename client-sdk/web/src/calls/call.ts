@@ -29,19 +29,19 @@ import type {
   WantedPicture,
 } from "./types.ts";
 
-/** Longest time for one attempt to connect, from the node's answer on. */
+/** Timeout for one attempt to connect, counted from the node's answer. */
 const CONNECT_MS = 15_000;
-/** No further attempt begins after this time without a first connection... */
+/** A call that has never connected makes no further attempt after this time. */
 const FIRST_MS = 20_000;
-/** ...or after this time without the one that has broken. */
+/** A call whose connection has broken makes no further attempt after this time. */
 const RECONNECT_MS = 60_000;
-/** The waits between attempts stop growing here. A user may join 30 times in a minute. */
+/** The backoff between attempts stops growing after this many failures. A user may join 30 times in a minute. */
 const BACKOFF_STEPS = 5;
-/** A connected call notes the time this often, and so notices that the device has slept. */
+/** Interval at which a connected call records the time, in order to notice that the device has slept. */
 const PULSE_MS = 1_000;
 /** Time between two attempts to renew the seat. */
 const RENEW_MS = 5_000;
-/** The goodbye gets this time to leave the device. */
+/** How long the connection stays open after hanging up, so that the leave message can still be sent. */
 const GOODBYE_MS = 500;
 const SHUT_OUT: readonly number[] = [Code.Forbidden, Code.Banned, Code.NotFound];
 
@@ -53,11 +53,12 @@ export type CallEvents = {
 };
 
 /**
- * The call connects again by itself when the network changes or a node stops, and goes on while the chat has no session,
- * until a minute after the end of an application's token. It never stops your tracks: do that when `state` is `ended`.
+ * This device's part in a call. It reconnects by itself when the network changes or a node stops. It also continues
+ * while the chat has no session, until a minute after the application's token expires. It never stops your tracks: do
+ * that when `state` is `ended`.
  */
 export class Call extends Emitter<CallEvents> {
-  /** Text of the group's id. */
+  /** The group's id, as text. */
   readonly group: string;
   /** Seq of the call's message. */
   readonly seq: number;
@@ -67,21 +68,24 @@ export class Call extends Emitter<CallEvents> {
   end: CallEnd | undefined;
   /** Why a node has refused this device, or why the last attempt to connect has failed. */
   error: FolkmootError | undefined;
-  /** Names this device among `people`; 0 until a node has answered. */
+  /** The id of this device's seat, as in `people`; 0 until a node has answered. */
   seat = 0n;
-  /** At most 100, in the order in which they came: this device, all who send or have raised a hand, and then others. */
+  /**
+   * At most 100 devices in the call, in the order in which they joined. The list always has this device, and prefers
+   * those who send or have raised a hand.
+   */
   people: readonly CallPerson[] = [];
   /** Number of devices in the call. */
   seats = 0;
   /** The seats that speak, the loudest first. */
   speaking: readonly bigint[] = [];
   /**
-   * False: this device only listens, by the rights of the user or because 50 others talk. Your tracks pass again
-   * afterwards, unless you have removed them.
+   * False if this device may only listen, because of the user's rights or because 50 others are talking. When it
+   * becomes true, your tracks are sent again, unless you have removed them.
    */
   maySend = true;
   isAdmin = false;
-  /** A wanted picture has stopped, so that the voices stay. */
+  /** Whether a video that you want has been stopped, to leave bandwidth for the voices. */
   lacksBandwidth = false;
   hand = false;
   /** The voices of the others, and the sound of their screens. Play all of them. Each connection has new ones. */
@@ -94,11 +98,13 @@ export class Call extends Emitter<CallEvents> {
   #sealer: Sealer | undefined;
   #places: readonly CallPlace[] = [];
   #wanted: readonly WantedPicture[] | undefined;
-  /** How often an admin has muted this seat. */
+  /** Number of times that an admin has muted this seat. */
   #mutes = 0;
   /** When the call was last known to be connected. */
   #connectedAt = Date.now();
-  /** When to show the node the token of a new session: a seat ends a minute after an application's token. */
+  /**
+   * When to renew the seat with the token of a new session. A seat ends a minute after the application's token expires.
+   */
   #renewAt = Infinity;
   #wake = (): void => {};
 
@@ -123,14 +129,15 @@ export class Call extends Emitter<CallEvents> {
       () => globalThis.removeEventListener?.("pagehide", leave),
       () => clearInterval(pulse),
     ];
-    // The application first adds its listeners.
+    // Start later, so that the application can add its listeners first.
     queueMicrotask(() => void this.#run());
   }
 
   /**
-   * Begins a call and joins it. If one is running in the group, it joins that. Get the microphone first, so that nobody
-   * is rung by a caller who cannot talk. Rejects like a message. In an encrypted conversation, the name of the error can
-   * also be `cannot_seal`, if the browser is too old, or the `access` of its keys.
+   * Starts a call and joins it, or joins the call that is already running in the group. Get the microphone first, so
+   * that nobody is rung by a caller who cannot talk. Rejects with the same errors as sending a message. In an encrypted
+   * conversation, the name of the error can also be `cannot_seal`, if the browser is too old, or the `access` of the
+   * conversation's keys.
    */
   static async start(client: Folkmoot, group: string, options: NewCall & CallOptions = {}): Promise<Call> {
     const seq = await startCall(client, group, options, options.random);
@@ -142,12 +149,18 @@ export class Call extends Emitter<CallEvents> {
     return new Call(client, group, seq, options);
   }
 
-  /** A sealed call sends nothing at the moment: it waits for its first key, or for one that a former member lacks. */
+  /**
+   * Whether an encrypted call sends nothing at the moment, because it is waiting for its first key, or for a new key
+   * that a former member does not have.
+   */
   get waitsForKey(): boolean {
     return this.isSealed && this.#sealer?.sends !== true;
   }
 
-  /** The camera or the screen of a seat, while it arrives. The same track can later show somebody else. */
+  /**
+   * Returns the video track of a seat's camera or screen, while this device receives it. The same track can later show
+   * somebody else.
+   */
   picture(seat: bigint, screen = false): CallTrack | undefined {
     return this.#places
       .filter((place) => place.seat === seat && place.screen === screen)
@@ -155,7 +168,7 @@ export class Call extends Emitter<CallEvents> {
       .find((track) => track?.kind === "video");
   }
 
-  /** Sends another track. Without one, the source is off, and the others see that. */
+  /** Sets the track to send for `source`. Undefined turns the source off, which the others see. */
   send(source: CallSource, track: CallTrack | undefined): void {
     if (this.#tracks[source] === track) return;
     this.#tracks = { ...this.#tracks, [source]: track };
@@ -173,7 +186,10 @@ export class Call extends Emitter<CallEvents> {
     this.emit("change", this);
   }
 
-  /** Says which pictures you show, the most important one first. Others do not arrive. Until then, the node chooses. */
+  /**
+   * Sets which videos you show, the most important one first. Other videos are not received. Until you call this, the
+   * node chooses.
+   */
   want(pictures: readonly WantedPicture[]): void {
     const text = (list: readonly WantedPicture[] | undefined) =>
       list?.map((one) => [one.seat, one.screen, one.height]).join();
@@ -183,7 +199,10 @@ export class Call extends Emitter<CallEvents> {
     this.#sendWanted();
   }
 
-  /** Turns a microphone off. This and the next two are for admins, against lower roles, and need the state `connected`. */
+  /**
+   * Turns off the microphone of a seat. Like `remove` and `endForAll`, this is only for admins, works only against
+   * lower roles, and needs the state `connected`.
+   */
   mute(seat: bigint): void {
     this.#act(CallActionKind.MUTE, seat);
   }
@@ -197,7 +216,7 @@ export class Call extends Emitter<CallEvents> {
     this.#act(CallActionKind.END);
   }
 
-  /** Hangs up. A direct call then ends, and another one with its last person. */
+  /** Hangs up. This ends a direct call. A group call ends when its last person leaves. */
   leave(): void {
     this.#giveUp("left");
   }
@@ -218,7 +237,11 @@ export class Call extends Emitter<CallEvents> {
     if (this.#wanted !== undefined) this.#link?.say({ case: "pictures", value: { pictures: [...this.#wanted] } });
   }
 
-  /** Who opens a laptop after an hour must not return to the call of before. So after a sleep, only a message counts. */
+  /**
+   * Records that the call is still connected, and renews the seat when that is due. After a long sleep of the device,
+   * only a message from the node proves a connection: somebody who opens a laptop after an hour must not return to the
+   * old call.
+   */
   #pulse(): void {
     if (this.state === "connected" && Date.now() - this.#connectedAt < RECONNECT_MS) this.#connectedAt = Date.now();
     if (this.state === "connected" && Date.now() >= this.#renewAt) this.#renew();
@@ -278,7 +301,10 @@ export class Call extends Emitter<CallEvents> {
     }
   }
 
-  /** One for all connections, so that it knows the frames that it has opened before. */
+  /**
+   * Starts the encryption of frames. All connections of the call share one sealer, so that it recognizes replayed
+   * frames.
+   */
   #startSealer(): Promise<Sealer> {
     return Sealer.start(this.#client, this.group, this.seq, {
       changed: () => this.emit("change", this),
@@ -349,7 +375,10 @@ export class Call extends Emitter<CallEvents> {
     if (isMuted) this.emit("muted", undefined);
   }
 
-  /** Says goodbye in both ways: either may be broken, and only the data channel works while a page closes. */
+  /**
+   * Leaves the call, and tells the node both on the data channel and by a request. Either may be broken, and only the
+   * data channel works while a page closes.
+   */
   #giveUp(why: CallEnd): void {
     if (this.end !== undefined) return;
     this.#finish(why, this.#act(CallActionKind.LEAVE));

@@ -2,20 +2,26 @@
 import { type Bytes, decrypt, deriveKey, encrypt, type FrameKey, joined, numberOf, readHeader } from "./sframe.ts";
 import type { CallKey, CallSource } from "./types.ts";
 
-/** A key that is replaced or unfit opens frames for this time: the others may not have the next one yet. */
+/** How long a replaced or revoked key still decrypts frames, because the others may not have the next key yet. */
 const OLD_KEY_MS = 10_000;
 const KEYS_MAX = 16;
-/** For each key. A further one replaces the one that was opened longest ago. */
+/** Maximum number of received streams for each key. A further stream evicts the least recently used one. */
 const STREAMS_MAX = 2_000;
-/** A frame may arrive so many counters late. The layers of a camera share one counter. */
+/**
+ * The replay window: a frame is accepted if its counter is less than this far behind the highest one. The layers of a
+ * camera share one counter.
+ */
 const WINDOW = 1_024n;
 
-/** Their numbers in a KID. */
+/** The sources of tracks. The index of a source is its number in an SFrame key id (KID). */
 const TRACKS: readonly CallSource[] = ["microphone", "camera", "screen", "screenSound"];
 
 export const isPicture = (source: CallSource): boolean => source === "camera" || source === "screen";
 export const isKeyFrame = (frame: Uint8Array): boolean => ((frame[0] ?? 1) & 1) === 0;
-/** Forwarders and browsers read the first bytes of VP8 before anybody has opened the frame. */
+/**
+ * Returns how many leading bytes of a frame stay unencrypted. Forwarders and browsers read the first bytes of VP8
+ * before the frame is decrypted.
+ */
 const clearBytes = (frame: Bytes, isVideo: boolean): number => (!isVideo ? 0 : isKeyFrame(frame) ? 10 : 3);
 const drawn = (bytes: number): bigint => numberOf(crypto.getRandomValues(new Uint8Array(bytes)));
 
@@ -27,7 +33,7 @@ interface Sent {
 interface Received {
   readonly key: FrameKey;
   highest: bigint;
-  /** Bit n: the counter `highest` - n was opened. */
+  /** A bitmap against replays: bit n is set if the frame with the counter `highest` - n was decrypted. */
   seen: bigint;
 }
 
@@ -37,7 +43,7 @@ interface Held {
   readonly baseKey: Bytes;
   readonly sent: Map<CallSource, Sent>;
   readonly received: Map<bigint, Received>;
-  /** A `Date.now()`, because timers stand still while a device sleeps. */
+  /** When the key expires, as a `Date.now()`. It is no timer, because timers stand still while a device sleeps. */
   until: number;
 }
 
@@ -55,7 +61,7 @@ function isNew(stream: Received, counter: bigint): boolean {
 }
 
 export class Frames {
-  /** The newest first. */
+  /** The keys of the call, the newest first. */
   #keys: Held[] = [];
   #sends = false;
   readonly #lacksKey: () => void;
@@ -81,11 +87,12 @@ export class Frames {
     this.#keys = [held, ...this.#keys].slice(0, KEYS_MAX);
   }
 
-  /** Undefined: the frame must not leave. */
+  /** Encrypts a frame. Resolves with undefined if the frame must not be sent. */
   async seal(source: CallSource, frame: Bytes): Promise<Bytes | undefined> {
     const [held, clear] = [this.#keys[0], clearBytes(frame, isPicture(source))];
     if (held === undefined || !this.#sends || frame.length <= clear) return undefined;
-    // Drawn, because a node could give two devices the same seat, and a page forgets its counters.
+    // The stream's id and first counter are random, because a node could give two devices the same seat, and a page
+    // forgets its counters.
     const stream = held.sent.get(source) ?? {
       key: deriveKey(held.baseKey, (drawn(5) << 24n) | (BigInt(TRACKS.indexOf(source)) << 16n) | held.number),
       counter: drawn(7),
@@ -95,7 +102,7 @@ export class Frames {
     return joined(start, await encrypt(await stream.key, counter, start, frame.subarray(clear)));
   }
 
-  /** Undefined: the frame must not be played. */
+  /** Decrypts a frame. Resolves with undefined if the frame must not be played. */
   async open(isVideo: boolean, frame: Bytes): Promise<{ kid: bigint; plain: Bytes } | undefined> {
     const clear = clearBytes(frame, isVideo);
     const [start, sealed] = [frame.subarray(0, clear), frame.subarray(clear)];
@@ -104,7 +111,7 @@ export class Frames {
     const { kid, counter } = header;
     const source = TRACKS[Number((kid >> 16n) & 0xffn)];
     if (source === undefined || isPicture(source) !== isVideo) return undefined;
-    // The newest stays with its counters, because it may be confirmed.
+    // Drop expired keys. The newest key stays with its counters, because it may become valid again.
     this.#keys = this.#keys.filter(({ until }, at) => at === 0 || Date.now() < until);
     const held = this.#keys.find(({ number, until }) => number === (kid & 0xffffn) && Date.now() < until);
     if (held === undefined) return void this.#lacksKey();
@@ -112,7 +119,7 @@ export class Frames {
     const key = received.get(kid)?.key ?? (await deriveKey(baseKey, kid));
     const plain = await decrypt(key, header, start, sealed);
     if (plain === undefined) return undefined;
-    // Only now, so that nobody without the key can push a stream out.
+    // Record the stream only after decryption, so that nobody without the key can evict another stream.
     const stream = received.get(kid) ?? { key, highest: counter, seen: 0n };
     received.delete(kid);
     received.set(kid, stream);

@@ -7,13 +7,16 @@ import { shortOffer } from "./offer.ts";
 import type { Sealer } from "./sealer.ts";
 import type { CallOptions, CallSource, CallTracks } from "./types.ts";
 
-/** The receiving tracks. */
+/** Number of audio tracks that a connection receives. */
 const VOICES = 4;
 const PICTURES_MAX = 16;
 /** A connection that is interrupted for this long is broken. */
 const DISCONNECTED_MS = 3_000;
 
-/** In the order of the offer. Together they stay below the 4 Mbit/s that a forwarder takes. */
+/**
+ * The tracks that a connection sends, with their encodings, in the order of the offer. Together they stay below the 4
+ * Mbit/s that a forwarder accepts.
+ */
 const SOURCES: readonly (readonly [CallSource, "audio" | "video", RTCRtpEncodingParameters[]?])[] = [
   ["microphone", "audio"],
   [
@@ -29,15 +32,18 @@ const SOURCES: readonly (readonly [CallSource, "audio" | "video", RTCRtpEncoding
   ["screenSound", "audio"],
 ];
 
-/** Viewers of all sizes get this one, so it is the middle one. */
+/** The camera's encoding without simulcast. Viewers of all sizes get it, so it equals the middle layer. */
 const ONE_LAYER: RTCRtpEncodingParameters[] = [{ scaleResolutionDownBy: 2, maxBitrate: 500_000 }];
-/** Safari before 17.2, and so each browser on such an iOS, breaks simulcast under a transform: WebKit's bug 257803. */
+/**
+ * Matches the user agents in which an encryption transform breaks simulcast (WebKit's bug 257803): Safari before 17.2,
+ * and so every browser on such an iOS.
+ */
 const BREAKS_SEALED_LAYERS = /\b(?:Version\/|(?:iPhone|CPU) OS )(?:1[56][._]|17[._][01](?!\d))/;
 
 export type Said = NonNullable<MessageInitShape<typeof ToForwarderSchema>["what"]>;
 
 export interface LinkHooks {
-  /** Sound and pictures pass, and `say` works. */
+  /** Called when the connection is open: audio and video flow, and `say` works. */
   opened(): void;
   heard(what: FromForwarder["what"]): void;
 }
@@ -55,7 +61,7 @@ export class Link {
   #deadline: ReturnType<typeof setTimeout> | undefined;
   #interrupted: ReturnType<typeof setTimeout> | undefined;
 
-  /** Throws if the platform has no WebRTC. With a `sealer`, no frame passes in either direction without it. */
+  /** Throws if the platform has no WebRTC. With a `sealer`, every frame in either direction passes through it. */
   constructor(options: CallOptions, hooks: LinkHooks, sealer?: Sealer) {
     const Peer = (options.RTCPeerConnection ?? globalThis.RTCPeerConnection) as typeof RTCPeerConnection | undefined;
     if (Peer === undefined) throw new TypeError("calls need WebRTC: pass the option `RTCPeerConnection`");
@@ -114,8 +120,8 @@ export class Link {
   }
 
   /**
-   * Gives `join` the offer, and begins to connect to its seat. The connection closes unless it is open `withinMs` later.
-   * `only` restricts the way: UDP, or the relay on the port of HTTPS.
+   * Passes the SDP offer to `join`, and begins to connect to the seat that it returns. The connection closes unless it
+   * is open `withinMs` later. `only` restricts the transport to UDP, or to the relay on the HTTPS port.
    */
   async connect(join: (offer: string) => Promise<CallSeat>, withinMs: number, only?: "udp" | "relay"): Promise<void> {
     const peer = this.#peer;
@@ -125,7 +131,7 @@ export class Link {
     if (this.#isClosed) return;
     const sdp = this.#isSealed ? safeAnswer(offer.sdp ?? "", answer) : answer;
     this.#deadline = setTimeout(() => this.close(), withinMs);
-    // The search for ways begins with the local description, and must know the relay by then.
+    // ICE gathering begins with the local description, so the relay must be configured before that.
     const hasRelay = relayUrl !== "" && only !== "udp";
     peer.setConfiguration({
       bundlePolicy: "max-bundle",
@@ -136,18 +142,21 @@ export class Link {
     if (!this.#isClosed) await this.#unlessClosed(peer.setRemoteDescription({ type: "answer", sdp }));
   }
 
-  /** The promises of a closed connection never settle. */
+  /**
+   * Awaits `step`, or resolves with undefined when the connection closes. The promises of a closed `RTCPeerConnection`
+   * never settle.
+   */
   #unlessClosed<T>(step: Promise<T>): Promise<T | undefined> {
     return Promise.race([step, this.closed.then(() => undefined)]);
   }
 
   send(tracks: CallTracks): void {
     if (this.#isClosed) return;
-    // Also if the sender seems to have that track: an earlier change may still be under way.
+    // Replace the track even if the sender seems to have it already: an earlier change may still be under way.
     for (const [source, sender] of this.#senders) sender.replaceTrack(tracks[source] ?? null).catch(() => this.close());
   }
 
-  /** Returns whether the message is on its way. */
+  /** Sends a message to the forwarder on the data channel. Returns false if the channel is not open. */
   say(what: Said): boolean {
     if (this.#isClosed || this.#channel.readyState !== "open") return false;
     this.#channel.send(toBinary(ToForwarderSchema, create(ToForwarderSchema, { what })) as Uint8Array<ArrayBuffer>);

@@ -1,13 +1,16 @@
-/** Finds out how calls pass the network of this device. */
+/** Tests which transport calls can use on this device's network. */
 import type { Folkmoot } from "../client.ts";
 import { CallActionKind } from "../gen/folkmoot/v1/call_channel_pb.ts";
 import { Link } from "./link.ts";
 import type { CallOptions } from "./types.ts";
 
-/** A way that takes longer is closed. */
+/** Timeout for connecting over one transport. After it, the transport counts as blocked. */
 const WITHIN_MS = 8_000;
 
-/** `udp`: the best way. `relay`: UDP is closed, and calls use the port of HTTPS. `closed`: neither works. */
+/**
+ * The transport that calls can use. `udp`: the best one. `relay`: UDP is blocked, and calls use the HTTPS port.
+ * `closed`: neither works.
+ */
 export type CallWay = "udp" | "relay" | "closed";
 
 async function isOpen(client: Folkmoot, options: CallOptions, only: "udp" | "relay"): Promise<boolean> {

@@ -22,8 +22,8 @@ function withOurCodecs(lines: readonly string[]): string[] {
 }
 
 /**
- * Leaves out the addresses of this device, and all codecs but Opus and VP8 with its repetitions: with them, an offer is
- * too large. Not all WebRTC libraries have `setCodecPreferences`.
+ * Removes from an SDP offer the addresses of this device, and all codecs except Opus, VP8 and VP8's retransmissions
+ * (RTX). The full offer is too large, and not all WebRTC libraries have `setCodecPreferences`.
  */
 export function shortOffer(sdp: string): string {
   const sections = sdp.split(/^(?=m=)/m).map((section) => section.split(/\r?\n/).filter((line) => line !== ""));

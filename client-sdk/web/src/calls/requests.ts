@@ -8,9 +8,9 @@ import { groupIdBytes, isEncrypted, newClientMsgId, userIdBytes } from "../ids.t
 import { readCall } from "./read.ts";
 import { checkSealing } from "./sealer.ts";
 
-/** A person waits for these requests, so they give up soon. */
+/** Maximum number of attempts for a request. It is low, because a person is waiting. */
 const ATTEMPTS = 5;
-/** Other temporary errors, such as a mute or slow mode, last too long for that. */
+/** The error codes that are retried. Other temporary errors, such as a mute or slow mode, last too long for a retry. */
 const BRIEF: readonly number[] = [Code.Busy, Code.Unavailable, Code.Deadline, LocalCode.Disconnected];
 
 async function insist<T>(work: () => Promise<T>, random?: () => number): Promise<T> {
@@ -24,7 +24,10 @@ async function insist<T>(work: () => Promise<T>, random?: () => number): Promise
   }
 }
 
-/** Resolves with false if the call has ended, or another device of this user has answered first. */
+/**
+ * Accepts or declines a ringing call. Resolves with false if the call has ended, or another device of this user has
+ * answered first.
+ */
 export async function answerRing(
   client: Folkmoot,
   group: string,
@@ -57,11 +60,13 @@ export async function ringInto(client: Folkmoot, group: string, seq: number, use
 }
 
 export interface NewCall {
-  /** A video call. The tracks decide what this device sends. */
+  /** Whether it is a video call. The tracks decide what this device actually sends. */
   readonly camera?: boolean | undefined;
-  /** Ids of at most 50 members. A direct conversation always rings the other person. */
+  /** The user ids of at most 50 members to ring. A direct conversation always rings the other person. */
   readonly ring?: readonly string[] | undefined;
-  /** An `AbortSignal`. After it, no further attempt leaves this device. One that is under way can still succeed. */
+  /**
+   * An `AbortSignal`. Once it is aborted, no further attempt is sent. An attempt that is under way can still succeed.
+   */
   readonly signal?: { readonly aborted: boolean } | undefined;
 }
 

@@ -7,11 +7,14 @@ import { isDirect } from "../ids.ts";
 import { type CallInfo, readCall } from "./read.ts";
 import { answerRing } from "./requests.ts";
 
-/** An older message rings no more: a ring lasts 45 seconds, and clocks differ. */
+/** Maximum age of a message that can still ring. A ring lasts 45 seconds, and the rest allows for clock skew. */
 const FRESH_MS = 60_000;
-/** Timers stand still while a laptop sleeps, so a ring looks at the clock this often. */
+/**
+ * Interval at which a ring checks the clock for its end. One timeout would not do, because timers stand still while a
+ * laptop sleeps.
+ */
 const LOOK_MS = 500;
-/** The waits between the questions about one group. */
+/** The delays before each retry of the request for a group's call. */
 const RETRY_MS = [500, 2_000, 5_000];
 
 export interface RingsOptions {
@@ -29,23 +32,28 @@ export type RingsEvents = {
 
 interface Ringing {
   readonly call: CallInfo;
-  /** Removes its listeners and its timer. */
+  /** Removes the listeners and the timer of this ring. */
   readonly stop: () => void;
 }
 
-/** Make one for each client. It ends with the client, or with `close`. */
+/**
+ * Tracks the calls for which this device rings. Create one for each client. It ends with the client, or with `close`.
+ */
 export class Rings extends Emitter<RingsEvents> {
   readonly #client: Folkmoot;
   readonly #open: (group: string) => Group;
   readonly #ringing = new Map<string, Ringing>();
   /**
-   * By group: the last call whose ring has ended, and when. A slow answer of a node must not begin it again. It counts
-   * only while it is fresh, because a restored backup gives seqs out again.
+   * For each group, the last call whose ring has ended, and when. It keeps a late response of a node from starting that
+   * ring again. A record counts only for `FRESH_MS`, because a restored backup reuses seqs.
    */
   readonly #ended = new Map<string, { seq: number; rangSeq: number | undefined; time: number }>();
-  /** The groups about which this session was asked since their last mention. */
+  /** The groups whose call was already requested in this session, since their last mention. */
   readonly #asked = new Set<string>();
-  /** The groups with a mention that the list of conversations does not show yet, with the head that it has for them. */
+  /**
+   * The groups with a mention that the list of conversations does not show yet. The value is the `headSeq` that the
+   * list had when the mention arrived.
+   */
   readonly #bumped = new Map<string, number>();
   readonly #listeners: (() => void)[];
   #list: readonly CallInfo[] = [];
@@ -80,20 +88,24 @@ export class Rings extends Emitter<RingsEvents> {
   }
 
   /**
-   * Ends the ring on all devices of the user. Call it before you ask for the microphone, and then `Call.join`. Resolves
-   * with false if the call has ended, or another device was first. If this device cannot seal the calls of an encrypted
-   * conversation, it rejects as `Call.start` does, and the other devices ring on.
+   * Accepts a call, which ends the ring on all devices of the user. Call it before you ask for the microphone, and then
+   * call `Call.join`. Resolves with false if the call has ended, or another device was first. If this device cannot
+   * encrypt the calls of an encrypted conversation, it rejects as `Call.start` does, and the other devices keep
+   * ringing.
    */
   accept(call: CallInfo): Promise<boolean> {
     return this.#answer(call, true);
   }
 
-  /** Ends the ring on all devices of the user, and a direct call with it. `busy` tells its caller that the user is in another one. */
+  /**
+   * Declines a call, which ends the ring on all devices of the user, and ends a direct call. `busy` tells the caller
+   * that the user is in another call.
+   */
   async decline(call: CallInfo, { busy = false }: { readonly busy?: boolean } = {}): Promise<void> {
     await this.#answer(call, false, busy);
   }
 
-  /** Ends the ring only here. The caller does not notice. */
+  /** Ends the ring only on this device. The caller does not notice. */
   ignore({ group, seq, rangSeq }: Pick<CallInfo, "group" | "seq" | "rangSeq">): void {
     const ringing = this.#ringing.get(group);
     if (ringing !== undefined && ringing.call.seq !== seq) return;
@@ -110,7 +122,10 @@ export class Rings extends Emitter<RingsEvents> {
     for (const call of this.#list) this.ignore(call);
   }
 
-  /** If the answer fails, the caller still waits: so the ring returns. */
+  /**
+   * Ends the ring and sends the answer. After a temporary failure the ring starts again, because the caller is still
+   * waiting.
+   */
   async #answer(call: CallInfo, accept: boolean, busy = false): Promise<boolean> {
     this.ignore(call);
     try {
@@ -128,7 +143,11 @@ export class Rings extends Emitter<RingsEvents> {
     return this.#client.now() - time < FRESH_MS;
   }
 
-  /** A mention of all in a huge group must not make all members ask. Only the list tells it from one by name. */
+  /**
+   * Handles a mention, which may be a ring. Except in a direct group, it waits for the list of conversations, which
+   * alone tells a mention by name from a mention of all. The latter must not make all members of a huge group send a
+   * request.
+   */
   #takeMention(group: string): void {
     if (isDirect(group)) {
       this.check(group);
@@ -138,12 +157,15 @@ export class Rings extends Emitter<RingsEvents> {
     this.#bumped.set(group, this.#client.conversations.list.find((one) => one.group === group)?.headSeq ?? 0);
   }
 
-  /** Also finds the calls that began before this session, which no push reports. */
+  /**
+   * Checks the groups with a recent mention for a ringing call. This also finds the calls that began before this
+   * session, which no push reports.
+   */
   #checkMentioned(): void {
     for (const { group, mentions, mentionsAll, headSeq = 0, changedAt = 0 } of this.#client.conversations.list) {
       const isBumped = headSeq > (this.#bumped.get(group) ?? headSeq);
       if (isBumped) this.#bumped.delete(group);
-      // Without any unread mention, the user has just read it on another device.
+      // After a bump without any unread mention, the user has just read the mention on another device.
       const mayRing = mentions > 0 || (isBumped && !mentionsAll);
       if (mayRing && !this.#asked.has(group) && this.#isFresh(changedAt)) this.check(group);
     }
@@ -153,7 +175,7 @@ export class Rings extends Emitter<RingsEvents> {
     for (const wait of [...RETRY_MS, undefined]) {
       if (this.#isClosed || this.#client.welcome?.calls !== true) return;
       this.#asked.add(group);
-      // From the question on: the device may sleep before it reads the answer.
+      // Count the ring's time from the request: the device may sleep before it reads the response.
       const [askedAt, before] = [Date.now(), this.#ringing.get(group)?.call];
       try {
         const call = await readCall(this.#client, group);

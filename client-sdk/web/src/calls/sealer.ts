@@ -1,15 +1,17 @@
-/** Seals a call of an encrypted conversation: it brings the keys to the worker, and leads all frames through it. */
+/**
+ * Encrypts a call of an encrypted conversation: passes the keys to a worker, and routes all frames through that worker.
+ */
 import type { Folkmoot } from "../client.ts";
 import type { Api } from "../encryption/api.ts";
 import { encryptionError, type FolkmootError } from "../errors.ts";
 import type { Purpose, WorkerNews } from "./worker.ts";
 
-/** Applications get no keys, so `Encryption` does not name this part. */
+/** Returns the client's `CallKeys`. The public type `Encryption` omits them, because applications get no keys. */
 const keysOf = async (client: Folkmoot): Promise<Api["calls"]> => ((await client.encryption()) as Api).calls;
 
 /**
  * Rejects unless this device can take part in the calls of this encrypted conversation. The name of the error is
- * `cannot_seal`, `no_encryption`, or an `access` of its keys.
+ * `cannot_seal`, `no_encryption`, or the `access` of the conversation's keys.
  */
 export async function checkSealing(client: Folkmoot, group: string): Promise<void> {
   if (!("RTCRtpScriptTransform" in globalThis))
@@ -25,7 +27,9 @@ export interface SealerHooks {
 }
 
 export class Sealer {
-  /** False: the own frames are dropped, because the key is not there yet, or a former member has it. */
+  /**
+   * Whether this device's frames are sent. They are dropped while there is no key yet, or a former member has the key.
+   */
   sends = false;
   readonly #worker: Worker;
   #stop = (): void => {};
@@ -34,7 +38,7 @@ export class Sealer {
     this.#worker = worker;
   }
 
-  /** Resolves when the worker runs. The key follows. */
+  /** Starts a sealer, and resolves once its worker runs. The key arrives later. */
   static async start(client: Folkmoot, group: string, seq: number, hooks: SealerHooks): Promise<Sealer> {
     await checkSealing(client, group);
     const calls = await keysOf(client);
@@ -57,7 +61,10 @@ export class Sealer {
     return sealer;
   }
 
-  /** Call it right after `addTransceiver`: a browser passes the frames of a track without a transform as they are. */
+  /**
+   * Routes the frames of a sender or receiver through the worker. Call it right after `addTransceiver`: without a
+   * transform, a browser passes a track's frames unchanged.
+   */
   attach(end: RTCRtpSender | RTCRtpReceiver, purpose: Purpose): void {
     if (!("transform" in (end as object)))
       throw encryptionError("cannot_seal", "this WebRTC library cannot encrypt calls: its tracks have no `transform`");

@@ -5,17 +5,17 @@ export type Bytes = Uint8Array<ArrayBuffer>;
 const SUITE = [0, 4];
 const KEY_BYTES = 16;
 const NONCE_BYTES = 12;
-/** Smaller numbers fit into the first byte of a header. */
+/** A key id or counter below this value fits into the first byte of a header. Larger ones need extra bytes. */
 const EXTENDED = 8;
 
 export interface Header {
   readonly kid: bigint;
   readonly counter: bigint;
-  /** In bytes. */
+  /** The length of the encoded header, in bytes. */
   readonly length: number;
 }
 
-/** What a base key gives for one KID. */
+/** The key and salt that are derived from a base key for one key id (KID). */
 export interface FrameKey {
   readonly kid: bigint;
   readonly key: CryptoKey;
@@ -34,11 +34,11 @@ export function joined(...parts: readonly ArrayLike<number>[]): Bytes {
 
 export const numberOf = (bytes: Uint8Array): bigint => bytes.reduce((sum, byte) => (sum << 8n) | BigInt(byte), 0n);
 
-/** The highest byte first. */
+/** Encodes a number as `length` big-endian bytes. */
 const bytesOf = (number: bigint, length: number): Bytes =>
   Uint8Array.from({ length }, (_, at) => Number((number >> BigInt(8 * (length - 1 - at))) & 0xffn));
 
-/** Its four bits in the first byte, and the bytes that follow. */
+/** Encodes a key id or counter for a header. Returns its four bits for the first byte, and its extra bytes. */
 function field(number: bigint): [number, Bytes] {
   if (number < EXTENDED) return [Number(number), new Uint8Array()];
   const length = Math.ceil(number.toString(16).length / 2);
@@ -50,7 +50,7 @@ export function writeHeader(kid: bigint, counter: bigint): Bytes {
   return joined([(high << 4) | low], kidBytes, counterBytes);
 }
 
-/** Undefined if the bytes end within the header. */
+/** Parses the header at the start of `sealed`. Returns undefined if the header is truncated. */
 export function readHeader(sealed: Uint8Array): Header | undefined {
   const first = sealed[0] ?? 0;
   let length = 1;
@@ -82,14 +82,14 @@ function parameters({ salt }: FrameKey, counter: bigint, header: Bytes, metadata
   return { name: "AES-GCM", iv, additionalData: joined(header, metadata) };
 }
 
-/** Returns header, ciphertext and tag. A key must never get the same counter twice. */
+/** Encrypts a frame, and returns header, ciphertext and tag. Never use the same counter twice with one key. */
 export async function encrypt(key: FrameKey, counter: bigint, metadata: Bytes, plain: Bytes): Promise<Bytes> {
   const header = writeHeader(key.kid, counter);
   const box = await crypto.subtle.encrypt(parameters(key, counter, header, metadata), key.key, plain);
   return joined(header, new Uint8Array(box));
 }
 
-/** Undefined if the key is another one, or a byte was changed. */
+/** Decrypts a frame. Resolves with undefined if the key is wrong, or a byte was changed. */
 export function decrypt(key: FrameKey, header: Header, metadata: Bytes, sealed: Bytes): Promise<Bytes | undefined> {
   const cipher = parameters(key, header.counter, sealed.subarray(0, header.length), metadata);
   return crypto.subtle.decrypt(cipher, key.key, sealed.subarray(header.length)).then(

@@ -1,9 +1,9 @@
-/** The worker of a sealed call. Each frame passes it, between the codec and the network. */
+/** The worker that encrypts and decrypts the frames of an encrypted call, between the codec and the network. */
 import { Frames, isKeyFrame } from "./frames.ts";
 import type { Bytes } from "./sframe.ts";
 import type { CallKey, CallSource } from "./types.ts";
 
-/** What a track is for: it sends a source, or it is a place. */
+/** What a track is for: sending a `CallSource`, or receiving audio (`voice`) or video (`picture`). */
 export type Purpose = CallSource | "voice" | "picture";
 export type WorkerNews = "ready" | "lacksKey";
 
@@ -36,7 +36,7 @@ function changeOf(transformer: Transformer): (frame: Bytes) => Promise<Bytes | u
   return async (frame) => {
     const opened = await frames.open(purpose === "picture", frame);
     if (opened === undefined) return undefined;
-    // A rekey can cost frames, and a decoder would wait for them for seconds.
+    // Request a key frame after a rekey, which can lose frames. A decoder would wait for them for seconds.
     if (purpose === "picture" && opened.kid !== lastKid && !isKeyFrame(frame))
       transformer.sendKeyFrameRequest?.().catch(() => {});
     lastKid = opened.kid;
@@ -57,7 +57,7 @@ addEventListener("rtctransform", (event) => {
       next.enqueue(frame);
     },
   });
-  // It ends with its connection.
+  // The pipe ends with its connection, so its error is ignored.
   transformer.readable
     .pipeThrough(stream)
     .pipeTo(transformer.writable)

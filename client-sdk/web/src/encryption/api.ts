@@ -106,7 +106,7 @@ export class Api extends Emitter<EncryptionEvents> implements Encryption {
     const recoveryKey = await this.drawRecoveryKey();
     await this.#device.write(async (input) => {
       const { own, value } = await this.#context.core.call("createKeys", { ...input, replace: false, recoveryKey });
-      // Before the request: its answer may be lost, or the page closed.
+      // Store this note before the request: the response may be lost, or the page closed.
       await this.#device.note(() => ({ isRecoveryKeyUnsaved: true }));
       return { own, ...value };
     });
@@ -115,7 +115,7 @@ export class Api extends Emitter<EncryptionEvents> implements Encryption {
 
   async drawRecoveryKey(): Promise<string> {
     const { core } = this.#context;
-    // It depends on no device, so it needs neither the stored one nor a connection.
+    // A recovery key depends on no device, so a dummy device will do, and no connection is needed.
     return core.call("drawRecoveryKey", {
       own: await core.call("newDevice", { user: new Uint8Array(16), device: 0n }),
     });
@@ -137,7 +137,10 @@ export class Api extends Emitter<EncryptionEvents> implements Encryption {
     await this.#finishKeyChange();
   }
 
-  /** Last, because until then the call can be repeated with the same recovery key. */
+  /**
+   * Marks the recovery key as saved, and completes the change of keys. This is the last step, because until then the
+   * change can be repeated with the same recovery key.
+   */
   async #finishKeyChange(): Promise<void> {
     await this.markRecoveryKeySaved();
     await this.#device.change(async (own) => ({ own: await this.#context.core.call("finishKeyChange", { own }) }));
@@ -232,7 +235,7 @@ export class Api extends Emitter<EncryptionEvents> implements Encryption {
   }
 
   async add(group: string, people: readonly Newcomer[]): Promise<Addition[]> {
-    // Nothing is awaited before `add`, so that a message after this call waits for it.
+    // Await nothing before `#chosen.add`, so that a message that is sent after this call waits for the additions.
     encrypted(group);
     if (this.state !== "ready") throw noKeys();
     try {

@@ -1,4 +1,7 @@
-/** Gives calls their keys. As for messages, they come from a checked tree, and never from a copy, which a node can make. */
+/**
+ * Provides the keys of calls. As for messages, a key comes from a verified key tree, and never from a copy of the group
+ * key, which a node could forge.
+ */
 import { create } from "@bufbuild/protobuf";
 import { hkdf } from "@noble/hashes/hkdf.js";
 import { sha256 } from "@noble/hashes/sha2.js";
@@ -11,9 +14,15 @@ import { groupIdBytes } from "../ids.ts";
 import { ask, type Context } from "./host.ts";
 import { checkAccess, type Trees } from "./trees.ts";
 
-/** A call asks the home this often, because a push can be lost, and a closed group gets none. */
+/**
+ * Interval at which a call asks the home for a newer key. It must poll, because a push can be lost, and a group that is
+ * not open gets no pushes.
+ */
 const LOOK_MS = 5_000;
-/** After a leave, a call waits up to this time for each member, so that they do not all rekey at once. */
+/**
+ * After a member leaves, a call waits a random time of up to this much per member, so that the devices do not all rekey
+ * at once.
+ */
 const REKEY_MS_EACH = 20;
 const WORKER_MS = 20_000;
 
@@ -25,7 +34,10 @@ export function baseKeyOf(groupKey: Uint8Array, group: string, seq: number): Uin
   return hkdf(sha256, groupKey, undefined, info, 32);
 }
 
-/** A message waits in the outbox until somebody has removed such an obstacle. A call does not. */
+/**
+ * Updates the conversation's keys, and rejects with a final error unless this device may write. A message would wait in
+ * the outbox until it may, but a call cannot wait.
+ */
 async function updateOrRefuse(trees: Trees, group: string): Promise<void> {
   const status = await trees.update(group);
   try {
@@ -38,7 +50,7 @@ async function updateOrRefuse(trees: Trees, group: string): Promise<void> {
 
 export interface WatchHooks {
   key(key: CallKey): void;
-  /** This device gets no further key. */
+  /** Called after a final error, when this device gets no further key. */
   failed(error: FolkmootError): void;
 }
 
@@ -54,9 +66,15 @@ export class KeyWatch {
   readonly #hooks: WatchHooks;
   #key: GroupKey | undefined;
   #sends = false;
-  /** Counts the news that forbid the key. A key that was fetched before the last one may be the forbidden one. */
+  /**
+   * Number of times that the key was found unfit for sending. If it grows during a fetch, the fetched key may be the
+   * unfit one.
+   */
   #refusals = 0;
-  /** Something may have changed that the home does not show, such as the trust in a contact. */
+  /**
+   * Whether the key must be verified again, because of a change that the home does not show, such as in the trust in a
+   * contact.
+   */
   #isDoubted = false;
 
   constructor(context: Context, trees: Trees, group: string, seq: number, hooks: WatchHooks) {
@@ -84,14 +102,20 @@ export class KeyWatch {
     });
   }
 
-  /** `isUnfit`: this device knows that nobody may use the key any more, whatever the home says. */
+  /**
+   * Checks the key again after a possible change. `isUnfit` means that this device knows that nobody may use the key
+   * any more, whatever the home says.
+   */
   changed(isUnfit: boolean): void {
     this.#isDoubted = true;
     if (isUnfit) this.#refuse();
     this.look();
   }
 
-  /** A leave from before the call is history: the first key was checked after it. */
+  /**
+   * Handles a member who left with the entry `seq`. Ignores a leave from before the call, because the call's first key
+   * was checked after it.
+   */
   left(seq: number): void {
     if (seq > this.#seq) this.changed(true);
   }
@@ -155,7 +179,7 @@ export class CallKeys {
     return updateOrRefuse(this.#trees, group);
   }
 
-  /** Resolves when the worker that seals frames listens. */
+  /** Starts the worker that encrypts frames, and resolves once it is ready. */
   async startWorker(): Promise<Worker> {
     const worker = (await this.#context.host.options.encryption?.())?.startSealing?.() as Worker | undefined;
     const hasStarted = await new Promise<boolean>((resolve) => {
@@ -175,12 +199,12 @@ export class CallKeys {
     return watch;
   }
 
-  /** The keys or the members of a conversation may have changed; without `group`, those of any. */
+  /** Tells the calls of `group` that its keys or members may have changed. If `group` is undefined, tells all calls. */
   changed(group: string | undefined, isUnfit: boolean): void {
     for (const watch of this.#watches) if ((group ?? watch.group) === watch.group) watch.changed(isUnfit);
   }
 
-  /** A member has gone with this entry. */
+  /** Tells the calls of `group` that a member has left with the entry `seq`. */
   left(group: string, seq: number): void {
     for (const watch of this.#watches) if (watch.group === group) watch.left(seq);
   }

@@ -1,7 +1,8 @@
 /**
- * Keeps what the newest stored page of a conversation has opened to: its signatures take several times as long as the
- * rest of a timeline. The record is encrypted with a hash of this device's keys, its contacts and every byte of the page.
- * So it opens only where checking again would give the same, and never after a recall or the end of the device.
+ * Caches the decrypted and verified messages of a conversation's newest stored page, because checking their signatures
+ * takes several times as long as the rest of a timeline. The record is encrypted with a hash of this device's keys, its
+ * contacts and every byte of the page. So it can be read only if a new check would give the same result, and never
+ * after a recall or after the device has ended.
  */
 import type { SealedEntry } from "../gen/folkmoot/v1/entry_pb.ts";
 import { randomBytes } from "../ids.ts";
@@ -9,23 +10,23 @@ import { nameOf, type Vault } from "./vault.ts";
 
 const IV = 12;
 const KEY = 32;
-/** Bytes of a record. A longer page is checked each time. */
+/** Maximum size of a record, in bytes. A larger page is not cached, and is checked each time. */
 const RECORD_MAX = 262_144;
 const LABEL = "folkmoot v1 checked page";
 
 /** A message that a reader has signed with their present keys. */
 export interface Checked {
   readonly key: Uint8Array;
-  /** It ends with the content. */
+  /** The proof of the message, whose last bytes are `content`. */
   readonly proof: Uint8Array;
   readonly content: Uint8Array;
   readonly keepMs: number;
 }
 
-/** For each entry of the page. */
+/** The result for each entry of the page, in order. */
 type Results = readonly (Checked | undefined)[];
 
-/** Each part behind its length. */
+/** Concatenates the parts, each prefixed with its length in four bytes. */
 function joined(parts: readonly Uint8Array[]): Uint8Array<ArrayBuffer> {
   const all = new Uint8Array(parts.reduce((sum, { length }) => sum + 4 + length, 0));
   const view = new DataView(all.buffer);
@@ -67,7 +68,7 @@ export class CheckedPage {
   readonly #name: string;
   readonly #key: Promise<CryptoKey>;
 
-  /** `own`: the saved device. */
+  /** `own` is the saved state of this device, with its keys and contacts. */
   constructor(vault: Vault, own: Uint8Array, group: string, entries: readonly SealedEntry[]) {
     this.#vault = vault;
     this.#name = nameOf(group, "page");
@@ -77,7 +78,7 @@ export class CheckedPage {
       .then((hash) => crypto.subtle.importKey("raw", hash, "AES-GCM", false, ["encrypt", "decrypt"]));
   }
 
-  /** Empty if there is no record of this page. */
+  /** Reads the cached results. Returns an empty list if there is no record of this page. */
   async read(): Promise<Results> {
     try {
       const [key, record] = await Promise.all([this.#key, this.#vault.get(this.#name)]);

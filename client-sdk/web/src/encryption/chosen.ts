@@ -1,6 +1,7 @@
 /**
- * The people whom the user has chosen on this device, and who cannot read yet. The device lets them in without asking
- * again, so only calls of the application add to this list, and nothing that a node says.
+ * Remembers the people whom the user has chosen on this device to let into an encrypted conversation, and who cannot
+ * read it yet. The device lets them in without asking again, so only calls of the application add to this list, and
+ * never anything that a node says.
  */
 import { create, toBinary } from "@bufbuild/protobuf";
 import { hexToBytes } from "@noble/hashes/utils.js";
@@ -14,26 +15,40 @@ import { ask, type Context, needSession } from "./host.ts";
 import type { Addition, ConversationKeys, Newcomer } from "./types.ts";
 
 const NAME = "group.chosen";
-/** In all conversations. Beyond it, the oldest choices end. */
+/** Maximum number of choices in all conversations together. Beyond it, the oldest are dropped. */
 const CHOICES_MAX = 2_000;
-/** As long as an invitation. */
+/** How long a choice is kept: as long as an invitation. */
 const KEPT_MS = 7 * 86_400_000;
 const ADDED_AT_ONCE = 16;
-/** A refusal that lasts longer, such as that of a daily limit, must not hold messages back. */
+/**
+ * If a node asks for a longer wait than this, as at a daily limit, its refusal counts as final, so that it does not
+ * hold messages back.
+ */
 const RETRY_MAX_MS = 60_000;
-/** The first update after a choice finds what has happened before it, unless it comes later than this. */
+/**
+ * How long a choice counts as fresh if no update of the keys has tried it. Changes that the first update finds within
+ * this time are taken to predate the choice.
+ */
 const FRESH_MS = 300_000;
 
 export interface Choice {
   readonly group: string;
   readonly user: string;
-  /** In milliseconds since 1970, by the clock of this device: a node could stop its own. */
+  /**
+   * When the user chose, in milliseconds since 1970. It uses this device's clock, because a node could stop its own.
+   */
   readonly at: number;
-  /** Only while the user still has to be added to the group. */
+  /** The nick with which to add the user. Set only while the user still has to be added to the group. */
   readonly nick?: string | undefined;
-  /** Of that addition, in hexadecimal. With a new one, a repeat would bring back a user who was removed meanwhile. */
+  /**
+   * The client message id of the request that adds the user, in hexadecimal. A retry with a new id would bring back a
+   * user who was removed meanwhile.
+   */
   readonly clientMsgId?: string;
-  /** `WaitingJoin.change` of the only membership that it covers. Undefined: one that this device's user begins. */
+  /**
+   * The `WaitingJoin.change` of the one membership that this choice covers. If undefined, it covers a membership that
+   * this device's user creates.
+   */
   readonly join?: number | undefined;
   /** No update of the keys has tried to let the user in yet. */
   readonly isDue: boolean;
@@ -65,7 +80,10 @@ export class Chosen {
     return (await this.all()).filter((one) => one.group === group);
   }
 
-  /** Gives those who wait now their `join`. Without an answer nobody gets one, which lets fewer people in. */
+  /**
+   * Asks the home who is waiting to be let in, and returns the people with `join` set for those. If the request fails,
+   * nobody gets a `join`, which lets fewer people in.
+   */
   async withJoins(group: string, people: readonly Person[]): Promise<Person[]> {
     const value = create(GetGroupKeysSchema, { group: groupIdBytes(group) });
     const home = await ask(this.#context, { case: "getGroupKeys", value }, "groupKeys").catch(() => undefined);
@@ -75,7 +93,7 @@ export class Chosen {
     });
   }
 
-  /** Those with a `nick` are also added to the group. */
+  /** Records that the user has chosen these people. Those with a `nick` will also be added to the group by `add`. */
   async note(group: string, people: readonly Person[]): Promise<void> {
     for (const { user } of people) userIdBytes(user); // a stored text that is no id would fail each later update
     const added = new Map(people.map((one) => [one.user, { ...one, group, at: Date.now(), isDue: true }]));
@@ -89,12 +107,18 @@ export class Chosen {
     return this.#change((all) => all.filter((one) => one.group !== group || !users.includes(one.user)));
   }
 
-  /** Ends the choices that other members have overtaken, or may have: they could have removed these users since. */
+  /**
+   * Drops the group's choices that match `isOvertaken`, except fresh ones. Other members may have acted first, and
+   * could have removed these users since.
+   */
   outdate(group: string, isOvertaken: (choice: Choice) => boolean): Promise<void> {
     return this.#change((all) => all.filter((one) => one.group !== group || isFresh(one) || !isOvertaken(one)));
   }
 
-  /** Ends those of these choices that were for another membership. Returns the members whom the others cover. */
+  /**
+   * Drops those of `choices` that were made for another membership. Returns the ids of the members whom the remaining
+   * ones cover.
+   */
   async remaining(group: string, choices: readonly Choice[], home: GroupKeysValue): Promise<string[]> {
     if (choices.length === 0) return [];
     const me = needSession(this.#context).welcome.user;
@@ -103,7 +127,7 @@ export class Chosen {
     const checked = (one: Choice): Choice[] => {
       if (!waiting.includes(one.user)) return one.join === undefined || reading.includes(one.user) ? [one] : [];
       const join = joinOf(home, one.user);
-      // The user has new keys, or has joined before the nodes noted how.
+      // The home has no record of the join: the user has new keys, or joined before nodes recorded joins.
       if (join === undefined) return one.join === undefined && isFresh(one) ? [one] : [];
       const isMeant = one.join === undefined ? sameBytes(join.by, me) : one.join === Number(join.change);
       return isMeant ? [{ ...one, join: Number(join.change) }] : [];
@@ -114,7 +138,10 @@ export class Chosen {
     return users.filter((user) => waiting.includes(user) || reading.includes(user));
   }
 
-  /** After an update that has tried these choices. A choice ends when its user reads, so it never covers later keys. */
+  /**
+   * Records that an update of the keys has tried these choices. A choice is dropped once its user can read, so that it
+   * never covers that user's later keys.
+   */
   async settle(
     choices: readonly Choice[],
     { readers, waiting }: Pick<ConversationKeys, "readers" | "waiting">,
@@ -127,7 +154,10 @@ export class Chosen {
     );
   }
 
-  /** Adds these people to the group, and those whom an earlier call has left over. After an error, the rest stays. */
+  /**
+   * Adds these people to the group, and also those whom an earlier call did not get to. After an error, the remaining
+   * people stay stored for the next call.
+   */
   add(group: string, people: readonly Newcomer[] = []): Promise<Addition[]> {
     return this.#context.vault.alone(`add to ${group}`, async () => {
       if (people.length > 0) await this.note(group, await this.withJoins(group, people));
@@ -147,7 +177,7 @@ export class Chosen {
     });
   }
 
-  /** Stores their client message ids first. */
+  /** Returns the next batch of people to add, after storing a client message id for each. */
   async #nextToAdd(group: string): Promise<Choice[]> {
     const some = (await this.of(group)).filter(({ nick }) => nick !== undefined).slice(0, ADDED_AT_ONCE);
     if (some.length === 0) return [];

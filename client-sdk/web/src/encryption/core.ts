@@ -3,7 +3,7 @@ import type { Keys } from "../../wasm/keys.ts";
 import { asError, closedError, encryptionError } from "../errors.ts";
 import type { EncryptionModule, KeysPort } from "./types.ts";
 
-/** Codes that say nothing about the input. */
+/** The error codes that are temporary, because they do not mean that the input is wrong. */
 const PASSING = ["refresh_first", "not_ready", "no_keys", "crashed"];
 
 export class Core {
@@ -15,7 +15,10 @@ export class Core {
     this.#load = load;
   }
 
-  /** Rejects with the code of the keys as the error's name, or with `not_loaded`. */
+  /**
+   * Calls a function of the WebAssembly module. Rejects with an error whose name is the module's error code, or
+   * `not_loaded` if the module cannot run.
+   */
   async call<N extends keyof Keys>(name: N, input: Parameters<Keys[N]>[0]): Promise<ReturnType<Keys[N]>> {
     if (this.#isClosed) throw closedError();
     this.#port ??= this.#load().then((module) => module.startKeys());
@@ -44,7 +47,10 @@ export class Core {
   }
 }
 
-/** For `catch`: undefined if the keys have refused the input. Failures that may pass stay failures. */
+/**
+ * A handler for `catch`. Returns undefined if the WebAssembly module has refused the input, and rethrows if the error
+ * is temporary or the client is closed.
+ */
 export function ifRefused(thrown: unknown): undefined {
   const error = asError(thrown);
   if (error.temporary || error.name === "closed") throw error;

@@ -1,4 +1,7 @@
-/** The own keys on this device, in step with the user's rows at the node, and what it knows of the keys of others. */
+/**
+ * Keeps this device's keys in step with the user's rows at the node, and tracks what the device knows of other users'
+ * keys.
+ */
 import { create } from "@bufbuild/protobuf";
 import type { About, Listed, Rows, Status, Write } from "../../wasm/keys.ts";
 import { asError, Code, encryptionError, FolkmootError, LocalCode } from "../errors.ts";
@@ -13,25 +16,28 @@ import type { EncryptionState, KeyDevice } from "./types.ts";
 
 const OWN = "device";
 const NOTES = "device.notes";
-/** Writes of the user's devices in one call. Other devices may be first. */
+/** Maximum number of attempts to write the user's list of devices. Another device may write first. */
 const WRITE_TRIES = 8;
-/** Of one user. The keys and the servers have the same limit. */
+/** Maximum number of devices of one user. The WebAssembly module and the servers have the same limit. */
 const DEVICES_MOST = 10;
 const USERS_AT_ONCE = 200;
 
-/** Numbers of 64 bits are decimal texts. */
+/** What this device stores beside its keys, as JSON. 64-bit numbers are decimal strings. */
 interface Notes {
   readonly user: string;
   readonly device: string;
   readonly newDevices: readonly string[];
   readonly isRecoveryKeyUnsaved: boolean;
-  /** The stored keys have been the user's. If they are locked now, the user has replaced them. */
+  /**
+   * Whether the stored keys have ever been the user's valid keys. If so and they are locked now, the user has replaced
+   * them.
+   */
   readonly wasReady: boolean;
-  /** Of the link that waits for its approval. */
+  /** The tag of this device's link request that is waiting for approval. */
   readonly linkTag: string | undefined;
 }
 
-/** For the device that a write adds. */
+/** Encrypted data for a new device, sent with the write that adds it to the user's devices. */
 interface Handover {
   readonly device: bigint;
   readonly sealed: Uint8Array;
@@ -52,18 +58,21 @@ export class Device {
   state: EncryptionState = "loading";
   problem: FolkmootError | undefined;
   notes: Partial<Notes> = {};
-  /** The `performance.now()` of the link that waits for its approval. */
+  /** When this device made the link request that is waiting for approval, as a `performance.now()`. */
   linkAskedAt: number | undefined;
   readonly #context: Context;
   readonly #changed: (before: EncryptionState) => void;
-  /** As last read or written. */
+  /** This device's keys, as last read from or written to the vault. */
   #own: Uint8Array | undefined;
   #status: Status | undefined;
   #answer: OwnKeys | undefined;
   #loading: Promise<void> | undefined;
   #refreshed: { readonly session: Session; readonly done: Promise<unknown> } | undefined;
   #isTiedToSession = false;
-  /** Since the last Hello, this device has neither read nor written the rows, and has heard of no change. */
+  /**
+   * Whether the rows in Welcome are still current: since the last Hello, this device has neither read nor written the
+   * rows, and has heard of no change.
+   */
   #isWelcomeCurrent = false;
 
   constructor(context: Context, changed: (before: EncryptionState) => void) {
@@ -73,7 +82,7 @@ export class Device {
     if (keys === undefined) store?.holdSecret(OWN, () => this.#own);
   }
 
-  /** Also without a connection, once the device has had keys. */
+  /** The user's id. It is also known without a connection, once the device has had keys. */
   get user(): Uint8Array {
     return this.#context.host.session()?.welcome.user ?? userIdBytes(this.notes.user ?? "");
   }
@@ -98,7 +107,10 @@ export class Device {
     }));
   }
 
-  /** By the node's list: a device without keys cannot open the signed one. */
+  /**
+   * Whether the user has the maximum number of other devices. This uses the node's list, because a device without keys
+   * cannot open the signed list.
+   */
   get isFull(): boolean {
     const listed = this.#answer?.devices?.devices ?? [];
     return listed.filter(({ device }) => device !== this.#context.host.device()).length >= DEVICES_MOST;
@@ -167,7 +179,7 @@ export class Device {
     });
   }
 
-  /** A Hello asks for the rows. */
+  /** Notes that a Hello is asking for the rows, so that those in its Welcome count as current. */
   asking(): void {
     this.#isWelcomeCurrent = true;
   }
@@ -177,7 +189,7 @@ export class Device {
     const session = this.#context.host.session();
     const keys = session?.welcome.keys;
     if (session === undefined || keys === undefined) return;
-    // While this waits for the lock, the next Hello may leave.
+    // While this waits for the lock, a new session may begin, whose rows are newer.
     const done = this.#withRows(() => this.#readRows(this.#context.host.session() === session ? keys : undefined));
     done.catch(() => {}); // `refreshOnce` reports it
     this.#refreshed = { session, done };
@@ -188,7 +200,7 @@ export class Device {
     return this.#withRows(async () => rowsOf(await this.#readRows()));
   }
 
-  /** The same, unless it was done in this session since the rows last changed. */
+  /** Like `refresh`, but does nothing if this session has already compared the keys since the rows last changed. */
   async refreshOnce(): Promise<void> {
     const session = needSession(this.#context);
     if (this.#refreshed?.session !== session) this.#refreshed = { session, done: this.refresh() };
@@ -203,7 +215,7 @@ export class Device {
     this.#isWelcomeCurrent = false;
   }
 
-  /** Changes the user's devices. `make` runs again if another device was first. */
+  /** Changes the user's list of devices. `make` builds the write, and runs again if another device wrote first. */
   write<T extends { readonly write: Write; readonly own?: Uint8Array; readonly handover?: Handover }>(
     make: (input: WriteInput) => Promise<T>,
     replacesAll = false,
@@ -222,7 +234,7 @@ export class Device {
     });
   }
 
-  /** Reads the signed devices of users. Rejects unless the node answers for each. */
+  /** Fetches each user's signed list of devices. Rejects unless the node answers for all users. */
   async lists(users: readonly Uint8Array[]): Promise<Listed[]> {
     const me = needSession(this.#context).welcome.user;
     let missing = users.filter((user) => !sameBytes(user, me));
@@ -238,7 +250,10 @@ export class Device {
     return lists;
   }
 
-  /** Learns the present keys of a user. Returns whether a conversation can take the user. */
+  /**
+   * Fetches and records the current keys of a user. Returns whether the user has keys, and so can join an encrypted
+   * conversation.
+   */
   async meet(user: Uint8Array): Promise<boolean> {
     const [{ signed }] = (await this.#context.timers.unlessSlow(userIdText(user), () => this.lists([user]))) as [
       Listed,
@@ -276,7 +291,10 @@ export class Device {
     return core.call("newDevice", { user, device: host.device() });
   }
 
-  /** One at a time: an older answer after a newer one would look like a restored backup. */
+  /**
+   * Runs `work` under the lock of the rows, and retries after a conflict. Without the lock, an older response after a
+   * newer one would look like a restored backup.
+   */
   #withRows<T>(work: () => Promise<T>): Promise<T> {
     return this.#context.vault.alone("rows", async () => {
       for (let attempt = 0; attempt < WRITE_TRIES; attempt++) {
@@ -307,7 +325,10 @@ export class Device {
     });
   }
 
-  /** The user may have signed in again since the last run. */
+  /**
+   * Writes the rows again unchanged, once per run, so that the node ties this device to the current session. The user
+   * may have signed in again since the last run.
+   */
   async #tieToSession(answer: OwnKeys): Promise<OwnKeys> {
     if (this.#isTiedToSession || this.state !== "ready" || this.#context.host.options.visit) return answer;
     this.#isTiedToSession = true;
@@ -346,20 +367,23 @@ export class Device {
       try {
         return await ask(this.#context, { case: "setDevices", value }, "ownKeys");
       } catch (error) {
-        // It may have succeeded all the same.
+        // After `Unavailable`, send the same write again: it may have succeeded despite the error.
         if (asError(error).code !== Code.Unavailable || attempt === WRITE_TRIES) throw error;
       }
       await backOff(attempt);
     }
   }
 
-  /** Returns what the node's rows lack. */
+  /**
+   * Updates this device's keys and state from the node's rows. Returns a write that repairs the rows if they lack
+   * something.
+   */
   async #take(answer: OwnKeys): Promise<Write | undefined> {
     const { core, vault } = this.#context;
     const { own, value } = await this.change(async (own) => {
       const refresh = (rows: Rows) => core.call("refresh", { own, rows, about: this.about });
       const result = await refresh(rowsOf(answer)).catch(async (error) => {
-        // Anybody with the user's sign-in can write noise there. A device with keys writes them again.
+        // Anybody who can sign in as the user can write garbage into the rows. A device with keys then rewrites them.
         if (asError(error).name !== "invalid") throw error;
         // A locked device may still have keys that the user has replaced.
         const { standing } = await core.call("status", { own });
@@ -373,7 +397,7 @@ export class Device {
         }
         return refresh({ signed: new Uint8Array(), ownKeys: new Uint8Array() });
       });
-      // Before the keys are stored: afterwards, the devices are no longer new.
+      // Record the new devices before the keys are stored: afterwards, they no longer count as new.
       const added = result.value.newDevices.map(String);
       const isListed = (id: string): boolean =>
         answer.devices?.devices.some(({ device }) => `${device}` === id) ?? true;

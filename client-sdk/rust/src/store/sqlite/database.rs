@@ -1,4 +1,4 @@
-//! The file: its tables, and the state that the client must not lose.
+//! The SQLite file: its tables, and the state that the client must not lose.
 
 mod keys;
 mod pause;
@@ -30,23 +30,25 @@ use crate::store::{Identity, Record, Saved, SavedMessage, StoreError};
 const APPLICATION: i32 = 0x666d_6f74;
 /// The version of the tables (`PRAGMA user_version`).
 const VERSION: i32 = 2;
-/// The version whose index has the texts as they were written, without file names.
+/// The older version of the tables, whose search index has the texts as they were written, and no
+/// file names.
 const OLD_INDEX: i32 = 1;
 /// The value of `PRAGMA auto_vacuum` with which a file can shrink.
 const INCREMENTAL: i32 = 2;
-/// The name of the list of groups.
+/// The name under which the table `state` stores the list of groups.
 const GROUPS: &str = "groups";
-/// The same for the contacts.
+/// The name under which the table `state` stores the contacts.
 pub(super) const CONTACTS: &str = "contacts";
-/// The same for what the user keeps about groups.
+/// The name under which the table `state` stores the user's private data about groups.
 pub(super) const OWN: &str = "own";
-/// The start of the names of drafts. The group's id follows.
+/// The prefix of a draft's name in the table `state`. The group's id follows it.
 const DRAFT: &str = "draft ";
-/// The same for unsent edits of notes. Their key follows.
+/// The prefix of the name of a note's unsent edits in the table `state`. The key of the edits
+/// follows it.
 const NOTE_EDITS: &str = "note edits ";
 
-/// `entries` has the log, `words` the index for searches: its rows have the ids
-/// of entries, and what searches compare of them.
+/// Creates the tables. `entries` holds the log. `words` is the search index: each row has the id of
+/// an entry and its searchable text.
 const TABLES: &str = "
     CREATE TABLE state (name TEXT PRIMARY KEY, value BLOB NOT NULL) WITHOUT ROWID;
     CREATE TABLE outbox (
@@ -63,7 +65,8 @@ const TABLES: &str = "
     CREATE VIRTUAL TABLE words USING fts5(text, content='', contentless_delete=1, tokenize='trigram');
 ";
 
-/// The timers of messages, and the periods of groups, in milliseconds. Earlier versions ignore these
+/// Creates the tables for expiry: `timers` has the time at which a message disappears, and
+/// `periods` a group's retention period, both in milliseconds. Earlier versions ignore these
 /// tables, so they can still open the file.
 const DEADLINES: &str = "
     CREATE TABLE IF NOT EXISTS timers (
@@ -77,11 +80,12 @@ pub(super) struct Database {
     pub(super) seal: Seal,
     pub(super) max_bytes: u64,
     pub(super) max_age: Duration,
-    /// Entries since the last look at the limits.
+    /// Number of entries stored since `max_bytes` and `max_age` were last enforced.
     pub(super) kept: usize,
     /// Nothing expires before this time, in milliseconds since 1970.
     pub(super) next_expiry_ms: Cell<Option<u64>>,
-    /// Whether the index could not be rebuilt, so that searches do without it.
+    /// Whether the search index is outdated and could not be rebuilt. Searches then scan all
+    /// messages.
     pub(super) has_old_index: bool,
     /// Whether the file stays closed between its uses.
     pub(super) is_paused: bool,
@@ -89,29 +93,30 @@ pub(super) struct Database {
     is_closed: bool,
     settings: Settings,
     saved: Saved,
-    /// Whether an earlier write failed, so that the file lacks records.
+    /// Whether the file lacks records that `saved` has, as after a failed write.
     behind: bool,
 }
 
 /// Why a file was not opened.
 enum Refused {
     Damaged(rusqlite::Error),
-    /// The client can work in memory.
+    /// The file cannot be used, but the client can continue with a database in memory.
     Unusable(StoreError),
-    /// The application must change something.
+    /// The client cannot continue: the file is in use, or was encrypted with another key.
     Final(StoreError),
 }
 
 impl Database {
-    /// Opens the file. If it cannot be used, also returns the reason, and the
-    /// database is a new one or in memory.
+    /// Opens the file. If the file is damaged or unusable, returns a new or an in-memory database
+    /// instead, together with the reason.
     ///
     /// # Errors
     /// If another client uses the file, or it was sealed with another key.
     pub(super) fn open(settings: Settings) -> Result<(Self, Option<StoreError>), StoreError> {
         let path = settings.path.clone();
         let mut opened = Self::open_file(&settings, &path);
-        // Only a file that SQLite rejects may be opened beside it: see `create_file`.
+        // Open the file outside SQLite only after SQLite has rejected it. `create_file` explains
+        // why.
         let old = match &opened {
             Err(Refused::Damaged(_)) => old_store(&path)?,
             _ => None,
@@ -189,8 +194,8 @@ impl Database {
         let mut database = Self::new(db, settings);
         database.check_key()?;
         database.saved = database.read_state().map_err(refuse)?;
-        // Both need space on the disk. Without them the store still works, and the next client
-        // tries again.
+        // The next two steps need disk space. If they fail, the store still works, and the next
+        // client tries again.
         if found.1 == OLD_INDEX
             && let Err(error) = database.upgrade_index()
         {
@@ -210,8 +215,9 @@ impl Database {
         upgrade.commit()
     }
 
-    /// Rewrites the file once. Taking the lock writes the first page of a new
-    /// file, and from then on `auto_vacuum` takes effect only with `VACUUM`.
+    /// Turns on `auto_vacuum` if it is off, which rewrites the file. Even a new file needs this:
+    /// taking the lock writes its first page, and from then on `auto_vacuum` takes effect only with
+    /// `VACUUM`.
     fn allow_shrinking(&self) -> rusqlite::Result<()> {
         let db = &self.db;
         if db.pragma_query_value(None, "auto_vacuum", |row| row.get::<_, i32>(0))? == INCREMENTAL {
@@ -246,7 +252,7 @@ impl Database {
         }
     }
 
-    /// Checks the key with a value that the first client sealed.
+    /// Checks the key by decrypting a test value. Writes that value if the file has none yet.
     fn check_key(&self) -> Result<(), Refused> {
         const PLACE: &[u8] = b"key";
         if let Some(sealed) = self.value("key") {
@@ -291,18 +297,20 @@ impl Database {
             .collect()
     }
 
-    /// The next client finds the edges without them too, so errors do not
-    /// matter.
+    /// Stores the addresses of the edges. Ignores errors, because the next client can also find the
+    /// edges without this list.
     pub(super) fn remember_edges(&self, edges: &[String]) {
         let _ = self.set("edges", edges.join("\n").as_bytes());
     }
 
-    /// Keeps a message that the next client can also get from the edge, so errors do not matter.
+    /// Stores a Protobuf message under `name`. Ignores errors, because the next client can also get
+    /// the data from the edge.
     pub(super) fn cache(&self, name: &str, message: &impl Message) {
         let _ = self.set_sealed(name, Some(message.encode_to_vec()));
     }
 
-    /// An empty message if the value is missing or damaged.
+    /// Reads a message that `cache` stored. Returns an empty message if the value is missing or
+    /// damaged.
     pub(super) fn cached<M: Message + Default>(&self, name: &str) -> M {
         let sealed = self.value(name).unwrap_or_default();
         let value = self.seal.open(name.as_bytes(), sealed);
@@ -322,7 +330,7 @@ impl Database {
         self.cached::<Groups>(GROUPS).groups
     }
 
-    /// Seals a value and stores it, or deletes it with `None`.
+    /// Encrypts and stores a value, or deletes it if `value` is `None`.
     pub(super) fn set_sealed(&self, name: &str, value: Option<Vec<u8>>) -> rusqlite::Result<()> {
         let Some(value) = value else {
             let sql = "DELETE FROM state WHERE name = ?1";
@@ -332,8 +340,8 @@ impl Database {
         self.set(name, &sealed.ok_or(rusqlite::Error::InvalidQuery)?)
     }
 
-    /// The sealed values whose names begin with `prefix`, by the rest of their names. Leaves
-    /// damaged ones out.
+    /// Decrypts the values whose names begin with `prefix`, and returns them keyed by the rest of
+    /// the name. Skips damaged values.
     fn sealed_values<K: FromStr + Ord>(
         &self,
         prefix: &str,
@@ -409,7 +417,7 @@ impl Database {
         write.commit()
     }
 
-    /// Whether the next transactions are on disk when they end.
+    /// Sets whether later transactions are synced to disk when they commit.
     pub(super) fn sync_writes(&self, sync: bool) -> rusqlite::Result<()> {
         let mode = if sync { "FULL" } else { "NORMAL" };
         self.db.pragma_update(None, "synchronous", mode)
@@ -527,7 +535,7 @@ fn create_file(path: &Path) -> std::io::Result<()> {
     }
 }
 
-/// The state of a file that another kind of store wrote. Moves that file away.
+/// If a `FileStore` wrote the file, returns its state and renames the file by appending `.old`.
 ///
 /// # Errors
 /// If a client still uses that store.
@@ -542,10 +550,10 @@ fn old_store(path: &Path) -> Result<Option<Saved>, StoreError> {
     }
 }
 
-/// Keeps a damaged file for somebody who wants to save something of it.
+/// Renames a damaged file by appending `.damaged`, so that somebody can still recover data from it.
 fn move_away(path: &Path) -> std::io::Result<()> {
     for log in ["-wal", "-shm"] {
-        // The file may have no log.
+        // SQLite's `-wal` and `-shm` files may not exist.
         let _ = std::fs::rename(beside(path, log), beside(path, &format!(".damaged{log}")));
     }
     std::fs::rename(path, beside(path, ".damaged"))

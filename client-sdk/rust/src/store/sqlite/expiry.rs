@@ -1,5 +1,5 @@
-//! Deletes messages when they expire, also without a connection. This relies on the clock of the
-//! device: if it is ahead, the client only has to fetch them again.
+//! Deletes messages when they expire, even while offline. This relies on the clock of the device:
+//! if the clock is ahead, messages are deleted early, and the client only has to fetch them again.
 
 use std::time::{Duration, SystemTime};
 
@@ -11,7 +11,8 @@ use tracing::warn;
 use super::database::Database;
 use crate::entry::Entry;
 
-/// Longest wait for a deadline: the clock can jump. Also the pause after an error.
+/// Maximum sleep before the next expiry, because the clock can jump. Also the delay before a retry
+/// after an error.
 const WAIT_MAX_MS: u64 = 60_000;
 
 fn now_ms() -> u64 {
@@ -32,7 +33,7 @@ impl Database {
         self.next_expiry_ms.set(Some(next));
     }
 
-    /// Notes when a new entry expires.
+    /// Schedules the expiry of a new entry, by its own timer and by its group's retention period.
     pub(super) fn expect_expiry(&self, entry: &Entry) -> rusqlite::Result<()> {
         if let Some(at_ms) = entry.disappears_at_ms() {
             let insert = "INSERT OR IGNORE INTO timers (at, group_id, seq) VALUES (?1, ?2, ?3)";
@@ -47,7 +48,7 @@ impl Database {
         Ok(())
     }
 
-    /// The same for the last messages in the list of groups.
+    /// Schedules the expiry of each group's last message in the list of groups.
     pub(super) fn expect_last_messages(&self, groups: &[GroupSummary]) {
         let lasts = groups.iter().filter_map(|summary| summary.last.as_ref());
         for last in lasts.filter(|last| last.erase_at_ms > 1) {
@@ -62,7 +63,8 @@ impl Database {
         Ok(keep.optional()?.map(i64::cast_unsigned))
     }
 
-    /// Deletes the entries up to the floor of a group, and remembers its period.
+    /// Deletes a group's entries up to the seq `floor`, and stores `keep_ms` as its retention
+    /// period.
     pub(super) fn set_kept(
         &self,
         group: &GroupId,
@@ -84,7 +86,8 @@ impl Database {
         Ok(())
     }
 
-    /// Deletes the entries of a group up to a seq, and up to a time. Returns whether there were any.
+    /// Deletes the entries of a group that are at or before `seq`, or at or before `time`. Returns
+    /// whether there were any.
     fn delete_up_to(&self, group: &[u8], seq: i64, time: i64) -> rusqlite::Result<bool> {
         let old = "FROM entries WHERE group_id = ?1 AND (seq <= ?2 OR time <= ?3)";
         let delete = self.db.unchecked_transaction()?;
@@ -95,7 +98,7 @@ impl Database {
         Ok(deleted > 0)
     }
 
-    /// The write-ahead log still has the former pages.
+    /// Truncates SQLite's write-ahead log, which still has the pages with the deleted texts.
     fn empty_log_file(&self) -> rusqlite::Result<()> {
         self.db.execute_batch("PRAGMA wal_checkpoint(TRUNCATE)")
     }
@@ -126,7 +129,8 @@ impl Database {
         }
     }
 
-    /// The entries stay without their texts, so that pages have no gaps.
+    /// Erases the texts of messages whose timers have run out, and returns whether any timer was
+    /// due. The entries themselves stay, so that pages have no gaps.
     fn end_timers(&self, now: i64) -> rusqlite::Result<bool> {
         let mut select = self
             .db

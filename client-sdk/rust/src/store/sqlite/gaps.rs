@@ -1,4 +1,5 @@
-//! Finds the stored messages that an entry in a gap of the stored log may have recalled.
+//! Finds stored messages that may have been recalled by an entry that is missing from the stored
+//! log.
 
 use folkmoot_wire::GroupId;
 use prost::Message;
@@ -7,10 +8,10 @@ use rusqlite::params;
 use super::database::Database;
 use crate::entry::Entry;
 
-/// How far the check of a group has come. It survives a restart.
+/// The progress of checking a group's stored messages for missed recalls. It survives a restart.
 #[derive(Clone, PartialEq, Message)]
 struct Progress {
-    /// The gaps before this seq are known.
+    /// The log has been scanned for gaps up to this seq.
     #[prost(int64, tag = "1")]
     scanned_to: i64,
     /// The messages up to this seq still need the check.
@@ -36,14 +37,15 @@ impl Database {
     pub(super) fn unchecked(&self, group: &GroupId, limit: usize) -> rusqlite::Result<Vec<u64>> {
         let (id, before) = (&group.as_bytes()[..], self.progress(group));
         let mut progress = before.clone();
-        // The last entry, and the one before the newest gap.
+        // Finds the last entry, and the entry just before the newest gap.
         let sql = "SELECT seq FROM entries AS one WHERE group_id = ?1 AND seq >= ?2
             AND NOT EXISTS (SELECT 1 FROM entries WHERE group_id = ?1 AND seq = one.seq + 1)
             ORDER BY seq DESC LIMIT 2";
         let ends = self.seqs(sql, params![id, progress.scanned_to])?;
         progress.scanned_to = ends.first().copied().unwrap_or(progress.scanned_to);
         progress.unchecked_to = ends.get(1).copied().unwrap_or(progress.unchecked_to);
-        // An edit has the whole text, also if its message is older than all stored entries.
+        // Include the targets of edits: an edit holds the whole text, even if its message is older
+        // than all stored entries.
         let sql = "SELECT seq FROM entries WHERE group_id = ?1 AND seq <= ?2 AND target = 0
             UNION SELECT target FROM entries WHERE group_id = ?1 AND target <= ?2 AND target > 0
             ORDER BY 1 DESC LIMIT ?3";
@@ -73,7 +75,7 @@ impl Database {
             self.delete_text(entry)?;
         }
         let mut progress = self.progress(group);
-        // Otherwise a newer gap has begun the check anew.
+        // Advance only if no newer gap has restarted the check meanwhile.
         if let (Some(newest), Some(oldest)) = (seqs.first(), seqs.last())
             && newest.cast_signed() == progress.unchecked_to
         {

@@ -1,4 +1,4 @@
-//! The entries that the user has seen.
+//! Stores and searches the log entries that the user has seen.
 
 use std::collections::{HashMap, HashSet};
 
@@ -16,12 +16,13 @@ use super::search::searchable;
 use crate::core::messages::Message;
 use crate::entry::Entry;
 
-/// The limits are checked once for this many entries.
+/// The limits on size and age are enforced each time this many entries have been stored.
 const CHECK_EVERY: usize = 1_000;
-/// The index has parts of this many characters. Shorter texts are not in it.
+/// The search index holds substrings of this many characters (trigrams), so it cannot find shorter
+/// texts.
 const INDEXED_CHARS: usize = 3;
 
-/// An entry in the table.
+/// The stored form of an entry, in the column `entry` of the table `entries`.
 #[derive(Clone, PartialEq, prost::Message)]
 struct Kept {
     #[prost(message, optional, tag = "1")]
@@ -34,7 +35,7 @@ struct Kept {
     erased: bool,
 }
 
-/// The place of an entry, for its seal.
+/// Returns the associated data that binds an encrypted entry to its group and seq.
 fn place(group: &GroupId, seq: u64) -> Vec<u8> {
     [&group.as_bytes()[..], &seq.to_be_bytes()].concat()
 }
@@ -45,9 +46,9 @@ fn is_deleted(hidden: &HashMap<Bytes, Vec<HiddenRange>>, entry: &Entry) -> bool 
 }
 
 impl Database {
-    /// Keeps entries, and deletes the texts that they recall.
+    /// Stores entries, and deletes the texts that they recall.
     pub(super) fn keep(&mut self, entries: &[Entry]) -> rusqlite::Result<()> {
-        // The edge has all of them, so a crash may lose some.
+        // No sync is needed: the edge can send again the entries that a crash loses.
         self.sync_writes(false)?;
         let write = self.db.unchecked_transaction()?;
         for entry in entries {
@@ -65,7 +66,8 @@ impl Database {
     fn keep_one(&self, entry: &Entry) -> rusqlite::Result<()> {
         let (group, seq) = (entry.group, entry.seq());
         match self.entry(&group, seq)? {
-            // This device may never get the recall.
+            // The edge has blanked this entry. Blank it here too, because this device may never get
+            // the recall.
             Some(known) if known.chain == entry.chain && entry.header.blank => {
                 let is_edit = entry.kind() == Kind::Edit;
                 return self.blank(&group, if is_edit { entry.header.target } else { seq });
@@ -79,7 +81,7 @@ impl Database {
                 return self.refresh(&group, if is_edit { entry.header.target } else { seq });
             }
             Some(known) if known.chain == entry.chain => return Ok(()),
-            // The edge has another history than before.
+            // The chains differ, so the group's history was replaced.
             Some(_) => self.forget(&group)?,
             None => {}
         }
@@ -262,7 +264,7 @@ impl Database {
         self.db.prepare_cached(update)?.execute(values).map(drop)
     }
 
-    /// Deletes the entries of a group, and the reactions to them.
+    /// Deletes the entries of a group and the reactions to them, and shrinks the file.
     pub(super) fn forget_history(&self, group: &GroupId) -> rusqlite::Result<()> {
         let delete = self.db.unchecked_transaction()?;
         self.forget(group)?;
@@ -270,7 +272,7 @@ impl Database {
         self.shrink()
     }
 
-    /// The same within a transaction.
+    /// Deletes the entries of a group and the reactions to them, within the caller's transaction.
     fn forget(&self, group: &GroupId) -> rusqlite::Result<()> {
         self.forget_responses(group)?;
         self.forget_gaps(group)?;
@@ -281,7 +283,8 @@ impl Database {
         self.db.execute(entries, [group]).map(drop)
     }
 
-    /// The last entries before `before`, without a gap.
+    /// Returns up to `limit` consecutive entries that end just before the seq `before`, or else
+    /// with the newest entry. Stops at a gap.
     pub(super) fn page(
         &self,
         group: GroupId,
@@ -306,7 +309,8 @@ impl Database {
         Ok(page)
     }
 
-    /// The newest messages with this text, which is a `search_form`.
+    /// Returns the newest messages that contain `text`, which must already be normalized with
+    /// `search_form`.
     pub(super) fn search(
         &self,
         text: &str,
@@ -334,7 +338,7 @@ impl Database {
             .collect()
     }
 
-    /// The entries that the user has deleted, by group.
+    /// Returns the ranges of entries that the user has deleted for themselves, by group.
     fn hidden(&self) -> HashMap<Bytes, Vec<HiddenRange>> {
         let groups = self.own().groups.into_iter();
         let hidden = groups.map(|one| (one.group, one.value.unwrap_or_default().hidden));
@@ -402,7 +406,7 @@ impl Database {
             let sql = "SELECT time FROM entries ORDER BY time LIMIT 1 OFFSET ?1";
             let time = self.db.query_row(sql, [tenth], |row| row.get::<_, i64>(0));
             self.delete_before(time.optional()?.map_or(0, |time| time + 1))?;
-            // Until then the index keeps the parts of deleted texts.
+            // Until it is optimized, the index keeps the trigrams of deleted texts.
             self.db
                 .execute("INSERT INTO words (words) VALUES ('optimize')", [])?;
         }

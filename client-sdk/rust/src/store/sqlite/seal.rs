@@ -17,8 +17,8 @@ impl Seal {
         self.0.is_some()
     }
 
-    /// Seals a value for its `place`. It cannot be opened as that of another
-    /// one. `None` if the system has no random numbers.
+    /// Encrypts a value and binds it to `place`, so that it cannot be decrypted for another place.
+    /// Returns `None` if the system has no random numbers.
     pub(super) fn seal(&self, place: &[u8], mut value: Vec<u8>) -> Option<Vec<u8>> {
         let Some(key) = &self.0 else {
             return Some(value);
@@ -31,7 +31,8 @@ impl Seal {
         Some([&nonce[..], &value].concat())
     }
 
-    /// `None` if another key sealed the value.
+    /// Decrypts a value. Returns `None` if it is damaged, or was encrypted with another key or for
+    /// another `place`.
     pub(super) fn open(&self, place: &[u8], mut value: Vec<u8>) -> Option<Vec<u8>> {
         let Some(key) = &self.0 else {
             return Some(value);

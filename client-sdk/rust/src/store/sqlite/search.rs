@@ -1,4 +1,4 @@
-//! What a search on the device compares.
+//! Builds the text of a message that a search on the device matches against.
 
 use folkmoot_wire::words::search_form;
 

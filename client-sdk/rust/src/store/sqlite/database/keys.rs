@@ -7,17 +7,18 @@ use bytes::Bytes;
 use super::Database;
 use crate::store::StoreError;
 
-/// The start of their names.
+/// The prefix of the keys' names in the table `state`.
 const KEYS: &str = "keys ";
 
 impl Database {
-    /// Leaves damaged values out: the client replaces them.
+    /// Reads all keys by name. Skips damaged values, which the client then replaces.
     pub(in super::super) fn keys(&self) -> rusqlite::Result<BTreeMap<String, Bytes>> {
         self.sealed_values(KEYS)
     }
 
-    /// Unlike the outbox, keys never live in memory alone: others would encrypt for a device that
-    /// ends with the process.
+    /// Stores or deletes keys in one synced transaction. Unlike the outbox, keys are refused if the
+    /// database is only in memory: others would encrypt for a device that is lost when the process
+    /// ends.
     pub(in super::super) fn write_keys(
         &self,
         changes: Vec<(String, Option<Bytes>)>,

@@ -6,7 +6,8 @@ use super::{Database, Refused};
 use crate::store::StoreError;
 
 impl Database {
-    /// A database in memory stays open: it has no lock, and would lose its content.
+    /// Closes the file if the store is paused. An in-memory database stays open: it holds no lock,
+    /// and would lose its content.
     pub(in super::super) fn close_if_paused(&mut self) -> rusqlite::Result<()> {
         if self.is_paused && !self.is_closed && self.db.path() != Some("") {
             self.db = Connection::open_in_memory()?;
