@@ -29,13 +29,14 @@ use crate::replica::local_replica::LocalReplicas;
 use crate::replica::proposal_batcher::NotDone;
 use crate::view::ClusterView;
 
-/// Most pushes to one edge at the same time. Further pushes are dropped: the edge gets the
+/// Maximum number of concurrent pushes to one edge. Further pushes are dropped: the edge gets the
 /// state with its next renewal.
 const MAX_PUSHES: usize = 8;
-/// Longest pause between two checks whether this node still leads its shards.
+/// Maximum interval between checks whether this node still leads its shards.
 const CHECK_INTERVAL: Duration = Duration::from_secs(1);
 
-/// The presence of users whose shards this node leads, and the client for all other shards.
+/// Tracks the presence of users whose shards this node leads, and sends updates about all other
+/// users to their shards' leaders.
 pub struct PresenceTracker {
     peers: Arc<RpcClient>,
     local_replicas: Arc<LocalReplicas>,
@@ -69,7 +70,8 @@ impl PresenceTracker {
         self.homes.lock().values().map(Home::online).sum()
     }
 
-    /// Whether a user has a session in use, if this node leads the user's home.
+    /// Reports whether a user is actively using a session. Returns `Connected::Elsewhere` unless
+    /// this node leads the user's shard.
     #[must_use]
     pub fn connected(&self, user: &UserId) -> Connected {
         let placement = self.view.placement();
@@ -89,7 +91,7 @@ impl PresenceTracker {
         }
     }
 
-    /// Answers the edge of another node.
+    /// Applies a presence update from the edge of another node, and returns the reply.
     ///
     /// # Errors
     /// `invalid` when the message cannot be read.
@@ -240,7 +242,8 @@ impl PresenceTracker {
     }
 }
 
-/// The users of a shard that this node leads in this term.
+/// Returns the presence state of a shard that this node leads in `term`. The state of another term
+/// is discarded.
 fn home_in(homes: &mut BTreeMap<ShardId, Home>, shard: ShardId, term: u64) -> &mut Home {
     let new = || Home::new(shard, term, BOUNDS);
     let home = homes.entry(shard).or_insert_with(new);

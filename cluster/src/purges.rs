@@ -1,5 +1,5 @@
-//! Connects erasures with the program around the cluster. A sweep asks the program for its
-//! certificate, and the program asks the store of its node for a full purge.
+//! Connects erasures with the server program that embeds the cluster crate. A sweep asks that
+//! program for the erasure's certificate, and the program asks its node's store for a full purge.
 
 use std::sync::{Arc, OnceLock, Weak};
 use std::time::Duration;
@@ -8,15 +8,17 @@ use folkmoot_ports::erasure_proof::ErasureProof;
 use folkmoot_wire::{Code, Fault};
 use tokio::sync::{Mutex, mpsc, oneshot};
 
-/// Gets the result of a full purge.
+/// A request for a full purge: the channel on which its result is sent.
 pub(crate) type Request = oneshot::Sender<Result<(), Fault>>;
 
-/// How often a sweep asks for its certificate within one `purge_every`, and the bounds of its pause.
+/// Number of times that a sweep asks for its certificate within one `purge_every`. `PAUSE_MIN` and
+/// `PAUSE_MAX` bound the resulting interval.
 const ASKS: u32 = 24;
 const PAUSE_MIN: Duration = Duration::from_millis(500);
 const PAUSE_MAX: Duration = Duration::from_mins(5);
 
-/// The purges that follow erasures.
+/// Queues the requests for full purges after erasures, and gives sweeps access to erasure
+/// certificates.
 pub struct Purges {
     /// The configured `purge_every`.
     pub every: Duration,
@@ -36,18 +38,19 @@ impl Purges {
         }
     }
 
-    /// Lets the sweeps of this node get certificates from now on.
+    /// Registers the source of erasure certificates for the sweeps of this node.
     pub fn serve(&self, proof: Weak<dyn ErasureProof>) {
         let _ = self.proof.set(proof);
     }
 
-    /// `None` while the node starts or stops, and in the simulator.
+    /// The source of erasure certificates. `None` while the node starts or stops, and in the
+    /// simulator.
     #[must_use]
     pub fn proof(&self) -> Option<Arc<dyn ErasureProof>> {
         self.proof.get()?.upgrade()
     }
 
-    /// The time between two questions for a certificate.
+    /// The interval between a sweep's requests for its certificate.
     #[must_use]
     pub fn ask_every(&self) -> Duration {
         (self.every / ASKS).clamp(PAUSE_MIN, PAUSE_MAX)
@@ -60,7 +63,7 @@ impl Purges {
     /// When something may be left. The detail says why.
     pub async fn purge_store(&self) -> Result<(), Fault> {
         let (request, result) = oneshot::channel();
-        // Without a receiver, the result is missing too.
+        // If the send fails, `request` is dropped, so the next line reports the error.
         let _ = self.requests.send(request).await;
         result.await.map_err(|_| Code::Unavailable)?
     }

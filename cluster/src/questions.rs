@@ -13,11 +13,12 @@ use serde::de::DeserializeOwned;
 
 use crate::cluster::Cluster;
 
-/// How long a page or a command waits for a node. Gossip needs longer to notice an outage.
+/// How long a web page or a CLI command waits for the answer of a node. Gossip needs longer than
+/// this to notice an outage.
 pub const WAIT: Duration = Duration::from_secs(2);
 
-/// Answers the questions of a topic from now on. The cluster keeps `answer`, so it must hold the
-/// node only weakly.
+/// Registers `answer` as the handler for the questions of a topic. The cluster keeps the handler,
+/// so the handler must hold only a weak reference to the node.
 pub fn serve<Q, A, F>(
     cluster: &Cluster,
     topic: &'static str,

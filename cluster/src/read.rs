@@ -1,4 +1,4 @@
-//! Reads of groups: from the copy on this node, or from the home.
+//! Reads groups, either from this node's store or from the group's home region.
 
 pub(crate) mod archive;
 pub(crate) mod archived_entries;

@@ -89,7 +89,8 @@ impl Dialer {
         }
     }
 
-    /// The slot of a node, after starting a dial if one is necessary.
+    /// Returns the slot with the state of the connection to a node, and starts a dial if one is
+    /// necessary.
     fn dialled(&self, to: NodeId) -> Slot {
         let idle = || Arc::new(watch::Sender::new(State::Idle));
         let slot = Arc::clone(self.slots.lock().entry(to).or_insert_with(idle));
@@ -142,8 +143,9 @@ impl Dialer {
     }
 }
 
-/// Dials the addresses of a node. Each dial begins when the one before has failed or has taken
-/// [`NEXT_ADDRESS`], and the first connection wins (RFC 8305). `refused` receives each error.
+/// Dials the addresses of a node. Each dial begins when the previous one has failed or has been
+/// running for [`NEXT_ADDRESS`], and the first connection wins (RFC 8305). `refused` is called with
+/// each error.
 async fn dial_any(
     dial: &dyn Dial,
     to: NodeId,
@@ -172,7 +174,8 @@ async fn dial_any(
     }
 }
 
-/// Refuses a peer that answers with another key than the one that the node has announced.
+/// Returns the connection, or closes it if the peer's key differs from the key that the node `to`
+/// has announced.
 fn with_recorded_key(
     view: &ClusterView,
     to: NodeId,

@@ -16,8 +16,8 @@ use tokio::sync::{Mutex, mpsc};
 use crate::environment::Random;
 use crate::peers::rpc_client::RpcClient;
 
-/// Most received state packets that wait. Further packets are dropped, because gossip repeats
-/// them.
+/// Maximum number of received state packets in the queue. Further packets are dropped, because
+/// gossip repeats them.
 pub const PACKETS: usize = 256;
 
 /// Carries state packets over one stream to each node.
@@ -65,7 +65,7 @@ impl StateLink for GossipLink {
     }
 }
 
-/// The randomness of the node as a random number generator.
+/// Adapts the node's [`Random`] port to the `RngCore` trait.
 pub struct PortRng(pub Arc<dyn Random>);
 
 impl RngCore for PortRng {

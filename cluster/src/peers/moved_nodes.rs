@@ -1,5 +1,5 @@
-//! Asks the node at an address where its gossip is. After all addresses of a cluster have changed,
-//! no record leads to another node.
+//! Asks the node at a given address for its gossip address. This is needed after all addresses of a
+//! cluster have changed, when all recorded addresses are outdated.
 
 use std::net::SocketAddr;
 use std::sync::Arc;
@@ -12,17 +12,20 @@ use folkmoot_wire::{NodeId, limits};
 use crate::peers::rpc_client::{Class, RpcClient};
 use crate::view::ClusterView;
 
-/// The topic of the question. The answer is an address, as text.
+/// The topic under which a node is asked for its gossip address. The answer is that address, as
+/// text.
 pub const TOPIC: &str = "gossip_address";
 
-/// The gossip address of the member of `meta` that listens at `addr`. `None`: none answers there.
+/// Asks the member of `meta` that listens at `addr` for its gossip address. Returns `None` if no
+/// other member answers there.
 pub async fn gossip_address(
     me: NodeId,
     mut meta: MetaState,
     dial: Arc<dyn Dial>,
     addr: SocketAddr,
 ) -> Option<SocketAddr> {
-    // The handshake tells which node is there.
+    // Dial with this node's own id: the handshake's `WrongPeer` error then tells which node is
+    // there.
     let node = match dial.dial_node(me, addr).await {
         Err(TransportError::WrongPeer { got, .. }) => got,
         Err(_) => return None,

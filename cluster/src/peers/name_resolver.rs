@@ -16,18 +16,20 @@ use tokio_util::sync::CancellationToken;
 use crate::environment::Names;
 use crate::view::ClusterView;
 
-/// How often to resolve all names again.
+/// Interval at which all names are resolved again.
 const AGAIN: Duration = Duration::from_secs(60);
-/// How often to resolve the names of a node that is unreachable, or has started within [`AGAIN`]. It
-/// may have a new address, while caches still give the old one.
+/// Interval at which the names of a node are resolved while it is unreachable, or for [`AGAIN`]
+/// after its start. The node may have a new address, while DNS caches still return the old one.
 const SOON: Duration = Duration::from_secs(5);
-/// Names resolved at the same time.
+/// Maximum number of concurrent name lookups.
 const AT_ONCE: usize = 8;
 
-/// For each node that is alive: the number of its start, and since when this node knows it.
+/// For each node that is alive: its gossip incarnation, which identifies its start, and when this
+/// node first saw that incarnation.
 type Starts = BTreeMap<NodeId, (u64, Instant)>;
 
-/// Keeps the addresses of the nodes that advertise names.
+/// Periodically resolves the host names that other nodes advertise, and passes the addresses to the
+/// cluster view and to gossip.
 pub struct NameResolver {
     pub(crate) me: NodeId,
     pub(crate) names: Arc<dyn Names>,
@@ -78,7 +80,7 @@ impl NameResolver {
         }
     }
 
-    /// The names of all other nodes.
+    /// The host names that all other nodes advertise.
     fn advertised(&self) -> BTreeSet<String> {
         self.names_of(|_| true)
     }
@@ -108,7 +110,8 @@ impl NameResolver {
             .collect()
     }
 
-    /// Updates the addresses of these names. A name that does not resolve now keeps its last ones.
+    /// Resolves the names in `wanted` and stores their addresses in `known`. A name that fails to
+    /// resolve keeps its previous addresses.
     async fn resolve(
         &self,
         wanted: &BTreeSet<String>,

@@ -16,7 +16,7 @@ use crate::view::ClusterView;
 /// A path to a node.
 pub struct Path {
     pub connection: Arc<dyn Connection>,
-    /// The node in the third region. `None`: the connection is direct.
+    /// The node in a third region that forwards the tunnel, or `None` if the connection is direct.
     pub through: Option<NodeId>,
 }
 
@@ -113,9 +113,10 @@ fn direct(connection: Arc<dyn Connection>) -> Path {
     }
 }
 
-/// Living nodes in third regions, the best one first: nodes with an open connection come first.
-/// Among equals, a rendezvous hash of both ends decides, which spreads the load. Empty when the
-/// region of an end is unknown, or when both ends are in the same region.
+/// Lists the live nodes in third regions that could forward a tunnel from `me` to `to`, best first.
+/// Nodes with an open connection come first; ties are broken by a rendezvous hash of both ends,
+/// which spreads the load. Empty if the region of an end is unknown, both ends are in the same
+/// region, or `to` is dead.
 #[must_use]
 pub fn through(
     me: NodeId,

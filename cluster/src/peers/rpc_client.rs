@@ -31,7 +31,7 @@ use crate::peers::path::{Path, PathFinder};
 use crate::peers::tunnel_stats::TunnelStats;
 use crate::view::ClusterView;
 
-/// Pause between two checks whether the calls over a replaced tunnel have ended.
+/// Interval between checks whether the calls over a replaced tunnel have ended.
 const CHECK_INTERVAL: Duration = Duration::from_millis(50);
 
 /// The class of a call. Each class has its own stream.
@@ -45,11 +45,12 @@ pub enum Class {
     Bulk,
     /// Uploaded files.
     Media,
-    /// Requests of clients whose session is at another node. They can wait long.
+    /// Forwarded requests of clients whose HTTP session is on another node. These requests can stay
+    /// open for a long time.
     HttpSessions,
-    /// The sound of calls, and who is in them.
+    /// The audio of voice and video calls, and their participants.
     Voices,
-    /// The pictures of calls.
+    /// The video of video calls.
     Pictures,
     /// Signals and the numbers of viewers.
     Signals,
@@ -110,7 +111,7 @@ impl RpcClient {
         &self.ways.counts
     }
 
-    /// The round trip of the connection to a node; `None`: there is no direct one right now.
+    /// The round-trip time to a node, or `None` if there is no direct connection right now.
     #[must_use]
     pub fn round_trip(&self, to: NodeId) -> Option<Duration> {
         let slot = self.peers.lock().get(&to).cloned()?;
@@ -188,8 +189,8 @@ impl RpcClient {
         }
     }
 
-    /// Opens a separate stream to a node. Except for gossip, it moves to TCP within a region, and
-    /// may break while the connection lives: see [`Connection::open_busy`].
+    /// Opens a separate stream to a node. Within a region, every stream except gossip moves to TCP,
+    /// and can then break while the connection stays open: see [`Connection::open_busy`].
     ///
     /// # Errors
     /// `unavailable` when the node cannot be reached.
@@ -215,7 +216,8 @@ impl RpcClient {
             return Ok(calls.clone());
         }
         let (mut peer, connection) = self.connect(to, peer).await?;
-        // Most files are compressed already, and trying it again costs more than their transfer.
+        // Do not compress uploaded files: most are compressed already, and compressing them again
+        // costs more than their transfer.
         let far = self.is_far(&*connection) && class != Class::Media;
         let what = stream_open::What::Rpc(RpcOpen {});
         let opened = open_on(&*connection, what, far, class == Class::Raft).await;
@@ -274,7 +276,8 @@ impl RpcClient {
         self.ask_status(node, class, false).await
     }
 
-    /// The same, but the node may leave out the shards of which it has no replica.
+    /// Like [`RpcClient::status_of`], but the node may leave out the shards of which it has no
+    /// replica.
     ///
     /// # Errors
     /// As for [`RpcClient::call_living`].
@@ -311,7 +314,8 @@ impl RpcClient {
     }
 }
 
-/// Uses this path from now on.
+/// Makes `way` the peer's current path, and returns its connection. If it is a tunnel, starts a
+/// task that replaces it with a direct connection.
 fn take(
     way: Path,
     to: NodeId,
@@ -400,7 +404,7 @@ impl Drop for Forget<'_> {
     }
 }
 
-/// Most frames that wait to be written on one stream. When it is full, callers wait.
+/// Maximum number of frames in the write queue of one stream. When the queue is full, callers wait.
 const CALL_QUEUE: usize = 1_024;
 
 pub(crate) type Reply = Result<node_reply::Reply, Fault>;
@@ -433,9 +437,9 @@ pub(crate) async fn open_on(
     if far { packed(stream) } else { Ok(stream) }
 }
 
-/// Waits for frames to write, and a moment longer for frames of other callers: each packet
-/// costs more than a frame. Between regions this moment is longer. Returns false when there
-/// will be no more frames.
+/// Collects a batch of frames from `queue` into `waiting`. After the first frame it waits briefly
+/// for frames of other callers, longer between regions (`far`), because a packet costs more than a
+/// frame. Returns false when the queue is closed.
 pub(crate) async fn gather(
     queue: &mut mpsc::Receiver<Bytes>,
     far: bool,

@@ -18,7 +18,7 @@ use tokio_util::sync::CancellationToken;
 
 use crate::peers::tunnel_stats::{OpenTunnel, TunnelStats};
 
-/// Ends all streams of a tunnel.
+/// The shared signal that ends all streams of a tunnel, with the reason.
 #[derive(Default)]
 struct End {
     over: CancellationToken,
@@ -40,8 +40,9 @@ impl End {
     }
 }
 
-/// A tunnel. It ends when the connection below ends, or when the other end or the node between
-/// ends one of its streams: nothing else shows that the node between has lost the other end.
+/// A connection to a node through an intermediate node. It ends when the connection to the
+/// intermediate node ends, or when that node or the destination ends any of its streams: that is
+/// the only sign that the intermediate node has lost the destination.
 pub struct Tunnel {
     to: NodeId,
     peer: PeerKind,
@@ -130,7 +131,7 @@ impl Connection for Tunnel {
         &self.peer
     }
 
-    /// The address of the node between.
+    /// The address of the intermediate node.
     fn remote(&self) -> SocketAddr {
         self.below.remote()
     }
@@ -157,7 +158,8 @@ impl Connection for Tunnel {
         }
     }
 
-    /// The other end never opens a stream on a tunnel: it uses its own path to this node.
+    /// Only waits until the tunnel closes. The other end never opens a stream on a tunnel: it uses
+    /// its own path to this node.
     async fn accept(&self) -> Result<Option<FramedStream>> {
         self.closed().await;
         Ok(None)
@@ -178,7 +180,7 @@ impl Connection for Tunnel {
         }
     }
 
-    /// Always zero: the connection below already counts this traffic.
+    /// Always zero: the underlying connection already counts this traffic.
     fn stats(&self) -> ConnectionStats {
         ConnectionStats::default()
     }
@@ -232,7 +234,8 @@ impl FrameSend for TunnelSend {
 
 struct TunnelRecv {
     rx: Box<dyn FrameRecv>,
-    /// The node whose answer is still missing.
+    /// The destination node, until its `TunnelAnswer` (the first frame of the stream) has been
+    /// read.
     unanswered: Option<NodeId>,
     end: Arc<End>,
 }

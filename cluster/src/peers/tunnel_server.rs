@@ -1,9 +1,10 @@
-//! Serves tunnels. A node that cannot reach another region directly uses a node of a third
-//! region that can reach both ends (see docs/design/outages-and-healing.md).
+//! Serves tunnels. A node that cannot reach another region directly uses a node of a third region
+//! that can reach both ends (see docs/design/outages-and-healing.md).
 //!
-//! [`PathFinder`] chooses the node between, and [`Tunnel`](crate::peers::tunnel::Tunnel) looks
-//! like any other connection. [`TunnelServer`] is the code of the node between and of the other
-//! end. The node between uses only direct connections, so tunnels never form chains or loops.
+//! [`PathFinder`] chooses this intermediate node, and [`Tunnel`](crate::peers::tunnel::Tunnel)
+//! looks like any other connection. [`TunnelServer`] runs on the intermediate node and on the
+//! destination. The intermediate node uses only direct connections, so tunnels never form chains or
+//! loops.
 
 #[cfg(test)]
 mod tests;
@@ -153,8 +154,9 @@ impl TunnelServer {
         self.check_regions([from, by, self.me])
     }
 
-    /// Both ends and the node between must be in three different regions. Otherwise a node
-    /// could impersonate a neighbour, with which the other end may share a vote.
+    /// Checks that both ends and the intermediate node are in three different regions. Otherwise a
+    /// node could impersonate another node of its region, which may vote in the same shard as the
+    /// destination.
     fn check_regions(&self, nodes: [NodeId; 3]) -> Result<(), Fault> {
         let placement = self.view.placement();
         let [from, by, to] = nodes.map(|node| placement.region_of_node(node));

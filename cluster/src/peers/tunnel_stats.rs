@@ -8,11 +8,10 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use folkmoot_wire::NodeId;
 use parking_lot::Mutex;
 
-/// The counts of one node.
+/// The tunnel statistics of this node.
 #[derive(Default)]
 pub struct TunnelStats {
-    /// The tunnels that are open now, by number: the node at the other end, and the node
-    /// between.
+    /// The destination and the intermediate node of each open tunnel, keyed by a serial number.
     opened: Mutex<BTreeMap<u64, (NodeId, NodeId)>>,
     opened_ever: AtomicU64,
     passing: AtomicU64,
@@ -21,7 +20,7 @@ pub struct TunnelStats {
     bytes: AtomicU64,
 }
 
-/// Counts a tunnel of this node while it is open.
+/// A guard that lists a tunnel of this node as open until the guard is dropped.
 pub(crate) struct OpenTunnel(Arc<TunnelStats>, u64);
 
 impl Drop for OpenTunnel {
@@ -74,7 +73,8 @@ impl TunnelStats {
         self.bytes.fetch_add(bytes as u64, Ordering::Relaxed);
     }
 
-    /// The nodes that this node reaches through a tunnel, each with the node between.
+    /// The nodes that this node reaches through a tunnel, as pairs of destination and intermediate
+    /// node.
     #[must_use]
     pub fn reached(&self) -> Vec<(NodeId, NodeId)> {
         let mut reached: Vec<_> = self.opened.lock().values().copied().collect();

@@ -1,4 +1,5 @@
-//! Reads and writes the objects of the archive. It trusts neither the bytes of the bucket nor its speed.
+//! Reads and writes the objects of the archive. The S3 bucket is not trusted: its bytes are
+//! verified, and its calls have timeouts.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -23,25 +24,29 @@ use crate::read::archived_entries::ArchivedEntries;
 use crate::read::local_reads::storage;
 use crate::read::part_object;
 
-/// Objects that a node loads for readers at once, and that it writes at once.
+/// Maximum number of concurrent object loads for readers on one node, and, separately, of
+/// concurrent object writes.
 const AT_ONCE: usize = 8;
-/// Objects that one request loads at once.
+/// Maximum number of objects that one request loads concurrently.
 const FOR_ONE_REQUEST: usize = 4;
-/// Requests that wait for the bucket, and objects that they have asked for. Each request can occupy
-/// a stream between two nodes, which other reads need too.
+/// Maximum number of requests that wait for the bucket, and also of pending object loads. Each
+/// request can occupy a stream between two nodes, which other reads need too.
 const WAITING: usize = 64;
-/// Shorter than the deadline of the node that has asked.
+/// How long a read waits for archived entries. It is shorter than the deadline of the requesting
+/// node.
 const READER_WAIT: Duration = Duration::from_secs(3);
 const BUCKET_WAIT: Duration = Duration::from_secs(30);
 const RETRY_MS: u64 = 1_000;
-/// How often a request loads, if parts get new objects meanwhile.
+/// Maximum number of load rounds for one request. It needs more than one if parts get new objects
+/// meanwhile.
 const ROUNDS: usize = 3;
 const CACHE_BYTES: u64 = 64 << 20;
-/// What an entry takes in memory beside its bytes.
+/// Memory that a cached entry needs in addition to its encoded bytes.
 const ENTRY_BYTES: usize = 256;
-/// How long operators see a failure that no further attempt follows.
+/// How long a failed read stays visible to operators if no further attempt follows.
 const READ_FAILURE_SHOWN: Duration = Duration::from_secs(600);
-/// Longer than the pause between two attempts of a leader.
+/// How long a failed write stays visible to operators. It is longer than the interval between a
+/// leader's attempts.
 const WRITE_FAILURE_SHOWN: Duration = Duration::from_millis(SCAN_EVERY_MS + 600_000);
 const CROWDED: &str = "too many readers wait for the bucket";
 
@@ -49,7 +54,7 @@ const CROWDED: &str = "too many readers wait for the bucket";
 type LastFailure = Mutex<Option<(String, Instant)>>;
 type Loaded = Option<Arc<LogSlice>>;
 
-/// The bucket, for all shards of this node.
+/// This node's access to the archive bucket, with a cache of objects. All shards share it.
 pub(crate) struct Archive {
     bucket: Option<Arc<dyn ArchiveBucket>>,
     pub(crate) sizes: PartSizes,
@@ -58,16 +63,16 @@ pub(crate) struct Archive {
     loads: Mutex<BTreeMap<PartName, watch::Receiver<Loaded>>>,
     loading: Semaphore,
     readers: Semaphore,
-    /// For each part that a leader has in memory.
+    /// Limits the parts that leaders hold in memory for writing: each takes one permit.
     pub(crate) writers: Semaphore,
-    /// Ends the pauses of this node's archivers.
+    /// Wakes this node's archivers from their pauses.
     pub(crate) wakes: watch::Sender<()>,
     counts: Mutex<ArchiveCounts>,
     read_failure: LastFailure,
     write_failure: LastFailure,
 }
 
-/// For readers, who must learn nothing about the bucket.
+/// The error that readers get for any failure of the archive. It reveals nothing about the bucket.
 fn unavailable() -> Fault {
     let detail = "the archive with older messages does not answer: try again";
     Fault::new(Code::Unavailable, detail).retry_after(RETRY_MS)
@@ -144,8 +149,9 @@ impl Archive {
         *self.write_failure.lock() = Some((format!("cannot write: {why}"), until));
     }
 
-    /// Runs `read` until it has the archived entries that it wants. Only for voters: another copy can
-    /// have a recall before the row that hides its target.
+    /// Calls `read`, loads the archived entries that it lacked, and repeats until none is missing.
+    /// Only voters may use this: a follower can receive a recall before the row that hides the
+    /// recalled message.
     pub(crate) async fn read<T>(
         self: &Arc<Self>,
         group: GroupId,
@@ -185,7 +191,8 @@ impl Archive {
         Some(())
     }
 
-    /// Loads an object once for all who ask, in a task that outlasts them.
+    /// Returns the entries of a part, from the cache or the bucket. Concurrent callers share one
+    /// download, which continues even if they give up.
     async fn load(self: &Arc<Self>, group: GroupId, part: &Part) -> Loaded {
         let name = name_of(group, part);
         let mut loaded = {

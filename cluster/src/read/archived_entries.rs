@@ -1,5 +1,6 @@
-//! The archived entries of one request. A read never waits: it notes what it lacks, and runs again
-//! when that is loaded. So it answers by the rights and recalls of that later moment.
+//! The archived entries that one request has loaded or still needs. A read never waits: it records
+//! the missing entries here, and runs again when they are loaded. So its answer reflects the rights
+//! and recalls at that later time.
 
 use std::collections::BTreeMap;
 
@@ -10,13 +11,13 @@ use folkmoot_wire::{Code, Fault};
 
 #[derive(Default)]
 pub(crate) struct ArchivedEntries {
-    /// By object and seq, each with the chain before it.
+    /// The loaded entries by object id and seq, each with the chain value before it.
     loaded: BTreeMap<(Bytes, u64), (Bytes, SealedEntry)>,
-    /// By object.
+    /// The entries that must still be loaded, by object id: the part, and the wanted seqs in it.
     pub(super) missing: BTreeMap<Bytes, (Part, Vec<u64>)>,
 }
 
-/// The answer of a read that lacks archived entries.
+/// The error that a read returns when archived entries that it needs are not loaded.
 pub(super) fn not_loaded() -> Fault {
     Fault::new(
         Code::NotHere,
@@ -25,7 +26,8 @@ pub(super) fn not_loaded() -> Fault {
 }
 
 impl ArchivedEntries {
-    /// An entry of this part, and the chain before it.
+    /// Returns the chain value before the entry `seq` of a part, and the entry. If it is not
+    /// loaded, records it as missing and returns `None`.
     pub(super) fn get(
         &mut self,
         (part, stale): &(Part, StalePartValue),
@@ -43,7 +45,7 @@ impl ArchivedEntries {
         None
     }
 
-    /// Keeps these entries of an object.
+    /// Stores the entries with the given `seqs` from the downloaded object of a part.
     pub(super) fn add(&mut self, part: &Part, seqs: &[u64], object: &LogSlice) {
         let mut chain = &object.chain_before;
         for (seq, entry) in (part.after() + 1..).zip(&object.entries) {

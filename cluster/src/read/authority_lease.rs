@@ -24,11 +24,11 @@ use crate::view::ClusterView;
 
 /// Number of renewals during one lease.
 const RENEWALS: u32 = 12;
-/// Longest pause between two renewals.
+/// Maximum interval between renewals.
 const LONGEST_PAUSE: Duration = Duration::from_secs(600);
-/// Longest pause between two checks after a lease has expired.
+/// Maximum interval between renewal attempts after a lease has expired.
 const RECHECK: Duration = Duration::from_secs(10);
-/// How soon a node notices that a lease has expired, or that its machine was asleep.
+/// Maximum time until a node notices that a lease has expired, or that its machine was asleep.
 const WAKE: Duration = Duration::from_secs(1);
 /// Number of leases read at once.
 const PAGE: usize = 1_000;
@@ -37,7 +37,7 @@ const PAGE: usize = 1_000;
 /// the machine sleeps.
 pub struct AuthorityLeases {
     time: Duration,
-    /// When the lease of each shard expires. A shard without a recorded answer has a lease from
+    /// When the lease of each shard expires. For a shard that is not listed, the lease counts from
     /// the start of this node.
     ends: Mutex<BTreeMap<ShardId, Duration>>,
     unknown: Duration,
@@ -81,7 +81,7 @@ impl AuthorityLeases {
         })
     }
 
-    /// The time by which leases expire.
+    /// The current time on the clock that measures leases: the uptime.
     pub(crate) fn now(&self) -> Duration {
         self.clock.uptime()
     }
@@ -91,7 +91,7 @@ impl AuthorityLeases {
         self.time
     }
 
-    /// Notes how many shards of this node have no lease.
+    /// Records how many shards of this node have no valid lease.
     pub(crate) fn note_not_served(&self, shards: usize) {
         self.not_served.store(shards, Ordering::Relaxed);
     }
@@ -156,8 +156,8 @@ impl AuthorityLeases {
         }
     }
 
-    /// Renews a lease: the home answered a request that was sent at `asked`, by
-    /// [`AuthorityLeases::now`].
+    /// Renews the lease of a shard after its home has answered. The lease counts from `asked`, the
+    /// value of [`AuthorityLeases::now`] when the request was sent.
     pub(crate) fn renew(&self, shard: ShardId, asked: Duration) {
         self.ends.lock().insert(shard, asked + self.time);
         let mut batch = Batch::default();
@@ -171,9 +171,9 @@ impl AuthorityLeases {
         (self.time / RENEWALS).min(LONGEST_PAUSE)
     }
 
-    /// Waits until the homes must be asked again: soon while one of `shards` has no
-    /// lease, because this node may begin to serve it late, and at once after a long sleep of
-    /// the machine.
+    /// Waits until the leases must be renewed again. Returns early if the lease of one of `shards`
+    /// has expired, because this node may have only just begun to serve that shard. Returns at once
+    /// after a long sleep of the machine.
     pub(crate) async fn rest(&self, view: &ClusterView, shards: impl Fn() -> Vec<ShardId>) {
         let (pause, began) = (self.pause(), self.now());
         loop {

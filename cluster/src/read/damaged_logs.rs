@@ -10,14 +10,14 @@ use parking_lot::Mutex;
 use tokio::sync::Notify;
 use tokio::time::Instant;
 
-/// The next attempt to repair a copy.
+/// The schedule of the next attempt to repair a damaged log.
 struct Attempt {
     at: Instant,
-    /// The pause before it; zero: it is the first.
+    /// The backoff before this attempt, or zero for the first attempt.
     pause: Duration,
 }
 
-/// Copies with corrupt entries, and statistics about them.
+/// The local logs with corrupt entries that await repair, and statistics about them.
 #[derive(Default)]
 pub struct DamagedLogs {
     copies: Mutex<BTreeMap<Place, Attempt>>,
@@ -27,9 +27,8 @@ pub struct DamagedLogs {
 }
 
 impl DamagedLogs {
-    /// Reports that the entry `seq` does not follow from the entry before it. When too many
-    /// copies wait for their repair, the report is dropped: the next read finds the damage
-    /// again.
+    /// Queues a log for repair because its entry `seq` does not match the hash chain. If the queue
+    /// is full, the report is dropped: the next read finds the damage again.
     pub fn add(&self, place: Place, seq: u64) {
         let mut copies = self.copies.lock();
         if copies.len() < limits::SUSPECTS && !copies.contains_key(&place) {
@@ -44,21 +43,21 @@ impl DamagedLogs {
         }
     }
 
-    /// Number of damaged copies found, and number of entries repaired.
+    /// Number of damaged logs found, and number of entries repaired.
     #[must_use]
     pub fn counts(&self) -> (u64, u64) {
         let read = |count: &AtomicU64| count.load(Ordering::Relaxed);
         (read(&self.found), read(&self.mended))
     }
 
-    /// Number of copies whose last repair has failed.
+    /// Number of damaged logs whose last repair attempt has failed.
     #[must_use]
     pub fn unrepaired(&self) -> usize {
         let copies = self.copies.lock();
         copies.values().filter(|next| !next.pause.is_zero()).count()
     }
 
-    /// The copy to repair next, and when.
+    /// The time of the next repair attempt, and the log to repair.
     pub(crate) fn next_repair(&self) -> Option<(Instant, Place)> {
         let copies = self.copies.lock();
         copies.iter().map(|(place, next)| (next.at, *place)).min()
@@ -68,7 +67,8 @@ impl DamagedLogs {
         self.copies.lock().remove(place);
     }
 
-    /// Puts off the next attempt, longer each time. Returns whether this was the first failure.
+    /// Records a failed repair, and delays the next attempt with exponential backoff. Returns
+    /// whether this was the first failure.
     pub(crate) fn note_failure(&self, place: &Place) -> bool {
         let mut copies = self.copies.lock();
         let Some(next) = copies.get_mut(place) else {

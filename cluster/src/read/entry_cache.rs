@@ -22,14 +22,14 @@ use crate::read::log_proof::{self, Page, ProofError, ProvenEntries};
 
 /// Number of entries that are read and cached together.
 const BLOCK: u64 = 64;
-/// Most bytes of a block. Larger blocks are not cached.
+/// Maximum size of a block in bytes. Larger blocks are not cached.
 const BLOCK_BYTES: usize = limits::PIECE_BYTES;
 /// Memory that an entry needs in addition to its bytes.
 const BESIDE: usize = size_of::<SealedEntry>() + size_of::<usize>();
 
 /// The cached entries.
 pub(crate) struct EntryCache {
-    /// By group, and by seq divided by [`BLOCK`].
+    /// The blocks, keyed by group and block number, which is `(seq - 1)` divided by [`BLOCK`].
     blocks: Cache<(GroupId, u64), Arc<Block>>,
     /// Number of calls of [`EntryCache::forget`] and [`EntryCache::clear`].
     forgotten: AtomicU64,
@@ -78,7 +78,7 @@ impl Found {
     }
 }
 
-/// The copy from which entries are read.
+/// The local replica of a group's log, from which uncached entries are read.
 pub(crate) struct Source<'a> {
     pub(crate) store: &'a dyn Read,
     pub(crate) cluster: &'a [u8; 16],
@@ -134,7 +134,7 @@ impl EntryCache {
         }
     }
 
-    /// Changes whenever blocks are removed because of a recall.
+    /// A counter that increases whenever blocks are removed because of a recall.
     pub(crate) fn forgotten(&self) -> u64 {
         self.forgotten.load(Ordering::SeqCst)
     }
@@ -145,7 +145,7 @@ impl EntryCache {
         self.blocks.invalidate_all();
     }
 
-    /// As [`log_proof::read`]. The page must not extend beyond the head.
+    /// Like [`log_proof::read`], but uses the cache. The page must not extend beyond the head.
     pub(crate) fn read(&self, source: &Source<'_>, page: &Page) -> Result<Found, ProofError> {
         if let Some(found) = of_blocks(page, |seq| self.block(source, seq))? {
             return Ok(found);
@@ -153,7 +153,7 @@ impl EntryCache {
         source.read(page).map(Found::from)
     }
 
-    /// A page, if all its entries are cached.
+    /// Returns a page from the cache alone, or `None` if any of its entries is not cached.
     pub(crate) fn remembered(&self, group: &GroupId, page: &Page) -> Option<Found> {
         let block = |seq| Ok(self.held(group, seq));
         of_blocks(page, block).ok().flatten()
@@ -190,8 +190,8 @@ impl EntryCache {
         (!pieces.iter().any(too_large)).then_some(pieces)
     }
 
-    /// Caches a fetched block. A block without entries stands for one that is too large.
-    /// Returns false when entries are missing or do not follow from each other.
+    /// Verifies and caches a fetched block. An empty `slice` marks the block as too large for the
+    /// cache. Returns false when entries are missing or break the hash chain.
     pub(crate) fn learn(&self, group: &GroupId, piece: &MissingBlock, slice: &LogSlice) -> bool {
         let (from, end) = (piece.after + 1, piece.before);
         let Ok(mut chain) = entry::chain_from(&slice.chain_before) else {

@@ -1,5 +1,5 @@
-//! Hides entries that have expired, so that readers do not notice the time until the cut, nor a
-//! hold.
+//! Hides expired entries from readers. They are still stored until the next cut, or during a legal
+//! hold, and readers must notice neither.
 
 use std::collections::BTreeSet;
 
@@ -17,29 +17,30 @@ use folkmoot_wire::{Code, Fault, GroupId};
 use crate::read::local_reads::{LocalReads, storage};
 use crate::read::log_proof::Page;
 
-/// A page reads at most this many rows of late imports. If all have expired, it hides every edit of
-/// an archived message.
+/// Maximum number of `LateImport` rows that are read for one page. If all of those have expired,
+/// the page hides every edit of an archived message.
 const IMPORTS: usize = 1_000;
 
-/// The entries of a copy that readers do not get.
+/// Describes which entries of the local log have expired and are hidden from readers.
 #[derive(Debug, Default)]
 pub(super) struct Hidden {
-    /// The floor that a cut would set now, if it is higher than that of the copy.
+    /// The floor that a cut would set now, if it is higher than the floor of the local log.
     pub(super) floor: Option<Floor>,
-    /// The last expired entry of the archive. It is above `floor` if it is within a part, because
-    /// only the object has its chain.
+    /// The seq of the last expired entry in the archive. If that entry is in the middle of a part,
+    /// it is above `floor`: a floor needs the entry's chain, which only the archived object has.
     in_archive: u64,
-    /// The newest entry is an expired message. It stays, without its text.
+    /// Whether the newest entry is an expired message. That entry stays visible, but without its
+    /// text.
     pub(super) newest: bool,
-    /// Entries of the group can expire.
+    /// Whether entries of the group can expire at all.
     is_limited: bool,
-    /// The period and the time, if the group can have imported messages that expire before the
-    /// entries in front of them.
+    /// The retention period and the current time in ms. Set only if the group can have imported
+    /// messages that expire earlier than the entries that precede them.
     imports: Option<(Period, u64)>,
 }
 
 impl Hidden {
-    /// The last entry that is left out; 0: none.
+    /// The seq of the last hidden entry, or 0 if none is hidden.
     pub(super) fn last(&self) -> u64 {
         self.floor
             .as_ref()
@@ -47,7 +48,8 @@ impl Hidden {
             .max(self.in_archive)
     }
 
-    /// Whether an entry above the floor is a message that has expired by its own time.
+    /// Whether an entry above the floor is an imported message that has expired by its original
+    /// time (`said_ms`).
     pub(super) fn has_import(&self, entry: &SealedEntry) -> bool {
         self.imports.is_some()
             && (entry.decode_header()).is_ok_and(|header| self.has_import_with(&header))
@@ -71,7 +73,8 @@ impl LocalReads {
         })
     }
 
-    /// The period of a group, and whether an import can have added to it.
+    /// Returns the retention period of a group, and whether the group can contain imported
+    /// messages.
     fn period(
         &self,
         place: &Place,
@@ -93,7 +96,7 @@ impl LocalReads {
         ))
     }
 
-    /// Whether entries of the group can expire by its period.
+    /// Whether the group has a retention period, so that its entries can expire.
     ///
     /// # Errors
     /// When the store fails.
@@ -102,7 +105,8 @@ impl LocalReads {
         Ok(self.period(place, &head, check)?.0.is_limited())
     }
 
-    /// What has expired in the copy with this head. Without a check, nothing has.
+    /// Determines which entries of the local log with this `head` have expired. If `check` is
+    /// `None`, nothing is hidden.
     pub(super) fn hidden(
         &self,
         place: &Place,
@@ -134,7 +138,8 @@ impl LocalReads {
             let (header, sealed) = self.entry(place, head, floor)?;
             hidden.floor = Some(Floor::at(&header, &sealed));
         } else if last > begins {
-            // The copy begins late, and everything before it is older still.
+            // The local log lacks the oldest entries. They are older than its first entry, so they
+            // have expired too.
             hidden.floor = head.before_first().cloned();
         } else if head.has_archive() {
             let (after, last) = (head.floor_seq(), head.seq_before_stored());
@@ -208,8 +213,9 @@ impl LocalReads {
         Ok(())
     }
 
-    /// Those of these archived messages that have expired by their own time. Until its recall, each
-    /// has a row with that time.
+    /// Returns the seqs among the archived `messages` that were imported and have expired by their
+    /// original time. Until it is recalled, each such message has a `LateImport` row with that
+    /// time.
     fn expired_imports(
         &self,
         place: &Place,
@@ -242,9 +248,10 @@ impl LocalReads {
         Ok(expired)
     }
 
-    /// New entries for the sessions of this node, without the texts that edit an expired message:
-    /// apply accepts an edit until the message is cut. `None`: the entries have no such text.
-    /// `find` says where the store has a group, and what has expired by now.
+    /// Erases the text of each edit in `pushes` whose message has expired, before the sessions of
+    /// this node get it. Such edits exist because apply accepts them until the message is cut.
+    /// Returns `None` if there is nothing to erase. `find` returns a group's place in the store,
+    /// and its current expiry check.
     pub(crate) fn without_expired_edits(
         &self,
         pushes: &[GroupPush],
@@ -261,7 +268,8 @@ impl LocalReads {
                 };
                 let (place, check) = find(&group);
                 let is_due = entry.erase_at_ms().is_some_and(|ms| ms <= check.now_ms);
-                // If this copy lacks the message, the members must not lose a valid edit.
+                // If the local log lacks the message, keep the edit: it may be valid, and members
+                // must not lose it.
                 if is_due || self.has_expired(&place, message, &check).unwrap_or(false) {
                     changed.get_or_insert_with(|| pushes.to_vec())[at].entries[n] = entry.erased();
                 }
@@ -282,7 +290,7 @@ impl LocalReads {
         if head.is_archived(message) {
             return Ok(period.has_expired(&self.archived_position(place, message)?, check.now_ms));
         }
-        // Everything before the first entry of the copy is older still.
+        // If the local log lacks the message, check its first entry: the message is even older.
         let seq = message.max(head.seq_before_first() + 1);
         let (header, _) = self.entry(place, &head, seq)?;
         let at_ms = match seq == message {
@@ -292,7 +300,7 @@ impl LocalReads {
         Ok(at_ms.is_some_and(|ms| ms <= check.now_ms))
     }
 
-    /// An entry of the copy, proven by the chain.
+    /// Reads the entry `seq` from the local log, and verifies it against the hash chain.
     fn entry(
         &self,
         place: &Place,

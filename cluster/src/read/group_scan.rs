@@ -12,7 +12,8 @@ use folkmoot_wire::{Code, Fault, limits};
 use crate::read::local_reads::{LocalReads, storage};
 use crate::replica::slot_ownership::OwnedSlots;
 
-/// A shorter search would find a part of many ids by chance.
+/// Minimum length of a search text that is also matched against ids. A shorter text would match
+/// many ids by chance.
 const ID_PART_MIN: usize = 8;
 
 impl LocalReads {
@@ -81,8 +82,9 @@ impl LocalReads {
         Ok(ScannedGroups { groups, next: end })
     }
 
-    /// Whether the user has the session at a provider that the scan asks for, if it asks for one. A
-    /// provider also decides about the sessions that began with the password of one of its people.
+    /// Whether the user has a session of the identity provider that `scan` filters by; true if
+    /// there is no such filter. Unless `scan` names one provider session, password sessions of
+    /// users with a linked identity count too, because a provider also decides about those.
     fn has_session(&self, place: &Place, scan: &ScanGroups) -> Result<bool, Fault> {
         if scan.provider.is_empty() {
             return Ok(true);
@@ -101,7 +103,8 @@ impl LocalReads {
         )
     }
 
-    /// The group or the user, if its name, `sub`, id or account contains `search`, which is a `search_form`.
+    /// Returns the group or user if its name, `sub`, id or account contains `search`. `search` must
+    /// already be normalized by `search_form`.
     fn matching(
         &self,
         place: &Place,
@@ -136,7 +139,8 @@ impl LocalReads {
         }))
     }
 
-    /// Empty for a group, and for a user without an account.
+    /// Reads the credentials of a user's account. They are empty for a group, and for a user
+    /// without an account.
     fn account(&self, place: &Place) -> Result<CredentialsValue, Fault> {
         if place.group.class() != Class::SelfGroup {
             return Ok(CredentialsValue::default());
@@ -149,8 +153,8 @@ impl LocalReads {
     }
 }
 
-/// The texts by which a search finds an account. Others than operators could read the hidden ones
-/// letter by letter.
+/// The fields of an account that a search matches. Private fields are included only for operators:
+/// anybody else could discover them letter by letter.
 fn searched(account: &CredentialsValue, for_operator: bool) -> Vec<&str> {
     let mut texts = vec![&account.name];
     if for_operator {

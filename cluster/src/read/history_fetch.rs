@@ -1,5 +1,5 @@
-//! Fetches entries that are older than the local copy from the home of the group: once for all
-//! who ask at the same time.
+//! Fetches entries that are older than the local replica from the group's home. Concurrent requests
+//! for the same block share one fetch.
 
 use std::sync::Arc;
 
@@ -97,7 +97,8 @@ impl ReadRouter {
         }
     }
 
-    /// Returns `None` when no node can answer.
+    /// Fetches one page of the entries between `after` and `before`. Returns `None` when no node
+    /// can answer.
     async fn fetch_part(
         &self,
         shard: &Shard,

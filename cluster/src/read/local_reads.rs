@@ -39,7 +39,7 @@ pub struct LocalReads {
     sums: Arc<RowSums>,
     pub(super) cluster: [u8; 16],
     pub(super) cache: EntryCache,
-    /// Copies with corrupt entries.
+    /// The local logs with corrupt entries.
     pub damaged: Arc<DamagedLogs>,
 }
 
@@ -70,7 +70,7 @@ impl LocalReads {
         }
     }
 
-    /// Changes whenever cached entries are forgotten.
+    /// A counter that increases whenever cached entries are invalidated.
     pub(crate) fn forgotten(&self) -> u64 {
         self.cache.forgotten()
     }
@@ -80,9 +80,9 @@ impl LocalReads {
         self.cache.forget(group);
     }
 
-    /// Where a shard sends requests for a group whose home is elsewhere, as far as this node
-    /// knows. `keeps`: the slots of the replica on this node, which has all groups in these
-    /// slots. Without a replica, this node may have no copy of the group.
+    /// Returns where to redirect requests if, as far as this node knows, `shard` is not the group's
+    /// home; otherwise `None`. `keeps` has the slots of this node's replica, which holds every
+    /// group in those slots. Without a replica, a missing group proves nothing.
     ///
     /// # Errors
     /// When the store fails.
@@ -112,7 +112,8 @@ impl LocalReads {
         Ok(stranger.then(Moved::default))
     }
 
-    /// The relation between a shard and a group, as recorded on this node.
+    /// Returns the epoch and phase of the group's home record in `shard`, and the newest seq that
+    /// this node has.
     ///
     /// # Errors
     /// When the store fails.
@@ -162,7 +163,8 @@ impl LocalReads {
             .transpose()
     }
 
-    /// Who has the keys of an encrypted conversation. `None`: this copy cannot tell.
+    /// Reads the row that says who has the keys of an encrypted conversation. Returns `None` if the
+    /// row is missing here or cannot be read.
     pub(crate) fn group_keys(&self, place: &Place) -> Option<GroupKeysValue> {
         match self.row(place, &RowKey::GroupKeys).ok()??.value? {
             row::Value::GroupKeys(keys) => Some(keys),
@@ -266,8 +268,9 @@ pub fn storage(error: StoreError) -> Fault {
 }
 
 impl LocalReads {
-    /// Lists the heads of the groups that this node has, in the order of the store. Groups that
-    /// are moving to or from this shard are left out, and unless `name` is empty, those with another name.
+    /// Lists the heads of the groups that this node has, in the order of the store. Leaves out
+    /// groups that are moving to or from their shard. A non-empty `name` restricts the list to
+    /// groups with that name.
     ///
     /// # Errors
     /// When the store fails, or when `after` is not from an earlier answer.
@@ -366,7 +369,7 @@ impl LocalReads {
     }
 }
 
-/// The same request for another node.
+/// Converts a local query for members into a request to another node.
 #[must_use]
 pub fn question(wanted: &MembersWanted, group: Bytes, shard: u32) -> FindMembers {
     FindMembers {
