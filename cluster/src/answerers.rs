@@ -1,5 +1,5 @@
-//! Rare questions to other nodes, such as for their free disk space. Each topic has an encoding of
-//! its own, and most belong to the program around the cluster.
+//! Infrequent requests ("questions") to other nodes, such as for their free disk space. Each topic
+//! has its own encoding, and most topics are defined outside this crate.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -17,12 +17,12 @@ use crate::view::ClusterView;
 /// Answers the questions of one topic.
 pub type Answerer = Arc<dyn Fn(Bytes) -> BoxFuture<'static, Result<Bytes, Fault>> + Send + Sync>;
 
-/// The topics about which this node answers.
+/// The handlers for the topics that this node answers.
 #[derive(Default)]
 pub struct Questions(RwLock<BTreeMap<&'static str, Answerer>>);
 
 impl Questions {
-    /// Answers the questions of a topic from now on.
+    /// Registers the handler for a topic.
     pub fn serve(&self, topic: &'static str, answerer: Answerer) {
         self.0.write().insert(topic, answerer);
     }
@@ -55,10 +55,11 @@ impl Questions {
         }
     }
 
-    /// Answers a question of this node or of another one.
+    /// Answers a question from this node or another one.
     ///
     /// # Errors
-    /// `unknown_request` for an unknown topic, as from a node that knows no questions at all.
+    /// `unknown_request` for an unknown topic, which is also the answer of a node that does not
+    /// support questions at all.
     pub async fn answer(&self, question: Question) -> Result<Bytes, Fault> {
         let answerer = self.0.read().get(question.topic.as_str()).cloned();
         answerer.ok_or(Code::UnknownRequest)?(question.json).await

@@ -66,9 +66,9 @@ pub struct Cluster {
     pub reads: Arc<LocalReads>,
     pub cluster_port: Arc<NodePort>,
     pub ledger: Arc<dyn Ledger>,
-    /// Receive the events of the shards that this node leads.
+    /// The consumers that receive the events of the shards that this node leads.
     pub consumers: Arc<Consumers>,
-    /// Answers what the commands and the console of other nodes ask.
+    /// Answers the requests that other nodes send for their commands and their console.
     pub questions: Arc<Questions>,
     pub purges: Arc<Purges>,
     pub absent: Arc<AbsentUsers>,
@@ -88,17 +88,17 @@ pub struct Cluster {
     status: Opaque<Arc<StatusReporter>>,
     /// Receives gossip's state packets from other nodes.
     packets: StatePackets,
-    /// [`Cluster::start`] takes this.
+    /// The work to do at startup, until [`Cluster::start`] takes it.
     first: Opaque<Mutex<Option<FirstTasks>>>,
     failures: Mutex<Option<mpsc::Receiver<String>>>,
     stop: CancellationToken,
     tasks: TaskTracker,
 }
 
-/// Work that only the start of the node needs.
+/// Work that is prepared when the cluster is opened, and launched once by [`Cluster::start`].
 #[derive(Default)]
 struct FirstTasks {
-    /// Creates the cluster.
+    /// The command that creates the cluster, if this node founds it.
     found: Option<MetaCommand>,
     announcer: Option<AddressAnnouncer>,
     resolver: Option<NameResolver>,
@@ -307,8 +307,8 @@ async fn watch_members(view: &ClusterView, mut members: watch::Receiver<Arc<Vec<
             changed = members.changed() => if changed.is_err() {
                 return;
             },
-            // A node that gossip has not reported by now is dead. Gossip will not
-            // report that.
+            // Gossip never reports a node that it has not seen. After this timeout, such a node
+            // counts as dead, so notify the view's subscribers.
             () = &mut told, if !told.is_elapsed() => view.notify(),
         }
     }

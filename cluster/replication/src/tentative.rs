@@ -47,14 +47,14 @@ pub struct Bounds {
 /// The limits for one handover to another node. A single message always fits.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Page {
-    /// Messages.
+    /// Maximum number of messages.
     pub messages: usize,
-    /// Bytes of their appends.
+    /// Maximum total size of the messages' append commands, in bytes.
     pub bytes: usize,
 }
 
-/// There is no space left. The sender gets the answer `unavailable`, as if
-/// there were no tentative messages.
+/// The queue of tentative messages is full. The sender gets the answer `unavailable`, as it would
+/// without support for tentative messages.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 #[error("the queue for messages to unreachable groups is full")]
 pub struct Full;
@@ -66,7 +66,7 @@ pub enum Told {
     New,
     /// The message was only shown before, and must be kept now.
     Kept,
-    /// The message was kept under this higher id.
+    /// The message was already kept, and now has a lower id.
     Renamed {
         /// The previous id.
         from: MessageId,
@@ -78,7 +78,7 @@ pub enum Told {
 #[derive(Debug, Clone)]
 struct Tracked {
     tentative: Tentative,
-    /// The time of the last report, or `None` if the node keeps the message.
+    /// When another node last reported the message, or `None` if this node keeps it.
     reported_at: Option<Duration>,
     /// The last node that confirmed that it keeps the message too.
     also_kept_by: Option<NodeId>,
@@ -154,7 +154,8 @@ impl Tentatives {
             return Told::Known;
         };
         let kept = tracked.reported_at.is_none();
-        // A node that keeps messages stores only what it was asked to keep.
+        // A kept message takes a lower id only from a request to keep it, because a node stores
+        // only what it was asked to keep.
         let renamed = said.id < id && (keep || !kept) && !messages.contains_key(&said.id);
         if renamed {
             tracked.tentative.id = said.id;
@@ -180,9 +181,8 @@ impl Tentatives {
         Some(&tracked.tentative)
     }
 
-    /// The membership that results from the waiting joins and leaves of this
-    /// device. Those of other devices do not count, because the home may
-    /// receive them later.
+    /// The membership that results from the pending joins and leaves of the device that made
+    /// `attempt`. Those of other devices do not count, because the home may receive them later.
     #[must_use]
     pub fn pending_membership(
         &self,
@@ -197,7 +197,8 @@ impl Tentatives {
         all.filter_map(Tentative::pending_membership).last()
     }
 
-    /// The same for all users with waiting joins or leaves in the group.
+    /// Like [`Self::pending_membership`], but for every device with pending joins or leaves in the
+    /// group.
     #[must_use]
     pub fn pending_memberships(
         &self,
@@ -238,8 +239,8 @@ impl Tentatives {
         Some(tracked.tentative)
     }
 
-    /// Removes messages that are only shown and were not reported for a long
-    /// time.
+    /// Removes and returns the messages that are only shown and were not reported within
+    /// [`Bounds::silence`].
     pub fn expire(&mut self, now: Duration) -> Vec<Tentative> {
         let silence = self.bounds.silence;
         let old = |tracked: &&Tracked| {
@@ -315,8 +316,8 @@ impl Tentatives {
             .map(|(group, _)| *group)
     }
 
-    /// Whether messages of the group are kept. New messages of its members must
-    /// wait behind them.
+    /// Whether this node keeps any messages of the group. If so, new messages of its members must
+    /// queue behind them.
     #[must_use]
     pub fn keeps(&self, group: &GroupId) -> bool {
         let messages = self.groups.get(group);
@@ -340,7 +341,7 @@ impl Tentatives {
     }
 }
 
-/// The first kept messages, ordered by id.
+/// The oldest kept messages that fit into `page`, ordered by id.
 fn oldest_kept<'a>(all: impl Iterator<Item = &'a Tracked>, page: Page) -> Vec<Tentative> {
     let mut oldest_kept: BTreeMap<MessageId, &Tracked> = BTreeMap::new();
     for tracked in all.filter(|tracked| tracked.reported_at.is_none()) {

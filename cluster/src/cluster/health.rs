@@ -49,15 +49,15 @@ impl Cluster {
         self.clock_sync.warning()
     }
 
-    /// Why replicas of this node do not vote, in words.
+    /// Describes each reason why replicas on this node do not vote.
     #[must_use]
     pub fn waits_to_vote(&self) -> Vec<String> {
         self.reconciler.vote_eligibility.troubles()
     }
 
-    /// Why this node should receive no new clients. Empty: it is ready. A shard on which it does
-    /// not vote is no reason while others work: the loss of one region must not take the other
-    /// regions out of service.
+    /// The reasons why this node should receive no new clients; empty if it is ready. A stopped
+    /// shard on which this node does not vote is no reason while other shards work: the loss of one
+    /// region must not take the other regions out of service.
     #[must_use]
     pub fn unready(&self) -> Vec<String> {
         let placement = self.view.placement();

@@ -1,4 +1,4 @@
-//! What this node can tell without asking another one.
+//! Accessors for this node's local state, which need no request to another node.
 
 use std::sync::Arc;
 
@@ -18,18 +18,19 @@ use crate::replica::slot_ownership::OwnedSlots;
 pub struct Figures {
     /// Shards whose lease had expired at the last check.
     pub expired_leases: usize,
-    /// Accepted messages that this node stores or shows.
+    /// Number of tentative messages that this node stores or shows.
     pub tentative: usize,
-    /// What has happened to accepted messages since the start, by name.
+    /// Named counters of what has happened to tentative messages since the node started.
     pub tentative_counts: [(&'static str, u64); 3],
     /// Online users in the shards that this node leads.
     pub online: usize,
-    /// Since when these shards have kept something that has expired, in milliseconds since 1970.
+    /// Since when the shards that this node leads have held expired data, in milliseconds since
+    /// 1970.
     pub overdue_since_ms: Option<u64>,
 }
 
 impl Cluster {
-    /// What this node has done with the bucket of the archive.
+    /// Counters of this node's operations on the archive's bucket.
     #[must_use]
     pub fn archive_counts(&self) -> ArchiveCounts {
         self.shared.archive.counts()
@@ -68,7 +69,7 @@ impl Cluster {
         self.shared.local_replicas.all()
     }
 
-    /// One of these replicas.
+    /// This node's replica of a shard, if it has one. `None` for the meta shard.
     #[must_use]
     pub fn replica(&self, shard: ShardId) -> Option<LocalReplica> {
         self.shared.local_replicas.get(shard)
@@ -104,7 +105,7 @@ impl Cluster {
         self.shared.leases.check(shard).is_ok()
     }
 
-    /// Whether a user has a session in use, if this node leads the user's home.
+    /// Whether a user has a session in use. Known only if this node leads the user's home shard.
     #[must_use]
     pub fn connected(&self, user: &UserId) -> Connected {
         self.cluster_port.presences.connected(user)

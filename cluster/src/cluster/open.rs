@@ -149,7 +149,8 @@ fn open_port(parts: &Parts, shared: &Arc<Shared>) -> Result<Arc<NodePort>, Start
     })))
 }
 
-/// Also returns the way into gossip for the state packets of other nodes.
+/// Starts gossip, if it is configured. Also returns the channel that passes the state packets of
+/// other nodes to it.
 async fn start_gossip(
     parts: &mut Parts,
     shared: &Shared,

@@ -11,7 +11,8 @@ use folkmoot_wire::{Fault, UserId};
 
 use crate::view::ClusterView;
 
-/// The same ledger, but its payments fail for now while the cluster is paused.
+/// Wraps a ledger so that its payments fail temporarily while the cluster is paused after a
+/// restore.
 pub(super) fn while_live(ledger: Arc<dyn Ledger>, view: &Arc<ClusterView>) -> Arc<dyn Ledger> {
     let view = Arc::clone(view);
     Arc::new(OutsideLedger { ledger, view })

@@ -1,4 +1,4 @@
-//! What operators ask of the other nodes.
+//! Requests to other nodes and to shards on behalf of operators.
 
 use std::time::Duration;
 
@@ -26,10 +26,10 @@ impl Cluster {
         }
     }
 
-    /// Asks a node, which may be this one, one of its [questions](crate::answerers).
+    /// Sends a [question](crate::answerers) to a node, which may be this one.
     ///
     /// # Errors
-    /// When the node does not answer in time, or the error that it answers.
+    /// When the node does not answer in time, or answers with an error.
     pub async fn ask(
         &self,
         node: NodeId,
@@ -78,7 +78,8 @@ impl Cluster {
         self.shared.change_meta(op).await
     }
 
-    /// Lets one node join with a token within the time `life`. An empty `region` allows all.
+    /// Registers a token with which one node can join `region` before `life` has passed. An empty
+    /// `region` allows every region.
     ///
     /// # Errors
     /// As [`Cluster::propose`].
@@ -112,7 +113,8 @@ impl Cluster {
         self.check_versions(0).await
     }
 
-    /// Checks that the meta shard has an apply version, and so keeps the commands that need it.
+    /// Checks that the meta shard has reached an apply version, and so can apply the commands that
+    /// need it.
     ///
     /// # Errors
     /// `unavailable` during the upgrade to that version.

@@ -30,9 +30,9 @@ pub(super) struct StatusReporter {
     pub(super) stopping: CancellationToken,
 }
 
-/// The leader of a shard, if it can commit as far as this replica can tell. Of three voters, a
-/// follower and the leader that it hears are a majority. With more voters, gossip must report
-/// enough of the others.
+/// The leader of a shard, if it can commit as far as this replica can tell. With three voters, this
+/// replica and a leader that it hears from are already a majority. With more voters, gossip must
+/// report enough of the others as alive.
 pub(super) fn working_leader(view: &ClusterView, me: NodeId, raft: &RaftShard) -> Option<NodeId> {
     let leader = raft.confirmed_leader()?;
     let voters = raft.status().voters;

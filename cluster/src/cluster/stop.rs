@@ -27,14 +27,14 @@ impl Cluster {
         }
     }
 
-    /// Whether accepted messages wait on this node's disk for their home.
+    /// Whether this node's disk has tentative messages that are not yet handed over to their home.
     #[must_use]
     pub fn has_accepted_messages(&self) -> bool {
         self.cluster_port.store_and_forward.stores_any()
     }
 
-    /// Sends the cursors that wait, leaves gossip and ends all tasks. `goodbye`: hands
-    /// leadership over and tells the other nodes.
+    /// Sends the queued read cursors, leaves gossip and ends all tasks. With `goodbye`, it also
+    /// hands over leadership and tells the other nodes that this node leaves.
     pub async fn leave(&self, goodbye: bool) {
         self.cluster_port
             .cursors

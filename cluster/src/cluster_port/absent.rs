@@ -1,5 +1,5 @@
-//! Passes news for users who are not connected to the leaders of their homes, which send the push
-//! notifications.
+//! Forwards notifications for offline users to the leaders of their home shards, which send them as
+//! push notifications.
 
 use std::sync::{Arc, OnceLock, Weak};
 
@@ -21,14 +21,14 @@ use crate::replica::proposal_batcher::NotDone;
 use crate::shared::Shared;
 use crate::write::outcome::judged;
 
-/// Heads that are read for one page of users.
+/// Number of group heads that are read for one page of users.
 const HEADS: usize = 500;
 
 /// Connects the push service of this node with the other nodes.
 pub struct AbsentUsers {
     pub(crate) shared: Arc<Shared>,
     pub(crate) presences: Arc<PresenceTracker>,
-    /// Weak, because the service owns the cluster's side.
+    /// The push service. The reference is weak, because the service owns this struct.
     pub(crate) service: OnceLock<Weak<dyn PushService>>,
 }
 

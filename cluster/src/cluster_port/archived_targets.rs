@@ -1,8 +1,8 @@
-//! Adds the headers of archived messages to the commands that answer, edit or close them: apply
-//! never reads the bucket, but must know their authors.
+//! Adds the headers of archived messages to the commands that reply to, edit or close them. Apply
+//! must know their authors, but never reads the archive's bucket.
 //!
 //! Unlike for a recall, this happens before the proposal, so the messages of a device keep their
-//! order. Without an answer from the archive, a reply is committed but does not name the author.
+//! order. If the archive does not answer, a reply is still committed, but does not name the author.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
@@ -18,7 +18,8 @@ use tokio::time::timeout;
 
 use super::NodePort;
 
-/// The seqs of the messages whose authors the rules of a command need; 0: none.
+/// The seqs of up to two messages whose authors are needed to apply a command. An unused element is
+/// 0.
 fn targets(op: &Op) -> [u64; 2] {
     match (op, op.append()) {
         (Op::ClosePoll(close), _) => [close.seq, 0],
@@ -55,8 +56,9 @@ fn attach(op: &mut Op, found: &BTreeMap<u64, Bytes>) {
 }
 
 impl NodePort {
-    /// Always false in a cluster that never had an archive. Otherwise the local copy decides, so a
-    /// reply to a stored message waits for nobody, also while its home is unreachable.
+    /// Whether a command may refer to an archived message. Always false in a cluster that never had
+    /// an archive. Otherwise the local copy decides, so a reply to a message that is not archived
+    /// waits for no other node, even while its home is unreachable.
     pub(super) fn may_name_archived(&self, group: &GroupId, ops: &[Op]) -> bool {
         if ops.iter().all(|op| targets(op) == [0, 0]) {
             return false;

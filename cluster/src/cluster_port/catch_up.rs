@@ -1,5 +1,5 @@
-//! The answer to a commit can reach a client before the entry reaches the local copy. A read of
-//! messages waits for the entries that its client may know.
+//! Makes a read of messages wait until the local copy has the entries that the client may know of.
+//! The response to a commit can reach a client before the entry reaches the local copy.
 
 use std::collections::VecDeque;
 
@@ -9,7 +9,8 @@ use parking_lot::Mutex;
 
 use super::reads::is_unreachable;
 
-/// Most changes that a node remembers. It forgets the oldest, which its copies get first.
+/// Maximum number of changes that a node remembers. It drops the oldest, which reach its local
+/// copies first.
 const CHANGES: usize = 1_024;
 
 /// The last replies in threads, edits and recalls that were committed through this node. They change
@@ -18,7 +19,7 @@ const CHANGES: usize = 1_024;
 pub(super) struct RecentChanges(Mutex<VecDeque<(GroupId, u64)>>);
 
 impl RecentChanges {
-    /// Whether the entry of a command has to be noted.
+    /// Whether a command is a thread reply, edit or recall, whose entry must be recorded here.
     pub(super) fn concerns(op: &command::Op) -> bool {
         op.append()
             .is_some_and(|append| append.thread != 0 || append.target != 0)
@@ -32,7 +33,7 @@ impl RecentChanges {
         changes.push_back((group, seq));
     }
 
-    /// The seq of the newest one in a group; 0: there is none.
+    /// The seq of the newest recorded change in a group, or 0 if there is none.
     pub(super) fn newest(&self, group: GroupId) -> u64 {
         let changes = self.0.lock();
         let of_group = changes.iter().filter(|(of, _)| *of == group);
@@ -40,7 +41,7 @@ impl RecentChanges {
     }
 }
 
-/// The highest seq that a request says to exist.
+/// The highest seq that a request refers to, and so assumes to exist.
 pub(super) fn last_named(wanted: &GetMessages) -> u64 {
     match wanted.thread {
         0 => wanted.seqs.iter().copied().max().unwrap_or(0),
@@ -48,8 +49,9 @@ pub(super) fn last_named(wanted: &GetMessages) -> u64 {
     }
 }
 
-/// Waits until the local copy has the entry `seq`, or all that the home has. `here` and `at_home`
-/// give the newest seqs of the two, and `wait` waits a limited time for a seq.
+/// Waits until the local copy has the entry `seq`, or all entries that the home has. `here` and
+/// `at_home` return the newest seq of the local copy and of the home. `wait` waits for a seq, with
+/// a timeout.
 ///
 /// # Errors
 /// `unavailable` if the entry does not arrive: the copy would answer that it does not exist.

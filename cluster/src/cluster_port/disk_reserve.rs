@@ -1,5 +1,5 @@
 //! Refuses new messages and groups while their shard lacks a majority of voters with disk space. A
-//! full disk stops a node, and the reserve keeps the shard able to read, recall and moderate.
+//! full disk stops a node, so some space is reserved to keep reads, recalls and moderation working.
 
 use folkmoot_replication::placement::outage::voter_without_space;
 use folkmoot_wire::entry::{APPEND_CALL, APPEND_PACKET, APPEND_POLL};
@@ -30,7 +30,8 @@ impl NodePort {
     }
 }
 
-/// Whether a command adds content. Recalls, moderation and changes of members use the reserve.
+/// Whether a command adds content. Recalls, moderation and changes of members do not count, so they
+/// may use the reserved space.
 pub(super) fn adds_content(op: &command::Op) -> bool {
     use command::Op::{AddHistory, AddScheduled, EditNote, SetSticker};
     if matches!(op, AddHistory(_) | AddScheduled(_) | EditNote(_))

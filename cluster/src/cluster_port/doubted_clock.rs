@@ -1,5 +1,6 @@
-//! Lets messages that expire wait while this node doubts a step of its clock. Their age counts from
-//! their stamp, so they would expire early by the size of the step if it turns out to be right.
+//! Defers messages that expire while this node is unsure whether a jump of its clock was correct.
+//! Their age counts from their timestamp, so if the jump turns out to be correct, they would expire
+//! early by its size.
 
 use folkmoot_actions::watching::group_of;
 use folkmoot_ports::ReadPort;
@@ -12,12 +13,13 @@ use folkmoot_wire::{Code, Fault, GroupId, limits};
 use super::NodePort;
 use super::disk_reserve::adds_content;
 
-/// Why a message has to wait.
+/// The error for a message that has to wait until a jump of the clock is resolved.
 pub(crate) fn clock_is_doubted() -> Fault {
     Fault::new(Code::Busy, Reason::CLOCK_JUMPED.detail).retry_after(limits::CLOCK_RETRY_MS)
 }
 
-/// Whether the messages of the group with this row may expire. An unreadable row may have a period.
+/// Whether the messages of the group with this row may expire. If the row could not be read,
+/// assumes that the group has a retention period.
 fn may_have_period(
     group: &GroupId,
     row: Result<Option<Row>, Fault>,
@@ -38,7 +40,8 @@ impl NodePort {
         group: GroupId,
         ops: &[command::Op],
     ) -> Option<(usize, Fault)> {
-        // A copy may lack a period that was set a moment ago.
+        // Read at the home, because the local copy may lack a retention period that was set a
+        // moment ago.
         let row = self.row_at_home(group, RowKey::Group).await;
         let retention = self.view.placement().retention_limits();
         let has_period = may_have_period(&group, row, &retention);

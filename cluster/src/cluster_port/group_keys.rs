@@ -1,4 +1,5 @@
-//! Finds the groups to which the application has given keys. The directory has them.
+//! Looks up and claims group keys: the names that the application gives to groups. The directory
+//! stores them.
 
 use folkmoot_chat::GROUP_KEY_REALM;
 use folkmoot_replication::placement::Shard;
@@ -26,7 +27,7 @@ impl NodePort {
             true => Some(read_router.reads.user(&look_up)?),
             false => None,
         };
-        // Another voter may not have applied the claim of a moment ago.
+        // A voter that is not the leader may not have applied a recent claim yet.
         let found = match here.filter(|here| here.is_ready || read_router.leads_home(&shard)) {
             Some(found) => found,
             None => {

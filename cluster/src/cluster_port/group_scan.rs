@@ -12,7 +12,7 @@ use crate::cluster_port::NodePort;
 
 /// Most scans for one name. Each reads up to [`limits::GROUPS_SCANNED`] candidates of a shard.
 const SCANS_PER_NAME: usize = 2_000;
-/// After this many people with one name, the search for more ends.
+/// Maximum number of people that a search for one name returns.
 const NAMESAKES: usize = 10;
 
 impl NodePort {
@@ -30,7 +30,7 @@ impl NodePort {
                 users: true,
                 named: name.to_owned(),
                 limit: (NAMESAKES - users.len()) as u32,
-                // A node that does not know `named` must not answer with everybody.
+                // An older node that ignores `named` would otherwise answer with all users.
                 search: name.to_owned(),
                 for_operator: true,
                 ..ScanGroups::default()
@@ -40,7 +40,7 @@ impl NodePort {
             users
                 .extend(groups.filter_map(|one| GroupId::from_slice(&one.group).ok()?.self_user()));
             next = found.next;
-            // A local scan does not wait for anything, and must let the messages of the node pass.
+            // A local scan never suspends, so yield to the node's other tasks.
             tokio::task::yield_now().await;
         }
         let detail = "the cluster has too many people for this search: give the id or the `sub`";

@@ -1,8 +1,9 @@
-//! Copies a message before a recall that a hold covers. Every recall of a client, an application, a
-//! moderator or a sweep passes here.
+//! Copies a message that is under a legal hold before it is recalled. Every recall by a client, an
+//! application, a moderator or a sweep passes through here.
 //!
-//! The recall goes to its home first. Only if the home finds it allowed and covered, this node copies
-//! the message and proposes the recall again. In the same way it adds the header of an archived message.
+//! The recall is proposed to its home first. Only if the home answers that it is allowed and that a
+//! hold covers it does this node copy the message and propose the recall again. The header of an
+//! archived message is added with the same kind of retry.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -19,12 +20,13 @@ use prost::Message;
 
 use super::NodePort;
 
-/// How often a node copies a message that is edited meanwhile. Then the proposer must try again.
+/// Maximum number of attempts to copy a message that keeps being edited. After that, the proposer
+/// must retry.
 const COPIES: usize = 3;
-/// Messages of one command that are copied at the same time.
+/// Maximum number of messages of one command that are copied concurrently.
 const AT_ONCE: usize = 16;
 
-/// Whether this is a recall or a removal that says nothing about the holds yet.
+/// Whether this is a recall or a removal that has no `hold_check` yet.
 pub(super) fn is_unchecked(op: &Op) -> bool {
     let is_open =
         |append: &Append| append.kind == Kind::Recall as i32 && append.hold_check.is_none();
@@ -38,7 +40,7 @@ pub(super) fn is_unchecked(op: &Op) -> bool {
     }
 }
 
-/// The command, with this check if it is a recall or a removal.
+/// Clones the command, and sets its `hold_check` to `check` if it is a recall or a removal.
 fn checked(op: &Op, check: &HoldCheck) -> Op {
     let mut op = op.clone();
     match &mut op {
@@ -74,12 +76,13 @@ impl NodePort {
         edge_port.ok_or_else(|| Code::Unavailable.into())
     }
 
-    /// The files of this node, if it has any.
+    /// The media service of this node, if it has one.
     pub(crate) fn media_service(&self) -> Result<Option<Arc<dyn MediaService>>, Fault> {
         Ok(self.edge_port()?.media())
     }
 
-    /// As [`WritePort::propose_many`]. A recall that needs a copy comes after the other commands.
+    /// Like [`WritePort::propose_many`], but checks recalls against the holds. A recall whose
+    /// message must be copied first is committed after the other commands.
     pub(super) async fn propose_recalls(
         &self,
         group: GroupId,
@@ -144,8 +147,9 @@ impl NodePort {
         Err(Fault::new(Code::Unavailable, NOT_COPIED).retry_after(limits::BUSY_RETRY_MS))
     }
 
-    /// Copies into the region of the group's home, which the recall needs anyway. Returns the entry
-    /// up to which the copies have all edits.
+    /// Copies the messages that `op` recalls into the record of held copies in the group's home
+    /// region, which the recall has to reach anyway. Returns the seq up to which the copies include
+    /// all edits.
     async fn copy_targets(&self, group: GroupId, op: &Op) -> Result<u64, Fault> {
         let head = self.confirmed_head(group).await?.ok_or(Code::Unavailable)?;
         let record = GroupId::held_copies(self.home_of(&group).ok_or(Code::Unavailable)?.region);
@@ -161,7 +165,8 @@ impl NodePort {
         Ok(head.seq)
     }
 
-    /// The messages whose texts these entries have. A sweep also names joins and edits.
+    /// The seqs of the messages whose text is in the entries `seqs`. They can differ, because a
+    /// sweep also lists joins and edits.
     async fn messages_among(
         &self,
         group: GroupId,

@@ -1,5 +1,5 @@
-//! Counts a user's look-ups of other users at one node of the user's home, so that their daily number
-//! does not depend on the size of the cluster.
+//! Counts a user's look-ups of other users at a single node of the user's home, so that the daily
+//! limit does not depend on the size of the cluster.
 
 use std::sync::{Arc, Weak};
 use std::time::Duration;
@@ -19,7 +19,7 @@ const WAIT: Duration = Duration::from_secs(1);
 
 #[derive(Message)]
 struct Reply {
-    /// 0: the look-up is allowed.
+    /// Milliseconds until the user may look somebody up again, or 0 if the look-up is allowed.
     #[prost(uint64, tag = "1")]
     wait_ms: u64,
 }
@@ -27,7 +27,7 @@ struct Reply {
 impl NodePort {
     pub(super) async fn count_at_home(&self, user: UserId) -> Option<Result<(), Duration>> {
         let home = self.view.home_of(&user.self_group())?;
-        // Not the leader: an election would renew the day's number.
+        // Count at the first live voter. At the leader, each election would reset the daily count.
         let counter = *home.voters.iter().find(|node| self.view.alive(**node))?;
         let reply = self.ask(counter, TOPIC, user.to_bytes(), WAIT).await;
         Some(match Reply::decode(reply.ok()?).ok()?.wait_ms {
@@ -37,7 +37,7 @@ impl NodePort {
     }
 }
 
-/// Counts the look-ups at other nodes from now on.
+/// Registers the handler that counts look-ups on behalf of any node.
 pub(super) fn serve(questions: &Questions, edge_port: Weak<dyn EdgePort>) {
     let answerer = move |user: Bytes| std::future::ready(answer(&edge_port, &user)).boxed();
     questions.serve(TOPIC, Arc::new(answerer));

@@ -1,7 +1,9 @@
-//! Finds the groups of people for holds, their exports and sweeps, which must miss none.
+//! Finds all groups of given people for legal holds, their exports, and sweeps, which must not miss
+//! any group.
 //!
-//! A join or a departure moves from the outbox of the group's shard to the person's list. So this
-//! reads the outboxes before the lists, and both at their leaders: other copies can be behind.
+//! A join or a departure travels from the outbox of the group's shard to the person's list of
+//! groups. So this module reads the outboxes before the lists, and both at their leaders, because
+//! other replicas can be behind.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -23,13 +25,13 @@ use super::NodePort;
 use crate::answerers::Questions;
 use crate::read::local_reads::storage;
 
-/// Deliveries in one read of an outbox.
+/// Maximum number of deliveries in one read of an outbox.
 const PAGE: usize = 1_024;
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Wanted {
     Left,
-    /// Also the groups in which the people are.
+    /// The groups that the people have left, and those of which they are still members.
     All,
 }
 
@@ -44,10 +46,10 @@ impl Wanted {
 
 #[derive(Message)]
 struct Request {
-    /// Empty: everybody in the outbox.
+    /// The users whose groups are wanted. If empty, all users in the outbox.
     #[prost(bytes = "bytes", repeated, tag = "1")]
     users: Vec<Bytes>,
-    /// The shard whose outbox is read. `None`: the lists of the users.
+    /// The shard whose outbox is read. With `None`, the users' lists of groups are read instead.
     #[prost(uint32, optional, tag = "2")]
     outbox: Option<u32>,
 }
@@ -59,9 +61,9 @@ struct Reply {
 }
 
 impl NodePort {
-    /// Fills [`RetentionHold::left_groups`]: such a group may have deleted the member rows of the
-    /// hold's people. Call it after the fence of the hold: from then on, a group keeps the row of a
-    /// held person who leaves it.
+    /// Fills [`RetentionHold::left_groups`] with the groups that the hold's people have left, which
+    /// may have deleted their member rows. Call it after the fence of the hold: from then on, a
+    /// group keeps the row of a held person who leaves it.
     ///
     /// # Errors
     /// When a shard does not answer. The hold then has the groups that were found so far.
@@ -95,7 +97,8 @@ impl NodePort {
         Ok(groups)
     }
 
-    /// The answers of all outboxes, and then of the lists.
+    /// Asks for the groups of `people`, first in the outboxes of all shards and then in each
+    /// person's list. Returns one result per request.
     async fn ask_for_groups(
         &self,
         people: &[UserId],
@@ -111,7 +114,7 @@ impl NodePort {
             calls.push(self.groups_at(shard, request, wanted));
         }
         let mut answers = join_all(calls).await;
-        // Each further person of an unreachable home would cost another timeout.
+        // Skip homes that have failed: each further person there would cost another timeout.
         let mut failed_homes = Vec::new();
         for &user in people {
             let home = self.view.home_of(&user.self_group()).map(|shard| shard.id);
@@ -125,7 +128,7 @@ impl NodePort {
 
     async fn groups_in_list(&self, user: UserId, wanted: Wanted) -> Result<Vec<Bytes>, Fault> {
         let own = user.self_group();
-        // If the list has moved, this teaches the view its new home.
+        // If the list has moved, this read updates the view with its new home.
         self.confirmed_head(own).await?;
         let home = self.view.home_of(&own).ok_or(Code::Unavailable)?;
         let request = Request {
@@ -149,7 +152,7 @@ impl NodePort {
     }
 }
 
-/// Answers these requests of all nodes from now on.
+/// Registers the handlers that answer requests for the groups of people.
 pub(super) fn serve(questions: &Questions, port: &Arc<NodePort>, store: &Arc<dyn Store>) {
     for wanted in [Wanted::Left, Wanted::All] {
         let (port, store) = (Arc::clone(port), Arc::clone(store));
@@ -183,7 +186,8 @@ async fn answer(
     Ok(Reply { groups }.encode_to_vec().into())
 }
 
-/// Unlike [`folkmoot_chat::pending`], it also reads an outbox that waits after a split.
+/// The groups of `users` in the unacknowledged deliveries of a shard's outbox. Unlike
+/// [`folkmoot_chat::pending`], this also reads an outbox that is paused after a split.
 async fn in_outbox(
     store: &dyn Store,
     shard: ShardId,

@@ -1,4 +1,4 @@
-//! Proposes the commands of sessions, or accepts them while their home is unreachable.
+//! Proposes the commands of sessions, or accepts them as tentative while their home is unreachable.
 
 use std::pin::pin;
 
@@ -13,13 +13,14 @@ use crate::replica::encoded_commands::EncodedCommands;
 use crate::replica::meta_shard::unknown_home;
 use crate::write::outcome::{effect_is_awaited, judged, may_be_tentative};
 
-/// Commands on their way. Only their bytes wait for the answer: decoded, they take many times the
-/// memory.
+/// A batch of commands in flight. They are kept encoded while the response is pending, because
+/// decoded commands take many times the memory.
 pub(super) struct Proposal {
     commands: EncodedCommands,
-    /// The positions of the commands whose effect is awaited.
+    /// The positions of the commands whose effect must be visible on this node before the proposal
+    /// returns.
     awaited: Vec<usize>,
-    /// The positions of those for [`RecentChanges`].
+    /// The positions of the commands that [`RecentChanges`] must record.
     changes: Vec<usize>,
     /// How many of the first commands may be tentative.
     acceptable: usize,
@@ -39,7 +40,7 @@ impl Proposal {
     }
 }
 
-/// The newest entry that the commands at these positions have made.
+/// The highest seq that the commands at these positions have committed.
 fn newest_seq(outcomes: &[Outcome], positions: &[usize]) -> Option<u64> {
     let seq = |at: &usize| match &outcomes.get(*at)?.result {
         Some(outcome::Result::Committed(committed)) => Some(committed.seq),
@@ -49,8 +50,8 @@ fn newest_seq(outcomes: &[Outcome], positions: &[usize]) -> Option<u64> {
 }
 
 impl NodePort {
-    /// Refuses the commands that would bring a readable text of an encrypted conversation into a
-    /// journal, and proposes the others.
+    /// Refuses the commands that would write plaintext of an encrypted conversation into a journal,
+    /// and proposes the others.
     pub(super) async fn propose_without_plain(
         &self,
         group: GroupId,
@@ -79,7 +80,7 @@ impl NodePort {
         if let Some(seq) = newest_seq(&outcomes, &proposal.changes) {
             self.recent_changes.note(group, seq);
         }
-        // The steps that a message does not take are boxed, which keeps its future small.
+        // Box the steps that an ordinary message skips, to keep this future small.
         if let Some(seq) = newest_seq(&outcomes, &proposal.awaited)
             && let Some(shard) = self.view.placement().shard(shard)
             && let Err(fault) = Box::pin(self.read_router.wait_for_effect(shard, &group, seq)).await
@@ -89,8 +90,9 @@ impl NodePort {
         Ok(outcomes.into_iter().map(judged).collect())
     }
 
-    /// Proposes commands of a session that supports the answer `accepted`: while the home is
-    /// unreachable, the nodes of this region store messages durably and answer for it.
+    /// Proposes commands of a session that supports the response `accepted`. While the home is
+    /// unreachable, the nodes of this region store messages durably as tentative, and respond in
+    /// its place.
     pub(super) async fn propose_or_accept(
         &self,
         group: GroupId,
@@ -139,7 +141,8 @@ impl NodePort {
     }
 }
 
-/// Clients do not know about moves: to them the group is unavailable for a moment.
+/// Turns a `Moved` fault into `Unavailable`. Clients do not know about moves: to them the group is
+/// unavailable for a moment.
 pub(crate) fn as_unavailable(fault: Fault) -> Fault {
     match fault.code {
         Code::Moved => Fault {

@@ -1,5 +1,5 @@
-//! Reads the heads of many groups, and how far a user has read in each: with one request to
-//! each shard that has no local copy.
+//! Reads the heads of many groups, and how far a user has read in each. Each shard without a local
+//! copy gets one request.
 
 use folkmoot_ports::{HeadCounters, ReadPort, ReadState};
 use folkmoot_replication::placement::Shard;
@@ -10,7 +10,7 @@ use futures_util::stream::{self, StreamExt};
 use crate::cluster_port::NodePort;
 use crate::view::IndexedGroups;
 
-/// Most requests at the same time.
+/// Maximum number of concurrent requests.
 const AT_ONCE: usize = 32;
 
 /// The user who asks for read states.
@@ -23,7 +23,7 @@ pub(crate) struct Asker {
 /// The states that were found, each with the group's position in the request.
 type Found<H> = Vec<(usize, ReadState<H>)>;
 
-/// Most groups in one request to a shard.
+/// The maximum number of groups in one request to a shard.
 pub(crate) fn at_once(with_inbox: bool) -> usize {
     match with_inbox {
         true => limits::threads::INBOX_GROUPS,

@@ -30,11 +30,11 @@ impl Attempt {
     }
 }
 
-/// Whether an append may wait as a tentative message. It needs an id that makes
-/// retries harmless. Messages are allowed, changes of the sender's own
-/// membership (join, leave, rename), and changes of the group's profile, which
-/// can be merged. Edits, recalls, actions on other members and changes of what
-/// members may do depend on the state at the home.
+/// Whether an append may be accepted as tentative. It needs a client message id, which makes
+/// retries harmless. Messages are allowed, as are changes of the sender's own membership (join,
+/// leave, rename) and changes of the group's profile, which can be merged. Edits, recalls, actions
+/// on other members and changes of members' rights are not, because they depend on the state at the
+/// home.
 #[must_use]
 pub fn may_be(append: &Append) -> bool {
     let kind = match append.kind() {
@@ -78,7 +78,7 @@ pub struct Tentative {
 }
 
 impl Tentative {
-    /// `None` if the append cannot be tentative: see [`may_be`].
+    /// Wraps an append. `None` if the append cannot be tentative: see [`may_be`].
     #[must_use]
     pub fn new(group: GroupId, append: Append) -> Option<Self> {
         Some(Self {
@@ -101,20 +101,19 @@ impl Tentative {
         self.id
     }
 
-    /// Whether slow mode applies to it.
+    /// Whether this is a message or an action, to which slow mode applies.
     #[must_use]
     pub fn speaks(&self) -> bool {
         matches!(self.append.kind(), Kind::Message | Kind::Action)
     }
 
-    /// The change of the group's settings, if it is one.
+    /// The change of the group's settings that this append makes, if any.
     #[must_use]
     pub fn settings(&self) -> Option<SettingsChange> {
         settings(&self.append)
     }
 
-    /// The membership of the sender after it. `None` if it is not a join or
-    /// leave.
+    /// The sender's membership after this append. `None` if it is not a join or leave.
     #[must_use]
     pub fn pending_membership(&self) -> Option<PendingMembership> {
         match self.append.kind() {
