@@ -1,4 +1,5 @@
-//! Streamed messages: what the log says of one, and the edits that nodes make in its writer's name.
+//! Reads the state of a streamed message from the log, and builds the edits that nodes make on
+//! behalf of its writer.
 
 use bytes::Bytes;
 use folkmoot_ports::ClusterPort;
@@ -14,15 +15,16 @@ use prost::Message;
 /// A streamed message, as the log has it.
 #[derive(Debug, Clone, Default)]
 pub struct StreamedMessage {
-    /// Of the message itself.
+    /// The header of the original message, not of a later edit.
     pub header: EntryHeader,
-    /// `Stopped` also after a recall or the end of its timer, and `None` after an ordinary edit.
+    /// The streaming state. It is also `Stopped` after a recall or after the message's timer has
+    /// expired, and it is `None` after an ordinary edit.
     pub state: Streaming,
-    /// The seq of its latest entry.
+    /// The seq of the message's latest entry: the message itself, or its latest change.
     pub latest: u64,
-    /// The time of that entry, in milliseconds since 1970.
+    /// The time of the latest entry, in milliseconds since 1970.
     pub latest_ms: u64,
-    /// Of that entry. Empty if nobody may read it any longer.
+    /// The content of the latest entry. Empty if nobody may read the message any longer.
     pub content: Content,
 }
 
@@ -66,8 +68,8 @@ impl StreamedMessage {
         })
     }
 
-    /// The edit that follows the latest entry, and changes only the state and perhaps the text.
-    /// `stopped_by`: the member whose right the home must check.
+    /// Builds the edit that follows the latest entry, and changes only the state and, if given, the
+    /// text. `stopped_by` is the member who stops the stream; the home checks that they may.
     ///
     /// # Errors
     /// As [`folkmoot_ports::ClockPort::stamp`].
@@ -113,7 +115,8 @@ impl StreamedMessage {
     }
 }
 
-/// Does the task of a leader that marks a message as interrupted when no edge writes it any longer.
+/// Runs a leader's scheduled task: marks a streamed message as interrupted if no edge is writing it
+/// any longer.
 ///
 /// # Errors
 /// When the task must be repeated.
@@ -126,7 +129,8 @@ pub async fn interrupt_if_abandoned(
     let group = GroupId::from_slice(&task.group).map_err(damaged)?;
     let attempt = async {
         let message = StreamedMessage::read(cluster_port, group, task.seq, 0).await?;
-        // After a move, the former shard keeps the task of an entry that others have followed.
+        // Check the age again: after a group has moved, its former shard keeps the task of an entry
+        // that newer entries have followed.
         if message.state == Streaming::Writing && message.latest_ms + ABANDONED_MS <= now_ms {
             let edit = message.edit(cluster_port, Streaming::Interrupted, None, None)?;
             cluster_port.propose(group, edit).await?;

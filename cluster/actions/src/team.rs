@@ -21,7 +21,7 @@ use crate::kinds::{self, UserRight};
 /// The name under which members see what an operator did in the console.
 pub const OPERATOR: &str = "Operator";
 
-/// The team, if it is on.
+/// The team's settings. `None`: the cluster has no team.
 #[must_use]
 pub fn of(state: &MetaState) -> Option<&Team> {
     state.team.as_ref().filter(|team| !team.name.is_empty())
@@ -56,9 +56,10 @@ pub fn is_colleague(state: &MetaState, person: &PersonValue) -> bool {
     of(state).is_some() && kinds::may(state, person, UserRight::Directory)
 }
 
-/// Adds a colleague to those groups of the team in which they have never been, or which they have left
-/// only by a ban that has ended or by [`leave_groups`]. `provider_groups`: the groups in which a
-/// provider has just named them. `nick`: for a user without a name.
+/// Adds a colleague to those groups of the team in which they have never been, or which they have
+/// left only through a ban that has ended or through [`leave_groups`]. `provider_groups` are the
+/// user's groups at the identity provider, as it has just reported them. `nick` is used if the user
+/// has no name.
 ///
 /// # Errors
 /// The first failure. The other groups are still tried, and the next call repeats the rest.
@@ -114,7 +115,8 @@ async fn join(
             _ => {}
         }
     }
-    // A copy may lack a new kind, and the list of the user a departure.
+    // Read at the homes: a replica may lack the user's new kind, and the user's list of groups may
+    // lack a departure.
     let (person, member, value) = tokio::join!(
         biased;
         cluster_port.row_at_home(own, RowKey::Person),
@@ -137,7 +139,8 @@ async fn join(
     {
         return Ok(());
     }
-    // This row remains of a former member. It comes second: it is written when the other is deleted.
+    // The `Followed` row is what remains of a former member. Read it after the member row, because
+    // it is written when the member row is deleted.
     let trace = cluster_port.row_at_home(group, RowKey::Followed(user));
     if trace.await?.is_some() && !is_back {
         return Ok(());
@@ -155,8 +158,8 @@ async fn join(
     propose_as_team(cluster_port, team, group, join).await
 }
 
-/// Whether this row of a member says that the team itself has removed the user, or only a ban that
-/// has ended.
+/// Whether the team may add a former member again: their member row says that the team itself has
+/// removed them, or only a ban that has since ended.
 fn may_return(cluster_port: &dyn ClusterPort, member: Option<&Row>) -> bool {
     let authority = authority_of(member);
     (authority.banned_as_member || authority.removed_by_team)
@@ -170,9 +173,9 @@ fn authority_of(member: Option<&Row>) -> MemberAuthority {
     }
 }
 
-/// Removes a user from each group of the team that follows a group of a provider which is not among
-/// `provider_groups`. The group's owner stays, and so do members who are known to have come in without
-/// the team. Returns whether it has removed the user from any group.
+/// Removes a user from each group of the team that is linked to an identity provider's group which
+/// is not in `provider_groups`. The group's owner stays, and so do members who are known to have
+/// joined by other means than the team. Returns whether the user was removed from any group.
 ///
 /// # Errors
 /// The first failure. The other groups are still tried, and the next call repeats the rest.
@@ -215,15 +218,16 @@ async fn leave(
     };
     let member = cluster_port.row_at_home(group, RowKey::Member(user));
     let authority = authority_of(member.await?.as_ref());
-    // Only another user's addition sets `only_added`.
+    // `only_added` is set only if another user, and not the team, has added the member.
     if authority.status() != MemberStatus::Member
         || authority.role() == Role::Owner
         || authority.only_added
     {
         return Ok(false);
     }
-    // A row from before apply version 18 lacks the mark. If the log cannot tell either, the member may
-    // be a leaver, and must not go on reading.
+    // A row from before apply version 18 lacks `added_by_team`, so ask the log. If the log cannot
+    // tell either, remove the member: they may have left the provider's group, and must not go on
+    // reading.
     if !authority.added_by_team
         && joined_without_team(cluster_port, group, user, joined_seq).await?
     {
@@ -238,7 +242,8 @@ async fn leave(
     Ok(true)
 }
 
-/// Whether the entry `seq` shows that the user has come in through a person or an application.
+/// Whether the entry `seq` shows that a person or an application, and not the team, has added the
+/// user.
 async fn joined_without_team(
     cluster_port: &dyn ClusterPort,
     group: GroupId,
@@ -265,7 +270,8 @@ async fn joined_without_team(
         true => &header.sender,
         false => &header.subject,
     };
-    // The team may have had another name. Unlike the applications of the HTTP API, it has no device.
+    // Do not compare with the team's name, which may have changed. Unlike an application of the
+    // HTTP API, the team has no device.
     let is_by_team = header.sender.is_empty()
         && header.device == 0
         && !["", OPERATOR].contains(&header.key_name.as_str());
@@ -288,8 +294,9 @@ async fn propose_as_team(
     cluster_port.propose(group, op).await.map(drop)
 }
 
-/// Makes a group remember the members who left before apply version 16, whom only its log names.
-/// Returns false if there may be more: the log has lost its beginning, or is too long.
+/// Records in a group's rows the members who left before apply version 16, who appear only in its
+/// log. Returns false if there may be more of them, because the log has lost its beginning or is
+/// too long to search.
 ///
 /// # Errors
 /// When the home of the group does not answer.
@@ -320,7 +327,7 @@ pub async fn note_former_members(
         let last = headers.last().filter(|last| last.seq > after);
         let last = last.ok_or(Code::Unavailable)?;
         is_whole &= last.seq - after == headers.len() as u64;
-        // Only entries from apply version 16 on have this mark.
+        // Only entries from apply version 16 on have `hlc_in_event_id`.
         let earlier = headers.iter().filter(|header| !header.hlc_in_event_id);
         let users: Vec<Bytes> = earlier
             .filter_map(|header| Some(departure(header)?.0.to_bytes()))

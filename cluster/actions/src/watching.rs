@@ -8,12 +8,12 @@ use folkmoot_wire::{Code, Fault, GroupId, UserId, bans};
 use crate::access::{Credential, judge};
 use crate::kinds::{self, UserRight};
 
-/// Somebody whose token names groups to watch, and no user.
+/// An anonymous reader, whose token names groups to watch but no user.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Visitor {
     /// The groups that the token names by their ids.
     pub groups: Vec<GroupId>,
-    /// The application's keys of the other ones.
+    /// The groups that the token names by the application's keys for them.
     pub keys: Vec<String>,
     /// When the token expires, in milliseconds since 1970.
     pub ends_ms: u64,
@@ -42,7 +42,8 @@ impl Visitor {
         )?)
     }
 
-    /// Checks that the token names this group. `find`: as [`folkmoot_ports::DirectoryPort::group_by_key`].
+    /// Checks that the token names this group. `find` looks a group up by its key, like
+    /// [`folkmoot_ports::DirectoryPort::group_by_key`].
     ///
     /// # Errors
     /// `forbidden`, whether the group exists or not. A temporary code if the directory cannot tell.
@@ -65,7 +66,7 @@ impl Visitor {
     }
 }
 
-/// The answer to a visitor about a group that the token does not name.
+/// The error for a visitor who asks about a group that their token does not name.
 #[must_use]
 pub fn not_in_token() -> Fault {
     Fault::new(
@@ -78,7 +79,8 @@ pub fn not_in_token() -> Fault {
 #[derive(Debug, Clone)]
 pub struct Watching {
     pub group: GroupValue,
-    /// From the member row of the user, who may have left, or be a member by now.
+    /// The authority part of the user's member row. The user may have left, or may be a member by
+    /// now.
     pub authority: MemberAuthority,
 }
 
@@ -89,7 +91,8 @@ impl Watching {
         self.authority.status() == MemberStatus::Member
     }
 
-    /// The first seq for a watcher who arrives after the entry `head`: that for a new member.
+    /// The first seq that a watcher who arrives after the entry `head` may read. A new member would
+    /// get the same seq.
     #[must_use]
     pub fn visible_from(&self, head: u64) -> u64 {
         match self.group.history_from_join {
@@ -108,13 +111,13 @@ pub fn group_of(row: Option<Row>) -> Option<GroupValue> {
     }
 }
 
-/// Checks that somebody may watch a group: the user could join it, or is a visitor (`None`). The
-/// nearest copy answers, so that a crowd costs the home nothing. It does so only within
+/// Checks that somebody may watch a group: `user` could join it, or is `None` for a visitor. Reads
+/// the nearest replica, so that a crowd puts no load on the home. A replica answers only within
 /// `authority_lease`.
 ///
 /// # Errors
-/// `not_found` if the group admits no watchers, as for one that does not exist. `banned`; `forbidden`
-/// for a kind of users that cannot join; or when no copy answers.
+/// `not_found` if the group admits no watchers, as for one that does not exist. `banned`;
+/// `forbidden` for a kind of users that cannot join; or when no replica answers.
 pub async fn watching(
     cluster_port: &dyn ClusterPort,
     group: GroupId,

@@ -30,14 +30,15 @@ type Request = AppendEntriesRequest<Types>;
 const MAX_DELAY: Duration = Duration::from_millis(10);
 /// After a commit has needed the spare follower, no follower is spare for this long.
 const SPARE_PAUSE: Duration = Duration::from_millis(100);
-/// Entries of this many bytes are worth a message of their own.
+/// Size in bytes from which entries are sent at once instead of being held back.
 const LARGE: usize = 16 * 1024;
 
-/// Chooses the spare follower of a shard: one that answers after another one has answered quickly.
-/// A wrong choice delays one commit by `commit_wait`.
+/// Chooses the spare follower of a shard, which commits do not need: a follower that acknowledges
+/// an entry after another follower has already acknowledged it quickly. A wrong choice delays one
+/// commit by `commit_wait`.
 #[derive(Clone)]
 pub(crate) struct SpareFollower {
-    /// If an entry is not committed after this time, the spare follower is needed and gets it.
+    /// If an entry is not committed within this time, it is sent to the spare follower after all.
     commit_wait: Duration,
     choice: Arc<Mutex<Choice>>,
 }
@@ -80,7 +81,7 @@ impl SpareFollower {
         self.choice().spare == Some(follower)
     }
 
-    /// No follower is spare for a while.
+    /// Clears the choice, so that no follower is spare for `SPARE_PAUSE`.
     pub(crate) fn dismiss(&self) {
         let mut choice = self.choice();
         choice.spare = None;
@@ -92,14 +93,14 @@ struct Pacer<S> {
     requests: S,
     follower: NodeId,
     spare: SpareFollower,
-    /// When the engine last gave entries.
+    /// When the engine last produced a request with entries.
     last_entries: Option<Instant>,
     /// Whether the last two batches were closer together than `MAX_DELAY`.
     busy: bool,
 }
 
-/// The same entries and commits in fewer requests. The engine accepts the answer to a request for
-/// all earlier ones.
+/// Merges a stream of append requests into fewer requests with the same entries and commits. The
+/// engine accepts the response to a request as the response to all earlier ones.
 pub(crate) fn pace<S>(
     requests: S,
     follower: NodeId,
@@ -149,11 +150,11 @@ impl<S: Stream<Item = Request> + Unpin> Pacer<S> {
         Some(request)
     }
 
-    /// Adds the following requests to `held`, for as long as it can wait. Each request of a stream
-    /// continues the one before.
+    /// Merges the following requests into `held`, for as long as `held` can be delayed. This works
+    /// because each request of a stream continues the previous one.
     async fn hold(&mut self, held: &mut Request, until: Instant) {
         let mut bytes: usize = held.entries.iter().map(entry_len).sum();
-        // The entry whose commit must come next, and until when.
+        // The entry whose commit must come next, and the deadline for that commit.
         let mut awaited = None;
         while bytes < LARGE {
             awaited = awaited.filter(|(entry, _)| held.leader_commit < *entry);

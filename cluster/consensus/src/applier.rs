@@ -52,7 +52,7 @@ pub(crate) struct Applier {
     shard: ShardId,
     log: ShardLog,
     stores: Stores,
-    /// One task uses it; the lock makes it `Sync`, which openraft requires.
+    /// Only one task uses the machine. The lock only makes it `Sync`, which openraft requires.
     machine: Mutex<Box<dyn Machine>>,
     applied: SnapshotMeta,
     max_bytes: usize,
@@ -69,8 +69,8 @@ struct Unwritten {
 }
 
 impl Applier {
-    /// Opens the state as the store has it, after finishing an interrupted
-    /// installation.
+    /// Opens the state that is in the store. First finishes the installation of a snapshot, if one
+    /// was interrupted.
     pub(crate) async fn open(
         shard: ShardId,
         log: ShardLog,
@@ -119,8 +119,8 @@ impl Applier {
             .unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Calls the machine. A panic stops the shard like an error does; without this
-    /// its proposers would wait forever.
+    /// Calls the machine, and turns a panic into an error, which stops the shard. Otherwise its
+    /// proposers would wait forever.
     fn guarded<T>(
         &mut self,
         call: impl FnOnce(&mut dyn Machine) -> Result<T, MachineError>,
@@ -215,7 +215,8 @@ impl RaftStateMachine<Types> for Applier {
             let outcome = match entry.payload {
                 Payload::Blank => Bytes::new(),
                 Payload::Normal(mut command) => {
-                    // The log gives the engine no large payloads to keep until now.
+                    // The log leaves large payloads out of the entries that the engine buffers, so
+                    // read the payload now.
                     if command.data.is_empty() {
                         command.data = self.log.payload(entry.log_id.index)?;
                     }

@@ -11,7 +11,7 @@ use crate::replica_tombstone::last_in_state;
 use crate::types::LogId;
 use crate::{ConsensusError, Stored};
 
-/// Entries read at once.
+/// Maximum number of entries in one read.
 const PAGE: usize = 256;
 
 /// Reads the whole log of a replica and its records; returns the number of entries.
@@ -47,7 +47,8 @@ pub fn check(shard: ShardId, stored: Stored<'_>) -> Result<u64, ConsensusError> 
     }
 }
 
-/// Checks that the state contains all purged entries: nothing could apply them again.
+/// Checks that all purged entries have been applied to the state, because they can no longer be
+/// replayed from the log.
 ///
 /// # Errors
 /// If it does not, or a record is unreadable.

@@ -119,7 +119,8 @@ pub(crate) fn encode_record(record: &impl Serialize) -> io::Result<Bytes> {
     serialize_after(&[VERSION], record)
 }
 
-/// Most values are small, so they grow on the stack, and need one allocation.
+/// Serializes `value` after `prefix`. Most values are small, so the buffer starts on the stack, and
+/// only the result is allocated.
 pub(crate) fn serialize_after(prefix: &[u8], value: &impl Serialize) -> io::Result<Bytes> {
     let bytes = postcard::to_extend(value, SmallVec::<[u8; 128]>::from_slice(prefix));
     Ok(Bytes::copy_from_slice(&bytes.map_err(io::Error::other)?))

@@ -1,5 +1,5 @@
-//! Takes a shard out of its stores for a backup, and begins a replica on a restored state. All
-//! functions may wait for the disk.
+//! Reads a shard from its stores for a backup, and initializes a replica on a restored state. All
+//! functions may block on the disk.
 
 use std::collections::BTreeSet;
 use std::io;
@@ -19,12 +19,13 @@ use crate::split_init::put_beginning;
 use crate::types::{Membership, Payload};
 use crate::{Position, Range};
 
-/// Entries that are read at once. Each can have 2 MiB.
+/// Maximum number of entries in one read. An entry can be as large as 2 MiB.
 const SCAN: usize = 16;
-/// Gives pages of about 1 MiB, and at most 4 MiB.
+/// The size from which [`ChunkSizes::of`] derives pages of about 1 MiB, and of at most 4 MiB.
 const PART_BYTES: usize = 64 * 1024 * 1024;
 
-/// The index of the last entry that a state contains; `None`: it has no replica of the shard.
+/// The index of the last entry that was applied to a state. `None`: the state has no replica of the
+/// shard.
 ///
 /// # Errors
 /// When the store fails or its record does not decode.
@@ -33,7 +34,8 @@ pub fn applied_index(shard: ShardId, state: &dyn Read) -> io::Result<Option<u64>
     Ok(applied.map(|applied| applied.index))
 }
 
-/// Cuts a state into pages, in the way of snapshots: a change alters only the pages around it.
+/// Splits a state into pages, as snapshots are split into chunks: a change alters only the pages
+/// around it.
 pub struct StatePages {
     view: Arc<dyn Read>,
     chunker: Chunker,
@@ -62,7 +64,7 @@ impl StatePages {
     }
 }
 
-/// The batch that writes the pairs of a page.
+/// Builds the batch that writes the key-value pairs of a page.
 ///
 /// # Errors
 /// When the bytes are no page of [`StatePages`].
@@ -108,7 +110,7 @@ pub fn read_log(
         }
         for (key, value) in page {
             let index = keys::parse(&key).map_err(io::Error::other)?.index;
-            // A purge has overtaken this read.
+            // The next entries were purged during this read.
             if first.is_some() && index != last + 1 {
                 break 'reading;
             }
@@ -134,8 +136,8 @@ pub fn read_log(
     })
 }
 
-/// Adds to `batch` what makes a restored state a replica with one voter, whose log begins after
-/// `index`.
+/// Adds the writes to `batch` that turn a restored state into a replica with one voter, whose log
+/// begins after `index`.
 ///
 /// # Errors
 /// When the record cannot be encoded.

@@ -1,5 +1,6 @@
-//! What the other replicas confirm about a shard. A replica remembers its last leader for as long
-//! as no election succeeds, so its own belief says nothing about a lost majority.
+//! The health of a shard, judged by recent contact with the other replicas. A replica remembers its
+//! last leader until an election succeeds, so the remembered leader does not reveal a lost
+//! majority.
 
 use std::time::Duration;
 
@@ -9,8 +10,8 @@ use openraft::async_runtime::WatchReceiver;
 
 use crate::{RaftShard, Sequencer};
 
-/// A leader counts for at least this long after its last sign of life. With less, a busy machine
-/// would fail its health checks for a single late heartbeat.
+/// Minimum time for which a leader counts as working after its last sign of life. With less, a busy
+/// machine would fail its health checks because of a single late heartbeat.
 const PATIENCE: Duration = Duration::from_secs(2);
 
 impl RaftShard {

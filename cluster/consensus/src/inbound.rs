@@ -25,7 +25,7 @@ pub(crate) struct Inbound {
     shard: ShardId,
     liveness: Arc<Liveness>,
     receiver: Arc<SnapshotReceiver>,
-    /// Rejected appends of earlier terms.
+    /// Number of rejected appends of earlier terms.
     stale: AtomicU64,
     shared: Arc<SharedHeartbeat>,
     pub(crate) log: ShardLog,
@@ -206,7 +206,7 @@ impl Inbound {
         answer.map(|answer| (kind, answer))
     }
 
-    /// What the engine answers to a candidate during its own lease.
+    /// Builds the denial that the engine would send to a candidate while the leader's lease lasts.
     async fn deny_vote(&self) -> io::Result<VoteResponse<Types>> {
         let denial = self.liveness.raft.with_raft_state(|state| {
             VoteResponse::new(state.vote_ref(), state.log_ids.last().copied(), false)

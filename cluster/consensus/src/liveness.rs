@@ -1,8 +1,8 @@
-//! When a replica last had contact with the others, and whether its shard sleeps.
+//! Tracks when a replica last had contact with the others, and whether its shard sleeps.
 //!
-//! The engines of a sleeping shard exchange nothing, so their own leases end. The shared heartbeat
-//! of the nodes keeps up a lease here instead. Like the engine's, it only prevents needless
-//! elections: no commit and no read relies on it.
+//! The Raft engines of a sleeping (idle) shard exchange no messages, so their leases expire.
+//! Instead, the shared heartbeat between the nodes renews a lease that this module keeps. Like the
+//! engine's lease, it only prevents needless elections: no commit and no read relies on it.
 
 use std::collections::BTreeSet;
 use std::sync::atomic::AtomicBool;
@@ -35,17 +35,18 @@ struct State {
     /// The term and the time of the last shared heartbeat that this follower confirmed, or that a
     /// quorum confirmed to this leader.
     shared: Option<(u64, Instant)>,
-    /// When the last one left that all followers confirmed.
+    /// The send time of the last shared heartbeat that all followers confirmed.
     confirmed_by_all: Option<Instant>,
     /// The last term whose leader gave up its lease for a transfer.
     transferred_term: Option<u64>,
     /// When the leader last had a reason to stay awake.
     busy: Instant,
-    /// Only at the leader of a sleeping shard.
+    /// Where the log ended when the shard fell asleep. Set only at the leader of a sleeping shard.
     asleep_at: Option<LogEnd>,
 }
 
-/// The engine of one replica, and what it does not know about the other replicas.
+/// The Raft engine of one replica, together with the state of contact with the other replicas that
+/// the engine does not track.
 pub(crate) struct Liveness {
     pub(crate) shard: ShardId,
     pub(crate) raft: Raft<Types, Applier>,
@@ -53,7 +54,7 @@ pub(crate) struct Liveness {
     /// Whether the engine was asked to stop.
     pub(crate) stopped: AtomicBool,
     pub(crate) lease: Duration,
-    /// Signals the end of a sleep, and a transfer.
+    /// Notified when the shard wakes up, and when a transfer of the leadership begins.
     pub(crate) woken: Notify,
     state: Mutex<State>,
 }
@@ -89,7 +90,8 @@ impl Liveness {
         self.state().heard
     }
 
-    /// The engine has accepted a message of the leader, and so keeps the lease itself.
+    /// Notes that the engine has accepted a message of the leader. The engine keeps the lease
+    /// itself again, so the shared heartbeat's lease is dropped.
     pub(crate) fn note_append(&self, arrived: Instant) {
         let mut state = self.state();
         (state.heard, state.shared) = (Some(arrived), None);
@@ -113,7 +115,8 @@ impl Liveness {
         last.is_some_and(|at| at.elapsed() < self.lease)
     }
 
-    /// How long a follower keeps to the leader of a term after its last message.
+    /// How long a follower stays loyal to the leader of `term` after that leader's last message.
+    /// Zero if that leader has begun a transfer.
     pub(crate) fn lease_in(&self, term: u64) -> Duration {
         match self.state().transferred_term == Some(term) {
             true => Duration::ZERO,
@@ -121,17 +124,17 @@ impl Liveness {
         }
     }
 
-    /// The leader of a term hands over to another voter.
+    /// Notes that the leader of `term` is handing the leadership to another voter.
     pub(crate) fn note_transfer(&self, term: u64) {
         let mut state = self.state();
         state.transferred_term = state.transferred_term.max(Some(term));
         self.woken.notify_one();
     }
 
-    /// A leader that no quorum has answered `within` this time has probably been replaced without
-    /// knowing it.
+    /// Whether this replica leads, and a quorum has answered it `within` this time. A leader
+    /// without such an answer has probably been replaced without knowing it.
     pub(crate) fn leads(&self, metrics: &RaftMetrics<Types>, within: Duration) -> bool {
-        // `voter_ids` would build a set, and every proposal asks this.
+        // Avoid `voter_ids`, which builds a set, because this runs for every proposal.
         let sets = metrics.membership_config.get_joint_config();
         let mut voters = sets.iter().flatten();
         let first = voters.next();
@@ -156,7 +159,8 @@ impl Liveness {
         }
     }
 
-    /// The end of the log, if this replica has applied it and follows or is `leader`.
+    /// The end of the log, if this replica has applied the whole log, and either is `leader` or
+    /// follows `leader`.
     fn log_end(&self, metrics: &RaftMetrics<Types>, leader: u32) -> Option<LogEnd> {
         let (term, index) = (metrics.current_term, metrics.last_applied?.index);
         let is_settled = metrics.running_state.is_ok()
@@ -190,8 +194,8 @@ impl Liveness {
         state.asleep_at.is_some()
     }
 
-    /// What the followers of a sleeping shard must confirm to this leader, and who they are. Wakes
-    /// a shard whose log or leader has changed.
+    /// At the leader of a sleeping shard, returns the end of the log that the followers must
+    /// confirm, and those followers. Instead wakes the shard if its log or its leader has changed.
     pub(crate) fn next_heartbeat(&self) -> Option<(LogEnd, Vec<NodeId>)> {
         let end = self.state().asleep_at?;
         let metrics = self.raft.metrics();
@@ -205,7 +209,8 @@ impl Liveness {
         Some((end, followers.collect()))
     }
 
-    /// Answers a shared heartbeat: whether an append of the engine would change nothing here.
+    /// Handles a shared heartbeat at a follower. Returns whether this replica agrees with the
+    /// leader, so that an append of the engine would change nothing here.
     pub(crate) fn confirm(&self, leader: NodeId, end: LogEnd) -> bool {
         let own = self.log_end(&self.raft.metrics().borrow_watched(), leader.0);
         let mut state = self.state();
@@ -218,7 +223,8 @@ impl Liveness {
         agrees
     }
 
-    /// All followers but the `missing` ones have confirmed the shared heartbeat that left at `sent`.
+    /// Notes that all followers except the `missing` ones have confirmed the shared heartbeat that
+    /// was sent at `sent`.
     pub(crate) fn note_answers(&self, end: LogEnd, sent: Instant, missing: &[NodeId]) {
         let metrics = self.raft.metrics();
         let metrics = metrics.borrow_watched();
@@ -227,7 +233,8 @@ impl Liveness {
             2 * missing.count() < voters.len()
         };
         let sets = metrics.membership_config.get_joint_config();
-        // Only the engine renews a lease that has ended: tasks wait for its metrics to learn that.
+        // Only the engine may renew an expired lease, because tasks watch the engine's metrics to
+        // learn of the renewal.
         let renews = sets.iter().all(has_majority) && self.leads(&metrics, self.lease);
         if renews {
             self.state().shared = Some((end.term, sent));
@@ -238,7 +245,8 @@ impl Liveness {
         }
     }
 
-    /// Makes the engine send the heartbeats, at least until the shard has been idle again.
+    /// Wakes the shard: the engine sends its own heartbeats, at least until the shard has been idle
+    /// again.
     pub(crate) fn wake(&self) {
         let mut state = self.state();
         state.busy = Instant::now();
@@ -257,7 +265,8 @@ impl Liveness {
             self.has_shared_lease(&metrics) && !quorum_answered_engine(&metrics, self.lease / 2)
         };
         if has_slept {
-            // The write reports a failure. Boxed, so that it does not enlarge every proposal.
+            // Ignore a failure: the write will report it. Boxed, so that it does not enlarge the
+            // future of every proposal.
             let _ = Box::pin(self.raft.get_read_linearizer(ReadPolicy::ReadIndex)).await;
         }
     }

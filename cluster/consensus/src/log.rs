@@ -26,8 +26,8 @@ use crate::replica_tombstone;
 use crate::types::{Entry, LogId, Payload, Types, Vote};
 use crate::{ConsensusError, Promise, RaftOptions, Stores};
 
-/// The engine keeps about two thousand entries in memory while they wait to be applied, whatever
-/// their size. It gets an entry of more bytes than this with an empty payload.
+/// An entry of more bytes than this is handed to the engine with an empty payload. The engine keeps
+/// about two thousand entries in memory while they wait to be applied, whatever their size.
 const PREFETCH_BYTES: usize = 16 * 1024;
 
 /// The log of one shard. Clones share the log.
@@ -49,7 +49,7 @@ struct Inner {
 }
 
 fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
-    // A panic leaves no change half done here.
+    // Ignore poisoning: no panic can leave a change half done here.
     mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
@@ -84,7 +84,8 @@ impl ShardLog {
         last < self.0.retired.as_ref()
     }
 
-    /// Whether this log lacks such entries.
+    /// Whether this log lacks entries that an earlier replica on this node acknowledged before it
+    /// left the group.
     pub(crate) fn lacks_acknowledged(&self) -> bool {
         self.is_short(lock(&self.0.cache).last().as_ref())
     }
@@ -210,8 +211,8 @@ impl ShardLog {
     }
 }
 
-/// Leaves out the large payloads of a page. The small ones beside them are copied, because they
-/// can share the memory of the message that brought both.
+/// Empties the large payloads of a page. The small payloads of such a page are copied, because they
+/// could keep the whole message that brought both in memory.
 fn without_large_payloads(mut page: Vec<Entry>) -> Vec<Entry> {
     let is_large = |entry: &Entry| entry_len(entry) > PREFETCH_BYTES;
     if !page.iter().any(is_large) {
@@ -259,8 +260,9 @@ impl RaftLogReader<Types> for ShardLog {
     where
         R: RangeBounds<u64> + Clone + Debug + OptionalSend,
     {
-        // Only the applier gets these entries, and it reads a missing payload when it is due. So
-        // a replica that catches up has the large payloads of only one page in memory.
+        // Only the applier gets these entries, and it reads an omitted payload just before it
+        // applies the entry. So a replica that catches up has the large payloads of only one page
+        // in memory.
         let (from, to) = bounds(&range);
         let state = (self.clone(), from, Vec::new().into_iter());
         stream::unfold(state, move |(log, mut next, mut page)| async move {
@@ -323,7 +325,8 @@ impl RaftLogStorage<Types> for ShardLog {
     }
 
     async fn save_committed(&mut self, committed: Option<LogId>) -> Result<(), io::Error> {
-        // Written with the next append: losing it costs a replay, not worth an fsync.
+        // Written with the next append. Losing the commit mark only costs a replay, so it is not
+        // worth an fsync.
         lock(&self.0.cache).set_committed(committed);
         Ok(())
     }
@@ -389,7 +392,8 @@ impl RaftLogStorage<Types> for ShardLog {
         Ok(())
     }
 
-    /// The engine purges only up to its last snapshot, and the applier makes each one durable.
+    /// Deletes the entries up to `upto`. This is safe, because the engine purges only up to its
+    /// last snapshot, and the applier makes each snapshot durable.
     async fn purge(&mut self, upto: LogId) -> Result<(), io::Error> {
         let first = lock(&self.0.cache).purge(upto);
         let (from, to) = keys::entries(self.0.shard, first, upto.index + 1);

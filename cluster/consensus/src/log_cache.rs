@@ -6,8 +6,8 @@ use std::collections::BTreeMap;
 use crate::codec::entry_len;
 use crate::types::{Entry, LogId};
 
-/// The first and last log ids, and the recent entries: always the last ones, without a
-/// gap.
+/// Caches the first and last log ids, and the newest entries, which reach to the end of the log
+/// without a gap.
 #[derive(Debug, Default)]
 pub(crate) struct LogCache {
     entries: BTreeMap<u64, (u64, Entry)>,
@@ -54,7 +54,7 @@ impl LogCache {
         self.appends
     }
 
-    /// Append `number` and all earlier ones are in the store.
+    /// Notes that the append `number` and all earlier ones are in the store.
     pub(crate) fn stored(&mut self, number: u64) {
         self.stored = self.stored.max(number);
         self.evict();
@@ -88,7 +88,7 @@ impl LogCache {
         self.held = self.held.min(last.map_or(0, |last| last.index));
     }
 
-    /// The append that ends at `index` is on disk. Entries that were truncated in the
+    /// Notes that the append that ends at `index` is on disk. Entries that were truncated in the
     /// meantime do not count.
     pub(crate) fn hold(&mut self, index: u64) {
         self.held = index.min(self.last.map_or(0, |last| last.index));
@@ -119,8 +119,8 @@ impl LogCache {
         self.purged
     }
 
-    /// The last known commit, at most the end of the log: after a crash the commit mark
-    /// can be ahead of the entries.
+    /// The last known commit. `None` if it is beyond the end of the log: after a crash, the commit
+    /// mark can be ahead of the entries.
     pub(crate) fn committed(&self) -> Option<LogId> {
         self.committed
             .filter(|committed| Some(*committed) <= self.last)
@@ -171,12 +171,12 @@ impl LogCache {
     }
 }
 
-/// Where the entries are.
+/// The result of looking entries up in the [`LogCache`].
 #[derive(Debug, PartialEq)]
 pub(crate) enum Found {
     /// Nowhere: the log ends earlier or begins later.
     Nothing,
-    /// In memory: at least one.
+    /// The entries are in memory. The list has at least one.
     Entries(Vec<Entry>),
     /// In the store, up to this index, exclusive.
     InStore(u64),

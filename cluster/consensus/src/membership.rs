@@ -78,7 +78,7 @@ impl RaftShard {
             !now.state.is_leader() || applied_term == Some(now.current_term)
         };
         let wait = self.raft.wait(Some(self.lease()));
-        // The change reports a failure.
+        // Ignore a failure: the membership change below will report it.
         let _ = wait.metrics(is_established, "an entry of this term").await;
         let wanted: BTreeSet<NodeId> = voters.iter().copied().collect();
         let before = self.membership();
@@ -96,7 +96,7 @@ impl RaftShard {
             let changed = self.raft.change_membership(numbers, false).await;
             changed.map_err(|error| self.change_error(error))?;
         }
-        // Learners that a cancelled change left behind.
+        // Remove the learners that a cancelled change left behind.
         let after = self.membership();
         let rest: BTreeSet<u32> = after.learners.iter().map(|node| node.0).collect();
         if !rest.is_empty() {

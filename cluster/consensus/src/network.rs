@@ -47,7 +47,7 @@ pub(crate) struct Network {
     pub(crate) call_deadline: Duration,
     pub(crate) install_deadline: Duration,
     pub(crate) part_bytes: usize,
-    /// Snapshot transfers that have started.
+    /// Number of snapshot transfers that have started.
     pub(crate) transfers: Arc<AtomicU64>,
     spare: SpareFollower,
 }
@@ -129,7 +129,7 @@ impl PeerClient {
             payload,
             held,
         };
-        // The link has the same deadline; this one does not rely on the link.
+        // The link enforces the same deadline. This timeout is a safeguard in case it does not.
         let call = self.network.link.call(self.to, message, deadline);
         let answer = match tokio::time::timeout(deadline, call).await {
             Err(_) | Ok(Err(LinkError::Timeout(_))) => return Err(timed_out()),
@@ -176,7 +176,8 @@ impl PeerClient {
 impl RaftNetworkV2<Types> for PeerClient {
     type SnapshotData = SnapshotData;
 
-    /// Sends one request after the other, as the default does, but joins those that can wait.
+    /// Sends one request after the other, as openraft's default does, but merges requests that can
+    /// be delayed.
     fn stream_append<'s, S>(
         &'s mut self,
         requests: S,

@@ -15,9 +15,10 @@ use folkmoot_wire::proto::{SignalCount, SignalValue, Signals, StreamPiece};
 
 use super::texts::join;
 
-/// What a count, a value or a piece takes in a frame beside its texts, at most.
+/// Upper bound on the bytes that a count, a value or a piece takes in a frame, without its texts.
 const ITEM_BYTES: usize = 64;
-/// The same for a group, with the nodes that get its signals.
+/// Upper bound on the bytes that a group takes in a frame, without its signals but with the list of
+/// nodes that receive them.
 const GROUP_BYTES: usize = 256;
 
 /// The merged signals of many groups.
@@ -62,10 +63,10 @@ impl Buffer {
 #[derive(Default)]
 struct Merged {
     counts: BTreeMap<String, u64>,
-    /// By sender and name.
+    /// The latest value for each pair of a sender and a signal name.
     values: BTreeMap<(Bytes, String), String>,
     value_bytes: usize,
-    /// By seq.
+    /// The joined pieces of streamed text, by the seq of their message.
     pieces: BTreeMap<u64, StreamPiece>,
     piece_bytes: usize,
 }

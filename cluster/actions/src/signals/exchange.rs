@@ -1,5 +1,5 @@
-//! The part of one node in the way of signals: as the edge of senders, as a hub, and as the edge of
-//! viewers.
+//! Routes signals through one node, which has three roles: the edge of senders, a hub, and the edge
+//! of viewers.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -18,10 +18,10 @@ use super::viewers::{Audiences, Reporter, Viewers};
 /// The signals and viewers that one node knows. Times count from any fixed start.
 pub struct Exchange {
     me: NodeId,
-    /// From the senders at this node.
+    /// Signals from the senders at this node, waiting to be sent to their hubs.
     to_hubs: Buffer,
     at_hub: Buffer,
-    /// For the sessions of this node.
+    /// Signals that wait to be delivered to the sessions of this node.
     arrived: Buffer,
     sums: BTreeMap<GroupId, u64>,
     texts: Texts,
@@ -29,10 +29,11 @@ pub struct Exchange {
     audiences: Audiences,
 }
 
-/// What a node does after a tick.
+/// What a node must send and deliver after a tick.
 #[derive(Debug, Default)]
 pub struct Due {
-    /// Requests to other nodes, in their order. Each needs a call of [`Exchange::answered`].
+    /// Requests to other nodes, in the order in which to send them. Call [`Exchange::answered`]
+    /// with the result of each.
     pub requests: Vec<(NodeId, SignalRequest)>,
     /// Signals for the viewers at other nodes.
     pub deliveries: Vec<SignalDelivery>,
@@ -41,7 +42,7 @@ pub struct Due {
 }
 
 impl Exchange {
-    /// The exchange of the node `me`, which knows nothing yet.
+    /// Creates an empty exchange for the node `me`.
     #[must_use]
     pub fn new(me: NodeId) -> Self {
         Self {
@@ -56,7 +57,7 @@ impl Exchange {
         }
     }
 
-    /// Takes signals of a sender at this node.
+    /// Queues the signals of a sender at this node for the group's hub.
     pub fn send(&mut self, group: GroupId, signals: Signals, now: Duration) {
         for piece in &signals.pieces {
             self.texts.add(group, piece, now);
@@ -64,13 +65,15 @@ impl Exchange {
         self.to_hubs.add(group, signals);
     }
 
-    /// Sets the number of sessions that have a group active at this node, and how many of them are
-    /// `hidden` from the sum of all nodes. Unless `all` is 0, that sum arrives soon.
+    /// Sets the number of sessions that have a group active at this node (`all`), and how many of
+    /// them the total over all nodes must leave out (`hidden`). Unless `all` is 0, the hub soon
+    /// sends that total.
     pub fn set_viewers(&mut self, group: GroupId, all: u64, hidden: u64, hub: NodeId) {
         self.reporter.set(group, Viewers { all, hidden }, hub);
     }
 
-    /// Moves the groups that have another hub now. Visits every group with viewers.
+    /// Reassigns the viewers of each group whose hub has changed to the new hub. Iterates over
+    /// every group with viewers.
     pub fn reroute(&mut self, hub_of: &dyn Fn(&GroupId) -> NodeId) {
         self.reporter.reroute(hub_of);
     }
@@ -81,7 +84,8 @@ impl Exchange {
         self.texts.whole(group, seq)
     }
 
-    /// Whether a tick is needed before the next round.
+    /// Whether [`Exchange::tick`] has work to do before the next periodic renewal of the viewer
+    /// reports.
     #[must_use]
     pub fn has_work(&self) -> bool {
         let buffers = [&self.to_hubs, &self.at_hub, &self.arrived];
@@ -90,7 +94,8 @@ impl Exchange {
             || self.reporter.has_news()
     }
 
-    /// Passes everything on. A round is a tick that also renews the reports of viewers.
+    /// Empties the buffers, and returns what must be sent and delivered. With `is_round`, also
+    /// renews the reports of viewers.
     pub fn tick(
         &mut self,
         now: Duration,
@@ -164,7 +169,8 @@ impl Exchange {
         deliveries
     }
 
-    /// Answers a node, which may be this one. A node is the hub of whatever it is asked about.
+    /// Handles a request from a node, which may be this one. This node acts as the hub of any group
+    /// that it is asked about.
     ///
     /// # Errors
     /// `conflict` for a report that does not follow the previous one, `invalid` for a wrong id, and
@@ -210,13 +216,15 @@ impl Exchange {
         Ok(reply)
     }
 
-    /// Takes the answer to one of [`Due::requests`]; `None`: it has failed.
+    /// Handles the response to one of [`Due::requests`]. `reply` is `None` if the request has
+    /// failed.
     pub fn answered(&mut self, hub: NodeId, is_report: bool, reply: Option<&SignalReply>) {
         if is_report {
             let sums = reply.map(|reply| reply.viewers.as_slice());
             self.sums.extend(self.reporter.answered(hub, sums));
         }
-        // The hub is new, or has missed a piece. Then the viewers have missed it too.
+        // Send the whole text again if the hub is new or has missed a piece, because the viewers
+        // then lack that piece too.
         for wanted in reply.into_iter().flat_map(|reply| &reply.incomplete) {
             if let Ok(group) = group_id(&wanted.group)
                 && let Some(text) = self.text(group, wanted.seq)

@@ -26,7 +26,7 @@ pub fn choose_hub(
             ids.filter(|id| *id == me || is_usable(*id)),
         )
     };
-    // Nodes without votes come last, because they may come and go.
+    // Nodes that never vote are the last choice, because they may come and go.
     let hub_in = |region: &str| best_in(region, true).or_else(|| best_in(region, false));
     let at_home = placement.region_name(home.region).and_then(hub_in);
     at_home
@@ -34,8 +34,8 @@ pub fn choose_hub(
         .unwrap_or(me)
 }
 
-/// What the node `me` sends to which node, so that each of the other edges gets its signals once.
-/// In another region, the first edge of a group gets them for all edges there.
+/// Decides what the node `me` sends to which node, so that each other edge receives its signals
+/// once. In another region, the first edge of a group receives the signals for all edges there.
 #[must_use]
 pub fn next_hops(
     me: NodeId,

@@ -1,4 +1,4 @@
-//! The texts of the messages that are being written, joined from their pieces.
+//! The texts of streamed messages that are still being written, joined from their pieces.
 
 use std::cmp::Ordering;
 use std::collections::BTreeMap;
@@ -9,8 +9,8 @@ use folkmoot_wire::GroupId;
 use folkmoot_wire::limits::live::{KEPT_TEXTS, STREAM_TEXT_MAX, TEXT_KEPT_FOR};
 use folkmoot_wire::proto::StreamPiece;
 
-/// Joins two pieces of one message, in any order. With a gap between them the later one remains,
-/// because the next pieces continue it.
+/// Joins two pieces of one message, which may arrive in any order. If there is a gap between them,
+/// only the later piece is kept, because the next pieces continue it.
 pub(super) fn join(held: &mut StreamPiece, mut new: StreamPiece) {
     match new.revision.cmp(&held.revision) {
         Ordering::Less => {}
@@ -45,14 +45,14 @@ struct Text {
 pub(super) struct Texts(BTreeMap<(GroupId, u64), Text>);
 
 impl Texts {
-    /// Returns false if text before this piece is missing.
+    /// Adds a piece to the text of its message. Returns false if text before this piece is missing.
     pub(super) fn add(&mut self, group: GroupId, piece: &StreamPiece, now: Duration) -> bool {
         if end_of(piece) > STREAM_TEXT_MAX {
             return true;
         }
         let key = (group, piece.seq);
         let copy = StreamPiece {
-            // A slice would keep the whole frame in which the piece has arrived.
+            // Copy the bytes: a slice would keep the whole frame of the piece in memory.
             sender: Bytes::copy_from_slice(&piece.sender),
             text: piece.text.clone(),
             ..*piece
@@ -75,7 +75,7 @@ impl Texts {
         piece.offset == 0
     }
 
-    /// The text so far, if it has its beginning.
+    /// The text so far. `None` if the text is unknown or its beginning is missing.
     pub(super) fn whole(&self, group: GroupId, seq: u64) -> Option<StreamPiece> {
         let text = &self.0.get(&(group, seq))?.joined;
         (text.offset == 0).then(|| text.clone())

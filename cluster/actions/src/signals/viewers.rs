@@ -1,8 +1,9 @@
 //! Counts the viewers of groups.
 //!
-//! An edge tells each hub only what has changed, and renews all of it with one report in each round.
-//! The answer has the sums that have changed. A group in which nobody comes or goes therefore costs
-//! nothing. After a failure, the edge begins again with all its groups at that hub.
+//! An edge reports only changes to each hub. In each round (a periodic tick), one report renews
+//! everything that the edge has reported before. The response has the totals that have changed. A
+//! group in which nobody comes or goes therefore costs nothing. After a failure, the edge reports
+//! all its groups to that hub again.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
@@ -15,7 +16,7 @@ use folkmoot_wire::{Code, Fault, GroupId, NodeId};
 #[derive(Default, Clone, Copy, PartialEq, Eq)]
 pub(super) struct Viewers {
     pub(super) all: u64,
-    /// Those whose presence is hidden. They get signals, but are in no sum.
+    /// The sessions whose presence is hidden. They receive signals, but no total counts them.
     pub(super) hidden: u64,
 }
 
@@ -25,7 +26,7 @@ impl Viewers {
     }
 }
 
-/// The side of an edge.
+/// The edge's side of counting viewers: reports this edge's viewers to the hubs.
 #[derive(Default)]
 pub(super) struct Reporter {
     links: BTreeMap<NodeId, Link>,
@@ -38,7 +39,8 @@ pub(super) struct Reporter {
 struct Link {
     viewers: BTreeMap<GroupId, Viewers>,
     unreported: BTreeSet<GroupId>,
-    /// The number of the latest report; 0: the hub may have nothing.
+    /// The number of the latest report to this hub. 0: the hub may know nothing, so the next report
+    /// starts over.
     number: u64,
     state: State,
 }
@@ -48,7 +50,7 @@ enum State {
     #[default]
     Ready,
     AwaitsAnswer,
-    /// The next report waits for a round.
+    /// The last report has failed, and the next one waits for the next round.
     Failed,
 }
 
@@ -122,8 +124,8 @@ impl Reporter {
         reports
     }
 
-    /// Takes the answer to a report; `None`: it has failed. Returns the sums of the groups that
-    /// still have this hub.
+    /// Handles the response to a report; `sums` is `None` if the report has failed. Returns the
+    /// viewer totals of the groups that still have this hub.
     pub(super) fn answered(
         &mut self,
         hub: NodeId,
@@ -144,7 +146,7 @@ impl Reporter {
     }
 }
 
-/// The side of a hub.
+/// The hub's side of counting viewers: the viewers that the edges have reported.
 #[derive(Default)]
 pub(super) struct Audiences {
     viewers: BTreeMap<(GroupId, NodeId), Viewers>,
@@ -153,15 +155,15 @@ pub(super) struct Audiences {
 
 #[derive(Default)]
 struct KnownEdge {
-    /// The number and the time of its latest report.
+    /// The number of the edge's latest report. `heard` is the time at which that report arrived.
     number: u64,
     heard: Duration,
-    /// The groups whose sums it gets with the next answer.
+    /// The groups whose viewer totals the edge receives in the next response.
     untold: BTreeSet<GroupId>,
 }
 
 impl Audiences {
-    /// Takes a report, and returns the sums for its sender.
+    /// Handles an edge's report, and returns the viewer totals to send back to that edge.
     pub(super) fn hear(
         &mut self,
         from: NodeId,
@@ -198,7 +200,7 @@ impl Audiences {
         Ok(sums)
     }
 
-    /// The edges with viewers of a group, each with the number that counts.
+    /// The edges with viewers of a group, each with its number of viewers that are not hidden.
     pub(super) fn edges_of(&self, group: GroupId) -> Vec<(NodeId, u64)> {
         let all = (group, NodeId(0))..=(group, NodeId(u32::MAX));
         let found = self.viewers.range(all);
@@ -242,7 +244,8 @@ impl Audiences {
     }
 }
 
-/// Takes as many groups as one message holds.
+/// Removes as many groups from `groups` as fit into one message, and returns them with their
+/// viewers.
 fn take_viewers(
     groups: &mut BTreeSet<GroupId>,
     viewers_of: impl Fn(GroupId) -> Viewers,
