@@ -50,7 +50,7 @@ pub use creators::OWNER;
 pub use hooks::is_held_for_hook;
 pub use lost_users::{id_in_lost_directory, lose_in_restore, loss_of, new_user_id};
 pub use retention::PAUSED;
-pub use roles::{check_mark, is_disabling, role_record};
+pub use roles::{check_mark, end_access_as_in, is_disabling, role_record};
 pub use team::{ALL_KINDS, APPLICANT, BUILT_IN_KINDS, GUEST, MEMBER, NEARBY, PACKETS, UserRight};
 pub use times::{
     OLD_WEBHOOK_REFUSED, OWNER_LEFT, OWNERS_SEARCHED, UPGRADED_TO_18, began_before_18,

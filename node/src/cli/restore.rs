@@ -9,6 +9,7 @@ use anyhow::{Context, anyhow, ensure};
 use clap::{ArgMatches, Args, Command};
 use folkmoot_archive::restore as restored_archive;
 use folkmoot_backup::calendar::{format_rfc3339, parse_time};
+use folkmoot_backup::ended_access::EndedAccess;
 use folkmoot_backup::kit::Kit;
 use folkmoot_backup::named_files::NamedFiles;
 use folkmoot_backup::repository::{Damaged, Reader};
@@ -306,8 +307,9 @@ async fn restore(flags: &Flags, folder: &Folder) -> anyhow::Result<Config> {
         began_ms,
     };
     let archive_claim = claim_archive(&restore, &config).await;
-    let (files, meta) = restore.run(&mut show).await.map_err(unfinished)?;
+    let (files, ended, meta) = restore.run(&mut show).await.map_err(unfinished)?;
     end_progress();
+    note_ended_access(&ended);
     if restored_folder::shares_files(folder) {
         note!(
             "The original may still use {}. Uploads, and {} objects that are missing there, wait for --go-live",
@@ -336,6 +338,8 @@ async fn restore(flags: &Flags, folder: &Folder) -> anyhow::Result<Config> {
             "lost_files": files.problems,
             "archive_problem": archive_problem,
             "archive_claim": archive_claim,
+            "ended_access": ended.kept,
+            "ended_access_problems": ended.problems,
         }))?;
     } else if !is_copy {
         out!(
@@ -352,6 +356,22 @@ async fn restore(flags: &Flags, folder: &Folder) -> anyhow::Result<Config> {
         files.problems.len()
     );
     Ok(config)
+}
+
+fn note_ended_access(ended: &EndedAccess) {
+    if !ended.kept.is_empty() {
+        note!(
+            "This access has ended after that time. To give it back, use `folkmoot user enable`, `role set` or `key create`:"
+        );
+    }
+    for line in &ended.kept {
+        note!("  {}", table::text(line));
+    }
+    for problem in &ended.problems {
+        note!(
+            "A later part of the backup is unreadable, so check who has access, and which keys work: {problem}"
+        );
+    }
 }
 
 fn note_lost_users(plan: &Plan) {

@@ -13,6 +13,7 @@ pub mod check;
 pub mod cleanup;
 mod contents;
 pub mod copy_watch;
+pub mod ended_access;
 pub mod erased;
 pub mod files;
 pub mod folder_copies;

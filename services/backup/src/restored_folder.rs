@@ -27,6 +27,7 @@ use prost::Message;
 use serde_json::json;
 
 use crate::calendar::format_rfc3339;
+use crate::ended_access::{self, EndedAccess};
 use crate::erased;
 use crate::files::{self, RestoredFiles};
 use crate::kit::Kit;
@@ -235,12 +236,17 @@ impl Restore<'_> {
     pub async fn run(
         &self,
         progress: &mut dyn FnMut(u64),
-    ) -> anyhow::Result<(RestoredFiles, MetaState)> {
+    ) -> anyhow::Result<(RestoredFiles, EndedAccess, MetaState)> {
         let (reader, plan, folder) = (self.reader, self.plan, self.folder);
         let now_ms = self.began_ms;
         let former: Identity = serde_json::from_str(&self.kit.identity)?;
         let (store, replaced) = (folder.store(), NodeId(former.node));
         let mut restored = restore_store(reader, plan, &store, replaced, now_ms, progress).await?;
+        // A copy only serves exports. `assign` stores the changed meta state.
+        let ended = match self.is_copy {
+            true => EndedAccess::default(),
+            false => ended_access::keep(reader, plan, folder, &mut restored.meta, now_ms).await?,
+        };
         let waiting = self
             .place
             .assign(folder, &mut restored.meta, self.kit)
@@ -255,7 +261,7 @@ impl Restore<'_> {
             None => self.place.fill(reader, owners, named, plan.at_ms).await?,
         };
         erased::leave(&reader.repository, folder).await?;
-        Ok((files, restored.meta))
+        Ok((files, ended, restored.meta))
     }
 
     /// Writes the keys. From then on a node can start, and the restore cannot be repeated.

@@ -1,9 +1,9 @@
-//! A restore can bring back people who were erased after its time. It leaves their ids in a file,
-//! and the node erases them again before it serves anybody.
+//! A restore can bring back people who were erased, disabled or signed out after its time. It leaves
+//! their ids in files, and the node repeats these changes before it serves anybody.
 
 use std::io::ErrorKind;
 use std::net::SocketAddr;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
@@ -12,6 +12,7 @@ use anyhow::Context;
 use async_trait::async_trait;
 use folkmoot_actions::access::{self, By, Change};
 use folkmoot_actions::erasure::progress;
+use folkmoot_backup::ended_access::{self, People};
 use folkmoot_backup::erased::{Erased, FILE};
 use folkmoot_cluster::Cluster;
 use folkmoot_data_folder::Folder;
@@ -21,6 +22,7 @@ use folkmoot_transport::{Connection, Listener, PeerKind};
 use folkmoot_wire::holds::KEEPS_ITEMS;
 use folkmoot_wire::proto::{EraseUser, SweepWait, command};
 use folkmoot_wire::{Code, Fault, UserId};
+use serde::de::DeserializeOwned;
 use tokio::time::{Instant, sleep};
 
 use crate::Erasures;
@@ -29,42 +31,94 @@ use crate::Erasures;
 const LOOK_EVERY: Duration = Duration::from_millis(250);
 const LOG_EVERY: Duration = Duration::from_secs(10);
 
-/// The erasures that a node must repeat. As a listener, it turns clients away until then.
+/// The erasures, and the ends of access, that a node must repeat. As a listener, it turns clients away
+/// until then.
 pub struct RepeatedErasures {
     file: PathBuf,
     people: Vec<UserId>,
+    access_file: PathBuf,
+    changes: Vec<(UserId, Change)>,
     is_done: AtomicBool,
     listener: Arc<dyn Listener>,
 }
 
+fn unreadable(file: &Path) -> String {
+    format!("cannot read {}: repeat the restore", file.display())
+}
+
+fn read_json<T: DeserializeOwned + Default>(file: &Path) -> anyhow::Result<T> {
+    match std::fs::read(file) {
+        Err(error) if error.kind() == ErrorKind::NotFound => Ok(T::default()),
+        json => Ok(serde_json::from_slice(&json?)?),
+    }
+}
+
+fn remove(file: &Path) -> anyhow::Result<()> {
+    std::fs::remove_file(file).with_context(|| format!("cannot delete {}", file.display()))
+}
+
 impl RepeatedErasures {
-    /// Reads the file that a restore has left in this folder, if there is one.
+    /// Reads the files that a restore has left in this folder, if there are any.
     pub fn read(folder: &Folder, listener: Arc<dyn Listener>) -> anyhow::Result<Arc<Self>> {
         let file = folder.path().join(FILE);
-        let unreadable = || format!("cannot read {}: repeat the restore", file.display());
-        let noted: Vec<Erased> = match std::fs::read(&file) {
-            Err(error) if error.kind() == ErrorKind::NotFound => Vec::new(),
-            json => {
-                serde_json::from_slice(&json.with_context(unreadable)?).with_context(unreadable)?
-            }
-        };
+        let noted: Vec<Erased> = read_json(&file).with_context(|| unreadable(&file))?;
         let mut people = Vec::new();
         for Erased { user } in noted {
-            people.push(user.parse::<UserId>().with_context(unreadable)?);
+            people.push(user.parse::<UserId>().with_context(|| unreadable(&file))?);
+        }
+        let access_file = folder.path().join(ended_access::FILE);
+        let ended: People = read_json(&access_file).with_context(|| unreadable(&access_file))?;
+        let mut changes = Vec::new();
+        for (users, change) in [
+            (ended.disabled, Change::Disable),
+            (ended.signed_out, Change::SignOut),
+        ] {
+            for user in users {
+                let user = user.parse::<UserId>();
+                changes.push((user.with_context(|| unreadable(&access_file))?, change));
+            }
         }
         Ok(Arc::new(Self {
-            is_done: people.is_empty().into(),
+            is_done: (people.is_empty() && changes.is_empty()).into(),
             file,
             people,
+            access_file,
+            changes,
             listener,
         }))
     }
 
     /// Returns when the node may serve. After an interruption, the next start continues.
     pub async fn run(&self, cluster: &Cluster, erasures: &Erasures) -> anyhow::Result<()> {
-        if self.people.is_empty() {
-            return Ok(());
+        if !self.changes.is_empty() {
+            tokio::select! {
+                () = self.end_access(&*cluster.cluster_port) => remove(&self.access_file)?,
+                why = cluster.failed() => anyhow::bail!("the node stopped: {why}"),
+            }
         }
+        if !self.people.is_empty() {
+            self.repeat_erasures(cluster, erasures).await?;
+        }
+        self.is_done.store(true, Ordering::Release);
+        Ok(())
+    }
+
+    async fn end_access(&self, port: &dyn ClusterPort) {
+        let mut logged = Instant::now();
+        for &(user, change) in &self.changes {
+            while let Err(fault) = access::change(port, user, change, By::Machine).await
+                && fault.code != Code::NotFound
+            {
+                if logged.elapsed() >= LOG_EVERY {
+                    logged = Instant::now();
+                    tracing::warn!(%user, %fault, "the node serves nobody until it has ended the access of this person again");
+                }
+                sleep(LOOK_EVERY).await;
+            }
+        }
+    }
+
+    async fn repeat_erasures(&self, cluster: &Cluster, erasures: &Erasures) -> anyhow::Result<()> {
         tracing::info!("repeating the erasures that the backup has noted");
         let ended = tokio::select! {
             ended = self.erase_all(&*cluster.cluster_port) => ended,
@@ -74,10 +128,7 @@ impl RepeatedErasures {
         // That one has its certificate, so no sweep asks for a purge.
         let noted = erasures.purge_here(&ended);
         noted.context("cannot note the erasures in the store")?;
-        let removed = std::fs::remove_file(&self.file);
-        removed.with_context(|| format!("cannot delete {}", self.file.display()))?;
-        self.is_done.store(true, Ordering::Release);
-        Ok(())
+        remove(&self.file)
     }
 
     /// Returns the people whose sweep has ended, each with that time.

@@ -73,6 +73,28 @@ fn keep_for_good(state: &mut MetaState, now: u64, set: &SetRole) -> Result<u32, 
     Ok(0)
 }
 
+/// Takes from a restored state the roles and keys that a `later` one lacks. Another role replaces the
+/// restored one, unless it is that of an owner. Even the last owner goes: the machine can make a new one.
+pub fn end_access_as_in(state: &mut MetaState, later: &MetaState, now: u64) {
+    for held in state.roles.clone() {
+        let newer = role_record(later, &held.user);
+        if newer.is_some_and(|newer| newer.role == held.role || newer.role == OWNER) {
+            continue;
+        }
+        if held.role == OWNER {
+            end_owner(state, now, &held.user);
+        }
+        state.roles.retain(|record| record.user != held.user);
+        match newer {
+            Some(newer) => state.roles.push(newer.clone()),
+            None => record_role(state, &held.user, None),
+        }
+    }
+    state
+        .api_keys
+        .retain(|key| later.api_keys.iter().any(|held| held.hash == key.hash));
+}
+
 /// Whether the cluster takes this mark.
 ///
 /// # Errors

@@ -130,6 +130,28 @@ impl Plan {
         })
     }
 
+    /// The last meta state that the backup has.
+    pub(crate) async fn newest_meta(
+        reader: &Reader,
+        catalog: &Catalog,
+    ) -> anyhow::Result<MetaState> {
+        let shards = catalog.series.values().next_back();
+        let shards = shards.context("the backup has no data")?;
+        let newest_ms = shards.values().filter_map(ShardObjects::end_ms).max();
+        let mut planner = Planner {
+            reader,
+            catalog,
+            shards,
+            wanted: Wanted {
+                accepts_loss: true,
+                ..Wanted::default()
+            },
+            at_ms: newest_ms.unwrap_or(0) + CLOCKS_DIFFER_MS,
+            short_shards: Vec::new(),
+        };
+        planner.meta().await
+    }
+
     /// The shards that begin empty, because the backup has neither their data nor their parent's.
     #[must_use]
     pub fn lost_shards(&self) -> Vec<&ShardRecord> {

@@ -1,7 +1,7 @@
 //! Accounts, roles, keys and the audit log after a restore.
 
-use super::{Visitor, actions, create_key, owner, team};
-use crate::backups::Backup;
+use super::{PASSWORD, Visitor, actions, create_key, owner, team};
+use crate::backups::{Backup, moment};
 use crate::node::{Running, json};
 
 #[test]
@@ -33,4 +33,43 @@ fn an_owner_signs_in_to_the_restored_cluster_and_finds_the_restore_in_the_audit_
         let is_there = actions.iter().any(|entry| entry["action"] == action);
         assert!(is_there, "{action}: {actions:?}");
     }
+}
+
+#[test]
+fn access_that_has_ended_after_the_restored_time_stays_ended() {
+    let mut cluster = team(&["eu"]);
+    let node = &mut cluster.nodes[0];
+    let backup = Backup::begin(node);
+    let [_, bob, carl] = ["ada", "bob", "carl"].map(|name| owner(node, name).1);
+    let [kept, revoked] =
+        ["kept", "revoked"].map(|name| create_key(node, name, &["--role", "auditor"]));
+    let before = moment();
+    node.json(&["user", "disable", &bob]);
+    node.json(&["role", "remove", &carl]);
+    node.json(&["key", "revoke", "revoked"]);
+    node.json(&["backup", "now"]);
+    node.kill();
+    std::fs::remove_dir_all(&node.data).expect("deleted");
+
+    let named = json(&backup.restore("founder", &[&before]))["ended_access"].to_string();
+    for line in [
+        format!("({bob}) stays disabled"),
+        format!("({carl}) stays none instead of owner"),
+        "the key revoked stays revoked".to_owned(),
+    ] {
+        assert!(named.contains(&line), "{line}: {named}");
+    }
+    let node = backup.start("founder", Running::anywhere(), &[]);
+    Visitor::console(&node, "ada");
+    for name in ["bob", "carl"] {
+        let proof = serde_json::json!({ "name": name, "password": PASSWORD });
+        let (status, answer) = Visitor::anonymous(&node).post("/admin/v1/sign-in", &proof);
+        assert!(matches!(status, 401 | 403), "{name}: {status} {answer}");
+    }
+    let status = |key: &str| Visitor::with_key(&node, key).get("/admin/v1/backup").0;
+    assert_eq!([status(&kept), status(&revoked)], [200, 401]);
+
+    node.json(&["user", "enable", &bob]);
+    let console = Visitor::console(&node, "bob");
+    assert_eq!(console.get("/admin/v1/session").1["role"], "owner");
 }

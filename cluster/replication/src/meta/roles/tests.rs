@@ -387,3 +387,27 @@ fn keys_of_unknown_creators_are_limited_once_an_owner_leaves() {
         assert_eq!(limited(&state), ["old", "child"], "{way}");
     }
 }
+
+#[test]
+fn a_restored_state_loses_the_roles_and_keys_that_ended_later_and_gains_none() {
+    let state = |roles: &[(&'static str, &str)], hashes: [&'static str; 2]| MetaState {
+        roles: Vec::from_iter(roles.iter().map(|&(user, role)| RoleRecord {
+            user: user.into(),
+            role: role.into(),
+            ..RoleRecord::default()
+        })),
+        api_keys: Vec::from(hashes.map(|hash| ApiKey {
+            hash: hash.into(),
+            ..ApiKey::default()
+        })),
+        ..MetaState::default()
+    };
+    let roles = [("ada", OWNER), ("bob", OWNER), ("cy", "auditor")];
+    let mut restored = state(&roles, ["kept", "revoked"]);
+    let roles = [("bob", "auditor"), ("cy", OWNER), ("dan", OWNER)];
+    end_access_as_in(&mut restored, &state(&roles, ["kept", "new"]), 1);
+    let roles = ["ada", "bob", "cy", "dan"].map(|user| role_of(&restored, &user.into()));
+    assert_eq!(roles, ["", "auditor", "auditor", ""]);
+    let hashes = Vec::from_iter(restored.api_keys.iter().map(|key| &key.hash[..]));
+    assert_eq!(hashes, [b"kept"]);
+}
