@@ -1,9 +1,12 @@
-//! Asks the log which of the entries that name a file are recalled or cut.
+//! Asks the log which of the entries that name a file are recalled, cut or undone by a restore.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
 
-use folkmoot_wire::proto::{GetMessages, Head, Kind, Messages, SealedEntry};
-use folkmoot_wire::{Code, Fault, GroupId, limits};
+use folkmoot_ports::media::files_of;
+use folkmoot_ports::restored;
+use folkmoot_wire::proto::{GetMessages, Head, Kind, Messages, SealedEntry, StoredObject};
+use folkmoot_wire::{Code, Fault, GroupId, ObjectId, limits};
 
 use crate::Media;
 
@@ -62,6 +65,57 @@ impl Media {
             ended.extend(erased.filter_map(seq_of));
         }
         Ok(ended)
+    }
+
+    /// Takes the entries that a restore has undone out of these records, and returns them by file.
+    /// Their seqs are free, or belong to other entries now. A copy that is behind loses no file by
+    /// this, because the log is searched before a file is refused or deleted.
+    pub(crate) async fn drop_undone_entries(
+        &self,
+        group: GroupId,
+        files: &mut [(ObjectId, Arc<StoredObject>)],
+    ) -> Result<Vec<(ObjectId, Vec<u64>)>, Fault> {
+        let placement = self.cluster_port.placement();
+        let is_older = |record: &StoredObject| {
+            record.withdrawn_ms == 0
+                && restored::is_restored_after(placement.state(), record.made_ms)
+        };
+        let mut seqs: BTreeSet<u64> = BTreeSet::new();
+        for (_, record) in &*files {
+            if is_older(record) {
+                seqs.extend(&record.seqs);
+            }
+        }
+        if seqs.is_empty() {
+            return Ok(Vec::new());
+        }
+        let Some(head) = self.cluster_port.head(group).await? else {
+            return Ok(Vec::new());
+        };
+        let is_checked = |seq: u64| seq > head.floor_seq() && !head.is_archived(seq);
+        seqs.retain(|seq| is_checked(*seq) && *seq <= head.seq);
+        let mut entries = BTreeMap::new();
+        let seqs = Vec::from_iter(seqs);
+        for seqs in seqs.chunks(limits::MESSAGES) {
+            for entry in self.messages(group, seqs, Expired::Included).await?.entries {
+                entries.insert(seq_of(&entry), (entry.is_erased(), files_of(&entry)));
+            }
+        }
+        let mut all = Vec::new();
+        for (file, record) in files {
+            let is_undone = |seq: &u64| {
+                let entry = entries.get(&Some(*seq));
+                is_checked(*seq)
+                    && !entry.is_some_and(|(is_erased, named)| *is_erased || named.contains(file))
+            };
+            let undone = Vec::from_iter(record.seqs.iter().copied().filter(is_undone));
+            if is_older(record) && !undone.is_empty() {
+                let seqs = &mut Arc::make_mut(record).seqs;
+                seqs.retain(|seq| !undone.contains(seq));
+                all.push((*file, undone));
+            }
+        }
+        Ok(all)
     }
 
     /// Reads up to `limits::MESSAGES` entries, in any order. Asks again for what a short answer lacks.

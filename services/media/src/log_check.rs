@@ -111,6 +111,10 @@ impl Media {
         file: ObjectId,
         record: &Arc<StoredObject>,
     ) -> Result<Option<Arc<StoredObject>>, Fault> {
+        let mut files = [(file, Arc::clone(record))];
+        // If the log cannot tell, the checks below decide by the whole record.
+        let _ = Box::pin(self.drop_undone_entries(group, &mut files)).await;
+        let record = &files[0].1;
         let age_ms = self.cluster_port.wall_ms().saturating_sub(record.made_ms);
         if !record.seqs.is_empty() || age_ms > limits::MEDIA_UNUSED.as_millis() as u64 {
             let has_ended = self.ask_log(group, file, record).await?;

@@ -163,6 +163,15 @@ impl Media {
         mut files: Files,
         before_ms: u64,
     ) -> Result<(), Fault> {
+        for (file, undone) in self.drop_undone_entries(group, &mut files).await? {
+            let forget = |record: &mut StoredObject| {
+                record.seqs.retain(|seq| !undone.contains(seq));
+                true
+            };
+            if let Err(fault) = self.records.change(&file, forget).await {
+                tracing::debug!(%file, %fault, "cannot change the record of a file now");
+            }
+        }
         let ended = self.ended_entries_by_notes(group, &mut files).await?;
         self.release_unused(group, files, ended, before_ms).await
     }

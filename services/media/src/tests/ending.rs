@@ -565,6 +565,37 @@ async fn a_file_stays_if_a_restored_log_names_it_below_the_seq_of_its_upload() {
 }
 
 #[tokio::test]
+async fn a_file_whose_message_a_restore_has_undone_ends_like_an_unposted_upload() {
+    let node = Node::start();
+    let mut files = Vec::new();
+    for number in 1..=4 {
+        let file = node.upload(number).await;
+        node.post(file).await;
+        files.push(file);
+    }
+    // The first message stays. The seq of the second goes to a text, and that of the third to the
+    // second file, which is sent again. The seq of the fourth stays free.
+    node.state().log.truncate(1);
+    node.state().rows.clear();
+    let restored_at = node.state().now_ms + 1;
+    node.state().setting = Some(Setting {
+        key: RESTORED_AT.to_owned(),
+        value: restored_at.to_string(),
+    });
+    node.post_texts(1);
+    node.search().await;
+    for file in &files {
+        assert_eq!(node.read(*file).await, Ok(()));
+    }
+    node.post_unnoticed(files[1]);
+
+    node.state().now_ms += 2 * DAY_MS;
+    node.search().await;
+    let stored = Vec::from_iter(files.iter().map(|file| node.path(*file).exists()));
+    assert_eq!(stored, [true, true, false, false]);
+}
+
+#[tokio::test]
 async fn a_record_that_cannot_be_changed_does_not_stop_the_search() {
     let node = Node::start();
     let mut files = Vec::new();
