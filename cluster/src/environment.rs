@@ -33,7 +33,8 @@ pub trait Clock: Send + Sync + 'static {
         self.civil_ms()
     }
 
-    /// Whether the system clock has stepped far ahead, and nobody can tell yet whether it is right.
+    /// Whether the system clock has jumped far ahead, and it is not yet known whether the new time
+    /// is right.
     fn doubts_step(&self) -> bool {
         false
     }
@@ -50,7 +51,7 @@ pub trait Clock: Send + Sync + 'static {
 
 /// A source of randomness.
 pub trait Random: Send + Sync + 'static {
-    /// Fills `out`.
+    /// Fills `out` with random bytes.
     fn fill(&self, out: &mut [u8]);
 
     /// A random number.
@@ -116,7 +117,7 @@ pub trait Blocking: Send + Sync + 'static {
 }
 
 impl dyn Blocking {
-    /// Runs `work` with a store, and waits for its result.
+    /// Runs blocking `work` on a store, and waits for its result.
     pub(crate) async fn on_store<T: Send + 'static>(
         &self,
         work: impl FnOnce() -> Result<T, StoreError> + Send + 'static,
@@ -127,7 +128,7 @@ impl dyn Blocking {
     }
 }
 
-/// Runs each work in a thread of its own.
+/// Runs each job in a thread of its own.
 #[derive(Debug, Clone, Copy, Default)]
 pub struct Threads;
 
@@ -147,7 +148,7 @@ pub trait Names: Send + Sync {
     async fn resolve(&self, name: &str) -> anyhow::Result<Vec<SocketAddr>>;
 }
 
-/// Accepts only addresses.
+/// A resolver that accepts only numeric addresses, not host names.
 pub struct Numeric;
 
 #[async_trait]
@@ -158,13 +159,13 @@ impl Names for Numeric {
     }
 }
 
-/// Keys, in [`Table::Node`], of two stamps. The later one is higher than every stamp given so
-/// far. The first is written ahead of need, the second when the first came too late. Were there
-/// one key, the first write could replace the second.
+/// The keys, in [`Table::Node`], of two upper bounds for stamps. The higher bound exceeds every
+/// stamp issued so far. The first key is written ahead of time, and the second if that write comes
+/// too late. With a single key, the late first write could overwrite the second.
 const BOUND_KEYS: [&[u8]; 2] = [b"hlc_bound", b"hlc_bound_late"];
 
-/// Gives the stamps of this node's hybrid logical clock. Stamps always rise, also across
-/// restarts.
+/// Issues the timestamps ("stamps") of this node's hybrid logical clock. Stamps always rise, even
+/// across restarts.
 pub struct Stamps {
     clock: Arc<dyn Clock>,
     store: Arc<dyn Store>,
@@ -175,7 +176,7 @@ pub struct Stamps {
 
 struct Given {
     hlc: HlcClock,
-    /// Whether a bound is being written ahead of need.
+    /// Whether a background write of the next bound is in progress.
     is_writing: bool,
 }
 
@@ -187,7 +188,7 @@ fn bound_batch(key: &'static [u8], bound: Hlc) -> Batch {
 }
 
 impl Stamps {
-    /// Continues after the stored bound.
+    /// Opens the clock so that new stamps are higher than the stored bound.
     ///
     /// # Errors
     /// When the store fails.
@@ -209,7 +210,7 @@ impl Stamps {
         })
     }
 
-    /// The stored bound: no stamp given so far is higher.
+    /// The stored bound: no stamp issued so far is higher.
     ///
     /// # Errors
     /// When the store fails.
@@ -225,10 +226,10 @@ impl Stamps {
     }
 
     /// Waits until the wall clock has almost reached the bound from before the restart. Stamps
-    /// given earlier would be ahead of the clocks of all other nodes, which would refuse them;
-    /// with every further restart the stamps would run further ahead. When the wall clock was
-    /// set back, the wait ends after the time that the bound alone explains: the node starts,
-    /// logs a warning, and is not ready while its peers disagree.
+    /// issued earlier would be ahead of the clocks of all other nodes, which would refuse them, and
+    /// each further restart would push the stamps further ahead. If the wall clock was set back,
+    /// the wait ends after [`RESERVE_MS`]: the node starts, logs a warning, and is not ready while
+    /// its peers disagree.
     pub async fn reach_bound(&self) {
         let mut left = RESERVE_MS;
         loop {
@@ -250,7 +251,8 @@ impl Stamps {
         }
     }
 
-    /// Allows stamps: the clock is correct, or no peer can tell.
+    /// Releases the callers of [`Stamps::begun`]. Call it once the clock is known to be correct, or
+    /// no peer can tell.
     pub fn begin(&self) {
         self.begun.cancel();
     }
@@ -262,11 +264,11 @@ impl Stamps {
         self.begun.cancelled().await;
     }
 
-    /// Gives the next stamp. The bound is written ahead of need, so a stamp waits for the disk
-    /// only after a pause.
+    /// Issues the next stamp. The bound is written ahead of time, so a stamp waits for the disk
+    /// only after an idle period.
     ///
     /// # Errors
-    /// When the bound cannot be persisted: after a restart the node could give the same stamp
+    /// When the bound cannot be persisted: after a restart the node could issue the same stamp
     /// again.
     pub fn tick(&self) -> Result<Hlc, StoreError> {
         let mut given = self.given.lock();
@@ -342,7 +344,7 @@ impl Stamps {
         self.clock.system_ms()
     }
 
-    /// The wall clock below the stamps, in milliseconds since 1970.
+    /// The wall clock on which the stamps are based, in milliseconds since 1970.
     #[must_use]
     pub fn wall_ms(&self) -> u64 {
         self.clock.wall_ms()

@@ -1,5 +1,6 @@
-//! Tells the edges of all nodes of changed names and pictures. The node that has proposed the change
-//! tries this once: clients read a face again after some minutes anyway.
+//! Notifies the edges of all nodes when a user's name or picture (their "face") has changed. The
+//! node that proposed the change makes only one attempt, because clients read a face again after a
+//! few minutes anyway.
 
 use std::collections::BTreeSet;
 use std::sync::{Arc, Weak};
@@ -28,7 +29,7 @@ struct Request {
     changes: Vec<FaceChange>,
 }
 
-/// The users whose new faces the edges do not know yet.
+/// A queue of the users whose changed name or picture the edges do not know yet.
 #[derive(Default)]
 pub(crate) struct FaceChanges {
     waiting: Mutex<BTreeSet<UserId>>,
@@ -50,7 +51,7 @@ impl FaceChanges {
         users.take(CHANGES_AT_ONCE).collect()
     }
 
-    /// Never returns.
+    /// Sends the queued changes to the edges of all nodes. Never returns.
     pub(crate) async fn run(
         self: Arc<Self>,
         port: Arc<dyn ClusterPort>,
@@ -79,7 +80,8 @@ impl FaceChanges {
     }
 }
 
-/// Ignores the answers, such as `unknown_request` from an older node.
+/// Sends `request` to all other live nodes. Ignores their responses, such as `unknown_request` from
+/// an older node.
 async fn tell_others(peers: &RpcClient, view: &ClusterView, request: Bytes) {
     let (placement, mut calls) = (view.placement(), Vec::new());
     for (node, _) in placement.nodes() {
@@ -102,7 +104,7 @@ fn tell_edge(edge_port: &Weak<dyn EdgePort>, request: &Request) {
     }
 }
 
-/// Takes the changes of other nodes from now on.
+/// Registers the handler that receives the changes from other nodes.
 pub(crate) fn serve(questions: &Questions, edge_port: Weak<dyn EdgePort>) {
     let answerer = move |request: Bytes| std::future::ready(answer(&edge_port, request)).boxed();
     questions.serve(TOPIC, Arc::new(answerer));

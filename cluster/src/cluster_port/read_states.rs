@@ -112,7 +112,8 @@ impl NodePort {
         (known, moved)
     }
 
-    /// Splits groups by a condition, and collects the moved ones in `moved`.
+    /// Splits `asked` into the groups for which `is` holds, and the others. Groups that have moved
+    /// go into `moved`, and those with other errors are dropped.
     fn partition(
         asked: &[(usize, GroupId)],
         moved: &mut IndexedGroups,
@@ -130,7 +131,8 @@ impl NodePort {
         (those, others)
     }
 
-    /// Reads the local copies.
+    /// Reads the states of `asked` from the local copies into `known`, and collects the groups that
+    /// have moved in `moved`.
     fn read<H: HeadCounters>(
         &self,
         shard: &Shard,

@@ -13,8 +13,8 @@ use folkmoot_wire::{Code, Fault, GroupId};
 use crate::cluster_port::{NodePort, RowsWanted};
 use crate::read::local_reads::{count_question, find_question, question};
 
-/// Whether a local copy may answer instead: the home is unreachable, and the group has not
-/// moved.
+/// Whether a fault means that the home is unreachable and the group has not moved. A local copy may
+/// then answer instead.
 pub(super) fn is_unreachable(fault: &Fault) -> bool {
     fault.code.temporary() && fault.code != Code::Moved
 }
@@ -151,8 +151,8 @@ impl NodePort {
         let answer = match read_router.from_home(shard, group, request.clone()).await? {
             None => match self.local_log(shard, group, range, expiry.as_ref()).await {
                 Err(fault) if self.should_ask_others(shard, group, &range, &fault).await? => {
-                    // A request for a single entry does not need a whole block. Watchers are no
-                    // `reader`, and turn the pages backward.
+                    // Prefer to fetch a whole block of older entries, unless a single entry is
+                    // requested. Watchers have no `reader`, but page backward.
                     if fault.code == Code::NotHere
                         && (range.reader.is_some()
                             || (range.backward && range.limit > 1 && expiry.is_some()))
@@ -193,7 +193,8 @@ impl NodePort {
         self.archive.read(*group, read).await
     }
 
-    /// Whether a period hides entries of the group. Only a copy that has them knows which.
+    /// Whether a retention period hides entries of the group. Only a copy that has the entries can
+    /// tell which ones.
     fn has_period(
         &self,
         shard: &Shard,
@@ -206,7 +207,7 @@ impl NodePort {
         })
     }
 
-    /// What readers need to hide the entries that have expired by now.
+    /// The current time and retention limits, with which a read hides expired entries.
     pub(super) fn expiry_check(&self) -> ExpiryCheck {
         ExpiryCheck {
             now_ms: self.stamps.wall_ms(),
@@ -214,8 +215,9 @@ impl NodePort {
         }
     }
 
-    /// Whether other nodes may answer what the local copy cannot: they have entries that this
-    /// disk lost, and the home may know a new member whom this copy does not know yet.
+    /// Whether to ask other nodes after a local read has failed with `fault`. They may have entries
+    /// that this disk has lost, and the home may know a new member whom the local copy does not
+    /// know yet.
     async fn should_ask_others(
         &self,
         shard: &Shard,

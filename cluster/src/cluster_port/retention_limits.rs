@@ -1,5 +1,5 @@
-//! Adds the operator's limits to the commands with which a group notes what has expired until now.
-//! A shard does not know these limits.
+//! Adds the operator's retention limits to the commands with which a group records what has expired
+//! so far. A shard does not know these limits itself.
 
 use folkmoot_ports::restored;
 use folkmoot_wire::entry::{APPEND_MARKS, APPEND_SETTINGS};
@@ -30,7 +30,8 @@ impl NodePort {
                 }
             } else if let Some(append) = append_of(op).filter(|append| sets_period(append)) {
                 let placement = self.view.placement();
-                // In a restored cluster, somebody may be ending the period to save messages.
+                // Add no limits while a restored cluster is paused: somebody may be removing the
+                // retention period to save messages.
                 if !restored::is_paused(placement.state()) {
                     let check = append.hold_check.get_or_insert_default();
                     check.limits = Some(placement.retention_limits());

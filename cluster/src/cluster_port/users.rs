@@ -1,5 +1,5 @@
-//! Finds the user whom an issuer and a subject name: in the cache, by a claim of the token, or in
-//! the directory. Only a new user costs a commit.
+//! Resolves an issuer and a subject to a user: from the cache, from a claim in the token, or from
+//! the directory. Only a new user requires a commit.
 
 use std::time::Duration;
 
@@ -18,8 +18,8 @@ use tokio::time::timeout;
 use crate::cluster_port::NodePort;
 use crate::write::outcome::judged;
 
-/// If the directory has not answered a look-up by then, the node proposes: a proposal finds a new
-/// leader, and gives the same answer.
+/// Timeout of a look-up in the directory. After it, the node sends a proposal instead, which finds
+/// a new leader and gives the same answer.
 const LOOK_UP_WAIT: Duration = Duration::from_secs(1);
 /// Length of the proof in a claim, in bytes.
 const PROOF_LEN: usize = 16;
@@ -31,7 +31,7 @@ impl NodePort {
         subject: &str,
         token_ms: Option<u64>,
     ) -> Result<UserId, Fault> {
-        // Every session starts here, and needs stamps from then on.
+        // Every session starts here and will need HLC timestamps, so wait until they are available.
         self.stamps.begun().await;
         let user = match timeout(LOOK_UP_WAIT, self.look_up_user(realm, subject, token_ms)).await {
             Ok(Ok(Some(user))) => user,
@@ -47,8 +47,8 @@ impl NodePort {
         Ok(user)
     }
 
-    /// A cached user may be erased. If their home does not tell, the directory does; without both, the
-    /// cache serves the outage.
+    /// Finds an existing user. A cached user may have been erased, so this checks with their home,
+    /// and failing that with the directory. If neither answers, it returns the cached user.
     pub(super) async fn find_named_user(
         &self,
         realm: &str,
@@ -116,8 +116,8 @@ impl NodePort {
         Ok(UserId::from_slice(&found.user).ok())
     }
 
-    /// An id for a user who is at home in the region of this node, unless a restore may have lost
-    /// their entry in the directory.
+    /// Generates an id for a new user. The user's home is this node's region, unless a restore may
+    /// have lost their entry in the directory.
     fn new_id(&self, realm: &str, subject: &str) -> Result<UserId, Fault> {
         let placement = self.view.placement();
         let home = placement
@@ -127,7 +127,8 @@ impl NodePort {
         self.random.fill(&mut random);
         let [high, low, unique @ ..] = random;
         let slot = Slot(u16::from_be_bytes([high, low]));
-        // A name proves nobody's identity, and a lost id could never get an account.
+        // Accounts are excluded: their name proves nobody's identity, and a lost id could never get
+        // an account.
         let lost = placement
             .directory_shard(realm, subject)
             .filter(|_| realm != ACCOUNT_REALM)
@@ -135,7 +136,8 @@ impl NodePort {
         Ok(lost.unwrap_or_else(|| new_user_id(placement.state(), home, slot, unique)))
     }
 
-    /// The user of `(realm, subject)`, which is `candidate` unless the directory had one.
+    /// Registers `candidate` as the user of `(realm, subject)`, unless the directory already has
+    /// one. Returns the user that the directory has afterwards.
     pub(super) async fn propose_user(
         &self,
         realm: &str,
@@ -164,9 +166,9 @@ impl NodePort {
         }
     }
 
-    /// The id of the user, and a proof that the directory has this id for the subject. With the id
-    /// alone, an application could sign in as the account of an owner. The proof covers the
-    /// generation of the directory's shard, because a restored directory may lack the user.
+    /// Builds a claim: the user's id, and a proof that the directory has this id for the subject.
+    /// With the id alone, an application could sign in as the account of an owner. The proof covers
+    /// the generation of the directory's shard, because a restored directory may lack the user.
     pub(super) fn claim_for(&self, realm: &str, subject: &str, user: UserId) -> Option<String> {
         let generation = self
             .view

@@ -21,11 +21,11 @@ use tokio::time::timeout;
 
 use crate::peers::rpc_client::RpcClient;
 
-/// Most requests that wait to be written. When it is full, the subscription of the request
-/// ends, and the follower starts again.
+/// Capacity of the queue of requests to write. A request that finds the queue full ends its
+/// subscription, and the follower subscribes again.
 const REQUESTS: usize = 1_024;
-/// Most pushes that wait for the follower of one shard. When it is full, the stream waits, and
-/// with it the other shards of this upstream.
+/// Capacity of the queue of pushes for the follower of one shard. A full queue blocks the stream,
+/// and with it the other shards of this upstream.
 const PUSHES: usize = 256;
 
 type Routes = Arc<Mutex<BTreeMap<u64, mpsc::Sender<FollowPush>>>>;

@@ -39,7 +39,8 @@ use crate::view::ClusterView;
 const RETRY_PAUSE: Duration = Duration::from_millis(300);
 /// Interval at which failed fetches are repeated.
 const FETCH_RETRY: Duration = Duration::from_secs(1);
-/// Most answers and wishes that wait. When it is full, their senders wait.
+/// Capacity of the queues for fetch results and for [`FollowChange`] requests. A full queue makes
+/// its senders wait.
 const QUEUE: usize = 256;
 
 /// The parts that a follower needs.
@@ -120,17 +121,18 @@ pub fn start(parts: FollowParts) -> FollowHandle {
 
 struct FollowTask {
     parts: FollowParts,
-    /// The slots that the upstream has.
+    /// The followed slots that the upstream still has.
     has: Arc<SlotOwnership>,
     status: watch::Sender<FollowStatus>,
     answers: mpsc::Sender<Event>,
     upstream: Option<NodeId>,
-    /// Whether the subscription asks only for named heads.
+    /// Whether the subscription asks only for the heads of the groups that it names, instead of all
+    /// heads.
     is_naming: bool,
     avoided: Avoided,
     /// The groups that the edge of this node wants in full.
     own: BTreeSet<GroupId>,
-    /// The groups that other nodes want in full which follow the shard through this node.
+    /// The groups that are wanted in full by the nodes that follow the shard through this one.
     relayed: BTreeSet<GroupId>,
     /// Whether the core has more work to do.
     more: bool,
@@ -144,10 +146,12 @@ enum End {
     Moved,
 }
 
-/// What the choice of an upstream depends on, and no change of the view announces.
+/// The inputs to the choice of an upstream whose changes the view does not announce, so that they
+/// must be polled.
 #[derive(Clone, Copy, PartialEq, Eq)]
 struct Unannounced {
-    /// Another node follows this one. Unnoticed, two nodes could follow each other forever.
+    /// Whether another node follows this one. If a change went unnoticed, two nodes could follow
+    /// each other forever.
     relaying: bool,
     leader: Option<NodeId>,
     /// The number of avoided nodes, which only falls while a stream is open.
@@ -180,8 +184,8 @@ impl FollowTask {
         }
     }
 
-    /// Waits a moment without an upstream. Wishes are accepted in the meantime: the next
-    /// upstream learns all of them when the stream opens.
+    /// Pauses before the next attempt to connect. [`FollowChange`] requests are still handled: the
+    /// next upstream learns all of them when the stream opens.
     async fn wait(
         &mut self,
         wishes: &mut mpsc::Receiver<FollowChange>,
@@ -252,7 +256,8 @@ impl FollowTask {
     ) -> Result<End, ApplyError> {
         let mut retry = interval(FETCH_RETRY);
         let mut changed = self.parts.view.watch();
-        // The first tick chooses, because the view may have changed while the stream opened.
+        // Make the first tick choose the upstream again, because the view may have changed while
+        // the stream opened.
         let mut chosen_with = None;
         let mut wanted = self.parts.feed.wanted();
         // First tell the upstream which groups other nodes already want.
@@ -308,8 +313,9 @@ impl FollowTask {
         }
     }
 
-    /// When the upstream has lost slots, it no longer reports changes in them. When it has more
-    /// slots than before, it has not applied the split yet.
+    /// Narrows `has` to the slots that the upstream reports, because it sends no changes for slots
+    /// that it has lost. `has` never grows: an upstream with more slots than before has not applied
+    /// the split yet.
     fn limit_slots(&self, slots: Option<SlotRange>) {
         let (first, last) = self.has.slots();
         let upto = slots.map_or(last, |slots| Slot(slots.to as u16));
@@ -383,13 +389,12 @@ fn send_update(upstream: &Subscription, update: FollowUpdate) -> bool {
     nothing || upstream.update(update).is_ok()
 }
 
-/// How long other nodes are preferred after a failure. Each attempt at a node that does not
-/// answer costs seconds without any changes.
+/// How long a node is avoided as an upstream after a failure. Each attempt to reach a node that
+/// does not answer stalls the follower for seconds.
 const AVOID_TIME: Duration = Duration::from_secs(600);
 
-/// Nodes that could not be followed recently, although gossip reports them as alive: the
-/// connection between two nodes may be broken while all others work. Each with the time of the
-/// failure.
+/// Nodes that could not be followed recently, each with the time of the failure. Gossip may still
+/// report them as alive: the connection between two nodes can be broken while all others work.
 #[derive(Default)]
 pub(crate) struct Avoided(BTreeMap<NodeId, Instant>);
 
@@ -542,8 +547,8 @@ impl FollowTask {
         Ok(update)
     }
 
-    /// Takes the groups that the followers of this node want. A relay must follow them in full
-    /// itself to pass them on.
+    /// Updates the set of groups that the followers of this node want. A relay must follow these
+    /// groups in full itself to pass them on.
     pub(crate) async fn relay(
         &mut self,
         now: BTreeSet<GroupId>,

@@ -1,5 +1,5 @@
-//! Handles on the followers of this node: which groups they follow in full, and how far they
-//! are.
+//! Handles for the followers of this node, with the groups that they follow in full and their
+//! progress.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -28,20 +28,19 @@ pub(crate) enum FollowChange {
 pub struct FollowHandle {
     wishes: mpsc::Sender<FollowChange>,
     status: watch::Receiver<FollowStatus>,
-    /// The slots that it follows.
+    /// The slots that the follower follows.
     pub slots: Slots,
-    /// The part of these slots that the upstream has. When it shrinks, the follower has to
-    /// start again.
+    /// The part of `slots` that the upstream has. When it shrinks, the follower has to restart.
     has: Arc<SlotOwnership>,
-    /// Whether it follows every group in full. Then it needs no [`FollowChange::Want`].
+    /// Whether the follower follows every group in full, and so needs no [`FollowChange::Want`].
     all_groups: bool,
-    /// The groups that it follows in full.
+    /// The groups that the follower follows in full.
     wanted: Arc<Mutex<BTreeMap<GroupId, AnswersFrom>>>,
     stop: CancellationToken,
     tasks: TaskTracker,
 }
 
-/// The version from which on the copy of a group may answer reads.
+/// The minimum version that the copy of a group needs before it may answer reads.
 #[derive(Debug, Clone, Copy, Default)]
 struct AnswersFrom {
     /// The version of the head at the home when this node began to follow the group. `None`:
@@ -62,7 +61,7 @@ impl AnswersFrom {
 pub struct FollowStatus {
     /// The follower has all changes up to this version of the shard.
     pub watermark: u64,
-    /// The node that it follows now.
+    /// The follower's current upstream.
     pub upstream: Option<NodeId>,
     /// Number of copies discarded because their chain did not match the chain of the upstream.
     pub diverged: u64,
@@ -79,7 +78,7 @@ pub struct FollowStatus {
 pub struct RowSessions {
     /// Number of completed reconciliations.
     pub sessions: u64,
-    /// Size of their messages.
+    /// Total size of the reconciliation messages, in bytes.
     pub bytes: u64,
     /// Rows of the upstream that were missing or different here.
     pub rows: u64,
@@ -125,7 +124,8 @@ impl FollowHandle {
         }
     }
 
-    /// Repairs the copy of a group that it follows, if it differs from this head of the leader.
+    /// Compares the copy of a followed group with the leader's `head`, and repairs the copy if it
+    /// differs.
     pub(crate) async fn check(&self, group: GroupId, head: Head) {
         let _ = self
             .wishes
@@ -133,15 +133,16 @@ impl FollowHandle {
             .await;
     }
 
-    /// Allows the copy of a group to answer reads from this version on.
+    /// Allows the copy of a group to answer reads once it has reached `version`.
     pub fn answer_from(&self, group: &GroupId, version: u64) {
         if let Some(answers) = self.wanted.lock().get_mut(group) {
             answers.from = Some(version);
         }
     }
 
-    /// Delays this until a later version. Returns false when a copy at the version `held` could
-    /// already answer reads.
+    /// Raises to `version` the minimum at which the copy of a group may answer reads. Does nothing
+    /// and returns false if the group is not wanted, or if a copy at the version `held` could
+    /// already answer.
     pub fn answer_later(&self, group: &GroupId, held: u64, version: u64) -> bool {
         let mut wanted = self.wanted.lock();
         let answers = wanted.get_mut(group);
@@ -150,7 +151,7 @@ impl FollowHandle {
         later.is_some()
     }
 
-    /// Whether it follows the group in full.
+    /// Whether the follower follows the group in full.
     #[must_use]
     pub fn wants(&self, group: &GroupId) -> bool {
         let all = self.all_groups && has_slot(self.slots, group);
@@ -166,8 +167,8 @@ impl FollowHandle {
         all || from().is_some_and(|from| version >= from)
     }
 
-    /// The versions from which on copies may answer reads, for the follower that replaces this
-    /// one.
+    /// For each group, the minimum version at which its copy may answer reads. A follower that
+    /// replaces this one takes them over.
     #[must_use]
     pub fn answering(&self) -> Vec<(GroupId, u64)> {
         let wanted = self.wanted.lock();
@@ -184,7 +185,7 @@ impl FollowHandle {
         }
     }
 
-    /// The slots that it should follow when the shard has `slots`.
+    /// The slots that this follower should follow when the shard has `slots`.
     #[must_use]
     pub fn should_follow(&self, slots: Slots) -> Slots {
         let has = self.has.slots();
@@ -223,7 +224,8 @@ impl Followers {
         self.handles.lock().get(&shard).cloned()
     }
 
-    /// The edge wants a group in full. Returns the shard from which it wanted the group before.
+    /// Records that the edge wants a group in full from `shard`. Returns the shard from which it
+    /// wanted the group before.
     pub fn want(&self, shard: ShardId, group: GroupId) -> Option<ShardId> {
         self.wanted.lock().insert(group, shard)
     }
@@ -236,7 +238,7 @@ impl Followers {
         Some(std::mem::replace(of, shard))
     }
 
-    /// The edge no longer wants a group. Returns the shard of the group.
+    /// Records that the edge no longer wants a group. Returns the shard of the group.
     pub fn unwant(&self, group: &GroupId) -> Option<ShardId> {
         self.wanted.lock().remove(group)
     }

@@ -1,4 +1,5 @@
-//! Names the groups whose heads the sessions of this node need, each at the feed of its home.
+//! Subscribes to the heads of the groups that this node's sessions need. Each such group is
+//! registered ("named") at the change feed of its home shard.
 
 #[cfg(test)]
 mod tests;
@@ -19,13 +20,15 @@ use crate::view::ClusterView;
 
 /// Pause before another attempt at groups whose home has no feed on this node yet.
 const RETRY_PAUSE: Duration = Duration::from_secs(1);
-/// Pause after names have changed their shard. While a group returns to an earlier home, two
-/// shards may point at each other.
+/// Pause after named groups have moved to another shard. While a group returns to an earlier home,
+/// two shards may redirect to each other.
 const MOVE_PAUSE: Duration = Duration::from_millis(200);
-/// Most names that a feed handles at once. Deliveries wait while it reads their heads.
+/// Maximum number of groups that are passed to a feed at once. Its deliveries wait while it reads
+/// their heads.
 const AT_ONCE: usize = 256;
 
-/// The groups on the lists of this node's sessions. The number of sessions bounds them.
+/// The groups that are on the group lists of this node's sessions. Their number is bounded by the
+/// number of sessions.
 #[derive(Default)]
 pub struct NamedGroups {
     pending: Mutex<Pending>,
@@ -34,25 +37,26 @@ pub struct NamedGroups {
 
 #[derive(Default)]
 struct Pending {
-    /// True: the edge needs the head now, and from now on. False: no longer.
+    /// For each group, whether the edge needs its head from now on (`true`) or no longer (`false`).
     changes: BTreeMap<GroupId, bool>,
     moved: BTreeSet<GroupId>,
 }
 
 impl NamedGroups {
-    /// Names a group, which also brings its current head, or ends that.
+    /// Subscribes to the head of a group if `is_named`, which also delivers the current head.
+    /// Otherwise unsubscribes.
     pub fn set(&self, group: GroupId, is_named: bool) {
         self.pending.lock().changes.insert(group, is_named);
         self.work.notify_one();
     }
 
-    /// The view has learned that a group has another home.
+    /// Reports that the view has learned of a new home for a group.
     pub fn moved(&self, group: GroupId) {
         self.pending.lock().moved.insert(group);
         self.work.notify_one();
     }
 
-    /// Keeps the names at the right feeds. Never returns.
+    /// Keeps each group registered at the feed of its current home. Never returns.
     pub async fn run(&self, view: &ClusterView, feeds: &ChangeFeeds) {
         let mut changed = view.watch();
         let mut names = Names::default();
@@ -90,7 +94,7 @@ struct Names {
     layout: Vec<(ShardId, Slots, Slots)>,
 }
 
-/// What the feeds have to learn after an update.
+/// The changes that an update produces for the feeds.
 #[derive(Default)]
 struct Round {
     changes: BTreeMap<ShardId, Vec<(GroupId, bool)>>,

@@ -25,10 +25,11 @@ use crate::environment::{Clock, Stamps};
 use crate::peers::rpc_client::Class;
 use crate::shared::Shared;
 
-/// People notice when the times of their messages are this far ahead, in milliseconds.
+/// How far this node's time must be ahead for people to notice it in their messages, in
+/// milliseconds.
 const NOTICEABLE_MS: u64 = 5_000;
-/// After most system clocks were set back, the nodes set their time back by this many milliseconds
-/// in each round. After a larger step, they would refuse their own stamps, which never go back.
+/// How many milliseconds the nodes set their time back in each round, after most system clocks were
+/// set back. A larger step would make them refuse their own stamps, which never go back.
 const BACK_MS: u64 = 100;
 
 /// This node's time, and the last samples of other nodes' clocks.
@@ -51,7 +52,8 @@ pub struct ClockSync {
 struct State {
     steady: SteadyClock,
     samples: BTreeMap<NodeId, Sample>,
-    /// The node's time differs from the system clock, which was set.
+    /// Whether the node keeps its own time, which differs from the system clock because somebody
+    /// set that clock.
     held: bool,
     /// How far the system clock was ahead of the monotonic clock at the last reading.
     system_began_ms: i64,
@@ -62,9 +64,10 @@ struct State {
 struct Sample {
     /// The peer's time at the start of this node's monotonic clock, in milliseconds.
     began_ms: i64,
-    /// The same for the peer's system clock.
+    /// The value of the peer's system clock at the start of this node's monotonic clock, in
+    /// milliseconds.
     system_began_ms: i64,
-    /// When it was taken, by that clock.
+    /// When the sample was taken, by this node's monotonic clock.
     at_ms: u64,
 }
 
@@ -100,7 +103,8 @@ impl ClockSync {
         self.others.store(others, Ordering::Relaxed);
     }
 
-    /// Takes a sample: a peer's time was `wall_ms` and its system clock showed `system_ms`, `age` ago.
+    /// Records a sample: `age` ago, the peer's time was `wall_ms` and its system clock showed
+    /// `system_ms`.
     pub fn sampled(&self, peer: NodeId, wall_ms: u64, system_ms: u64, age: Duration) {
         let at_ms = self.mono_ms();
         let then = at_ms.saturating_sub(age.as_millis() as u64);
@@ -120,15 +124,15 @@ impl ClockSync {
         self.state.lock().off(ours, self.mono_ms())
     }
 
-    /// The same for the system clock, which can differ from the node's time.
+    /// Like [`Self::off`], but for the system clock, which can differ from the node's time.
     #[must_use]
     pub fn system_off(&self) -> Option<i64> {
         let system = self.system.wall_ms();
         self.state.lock().off(system, self.mono_ms())
     }
 
-    /// How many peers' system clocks agree with this node's, and how many do not, by the samples
-    /// from `since_ms` on.
+    /// Counts the peers whose system clock agrees with this node's, and those whose clock differs.
+    /// Only samples taken at or after `since_ms` count.
     fn votes(&self, since_ms: u64) -> (usize, usize) {
         let mono_ms = self.mono_ms();
         let ours = self.system.wall_ms().wrapping_sub(mono_ms) as i64;
@@ -144,8 +148,9 @@ impl ClockSync {
         (agree, differ)
     }
 
-    /// Half of the peers, which are a majority together with this node. In a large cluster, as
-    /// many as one round asks.
+    /// The number of peers that is needed to confirm or contradict a clock: half of them, which is
+    /// a majority together with this node. In a large cluster, it is capped at the number that one
+    /// round samples.
     fn enough_peers(&self) -> usize {
         let half = self.others.load(Ordering::Relaxed).div_ceil(2);
         half.clamp(1, limits::CLOCK_PEERS)
@@ -181,8 +186,9 @@ impl ClockSync {
             .map(ClockProblem::System)
     }
 
-    /// Says for how long this node's time stays ahead, if the system clock was set back and no
-    /// peers contradict it; or that it waits whether a step forward lasts. The node works meanwhile.
+    /// A warning for operators about a clock problem that does not stop the node. If the system
+    /// clock was set back and no peers contradict it, says how long this node's time stays ahead.
+    /// After a step forward, says that the node waits to see whether the step lasts.
     #[must_use]
     pub fn warning(&self) -> Option<String> {
         let (ours, system) = (self.wall_ms(), self.system.wall_ms());
@@ -210,16 +216,17 @@ impl ClockSync {
         })
     }
 
-    /// Corrects the node's time by the samples. Time that is far off is set to the system
-    /// clock if that is right, else to the median. After a change of the system clock, the
-    /// node follows it if it is nearer to the median, or if most system clocks agree with it.
-    /// Returns the change in milliseconds, except for the small steps of [`BACK_MS`].
+    /// Corrects the node's time from the samples. A time that is far off is set to the system clock
+    /// if that is right, and otherwise to the peers' median. After a change of the system clock,
+    /// the node follows that clock if it is nearer to the median, or if most system clocks agree
+    /// with it. Returns the correction in milliseconds, except for the small steps of [`BACK_MS`].
     fn settle(&self) -> Option<i64> {
         let (ours, system) = (self.wall_ms(), self.system.wall_ms());
         let (mono_ms, is_confirmed) = (self.mono_ms(), self.is_confirmed());
         let mut state = self.state.lock();
         let is_ahead = system > ours + limits::CLOCK_OFF_MS;
-        // One peer can be the majority of three nodes, but has no median.
+        // Among three nodes, one peer is enough for a majority, but a single sample gives no
+        // median.
         let no_median = (is_confirmed && is_ahead).then_some(0);
         let off = state.off(ours, mono_ms).or(no_median)?;
         let system_off = state.off(system, mono_ms).or(no_median)?;
@@ -335,7 +342,7 @@ impl Clock for ClockSync {
     }
 
     fn doubts_step(&self) -> bool {
-        // Only a reading notices a step, or its correction.
+        // Read the clock first, because only a read detects a step or its correction.
         self.wall_ms();
         self.state.lock().steady.doubts_step()
     }
@@ -356,7 +363,8 @@ impl State {
             .retain(|_, sample| mono_ms.saturating_sub(sample.at_ms) < life_ms);
     }
 
-    /// The peers take the same step, so their samples move too.
+    /// Sets the node's time back by [`BACK_MS`]. The peers take the same step, so their samples are
+    /// shifted too.
     fn step_back(&mut self, ours: u64, mono_ms: u64) {
         self.steady.follow(ours.saturating_sub(BACK_MS), mono_ms);
         for sample in self.samples.values_mut() {
@@ -377,8 +385,8 @@ const fn is_far(off: i64) -> bool {
     off.unsigned_abs() > limits::CLOCK_OFF_MS
 }
 
-/// The median. Of an even number of samples, the middle one that is nearer to this node
-/// counts, because half of the peers are no majority.
+/// The median of the peers' offsets. With an even number of samples, it is the middle value that is
+/// nearer to this node's clock, because half of the peers are not a majority.
 fn median(mut ahead: Vec<i64>) -> Option<i64> {
     if ahead.len() < 2 {
         return None;
@@ -479,7 +487,8 @@ impl ClockWatcher {
         join_all(peers.map(|peer| self.ask(peer))).await;
     }
 
-    /// The live peers. Of many, a few that follow a random one.
+    /// The live peers to sample: at most [`limits::CLOCK_PEERS`] consecutive ones, starting at a
+    /// random position.
     fn some_peers(&self) -> Vec<NodeId> {
         let placement = self.shared.view.placement();
         let mut peers: Vec<NodeId> = placement
@@ -561,8 +570,8 @@ impl ClockWatcher {
             return;
         }
         let mut others: Vec<NodeId> = status.voters.iter().copied().filter(other).collect();
-        // In the order of node numbers, starting after this node: otherwise two nodes with
-        // wrong clocks would hand a shard to each other forever. Without another live voter
+        // Try the voters in the order of their ids, starting after this node: otherwise two nodes
+        // with wrong clocks would hand a shard to each other forever. Without another live voter
         // this node keeps leading, because a shard without a leader accepts no messages.
         others.sort_by_key(|node| *node < self.shared.peers.me());
         for to in others {

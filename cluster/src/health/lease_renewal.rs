@@ -11,7 +11,7 @@ use tokio_util::sync::CancellationToken;
 
 use crate::shared::Shared;
 
-/// Shards asked at once.
+/// Maximum number of leases that are renewed concurrently.
 const AT_ONCE: usize = 8;
 
 /// Renews the leases of this node.
@@ -23,14 +23,15 @@ pub struct LeaseRenewal {
 impl LeaseRenewal {
     /// Runs until the node stops.
     pub async fn run(self, stop: CancellationToken) {
-        // Beside the renewals, which wait for seconds if a home does not answer.
+        // Watch for expiries concurrently, because a renewal blocks for seconds if a home does not
+        // answer.
         let Shared { leases, view, .. } = &*self.shared;
         let expiries = leases.watch(view, || self.shards(), |shard| self.suspend_sessions(shard));
         let _ = stop.run_until_cancelled(join(self.work(), expiries)).await;
     }
 
     async fn work(&self) {
-        // Leases that had ended at the last look.
+        // The shards whose lease had expired at the last check.
         let mut ended = BTreeSet::new();
         loop {
             let (leases, shards) = (&self.shared.leases, self.shards());
@@ -46,7 +47,7 @@ impl LeaseRenewal {
         }
     }
 
-    /// All shards: this node has a copy of each, or may have one soon.
+    /// All shards except the meta shard. This node has a copy of each, or may have one soon.
     fn placed(&self) -> Vec<ShardId> {
         let placement = self.shared.view.placement();
         placement.shards().map(|shard| shard.id).collect()
@@ -103,7 +104,7 @@ impl LeaseRenewal {
         self.suspend_sessions(shard);
     }
 
-    /// Sessions receive nothing more of the shard's groups until it is known whether their users
+    /// Stops deliveries from the shard's groups to sessions until it is known whether their users
     /// are still members. New requests are refused.
     fn suspend_sessions(&self, shard: ShardId) {
         if let Some(edge_port) = self.edge_port.upgrade() {

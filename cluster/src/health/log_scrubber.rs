@@ -112,8 +112,9 @@ impl LogScrubber {
     fn put(&self, place: &Place, seq: u64, sealed: &SealedEntry) -> Result<Chain, NotYet> {
         let chain = folkmoot_wire::entry::chain_from(&sealed.chain);
         let chain = chain.map_err(|_| NotYet::Nobody(seq))?;
-        // The copy may have been deleted, and is then copied as a whole. Or a cut has deleted the
-        // entry, which must not come back.
+        // Write the entry only if it is still part of the log. The local copy may have been
+        // deleted, and is then fetched as a whole. Or a cut may have deleted the entry, which must
+        // not come back.
         let (keyspace, group) = (place.keyspace(&*self.store), &place.group);
         let head = log::read_head(&keyspace, group)?;
         if head.is_some_and(|head: Head| (head.seq_before_first() + 1..=head.seq).contains(&seq)) {
@@ -128,7 +129,7 @@ impl LogScrubber {
         Ok(chain)
     }
 
-    /// The entry after `after`, from a node whose copy continues `chain`.
+    /// Fetches the entry after `after` from another node whose copy continues `chain`.
     async fn elsewhere(
         &self,
         place: &Place,
@@ -146,7 +147,8 @@ impl LogScrubber {
             max_bytes: limits::PAGE_BYTES as u32,
             ..FetchLog::default()
         };
-        // A copy that nobody follows keeps entries that the home has archived since.
+        // A local copy that is no longer followed keeps entries that the home has since archived,
+        // so also ask the voters to read the archive.
         let archived = FetchLog {
             as_voter: true,
             with_archive: true,
@@ -192,8 +194,8 @@ impl LogScrubber {
     }
 }
 
-/// Takes turns between one repair and one page of the check, so that a log that cannot be repaired
-/// keeps no other from being checked. Never ends.
+/// Alternates between one repair and one page of the check, so that a log that cannot be repaired
+/// does not block the check of the others. Never returns.
 async fn scrub<F: Future<Output = ()>>(
     store: &dyn Store,
     cluster: &[u8; 16],
@@ -205,7 +207,7 @@ async fn scrub<F: Future<Output = ()>>(
     let mut began = None;
     loop {
         let wake = (damaged.next_repair()).map_or(next_page, |(at, _)| at.min(next_page));
-        // New damage begins a check at once: a disk seldom changes only one entry.
+        // New damage triggers a check at once, because a disk fault seldom affects only one entry.
         let is_new = timeout_at(wake, damaged.added.notified()).await.is_ok();
         if let Some((at, place)) = damaged.next_repair()
             && at <= Instant::now()
@@ -311,7 +313,7 @@ fn entry(read: &dyn Read, group: &GroupId, seq: u64) -> Result<Option<SealedEntr
     }
 }
 
-/// Heads read at once.
+/// Number of heads that are read at once.
 const HEADS: usize = 1_000;
 
 /// Repairs the heads of all logs, before anything else uses the store. If the chain value in
@@ -347,8 +349,8 @@ pub fn repair_heads(store: &dyn Store, cluster: &[u8; 16]) -> Result<u64, StoreE
     }
 }
 
-/// The correct chain value of a head, if the head has another one. `None` also when the last
-/// entry does not prove its own value.
+/// The correct chain value of a head whose stored value is wrong. `None` if the head is correct, or
+/// if the last entry's own chain value cannot be verified.
 fn other_chain(
     store: &dyn Read,
     cluster: &[u8; 16],

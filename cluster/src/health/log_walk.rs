@@ -10,7 +10,8 @@ pub(super) struct LogWalk {
     pub(super) place: Option<Place>,
     /// The entry of this log that the walk has reached.
     pub(super) seq: u64,
-    /// The key of the position in table Node, and its value there.
+    /// The key under which [`Table::Node`] stores the position. `stored` is the value that is saved
+    /// there.
     key: &'static [u8],
     stored: Option<Bytes>,
     /// Whether an earlier process began this walk.
@@ -32,9 +33,9 @@ impl LogWalk {
         }
     }
 
-    /// The logs after the position. None: the walk is complete, and the next call begins a new
-    /// one. A resumed walk goes on with the first log, because the node may have been down for
-    /// a long time.
+    /// Up to `limit` logs after the position. An empty result means that the walk is complete, and
+    /// the next call begins a new one. A resumed walk wraps around to the first log instead,
+    /// because the node may have been down for a long time.
     pub(super) fn next_logs(
         &mut self,
         store: &dyn Store,

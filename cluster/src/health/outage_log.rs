@@ -8,13 +8,13 @@ use tokio::time::sleep;
 
 use crate::view::{ClusterView, FIRST_REPORT};
 
-/// Runs until it is dropped.
+/// Watches the view and logs each change of the outage, until the future is dropped.
 pub(crate) async fn run(me: NodeId, view: Arc<ClusterView>) {
     let mut changed = view.watch();
-    // Until then, a node that gossip has not reported may well be alive.
+    // Until this timer fires, a node that gossip has not reported may still be alive.
     let mut first_report = std::pin::pin!(sleep(FIRST_REPORT));
     let mut before = Outage::default();
-    // The last node of the placement that gossip has had the time to report.
+    // The highest node id in the placement that gossip has had enough time to report.
     let mut known = NodeId(0);
     let mut newest = last_node(&view);
     loop {

@@ -1,5 +1,5 @@
-//! Remembers the progress of other nodes: the highest start number of each node, and what
-//! each node has reported to have on disk of each shard. From this record, a node learns
+//! Records the progress of other nodes: the highest start number of each, and how much of each
+//! shard's Raft log it has reported to have on disk (its "mark"). From these records, a node learns
 //! that its data folder was restored from an old backup.
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -17,7 +17,7 @@ use tokio_util::sync::CancellationToken;
 
 use crate::view::ClusterView;
 
-/// Records read at once.
+/// Number of records that are read at once.
 const PAGE: usize = 1_024;
 
 #[derive(Default)]
@@ -98,10 +98,10 @@ impl PeerProgress {
         }
     }
 
-    /// Notes the start number of a node, whose data folder contained the number `before`.
-    /// Returns the highest earlier number. A new highest number is on disk when this
-    /// returns. It is not recorded if the node does not know its last recorded start: the
-    /// node must learn that first, and this answer can get lost.
+    /// Records the start number of a node whose data folder contained the number `before`, and
+    /// returns the highest number recorded earlier. A new highest number is on disk when this
+    /// returns. It is not recorded if `before` is lower than the last recorded start: the node must
+    /// learn of that start first, and this response can get lost.
     ///
     /// # Errors
     /// When the store fails.
@@ -142,8 +142,8 @@ impl PeerProgress {
             .collect()
     }
 
-    /// Stores new marks until the node stops. A crash loses only the marks since the last
-    /// pause, which do not matter: a restored folder is older.
+    /// Periodically stores new marks until the node stops. A crash loses only the marks of the last
+    /// interval, which do not matter because a restored folder is older than that.
     pub async fn run(self: Arc<Self>, view: Arc<ClusterView>, stop: CancellationToken) {
         loop {
             tokio::select! {

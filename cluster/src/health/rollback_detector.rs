@@ -26,7 +26,7 @@ pub enum Older {
         known: Mark,
         here: Mark,
     },
-    /// The folder itself says so: an earlier start detected it, or a repair.
+    /// The folder itself is marked as old, by an earlier start that detected it or by a repair.
     Before,
 }
 
@@ -52,12 +52,12 @@ impl fmt::Display for Older {
     }
 }
 
-/// The result of an answer.
+/// What another node's answer can reveal about this node.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Finding {
     /// The data folder is an old one.
     Older(Older),
-    /// Another process has started with this node's number.
+    /// Another process has started with this node's id.
     Replaced { by: NodeId },
 }
 
@@ -74,7 +74,7 @@ struct Answer {
     told: BTreeMap<ShardId, PeerPromise>,
 }
 
-/// Judges the data folder, for one start of the node.
+/// Decides, for one start of the node, whether its data folder is an old one.
 pub struct RollbackDetector {
     me: NodeId,
     /// The last earlier start that the folder contains.
@@ -85,7 +85,7 @@ pub struct RollbackDetector {
     /// The nodes that know this start.
     settled: BTreeSet<NodeId>,
     older: Option<(Older, Duration)>,
-    /// The nodes that have sent their placement since.
+    /// The nodes that have sent their placement since the folder was found to be old.
     placed_by: BTreeSet<NodeId>,
     remembered: BTreeSet<ShardId>,
     /// The first shard that did not exist yet when this node lost its promises. Without it, two
@@ -94,7 +94,7 @@ pub struct RollbackDetector {
 }
 
 impl RollbackDetector {
-    /// For a start at `now`, on any monotonic clock.
+    /// Creates the detector for a start at `now`, which may come from any monotonic clock.
     #[must_use]
     pub fn new(me: NodeId, before: u64, start: u64, now: Duration) -> Self {
         Self {

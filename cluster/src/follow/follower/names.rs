@@ -1,4 +1,5 @@
-//! Tells the upstream which heads this node and its followers need.
+//! Tells the upstream the groups whose heads this node and its followers need. Such groups are
+//! called "named".
 
 use folkmoot_wire::proto::FollowUpdate;
 use folkmoot_wire::{GroupId, limits};
@@ -9,13 +10,14 @@ use crate::follow::follow_stream::Subscription;
 use crate::replica::change_feed::NameChanges;
 
 impl FollowTask {
-    /// Whether named heads are enough for this node and its followers.
+    /// Whether this node and its followers need only the heads of named groups, instead of all
+    /// heads.
     pub(super) fn may_name(&self) -> bool {
         !self.parts.all_groups && !self.parts.feed.status().borrow().needs_all_heads
     }
 
-    /// Sends all names to a new upstream, and returns their later changes. `None`: the stream
-    /// has ended.
+    /// Sends all named groups to a new upstream, and returns a receiver for later changes. `None`
+    /// if the stream has ended.
     pub(super) async fn send_all_names(
         &mut self,
         upstream: &Subscription,
@@ -26,7 +28,8 @@ impl FollowTask {
         self.send_names(upstream, names).then_some(changes)
     }
 
-    /// Returns false when the stream has ended.
+    /// Tells the upstream which groups are now named (`true`) or no longer named (`false`). Returns
+    /// false when the stream has ended.
     pub(super) fn send_names(
         &self,
         upstream: &Subscription,
