@@ -421,7 +421,10 @@ export class Device {
     return value.write;
   }
 
-  /** Before this device opens a message, and before its first write of the rows, which drops the handover. */
+  /**
+   * Stores the known readers that the device which approved the link has handed over. This must run before this device
+   * decrypts a message, and before its first write of the rows, which drops the handover.
+   */
   async #takeHandover(own: Uint8Array, { devices }: OwnKeys): Promise<void> {
     const tag = this.notes.linkTag;
     if (tag === undefined) return;
@@ -430,7 +433,10 @@ export class Device {
     await this.note(() => ({ linkTag: undefined }));
   }
 
-  /** Notes outside of the database that this device has keys. Returns whether it has had some. */
+  /**
+   * Records outside the database that this device has keys. Returns whether it has had keys, according to that record
+   * or the node's list of devices.
+   */
   #markKeys(standing: Status["standing"]): boolean {
     const { host } = this.#context;
     const name = `folkmoot keys ${this.notes.user}`;
@@ -438,7 +444,7 @@ export class Device {
       if (standing !== "locked") host.platform.values?.setItem(name, standing);
       if (host.platform.values?.getItem(name) === "ready") return true;
     } catch {
-      // The browser refuses it.
+      // The browser denies access to this storage.
     }
     return this.#answer?.devices?.devices.some(({ device }) => device === host.device()) ?? false;
   }

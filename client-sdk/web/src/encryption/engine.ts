@@ -1,4 +1,4 @@
-/** Joins the parts of the encryption for one client. `gate.ts` calls it. */
+/** Wires together the parts of the encryption for one client. `gate.ts` calls it. */
 import { Code, FolkmootError, noEncryption } from "../errors.ts";
 import type { SealedEntry } from "../gen/folkmoot/v1/entry_pb.ts";
 import { groupIdText, hlcMillis, isEncrypted, sameBytes, userIdBytes } from "../ids.ts";
@@ -24,7 +24,7 @@ import type { EncryptionState } from "./types.ts";
 import { Vault } from "./vault.ts";
 
 const KEY_EVENTS_MAX = 200;
-/** A burst of messages needs one check of the stored page. */
+/** The delay before the newest stored page is verified again, so that a burst of messages causes only one check. */
 const CHECK_PAGE_MS = 5_000;
 
 function encryptedGroupOf({ value }: Request | PushBody): string | undefined {
@@ -43,7 +43,7 @@ export class Engine {
   readonly #sweep: Sweep;
   readonly #inbound: Inbound;
   readonly #outbound: Outbound;
-  /** The state and generation for which the open conversations were last looked at. */
+  /** The device's state and key generation for which the open conversations were last checked. */
   #seen = "";
 
   constructor(host: EncryptionHost) {
@@ -100,7 +100,9 @@ export class Engine {
     this.#device.asking();
   }
 
-  /** A session has begun. */
+  /**
+   * Call this when a session has begun. It checks the device's keys, and retries the entries that are still unreadable.
+   */
   attach(): void {
     this.#device.attach();
     this.#refreshAfter(0);
@@ -117,7 +119,7 @@ export class Engine {
     this.#trees.deactivated(group);
   }
 
-  /** Takes a push at once, however long those before it take to open. */
+  /** Handles what a push says about keys, without waiting for earlier pushes to be decrypted. */
   heard(body: PushBody): void {
     if (body.case === "tentative") this.#outbound.settled(groupIdText(body.value.group), body.value.settled);
     if (body.case === "bump") this.#sweep.bumped(groupIdText(body.value.group));
@@ -151,7 +153,9 @@ export class Engine {
     return reply;
   }
 
-  /** Rejects unless the user can do without the keys of this device. */
+  /**
+   * Rejects if the recovery key is not marked as saved, because the user may then still need the keys on this device.
+   */
   async checkRecoveryKey(): Promise<void> {
     await this.#device.load();
     if (!this.encryption.isRecoveryKeyUnsaved) return;
@@ -159,7 +163,7 @@ export class Engine {
     throw new FolkmootError(Code.Forbidden, "forbidden", why, false);
   }
 
-  /** Deletes the keys that are outside of the store. */
+  /** Deletes the keys if they are kept outside the store, in the option `keys`. */
   async eraseKeys(): Promise<void> {
     if (this.#context.host.options.keys !== undefined) await this.#context.vault.erase();
   }
@@ -171,19 +175,23 @@ export class Engine {
 
   async #open(body: PushBody, group: string | undefined): Promise<void> {
     await this.#inbound.open(body, group);
-    // Unlike `keysChanged`, an entry is never dropped without a word.
+    // Also watch the entries: a `keysChanged` push can be dropped silently, but an entry cannot.
     if (group !== undefined && body.case === "deliver" && body.value.entries.some(changesKeys))
       this.#trees.changed(group);
     const { store } = this.#context.host.options;
     if (store === undefined || group === undefined || (body.case !== "deliver" && body.case !== "log")) return;
-    // The store has another newest page. Reading it now makes the conversation open fast the next time.
+    // The newest stored page has changed. Reading it now caches its verification, so that the conversation opens fast
+    // next time.
     this.#context.timers.run(`check the page of ${group}`, CHECK_PAGE_MS, async () => {
       await store.written;
       await store.page(group, undefined, FIRST_PAGE);
     });
   }
 
-  /** It goes on by itself, which also renews the key package in a long session. */
+  /**
+   * Schedules a check of the user's devices after `ms`. Each check schedules the next, which also renews the key
+   * package in a long session.
+   */
   #refreshAfter(ms: number): void {
     this.#context.timers.run("check the devices", ms, async () => {
       if (this.#context.host.session() === undefined) return; // the next session begins again

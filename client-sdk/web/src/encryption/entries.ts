@@ -1,4 +1,4 @@
-/** Reads entries as the node has them. */
+/** Helpers that read entries in the encrypted form in which the node stores them. */
 import { create, fromBinary } from "@bufbuild/protobuf";
 import type { Header } from "../../wasm/keys.ts";
 import type { Entry } from "../entry.ts";
@@ -9,26 +9,32 @@ import { MESSAGES_AT_ONCE } from "../limits.ts";
 import { openings } from "../opened.ts";
 import { ask, type Context } from "./host.ts";
 
-/** The kinds whose body is encrypted. */
+/** The kinds of entries whose body is encrypted. */
 export const WRITTEN: ReadonlySet<Kind> = new Set([Kind.MESSAGE, Kind.ACTION, Kind.EDIT]);
 
 export const headerOf = (entry: SealedEntry): EntryHeader => fromBinary(EntryHeaderSchema, entry.header);
 
-/** Whether the readers, or those who wait, may be others after this entry. */
+/** Whether this entry may change who can read the conversation, or who is waiting to be let in. */
 export const changesKeys = (entry: SealedEntry): boolean =>
   !openings.has(entry) && [Kind.JOIN, Kind.LEAVE, Kind.BAN, Kind.REKEY].includes(headerOf(entry).kind);
 
-/** For the places that cannot mark a message. */
+/**
+ * Whether the entry is signed, and its signer is not `non_reader`. Use it where a message cannot be shown with a
+ * warning.
+ */
 export const isFromReader = ({ signer }: Entry): boolean => signer !== undefined && signer !== "non_reader";
 
-/** What a ciphertext is bound to. */
+/** Returns the header fields that a ciphertext is bound to. */
 export function boundOf(group: Uint8Array, sender: Uint8Array, device: bigint, of: Send | EntryHeader): Header {
   const { clientMsgId, kind, mentions, mentionsAll, files } = of;
   const seqs = { target: Number(of.target), thread: Number(of.thread), replyTo: Number(of.replyTo) };
   return { group, sender, device, clientMsgId, kind, mentions, mentionsAll, files, ...seqs };
 }
 
-/** Leaves out those that the user cannot see. Long ones take several requests. */
+/**
+ * Fetches the entries with these seqs, and their changes. Omits those that the user cannot see. Long entries take
+ * several requests.
+ */
 export async function fetchEntries(
   context: Context,
   group: string,

@@ -12,10 +12,13 @@ interface Client {
   media(group: string): Media;
 }
 
-/** Characters of a file's name in the archive. File systems allow 255 bytes. */
+/** Maximum number of characters of a file's name in the archive. File systems allow 255 bytes. */
 const NAME_MAX = 50;
 
-/** The user's messages in a conversation, the oldest one first. A search there reads the whole log on this device. */
+/**
+ * Returns the user's messages in a conversation, the oldest one first. It uses a search, which for an encrypted
+ * conversation reads the whole log on this device.
+ */
 async function ownMessages(
   client: Client,
   group: string,
@@ -30,7 +33,7 @@ async function ownMessages(
   return { hits: hits.sort((a, b) => a.seq - b.seq), isComplete: page?.isLocal === false };
 }
 
-/** Returns the archive with `encrypted/messages.json` and the files that this names. */
+/** Returns the archive with `encrypted/messages.json` added, and with the files that those messages refer to. */
 export async function withEncrypted(
   client: Client,
   user: string,

@@ -1,4 +1,7 @@
-/** Encrypts files in numbered pieces with an end mark, and does for pictures what a node does in other conversations. */
+/**
+ * Encrypts files in numbered pieces, of which the last is marked. Also measures pictures and makes their previews,
+ * which a node does in unencrypted conversations.
+ */
 import type { Attachment } from "../attachments.ts";
 import { encryptionError, protocolError } from "../errors.ts";
 import { splitSecret, withSecret } from "../file_secret.ts";
@@ -8,20 +11,26 @@ import { withoutPlaces } from "./places.ts";
 
 const PIECE = 65_536;
 const TAG = 16;
-/** Pieces that are in memory at once. */
+/** Maximum number of pieces that are processed at once. */
 const BATCH = 64;
 const PREVIEW_PIXELS = 640;
-/** An address of a file has the origin of the page, so no type that can run a script may keep its name. */
+/**
+ * The media types that a decrypted file may keep. Its URL has the origin of the page, so a type that can run a script
+ * must be replaced.
+ */
 const SAFE_TYPE = /^(image\/(jpeg|png|gif|webp|avif|heic)|(audio|video)\/[a-z0-9.-]+)$/;
 
 export interface SealedFile {
   readonly file: Blob;
-  /** Not encrypted yet. */
+  /** The preview picture, which is not encrypted yet. */
   readonly preview: Blob | undefined;
   attachment(id: string): Attachment;
 }
 
-/** Returns the result, and the SHA-256 of the SHA-256 of all encrypted pieces. */
+/**
+ * Encrypts or decrypts a file. Returns the result, and the SHA-256 of the concatenated SHA-256 hashes of all encrypted
+ * pieces.
+ */
 export async function transform(
   way: "encrypt" | "decrypt",
   secret: Uint8Array,
@@ -47,7 +56,10 @@ export async function transform(
   return [new Blob(parts), new Uint8Array(await crypto.subtle.digest("SHA-256", hashes))];
 }
 
-/** Empty outside of browsers, and for pictures that this one cannot decode. */
+/**
+ * Returns the size of a picture, and a preview if it is large. Returns an empty object outside browsers, and if the
+ * browser cannot decode the picture.
+ */
 async function measure(file: Blob): Promise<{ width?: number; height?: number; preview?: Blob }> {
   const picture = await globalThis.createImageBitmap?.(file).catch(() => undefined);
   if (picture === undefined) return {};
@@ -77,14 +89,17 @@ export async function sealFile(original: Blob, name: string, claimedType: string
   const unknown = { thumbhash: undefined, duration: undefined, waveform: undefined, thumbnail: undefined };
   const described = { ...unknown, name, type, size: plain.size, width, height };
   const attachment = (id: string): Attachment => {
-    // With a key and a hash behind the id, the user would sign a file of the node.
+    // Otherwise a node could append its own key and hash to the id, and the user would sign the node's file.
     if (id.includes("#")) throw protocolError("it gave the file an invalid id");
     return { ...described, object: withSecret(id, { key, hash, type }) };
   };
   return { file, preview, attachment };
 }
 
-/** Every member has the key, so only the hash shows that this is the sender's file. */
+/**
+ * Decrypts a file, and verifies its hash. Every member has the key, so only the hash proves that this is the sender's
+ * file.
+ */
 export async function openFile(sealed: Blob, object: string): Promise<Blob> {
   const { key, hash, type } = splitSecret(object);
   const opened = await transform("decrypt", key, sealed).catch(() => undefined);
@@ -95,7 +110,7 @@ export async function openFile(sealed: Blob, object: string): Promise<Blob> {
 
 const addresses = new Map<string, { readonly url: Promise<string>; readonly timer: ReturnType<typeof setTimeout> }>();
 
-/** The opened file is freed half an hour after the last call for it. */
+/** Returns an object URL for a decrypted file. The URL is revoked half an hour after the last call for that file. */
 export function addressOf(object: string, read: () => Promise<Blob>): Promise<string> {
   const known = addresses.get(object);
   clearTimeout(known?.timer);

@@ -1,7 +1,8 @@
 /**
- * A device that approves a link passes on the readers whom it has seen, so that the new one can tell former members from
- * accounts of a node. They travel in the new device's `KeyDevice`, encrypted like a draft and bound to the link. No node
- * sees the link, so none can forge them, not even with the history key of an ended device.
+ * When a device approves a link request, it hands over the readers that it has seen, so that the new device can tell
+ * former members from accounts of a node. The list travels in the new device's `KeyDevice`, encrypted like a draft and
+ * bound to the link. No node sees the link, so no node can forge the list, even with the history key of an ended
+ * device.
  */
 import { sha256 } from "@noble/hashes/sha2.js";
 import { hexToBytes } from "@noble/hashes/utils.js";
@@ -11,22 +12,28 @@ import type { Context } from "./host.ts";
 
 const NAME = "group.handover";
 const PAIR_LEN = 2 * PLACED_LEN;
-/** Half of the row of devices. Other users can read that row, so the length is always the same. */
+/**
+ * Number of (group, user) pairs in a handover, which fill half of the row of devices. A shorter list is padded to this
+ * length, because other users can read that row.
+ */
 const PAIRS = 768;
 
 export interface SeenReader {
   readonly group: string;
-  /** In hexadecimal. */
+  /** The user's id, in hexadecimal. */
   readonly user: string;
 }
 
-/** Both devices derive it from the text of a link, or from an address that ends with it. */
+/**
+ * Returns the tag that binds a handover to its link. Both devices derive it from the text of the link, or from a URL
+ * that ends with that text.
+ */
 export function linkTag(link: string): string {
   const text = link.trim().split(/[#/=]/).at(-1);
   return hex(sha256(new TextEncoder().encode(`folkmoot v1 handover ${text}`)).subarray(0, PLACED_LEN));
 }
 
-/** Takes the first readers that fit. */
+/** Encrypts the list of readers for a new device. Only the first `PAIRS` readers are included. */
 export async function sealHandover(
   { core }: Context,
   own: Uint8Array,
@@ -40,7 +47,7 @@ export async function sealHandover(
   return core.call("sealDraft", { own, group: hexToBytes(tag), bytes });
 }
 
-/** Stores the readers, unless somebody has changed them. */
+/** Decrypts a handover and stores its readers. Stores nothing if somebody has tampered with it. */
 export async function takeHandover(context: Context, own: Uint8Array, tag: string, sealed: Uint8Array): Promise<void> {
   const bytes = await context.core.call("openDraft", { own, group: hexToBytes(tag), bytes: sealed }).catch(ifRefused);
   if (bytes === undefined) return context.log("the readers from the other device do not open");
@@ -54,7 +61,7 @@ export async function takeHandover(context: Context, own: Uint8Array, tag: strin
   await context.vault.setJson(NAME, groups);
 }
 
-/** The readers of a group whom this device has got with its link, in hexadecimal. */
+/** Returns the ids, in hexadecimal, of the group's readers that were handed over when this device was linked. */
 export async function handedReaders({ vault }: Context, group: string): Promise<readonly string[]> {
   return (await vault.getJson<Record<string, string[]>>(NAME))[hex(groupIdBytes(group))] ?? [];
 }

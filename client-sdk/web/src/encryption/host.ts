@@ -1,4 +1,4 @@
-/** What the parts of the encryption need of the client, and of each other. */
+/** The interfaces through which the parts of the encryption use the client and each other. */
 import type { ConnectOptions } from "../client_types.ts";
 import { disconnected, type FolkmootError } from "../errors.ts";
 import type { Platform } from "../platform/platform.ts";
@@ -12,13 +12,16 @@ export interface EncryptionHost {
   readonly platform: Platform;
   session(): Session | undefined;
   device(): bigint;
-  /** Whether this tab has the session. */
+  /** Whether this browser tab holds the session. */
   leads(): boolean;
   hides(group: string, seq: number): boolean;
   report(error: FolkmootError): void;
-  /** Reads drafts and invitations from their start. */
+  /** Reloads the lists of drafts and invitations from the start. */
   readLists(): void;
-  /** The user is in this conversation. `readsAgain`: messages that the client has can be opened now. */
+  /**
+   * Reports that the user has been let into this conversation. `readsAgain` means that messages which the client
+   * already has can be decrypted now.
+   */
   gotKeys(group: string, readsAgain: boolean): void;
 }
 
@@ -36,12 +39,12 @@ export function needSession({ host }: Context): Session {
   return session;
 }
 
-/** Sends a request as it is. */
+/** Sends a request unchanged, bypassing encryption and decryption. */
 export async function ask<K extends ReplyCase>(context: Context, request: RequestShape, expect: K): Promise<Reply<K>> {
   return replyOf(await needSession(context).forward(request), expect);
 }
 
-/** Sets a value as the newest one, and forgets the oldest beyond `most`. */
+/** Inserts a value as the newest of a bounded map, and evicts the oldest if there are more than `most`. */
 export function remember<K, V>(map: Map<K, V>, key: K, value: V, most: number): void {
   map.delete(key);
   map.set(key, value);

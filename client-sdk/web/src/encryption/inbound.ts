@@ -1,4 +1,7 @@
-/** Opens replies and pushes in place, and removes the plain texts that a node has put into an encrypted conversation. */
+/**
+ * Decrypts responses and pushes in place, and removes any plain text that a node has put into an encrypted
+ * conversation.
+ */
 import { base64Decode } from "@bufbuild/protobuf/wire";
 import { readEntry } from "../entry.ts";
 import { asError } from "../errors.ts";
@@ -15,7 +18,7 @@ import { openResponses } from "./responses.ts";
 import { isChatOf } from "./tree_update.ts";
 
 export class Inbound {
-  /** A draft has come while this device could not open it. */
+  /** Whether a draft has arrived that this device could not decrypt yet. */
   lacksDrafts = false;
   readonly #context: Context;
   readonly #device: Device;
@@ -27,7 +30,10 @@ export class Inbound {
     this.#opener = opener;
   }
 
-  /** `group` is that of the request or the push, if it is encrypted: a reply could name another one. */
+  /**
+   * Decrypts a response or push in place. `group` is the encrypted group that the request or the push names, if any.
+   * The group in a response is not trusted.
+   */
   async open(body: PushBody, group: string | undefined): Promise<void> {
     if (body.case === "groups") {
       for (const summary of body.value.groups) this.#checkPeer(summary);
@@ -46,7 +52,8 @@ export class Inbound {
           body.value.entries = body.value.entries.filter((entry) => isFromReader(readEntry(entry)));
         return;
       case "messages":
-        // A quote or an edit would take another message than the one that was shown.
+        // Drop entries that the node has swapped, or a quote or an edit would use a different message from the one that
+        // was shown.
         body.value.entries = body.value.entries.filter((entry) => !this.#opener.isExchanged(group, entry));
         return this.#opener.open(group, [...body.value.entries, ...body.value.changes]);
       case "responses":
@@ -68,7 +75,10 @@ export class Inbound {
     }
   }
 
-  /** Else a node could pass off a conversation with its own account as the chat with a compared contact. */
+  /**
+   * Clears the peer of an encrypted conversation unless the group's id derives from that peer and this user. Otherwise
+   * a node could pass off a chat with its own account as the chat with a verified contact.
+   */
   #checkPeer(summary: GroupSummary): void {
     if (!isEncrypted(summary.group)) return;
     const isChat = isDirect(groupIdText(summary.group));
@@ -83,7 +93,7 @@ export class Inbound {
     last.text = "";
     if (last.recalled || last.eraseAtMs === 1n) return;
     if (last.entry === undefined) {
-      // It is too long for the list.
+      // The entry was too long to be included in the list.
       const found = await fetchEntries(this.#context, group, [last.seq]).catch(() => undefined);
       [last.entry, last.change] = [found?.entries[0], found?.changes[0]];
     }
@@ -91,7 +101,8 @@ export class Inbound {
     if (latest === undefined) return;
     await this.#opener.open(group, [latest]);
     const { text, signer, header } = readEntry(latest);
-    // Applications show `text` without a mark. The list gives the other lines as `doubtfulText`.
+    // Applications show `text` without a warning, so set it only for a trusted signer. The list gives other texts as
+    // `doubtfulText`.
     if (signer === "current" && sameBytes(header.sender, last.sender))
       last.text = [...text].slice(0, LAST_LINE_MAX).join("");
   }
@@ -103,7 +114,7 @@ export class Inbound {
     const open = async () =>
       this.#context.core.call("openDraft", { own: await this.#device.own(), group, bytes: base64Decode(value.draft) });
     try {
-      // Another device may just have made the key.
+      // Retry after a refresh: another device may just have made the key.
       value.draft = new TextDecoder().decode(await open().catch(() => this.#device.refreshOnce().then(open)));
     } catch (error) {
       this.lacksDrafts ||= asError(error).temporary;

@@ -1,4 +1,7 @@
-/** The group keys with which this device reads. They are a cache: the user's copies at the node bring them back. */
+/**
+ * The group keys with which this device decrypts. They are only a cache: they can be restored from the user's encrypted
+ * copies at the node.
+ */
 import { create } from "@bufbuild/protobuf";
 import { sha256 } from "@noble/hashes/sha2.js";
 import { hexToBytes } from "@noble/hashes/utils.js";
@@ -37,17 +40,20 @@ export class Keyring {
   readonly #context: Context;
   readonly #device: Device;
   readonly #sawSpentKey: (group: string) => void;
-  /** In hexadecimal, by group and number. */
+  /** The keys in hexadecimal, by group and key number. */
   readonly #groups = new Map<string, Promise<Map<number, string>>>();
 
-  /** Calls `sawSpentKey` for a copy that an ended device could open too. */
+  /** `sawSpentKey` is called for a copy of a group key that an ended device could decrypt too. */
   constructor(context: Context, device: Device, sawSpentKey: (group: string) => void) {
     this.#sawSpentKey = sawSpentKey;
     this.#context = context;
     this.#device = device;
   }
 
-  /** `isDoubted`: it asks the node even for those that it has. After a restored backup, a number can have another key. */
+  /**
+   * Returns the group keys with these numbers, and fetches the missing ones from the node. If `isDoubted`, it fetches
+   * even the cached ones: after a restored backup, a number can have another key.
+   */
   async find(group: string, numbers: readonly number[], isDoubted: boolean): Promise<Map<number, Found>> {
     const known = await this.#keysOf(group);
     const found = new Map<number, Found>();
@@ -72,7 +78,7 @@ export class Keyring {
             isRefreshed = true;
             key = await this.#open(group, copy);
           }
-          // Keys that open an earlier copy were not lost.
+          // This device has an earlier key of the group, so the user's keys were not lost, and the copy must be wrong.
           if (key === "before_keys" && [...known.keys()].some((earlier) => earlier < number)) key = "bad_key";
           found.set(number, key ?? "before_keys");
         }
@@ -84,13 +90,13 @@ export class Keyring {
     return found;
   }
 
-  /** Takes a copy that has come with a push, if this device lacks its key. */
+  /** Decrypts and keeps a copy of a group key that came with a push, unless this device already has that key. */
   async take(group: string, copy: OwnKeyCopy): Promise<void> {
     const number = Number(copy.number);
     if (!(await this.#keysOf(group)).has(number)) await this.keep(group, [[number, await this.#open(group, copy)]]);
   }
 
-  /** Returns whether one of them is new. */
+  /** Caches and stores group keys. Returns whether any of them is new. */
   async keep(group: string, keys: Iterable<[number, Found]>): Promise<boolean> {
     const known = await this.#keysOf(group);
     let isNew = false;

@@ -1,9 +1,15 @@
-/** `@folkmoot/client/encryption`. Bundlers find the three files beside it by these forms of `new URL`. */
+/**
+ * The entry point `@folkmoot/client/encryption`. Bundlers find the three files beside it by these exact forms of `new
+ * URL`.
+ */
 import { startInThread } from "./in_thread.ts";
 import type { KeysPort } from "./types.ts";
 import type { WorkerAnswer, WorkerCall } from "./worker.ts";
 
-/** The client calls this. Pages get a worker; Node and other workers use their own thread. */
+/**
+ * Starts the WebAssembly for the client. In a page it runs in a new worker; in Node and in workers it runs in the
+ * calling thread.
+ */
 export async function startKeys(): Promise<KeysPort> {
   const wasm = new URL("./keys.wasm", import.meta.url);
   if (!("document" in globalThis && "Worker" in globalThis)) return startInThread(wasm);
@@ -34,7 +40,7 @@ export async function startKeys(): Promise<KeysPort> {
   };
 }
 
-/** The client calls this for each call. */
+/** Starts the worker that encrypts frames. The client starts one for each encrypted call. */
 export function startSealing(): unknown {
   return new Worker(new URL("./call-worker.js", import.meta.url), { type: "module" });
 }

@@ -1,4 +1,4 @@
-/** Opens entries. For each one that stays closed it says why, and tries again while that can help. */
+/** Decrypts entries. For each entry that stays unreadable, it records why, and retries while that can help. */
 import { fromBinary } from "@bufbuild/protobuf";
 import type { Sealed } from "../../wasm/keys.ts";
 import { asError, encryptionError } from "../errors.ts";
@@ -16,7 +16,10 @@ import type { Readers } from "./readers.ts";
 import { isChatOf } from "./tree_update.ts";
 
 const MESSAGES_IN_MEMORY = 5_000;
-/** Closed or doubted entries of a group that are tried again. One for each key and sender is enough to notice a change. */
+/**
+ * Maximum number of unreadable or doubted entries of a group that are kept for retries. One for each key and sender is
+ * enough to notice a change.
+ */
 const SAMPLES = 50;
 const SAMPLED_GROUPS = 2_000;
 const RETRY_MS = 1_000;
@@ -29,16 +32,16 @@ const COUNTED: readonly [Reason, UnreadableReason][] = [
   ["forged", UnreadableReason.SIGNATURE],
 ];
 
-/** An opened message, for its reactions and votes. */
+/** What is remembered of a decrypted message, to encrypt and decrypt its reactions and votes. */
 export interface KnownMessage {
   readonly key: Uint8Array;
   /** Its client message id. */
   readonly message: Uint8Array;
-  /** Only if it has a poll. */
+  /** The message's content, kept only if it has a poll. */
   readonly content: Uint8Array | undefined;
-  /** Nothing shows that only readers have its key. */
+  /** Whether there is no proof that only readers have the message's key. */
   readonly isDoubted: boolean;
-  /** The node has given another message for its seq too. */
+  /** Whether the node has also sent a different message for the same seq. */
   readonly isContested: boolean;
 }
 
@@ -49,7 +52,7 @@ interface Item {
   key?: Uint8Array;
   opened?: Omit<Checked, "key"> & { readonly signer: Signer };
   reason: Reason;
-  /** Of the keys, after the last attempt. */
+  /** The error code of the WebAssembly module from the last attempt to decrypt. */
   code?: string;
 }
 
@@ -67,7 +70,7 @@ function sealedOf(
   }
 }
 
-/** A node can make such a message, with a key of its own. */
+/** Whether a node could have made a message with this signer, using a key of its own. */
 const isDoubted = (signer: Signer): boolean => signer === "unconfirmed" || signer === "non_reader";
 
 export class Opener {
@@ -76,10 +79,10 @@ export class Opener {
   readonly #keyring: Keyring;
   readonly #readers: Readers;
   readonly #sawLeaves: (group: string, leaves: readonly EntryHeader[]) => Promise<void>;
-  /** By group and seq. */
+  /** The decrypted messages, by group and seq. */
   readonly #known = new Map<string, KnownMessage>();
   readonly #counted = new Map<string, true>();
-  /** The senders whose devices this run has read. */
+  /** The senders whose lists of devices were fetched since the client started. */
   readonly #met = new Map<string, true>();
   readonly #samples = new Map<string, Map<string, SealedEntry>>();
 
@@ -97,12 +100,14 @@ export class Opener {
     this.#sawLeaves = sawLeaves;
   }
 
-  /** Afterwards `readEntry` has their texts, or the reasons. */
+  /** Decrypts entries. Afterwards `readEntry` returns the text of each, or the reason why it is unreadable. */
   async open(group: string, entries: readonly SealedEntry[]): Promise<void> {
     this.#retryClosed(group, await this.#open(group, entries));
   }
 
-  /** The same for the newest page of the store, which it checks only once. */
+  /**
+   * Like `open`, but for the newest page of the store. It caches the results, so that the page is verified only once.
+   */
   async openPage(group: string, entries: readonly SealedEntry[]): Promise<void> {
     const own = entries.length === 0 ? undefined : await this.#device.own().catch(() => undefined);
     if (own === undefined) return this.open(group, entries);
@@ -120,7 +125,10 @@ export class Opener {
     if (after.some((one, at) => one && !before[at])) page.write(after).catch(() => {});
   }
 
-  /** The messages that this device can open, by seq. */
+  /**
+   * Returns the messages with these seqs, fetching and decrypting unknown ones. A seq maps to undefined if this device
+   * cannot decrypt it.
+   */
   async messages(group: string, seqs: readonly bigint[]): Promise<Map<bigint, KnownMessage | undefined>> {
     const found = new Map(seqs.map((seq) => [seq, this.#known.get(`${group} ${seq}`)]));
     const missing = seqs.filter((seq) => found.get(seq) === undefined);
@@ -129,7 +137,10 @@ export class Opener {
     return found;
   }
 
-  /** Lets the client read a group again if one of its closed or doubted entries has another result now. */
+  /**
+   * Decrypts a group's unreadable or doubted entries again after `ms`. If a result has changed, it tells the client to
+   * read the group again.
+   */
   retry(group: string, ms = 0): void {
     const { timers, host } = this.#context;
     const reasons = (entries: SealedEntry[]) =>
@@ -146,7 +157,7 @@ export class Opener {
     });
   }
 
-  /** Whether this device has opened another message under this seq. */
+  /** Whether this device has already decrypted a different message with this entry's seq. */
   isExchanged(group: string, entry: SealedEntry): boolean {
     const { seq, clientMsgId } = headerOf(entry);
     return (
@@ -175,7 +186,7 @@ export class Opener {
     if (items.some((item) => !item.opened && canOpen(item))) this.retry(group, RETRY_MS);
   }
 
-  /** `checked` has the results that are known, by the place of their entry. */
+  /** Decrypts and verifies entries. `checked` has cached results, at the same indexes as their entries. */
   async #open(
     group: string,
     entries: readonly SealedEntry[],
@@ -250,7 +261,10 @@ export class Opener {
     }
   }
 
-  /** With a forged copy, a node could write into a direct chat from an account of its own. */
+  /**
+   * Whether `sender` may write in the group. In a direct chat only its two users may: with a forged copy of a key, a
+   * node could write there from an account of its own.
+   */
   #mayWrite(group: string, sender: Uint8Array): boolean {
     return (
       !isDirect(group) ||
@@ -259,7 +273,10 @@ export class Opener {
     );
   }
 
-  /** The same for groups, where the sender may also have left before this device came. */
+  /**
+   * Marks the messages in a group chat whose senders are not known readers. As in `#mayWrite`, a node may have forged
+   * them, but here the sender may also have left before this device joined.
+   */
   async #markNonReaders(group: string, items: readonly Item[]): Promise<void> {
     const others = items.filter(
       ({ opened, header }) => opened && !isDirect(group) && !sameBytes(header.sender, this.#device.user),
@@ -277,7 +294,7 @@ export class Opener {
     return code === "unknown_signer" || (opened?.signer === "unconfirmed" && !this.#met.has(hex(header.sender)));
   }
 
-  /** Returns the items for whose sender the node has answered. */
+  /** Fetches the current keys of the items' senders. Returns the items for whose sender that succeeded. */
   async #meetSenders(items: readonly Item[]): Promise<Item[]> {
     const senders = new Map(items.map(({ header }) => [hex(header.sender), header.sender]));
     await Promise.all([...senders].map(([name, user]) => this.#device.meet(user).catch(() => senders.delete(name))));
@@ -307,14 +324,19 @@ export class Opener {
     remember(this.#samples, group, samples, SAMPLED_GROUPS);
   }
 
-  /** No signature covers the seq, so a later entry must not take the place of the shown one. */
+  /**
+   * Remembers a decrypted message. If its seq already has a different one, that one stays and is marked as contested:
+   * no signature covers the seq, so a later entry must not replace the one that was shown.
+   */
   #know(name: string, next: KnownMessage): void {
     const first = this.#known.get(name) ?? next;
     const isSame = !first.isContested && sameBytes(first.message, next.message) && sameBytes(first.key, next.key);
     remember(this.#known, name, isSame ? next : { ...first, isContested: true }, MESSAGES_IN_MEMORY);
   }
 
-  /** Tells the node's metric of the messages that this device should have read. */
+  /**
+   * Reports to the node, for its metrics, how many messages this device should have been able to read but could not.
+   */
   #count(group: string, closed: readonly Item[]): void {
     for (const [name, reason] of COUNTED) {
       const fresh = closed.filter((item) => item.reason === name && !this.#counted.has(`${group} ${item.header.seq}`));

@@ -1,4 +1,4 @@
-/** The guard: what may leave for an encrypted conversation, and in which form. */
+/** Decides which requests may be sent for an encrypted conversation, and encrypts their content. */
 import { create, fromBinary, toBinary } from "@bufbuild/protobuf";
 import { base64Encode } from "@bufbuild/protobuf/wire";
 import { asError, Code, encryptionError, FolkmootError, protocolError } from "../errors.ts";
@@ -19,7 +19,10 @@ import { backOff } from "./timers.ts";
 import { isChatOf } from "./tree_update.ts";
 import { type Trees, withoutKeys } from "./trees.ts";
 
-/** Requests with nothing that members write to each other. One that is neither here nor in `send` never leaves. */
+/**
+ * The requests that carry nothing that members write to each other, and so are sent unchanged. A request that is
+ * neither listed here nor handled in `send` is refused.
+ */
 // biome-ignore format: a table
 const WITHOUT_CONTENT: ReadonlySet<Request["case"]> = new Set([
   "history", "getMessages", "getResponses", "markRead", "markThread", "getCursors", "getReceipts", "getReaders",
@@ -28,12 +31,12 @@ const WITHOUT_CONTENT: ReadonlySet<Request["case"]> = new Set([
   "getBots", "getNotes", "getStickers", "getScheduled", "getGroupKeys", "getKeyCopies", "rekey", "giveUpLeaves",
   "answerRing", "joinCall", "leaveCall",
 ]);
-/** The same for kinds of entries. */
+/** The kinds of entries that carry nothing that members write to each other, and so are sent unencrypted. */
 // biome-ignore format: a table
 const EVENTS: ReadonlySet<Kind> = new Set([
   Kind.JOIN, Kind.LEAVE, Kind.RENAME, Kind.ROLE, Kind.MUTE, Kind.BAN, Kind.UNBAN, Kind.RECALL, Kind.DISSOLVE, Kind.SLOW,
 ]);
-/** Keys that one attempt to send tries. */
+/** Maximum number of retries with a newer key when the home refuses a message's key. */
 const SEAL_TRIES = 6;
 
 const unavailable = (what: string): FolkmootError =>
@@ -44,14 +47,20 @@ const unavailable = (what: string): FolkmootError =>
     false,
   );
 
-/** A reaction or a vote takes the key of its message, so that must be one that only readers have. */
+/**
+ * Returns `known`, or throws if the message is doubted or contested. A reaction or a vote is encrypted with its
+ * message's key, so only readers may have that key.
+ */
 function trusted(known: KnownMessage): KnownMessage {
   if (!known.isDoubted && !known.isContested) return known;
   const why = "nothing proves that a reader wrote this message, so the server might read a reaction or a vote";
   throw new FolkmootError(Code.Forbidden, "forbidden", why, false);
 }
 
-/** Adds what the node must know of the content. */
+/**
+ * Copies what the node must know of the content into the unencrypted request: the ids of the files, and the rules of a
+ * poll.
+ */
 function withFilesAndPoll(send: Send): Send {
   const { attachments, poll } = fromBinary(ContentSchema, send.body);
   if (
@@ -67,7 +76,10 @@ function withFilesAndPoll(send: Send): Send {
   return { ...send, files, poll: create(PollRulesSchema, { options: options.length, several, anonymous, closesAtMs }) };
 }
 
-/** A user who can no longer write may have sent this message before. No conversation has the key of this question. */
+/**
+ * Asks whether the home already has this message, because a user who can no longer write may have sent it before. The
+ * probe uses a key number that no conversation has. Rejects with `obstacle` if there is no earlier result.
+ */
 async function earlierResult(session: Session, send: Send, obstacle: FolkmootError): Promise<PushBody> {
   if (obstacle.temporary || obstacle.code < Code.NotFound) throw obstacle;
   const body = toBinary(
@@ -84,7 +96,10 @@ export class Outbound {
   readonly #trees: Trees;
   readonly #opener: Opener;
   readonly #chosen: Chosen;
-  /** The messages that a cut-off region holds, by client message id. `blocks`: no newer key may overtake it. */
+  /**
+   * The tentative messages that a cut-off region has accepted, by client message id. While `blocks` is set, no message
+   * with a newer key may overtake that message.
+   */
   readonly #accepted = new Map<string, { readonly group: string; readonly key: number; blocks: boolean }>();
 
   constructor(context: Context, device: Device, trees: Trees, opener: Opener, chosen: Chosen) {
@@ -95,7 +110,10 @@ export class Outbound {
     this.#chosen = chosen;
   }
 
-  /** It never changes `request`, which its caller may repeat. */
+  /**
+   * Sends a request for an encrypted conversation, with its content encrypted. Never changes `request`, because the
+   * caller may retry it.
+   */
   async send(session: Session, group: string, request: Request): Promise<PushBody> {
     const { core } = this.#context;
     const sendWith = <R extends Request>(plain: R, fields: Partial<R["value"]>): Promise<PushBody> =>
@@ -176,12 +194,12 @@ export class Outbound {
     ) {
       throw protocolError("it made another conversation than the encrypted one");
     }
-    // The conversation exists. Opening it tries again.
+    // A failure is only logged: the conversation exists, and opening it tries again.
     await this.#trees.update(group).catch((error) => this.#context.log(`no first key: ${asError(error).name}`, group));
     return reply;
   }
 
-  /** Takes the results of messages that a cut-off region had accepted. */
+  /** Handles the final results of tentative messages that a cut-off region had accepted. */
   settled(group: string, results: readonly Settled[]): void {
     for (const { clientMsgId, error } of results) {
       if (this.#accepted.delete(hex(clientMsgId)) && error !== undefined) this.#trees.refused(group);
@@ -202,7 +220,7 @@ export class Outbound {
     if (value.kind === Kind.JOIN && value.subject.length > 0) return this.#add(session, group, value.subject, request);
     const isOther = value.subject.length > 0 && !sameBytes(value.subject, session.welcome.user);
     const removes = isOther && (value.kind === Kind.LEAVE || value.kind === Kind.BAN);
-    // Before the request: a node could withhold its answer.
+    // Forget the choice before the request, because a node could withhold its response.
     if (removes) await this.#chosen.forget(group, [userIdText(value.subject)]);
     const reply = await session.forward(request);
     if (removes) this.#trees.removed(group, userIdText(value.subject));
@@ -219,7 +237,10 @@ export class Outbound {
     return reply;
   }
 
-  /** Notes the choice before its request: a node could hold the answer back until the user has removed that person. */
+  /**
+   * Records that the user has chosen these people, and then sends the request. The order matters: a node could hold the
+   * response back until the user has removed that person.
+   */
   async #choose(session: Session, group: string, people: readonly Person[], request: Request): Promise<PushBody> {
     const users = people.map(({ user }) => user);
     await this.#chosen.note(group, people);
@@ -229,7 +250,7 @@ export class Outbound {
     });
   }
 
-  /** The message of a call is signed like any other, together with the users whom the node will let it mention. */
+  /** Starts a call. Its message is signed like any other, together with the users whom the node will let it mention. */
   async #startCall(session: Session, group: string, start: StartCall): Promise<PushBody> {
     const users = isDirect(group) ? (await this.#trees.update(group)).readers.map(userIdBytes) : start.ring;
     const ring = users.filter((user) => !sameBytes(user, session.welcome.user));
@@ -246,7 +267,10 @@ export class Outbound {
     }));
   }
 
-  /** The home recognizes a repeated message by its id alone, so each attempt takes the newest key. */
+  /**
+   * Encrypts and sends a message. The home recognizes a retry by its client message id alone, so each attempt can use
+   * the newest key.
+   */
   async #sendMessage(
     session: Session,
     group: string,
@@ -279,7 +303,10 @@ export class Outbound {
     }
   }
 
-  /** The home may still refuse accepted messages for their key. After this error, the outbox asks for their results. */
+  /**
+   * Throws `earlier_first` if tentative messages of the group use another key, because the home may still refuse them
+   * for that key. After this error, the outbox asks for their results.
+   */
   #keepOrder(group: string, key: number): void {
     const earlier = [...this.#accepted.values()].filter((one) => one.blocks && one.group === group && one.key !== key);
     for (const one of earlier) one.blocks = false;

@@ -1,11 +1,11 @@
-/** Removes the place where a photo or a video was taken. It decodes nothing, and keeps the orientation. */
+/** Removes the location metadata from a photo or a video. It decodes nothing, and keeps the orientation. */
 import { Code, FolkmootError } from "../errors.ts";
 
-/** Bytes of a picture, or of the description of a video, that are read at once. */
+/** Maximum number of bytes that are read into memory at once: a whole picture, or the metadata of a video. */
 const READ_MAX = 256 * 1024 * 1024;
 const BOXES_MAX = 10_000;
 const GPS_TAG = 0x8825;
-/** Bytes of a value, by its type in TIFF. */
+/** The size of a TIFF value in bytes, indexed by its type. */
 const VALUE_BYTES = [0, 1, 1, 2, 4, 8, 1, 1, 2, 4, 8, 4, 8];
 
 type Bytes = Uint8Array<ArrayBuffer>;
@@ -46,11 +46,14 @@ function eraseGps(tiff: Bytes): void {
   tiff.fill(0, directory, directory + 2 + 12 * fields.length);
 }
 
-/** Overwrites in place, so that it suits each container, and the further pictures and the video inside of a photo. */
+/**
+ * Removes the location from a picture by overwriting bytes in place. That works for every container format, and for
+ * further pictures or a video embedded in a photo.
+ */
 function cleanPicture(bytes: Bytes): Bytes {
   for (const mark of ["II*\0", "MM\0*"]) {
     for (let at = find(bytes, mark, 0); at >= 0; at = find(bytes, mark, at + 1)) {
-      // Four bytes also occur by chance.
+      // The four bytes of a TIFF mark also occur by chance, so look for further signs of Exif.
       const isExif =
         at === 0 ||
         /exif/i.test(textAt(bytes, Math.max(0, at - 8), 8)) ||
@@ -58,7 +61,8 @@ function cleanPicture(bytes: Bytes): Bytes {
       if (isExif) eraseGps(bytes.subarray(at));
     }
   }
-  // XMP names places in many ways. In a JPEG, a long one is cut by markers, which must stay.
+  // Blank all XMP data, because it can name places in many ways. In a JPEG, long XMP data is split by markers, which
+  // must stay.
   for (let at = find(bytes, "<rdf:RDF", 0); at >= 0; at = find(bytes, "<rdf:RDF", at + 1)) {
     const ends = [find(bytes, "</rdf:RDF>", at) + "</rdf:RDF>".length, bytes.indexOf(0xff, at), bytes.indexOf(0, at)];
     bytes.fill(0x20, at, Math.min(...ends.filter((end) => end > at)));
@@ -107,7 +111,10 @@ async function cleanVideo(file: Blob): Promise<Blob> {
   return new Blob([...parts, file.slice(at)]);
 }
 
-/** Only the content decides about the format. Other files stay as they are. */
+/**
+ * Returns the file without its location metadata. The format is detected from the content alone. Files of other formats
+ * are returned unchanged.
+ */
 export async function withoutPlaces(file: Blob): Promise<Blob> {
   const start = textAt(await read(file.slice(0, 12)), 0, 12);
   if (start.startsWith("\x89PNG\r\n")) return cleanPng(await read(file));

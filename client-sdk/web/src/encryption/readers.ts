@@ -1,7 +1,7 @@
 /**
- * Who may have written in a group. Anybody can make a copy of a key, so a node can encrypt a message for this user and
- * sign it with an account of its own. Only the trees that this device has seen, or the one that has linked it, show that
- * a sender was a reader.
+ * Decides whether the sender of a message was a reader of its group. Anybody can make a copy of a key for this user, so
+ * a node could encrypt a message and sign it with an account of its own. The only proof is a key tree seen by this
+ * device, or by the device that linked it.
  */
 import { encryptionError } from "../errors.ts";
 import { hex, isDirect, userIdBytes } from "../ids.ts";
@@ -11,7 +11,7 @@ import { type Context, remember } from "./host.ts";
 import { readNotes } from "./tree_update.ts";
 
 const GROUPS_IN_MEMORY = 200;
-/** Messages wait this long for the tree. Then they are shown as pending. */
+/** How long messages wait for an update of the key tree, before they are shown as pending. */
 const PATIENCE_MS = 2_000;
 
 export interface Written {
@@ -24,11 +24,14 @@ export type Verdict = "reader" | "non_reader" | "key_pending";
 
 interface Known {
   readonly users: ReadonlySet<string>;
-  /** Up to this key, asking the home again would show no further reader. */
+  /** The key number up to which `users` is complete: asking the home again would show no further reader. */
   readonly checkedTo: number;
 }
 
-/** In all groups. Former readers come first: a new device finds the others in the trees. */
+/**
+ * Returns the readers that this device knows in all groups. Former readers come first, because a new device can find
+ * the current ones in the key trees.
+ */
 export async function seenReaders(context: Context): Promise<SeenReader[]> {
   const former: SeenReader[] = [];
   const present: SeenReader[] = [];
@@ -53,14 +56,15 @@ export class Readers {
     this.#update = update;
   }
 
-  /** A verdict for each message. It never rejects. */
+  /** Returns for each message whether its sender was a reader. Never rejects. */
   async judge(group: string, messages: readonly Written[]): Promise<Verdict[]> {
     const isReader = ({ sender }: Written): boolean => this.#groups.get(group)?.users.has(sender) === true;
     const isDecided = (one: Written): boolean => isReader(one) || one.key <= (this.#groups.get(group)?.checkedTo ?? -1);
     try {
       if (!messages.every(isReader)) await this.#load(group, -1);
       if (!messages.every(isDecided)) {
-        // One that is under way may have read the home before these messages were written.
+        // Wait, then update again: an update that is under way may have read the home before these messages were
+        // written.
         await this.#updates.get(group);
         await this.#updateOnce(group);
         await this.#load(group, Math.max(...messages.map(({ key }) => key)));
@@ -82,7 +86,10 @@ export class Readers {
     remember(this.#groups, group, { users, checkedTo }, GROUPS_IN_MEMORY);
   }
 
-  /** While a slow update goes on, this rejects at once. */
+  /**
+   * Updates the key tree, or joins the update that is under way. Rejects after `PATIENCE_MS`, and from then on at once
+   * until that update has ended.
+   */
   #updateOnce(group: string): Promise<unknown> {
     const update =
       this.#updates.get(group) ??

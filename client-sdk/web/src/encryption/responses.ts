@@ -1,4 +1,7 @@
-/** Reactions and votes. The node counts equal ciphertexts, and positions whose order only members know. */
+/**
+ * Encrypts and decrypts reactions and votes. The node counts reactions as equal ciphertexts, and votes by positions
+ * whose mapping to the options only members know.
+ */
 import { fromBinary } from "@bufbuild/protobuf";
 import { Code, FolkmootError } from "../errors.ts";
 import { ContentSchema } from "../gen/folkmoot/v1/entry_pb.ts";
@@ -9,7 +12,7 @@ import type { KnownMessage } from "./opener.ts";
 
 const EMOJI_MAX = 59;
 
-/** The edge checks this for other conversations. */
+/** Whether the text is a single emoji or letter. In unencrypted conversations, the edge checks this. */
 function isEmoji(text: string): boolean {
   if (text.trim() === "" || /\p{Cc}|\p{Bidi_Control}/u.test(text) || new TextEncoder().encode(text).length > EMOJI_MAX)
     return false;
@@ -21,7 +24,7 @@ export function sealEmoji(core: Core, { key, message }: KnownMessage, text: stri
   return core.call("sealReaction", { key, message, text });
 }
 
-/** Empty if it does not open. */
+/** Decrypts the emoji of a reaction. Returns an empty string if that fails, or the result is no emoji. */
 async function openEmoji(core: Core, known: KnownMessage | undefined, text: string): Promise<string> {
   const emoji =
     known && (await core.call("openReaction", { key: known.key, message: known.message, text }).catch(ifRefused));
@@ -36,7 +39,9 @@ function optionsIn(content: Uint8Array): number {
   }
 }
 
-/** The option that each of the node's positions stands for. */
+/**
+ * Returns the poll's secret order: for each position that the node counts, the index of the option that it stands for.
+ */
 export async function pollOrder(core: Core, known: KnownMessage | undefined): Promise<number[]> {
   if (known?.content === undefined) return [];
   const { key, message } = known;
@@ -46,7 +51,7 @@ export async function pollOrder(core: Core, known: KnownMessage | undefined): Pr
   return (await Promise.all(ranked)).sort((a, b) => (a.rank < b.rank ? -1 : 1)).map(({ option }) => option);
 }
 
-/** Opens what members did, in place. */
+/** Decrypts the reactions and votes of these members, in place. */
 export async function openReactors(
   core: Core,
   known: KnownMessage | undefined,
@@ -59,7 +64,7 @@ export async function openReactors(
   }
 }
 
-/** Opens the totals of a message, in place. */
+/** Decrypts a message's counts of reactions and votes, and the user's own responses, in place. */
 export async function openResponses(
   core: Core,
   known: KnownMessage | undefined,

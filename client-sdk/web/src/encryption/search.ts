@@ -20,7 +20,7 @@ import { fetchEntries, headerOf } from "./entries.ts";
 import { ask, type Context, needSession } from "./host.ts";
 import type { Opener } from "./opener.ts";
 
-/** Pages of the log that one page of hits covers at most. */
+/** Maximum number of log pages that are read for one page of hits. */
 const LOG_PAGES = 4;
 const DAY_MS = 86_400_000;
 

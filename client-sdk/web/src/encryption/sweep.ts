@@ -1,6 +1,7 @@
 /**
- * Checks the conversations that are not open. Each needs a rekey after a change of the user's devices. And if its log has
- * changed, a restored backup or a member with an old list may have brought an ended device back.
+ * Checks the keys of the conversations that are not open. Each needs a rekey after the user's devices have changed.
+ * Each also needs a check when its log has changed, because a restored backup or a member with an old list of devices
+ * may have brought an ended device back.
  */
 import { asError, Code, encryptionError } from "../errors.ts";
 import { allPages } from "../group_lists.ts";
@@ -12,13 +13,16 @@ import { ask, type Context } from "./host.ts";
 import { checkAccess, type Trees } from "./trees.ts";
 import { nameOf } from "./vault.ts";
 
-/** The user gets no new message there. */
+/** The error codes that mean that the user gets no new messages in a conversation. */
 const OVER: readonly number[] = [Code.NotFound, Code.Banned, Code.Dissolved];
 
-/** Has the generation of the own keys and the head of the log at the last check, by group. */
+/**
+ * The name of the vault's record that stores, for each group, the generation of this device's keys and the head of the
+ * log at the last check.
+ */
 const MARKS = "group.checked";
 
-/** Whoever has added the user needs a moment to let them in. */
+/** The delay before the check that follows a bump. Whoever has added the user needs a moment to let them in. */
 const NEW_LIST_MS = 1_000;
 
 export class Sweep {
@@ -44,13 +48,16 @@ export class Sweep {
       timers.run("check all conversations", afterMs, async () => this.#device.state === "ready" && this.run());
   }
 
-  /** News in the user's list, or in a conversation that was never checked, may mean that the user was let in. */
+  /**
+   * Schedules a check after a bump of the user's self group, or of a conversation that was never checked. Either may
+   * mean that the user was let in.
+   */
   bumped(group: string): void {
     if (isSelfGroup(group) || (isEncrypted(group) && !this.#marks[group]?.split(" ")[1]))
       this.runInBackground(NEW_LIST_MS);
   }
 
-  /** Rejects with `unfinished` if some conversations are left. */
+  /** Checks all conversations that are due. Rejects with `unfinished` if some still have no new key. */
   run(): Promise<void> {
     return this.#context.vault.alone("sweep", async () => {
       await this.#device.refreshOnce();
@@ -90,8 +97,9 @@ export class Sweep {
   }
 
   /**
-   * Returns the head that needs no further check: an empty one while the user waits. Undefined: the user has left the
-   * conversation, and its keys are deleted. Its notes stay, to compare the readers.
+   * Updates the keys of one conversation. Returns the head to record as checked, which is empty while the user waits to
+   * be let in. Returns undefined if the user has left: the conversation's keys are then deleted, but its notes stay, to
+   * compare the readers later.
    */
   async #check(group: string, head: string | undefined): Promise<string | undefined> {
     const isListed = head !== undefined;
@@ -107,7 +115,10 @@ export class Sweep {
     return head;
   }
 
-  /** The chain of each head; empty if its home does not answer. */
+  /**
+   * Lists the user's encrypted groups, the most recently changed first, each with the chain of its head. The chain is
+   * empty if the group's home does not answer.
+   */
   async #latestFirst(): Promise<Map<string, string>> {
     const pages = await allPages((page) => ask(this.#context, { case: "listGroups", value: { page } }, "groups"));
     const groups = pages

@@ -1,4 +1,4 @@
-/** Work in the background, which ends with the client. */
+/** Schedules and retries background work, which ends when the client closes. */
 import { fullJitter } from "../backoff.ts";
 import { asError, canSucceedLater, type FolkmootError, LocalCode } from "../errors.ts";
 
@@ -20,7 +20,10 @@ export class Timers {
     this.#failed = failed;
   }
 
-  /** Runs `work` after `ms`, unless work of this name is due earlier. It repeats it while that can help in this session. */
+  /**
+   * Runs `work` after `ms`, unless work with this name is already due earlier. Retries it with backoff after a
+   * temporary error, but not after a disconnect.
+   */
   run(name: string, ms: number, work: () => Promise<unknown>, failures = 0): void {
     const [waiting, at] = [this.#waiting.get(name), performance.now() + ms];
     if (this.#isClosed || (waiting !== undefined && waiting.at <= at)) return;
@@ -38,7 +41,10 @@ export class Timers {
     this.#waiting.set(name, { timer, at });
   }
 
-  /** After `work` has failed slowly, work of this name fails at once for a while: each message would wait for it again. */
+  /**
+   * Runs `work`. After a slow failure, calls with the same name fail at once for a while, so that not every message
+   * waits for the same failure.
+   */
   async unlessSlow<T>(name: string, work: () => Promise<T>): Promise<T> {
     if (this.#slowFailures.has(name)) throw this.#slowFailures.get(name);
     const start = performance.now();
@@ -60,8 +66,9 @@ export class Timers {
 }
 
 /**
- * The pause before asking the node for what it should push: it drops pushes for a slow client, and has none for some
- * news. `since` is the `performance.now()` at which a user began to wait; the pause grows with that wait.
+ * Returns the interval for polling the node. Polling is needed because the node drops pushes for a slow client, and
+ * does not push some changes at all. `since` is the `performance.now()` at which a user began to wait; the interval
+ * grows with that wait.
  */
 export const askAgainAfter = (since = -Infinity): number =>
   Math.min(Math.max((performance.now() - since) / 10, ASK_AGAIN_MIN_MS), ASK_AGAIN_MAX_MS);

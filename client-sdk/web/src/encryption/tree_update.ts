@@ -31,20 +31,22 @@ const NONE: Uint8Array = new Uint8Array();
 
 export interface Wish {
   readonly letIn?: readonly string[];
-  /** Their users are let in too, unless the update finds that a choice has ended. */
+  /** Stored choices, whose users are also let in, unless the update finds that a choice is no longer valid. */
   readonly choices?: readonly Choice[];
-  /** Users who count as no members. */
+  /** Users to treat as non-members, whatever the node says. */
   readonly without?: readonly string[];
   readonly restart?: boolean;
 }
 
-/** What the vault keeps beside the state. */
+/** What the vault keeps about a conversation, beside its MLS state. */
 export interface TreeNotes extends Omit<ConversationKeys, "group" | "chosen"> {
-  /** Seq of the last leave that this device knew of when it was last ready. */
+  /** Seq of the newest leave that this device knew of when its access was last `ready`. */
   readonly lastLeave: number;
-  /** The ids of all who were readers in a tree of this device, without intruders, in hexadecimal. */
+  /**
+   * The ids, in hexadecimal, of all users whom this device has ever seen as readers in the key tree, except intruders.
+   */
   readonly knownReaders: readonly string[];
-  /** Of the home's key at the last update; -1 before the first one. */
+  /** The number of the home's key at the last update; -1 before the first update. */
   readonly number: number;
 }
 
@@ -61,13 +63,13 @@ export function isChatOf(group: Uint8Array, one: Uint8Array, other: Uint8Array):
   return sameBytes(group.subarray(5), hasher.update(first).update(second).digest().subarray(0, 11));
 }
 
-/** One run. Its caller holds the lock of the conversation. */
+/** One update of a conversation's MLS state. The caller must hold the conversation's lock. */
 export class TreeUpdate {
-  /** The keys that it has learned, by number. */
+  /** The group keys that this update has learned, by number. */
   readonly keys = new Map<number, Uint8Array>();
-  /** Of the users to let in. */
+  /** The ids of the users who should be let in, but have no keys. */
   readonly withoutKeys = new Set<string>();
-  /** The home has said something that forbids writing on with the old key. */
+  /** Whether the update has found that the old key must no longer be used for writing. */
   isKeyOld = false;
   readonly #context: Context;
   readonly #device: Device;
@@ -88,7 +90,7 @@ export class TreeUpdate {
   #skipLog = false;
   #conflicts = 0;
 
-  /** Calls `foundOldKey` when it sets `isKeyOld`. */
+  /** `foundOldKey` is called when the update sets `isKeyOld`. */
   constructor(
     context: Context,
     device: Device,
@@ -114,7 +116,7 @@ export class TreeUpdate {
     for (let steps = 0; steps < STEPS_MAX && this.#conflicts < CONFLICTS_MAX; steps++) {
       const chosen = await this.#chosen.remaining(this.#group, choices, this.#home);
       const wanted = [...new Set([...letIn, ...chosen])];
-      // A removal ends a choice, so one that is there came later.
+      // Removing a user drops their choice, so a choice that still exists was made after the removal, and wins.
       const removed = without.filter((user) => !wanted.includes(user));
       const members = this.#members.filter((user) => !removed.includes(userIdText(user)));
       const { step } = await this.#next({ members, letIn: wanted.map(userIdBytes), restart: restarts });
@@ -160,7 +162,10 @@ export class TreeUpdate {
     this.#conversation = stored && described ? stored : await core.call("newConversation", { group: this.#id });
   }
 
-  /** After a restored backup, lines behind the last rekey would name readers who are none. A warning stays. */
+  /**
+   * Drops the recorded changes of readers that come after the home's last rekey. After a restored backup, they would
+   * name readers who are none. Warnings about intruders stay.
+   */
   #dropLostChanges(): Promise<void> {
     const holders = this.#home.holders.map(({ user }) => userIdText(user));
     const changes = this.#notes.changes.filter(
@@ -169,7 +174,10 @@ export class TreeUpdate {
     return this.#note({ changes });
   }
 
-  /** Only once: a call answers the news with another update, which would leave no pause between failures. */
+  /**
+   * Sets `isKeyOld`, and reports that only once. A voice or video call reacts to the report with another update, so
+   * repeated reports would leave no pause between failures.
+   */
   #forbidKey(): void {
     if (this.isKeyOld) return;
     this.isKeyOld = true;
@@ -189,7 +197,8 @@ export class TreeUpdate {
       this.#readMembers(),
     ]);
     this.#copy = copies[0]?.copy ?? NONE;
-    // The list of members may lag. Removing a holder that it lacks would hit a newcomer, and keeping one would hide a reader.
+    // Every holder of the key must be in the list of members, which may lag, so read again if one is missing. Removing
+    // that holder could hit a newcomer, and keeping them could hide a reader.
     const named = new Set([...this.#members, ...this.#home.leaving].map(hex));
     if (this.#home.holders.every(({ user }) => named.has(hex(user)))) return;
     this.#forbidKey();
@@ -241,7 +250,7 @@ export class TreeUpdate {
   }
 
   async #follow(after: number): Promise<void> {
-    // If the same entries have not helped, the log has no better ones.
+    // Skip the log if this range of rekeys was already followed without success.
     const range = `${after} ${this.#home.number}`;
     this.#skipLog = this.#followed.has(range);
     if (this.#skipLog) return;
@@ -299,12 +308,18 @@ export class TreeUpdate {
     );
   }
 
-  /** They are from keys that the user has lost. While they stay, nobody sees that the user waits. */
+  /**
+   * Gives up the user's leaves in the MLS tree, which belong to keys that the user has lost. While they stay, nobody
+   * sees that the user is waiting to be let in.
+   */
   async #giveUpLeaves(): Promise<void> {
     await ask(this.#context, { case: "giveUpLeaves", value: { group: this.#id, number: this.#home.number } }, "ok");
   }
 
-  /** Returns false if another change was first. Either way, it reads the home again. */
+  /**
+   * Awaits a request that may conflict with another member's change, and then reads the home again. Returns false if
+   * the other change was first.
+   */
   async #race(request: Promise<void>): Promise<boolean> {
     const error = await request.then(() => undefined, asError);
     if (error !== undefined && error.code !== Code.Conflict) throw error;
@@ -330,13 +345,16 @@ export class TreeUpdate {
     return [...new Set(readers.map(({ user }) => userIdText(user)))];
   }
 
-  /** The notes outlast the state. */
+  /** Adds these users to the known readers in the notes, which outlast the MLS state. */
   async #noteReaders(knownReaders: readonly Uint8Array[]): Promise<void> {
     const all = new Set([...this.#notes.knownReaders, ...knownReaders.map(hex)]);
     await this.#note({ knownReaders: [...all].slice(-KNOWN_READERS_MAX) });
   }
 
-  /** A device that has lost its state has only its notes to tell who is new. */
+  /**
+   * Records as `joined` the readers of the first tree who are not in the notes. A device that has lost its MLS state
+   * has only its notes to tell who is new.
+   */
   async #compareFirstTree(conversation: Uint8Array): Promise<void> {
     const [before, readers] = [this.#notes.readers, await this.#readersOf(conversation)];
     this.#hasTree = readers.length > 0;
@@ -347,13 +365,16 @@ export class TreeUpdate {
     );
   }
 
-  /** Before the state is stored, which would not name them again. */
+  /**
+   * Records changes of the readers in the notes. Call it before the MLS state is stored, because that state will not
+   * report them again.
+   */
   async #noteChanges(changes: readonly Change[], seq: bigint): Promise<void> {
     const added = changes.map(({ kind, user }) => ({ kind, user: userIdText(user), behind: Number(seq) }));
     const moved = added.filter(({ kind }) => kind === "joined" || kind === "left").map(({ user }) => user);
     if (moved.length > 0) await this.#chosen.outdate(this.#group, ({ user }) => moved.includes(user));
     const all = new Map([...this.#notes.changes, ...added].map((change) => [JSON.stringify(change), change]));
-    // A flood of small changes must not push out a new reader.
+    // Drop minor changes first, so that a flood of them cannot evict the record of a new reader.
     for (const [name, { kind }] of all)
       if (all.size > CHANGES_MAX && (kind === "newDevice" || kind === "left")) all.delete(name);
     await this.#note({ changes: [...all.values()].slice(-CHANGES_MAX) });

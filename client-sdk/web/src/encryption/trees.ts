@@ -16,15 +16,21 @@ import { readNotes, type TreeNotes, TreeUpdate, type Wish } from "./tree_update.
 import type { ConversationKeys } from "./types.ts";
 import { nameOf } from "./vault.ts";
 
-/** The timeline of a group comes first, and several changes need one look. */
+/**
+ * The delay before a group's keys are checked, so that its timeline loads first, and several changes need only one
+ * check.
+ */
 const LOOK_AFTER_MS = 200;
 /** After a leave, members wait up to this long, so that they do not all rekey at once. */
 const REKEY_WITHIN_MS = 5_000;
 
-/** Whoever has added a member needs a moment to let them in. */
+/** The delay before checking a group that is not open. Whoever has added a member needs a moment to let them in. */
 const LOOK_AT_CLOSED_MS = 1_000;
 const GROUPS_IN_MEMORY = 2_000;
-/** No push says that a chosen member has set up keys. Before a message, the last look is at most this old. */
+/**
+ * While a chosen member is waiting, a message first updates the keys if the last update is older than this. No push
+ * says that such a member has set up keys.
+ */
 const CHOSEN_CURRENT_MS = 10_000;
 
 const OBSTACLES = {
@@ -43,9 +49,9 @@ const isUnreachable = ({ code }: FolkmootError): boolean => code === Code.Unavai
 
 interface Active {
   readonly session: Session | undefined;
-  /** No change has come since the last look. */
+  /** Whether no change was reported since the keys were last checked. */
   isCurrent: boolean;
-  /** The `performance.now()` since which somebody else has to act before the user can write. */
+  /** When the user began to wait for somebody else to act before being able to write, as a `performance.now()`. */
   waitsSince?: number | undefined;
   /** The `performance.now()` of the last update. */
   updatedAt?: number;
@@ -54,9 +60,12 @@ interface Active {
 export interface TreeHooks {
   learned(group: string, keys: ReadonlyMap<number, Uint8Array>): Promise<void>;
   checked(status: ConversationKeys): void;
-  /** Without `group`: any may have. `isUnfit`: its key must not be used any more. */
+  /**
+   * Called when the keys or members of `group` may have changed, or those of any group if it is undefined. `isUnfit`
+   * means that the group's key must not be used any more.
+   */
   changed(group: string | undefined, isUnfit: boolean): void;
-  /** A member has gone with this entry, and no update has followed yet. */
+  /** Called when a member has left with the entry `seq`, and the keys have not been updated since. */
   left(group: string, seq: number): void;
 }
 
@@ -69,9 +78,9 @@ export class Trees {
   readonly #active = new Map<string, Active>();
   readonly #removed = new Map<string, readonly string[]>();
   readonly #lastLeaves = new Map<string, number>();
-  /** The groups whose key is known to be unfit, until an update has succeeded. */
+  /** The groups whose key must not be used for writing until an update has succeeded. */
   readonly #oldKeys = new Set<string>();
-  /** For groups that are not open: how many entries were no messages at the last bump. */
+  /** For each group that is not open, the number of its entries other than messages, as of the last bump. */
   readonly #events = new Map<string, bigint>();
 
   constructor(context: Context, device: Device, chosen: Chosen, hooks: TreeHooks) {
@@ -100,7 +109,7 @@ export class Trees {
     );
   }
 
-  /** The keys or the members of an open group may have changed. */
+  /** Schedules an update of an open group's keys, because its keys or members may have changed. */
   changed(group: string): void {
     this.#hooks.changed(group, false);
     const active = this.#active.get(group);
@@ -117,7 +126,10 @@ export class Trees {
     });
   }
 
-  /** Finds out who waits in a group that is not open. A further message causes no request. */
+  /**
+   * After a bump, finds out who is waiting to be let into a group that is not open. A bump for a mere message causes no
+   * request.
+   */
   bumped(group: string, { seq, count }: Head): void {
     if (isDirect(group) || this.#events.get(group) === seq - count) return;
     remember(this.#events, group, seq - count, GROUPS_IN_MEMORY);
@@ -127,18 +139,18 @@ export class Trees {
       const value = create(GetGroupKeysSchema, { group: groupIdBytes(group) });
       const home = await ask(this.#context, { case: "getGroupKeys", value }, "groupKeys");
       const waiting = home.value?.waiting.map(userIdText) ?? [];
-      // If they are the same, another tab may have been first.
+      // Report the status even if the list is unchanged: another tab may have stored the change first.
       if (waiting.join() === status.waiting.join()) this.#hooks.checked(await this.lastStatus(group));
       else await this.update(group);
     });
   }
 
-  /** Also if the group is not open. */
+  /** Schedules an update of the group's keys, even if the group is not open. */
   updateSoon(group: string): void {
     this.#context.timers.run(`renew ${group}`, LOOK_AFTER_MS, () => this.update(group));
   }
 
-  /** This device has removed a member, so the next key is not for them, whatever the node says. */
+  /** Records that this device has removed a member, so that the next key excludes them, whatever the node says. */
   removed(group: string, user: string): void {
     this.#removed.set(group, [...(this.#removed.get(group) ?? []), user]);
     this.refused(group);
@@ -150,7 +162,7 @@ export class Trees {
     for (const group of this.#active.keys()) this.changed(group);
   }
 
-  /** The home has refused the key. */
+  /** Marks the group's key as unusable for writing, as after the home has refused it. */
   refused(group: string): void {
     this.#oldKeys.add(group);
     this.#hooks.changed(group, true);
@@ -161,9 +173,13 @@ export class Trees {
     return this.#statusOf(group, await readNotes(this.#context, group));
   }
 
-  /** Rejects if a user to let in stays outside. */
+  /**
+   * Brings the group's keys up to date, and returns their status. Rejects if a user in `wish.letIn` could not be let
+   * in.
+   */
   async update(group: string, wish: Wish = {}): Promise<ConversationKeys> {
-    // First, so that they share a rekey. A failure holds messages back, but no rekey.
+    // Add the chosen people first, so that they share one rekey. A failure here holds messages back, but must not block
+    // the rekey.
     await this.#chosen
       .add(group)
       .catch((error) => this.#context.log(`cannot add members: ${asError(error).name}`, group));
@@ -176,7 +192,7 @@ export class Trees {
     const seal = async () => {
       const conversation = (await vault.get(nameOf(group, "state"))) ?? new Uint8Array();
       await this.#device.own();
-      // With the stored keys: another tab may have changed them.
+      // Use the stored keys, because another tab may have changed them.
       return this.#device.change(async (own) => ({
         own,
         ...(await core.call("seal", { own, conversation, header, content, keepMs })),
@@ -192,7 +208,10 @@ export class Trees {
     });
   }
 
-  /** The key with which a message would be sealed now. Only `seal` tells whether the tree has passed all checks. */
+  /**
+   * Returns the key with which a message would be encrypted now. It encrypts an empty message first, because only
+   * `seal` tells whether the tree has passed all checks.
+   */
   async checkedKey(group: string): Promise<GroupKey> {
     const { core, vault } = this.#context;
     const empty = create(SendSchema, { clientMsgId: new Uint8Array(PLACED_LEN) });
@@ -204,7 +223,10 @@ export class Trees {
     return key;
   }
 
-  /** The home would refuse an old key, but only after the message has reached its disk. */
+  /**
+   * Updates the keys before a message is encrypted, unless they are known to be current. The home would refuse an old
+   * key too, but only after the message has reached its disk.
+   */
   async #beforeWriting(group: string): Promise<void> {
     const { access, lastLeave, waiting } = await readNotes(this.#context, group);
     const choices = await this.#chosen.of(group);
@@ -222,7 +244,8 @@ export class Trees {
       checkAccess(await this.#update(group, {}));
     } catch (error) {
       if (isUnfit() || !isUnreachable(asError(error))) throw error;
-      // The region is cut off. Its members write on, and the look is repeated in the background.
+      // The region is cut off. Its members keep writing with the current key, and the check is retried in the
+      // background.
       this.changed(group);
       if (active !== undefined) active.isCurrent = true;
     }
@@ -230,7 +253,7 @@ export class Trees {
 
   async #update(group: string, wish: Wish): Promise<ConversationKeys> {
     await this.#device.refreshOnce().catch((error) => {
-      // The user's home may be in another region than that of the conversation.
+      // Tolerate an unreachable home of the user: the conversation's home may be in another region.
       if (this.#device.state !== "ready" || !isUnreachable(asError(error))) throw error;
     });
     let notes = await readNotes(this.#context, group);
@@ -262,7 +285,7 @@ export class Trees {
     this.#context.timers.run(`ask about ${group}`, askAgainAfter(active.waitsSince), async () => this.changed(group));
   }
 
-  /** Looks again, ever more rarely, while somebody who was chosen has no keys or is not added yet. */
+  /** Schedules another update, at growing intervals, while a chosen person has no keys or has not been added yet. */
   #askAboutChosen({ group, access, waiting }: ConversationKeys, choices: readonly Choice[]): void {
     const open = choices.filter(({ user, nick }) => nick !== undefined || waiting.includes(user));
     if (open.length === 0 || access !== "ready") return;

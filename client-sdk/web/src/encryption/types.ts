@@ -1,4 +1,4 @@
-/** What applications see of the encryption. */
+/** The public types of the encryption, which applications use. */
 import type { FolkmootError } from "../errors.ts";
 import type { Message } from "../view.ts";
 
@@ -9,16 +9,22 @@ export interface EncryptionModule {
   startSealing?(): unknown;
 }
 
-/** The running WebAssembly. A call rejects with an error that has a `code` if the keys refuse it. */
+/**
+ * The interface to the running WebAssembly. If the module refuses a call, the call rejects with an error that has a
+ * `code`.
+ */
 export interface KeysPort {
   call(name: string, input: unknown): Promise<unknown>;
   close(): void;
 }
 
-/** Keeps the secrets of one device. A call that fails must throw or reject: "nothing" means that the keys are lost. */
+/**
+ * Stores the secrets of one device. A call that fails must throw or reject, because an empty result is taken to mean
+ * that the keys are lost.
+ */
 export interface KeyStorage {
   get(name: string): Uint8Array | undefined | Promise<Uint8Array | undefined>;
-  /** Replaces the whole value or nothing of it, durably. Undefined deletes it. */
+  /** Replaces the value atomically and durably. Undefined deletes it. */
   set(name: string, value: Uint8Array | undefined): unknown;
   names(): Iterable<string> | Promise<Iterable<string>>;
 }
@@ -38,27 +44,35 @@ export interface KeyDevice {
   readonly id: bigint;
   readonly name: string;
   readonly isThis: boolean;
-  /** It was added elsewhere. Tell the user, then call `markDevicesSeen`. */
+  /**
+   * Whether the device was added elsewhere, and is not marked as seen yet. Tell the user, then call `markDevicesSeen`.
+   */
   readonly isNew: boolean;
-  /** Its session in the list of an account, if a server has named one. */
+  /** The id of the device's session in the account's list of sessions, if a server has named one. */
   readonly session: bigint | undefined;
-  /** In milliseconds since 1970. A device in use renews its keys each month. */
+  /** When the device last renewed its keys, in milliseconds since 1970. A device in use renews them each month. */
   readonly renewedAt: number;
 }
 
 export interface Safety {
-  /** 12 groups of 5 digits. Both people see the same ones. */
+  /** The safety number: 12 groups of 5 digits. Both people see the same number. */
   readonly digits: string;
   readonly compared: boolean;
-  /** The two had compared other digits. Nothing is sent to this person before `setCompared`. */
+  /**
+   * Whether the safety number has changed since the two people compared it. Nothing is sent to this person until you
+   * call `setCompared`.
+   */
   readonly changed: boolean;
 }
 
-/** A change of those who can read, for a line in the conversation. `intruder`: somebody entered without being let in. */
+/**
+ * A change in who can read a conversation, to show as a line in its timeline. `intruder` means that somebody entered
+ * without being let in.
+ */
 export interface KeyChange {
   readonly kind: "joined" | "left" | "newDevice" | "newKeys" | "intruder";
   readonly user: string;
-  /** Seq of the entry after which it belongs. */
+  /** Seq of the entry after which to show the change. */
   readonly behind: number;
 }
 
@@ -75,13 +89,13 @@ export interface ConversationKeys {
   readonly access: "ready" | "no_keys" | "waiting" | "unconfirmed" | "alone" | "stuck";
   /** Ids of the members who read nothing new until somebody calls `letIn`. */
   readonly waiting: readonly string[];
-  /** Ids of those whom this device lets in by itself once they have keys, unless they come uninvited. */
+  /** Ids of the users whom this device lets in automatically once they have keys, unless they join uninvited. */
   readonly chosen: readonly string[];
-  /** Ids of the members whose compared digits have changed. */
+  /** Ids of the members whose safety number has changed since it was compared. */
   readonly unconfirmed: readonly string[];
-  /** Ids of the users who have the current key, by this device's own account. */
+  /** Ids of the users who have the current key, according to this device's own state. */
   readonly readers: readonly string[];
-  /** The last 200 that this device has seen, oldest first. */
+  /** The last 200 changes of readers that this device has seen, oldest first. */
   readonly changes: readonly KeyChange[];
 }
 
@@ -91,16 +105,16 @@ export interface Newcomer {
   readonly nick: string;
 }
 
-/** What became of a `Newcomer`. */
+/** The result of adding a `Newcomer`. */
 export interface Addition {
   readonly user: string;
-  /** The user may not add this person, who got an invitation instead. */
+  /** Whether the person was invited instead, because this user may not add them. */
   readonly isInvited: boolean;
   /** Why the person was neither added nor invited. */
   readonly error: FolkmootError | undefined;
 }
 
-/** For a report of a problem. It has no keys and no texts. */
+/** A line in the encryption's diagnostic log, for a bug report. It contains no keys and no message texts. */
 export interface KeyEvent {
   readonly time: number;
   readonly group: string | undefined;
@@ -118,25 +132,34 @@ export interface PushedMessage {
 export type EncryptionEvents = {
   /** A field of `Encryption` may have another value. */
   change: undefined;
-  /** The keys of a conversation were checked: after each change while it is open, and when somebody waits. */
+  /**
+   * The keys of a conversation were checked. This happens after each change while it is open, and when somebody is
+   * waiting to be let in.
+   */
   status: ConversationKeys;
 };
 
-/** Calls that change something need a connection. All reject with a `FolkmootError`. */
+/**
+ * Manages this device's keys and its encrypted conversations. Methods that change something need a connection. All
+ * methods reject with a `FolkmootError`.
+ */
 export interface Encryption {
   readonly state: EncryptionState;
   /** Why the keys could not be loaded or checked. The client tries again. */
   readonly problem: FolkmootError | undefined;
-  /** Whether new conversations can be encrypted. `direct`: preselect it for direct chats. Undefined while disconnected. */
+  /**
+   * Whether new conversations can be encrypted. With `direct`, preselect encryption for direct chats. Undefined while
+   * disconnected.
+   */
   readonly mode: "off" | "offer" | "direct" | undefined;
   readonly devices: readonly KeyDevice[];
-  /** Ten other devices have the user's keys, so `recover` ends one of them. Tell the user first. */
+  /** Whether ten other devices have the user's keys, so that `recover` would end one of them. Tell the user first. */
   readonly isFull: boolean;
-  /** `setUp` has run here, and `markRecoveryKeySaved` did not follow. Offer `newRecoveryKey`. */
+  /** Whether `setUp` has run on this device without a later `markRecoveryKeySaved`. If so, offer `newRecoveryKey`. */
   readonly isRecoveryKeyUnsaved: boolean;
   /** Ids of the conversations that still need a new key after a change of the devices. */
   readonly unfinished: readonly string[];
-  /** The last 200 of this run. */
+  /** The last 200 lines of the diagnostic log since the client started. */
   readonly keyEvents: readonly KeyEvent[];
   on<K extends keyof EncryptionEvents>(name: K, listener: (event: EncryptionEvents[K]) => void): () => void;
 
