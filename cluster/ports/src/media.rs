@@ -9,7 +9,7 @@ use folkmoot_wire::proto::{
     Attachment, Content, GetMessages, MediaRequest, Row, SealedEntry, media_reply, media_request,
     row,
 };
-use folkmoot_wire::{Code, Fault, GroupId, ObjectId, entry, limits};
+use folkmoot_wire::{Code, Fault, GroupId, ObjectId, UserId, entry, limits};
 use futures_util::stream::BoxStream;
 use prost::Message;
 
@@ -20,6 +20,9 @@ pub const RECORD: &str = ".about";
 /// A node that deletes a file leaves an empty *deletion note* with its [`object_name`] in this
 /// folder. The backup thus tells a deleted file from a lost one, and removes the note later.
 pub const DELETION_NOTES: &str = "deleted";
+/// An empty file in the data folder, with which a restore tells the running node to look at its
+/// files again.
+pub const RESTORE_MARK: &str = "media.restored";
 
 /// The name of a file in its store. It begins with the node that took the upload, and few
 /// objects share a folder.
@@ -59,6 +62,17 @@ pub trait MediaService: Debug + Send + Sync + 'static {
     /// `invalid` for a file that is missing or different. A temporary code when no replica
     /// can be reached.
     async fn check(&self, group: GroupId, attachments: &[Attachment]) -> Result<(), Fault>;
+
+    /// Checks that a user may name these files, which makes them readable for all members.
+    ///
+    /// # Errors
+    /// As [`MediaService::check`]: a file from before the user's history counts as missing.
+    async fn check_sender(
+        &self,
+        group: GroupId,
+        user: UserId,
+        files: &[ObjectId],
+    ) -> Result<(), Fault>;
 
     /// Stores a file of an application for this group. Returns the attachment for its messages.
     ///

@@ -236,13 +236,17 @@ async fn restore_files(flags: &Flags, folder: &Folder, owners: Vec<u32>) -> anyh
     let at_ms = flags.at.unwrap_or(u64::MAX);
     let files = place
         .fill(&reader, owners, &NamedFiles::default(), at_ms)
-        .await?;
+        .await;
+    // Also after a failure, which may have left some files.
+    let marked = std::fs::write(folder.path().join(folkmoot_ports::media::RESTORE_MARK), "");
+    let files = files?;
+    marked.context("cannot tell the node that its files are back: restart it")?;
     match flags.json {
         true => {
             json_lines(&json!({ "objects_of_files": files.count, "lost_files": files.problems }))?
         }
         false => out!(
-            "Brought {} objects back to {}. Run `folkmoot backup now`. In a few minutes, `folkmoot status` says whether more are missing",
+            "Brought {} objects back to {}. Run `folkmoot backup now`, which says whether more are missing",
             files.count,
             place.name
         )?,

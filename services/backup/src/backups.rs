@@ -427,6 +427,7 @@ impl Backups {
                 if round.requests.comparing > answered || compared_ms + DAY_MS <= self.now_ms() {
                     (compared_ms, answered) = (self.now_ms(), round.requests.comparing);
                     compared.clear();
+                    Box::pin(media.review_losses()).await;
                 }
                 let owners = BTreeSet::from_iter(self.folders_of_files(media));
                 waiting_folders::follow_owners(&mut waiting, &compared, &owners);
@@ -442,7 +443,7 @@ impl Backups {
     }
 
     async fn accept_losses(&self, repository: &Repository, media: &Media) -> anyhow::Result<()> {
-        media.accept_losses();
+        Box::pin(media.accept_losses()).await;
         let (objects, others) = (media.objects(), Replicas::new(media, true));
         for owner in self.owners_of_files() {
             let (folder, now_ms) = (owner.to_string(), self.now_ms());
@@ -669,7 +670,7 @@ async fn answer(backups: Weak<Backups>, request: Option<Request>) -> Result<Prog
             && backups.active_settings().is_none()
             && let Some(media) = &backups.node.media
         {
-            media.accept_losses();
+            Box::pin(media.accept_losses()).await;
         }
         backups.requests.send_modify(|requests| {
             requests.all += 1;

@@ -2,11 +2,12 @@
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 
-use folkmoot_wire::NodeId;
+use folkmoot_wire::{NodeId, ObjectId};
 use serde::{Deserialize, Serialize};
 
 use crate::Media;
 use crate::inventory::Condition;
+use crate::replicas::COMPARED_MAX;
 
 /// The files that a loss would take away, by the name of the region that is their home. The counts
 /// of all nodes add up.
@@ -79,31 +80,37 @@ impl Media {
         Some(files.len())
     }
 
+    fn lost(&self) -> Vec<ObjectId> {
+        (self.inventory).select(|file, entry| entry.is_lost().then_some(file))
+    }
+
     /// How many files this node has lost, and found on no other node.
     #[must_use]
     pub fn lost_files(&self) -> u64 {
-        let lost = self
-            .inventory
-            .select(|_, it| matches!(it.condition, Condition::Lost(_)).then_some(()));
-        lost.len() as u64
+        self.lost().len() as u64
     }
 
     /// The nodes to which the [lost files](Self::lost_files) were uploaded. They may have left the cluster.
     #[must_use]
     pub fn uploaders_of_lost_files(&self) -> BTreeSet<NodeId> {
-        let uploaders = self
-            .inventory
-            .select(|file, it| matches!(it.condition, Condition::Lost(_)).then_some(file.node()));
-        BTreeSet::from_iter(uploaders)
+        self.lost().iter().map(ObjectId::node).collect()
+    }
+
+    /// Asks all nodes again about the lost files. One that a node has is repaired instead of reported.
+    pub async fn review_losses(&self) {
+        self.look_for_lost(&self.lost()).await;
     }
 
     /// Stops reporting the files that are lost now.
-    pub fn accept_losses(&self) {
-        let lost = self
-            .inventory
-            .select(|file, it| matches!(it.condition, Condition::Lost(_)).then_some(file));
-        for file in lost {
-            self.inventory.remove(&file);
+    pub async fn accept_losses(&self) {
+        // In steps, so that a repetition continues an interrupted call.
+        for files in self.lost().chunks(COMPARED_MAX) {
+            self.look_for_lost(files).await;
+            for file in files {
+                if (self.inventory.get(file)).is_some_and(|entry| entry.is_lost()) {
+                    self.inventory.remove(file);
+                }
+            }
         }
     }
 }

@@ -19,6 +19,7 @@ use crate::Media;
 use crate::answer::{Refusal, refuse};
 use crate::cdn::{ADDRESS_MS, OFFER_TYPE};
 use crate::content::kind;
+use crate::history::visible_from;
 use crate::objects::missing;
 use crate::user_pictures::PICTURE_BYTES;
 
@@ -133,16 +134,17 @@ pub(crate) async fn download(
     let is_of_other_user =
         (group.self_user()).is_some_and(|owner| holder != TokenHolder::User(owner));
     let is_user_picture = is_of_other_user && media.is_user_picture(group, file).await;
-    let mut may_use_cdn = true;
+    let (mut may_use_cdn, mut reader) = (true, None);
     match &holder {
         _ if is_user_picture => {}
-        TokenHolder::User(user) => {
-            if let Err(fault) = media.check_viewer(group, *user).await
-                && !media.is_picture(group, file, *user, &pass.invite).await
-            {
-                return Err(fault.into());
+        TokenHolder::User(user) => match media.check_viewer(group, *user).await {
+            Ok(from) => reader = Some((*user, from)),
+            Err(fault) => {
+                if !media.is_picture(group, file, *user, &pass.invite).await {
+                    return Err(fault.into());
+                }
             }
-        }
+        },
         TokenHolder::Visitor(visitor) => {
             media.check_visitor(group, visitor).await?;
             // Nothing ends an address at the CDN early.
@@ -150,6 +152,11 @@ pub(crate) async fn download(
         }
     }
     let record = media.record_in(group, &file).await?;
+    if let Some(reader) = reader
+        && !media.is_in_history(group, file, &record, reader).await?
+    {
+        return Err(missing().into());
+    }
     let about = record.attachment.clone().unwrap_or_default();
     if method == Method::GET
         && may_use_cdn
@@ -276,14 +283,19 @@ impl Media {
     }
 
     /// Checks that the user is a member of the group, or may watch it. Only the others cost its
-    /// home a request.
-    async fn check_viewer(&self, group: GroupId, user: UserId) -> Result<(), Fault> {
+    /// home a request. Returns the first seq whose files they may read.
+    async fn check_viewer(&self, group: GroupId, user: UserId) -> Result<u64, Fault> {
         let cluster_port = &*self.cluster_port;
         let own = cluster_port.row(group, RowKey::Member(user)).await?;
-        if member_of(own).is_ok() || watching(cluster_port, group, Some(user)).await.is_ok() {
-            return Ok(());
+        if let Ok(member) = member_of(own) {
+            return Ok(visible_from(&member));
         }
-        member_at_home(cluster_port, group, user).await.map(drop)
+        // Only the connection of a watcher knows when they have arrived.
+        if watching(cluster_port, group, Some(user)).await.is_ok() {
+            return Ok(1);
+        }
+        let member = member_at_home(cluster_port, group, user).await?;
+        Ok(visible_from(&member))
     }
 
     async fn check_visitor(&self, group: GroupId, visitor: &Visitor) -> Result<(), Fault> {

@@ -9,6 +9,7 @@ use std::fs::OpenOptions;
 use std::io::{self, Write};
 use std::path::PathBuf;
 
+use folkmoot_ports::media::RESTORE_MARK;
 use folkmoot_wire::proto::StoredObject;
 use folkmoot_wire::{GroupId, NodeId, ObjectId, UserId};
 use parking_lot::Mutex;
@@ -54,6 +55,10 @@ pub(crate) struct Entry {
 impl Entry {
     pub(crate) fn is_broken(&self) -> bool {
         matches!(self.condition, Condition::Broken | Condition::Lost(_))
+    }
+
+    pub(crate) fn is_lost(&self) -> bool {
+        matches!(self.condition, Condition::Lost(_))
     }
 
     /// Its line in the journal. The last line of a file counts.
@@ -161,6 +166,11 @@ impl Inventory {
         std::fs::rename(new, &self.journal)
     }
 
+    /// Whether a restore has brought files back since the last call.
+    pub(crate) fn take_restore_mark(&self) -> bool {
+        std::fs::remove_file(self.journal.with_file_name(RESTORE_MARK)).is_ok()
+    }
+
     pub(crate) fn is_empty(&self) -> bool {
         self.entries.lock().is_empty()
     }
@@ -189,6 +199,13 @@ impl Inventory {
                 tracing::warn!(%file, "the replica of a file is missing or damaged: looking for another one");
                 (entry.condition, entry.retry_at) = (Condition::Broken, None);
             }
+        });
+    }
+
+    /// Notes that a broken replica is intact again. The next repair offers it to the other nodes.
+    pub(crate) fn mark_intact(&self, file: &ObjectId) {
+        self.update(file, |entry| {
+            (entry.condition, entry.is_compared, entry.retry_at) = (Condition::Stored, false, None);
         });
     }
 

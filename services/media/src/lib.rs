@@ -19,6 +19,7 @@ mod downloads;
 mod ended_entries;
 mod erased;
 mod finish;
+mod history;
 mod inventory;
 mod kept_by_rows;
 mod log_check;
@@ -59,6 +60,7 @@ pub use counts::FilesAtRisk;
 pub use folkmoot_object_store::Objects;
 
 use daily_quota::DailyQuota;
+use history::Histories;
 use inventory::Inventory;
 use log_check::LogAnswers;
 use lookup::Locations;
@@ -137,6 +139,7 @@ pub struct Media {
     log_searches: Semaphore,
     /// So that not each reader of a file searches the log.
     log_answers: LogAnswers,
+    histories: Histories,
     /// When a region last failed to say whether a file was reported.
     unanswered_at: std::sync::Mutex<Option<tokio::time::Instant>>,
 }
@@ -206,6 +209,7 @@ impl Media {
             grace_ms: options.grace.as_millis() as u64,
             pictures: Semaphore::new(1),
             log_answers: log_check::log_answers(),
+            histories: Histories::new(),
             unanswered_at: std::sync::Mutex::default(),
             telling: Arc::new(Semaphore::new(NEWS_MAX)),
             log_searches: Semaphore::new(LOG_SEARCHES_MAX),
@@ -269,10 +273,10 @@ impl Media {
         admitted.chain([self.cluster_port.node()]).collect()
     }
 
-    /// Checks that the user is a member of the group.
-    async fn check_member(&self, group: GroupId, user: UserId) -> Result<(), Fault> {
-        folkmoot_ports::member(&*self.cluster_port, group, user).await?;
-        Ok(())
+    /// Checks that the user is a member of the group. Returns the first seq that they may see.
+    async fn check_member(&self, group: GroupId, user: UserId) -> Result<u64, Fault> {
+        let member = folkmoot_ports::member(&*self.cluster_port, group, user).await?;
+        Ok(history::visible_from(&member))
     }
 
     fn check_size(&self, size: u64) -> Result<(), Fault> {

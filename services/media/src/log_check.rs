@@ -76,7 +76,7 @@ impl Media {
             let Some(record) = self.unless_ended(group, file, record).await? else {
                 return Ok(false);
             };
-            let is_hidden = self.are_entries_hidden(group, &record.seqs).await;
+            let is_hidden = self.are_entries_hidden(group, file, &record.seqs).await;
             Ok(is_hidden == Ok(false)
                 || self.has_nearby_use(group, file, &record).await?
                 || !is_hidden?
@@ -86,11 +86,17 @@ impl Media {
     }
 
     /// Whether there are entries, and readers see none of them. A copy that is behind hides none.
-    async fn are_entries_hidden(&self, group: GroupId, seqs: &[u64]) -> Result<bool, Fault> {
+    async fn are_entries_hidden(
+        &self,
+        group: GroupId,
+        file: ObjectId,
+        seqs: &[u64],
+    ) -> Result<bool, Fault> {
         let (earlier, newest) = seqs.split_at(seqs.len().saturating_sub(1));
         for seqs in newest.chunks(1).chain(earlier.chunks(limits::MESSAGES)) {
             let shown = self.messages(group, seqs, Expired::Hidden).await?;
             if shown.entries.iter().any(|entry| !entry.is_erased()) {
+                self.histories.note(file, &shown.entries).await;
                 return Ok(false);
             }
             let stored = self.messages(group, seqs, Expired::Included).await?;
@@ -226,7 +232,7 @@ impl Media {
     }
 
     /// Whether a tentative message or a row of the nearest copy has the file.
-    async fn has_nearby_use(
+    pub(crate) async fn has_nearby_use(
         &self,
         group: GroupId,
         file: ObjectId,

@@ -65,11 +65,18 @@ impl Media {
     /// Keeps the replicas of this node's files right. Never ends.
     pub(crate) async fn repair_forever(&self, owns_bucket: &(impl Fn() -> bool + Sync)) {
         let port = &self.cluster_port;
-        let mut uninformed: Vec<NodeId> = port.placement().nodes().map(|(id, _)| id).collect();
-        uninformed.retain(|node| *node != port.node() && !self.records.objects.is_shared());
+        let other_nodes = || {
+            let mut nodes: Vec<NodeId> = port.placement().nodes().map(|(id, _)| id).collect();
+            nodes.retain(|node| *node != port.node() && !self.records.objects.is_shared());
+            nodes
+        };
+        let mut uninformed = other_nodes();
         let (mut scan_at, mut homes_at) = (Instant::now(), Instant::now() + HOMES_EVERY);
         let mut was_draining = false;
         loop {
+            if self.inventory.take_restore_mark() {
+                (uninformed, scan_at) = (other_nodes(), Instant::now());
+            }
             uninformed = self.announce_start(uninformed).await;
             let is_draining = (port.placement().node(port.node())).is_some_and(|me| me.draining);
             let scans = scan_at <= Instant::now() || is_draining != was_draining;
@@ -94,7 +101,7 @@ impl Media {
         }
     }
 
-    /// Tells nodes that this one may have lost files. Returns those that do not know it yet.
+    /// Tells nodes that this one may have lost or regained files. Returns those that do not know it yet.
     pub(crate) async fn announce_start(&self, nodes: Vec<NodeId>) -> Vec<NodeId> {
         let (me, placement) = (self.cluster_port.node(), self.cluster_port.placement());
         let mut calls = Vec::new();
@@ -258,6 +265,7 @@ impl Media {
 
     /// Looks at this node's replicas of these files, and asks each other node once about its own.
     async fn compare(&self, files: &[ObjectId], round: &Round) {
+        Box::pin(self.look_for_lost(files)).await;
         let (mut stored, mut questions) = (Vec::new(), BTreeMap::<NodeId, Vec<ObjectId>>::new());
         for file in files {
             let Some(group) = self.inspect(file).await else {
@@ -435,9 +443,7 @@ impl Media {
         let is_in_bucket = self.before_bucket.is_some()
             && !matches!(self.records.replica(&file).await?, Replica::Missing);
         if is_in_bucket || self.folder_records().verify(&file).await.is_ok() {
-            self.inventory.update(&file, |entry| {
-                (entry.condition, entry.is_compared) = (Condition::Stored, false);
-            });
+            self.inventory.mark_intact(&file);
             return self.move_into_bucket(file).await;
         }
         let recovered = match self.locate(&file, entry.group).await {

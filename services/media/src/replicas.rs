@@ -191,6 +191,11 @@ impl Media {
         file: &ObjectId,
         verify: bool,
     ) -> Result<ReplicaState, Fault> {
+        // A restore or a mount may have brought it back.
+        let is_broken = (self.inventory.get(file)).is_some_and(|entry| entry.is_broken());
+        if is_broken && self.folder_records().verify(file).await.is_ok() {
+            self.inventory.mark_intact(file);
+        }
         let mut replica = self.records.replica(file).await?;
         if let (Replica::Missing, Some(folder), false) = (&replica, &self.before_bucket, verify) {
             replica = folder.replica(file).await?;
@@ -257,6 +262,32 @@ impl Media {
     /// Those of these files that are not lost although [`objects`](Self::objects) lacks them: a node
     /// has them, has deleted them, or may have them and does not answer.
     pub async fn kept_elsewhere(&self, files: &[ObjectId]) -> BTreeSet<ObjectId> {
+        self.found_elsewhere(files, true).await
+    }
+
+    /// Ends the report of those of these files that count as lost, although a node has them again.
+    pub(crate) async fn look_for_lost(&self, files: &[ObjectId]) {
+        let mut lost = files.to_vec();
+        lost.retain(|file| (self.inventory.get(file)).is_some_and(|entry| entry.is_lost()));
+        let found = self.found_elsewhere(&lost, false).await;
+        for file in &lost {
+            let here = self.state_here(file, false).await;
+            if found.contains(file) || matches!(here, Ok(ReplicaState::Stored)) {
+                self.inventory.update(file, |entry| {
+                    if entry.is_lost() {
+                        (entry.condition, entry.retry_at) = (Condition::Broken, None);
+                    }
+                });
+            }
+        }
+    }
+
+    /// Asks all other nodes. With `counts_silence`, one that does not answer has all these files.
+    async fn found_elsewhere(
+        &self,
+        files: &[ObjectId],
+        counts_silence: bool,
+    ) -> BTreeSet<ObjectId> {
         let mut kept = BTreeSet::new();
         let is_shared = self.records.objects.is_shared();
         for files in files.chunks(COMPARED_MAX) {
@@ -276,7 +307,7 @@ impl Media {
                     }
                     // A node that is down must not hide a loss in the bucket. An older node
                     // refuses the question, and has no replicas.
-                    Err(fault) if is_shared || fault.code == Code::Invalid => {}
+                    Err(fault) if !counts_silence || is_shared || fault.code == Code::Invalid => {}
                     Err(_) => kept.extend(files),
                 }
             }

@@ -435,7 +435,7 @@ async fn copy(
     let to: GroupId = group.parse().map_err(|_| missing())?;
     let from: GroupId = wanted.from.parse().map_err(|_| missing())?;
     check_poster(&folkmoot_ports::member(&*media.cluster_port, to, user).await?)?;
-    media.check_member(from, user).await?;
+    let reader = (user, media.check_member(from, user).await?);
     if from.is_encrypted() != to.is_encrypted() {
         let detail = "only one of the conversations is encrypted: upload the files again";
         return Err(invalid(detail).into());
@@ -447,6 +447,9 @@ async fn copy(
     for file in &wanted.objects {
         let file: ObjectId = file.parse().map_err(|_| missing())?;
         let record = media.record_in(from, &file).await?;
+        if !media.is_in_history(from, file, &record, reader).await? {
+            return Err(missing().into());
+        }
         let size = record.attachment.as_ref().map_or(0, |file| file.size);
         media.quota.take(user, size, Instant::now())?;
         copies.push(media.copy(file, &record, to, user).await?.to_string());

@@ -40,6 +40,22 @@ impl MediaService for Media {
         Ok(())
     }
 
+    async fn check_sender(
+        &self,
+        group: GroupId,
+        user: UserId,
+        files: &[ObjectId],
+    ) -> Result<(), Fault> {
+        if group.self_user().is_some() {
+            return Ok(());
+        }
+        let checks = files
+            .iter()
+            .map(|file| self.check_known_to(user, group, *file));
+        try_join_all(checks).await?;
+        Ok(())
+    }
+
     async fn store(&self, group: GroupId, file: NewFile) -> Result<Attachment, Fault> {
         let media = self.me.upgrade().ok_or(Code::Unavailable)?;
         // In its own task: it deletes an incomplete upload even if the application disconnects.
@@ -137,7 +153,7 @@ impl MediaService for Media {
             media_request::What::Started(MediaStarted { node }) => {
                 tracing::debug!(node, "a node has started: comparing its replicas");
                 self.inventory
-                    .doubt(|entry| entry.holders.contains(&NodeId(node)));
+                    .doubt(|entry| entry.is_lost() || entry.holders.contains(&NodeId(node)));
                 Ok(media_reply::What::Done(Done {}))
             }
             what => {
@@ -149,6 +165,24 @@ impl MediaService for Media {
 }
 
 impl Media {
+    async fn check_known_to(
+        &self,
+        user: UserId,
+        group: GroupId,
+        file: ObjectId,
+    ) -> Result<(), Fault> {
+        let record = self.listed_record(group, &file).await;
+        let record = record.map_err(not_uploaded)?;
+        if record.user == user.to_bytes() {
+            return Ok(());
+        }
+        let reader = (user, self.check_member(group, user).await?);
+        let is_known = self.is_in_history(group, file, &record, reader).await?;
+        is_known
+            .then_some(())
+            .ok_or_else(|| not_uploaded(missing()))
+    }
+
     async fn check_one(&self, group: GroupId, one: &Attachment) -> Result<(), Fault> {
         let file = ObjectId::from_slice(&one.object).map_err(|e| invalid(e.to_string()))?;
         let known = self.record_to_send(group, &file).await?;

@@ -34,8 +34,10 @@ impl Session {
     ) -> Result<Option<FileNews>, Fault> {
         match (wanted, &self.core.options.media) {
             (FileUse::Names(attachments), Some(media)) => {
+                let named = files(attachments);
+                media.check_sender(group, self.user, &named).await?;
                 media.check(group, attachments).await?;
-                Ok(Some(FileNews::Named(files(attachments))))
+                Ok(Some(FileNews::Named(named)))
             }
             (FileUse::Encrypted(files), Some(media)) => {
                 let reads: Vec<_> = files
@@ -43,6 +45,7 @@ impl Session {
                     .map(|file| media.describe(group, *file))
                     .collect();
                 let uploads = try_join_all(reads).await.map_err(not_uploaded)?;
+                media.check_sender(group, self.user, files).await?;
                 media.check(group, &uploads).await?;
                 Ok(Some(FileNews::Named(files.clone())))
             }

@@ -542,3 +542,45 @@ async fn an_upload_resumes_at_another_node_and_begins_again_while_its_own_is_dow
     assert_eq!(finished.unwrap().attachment.unwrap().size, 7);
     assert_eq!(download(&b, file).await, Ok(b"minutes".to_vec()));
 }
+
+/// Three nodes that report the same file as lost, although the first has it on its disk again.
+async fn restored_on_first() -> ([Node; 3], ObjectId) {
+    let [a, b, c] = cluster(&[1, 2, 3]);
+    let all = [&a, &b, &c];
+    let (file, _) = send(&a, &all).await;
+    let place = |node: &Node, name: &str| node.folder.path().join(name);
+    for node in all {
+        std::fs::rename(place(node, "media/1"), place(node, "backup")).unwrap();
+    }
+    repair(&all).await;
+    assert_eq!(all.map(|node| node.media.lost_files()), [1; 3]);
+    std::fs::rename(place(&a, "backup"), place(&a, "media/1")).unwrap();
+    ([a, b, c], file)
+}
+
+#[tokio::test]
+async fn a_file_that_one_node_has_again_is_neither_reported_nor_given_up() {
+    let ([a, b, c], file) = restored_on_first().await;
+    assert!(b.media.kept_elsewhere(&[file]).await.contains(&file));
+    b.media.review_losses().await;
+    c.media.accept_losses().await;
+    assert_eq!([&a, &b, &c].map(|node| node.media.lost_files()), [0; 3]);
+    b.media.repair().await;
+    c.media.repair().await;
+    assert_eq!(stored([&a, &b, &c], file), [true; 3]);
+}
+
+#[tokio::test]
+async fn the_news_of_a_restore_ends_all_reports_before_any_file_is_copied() {
+    let ([a, b, c], file) = restored_on_first().await;
+    let mark = a.folder.path().join(folkmoot_ports::media::RESTORE_MARK);
+    std::fs::write(mark, "").unwrap();
+    assert!(a.media.inventory.take_restore_mark());
+    assert!(!a.media.inventory.take_restore_mark());
+    assert_eq!(a.media.announce_start(vec![NodeId(2), NodeId(3)]).await, []);
+    b.media.repair_up_to(0).await;
+    c.media.repair_up_to(0).await;
+    assert_eq!([&a, &b, &c].map(|node| node.media.lost_files()), [0; 3]);
+    a.media.repair().await;
+    assert_eq!(stored([&a, &b, &c], file), [true; 3]);
+}

@@ -1,13 +1,17 @@
-//! The files of a group, as those read them who are no members.
+//! The files of a group, as those read them who are no members, or have joined late.
 
 use std::sync::Arc;
 
 use axum::extract::{Extension, Path, Query, State};
 use axum::http::{HeaderMap, Method};
 use folkmoot_actions::watching::{TokenHolder, Visitor};
-use folkmoot_wire::proto::{GroupValue, MemberAuthority, MemberStatus, MemberValue, Row, row};
+use folkmoot_ports::MediaService;
+use folkmoot_wire::proto::{
+    EntryHeader, GroupValue, Kind, MemberAuthority, MemberStatus, MemberValue, Row, row,
+};
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, GroupId, ObjectId, RegionId, Slot, UserId};
+use prost::Message;
 
 use super::node::{Node, group};
 use crate::downloads::download;
@@ -76,4 +80,68 @@ async fn watchers_and_visitors_read_files_only_while_they_may_watch() {
     };
     put(&node, RowKey::Member(user), row::Value::Member(banned));
     assert_eq!(get(&node, &watcher, file).await, Err(Code::Banned));
+}
+
+/// A member whose history begins with the next entry.
+fn join(node: &Node) -> UserId {
+    let user = UserId::new(RegionId(1), Slot(9), [9; 11]);
+    let member = MemberValue {
+        authority: Some(MemberAuthority {
+            status: MemberStatus::Member as i32,
+            visible_from: node.post_texts(1) + 1,
+            ..MemberAuthority::default()
+        }),
+        self_: None,
+    };
+    put(node, RowKey::Member(user), row::Value::Member(member));
+    user
+}
+
+#[tokio::test]
+async fn a_member_neither_reads_nor_names_a_file_from_before_their_history() {
+    let node = Node::start();
+    let file = node.upload(1).await;
+    let target = node.post(file).await;
+    let user = join(&node);
+    let member = TokenHolder::User(user);
+    assert_eq!(get(&node, &member, file).await, Err(Code::NotFound));
+    let named = node.media.check_sender(group(), user, &[file]).await;
+    assert_eq!(named.unwrap_err().code, Code::Invalid);
+
+    let seq = node.post(file).await;
+    let edit = EntryHeader {
+        seq,
+        kind: Kind::Edit as i32,
+        target,
+        ..EntryHeader::default()
+    };
+    node.state().log.last_mut().unwrap().header = edit.encode_to_vec().into();
+    assert_eq!(get(&node, &member, file).await, Err(Code::NotFound));
+
+    node.post_unnoticed(file);
+    assert_eq!(get(&node, &member, file).await, Ok(()));
+    let named = node.media.check_sender(group(), user, &[file]).await;
+    assert_eq!(named, Ok(()));
+}
+
+#[tokio::test]
+async fn a_late_member_reads_the_picture_and_new_files_without_a_search() {
+    let node = Node::start();
+    let picture = node.upload(1).await;
+    node.post(picture).await;
+    let value = GroupValue {
+        picture: picture.to_bytes(),
+        ..GroupValue::default()
+    };
+    put(&node, RowKey::Group, row::Value::Group(value));
+    let member = TokenHolder::User(join(&node));
+    let (sent, unsent) = (node.upload(2).await, node.upload(3).await);
+    node.post(sent).await;
+    node.state().silent.insert(group());
+    assert_eq!(node.read(sent).await, Ok(()));
+    assert_eq!(get(&node, &member, picture).await, Ok(()));
+    // The check for a recall has read all that the check of the history needs.
+    node.state().fails_entries = true;
+    assert_eq!(get(&node, &member, sent).await, Ok(()));
+    assert_eq!(get(&node, &member, unsent).await, Ok(()));
 }
