@@ -102,6 +102,8 @@ upgrade: deps deps-chaos
 BENCH = --package folkmoot-bench --package folkmoot-tests
 
 bench: deps deps-node
+	@scripts/ensure-npm.sh benches
+	@BENCHES=1 scripts/lint/run.sh
 	cargo clippy --locked $(BENCH) --all-targets -- -D warnings
 	$(TEST_CARGO) build --locked --quiet --bin folkmoot
 	@scripts/rust-tests.sh $(BENCH) --bin folkmoot-bench --test smoke

@@ -29,6 +29,8 @@ scripts=() script_sources=() python=() python_sources=()
 while IFS= read -r -d '' file; do
     if [[ $file =~ \.[cm]?[jt]sx?$ ]]; then
         scripts+=("$file")
+        # These need the packages of the benchmarks, which only `make bench` installs.
+        [[ -z ${BENCHES:-} && $file =~ ^benches/(chat|growth|shared)/ ]] && continue
         # A package checks the types of its own TypeScript, with its own settings.
         is_test "$file" || [[ $file =~ ^(web/src|client-sdk/(web|react)/src|docs/examples/(assistant|live|phones/expo|support))/.*\.tsx?$ ]] ||
             script_sources+=("$file")
@@ -57,8 +59,6 @@ if ((${#scripts[@]})); then
     "$root/scripts/ensure-npm.sh" scripts/lint
     "$here/node_modules/.bin/biome" check --error-on-warnings ${fix:+--write} "${scripts[@]}" || failed=1
     if ((${#script_sources[@]})); then
-        # The benchmarks import packages, and their types.
-        [[ " ${script_sources[*]}" != *" benches/"* ]] || "$root/scripts/ensure-npm.sh" benches
         check_script_types "${script_sources[@]}" || failed=1
     fi
 fi

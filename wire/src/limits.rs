@@ -764,10 +764,10 @@ pub const PICTURE_PIXELS: u64 = 64_000_000;
 /// The same for a JPEG with one scan, as cameras write them. It needs only 3 bytes for a pixel.
 pub const PHOTO_PIXELS: u64 = 202_000_000;
 /// The most pixels that a node decodes of a picture with this size in bytes. A few bytes can claim
-/// any size, but photos and screenshots have far fewer than 1,024 pixels for each byte.
+/// any size, but even a blank scan in black and white has hardly more than 8,192 pixels for each byte.
 #[must_use]
 pub const fn decoded_pixels(bytes: usize) -> u64 {
-    4_200_000 + 1_024 * bytes as u64
+    4_200_000 + 8_192 * bytes as u64
 }
 /// The largest picture that apps show, in pixels. Beyond it: members can only download it.
 pub const SHOWN_PIXELS: u64 = 16_384 * 16_384;

@@ -213,10 +213,21 @@ fn move_spread(core: &Core) -> Duration {
     Duration::from_millis(sessions as u64).min(MOVE_SPREAD)
 }
 
-fn has_paused_provider(core: &Core) -> bool {
-    let placement = core.cluster_port.placement();
-    let state = placement.state();
-    (state.providers.iter()).any(|provider| is_provider_paused(state, &provider.name))
+/// Keeps [`Core::paused_providers`] current, so that other changes of the cluster wake no account's
+/// connection.
+pub(crate) async fn follow_providers(core: &Core) {
+    loop {
+        let placement = core.cluster_port.placement();
+        let state = placement.state();
+        let paused: Vec<String> = (state.providers.iter())
+            .filter(|provider| is_provider_paused(state, &provider.name))
+            .map(|provider| provider.name.clone())
+            .collect();
+        if *core.paused_providers.borrow() != paused {
+            core.paused_providers.send_replace(paused);
+        }
+        core.cluster_port.placement_newer_than(state.version).await;
+    }
 }
 
 /// Waits until the token or the time of the user ends, and returns the reason. A token also ends when
@@ -227,15 +238,16 @@ async fn time_ends(core: &Core, session: &Session, token_key: u64) -> Code {
         let _ = auth.wait_for(|auth| !auth.has_key(token_key)).await;
     });
     let (recipient, token_ends_ms) = (&session.recipient, session.token_ends_ms);
-    let depends_on_roles = !session.token_creator.is_empty() || recipient.account_session.is_some();
+    let mut paused_providers = core.paused_providers.subscribe();
     loop {
         let version = core.cluster_port.placement().state().version;
         if check_creator(&*core.cluster_port, &session.token_creator).is_err() {
             return Code::TokenExpired;
         }
+        let has_paused_provider = !paused_providers.borrow_and_update().is_empty();
         // Only the row of sessions knows at which provider this one began.
         if let Some(claim) = recipient.account_session
-            && has_paused_provider(core)
+            && has_paused_provider
             && let Err(Fault { code, .. }) =
                 Box::pin(core.check_session(recipient.user, claim)).await
         {
@@ -253,7 +265,8 @@ async fn time_ends(core: &Core, session: &Session, token_key: u64) -> Code {
         tokio::select! {
             biased;
             _ = timeout(left, recipient.until_changed.notified()) => {}
-            () = roles_may_change, if depends_on_roles => {}
+            () = roles_may_change, if !session.token_creator.is_empty() => {}
+            _ = paused_providers.changed(), if recipient.account_session.is_some() => {}
             () = &mut key_ends, if recipient.account_session.is_none() => return Code::TokenExpired,
         }
     }

@@ -137,6 +137,8 @@ impl Edge {
         edge.run(async move { signals::run(&exchange).await });
         let lookups = Arc::clone(&core);
         edge.run(async move { lookups.run_lookups().await });
+        let providers = Arc::clone(&core);
+        edge.run(async move { connection::follow_providers(&providers).await });
         let presence = Arc::clone(&core);
         edge.run(async move { presence.sync_presence().await });
         edge.run(async move {

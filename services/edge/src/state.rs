@@ -46,6 +46,8 @@ pub(crate) struct Core {
     /// Has the money for red packets.
     pub(crate) ledger: Arc<dyn Ledger>,
     pub(crate) auth: watch::Sender<Arc<Auth>>,
+    /// The names of the providers whose sessions wait for an adoption.
+    pub(crate) paused_providers: watch::Sender<Vec<String>>,
     pub(crate) options: EdgeOptions,
     pub(crate) fanout: Arc<Fanout>,
     pub(crate) subscriptions: Arc<GroupSubscriptions>,
@@ -137,6 +139,7 @@ impl Core {
             started: Instant::now(),
             cluster_port,
             auth: watch::Sender::new(Arc::new(auth)),
+            paused_providers: watch::Sender::new(Vec::new()),
             greetings: Admission::new(options.greetings, limits::GREETING_WAIT),
             user_lookups: Admission::new(options.greetings, limits::GREETING_WAIT),
             handshakes: Arc::new(Admission::new(options.handshakes, limits::HANDSHAKE_WAIT)),

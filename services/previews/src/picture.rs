@@ -5,6 +5,7 @@ use std::io::Cursor;
 use bytes::Bytes;
 use folkmoot_wire::limits::decoded_pixels;
 use folkmoot_wire::limits::previews::{PICTURE_MAX, SOURCE_PIXELS};
+use folkmoot_wire::pictures::pixels_to_decode;
 use image::codecs::jpeg::JpegEncoder;
 use image::imageops::overlay;
 use image::{DynamicImage, ImageDecoder, ImageReader, Limits, Rgba, RgbaImage};
@@ -21,7 +22,7 @@ pub(crate) fn shrink(bytes: &[u8]) -> Option<Bytes> {
     let mut decoder = reader.ok()?.into_decoder().ok()?;
     let (width, height) = decoder.dimensions();
     let pixels_max = SOURCE_PIXELS.min(decoded_pixels(bytes.len()));
-    if width.min(height) < SIDE_MIN || u64::from(width) * u64::from(height) > pixels_max {
+    if width.min(height) < SIDE_MIN || pixels_to_decode(bytes, width, height) > pixels_max {
         return None;
     }
     // A frame of a GIF may be larger than the picture.

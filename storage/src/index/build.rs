@@ -24,10 +24,9 @@ pub(super) fn build_missing(store: &dyn Store, small: u64) -> Result<(), StoreEr
     if marked.as_deref() == Some(VERSION) {
         return Ok(());
     }
-    pages(store, Table::Heads, |heads| names::index_of(store, heads))?;
     let mut batch = Batch::new();
     if marked.as_deref() == Some(WITHOUT_NAMES) {
-        pages(store, Table::Rows, |rows| Ok(bans_and_accounts(rows)))?;
+        pages(store, Table::Rows, |rows| Ok(names_and_bans(rows)))?;
         batch.put(Table::Node, keys::node::INDEXED, VERSION);
         return store.write(batch);
     }
@@ -46,7 +45,7 @@ pub(super) fn build_missing(store: &dyn Store, small: u64) -> Result<(), StoreEr
         for (key, value) in rows {
             building.row(key, value);
         }
-        building.batch.extend(bans_and_accounts(rows));
+        building.batch.extend(names_and_bans(rows));
         Ok(std::mem::take(&mut building.batch))
     })?;
     building.end_place();
@@ -86,9 +85,10 @@ fn pages(
     }
 }
 
-fn bans_and_accounts(rows: &[Pair]) -> Batch {
+fn names_and_bans(rows: &[Pair]) -> Batch {
     let mut batch = Batch::new();
     for (key, stored) in rows {
+        names::put(key, stored, &mut batch);
         accounts::put(key, stored, &mut batch);
         if let Some((place, user)) = member_of(key)
             && Standing::stored(stored).is_banned

@@ -1,5 +1,8 @@
-//! Finds groups by their names, apart from case and accents. A key has only a checksum of the name,
-//! and stays when a range of rows is deleted, so a reader compares the row.
+//! Finds groups by their names, apart from case and accents. A key has only 16 bits of a checksum,
+//! which fit too many names to reveal one, and stays when a range of rows is deleted. So a reader
+//! compares the row.
+
+use std::collections::HashMap;
 
 use bytes::Bytes;
 use folkmoot_wire::proto::{Head, Row, row};
@@ -7,7 +10,7 @@ use folkmoot_wire::row::RowKey;
 use folkmoot_wire::words::search_form;
 
 use super::place_of;
-use crate::{Batch, Direction, Op, Pair, Place, Read, StoreError, Table, keys, log, value};
+use crate::{Batch, Direction, Op, Place, Read, StoreError, Table, keys, log, value};
 
 /// As [`log::read_heads`], for the groups with a name.
 ///
@@ -40,44 +43,62 @@ pub fn heads_named(
     }
 }
 
-/// Follows a write of a group's own row.
-pub(super) fn note(read: &dyn Read, op: &Op, out: &mut Batch) -> Result<(), StoreError> {
-    let (table, key, row) = match op {
-        Op::Put { table, key, value } => (*table, key, Some(value)),
-        Op::Delete { table, key } => (*table, key, None),
-        Op::DeleteRange { .. } => return Ok(()),
-    };
-    if table == Table::Rows
-        && let Some((place, RowKey::Group)) = place_of(key)
-    {
-        let before = read.get(Table::Rows, key)?.and_then(name_in);
-        let now = row.cloned().and_then(name_in);
-        if let Some(before) = before.filter(|before| Some(before) != now.as_ref()) {
-            out.delete(Table::Node, key_of(&before, place));
-        }
-        // Also for the same name: an earlier write of the batch may have deleted its key.
-        if let Some(now) = now {
-            out.put(Table::Node, key_of(&now, place), Bytes::new());
-        }
-    }
-    Ok(())
+/// Follows the writes of one batch to the groups' own rows.
+#[derive(Default)]
+pub(super) struct Names {
+    /// The keys that the batch has changed so far, by the keys of their rows.
+    changed: HashMap<Bytes, Option<Bytes>>,
 }
 
-/// The keys for the groups with these heads.
-pub(super) fn index_of(read: &dyn Read, heads: &[Pair]) -> Result<Batch, StoreError> {
-    let mut batch = Batch::new();
-    for (key, _) in heads {
-        if let Ok((place, _)) = Place::split(key)
-            && let Some(name) = stored_name(read, &place)?
-        {
-            batch.put(Table::Node, key_of(&name, key), Bytes::new());
+impl Names {
+    /// Adds nothing to `out` if the name stays, as it does when somebody joins.
+    pub(super) fn index(
+        &mut self,
+        read: &dyn Read,
+        op: &Op,
+        out: &mut Batch,
+    ) -> Result<(), StoreError> {
+        let (table, key, row) = match op {
+            Op::Put { table, key, value } => (*table, key, Some(value)),
+            Op::Delete { table, key } => (*table, key, None),
+            Op::DeleteRange { .. } => return Ok(()),
+        };
+        if table != Table::Rows || !matches!(place_of(key), Some((_, RowKey::Group))) {
+            return Ok(());
         }
+        let before = match self.changed.get(key) {
+            Some(changed) => changed.clone(),
+            None => (read.get(Table::Rows, key)?).and_then(|stored| key_for_row(key, &stored)),
+        };
+        let now = row.and_then(|stored| key_for_row(key, stored));
+        if before != now {
+            if let Some(before) = before {
+                out.delete(Table::Node, before);
+            }
+            if let Some(now) = &now {
+                out.put(Table::Node, now.clone(), Bytes::new());
+            }
+            self.changed.insert(key.clone(), now);
+        }
+        Ok(())
     }
-    Ok(batch)
+}
+
+/// Adds the key for a row, if it is that of a group with a name.
+pub(super) fn put(key: &[u8], stored: &Bytes, out: &mut Batch) {
+    if let Some(key) = key_for_row(key, stored) {
+        out.put(Table::Node, key, Bytes::new());
+    }
+}
+
+fn key_for_row(key: &[u8], stored: &Bytes) -> Option<Bytes> {
+    let (place, _) = place_of(key).filter(|(_, row)| matches!(row, RowKey::Group))?;
+    Some(key_of(&name_in(stored.clone())?, place))
 }
 
 fn key_of(name: &str, place: &[u8]) -> Bytes {
-    keys::node::named(crc32fast::hash(name.as_bytes()), place)
+    let [first, second, ..] = crc32fast::hash(name.as_bytes()).to_be_bytes();
+    keys::node::named([first, second], place)
 }
 
 fn stored_name(read: &dyn Read, place: &Place) -> Result<Option<String>, StoreError> {

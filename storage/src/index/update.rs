@@ -8,11 +8,12 @@ use folkmoot_wire::proto::StoredMemberCounts;
 
 use super::cut::Cut;
 use super::mentions::Mentions;
+use super::names::Names;
 use super::read_counts::{self, ReadCounts, each_counted};
 use super::related::RelatedEntries;
 use super::sizes::Sizes;
 use super::tombstones::Tombstones;
-use super::{Entry, ROLES, Standing, accounts, deleted, member_of, names, place_of};
+use super::{Entry, ROLES, Standing, accounts, deleted, member_of, place_of};
 use crate::keys;
 use crate::{Batch, Direction, Op, Read, StoreError, Table, value};
 
@@ -70,14 +71,14 @@ pub(super) fn with_index(
         cleared: Vec::new(),
     };
     let (mut mentions, mut gone) = (Mentions::over(read), Tombstones::over(read));
-    let mut related = RelatedEntries::over(read);
+    let (mut related, mut names) = (RelatedEntries::over(read), Names::default());
     for op in batch {
         pass.index(&op)?;
         mentions.index(&op, &mut pass.out)?;
         related.index(&op, &mut pass.out)?;
         gone.index(&op, &mut pass.out)?;
         deleted::note(read, &op, &mut pass.out)?;
-        names::note(read, &op, &mut pass.out)?;
+        names.index(read, &op, &mut pass.out)?;
         accounts::note(read, &op, &mut pass.out)?;
         pass.out.push(op);
     }

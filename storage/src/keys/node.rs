@@ -85,8 +85,8 @@ pub fn lease(shard: ShardId) -> Bytes {
 /// Exists if the group at a place has a name with this checksum. Without a place, it is the prefix
 /// of all such keys.
 #[must_use]
-pub fn named(checksum: u32, place: &[u8]) -> Bytes {
-    Bytes::from([NAMED, &checksum.to_be_bytes()[..], place].concat())
+pub fn named(checksum: [u8; 2], place: &[u8]) -> Bytes {
+    Bytes::from([NAMED, &checksum[..], place].concat())
 }
 
 /// Exists if the account at a place has an address or a user name with this checksum.

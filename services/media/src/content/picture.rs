@@ -6,6 +6,7 @@ use std::path::Path;
 
 use bytes::Bytes;
 use folkmoot_wire::limits;
+use folkmoot_wire::pictures::pixels_to_decode;
 use image::codecs::jpeg::JpegEncoder;
 use image::metadata::Orientation;
 use image::{
@@ -100,7 +101,7 @@ fn decode(bytes: &[u8], format: ImageFormat, is_whole: bool) -> Option<Picture> 
         false => limits::PICTURE_PIXELS,
     };
     let pixels_max = pixels_max.min(limits::decoded_pixels(bytes.len()));
-    if !is_whole || u64::from(width) * u64::from(height) > pixels_max {
+    if !is_whole || pixels_to_decode(bytes, width, height) > pixels_max {
         return Some(picture);
     }
     // A frame of a GIF may be larger than the picture.

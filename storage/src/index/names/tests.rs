@@ -5,7 +5,7 @@ use folkmoot_wire::proto::GroupValue;
 use folkmoot_wire::{GroupId, RegionId, Slot};
 
 use super::*;
-use crate::{Indexed, MemStore, Store};
+use crate::{Indexed, MemStore, Pair, Store};
 
 /// Counts the values that a reader asks for or receives.
 struct Counting<'a>(&'a dyn Read, AtomicUsize);
@@ -59,7 +59,7 @@ fn slots(read: &dyn Read, name: &str, after: Option<u16>, limit: usize) -> Vec<u
 }
 
 #[test]
-fn a_name_costs_three_reads_among_many_groups_also_after_an_upgrade() {
+fn a_name_costs_a_few_reads_among_many_groups_also_after_an_upgrade() {
     let below: Arc<dyn Store> = Arc::new(MemStore::new());
     for slot in 0..300 {
         set_names(&*below, &[(slot, &format!("Ticket {slot}"))]);
@@ -70,7 +70,8 @@ fn a_name_costs_three_reads_among_many_groups_also_after_an_upgrade() {
     let store = Indexed::over(below).unwrap();
     let counting = Counting(&*store, AtomicUsize::new(0));
     assert_eq!(slots(&counting, "ticket 29", None, 10), [29]);
-    assert_eq!(counting.1.into_inner(), 3);
+    // Two keys with their rows, because "ticket 105" has the same checksum, and one head.
+    assert_eq!(counting.1.into_inner(), 5);
 }
 
 #[test]
@@ -87,6 +88,19 @@ fn the_names_follow_renamed_and_deleted_groups() {
     assert_eq!(slots(&*store, "Åsa", Some(3), 10), [4]);
     assert_eq!(slots(&*store, "Bo", None, 10), [1]);
     assert!(slots(&*store, "Cy", None, 10).is_empty());
-    let former = key_of("asa", group(1).as_bytes());
-    assert_eq!(store.get(Table::Node, &former).unwrap(), None);
+    for (name, slot) in [("asa", 1), ("cy", 4)] {
+        let former = key_of(name, group(slot).as_bytes());
+        assert_eq!(store.get(Table::Node, &former).unwrap(), None);
+    }
+}
+
+#[test]
+fn a_row_that_keeps_its_name_writes_no_key() {
+    let store = MemStore::new();
+    set_names(&store, &[(1, "Bo")]);
+    let (table, key) = (Table::Rows, keys::rows::key(&group(1), &RowKey::Group));
+    let value = store.get(table, &key).unwrap().unwrap();
+    let (op, mut out) = (Op::Put { table, key, value }, Batch::new());
+    Names::default().index(&store, &op, &mut out).unwrap();
+    assert!(out.is_empty());
 }
