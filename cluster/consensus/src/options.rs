@@ -34,41 +34,45 @@ pub enum ConsensusError {
 pub struct RaftOptions {
     /// Interval of the leader's heartbeats.
     pub heartbeat: Duration,
-    /// The time from which this interval counts; `None`: the start of the replica. With one
-    /// time for all replicas of a node, their heartbeats to another node travel together.
+    /// The time from which the heartbeat intervals are counted; `None`: the start of the replica.
+    /// If all replicas of a node use the same time, their heartbeats to another node travel
+    /// together.
     pub heartbeats_from: Option<Instant>,
-    /// A shard without proposals for this long sleeps: it uses the heartbeat that the replicas of
-    /// its node share, so all that may sleep need the same `heartbeat`. `None`: it never sleeps.
+    /// Time without proposals after which a shard sleeps; `None`: it never sleeps. A sleeping shard
+    /// uses the heartbeat that all replicas of its node share, so all replicas that may sleep need
+    /// the same `heartbeat`.
     pub sleep_after: Option<Duration>,
-    /// A follower that receives nothing from the leader starts an election after the
-    /// leader's lease, which is `election_max`, plus a random time between
-    /// `election_min`...
+    /// The shortest election timeout. A follower that receives nothing from the leader starts an
+    /// election after the leader's lease, which is `election_max`, plus a random time between
+    /// `election_min` and `election_max`.
     pub election_min: Duration,
-    /// ...and `election_max`.
+    /// The longest election timeout, which is also the length of the leader's lease.
     pub election_max: Duration,
-    /// If the other voters commit within this time, one follower gets small entries later, together
-    /// with their commit. If they do not, it gets the entries after this time.
+    /// How long small entries may be held back from one follower that the commit does not need. If
+    /// the other voters commit within this time, that follower gets the entries later, together
+    /// with their commit. Otherwise it gets them after this time.
     pub commit_wait: Duration,
     /// Deadline of a call that carries entries or a part of a snapshot.
     pub call_deadline: Duration,
     /// Deadline for the installation of a received snapshot.
     pub install_deadline: Duration,
-    /// Number of entries after which the replica marks again how far it may purge.
+    /// Number of entries between two snapshots. A snapshot only marks how far the log may be
+    /// purged.
     pub snapshot_every: u64,
-    /// Applied entries that stay in the log for slow followers. A follower that lags
+    /// Number of applied entries that stay in the log for slow followers. A follower that lags
     /// further receives a snapshot.
     pub keep_entries: u64,
-    /// Largest payload, in bytes. Larger: `Refused`.
+    /// Maximum size of a payload, in bytes. A larger one fails with `Refused`.
     pub max_payload: usize,
-    /// Proposals that may wait at once. More: `Busy`.
+    /// Maximum number of pending proposals. Further ones fail with `Busy`.
     pub max_inflight: usize,
-    /// Bytes of payloads that may wait at once. More: `Busy`.
+    /// Maximum total size of pending payloads, in bytes. Further proposals fail with `Busy`.
     pub max_inflight_bytes: usize,
-    /// Entries in one message to a follower.
+    /// Maximum number of entries in one message to a follower.
     pub append_entries: u64,
-    /// Bytes of entries in one message to a follower, unless one is larger.
+    /// Maximum bytes of entries in one message to a follower, unless a single entry is larger.
     pub append_bytes: usize,
-    /// Bytes of effects after which a batch of applied entries is written.
+    /// Size in bytes at which a batch with the effects of applied entries is written.
     pub apply_bytes: usize,
     /// Bytes of recent entries kept in memory.
     pub tail_bytes: usize,
@@ -81,9 +85,9 @@ pub struct RaftOptions {
     /// voters. False for a replica that joins an existing group: founding the group
     /// again would forge its history.
     pub bootstrap: bool,
-    /// Whether a replica without a log refuses the first entry of the group's log and
-    /// waits for a snapshot. Needed after a split: effects of early entries belong to
-    /// another shard now.
+    /// Whether a replica without a log refuses the first entry of the group's log, and waits for a
+    /// snapshot instead. Needed after a split, because the effects of early entries now belong to
+    /// another shard.
     pub snapshot_first: bool,
 }
 
@@ -116,17 +120,17 @@ impl Default for RaftOptions {
 }
 
 impl RaftOptions {
-    /// The same options with another seed.
+    /// Returns these options with another seed.
     #[must_use]
     pub fn with_seed(mut self, seed: u64) -> Self {
         self.seed = seed;
         self
     }
 
-    /// The same options for voters in several regions. A heartbeat renews the leader's
-    /// lease only if it is answered within three quarters of its interval, and a round
-    /// of votes must end within the shortest election timeout. Both must be longer
-    /// than a round trip half around the world plus a sync.
+    /// Adapts the timing to voters in several regions. A heartbeat renews the leader's lease only
+    /// if it is answered within three quarters of its interval, and a round of votes must end
+    /// within the shortest election timeout. Both times must be longer than a round trip halfway
+    /// around the world plus a sync.
     #[must_use]
     pub fn across_regions(mut self) -> Self {
         self.heartbeat = Duration::from_millis(500);

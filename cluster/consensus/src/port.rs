@@ -51,12 +51,12 @@ pub struct InvalidState(pub String);
 pub enum StateOrigin {
     /// The state of this replica, before a part of it is sent.
     Own,
-    /// The state that another replica sent, before it replaces the own one.
+    /// The state that another replica has sent, before it replaces this replica's state.
     Received,
 }
 
-/// Verifies a shard's state before a replica sends it and before one installs it:
-/// the hash chains of the logs prove most of it.
+/// Verifies a shard's state before a replica sends or installs it. The hash chains of the logs
+/// prove most of the state.
 pub trait Inspector: Send + Sync {
     /// Checks that the rows in `part` agree with each other and with the rows next to
     /// them. It may read the rest of `state`, which other calls check as far as it was
@@ -82,17 +82,17 @@ impl Inspector for Trusting {
     }
 }
 
-/// The state that the log builds. One task makes all calls, in the order of the log.
+/// The Raft state machine, to which the log is applied. One task makes all calls, in the order of
+/// the log.
 pub trait Machine: Send + 'static {
-    /// Applies one committed payload and returns the outcome for its proposer, or
-    /// anything if the outcome is not awaited on this node. The
-    /// effects go into `batch`, which is written atomically together with the applied
-    /// position. Until [`applied`](Self::applied) is called, reads of the store may not
-    /// show the effects of earlier payloads: they can still be in `batch` only.
+    /// Applies one committed payload, and returns the outcome for its proposer. If `is_awaited` is
+    /// false, the returned value is ignored. The effects go into `batch`, which is written
+    /// atomically together with the applied position. Until [`applied`](Self::applied) is called,
+    /// reads of the store might not show the effects of earlier payloads, which can still be only
+    /// in `batch`.
     ///
-    /// The result must depend only on the payloads so far, not on a clock or on
-    /// randomness. After a crash the last payloads are applied again to the state
-    /// before them.
+    /// The result must depend only on the payloads so far, not on a clock or on randomness. After a
+    /// crash, the last payloads are applied again to the state before them.
     ///
     /// # Errors
     /// Only if the shard cannot continue. A rejected command is an outcome, not an
@@ -113,8 +113,9 @@ pub trait Machine: Send + 'static {
         None
     }
 
-    /// The batch with everything applied so far is written and visible to reads:
-    /// publish the changes. Must not block; [`room`](Self::room) was awaited before.
+    /// Called when the batch with everything applied so far is written and visible to reads, so
+    /// that the machine publishes the changes. Must not block; [`room`](Self::room) was awaited
+    /// before.
     fn applied(&mut self);
 
     /// Completes when the receivers of the changes that [`applied`](Self::applied)
@@ -127,16 +128,16 @@ pub trait Machine: Send + 'static {
     /// The key ranges that make up this shard's state, for snapshots.
     fn ranges(&self) -> Vec<Range>;
 
-    /// Verifies the state of this machine when it is sent or received.
+    /// Returns the inspector that verifies this machine's state when it is sent or received.
     fn inspector(&self) -> Arc<dyn Inspector> {
         Arc::new(Trusting)
     }
 
-    /// A snapshot is about to replace the ranges part by part: until
-    /// [`restored`](Self::restored) is called, they contain a mixture of both states.
+    /// Called before a snapshot replaces the ranges part by part. Until
+    /// [`restored`](Self::restored) is called, they contain a mixture of the old and the new state.
     fn replacing(&mut self) {}
 
-    /// A snapshot has replaced the ranges: reload caches.
+    /// Called after a snapshot has replaced the ranges, so that the machine reloads its caches.
     ///
     /// # Errors
     /// When the new state cannot be read.
@@ -171,8 +172,8 @@ pub struct Mark {
 /// How replicas reach each other.
 #[async_trait]
 pub trait RaftLink: Send + Sync {
-    /// Node `of` reported that `mark` of the shard is on its disk. Called often; must
-    /// not block.
+    /// Called when the node `of` has reported that it has `mark` of the shard on its disk. Called
+    /// often; must not block.
     fn saw(&self, of: NodeId, shard: ShardId, mark: Mark) {
         let _ = (of, shard, mark);
     }
@@ -202,7 +203,7 @@ pub struct Status {
     pub last_log: u64,
     /// Index of the last applied entry; 0 when there is none.
     pub last_applied: u64,
-    /// The voters, by number.
+    /// The ids of the voters, in ascending order.
     pub voters: Vec<NodeId>,
 }
 
@@ -249,16 +250,17 @@ pub enum ProposeError {
 /// One replica of one shard.
 #[async_trait]
 pub trait Sequencer: Send + Sync {
-    /// Appends a payload to the log and waits until a quorum has it on disk and this
-    /// replica has applied it. Concurrent callers share appends and fsyncs. Dropping
-    /// the future may not withdraw the payload. Without a quorum the call waits until
-    /// the leadership changes; it has no deadline of its own.
+    /// Appends a payload to the log and waits until a quorum has it on disk and this replica has
+    /// applied it. Concurrent callers share appends and fsyncs. If the future is dropped, the
+    /// payload may still be committed. Without a quorum the call waits until the leadership
+    /// changes; it has no deadline of its own.
     async fn propose(&self, payload: Bytes) -> Result<Proposed, ProposeError>;
 
     /// The current status.
     fn status(&self) -> Status;
 
-    /// A receiver of every change of the status. While it exists, each entry costs more time.
+    /// Subscribes to every change of the status. While the receiver exists, each log entry takes
+    /// more time to process.
     fn watch(&self) -> watch::Receiver<Status>;
 
     /// Answers a message that a replica on node `from` sent.

@@ -38,7 +38,8 @@ pub struct LastEntry {
     pub index: u64,
 }
 
-/// The state behind which a replica must never fall back.
+/// The term and the last entry that a replica has acknowledged. The replica must never act as if it
+/// had less.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, Default)]
 pub struct Promise {
     /// The last term in which it voted or followed a leader.
@@ -96,9 +97,10 @@ pub fn replace_lost_vote(
     Ok(())
 }
 
-/// Binds a replica that is not running to everything that it may have forgotten.
-/// `others` are the promises of all other voters, collected after this node had
-/// stopped sending. The changes in `batch` go to the state store once the promise is durable.
+/// Makes a replica that is not running adopt the highest term and last entry of the other voters,
+/// which cover everything that it may have forgotten. `others` are the promises of all other
+/// voters, collected after this node had stopped sending. The changes in `batch` go to the state
+/// store once the promise is durable.
 ///
 /// # Errors
 /// When the store fails or its records cannot be read.
@@ -114,7 +116,7 @@ pub async fn adopt_promises(
     let vote: Option<Vote> = record(journal, "the vote", &keys::vote(shard))?;
     let term = others.iter().map(|other| other.term).max().unwrap_or(0);
     if vote.is_none_or(|vote| vote.leader_id.term < term) && term > 0 {
-        // A vote for itself: nobody knows for whom it voted in this term.
+        // Record a vote for this node itself, because nobody knows for whom it voted in this term.
         let vote = Vote::new(term, me.0);
         promised.put(
             Table::Raft,

@@ -1,8 +1,9 @@
-//! Purges the log of a replica: entries that are far enough behind its last mark, and
-//! more on request. A new replica that would need purged entries receives a snapshot.
+//! Purges the log of a replica: automatically for entries far enough behind its last snapshot mark,
+//! and further on request. A new replica that would need purged entries receives a snapshot.
 //!
-//! Both are requests to the engine, which never lowers its purge bound for a request. The
-//! engine's own policy would lower it while a purge waits for entries that are being sent.
+//! Both kinds of purge are explicit requests to the engine, which never lowers its purge bound for
+//! a request. The engine's own policy would lower the bound while a purge waits for entries that
+//! are being sent.
 
 use crate::RaftOptions;
 
@@ -10,7 +11,8 @@ use crate::RaftOptions;
 pub(crate) struct PurgePolicy {
     /// Number of entries before the last mark that are kept.
     keep: u64,
-    /// Entries per range deletion, so that not every entry needs its own.
+    /// Minimum number of entries in one purge, so that not every entry needs its own range
+    /// deletion.
     batch: u64,
     /// The first entry that stays after all requested purges.
     first: u64,

@@ -61,7 +61,7 @@ pub(crate) async fn publish_status(replica: Arc<Liveness>, status: watch::Sender
             changed = metrics.changed() => if changed.is_err() {
                 return;
             },
-            // No event tells that the lease of a leader has ended.
+            // Poll, because no event signals that the lease of a leader has expired.
             () = tokio::time::sleep(replica.lease / 3), if leads => {}
         }
     }
@@ -96,7 +96,7 @@ pub(crate) async fn report(
             )
         };
         if let Some(up_to) = policy.due(index(marks.get()), purged) {
-            // The engine's state shows a failure in the next round.
+            // Ignore a failure: the engine's state will show it in the next iteration.
             let _ = raft.trigger().purge_log(up_to).await;
         }
         let is_new_term = std::mem::replace(&mut last_term, term) != term;
@@ -104,7 +104,8 @@ pub(crate) async fn report(
         match state {
             Ok(()) if !has_ended => {}
             Ok(()) => return,
-            // The engine can also say so when its state machine has failed.
+            // A normal stop only if it was requested: the engine can also report `Stopped` when its
+            // state machine has failed.
             Err(Fatal::Stopped) if replica.stopped.load(Ordering::Acquire) => return,
             Err(fault) => {
                 tracing::error!(%shard, error = %fault, "a replica stopped after a failure: this node no longer votes on or serves the shard. Check the disk, then restart the node");
@@ -112,7 +113,8 @@ pub(crate) async fn report(
                 return;
             }
         }
-        // The engine's last metrics say why it has ended.
+        // After a channel has closed, run once more: the engine's last metrics say why it has
+        // ended.
         has_ended = tokio::select! {
             biased;
             changed = role.changed() => changed.is_err(),

@@ -1,7 +1,8 @@
-//! What changes only with an election or with the members of a shard.
+//! Tracks the [`Role`] of a replica, which changes only with an election or with the members of a
+//! shard.
 //!
-//! The engine's server metrics have this, but on a follower they change with each message of the
-//! leader. One task therefore reads them, and wakes the others only for a new [`Role`].
+//! The engine's server metrics contain the role, but on a follower they change with each message of
+//! the leader. One task therefore reads them, and wakes other tasks only when the role changes.
 
 use openraft::Raft;
 use openraft::async_runtime::WatchReceiver;
@@ -33,7 +34,7 @@ impl Role {
     }
 }
 
-/// The channel closes when the engine has ended.
+/// Returns a channel with the replica's current role. The channel closes when the engine has ended.
 pub(crate) fn watch_role(raft: &Raft<Types, Applier>) -> watch::Receiver<Role> {
     let mut metrics = raft.server_metrics();
     let first = Role::of(&metrics.borrow_and_update());

@@ -50,7 +50,7 @@ pub struct RaftShard {
     failed: watch::Receiver<Option<String>>,
     /// A requested purge waits while it would delete entries after this one.
     kept_after: AtomicU64,
-    /// The last entry of the requested purges.
+    /// The highest index up to which a purge has been requested.
     purge_wanted: AtomicU64,
     gate: Gate,
     waiting: Arc<Semaphore>,
@@ -79,7 +79,8 @@ impl RaftShard {
         // A replica that ran here before may have submitted entries that are not
         // written yet. Wait for them, or this replica would not find them in the log.
         sync(&*stores.journal_commit).await.map_err(broken)?;
-        // The log continues this state, for example the one that a split has just written.
+        // Make the state durable before the log builds on it. For example, a split may have just
+        // written it.
         sync(&*stores.state_commit).await.map_err(broken)?;
         check_purge_mark(shard, stores.stored())?;
         let log = ShardLog::open(shard, &stores, &options)?;
@@ -122,7 +123,8 @@ impl RaftShard {
         // from here on the status matches the store.
         let loaded = raft.with_raft_state(|_| ()).await;
         loaded.map_err(|error| ConsensusError::Engine(error.to_string()))?;
-        // The engine has applied committed entries again, and would now purge them on request.
+        // The engine has just re-applied committed entries, and would now purge them on request, so
+        // make their effects durable first.
         if let Err(error) = sync(&*stores.state_commit).await {
             let _ = raft.shutdown().await;
             return Err(broken(error));
@@ -194,7 +196,7 @@ impl RaftShard {
             let mut voters = metrics.membership_config.voter_ids();
             voters.next() == Some(self.me.0) && voters.next().is_none()
         };
-        // The log may be incomplete, and then these may be the voters of long ago.
+        // If the log is incomplete, its list of voters may be outdated.
         let alone = alone && !self.inbound.log.lacks_acknowledged();
         if alone {
             let elect = self.raft.trigger().elect(false).await;
@@ -221,8 +223,8 @@ impl RaftShard {
         }
     }
 
-    /// Starts an election now, unless there is a leader. For the moment when all
-    /// voters have just started.
+    /// Starts an election now, unless there is a leader. Meant for the moment when all voters have
+    /// just started.
     ///
     /// # Errors
     /// As for [`Sequencer::propose`].
@@ -235,7 +237,7 @@ impl RaftShard {
         asked.map_err(|fatal| self.fatal(&fatal))
     }
 
-    /// Contains the cause once the replica has stopped after a failure.
+    /// Returns a channel that holds the cause once the replica has stopped after a failure.
     pub fn failed(&self) -> watch::Receiver<Option<String>> {
         self.failed.clone()
     }
@@ -246,7 +248,8 @@ impl RaftShard {
         self.election_max
     }
 
-    /// The state behind which this replica must not fall back, on disk or being written.
+    /// The term and the last entry that this replica has acknowledged, whether on disk or still
+    /// being written.
     pub fn promise(&self) -> Promise {
         let stored = self.inbound.log.promise();
         // Either can be ahead: the engine's current term or the one on disk.
@@ -257,8 +260,9 @@ impl RaftShard {
         }
     }
 
-    /// The last entry that this node once had and has not received again. Until then
-    /// this replica starts no election and votes for no log that lacks the entry.
+    /// The index of the last entry that this node once had, if it has not received that entry
+    /// again. Until it has, this replica starts no election and votes for no log that lacks the
+    /// entry.
     pub fn missing_entry(&self) -> Option<u64> {
         let log = &self.inbound.log;
         let lacks = log.lacks_acknowledged();
@@ -348,8 +352,9 @@ impl RaftShard {
             .leads(&self.raft.metrics().borrow_watched(), self.election_max)
     }
 
-    /// Makes [`purge`](Self::purge) wait with the entries after `index`, because a backup still has
-    /// to read them. `None` ends that. The regular limit of the log's length stays.
+    /// Makes [`purge`](Self::purge) keep the entries after `index`, because a backup still has to
+    /// read them. `None` lifts this restriction. The regular limit on the log's length still
+    /// applies.
     pub fn keep_log_after(&self, index: Option<u64>) {
         let index = index.unwrap_or(u64::MAX);
         self.kept_after.store(index, Ordering::Relaxed);
@@ -406,7 +411,8 @@ impl Sequencer for RaftShard {
             proposer: self.me.0,
             data: payload,
         };
-        // Unconstrained, so that the first poll always enters the queue: of the lock, and of the engine.
+        // Use `unconstrained`, so that tokio never defers the first poll: the proposal must enter
+        // the queue of the lock, and later that of the engine, in order.
         let turn = unconstrained(self.proposal_order.lock()).await;
         self.liveness.wake_to_write().await;
         let raft = self.raft.clone();
@@ -452,7 +458,8 @@ impl Sequencer for RaftShard {
         let mut read = pin!(self.raft.ensure_linearizable(ReadPolicy::ReadIndex));
         let read = match tokio::time::timeout(self.election_max / 3, &mut read).await {
             Ok(read) => read,
-            // The engine asks the followers once. Only its heartbeats ask again.
+            // The engine asks the followers only once, and then only with its heartbeats, so wake
+            // the shard.
             Err(_) => {
                 self.liveness.wake();
                 read.await
@@ -489,7 +496,8 @@ impl Sequencer for RaftShard {
         // replica that lacks entries cannot be elected.
         let caught_up = tokio::time::timeout(self.election_max, self.caught_up(to)).await;
         caught_up.unwrap_or(Err(ProposeError::Busy))?;
-        // If the transfer fails, the followers must miss their heartbeats.
+        // Wake the shard to stop the shared heartbeat: if the transfer fails, the followers must
+        // notice that heartbeats are missing.
         self.liveness.wake();
         let asked = self.raft.trigger().transfer_leader(to.0).await;
         asked.map_err(|fatal| self.fatal(&fatal))?;

@@ -1,8 +1,9 @@
-//! One heartbeat from a node to another one, for all sleeping shards that the first one leads.
+//! One heartbeat from a node to another node, for all sleeping (idle) shards that the sender leads.
 //!
-//! It lists where the log of each shard ends. The answer lists the shards whose replica does not
-//! agree. These wake, and so do all shards of a heartbeat without an answer: the engine then deals
-//! with the cause. A node of an older release refuses the message, so its shards wake at once.
+//! The heartbeat lists where the log of each shard ends, and the response lists the shards whose
+//! replica disagrees. Those shards wake up, and so do all shards of an unanswered heartbeat; the
+//! engine then deals with the cause. A node of an older release refuses the message, so its shards
+//! wake at once.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::io;
@@ -41,7 +42,7 @@ struct Sleeper {
 }
 
 impl SharedHeartbeat {
-    /// Sends nothing until a shard sleeps.
+    /// Creates the shared heartbeat on `link`. Nothing is sent until a shard sleeps.
     #[must_use]
     pub fn over(link: Arc<dyn RaftLink>) -> Arc<Self> {
         let state = Mutex::default();
@@ -72,13 +73,14 @@ impl SharedHeartbeat {
                 if sleepers.is_empty() {
                     return;
                 }
-                // As for the engine's heartbeats.
+                // The deadline is 3/4 of the interval, as for the engine's heartbeats.
                 this.send(sleepers, interval * 3 / 4).await;
             }
         });
     }
 
-    /// If there are none, the task must end.
+    /// The sleeping shards that this node leads. If there are none, the sending task counts as
+    /// stopped, and must end.
     fn sleepers(&self) -> Vec<Sleeper> {
         let mut state = self.state();
         let sleepers = state.replicas.values().filter_map(|replica| {
@@ -126,7 +128,8 @@ impl SharedHeartbeat {
             payload: encode(&ends).ok()?,
             held: 0,
         };
-        // A call that overran would stop the heartbeats to all nodes.
+        // Enforce the deadline here too: a call that overran it would hold up the heartbeats to all
+        // nodes.
         let call = timeout(deadline, self.link.call(to, message, deadline));
         let answer = call.await.ok()?.ok()?;
         (answer.kind == kind).then(|| decode(&answer.payload).ok())?

@@ -1,7 +1,8 @@
 //! Tells the engine of a replica when to send heartbeats and when to watch for a dead leader.
 //!
-//! The engine can do this by itself, but it knows nothing of the shared heartbeat, and would wake
-//! each replica at other times. A node has many replicas, and most of them have nothing to do.
+//! The engine could use its own timers, but it knows nothing of the shared heartbeat, and it would
+//! wake each replica at a different time. That is costly, because a node has many replicas, and
+//! most of them have nothing to do.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -23,7 +24,7 @@ enum Duty {
     None,
     /// The leader sends heartbeats.
     Lead,
-    /// All others watch the leader.
+    /// A replica that does not lead watches for a dead leader.
     Watch,
 }
 
@@ -37,7 +38,8 @@ impl Duty {
     }
 }
 
-/// Runs until the replica stops. `seed` differs for each replica.
+/// Triggers the heartbeats and enables the elections of a replica, until it stops. `seed` differs
+/// for each replica.
 pub(crate) async fn keep_time(
     replica: Arc<Liveness>,
     log: ShardLog,
@@ -63,7 +65,7 @@ pub(crate) async fn keep_time(
             (Duty::None, _) => None,
             (Duty::Lead, _) if replica.is_asleep() => None,
             (Duty::Lead, _) | (Duty::Watch, None) => Some(beat_after(now)),
-            // First at the last beat before that time, when the node is awake anyway.
+            // Wake first at the last heartbeat before `until`, when the node is awake anyway.
             (Duty::Watch, Some(until)) => {
                 Some(until.min(beat_after(now.max(until - options.heartbeat))))
             }
@@ -86,11 +88,12 @@ pub(crate) async fn keep_time(
             }
         }
     }
-    // The shared heartbeat must not speak for an engine that has ended.
+    // Stop the shared heartbeat for this shard, because its engine has ended.
     replica.wake();
 }
 
-/// No election may begin before this time.
+/// The time before which this replica must not start an election. `None`: it has not heard from a
+/// leader yet.
 fn quiet_until(replica: &Liveness, options: &RaftOptions, seed: u64) -> Option<Instant> {
     let metrics = replica.raft.metrics();
     let metrics = metrics.borrow_watched();
@@ -99,11 +102,13 @@ fn quiet_until(replica: &Liveness, options: &RaftOptions, seed: u64) -> Option<I
         // The engine adds its election timeout.
         return Some(replica.heard()? + lease);
     };
-    // The engine has heard nothing for long, and would begin at once.
+    // Add the election timeout here: the engine has heard nothing for long, and would start an
+    // election at once.
     Some(heartbeat + lease + election_timeout(options, seed, metrics.current_term))
 }
 
-/// A random timeout for each replica and term, so that two followers seldom begin together.
+/// A pseudo-random election timeout for each replica and term, so that two followers seldom start
+/// an election together.
 fn election_timeout(options: &RaftOptions, seed: u64, term: u64) -> Duration {
     let hash = blake3::hash([seed.to_le_bytes(), term.to_le_bytes()].as_flattened());
     let spread = options.election_max - options.election_min;

@@ -7,8 +7,8 @@ use std::task::{Context, Poll, ready};
 use futures_util::future::BoxFuture;
 use tokio::runtime::Handle;
 
-/// Runs in the task of its caller, and in a task of its own only after it was dropped. A task from
-/// the start would cost two more wake-ups.
+/// A future that runs in the task of its caller, and moves to a task of its own if it is dropped
+/// unfinished. Spawning a task from the start would cost two more wake-ups.
 pub(crate) struct Uncancellable<T: Send + 'static>(Option<BoxFuture<'static, T>>);
 
 impl<T: Send + 'static> Uncancellable<T> {

@@ -33,8 +33,9 @@ pub(crate) enum Kind {
     Install = 8,
     /// The heartbeat of all sleeping shards that the sender leads.
     SharedHeartbeat = 9,
-    /// A rejected `Manifest`, `Chunks` or `Install`; the payload is the reason as text.
-    /// After [`Refused`](Self::Refused), a released version would try the reserved number 4.
+    /// A rejected `Manifest`, `Chunks` or `Install`; the payload is the reason as text. It differs
+    /// from [`Refused`](Self::Refused), after which a node of an older release would retry with the
+    /// reserved kind 4.
     Declined = 14,
     /// A rejected message; the payload is the reason as text.
     Refused = 15,
@@ -75,7 +76,8 @@ struct AppendHeader {
     commit: Option<LogId>,
 }
 
-/// Header length (4) | header | entries: index (8) | length (4) | entry.
+/// Encodes an append request: header length (4) | header | for each entry: index (8) | length (4) |
+/// entry.
 pub(crate) fn encode_append(request: &AppendEntriesRequest<Types>) -> io::Result<Bytes> {
     let header = encode(&AppendHeader {
         vote: request.vote,
@@ -91,7 +93,7 @@ pub(crate) fn encode_append(request: &AppendEntriesRequest<Types>) -> io::Result
     put_sized(&mut bytes, &header)?;
     for entry in &request.entries {
         bytes.put_u64(entry.log_id.index);
-        // The length is known after the entry is written.
+        // A placeholder for the length, which is known only after the entry is written.
         bytes.put_u32(0);
         let start = bytes.len();
         write_entry(entry, &mut bytes)?;
@@ -145,7 +147,7 @@ impl AppendAnswer {
         }
     }
 
-    /// What it means for the engine that sent `request`.
+    /// Converts this answer into the result for the engine that sent `request`.
     pub(crate) fn result_of(
         self,
         request: &AppendEntriesRequest<Types>,
@@ -165,7 +167,8 @@ impl AppendAnswer {
 struct Candidacy {
     vote: Vote,
     last: Option<LogId>,
-    /// The leader has handed over to the candidate, so its lease does not count.
+    /// Whether the leader has handed the leadership to the candidate, so that the leader's lease
+    /// does not count.
     is_transfer: bool,
 }
 
@@ -178,8 +181,8 @@ pub(crate) fn encode_vote(request: &VoteRequest<Types>) -> io::Result<Bytes> {
     })
 }
 
-/// Reads what [`encode_vote`] wrote. The message does not name the leader that hands over, so that
-/// is the leader of `own_vote`.
+/// Reads what [`encode_vote`] wrote. In a transfer, the message does not name the leader that hands
+/// over, so the leader in `own_vote` is assumed.
 pub(crate) fn decode_vote(bytes: &[u8], own_vote: Vote) -> io::Result<VoteRequest<Types>> {
     let candidacy: Candidacy = decode(bytes)?;
     Ok(VoteRequest {
@@ -196,7 +199,7 @@ pub(crate) fn cut_off() -> io::Error {
     damaged("the message is truncated")
 }
 
-/// Length (4) | bytes.
+/// Writes `bytes`, preceded by their length in 4 bytes.
 pub(crate) fn put_sized(to: &mut BytesMut, bytes: &[u8]) -> io::Result<()> {
     to.put_u32(field_len(bytes)?);
     to.put_slice(bytes);

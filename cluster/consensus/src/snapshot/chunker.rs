@@ -19,12 +19,12 @@ use folkmoot_storage::{Direction, Pair, Read, Table, keys};
 use crate::port::Range;
 use crate::snapshot::pairs::{pair_len, put_pair};
 
-/// Pairs read from the store at once.
+/// Maximum number of key-value pairs in one read from the store.
 const SCAN: usize = 128;
-/// Bytes hashed at once.
+/// Number of bytes that are buffered before they are hashed.
 const HASHED: usize = 64 * 1024;
 
-/// Bounds for the size of a chunk, in bytes of its page.
+/// Bounds for the size of a chunk, measured in bytes of its encoded form (its page).
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct ChunkSizes {
     /// Below this size a key does not end a chunk.
@@ -189,7 +189,7 @@ pub(crate) struct Chunker {
 }
 
 impl Chunker {
-    /// No range may be empty.
+    /// Creates a chunker for `ranges`, none of which may be empty.
     pub(crate) fn new(view: Arc<dyn Read>, ranges: Vec<Range>, sizes: ChunkSizes) -> Self {
         let next = ranges.first().map(|(_, from, _)| from.clone());
         Self {

@@ -108,7 +108,7 @@ impl Delta {
         }
     }
 
-    /// Stores received chunks if they match the manifest.
+    /// Checks received chunks against the manifest, and stores them. Fails if one does not match.
     pub(crate) fn take(
         &mut self,
         shard: ShardId,
@@ -146,9 +146,9 @@ impl Delta {
         pages::outside(own, &self.ranges)
     }
 
-    /// Stores the old content of ranges that matched the snapshot and have changed since,
-    /// because entries up to `applied` were applied. Call it when nothing more can be
-    /// applied.
+    /// Handles ranges that matched the snapshot when they were compared, but that entries up to
+    /// `applied` have changed since: stores their old content from the view as further chunks. Call
+    /// this when no more entries can be applied.
     pub(crate) async fn restore_changed(
         &mut self,
         shard: ShardId,
@@ -179,7 +179,7 @@ impl Delta {
         Ok(())
     }
 
-    /// The key at which about `bytes` of the range are read.
+    /// The key that follows about the first `bytes` bytes of the range, or the end of the range.
     fn page_end(&self, range: Range, bytes: usize) -> io::Result<Bytes> {
         let (mut reader, mut read) = (RangeReader::new(&*self.view, &range), 0);
         while let Some((key, value)) = reader.next()? {

@@ -61,7 +61,7 @@ fn read<T: serde::de::DeserializeOwned>(
         .transpose()
 }
 
-/// Deletes all parts on disk.
+/// Adds to `batch` the deletion of all snapshot parts that wait on disk.
 pub(crate) fn clear_stage(shard: ShardId, batch: &mut Batch) {
     batch.delete_range(
         Table::Raft,

@@ -13,10 +13,10 @@ use crate::snapshot::pages::range_of;
 use crate::types::{SnapshotMeta, Vote};
 use crate::wire::{WireRange, cut_off, decode, encode, put_sized, take_sized};
 
-/// Chunks listed in one message: about 16 MiB of state, which a receiver can compare within
-/// the deadline of a call.
+/// Maximum number of chunks that one message lists. They cover about 16 MiB of state, which a
+/// receiver can compare within the deadline of a call.
 pub(crate) const PART_CHUNKS: usize = 1_024;
-/// A message with more chunks is rejected.
+/// Maximum number of chunks that a received message may list.
 const PART_CHUNKS_MAX: usize = 4_096;
 
 /// The header of each message of a transfer.
@@ -33,14 +33,14 @@ pub(crate) struct Step {
 /// Describes the snapshot of a transfer.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub(crate) struct Begin {
-    /// What the snapshot contains.
+    /// The last log id and the membership that the snapshot contains.
     pub(crate) meta: SnapshotMeta,
     /// The ranges that its chunks cover.
     pub(crate) ranges: Vec<WireRange>,
 }
 
-/// A chunk begins where the previous one ends, and the first one where the first range
-/// begins, so there are no gaps.
+/// One chunk in a manifest. Its start is implicit: a chunk begins where the previous one ends, and
+/// the first one where the first range begins, so there are no gaps.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub(crate) struct WireChunk {
     /// The key after the last one of the chunk.
@@ -65,7 +65,7 @@ impl From<&Chunk> for WireChunk {
 #[derive(Debug, Serialize, Deserialize)]
 pub(crate) struct ManifestPart {
     pub(crate) step: Step,
-    /// Only in the first message.
+    /// The description of the snapshot. Set only in the first message.
     pub(crate) begin: Option<Begin>,
     pub(crate) chunks: Vec<WireChunk>,
 }
@@ -160,8 +160,8 @@ pub(crate) fn decode_part(bytes: &[u8]) -> io::Result<ManifestPart> {
     Ok(part)
 }
 
-/// Header length (4) | header | chunks: number in its part of the manifest (4) |
-/// length (4) | page.
+/// Encodes a message with chunks: header length (4) | header | for each chunk: its number in its
+/// part of the manifest (4) | length (4) | page.
 pub(crate) fn encode_chunks(step: &Step, chunks: &[(u32, Bytes)]) -> io::Result<Bytes> {
     let header = encode(step)?;
     let len: usize = chunks.iter().map(|(_, page)| 8 + page.len()).sum();

@@ -1,5 +1,5 @@
-//! The state after the installation of a snapshot, before it is installed: received chunks
-//! hide what the store has in their ranges.
+//! A preview of the state that installing a snapshot would produce: in their ranges, the received
+//! chunks hide what the store has.
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, PoisonError};
@@ -12,8 +12,8 @@ use folkmoot_wire::ShardId;
 use crate::port::Range;
 use crate::snapshot::pages::staged_pairs;
 
-/// The received ranges, each with the number of its chunk on disk. Takes about a hundredth
-/// of the chunks' size.
+/// The received ranges, each with the number of its chunk on disk. This index takes about a
+/// hundredth of the chunks' size in memory.
 #[derive(Debug, Default, Clone)]
 pub(crate) struct Fetched(BTreeMap<Table, BTreeMap<Bytes, (Bytes, u64)>>);
 
@@ -64,7 +64,7 @@ fn part((from, (to, number)): (&Bytes, &(Bytes, u64))) -> Part {
     }
 }
 
-/// Reads the received chunks, and the old state where there is none.
+/// Reads from the received chunks, and from the old state for keys that no chunk covers.
 pub(crate) struct Overlay {
     pub(crate) shard: ShardId,
     /// The old state.

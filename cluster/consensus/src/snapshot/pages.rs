@@ -18,7 +18,7 @@ use crate::wire::{WireRange, put_sized, take_sized};
 
 /// The maximum number of ranges of a shard.
 const RANGES: usize = 4_096;
-/// Added to the number of a table to mark a range that is replaced.
+/// The flag in a table's code that marks the range which a page replaces.
 const CLEAR: u8 = 0x80;
 
 /// Converts ranges to their form on disk and in messages.
@@ -80,7 +80,8 @@ pub(crate) fn delete(ranges: &[WireRange], batch: &mut Batch) -> io::Result<()> 
 /// range that the page replaces.
 pub(crate) fn put(mut page: Bytes, store: &dyn Read, batch: &mut Batch) -> io::Result<()> {
     if let Some((table, from, to)) = take_clear(&mut page)? {
-        // Deleting an empty range would still slow down later reads.
+        // Delete the range only if it has keys, because even the deletion of an empty range slows
+        // down later reads.
         let here = store.scan(table, &from, &to, 1, Direction::Forward);
         if !here.map_err(io::Error::other)?.is_empty() {
             batch.delete_range(table, from, to);
@@ -156,7 +157,7 @@ pub(crate) fn to_stage((table, from, to): &Range, page: &[u8]) -> io::Result<Byt
     Ok(staged.freeze())
 }
 
-/// The pairs of such a chunk.
+/// Decodes the pairs of a chunk that [`to_stage`] has encoded.
 pub(crate) fn staged_pairs(mut staged: Bytes) -> io::Result<Vec<Pair>> {
     take_clear(&mut staged)?;
     let mut pairs = Vec::new();

@@ -44,7 +44,7 @@ pub(crate) struct SnapshotReceiver {
     /// view of the store alive.
     patience: Duration,
     receiving: Mutex<Option<Transfer>>,
-    /// Transfers that have begun.
+    /// Number of transfers that have begun.
     begun: AtomicU64,
     /// Whether the data on disk belongs to a [`ReceivedSnapshot`].
     taken: AtomicBool,
@@ -139,8 +139,8 @@ impl SnapshotReceiver {
         Ok(())
     }
 
-    /// Everything was sent: verifies the state as it would be after the installation, and
-    /// returns the snapshot if the state is valid.
+    /// Finishes a transfer after everything was sent: verifies the state as it would be after the
+    /// installation, and returns the snapshot if that state is valid.
     pub(crate) async fn complete(
         self: &Arc<Self>,
         from: NodeId,
