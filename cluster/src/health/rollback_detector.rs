@@ -129,10 +129,10 @@ impl RollbackDetector {
         self.older.map(|(why, _)| why)
     }
 
-    /// Notes that the folder is an old one. Returns whether this is new.
+    /// Records that the folder is an old one. Returns whether this is a new finding.
     pub fn doubt(&mut self, why: Older, now: Duration) -> bool {
-        // An operator can restore a backup a second time. This also loses what the node
-        // has remembered since the first time. Only an unknown start shows that: marks can
+        // An operator can restore a backup a second time, which also loses the promises that the
+        // node has recovered since the first time. Only an unknown start proves that: marks can
         // stay ahead because no node has the entries any more.
         let again = |(known, _)| known == Older::Before && matches!(why, Older::Start { .. });
         let new = self.older.is_none_or(again);
@@ -156,22 +156,23 @@ impl RollbackDetector {
         self.placed_by.insert(by);
     }
 
-    /// Whether the folder is an old one, and this node cannot tell yet which shards are younger
-    /// than its loss.
+    /// Whether the folder is an old one, and this node cannot tell yet which shards were created
+    /// after it lost its promises.
     #[must_use]
     pub fn lacks_horizon(&self) -> bool {
         self.older.is_some() && self.horizon.is_none()
     }
 
     /// Whether all these voters have sent their placement. A lost promise matters only if another
-    /// replica received it, and the node of this replica knows the shard. A shard that is in none
-    /// of their placements is therefore younger than the loss.
+    /// replica received it, and that replica's node knows the shard. A shard that is in none of
+    /// their placements was therefore created after the loss.
     #[must_use]
     pub fn is_placed_by(&self, mut voters: impl Iterator<Item = NodeId>) -> bool {
         !self.lacks_place() && voters.all(|node| node == self.me || self.placed_by.contains(&node))
     }
 
-    /// Notes that this shard and all later ones are younger than the loss.
+    /// Records that the shard `first` and all later ones were created after this node lost its
+    /// promises.
     pub fn set_horizon(&mut self, first: ShardId) {
         self.horizon = Some(first);
     }
@@ -191,9 +192,9 @@ impl RollbackDetector {
         told.is_some_and(|told| told.unsure)
     }
 
-    /// The replicas of a shard whose promises this node needs. If this node is only about to vote,
-    /// it needs none from another restored node that is about to vote too: the two would wait for
-    /// each other for ever. If that node has become a voter, the old voters name it.
+    /// The replicas of a shard whose promises this node needs. If this node is only about to become
+    /// a voter, it skips other restored nodes that are about to become voters too: they would wait
+    /// for each other forever. If such a node has already become a voter, the old voters name it.
     #[must_use]
     pub fn sources(&self, shard: &Shard) -> Vec<NodeId> {
         let is_new = |node: NodeId| !shard.voters.contains(&node);
@@ -232,8 +233,8 @@ impl RollbackDetector {
         self.remembered.insert(shard);
     }
 
-    /// Takes an answer. `here` returns what this node has of a shard, and reads it after the
-    /// answer has arrived.
+    /// Processes another node's answer, and returns what it reveals, if anything. `here` returns
+    /// this node's mark for a shard, and must read it after the answer has arrived.
     pub fn answered(
         &mut self,
         from: NodeId,
@@ -271,7 +272,8 @@ impl RollbackDetector {
             self.start = self.start.max(known.start.saturating_add(1));
             return Some(Finding::Older(Older::Start { by: from }));
         }
-        // Later answers also contain what this start has reported.
+        // Check the marks only in the first answer: later ones include what this node has reported
+        // since it started.
         let marks = known.marks.iter().filter(|_| first);
         for mark in marks {
             let shard = ShardId(mark.shard);
@@ -295,8 +297,9 @@ impl RollbackDetector {
         None
     }
 
-    /// The voters whose answers the replica of a shard needs: at first all, later only a
-    /// majority together with this node. Empty: the replica may start.
+    /// The voters whose answers the replica of a shard still needs; empty if the replica may start.
+    /// At first it needs all voters, and after [`limits::ASK_ALL_FOR`] only enough for a majority
+    /// together with this node.
     #[must_use]
     pub fn waits_for(&self, shard: ShardId, voters: &[NodeId], now: Duration) -> Vec<NodeId> {
         if self.remembered.contains(&shard) {
@@ -322,10 +325,11 @@ impl RollbackDetector {
         missing
     }
 
-    /// The current promises of all other voters, including voters that only they name.
+    /// The current promises of all other voters, including voters that are known only from the
+    /// answers.
     ///
     /// # Errors
-    /// The voters that have not answered yet, or that may have lost promises themselves.
+    /// Lists the voters that have not answered yet, or that may have lost promises themselves.
     pub fn recall(&self, shard: ShardId, voters: &[NodeId]) -> Result<Vec<Promise>, Vec<NodeId>> {
         let since = self.older.map_or(self.begun, |(_, since)| since);
         let since = since + limits::ASK_ANEW_AFTER;

@@ -15,9 +15,9 @@ use crate::read::damaged_logs::DamagedLogs;
 use crate::read::log_proof::{self, ProofError};
 use crate::replica::slot_ownership::SlotOwnership;
 
-/// Heads and entries read at once.
+/// Number of heads or entries that are read at once.
 const PAGE: usize = 64;
-/// Bytes of a seq in a key.
+/// Length of a seq in a key, in bytes.
 const SEQ: usize = 8;
 
 /// Why verification failed.
@@ -36,7 +36,7 @@ enum Wrong {
 /// Verifies the snapshots of one shard.
 pub struct SnapshotVerifier {
     pub cluster: [u8; 16],
-    /// Receives damage in this node's own logs.
+    /// Collects the damage that is found in this node's own logs.
     pub damaged: Arc<DamagedLogs>,
     /// The replica's own slots.
     pub keeps: Keeps,
@@ -178,7 +178,7 @@ fn unproven(place: &Place, why: ProofError) -> Wrong {
     }
 }
 
-/// The entry that a key names; `None`: the key is the end of a range.
+/// The place and seq of the entry with this key. `None` if the key is only the boundary of a range.
 fn entry_of(key: &[u8]) -> Option<(Place, u64)> {
     let (place, rest) = Place::split(key).ok()?;
     let seq: [u8; SEQ] = rest.try_into().ok()?;

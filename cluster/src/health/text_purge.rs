@@ -2,7 +2,8 @@
 //! their space. A recall or a cut changes every log at once, but former values remain in table
 //! files, in the write-ahead log, and in the Raft logs.
 //!
-//! A copy that no client has open receives neither, so this also brings such copies up to date.
+//! The local copy of a group that no client has open receives no recalls or cuts, so this also
+//! brings such copies up to date.
 
 mod catch_up;
 mod full;
@@ -40,15 +41,16 @@ const ENTRIES: usize = 10_000;
 const HEADS: usize = 1_000;
 /// Number of copies that are updated at the same time. Each waits for a round trip to its home.
 const AT_ONCE: usize = 32;
-/// Maximum time for a purge of a Raft log. It waits for entries that are being sent.
+/// Timeout of the purge of a Raft log, which has to wait for entries that are being sent.
 const PURGE: Duration = Duration::from_secs(60);
-/// Pause before the next look at such a purge.
+/// Interval between checks whether the purge of a Raft log has finished.
 const PURGE_AGAIN: Duration = Duration::from_millis(100);
-/// A node that restarts often must purge too, so the first time comes early.
+/// The first purge runs after the purge interval divided by this number, so that a node that
+/// restarts often also purges.
 const FIRST: u32 = 24;
-/// How often a purge that fails is repeated within one interval.
+/// A failed purge is retried after the purge interval divided by this number.
 const RETRIES: u32 = 24;
-/// How often a waiting purge checks whether the disk is short of space.
+/// Interval at which the disk is checked for lack of space while the next purge is not due yet.
 const DISK_CHECK: Duration = Duration::from_mins(5);
 
 /// Removes recalled texts from the files.
@@ -74,7 +76,8 @@ impl TextPurge {
             pause = self.every;
             match self.update_copies(&mut walk).await {
                 Ok(true) => {}
-                // The texts that are known by now do not wait for the other copies.
+                // Purge the texts that are known so far, and continue with the remaining copies
+                // right afterwards.
                 Ok(false) => pause = Duration::ZERO,
                 Err(error) => {
                     tracing::warn!(%error, "cannot update the copies of groups that no client has open: trying again");
@@ -88,7 +91,8 @@ impl TextPurge {
                 ),
                 Err(error) => {
                     tracing::warn!(%error, "cannot remove the texts of recalled messages from the files of the store: trying again");
-                    // Not earlier on a short disk: each attempt fills it for a moment.
+                    // Wait even if the disk is short of space, because each attempt briefly fills
+                    // it.
                     sleep(self.every / RETRIES).await;
                     pause = Duration::ZERO;
                 }
@@ -125,7 +129,8 @@ impl TextPurge {
         }
     }
 
-    /// Returns the number of recalled entries and deleted ranges whose former texts are gone.
+    /// Runs one purge. Returns the number of recalled entries and deleted ranges whose former texts
+    /// are now gone.
     async fn purge(&self) -> Result<usize, StoreError> {
         let has_entries = !recalled_entries(&*self.shared.store, 1)?.is_empty()
             || !deleted_ranges(&*self.shared.store, &[], 1)?.is_empty();
@@ -137,7 +142,7 @@ impl TextPurge {
             true => self.purge_entries().await,
             false => Ok(0),
         };
-        // Also after a failure: the ranges may free the space that was missing.
+        // Purge the ranges even if the entries failed: this may free the space that was missing.
         let ranges = self.purge_ranges().await;
         let purged = entries? + ranges?;
         self.shared.store.write(done)?;
@@ -176,9 +181,9 @@ impl TextPurge {
         Ok(purged)
     }
 
-    /// Purges the commands that a Raft log had the last time. If there are recalled texts now, the
-    /// current commands follow the next time: until then, every voter has them. Adds to `done`
-    /// what to write when the files are rewritten too.
+    /// Purges a Raft log up to the index that the previous purge recorded. If there are recalled
+    /// texts now (`has_entries`), records the current index for the next purge: by then, every
+    /// voter has these commands. Adds to `done` what to write once the files are rewritten too.
     async fn purge_commands(
         &self,
         voter: &LocalReplica,
@@ -189,7 +194,8 @@ impl TextPurge {
         let upto = node_number(&*self.shared.store, &key)?;
         let is_purged = upto > 0 && purge_raft_log(voter, upto).await;
         if has_entries {
-            // Before the files are rewritten: afterwards, nothing else tells of these texts.
+            // Record the index before the files are rewritten: afterwards, nothing else shows that
+            // these texts existed.
             self.note_commands(voter)?;
         } else if is_purged {
             done.delete(Table::Node, key);
@@ -197,7 +203,8 @@ impl TextPurge {
         Ok(())
     }
 
-    /// Lets the next purge remove the commands that a replica has applied by now.
+    /// Records the last applied index of a replica, so that the next purge removes the commands up
+    /// to it.
     fn note_commands(&self, voter: &LocalReplica) -> Result<(), StoreError> {
         let applied = voter.raft.status().last_applied.to_be_bytes();
         let mut batch = Batch::new();
@@ -207,7 +214,7 @@ impl TextPurge {
 
     /// Rewrites the files of the journal without the purged commands.
     async fn rewrite_journal(&self) -> Result<(), StoreError> {
-        // The purges may still wait in the group commit.
+        // Flush the group commit first, because the purges may still be queued in it.
         let (done, written) = oneshot::channel();
         let done = Box::new(move |result| drop(done.send(result)));
         self.journal_commit.submit(Batch::new(), done);
@@ -252,7 +259,7 @@ impl TextPurge {
     }
 }
 
-/// No longer follows a group in full, unless a client has it open.
+/// Stops following a group in full, unless a client has it open.
 async fn stop_following(shared: &Shared, follower: &FollowHandle, shard: &Shard, group: GroupId) {
     if shared.followers.wanted_of(&group).is_none() {
         follower.unwant(group);
@@ -263,7 +270,7 @@ async fn stop_following(shared: &Shared, follower: &FollowHandle, shard: &Shard,
     }
 }
 
-/// Returns whether the commands up to this index have left the Raft log in time.
+/// Purges the commands up to the index `upto` from the Raft log. Returns false on a timeout.
 async fn purge_raft_log(voter: &LocalReplica, upto: u64) -> bool {
     let purged = async {
         while !matches!(voter.raft.purge(upto).await, Ok(true)) {
@@ -273,8 +280,8 @@ async fn purge_raft_log(voter: &LocalReplica, upto: u64) -> bool {
     timeout(PURGE, purged).await.is_ok()
 }
 
-/// Visits the logs that are left of a walk, several at once. Returns false if it stopped before the
-/// last one, because the time `within` has passed.
+/// Visits the remaining logs of a walk, several at once. Returns false if it stopped early because
+/// the time `within` has passed.
 async fn visit_logs<F: Future<Output = ()>>(
     store: &dyn Store,
     walk: &mut LogWalk,
@@ -306,7 +313,7 @@ fn whole_table() -> (Bytes, Bytes) {
 /// Rewrites the files with former values of these entries.
 fn rewrite(store: &dyn Store, entries: &[Recalled]) -> Result<(), StoreError> {
     let range = |key: &Bytes| (key.clone(), keys::successor(key));
-    // These two have texts under keys that are deleted by now.
+    // These two tables have texts under keys that are already deleted, so rewrite them as a whole.
     for table in [Table::Raft, Table::Node] {
         store.rewrite(table, &[whole_table()])?;
     }
@@ -337,7 +344,7 @@ fn rewrite_ranges(store: &dyn Store, ranges: &[DeletedRange]) -> Result<(), Stor
     }
     let mut batch = Batch::new();
     for range in ranges {
-        // A cut during the rewrite has made the range longer. It waits for the next purge.
+        // If a cut has extended the range during the rewrite, keep its note for the next purge.
         if store.get(Table::Node, &range.note)?.as_ref() == Some(&range.keys.1) {
             batch.delete(Table::Node, range.note.clone());
         }

@@ -1,10 +1,10 @@
-//! Decides whether this node may vote. The node asks other nodes what they know of it,
-//! before its replicas start and regularly afterwards.
+//! Decides whether this node may vote. The node asks other nodes what they know of it, before its
+//! replicas start and regularly afterwards.
 //!
-//! If the data folder is an old one, a replica starts only after the other voters have
-//! sent the promises that it may have lost. It then copies the log from the leader, and
-//! neither votes for a shorter log nor stands for election until it has caught up. If
-//! another process has started with this node's number, this node stops.
+//! If the data folder was restored from an old backup, a replica starts only after the other voters
+//! have sent the promises that it may have lost. It then copies the log from the leader, and
+//! neither votes for a shorter log nor stands for election until it has caught up. If another
+//! process has started with this node's id, this node stops.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -33,11 +33,11 @@ use crate::shared::Shared;
 
 struct State {
     detector: RollbackDetector,
-    /// The start that detected an old folder, as stored; 0: none.
+    /// The stored number of the start that detected an old data folder, or 0 if none did.
     older: u64,
     /// Shards whose replicas may start or have started.
     cleared: BTreeSet<ShardId>,
-    /// For each other shard, the nodes whose answers it needs.
+    /// For each shard whose replica may not start yet, the nodes whose answers it needs.
     waiting: BTreeMap<ShardId, Vec<NodeId>>,
     /// With an old folder: the shards that have caught up.
     whole: BTreeSet<ShardId>,
@@ -163,9 +163,9 @@ impl VoteEligibility {
         self.find_horizon()
     }
 
-    /// Stores from which shard on an old folder no longer matters, once all replicas have their
-    /// promises back. Otherwise two nodes that were both restored at some time would wait for each
-    /// other on every new shard.
+    /// Stores the horizon: the first shard id for which the old data folder no longer matters. This
+    /// happens once all replicas have recovered their promises. Without it, two nodes that were
+    /// both restored at some time would wait for each other on every new shard.
     fn find_horizon(&self) -> Result<(), StartError> {
         let placement = self.parts.shared.view.placement();
         let witnessed = self.witnessed(&placement);
@@ -197,9 +197,9 @@ impl VoteEligibility {
             .collect()
     }
 
-    /// The shards whose voters this node asks. For a horizon it needs the voters of the meta shard
-    /// too: its own placement may be old and give it no shards, and a single other node may have
-    /// an old folder as well.
+    /// The shards whose voters this node asks. While it lacks a horizon, they include the meta
+    /// shard: this node's placement may be outdated and assign it no shards, and a single other
+    /// node may have an old folder as well.
     fn witnessed(&self, placement: &Placement) -> Vec<Shard> {
         let needs_meta = self.state.lock().detector.lacks_horizon();
         let is_witnessed =
@@ -266,8 +266,8 @@ impl VoteEligibility {
         }
     }
 
-    /// Stores that this node must not start again: otherwise the two processes would stop
-    /// each other in turn.
+    /// Records on disk that this node must not start again, and returns the error that stops it.
+    /// Otherwise the two processes with its id would stop each other in turn.
     fn is_replaced(&self, by: NodeId) -> Result<(), StartError> {
         let mut batch = Batch::new();
         let name = Bytes::from_static(keys::node::REPLACED);
@@ -330,7 +330,7 @@ impl VoteEligibility {
         let (promises, older) = {
             let mut state = self.state.lock();
             let state = &mut *state;
-            // A replica that started as a new one votes by now.
+            // A running replica needs no clearance: it was started as a new one, and already votes.
             if state.cleared.contains(&id) || self.replica(id).is_some() {
                 state.cleared.insert(id);
                 return Ok(false);
@@ -430,10 +430,11 @@ impl VoteEligibility {
         true
     }
 
-    /// Whether this node has a part in the shard and another node can be asked.
+    /// Whether this node has or had a replica of the shard, and there is another node to ask.
     pub(crate) fn has_to_ask(&self, shard: &Shard) -> bool {
         let me = self.parts.shared.me;
-        // By an old folder, this node is only about to vote. It may vote by now.
+        // An old folder may show this node as only about to become a voter, although it has become
+        // one since.
         let has_part = shard.replicas.contains(&me) || self.held.contains(&shard.id);
         has_part && !self.other_nodes().is_empty()
     }
@@ -499,7 +500,7 @@ impl VoteEligibility {
         self.parts.shared.raft_of(shard)
     }
 
-    /// The last vote and entry of this node for a shard.
+    /// This node's mark for a shard: the term of its last vote, and its last entry.
     pub(crate) fn here(&self, shard: ShardId) -> Option<Mark> {
         match self.replica(shard) {
             Some(raft) => Some(raft.promise().mark()),
@@ -533,7 +534,7 @@ impl VoteEligibility {
 }
 
 impl VoteEligibility {
-    /// The reasons why replicas of this node do not vote, in words.
+    /// Describes each reason why replicas of this node do not vote.
     #[must_use]
     pub fn troubles(&self) -> Vec<String> {
         let state = self.state.lock();

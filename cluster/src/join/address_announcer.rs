@@ -1,6 +1,6 @@
-//! Records in the meta shard where other nodes reach this node, its keys and site, and whether it
-//! follows all groups. Clients that ask for edges, and nodes that start, read this record: gossip
-//! knows an address sooner, but only while another node is alive.
+//! Records in the meta shard this node's addresses, keys and site, and whether it follows all
+//! groups. The record is read by clients that ask for edges, and by nodes that start. Gossip knows
+//! an address sooner, but only while another node is alive.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -16,19 +16,20 @@ use crate::shared::Shared;
 
 /// The pause after a failed attempt.
 const AGAIN: Duration = Duration::from_secs(5);
-/// The longest pause after a successful one. A leader that runs an older version drops the fields
-/// that it does not know, so the record can differ again.
+/// Maximum time to wait for a committed record to arrive at this node. It may never match, because
+/// a leader that runs an older version drops the fields that it does not know.
 const RECORDED: Duration = Duration::from_secs(60);
 
 /// Announces the address of this node.
 pub struct AddressAnnouncer {
     pub(crate) shared: Arc<Shared>,
-    /// This node as it is now.
+    /// The record that describes this node's current configuration.
     pub(crate) record: NodeRecord,
 }
 
 impl AddressAnnouncer {
-    /// Keeps the record up to date until the node stops. Fetches the key of the CA when it is due.
+    /// Keeps the record up to date until the node stops. Also fetches the key of the CA whenever
+    /// this node should have it.
     pub async fn run(self, ca: Option<Arc<dyn Authority>>, stop: CancellationToken) {
         let (ca, obtained) = (ca.as_deref(), Notify::new());
         let obtain = async {
@@ -103,7 +104,8 @@ fn lacks_keys_or_site(held: &NodeRecord, now: &NodeRecord) -> bool {
         || (held.token_key.is_empty() && !now.token_key.is_empty())
 }
 
-/// The recorded node with its current addresses; `None`: nothing changed.
+/// The stored record `held`, updated with the current addresses and `follows_all`. `None` if
+/// nothing has changed.
 fn moved(held: &NodeRecord, now: &NodeRecord) -> Option<NodeRecord> {
     let record = NodeRecord {
         quic_addr: now.quic_addr.clone(),

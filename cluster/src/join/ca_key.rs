@@ -10,12 +10,13 @@ use super::join_server::{Authority, other_holders};
 use crate::peers::rpc_client::Class;
 use crate::shared::Shared;
 
-/// The pause after a holder has not sent the key. It may not know this node's vote yet.
+/// The pause after a holder did not send the key. The holder may not know yet that this node is a
+/// voter.
 const AGAIN: Duration = Duration::from_secs(1);
-/// The pause after this node could not keep the key.
+/// The pause after this node failed to store the key.
 const AFTER_FAILURE: Duration = Duration::from_secs(60);
 
-/// Gets the key once this node should have it, and ends when it has it.
+/// Fetches the key of the CA once this node should have it. Returns when the node has the key.
 pub(super) async fn obtain(shared: &Shared, ca: &dyn Authority) {
     let mut changed = shared.view.watch();
     while !ca.has_key() {
@@ -42,7 +43,8 @@ pub(super) async fn obtain(shared: &Shared, ca: &dyn Authority) {
     }
 }
 
-/// Waits until this node has no key, as after a change of the CA in which it got none.
+/// Waits until this node lacks the key of the CA, such as after a change of the CA in which it did
+/// not get the new one.
 pub(super) async fn lost(shared: &Shared, ca: &dyn Authority) {
     let mut changed = shared.view.watch();
     // `changed` cannot fail: `shared` holds the sender.

@@ -20,7 +20,7 @@ use crate::environment::{Names, Random};
 use crate::join::join_server::token_hash;
 
 const PREFIX: &str = "fmj1_";
-/// The prefix, the fingerprint of the CA, `_` and the secret.
+/// Length of a token: the prefix, the fingerprint of the CA, `_` and the secret.
 const TOKEN_LENGTH: usize = PREFIX.len() + 43 + 1 + 32;
 const ATTEMPTS: usize = 5;
 const PAUSE: Duration = Duration::from_secs(1);
@@ -29,7 +29,7 @@ const PAUSE: Duration = Duration::from_secs(1);
 /// proves the node to the cluster.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct JoinToken {
-    /// Of the CA's certificate.
+    /// The fingerprint of the CA's certificate.
     pub ca: Fingerprint,
     secret: String,
 }
@@ -174,7 +174,7 @@ async fn ask_one(
         let mut stream = connection.open().await?;
         stream.tx.send(request.encode_to_vec().into()).await?;
         let mut reply = Vec::new();
-        // A full frame means that the reply may go on.
+        // A frame of the maximum size means that more of the reply may follow.
         while let Some(part) = stream.rx.recv().await? {
             reply.extend_from_slice(&part);
             if part.len() < limits::CLIENT_FRAME_MAX || reply.len() >= limits::NODE_FRAME_MAX {

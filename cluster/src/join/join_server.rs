@@ -29,10 +29,10 @@ use crate::write::router::Router;
 /// A node's certificate is valid for this long.
 pub const CERTIFICATE_LIFE: Duration = Duration::from_secs(10 * 365 * 24 * 3600);
 
-/// A token that another node has created arrives at this node within this time.
+/// How long to wait for a token that another node has created to reach this node.
 const TOKEN_COMES: Duration = Duration::from_secs(2);
 
-/// Serves one node that joins.
+/// Handles the connection of one node that wants to join.
 pub async fn serve(joins: Arc<dyn Joins>, connection: Arc<dyn Connection>) {
     let work = async {
         let mut stream = connection.accept().await.ok()??;
@@ -45,7 +45,8 @@ pub async fn serve(joins: Arc<dyn Joins>, connection: Arc<dyn Connection>) {
             error: Some(fault.into()),
             ..JoinReply::default()
         });
-        // With long word lists, the state does not fit into one frame for an unknown peer.
+        // Send the reply in parts: with long word lists, the state exceeds the frame limit for an
+        // unknown peer.
         let reply = Bytes::from(reply.encode_to_vec());
         for part in reply.chunks(limits::CLIENT_FRAME_MAX) {
             stream.tx.send(reply.slice_ref(part)).await.ok()?;
@@ -58,7 +59,8 @@ pub async fn serve(joins: Arc<dyn Joins>, connection: Arc<dyn Connection>) {
     connection.close(0, "done");
 }
 
-/// Refuses every request: `folkmoot start` alone creates a cluster that takes no nodes.
+/// Refuses every request to join. Used for a cluster that a plain `folkmoot start` has created,
+/// which admits no nodes.
 struct NoJoins;
 
 #[async_trait]
@@ -141,7 +143,7 @@ impl Joining {
         }
     }
 
-    /// What answers the requests.
+    /// Builds the handler for requests to join.
     pub(crate) fn handler(
         self,
         peers: &Arc<RpcClient>,
@@ -190,9 +192,11 @@ struct CaJoins {
 }
 
 impl CaJoins {
-    /// Asks the holders of the key in turn. A repeated request gets the same number.
+    /// Forwards a request to the holders of the CA's key, one after another. Repeating a request is
+    /// safe, because it gets the same node id.
     async fn forward(&self, request: JoinRequest) -> Result<JoinReply, Fault> {
-        // Requests with unknown tokens must not use up this node's calls.
+        // Check the token first, so that requests with unknown tokens cannot use up this node's
+        // calls to other nodes.
         if !arrives(&self.view, &token_hash(&request.token)).await {
             return Err(not_known_yet());
         }
@@ -234,11 +238,12 @@ impl CaJoins {
             .map_err(|error| Fault::new(Code::Invalid, error.to_string()))?;
         match arrives(&self.view, hash).await {
             true => {}
-            // Another node than the leader may not have received the token yet.
+            // Only the leader can be sure: another node may not have received the token yet.
             false if self.meta.leads() => return Err(Code::JoinTokenUnknown.into()),
             false => return Err(not_known_yet()),
         }
-        // Only the owner of a token learns names of regions.
+        // This check follows that of the token, so that only a token's owner learns the names of
+        // regions.
         if let Some(region) = self.view.region_in_other_case(&record.region) {
             let detail = format!(
                 "the cluster already has the region {region:?}: use this name instead of {:?}",
@@ -360,7 +365,7 @@ impl Joins for CaJoins {
         let _ = timeout(limits::RPC_DEADLINE, known).await;
         let placement = self.view.placement();
         let record = placement.node(id).ok_or(Code::Unavailable)?;
-        // A node that repeats its request receives the same number, unless it has left.
+        // A node that repeats its request receives the same id, unless it has left.
         if record.left {
             return Err(Code::JoinTokenUsed.into());
         }

@@ -1,15 +1,17 @@
-//! Decides whether a join may create a region. Its name may be a slip in the node's configuration.
+//! Decides whether a join may create a new region. An unknown region name may be a typo in the
+//! node's configuration.
 
 use folkmoot_wire::proto::MetaState;
 use folkmoot_wire::{Code, Fault};
 
-/// For this long after its creation, a cluster is being set up, often by a script whose tokens name
-/// no region.
+/// For this long after a cluster's creation, a join may create a region without consent. The
+/// cluster is then being set up, often by a script whose tokens name no region.
 const SETUP_MS: u64 = 24 * 3_600_000;
 /// The region of a node whose configuration names none.
 const UNNAMED: &str = "local";
 
-/// An operator consents to a region with an open token for it. The node may show another one: with
+/// Checks that a node may join the region `name`. An operator consents to a new region by creating
+/// a token for it that is still unused and valid. The node may present a different token: with
 /// `join_secret`, it fetches its own.
 pub(super) fn check_consent(state: &MetaState, name: &str, now_ms: u64) -> Result<(), Fault> {
     let known = state.regions.iter().find(|region| region.name == name);

@@ -21,9 +21,9 @@ use crate::read::local_reads::storage;
 use crate::shared::Shared;
 use parts::{Failure, GroupParts};
 
-/// Groups of a shard that wait for the bucket at the same time.
+/// Maximum number of groups of a shard that are archived concurrently.
 const GROUPS: usize = 4;
-/// The longest pause after a failure, while an erasure waits.
+/// Maximum pause after a failure if an erasure is waiting for the archiver.
 const PAUSE_FOR_ERASURE: Duration = Duration::from_mins(5);
 
 pub(crate) struct Archiver {
@@ -68,9 +68,10 @@ impl Archiver {
             };
             let least = retry.min(PAUSE_FOR_ERASURE);
             let woken = async {
-                // An erasure asks every few seconds, and a scan reads all heads.
+                // Ignore wake-ups for a while: an erasure sends one every few seconds, and each
+                // scan reads all heads.
                 sleep(least).await;
-                // This task keeps the sender alive.
+                // `changed` cannot fail, because this task keeps the sender alive.
                 let _ = wakes.changed().await;
             };
             tokio::select! {
@@ -81,7 +82,8 @@ impl Archiver {
         }
     }
 
-    /// `None` also in a restored cluster until it goes live: it may be a trial.
+    /// The archive's setting, if there is one. Also `None` in a restored cluster until it goes
+    /// live, because the restore may be only a trial.
     fn setting(&self) -> Option<ArchiveSetting> {
         let placement = self.shared.view.placement();
         let state = Some(placement.state()).filter(|state| !restored::is_paused(state))?;
@@ -90,11 +92,12 @@ impl Archiver {
 
     async fn wait_for_other_setting(&self, known: Option<ArchiveSetting>) {
         let mut view = self.shared.view.watch();
-        // This task keeps the sender alive.
+        // `changed` cannot fail, because this task keeps the sender alive.
         while self.setting() == known && view.changed().await.is_ok() {}
     }
 
-    /// Looks at all groups of the shard. Returns whether there is more to do at once.
+    /// Updates the archive for all groups of the shard. Returns whether another scan should follow
+    /// at once.
     async fn scan(&self) -> Result<bool, Fault> {
         let (placement, voter) = (self.shared.view.placement(), &self.cuts.voter);
         let Some(shard) = placement.shard(voter.id) else {

@@ -17,7 +17,7 @@ use tokio_util::sync::CancellationToken;
 use crate::leader::rehome_request::RehomeRequests;
 use crate::shared::Shared;
 
-/// Heads read at once.
+/// Number of heads that are read at once.
 const HEADS: usize = 512;
 
 /// Moves groups to their senders.
@@ -83,7 +83,7 @@ impl AutoRehome {
         }
     }
 
-    /// The region of most of the recent senders, if another one.
+    /// The region of most of the group's recent senders, unless it is already the home.
     fn better_home(
         &self,
         placement: &Placement,

@@ -1,4 +1,5 @@
-//! Asks the forwarder of a call whether it still has it. Apply ends a call that no forwarder has.
+//! Asks the forwarder of a call whether the call still exists there, and proposes the result. Apply
+//! ends a call that no forwarder has.
 
 use folkmoot_chat::running_call;
 use folkmoot_ports::calls::{CallId, group_of};
@@ -22,7 +23,8 @@ pub(super) async fn check(
     let call = CallId { group, seq };
     let value = group_of(port.row_at_home(group, RowKey::Group).await?);
     let mut check = task;
-    // Only apply may conclude that the call has ended: this row can be an old copy.
+    // Propose the check even if the row shows no running call: the row may be stale, so only apply
+    // may conclude that the call has ended.
     if let Ok(running) = running_call(&value, seq) {
         check.forwarder = running.forwarder;
         let answer = port.call(NodeId(running.forwarder), call.describe());

@@ -1,7 +1,7 @@
-//! Deletes what has expired, at a shard's leader. Only the leader reads the clock, the limits and
-//! the holds. Its commands then delete the same on all voters.
+//! Deletes expired entries and rows, at a shard's leader. Only the leader reads the clock, the
+//! retention limits and the holds. Its commands then delete the same data on all voters.
 //!
-//! A shard without periods, timers and limits does no work for this.
+//! A shard without retention periods, timers and limits does no work for this.
 
 mod proposals;
 mod schedule;
@@ -37,24 +37,25 @@ use crate::write::router::Router;
 use proposals::Proposal;
 use schedule::Schedule;
 
-/// Groups whose commands can share a proposal.
+/// Maximum number of groups whose commands share a proposal.
 const GROUPS: usize = 16;
-/// Heads that a scan reads at once.
+/// Number of heads that a scan reads at once.
 pub(super) const HEADS: usize = 500;
-/// Commands for one group before the other groups have their turn.
+/// Maximum number of commands for one group before the other groups have their turn.
 const STEPS: usize = 100;
 
-/// What the cuts of all shards of this node share.
+/// The intervals and the overdue times that the cuts of all shards of this node share.
 #[derive(Debug)]
 pub struct CutProgress {
-    /// Least time between two looks at a group.
+    /// Minimum interval between two checks of a group.
     pub(super) every: Duration,
     pub(super) purge_every: Duration,
     overdue_ms: Mutex<BTreeMap<ShardId, u64>>,
 }
 
 impl CutProgress {
-    /// An operator who wants texts to leave the files within seconds also gets cuts that often.
+    /// Creates the shared state. Cuts run at least as often as purges, because an operator who
+    /// wants texts to leave the files within seconds also needs cuts that often.
     pub(crate) fn new(purge_every: Duration) -> Self {
         Self {
             every: purge_every.min(CUT_EVERY),
@@ -63,8 +64,8 @@ impl CutProgress {
         }
     }
 
-    /// Since when the shards that this node leads keep something that has expired and has no hold,
-    /// in milliseconds since 1970.
+    /// Since when the shards that this node leads have kept expired data that no hold covers, in
+    /// milliseconds since 1970.
     #[must_use]
     pub fn overdue_since_ms(&self) -> Option<u64> {
         self.overdue_ms.lock().values().copied().min()
@@ -91,17 +92,18 @@ pub(crate) struct Cuts {
     pub(crate) blocking: Arc<dyn Blocking>,
 }
 
-/// What holds for all groups of one round.
+/// The inputs that all groups of one round share.
 struct Round<'a> {
     shard: &'a Shard,
     retention: &'a Retention,
     meta_version: u64,
-    /// Fixed, so that the round does not chase the entries of a busy group.
+    /// The time at the start of the round. It is fixed, so that the round does not chase the
+    /// entries of a busy group.
     now_ms: u64,
 }
 
-/// A restored cluster holds all groups until it goes live: the operator may have restored it for the
-/// messages that have expired since.
+/// The retention settings for cuts. In a restored cluster they include a hold on all groups until
+/// it goes live: the operator may have restored it for the messages that have expired since.
 fn retention_of(state: &MetaState) -> Retention {
     let mut retention = state.retention.clone().unwrap_or_default();
     if restored::is_paused(state) {
@@ -163,7 +165,8 @@ impl Cuts {
         }
     }
 
-    /// Waits until shortly before the next look, or until there is news.
+    /// Waits until the next check is due, or until the retention settings, the term or a group's
+    /// deadlines change.
     async fn rest(&self, schedule: &Schedule, retention: &Retention, term: u64) {
         let (mut deadlines, mut view) = (self.deadlines.subscribe(), self.view.watch());
         // The wall clock can jump, so no pause is longer than the time between two scans.
@@ -188,7 +191,8 @@ impl Cuts {
         }
     }
 
-    /// Returns whether there is more to delete at once.
+    /// Cuts the groups that are due, or scans all groups. Returns whether there is more to delete
+    /// at once.
     async fn round(&self, round: &Round<'_>, schedule: &mut Schedule) -> Result<bool, StoreError> {
         let mut groups = self.deadlines.send_replace(BTreeSet::new());
         if groups.len() >= DEADLINES {
@@ -202,10 +206,12 @@ impl Cuts {
         Ok(self.cut_all(round, groups, schedule).await)
     }
 
-    /// Looks at all groups of the shard, if something can expire in one.
+    /// Checks and cuts all groups of the shard, unless nothing can expire there. Returns whether
+    /// there is more to delete at once.
     async fn scan(&self, round: &Round<'_>, schedule: &mut Schedule) -> Result<bool, StoreError> {
         let limits = round.retention.enforced.unwrap_or_default();
-        // No signal announces the groups that only the limits of the operator concern.
+        // Groups whose entries expire only through the operator's limits report no deadline, so
+        // schedule another scan.
         let soonest = [limits.keep_ms, limits.dissolved_ms].into_iter();
         let soonest = soonest.filter(|ms| *ms > 0).min();
         if let Some(ms) = soonest {
@@ -252,7 +258,8 @@ impl Cuts {
         has_more
     }
 
-    /// Proposes steps until these groups need no more. Returns whether it stopped before.
+    /// Proposes cuts until these groups need no more. Returns true if it stopped early, after
+    /// [`STEPS`] steps.
     async fn cut(&self, round: &Round<'_>, groups: &[GroupId], schedule: &mut Schedule) -> bool {
         // The version of each group before its last step.
         let mut versions: BTreeMap<GroupId, u64> = groups.iter().map(|group| (*group, 0)).collect();
@@ -294,7 +301,7 @@ impl Cuts {
         true
     }
 
-    /// Returns whether the shard has committed the commands, if there are any.
+    /// Proposes the commands. Returns whether the shard has committed them, or there were none.
     async fn propose(&self, round: &Round<'_>, commands: Vec<Command>) -> bool {
         if commands.is_empty() {
             return true;
@@ -306,8 +313,9 @@ impl Cuts {
         result.is_ok()
     }
 
-    /// Like [`Self::plan`], with the bytes that apply reads. Another thread reads them first, so that
-    /// no message waits for the disk: apply then finds them in the cache.
+    /// Like [`Self::plan`], but also returns the number of bytes that apply will read. Another
+    /// thread reads that data first, so that apply finds it in the cache and no message waits for
+    /// the disk.
     async fn plan_within_bytes(
         &self,
         round: &Round<'_>,
@@ -351,7 +359,7 @@ impl Cuts {
         }
     }
 
-    /// `None`: the group has never moved.
+    /// The group's home record in this shard. `None` if the group has never moved.
     pub(super) fn home(&self, group: &GroupId) -> Result<Option<StoredHome>, StoreError> {
         match self.voter.extent.kept().moves {
             true => home_record(&*self.store, self.voter.id, group),
@@ -359,7 +367,7 @@ impl Cuts {
         }
     }
 
-    /// The first entry that a hook lacks.
+    /// The seq of the group's first entry that some hook has not received yet.
     pub(super) fn first_owed(
         &self,
         read: &dyn Read,

@@ -1,10 +1,11 @@
-//! Gives the committed entries of a shard to the consumers of this node, while it leads the shard:
-//! in order for each group, and at least once. The shard keeps a position for each consumer, where
-//! the next leader continues.
+//! Delivers the committed entries of a shard to the consumers of this node while it leads the
+//! shard: in order for each group, and at least once. The shard stores a position for each
+//! consumer, where the next leader continues.
 //!
-//! The news of the change feed say which groups have new entries; the content comes from the log.
-//! A consumer that was away, or whose news were lost, finds its groups by a scan of all heads. So
-//! only the number of groups costs memory, however much a slow consumer lacks.
+//! Notifications from the change feed say which groups have new entries; the content comes from the
+//! log. If a consumer was away or notifications were lost, a scan of all heads finds its groups.
+//! Memory use therefore depends only on the number of groups, however far a slow consumer is
+//! behind.
 
 mod backlog;
 mod reached;
@@ -37,8 +38,8 @@ use crate::write::router::Router;
 use backlog::Backlog;
 use stream::Stream;
 
-/// How often the shard keeps positions that have changed. A new leader repeats at most the entries
-/// of this time, and those that it has to deliver anyway.
+/// Interval at which changed positions are stored in the shard. A new leader redelivers at most the
+/// entries of one interval, besides those that it has to deliver anyway.
 const KEEP_EVERY: Duration = Duration::from_secs(2);
 
 /// The events of one shard.
@@ -205,7 +206,7 @@ struct Reported {
     error: String,
     stuck: Vec<StuckEvent>,
     stuck_groups: u64,
-    /// The position that the shard should keep.
+    /// The position that should be stored in the shard next.
     keep: Option<Position>,
 }
 

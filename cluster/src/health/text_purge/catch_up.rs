@@ -1,5 +1,5 @@
-//! Brings all replicas and copies of this node up to date. A certificate depends on it, so only an
-//! answer of the leader counts, and whatever is uncertain is an error.
+//! Brings all replicas and copies of this node up to date. The certificate of an erasure depends on
+//! this, so only an answer from the leader counts, and any uncertainty is an error.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -16,7 +16,8 @@ use super::{AT_ONCE, PURGE, PURGE_AGAIN, stop_following};
 use crate::peers::rpc_client::Class;
 use crate::shared::Shared;
 
-/// The leader of each shard, or why none has answered. That matters only if this node has a copy.
+/// The leader of each shard, or why none has answered. An error matters only if this node has data
+/// of that shard.
 type Leaders = BTreeMap<ShardId, Result<NodeId, Fault>>;
 
 /// How long a leader may take to apply the log that it has.
@@ -30,7 +31,7 @@ pub(super) fn store_fault(error: &StoreError) -> Fault {
     Fault::new(Code::Internal, error.to_string())
 }
 
-/// Returns when this node has all that was committed before the call, in the groups that it stores.
+/// Waits until the groups that this node stores have everything that was committed before the call.
 pub(super) async fn with_all_shards(shared: &Shared) -> Result<(), Fault> {
     let (placement, mut leaders) = (shared.view.placement(), Leaders::new());
     let shards: Vec<&Shard> = placement.shards().collect();
@@ -41,7 +42,7 @@ pub(super) async fn with_all_shards(shared: &Shared) -> Result<(), Fault> {
             let has_applied = || Ok(replica.raft.status().last_applied >= index);
             wait_until(&format!("the replica of shard {}", shard.id), has_applied).await?;
         } else if shard.replicas.contains(&shared.me) {
-            // It would receive old commands after the purge.
+            // The replica would receive old commands after the purge.
             let why = format!("the replica of shard {} has not started", shard.id);
             return Err(not_yet(why));
         }
@@ -82,7 +83,8 @@ async fn wait_until(what: &str, is_done: impl Fn() -> Result<bool, Fault>) -> Re
     Ok(())
 }
 
-/// The leader of a shard, and an index after all that is committed. The leader has applied it.
+/// The leader of a shard, and an index that the leader has applied and that covers everything
+/// committed before the call.
 async fn end_of_log(shared: &Shared, shard: &Shard) -> Result<(NodeId, u64), Fault> {
     let voters = shard.voters.iter().copied();
     let known = shared.view.leader(shard.id).into_iter();
@@ -100,7 +102,8 @@ async fn end_of_log(shared: &Shared, shard: &Shard) -> Result<(NodeId, u64), Fau
     Err(not_yet(format!("no leader of shard {} answers", shard.id)))
 }
 
-/// The last and the last applied index of a node, if a quorum confirms that it leads.
+/// The last log index and the last applied index of a node, if a quorum confirms that it leads the
+/// shard.
 async fn log_of_leader(shared: &Shared, node: NodeId, shard: ShardId) -> Option<(u64, u64)> {
     if node == shared.me {
         let raft = shared.raft_of(shard)?;
@@ -113,8 +116,9 @@ async fn log_of_leader(shared: &Shared, node: NodeId, shard: ShardId) -> Option<
     (status.voter && status.leader == node.0).then_some((status.last_log, status.last_applied))
 }
 
-/// Whether a copy has the rows of its home, or later ones. It takes a version only when its rows
-/// match, but they can become wrong afterwards.
+/// Whether the local head `here` has the rows of the home's head `there`, or later ones. Equal
+/// versions are not enough: a copy adopts a version only when its rows match, but they can become
+/// wrong afterwards.
 pub(super) fn has_reached(here: &Head, there: &Head) -> bool {
     here.version > there.version
         || (here.version == there.version && here.rows_digest == there.rows_digest)
@@ -149,7 +153,8 @@ async fn update_copy(shared: &Shared, leaders: &Leaders, place: Place) -> Result
     }
     let was_wanted = follower.wants(&group);
     follower.want(group).await;
-    // A follower that has the version already gets no push that would show it the difference.
+    // If the follower already has this version, no push would reveal the difference, so request a
+    // check.
     if (shared.reads.head(&place))
         .is_ok_and(|here| here.is_some_and(|it| it.version == there.version))
     {

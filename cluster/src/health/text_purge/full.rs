@@ -1,5 +1,5 @@
-//! The purge after an erasure. Names and drafts are in rows that get overwritten, and a note for each
-//! such write would cost every message. So this purge rewrites the tables with rows as a whole.
+//! The purge after an erasure, which rewrites whole tables. Names and drafts are in rows that get
+//! overwritten, and tracking each such write would add a cost to every message.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -12,7 +12,7 @@ use tokio::time::sleep;
 use super::catch_up::{self, not_yet, store_fault};
 use super::{TextPurge, purge_raft_log, whole_table};
 
-/// The tables that can have something of a person, besides those that each purge rewrites.
+/// The tables that can contain personal data, besides those that every purge rewrites.
 const TABLES: [Table; 5] = [
     Table::Rows,
     Table::Index,
@@ -20,7 +20,8 @@ const TABLES: [Table; 5] = [
     Table::Outbox,
     Table::Shards,
 ];
-/// Time in which the other voters and the backup get the commands that this node is about to purge.
+/// Grace period in which the other voters and the backup can fetch the commands that this node is
+/// about to purge.
 const GRACE: Duration = Duration::from_mins(2);
 
 impl TextPurge {
@@ -50,11 +51,13 @@ impl TextPurge {
             let rewrite = move || store.rewrite(table, &[whole_table()]);
             self.blocking.on_store(rewrite).await?;
         }
-        // The notes of later recalls go now, so the next purge must know of their commands.
+        // The notes about later recalls are deleted below, so record their commands for the next
+        // purge.
         for replica in self.shared.local_replicas.all() {
             self.note_commands(&replica)?;
         }
-        // These come last: each rewrite also drops the keys of earlier ones from RocksDB's manifest.
+        // Run these purges last: each rewrite also drops the keys of earlier rewrites from
+        // RocksDB's manifest.
         self.purge_entries().await?;
         self.purge_ranges().await.map(drop)
     }

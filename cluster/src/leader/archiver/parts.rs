@@ -1,4 +1,4 @@
-//! Writes the objects of one group, and proposes their rows.
+//! Writes the archive parts of one group to the bucket, and proposes the rows that describe them.
 
 use std::sync::Arc;
 
@@ -22,11 +22,11 @@ use crate::read::log_proof::Page;
 use crate::shared::Shared;
 use crate::write::outcome::judged;
 
-/// Parts of one group before the other groups have their turn.
+/// Maximum number of parts that one group adds or rewrites before the other groups have their turn.
 const PARTS: usize = 100;
 
 pub(super) enum Failure {
-    /// It takes no object, so the other groups need not try.
+    /// The bucket does not accept objects, so the other groups need not try.
     Bucket(Fault),
     Group(Fault),
 }
@@ -43,12 +43,12 @@ impl From<StoreError> for Failure {
     }
 }
 
-/// What a group needs now.
+/// The archive work that is due for a group.
 #[derive(Default)]
 struct Due {
-    /// The seq before its next part, and the last one of that.
+    /// The next part to write: the seq before its first entry, and the seq of its last.
     next: Option<(u64, u64)>,
-    /// A new floor within its first part.
+    /// A new floor within the group's first part, with the command that sets it.
     cut: Option<(u64, CutLog)>,
     stale: Vec<u64>,
 }
@@ -61,7 +61,7 @@ pub(super) struct GroupParts<'a> {
 }
 
 impl GroupParts<'_> {
-    /// Returns whether there is more to do at once.
+    /// Rewrites and adds the group's parts that are due. Returns whether more work is due at once.
     pub(super) async fn update(self) -> Result<bool, Failure> {
         let Due {
             mut next,
@@ -155,7 +155,8 @@ impl GroupParts<'_> {
         Ok(self.propose(Op::AddPart(add)).await?)
     }
 
-    /// The entries of a new part, and the seq up to which they obey all recalls.
+    /// Reads the entries of a new part. Also returns the seq up to which all recalls have been
+    /// applied to them.
     async fn stored(&self, after: u64, last: u64) -> Result<(LogSlice, u64), Fault> {
         let (reads, place) = (Arc::clone(&self.shared.reads), self.shard.place(self.group));
         let page = Page {
@@ -169,7 +170,8 @@ impl GroupParts<'_> {
         self.cuts.blocking.on_store(read).await.map_err(storage)?
     }
 
-    /// Rewrites the part with the entry `seq`. With `cut`, it begins after that entry.
+    /// Rewrites the part that contains the entry `seq`. With `cut`, the new part begins after that
+    /// entry.
     async fn replace(&self, seq: u64, cut: Option<CutLog>) -> Result<(), Failure> {
         let _turn = self.shared.archive.writers.acquire().await;
         let place = self.shard.place(self.group);
@@ -212,7 +214,8 @@ impl GroupParts<'_> {
         };
         self.propose(Op::ReplacePart(replace)).await?;
         if cut.is_some() {
-            // More reactions may be below the floor than one command deletes.
+            // Schedule another cut, because more reactions may be below the floor than one command
+            // deletes.
             self.cuts
                 .deadlines
                 .send_if_modified(|groups| groups.insert(self.group));

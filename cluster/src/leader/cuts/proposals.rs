@@ -6,7 +6,8 @@ use folkmoot_wire::limits::retention::CUT_ENTRIES;
 use folkmoot_wire::proto::cut_log::Step;
 use folkmoot_wire::proto::{Command, CutLog, command};
 
-/// The next proposal. It concerns at most [`CUT_ENTRIES`] entries or rows, and [`CUT_BYTES`].
+/// The proposal that is being filled. It covers at most [`CUT_ENTRIES`] entries or rows, and at
+/// most [`CUT_BYTES`].
 #[derive(Default)]
 pub(super) struct Proposal {
     commands: Vec<Command>,
@@ -15,8 +16,9 @@ pub(super) struct Proposal {
 }
 
 impl Proposal {
-    /// Adds the cut of a group whose log begins after `floor`, for which apply reads `bytes`. If it
-    /// does not fit, it begins the next proposal, and the commands of this one are returned.
+    /// Adds the cut of a group whose log begins after `floor`, for which apply reads `bytes`. If
+    /// the cut does not fit, returns the commands so far and starts a new proposal with it.
+    /// Otherwise returns no commands.
     pub(super) fn add(
         &mut self,
         group: GroupId,

@@ -1,12 +1,13 @@
-//! When the leader looks at which group. Times are in milliseconds since 1970. Reads no clock.
+//! Schedules when the leader checks each group for expired data. Times are in milliseconds since
+//! 1970, and are passed in by the caller.
 
 use std::collections::BTreeMap;
 
 use folkmoot_wire::GroupId;
 use folkmoot_wire::limits::retention::{DEADLINES, SCAN_EVERY_MS};
 
-/// The groups in which something expires within the next hour. A scan of all groups finds the others
-/// in time, so they need no memory.
+/// The groups in which something expires within the next hour. Other groups need not be tracked,
+/// because a scan of all groups finds them in time.
 #[derive(Debug, Default)]
 pub(super) struct Schedule {
     groups: BTreeMap<GroupId, Look>,
@@ -16,7 +17,7 @@ pub(super) struct Schedule {
 #[derive(Debug, Clone, Copy)]
 struct Look {
     at_ms: u64,
-    /// Since when the group has something that has expired.
+    /// Since when the group has had expired data.
     overdue_ms: Option<u64>,
 }
 
@@ -26,7 +27,7 @@ impl Schedule {
         self.next_scan_ms = Some(self.next_scan_ms.map_or(at_ms, |ms| ms.min(at_ms)));
     }
 
-    /// Asks for a look at a group at this time.
+    /// Schedules a check of a group at `at_ms`. If that is far away, schedules a scan instead.
     pub(super) fn look_at(&mut self, group: GroupId, at_ms: u64, now_ms: u64) {
         match at_ms >= now_ms.saturating_add(SCAN_EVERY_MS) {
             true => self.scan_at(now_ms.saturating_add(SCAN_EVERY_MS)),
@@ -34,7 +35,7 @@ impl Schedule {
         }
     }
 
-    /// Asks for another look at a group that should have been cut at `overdue_ms`.
+    /// Schedules another check of a group that should have been cut at `overdue_ms`.
     pub(super) fn retry(&mut self, group: GroupId, overdue_ms: u64) {
         self.insert(group, 0, Some(overdue_ms));
     }
@@ -46,7 +47,8 @@ impl Schedule {
         self.groups.insert(group, Look { at_ms, overdue_ms });
     }
 
-    /// Whether a scan is due. It then replaces everything that was planned.
+    /// Whether a scan is due. If so, clears the schedule, because the scan replaces all planned
+    /// checks.
     pub(super) fn take_scan(&mut self, now_ms: u64) -> bool {
         let is_due = self.next_scan_ms.is_some_and(|ms| ms <= now_ms);
         if is_due {
@@ -61,13 +63,13 @@ impl Schedule {
         due.map(|(group, _)| group).collect()
     }
 
-    /// The time of the next look or scan.
+    /// The time of the next check or scan.
     pub(super) fn next_ms(&self) -> Option<u64> {
         let looks = self.groups.values().map(|look| look.at_ms);
         looks.chain(self.next_scan_ms).min()
     }
 
-    /// The earliest time at which something expired that is still there.
+    /// The earliest expiry time of data that has not been deleted yet.
     pub(super) fn overdue_ms(&self) -> Option<u64> {
         self.groups
             .values()

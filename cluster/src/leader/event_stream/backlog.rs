@@ -1,5 +1,6 @@
-//! The entries of a shard that a consumer does not have yet: which groups have some, which of them
-//! can be delivered now, and up to where the consumer has everything. Reads no clock and no store.
+//! Tracks the entries of a shard that a consumer has not received yet: which groups have some,
+//! which of them can be delivered now, and up to which position the consumer has everything. Reads
+//! no clock and no store.
 
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
@@ -14,24 +15,26 @@ use tokio::time::Instant;
 
 use crate::replica::change_feed::NewEntries;
 
-/// Most groups with waiting entries. When there are more, a later scan finds them.
+/// Maximum number of tracked groups with undelivered entries. A later scan finds any others.
 pub(super) const GROUPS_MAX: usize = 10_000;
-/// Groups to which a shard delivers at the same time.
+/// Maximum number of groups whose entries a shard delivers concurrently.
 const AT_ONCE: usize = 16;
-/// How many of them may repeat a failed delivery. The other places stay free for healthy groups.
+/// Maximum number of concurrent deliveries that are retries. The rest of [`AT_ONCE`] stays free for
+/// healthy groups.
 const RETRIES_AT_ONCE: usize = AT_ONCE / 2;
-/// When deliveries of this many groups fail in a row, the consumer may be down: then they are
-/// repeated one after the other. It may also refuse just these events, so other groups do not wait.
+/// When the deliveries of this many groups fail in a row, the consumer may be down, and retries run
+/// one at a time. Other groups do not wait, because the consumer may be refusing only these events.
 const DOWN: usize = 3;
-/// The pause between those repetitions is up to this long.
+/// Maximum pause between retries while the consumer seems to be down (see [`DOWN`]).
 const DOWN_PAUSE: Duration = Duration::from_secs(4);
 /// Longest pause between two attempts.
 const PAUSE_MAX: Duration = Duration::from_mins(1);
-/// Most batches whose positions are known for one group. With more, its position is older than
-/// necessary.
+/// Maximum number of batch positions that are tracked for one group. With more batches, the group's
+/// position is older than necessary.
 const MARKS: usize = 64;
 
-/// The pause after this many failures in a row. `asked`: what the consumer has asked for.
+/// The pause after `failures` failures in a row. `asked` is the pause that the consumer has
+/// requested.
 fn pause(failures: u32, asked: Duration, random: u64) -> Duration {
     let backoff = Duration::from_secs(1 << failures.saturating_sub(1).min(16));
     retry::pause(backoff.min(PAUSE_MAX), asked, random)
@@ -40,7 +43,7 @@ fn pause(failures: u32, asked: Duration, random: u64) -> Duration {
 /// Why a delivery has failed.
 #[derive(Debug, Default)]
 pub(super) struct Failure {
-    /// What the consumer has not taken. `None`: the store has failed.
+    /// The event that the consumer did not accept. `None` if the store has failed.
     pub(super) event: Option<EventPlace>,
     pub(super) error: String,
     /// The pause that the consumer has asked for.
@@ -50,12 +53,12 @@ pub(super) struct Failure {
 /// The waiting entries of a group.
 #[derive(Debug)]
 struct Waiting {
-    /// The first and the last one.
+    /// The seq of the first undelivered entry. `last` is that of the last one.
     next: u64,
     last: u64,
-    /// First entries of batches, in order, each with the position before the batch.
+    /// The seq of the first entry of each batch, in order, with the position before that batch.
     marks: VecDeque<(u64, Position)>,
-    /// Failed attempts to deliver `next`, and the last one.
+    /// The number of failed attempts to deliver `next`. `failure` describes the last one.
     failures: u32,
     failure: Failure,
 }
