@@ -1,9 +1,9 @@
-/** The names and pictures that a server has sent along with messages. */
+/** Caches the users' names and pictures ("faces") that a server has sent along with messages. */
 import type { Person } from "./gen/folkmoot/v1/client_pb.ts";
 import { objectIdText, userIdText } from "./ids.ts";
 import { FACES_MAX } from "./limits.ts";
 
-/** What a message shows of its sender. */
+/** The name and picture that a message shows for its sender. */
 export interface Face {
   readonly name: string;
   /** Id of the user's picture, for `pictureUrl`. */
@@ -19,7 +19,7 @@ export const faceOf = ({ name, picture, erased }: Person): Face => ({
 });
 
 export class Faces {
-  /** By user id. The one that has arrived last is at the end. */
+  /** The cached names and pictures by user id, the most recently received last. */
   readonly known: Map<string, Face> = new Map();
   readonly #changed: (faces: ReadonlyMap<string, Face>) => void;
 

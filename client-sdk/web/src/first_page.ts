@@ -1,4 +1,4 @@
-/** The first page of one of the user's lists, for which Hello asks. */
+/** Holds the first page of one of the user's lists, which Hello requests and Welcome delivers. */
 export class FirstPage<Page> {
   #asked: bigint | undefined;
   #answer: { readonly since: bigint | undefined; readonly page: Page | undefined } | undefined;
@@ -9,12 +9,14 @@ export class FirstPage<Page> {
     return { since };
   }
 
-  /** Keeps the page of Welcome. Undefined: there is none, or changes after it may have been missed. */
+  /**
+   * Keeps the page that came with Welcome. Pass undefined if there is none, or if later changes may have been missed.
+   */
   keep(page: Page | undefined): void {
     this.#answer = { since: this.#asked, page };
   }
 
-  /** Returns the page once, if it has the changes since this time. */
+  /** Returns the kept page if it was requested with the same `since`. Either way, the page is then forgotten. */
   take(since: bigint): Page | undefined {
     const answer = this.#answer;
     this.#answer = undefined;

@@ -5,7 +5,10 @@ import type { ReplyCase, RequestShape, Session } from "./session.ts";
 
 const awaited = new WeakMap<Session, () => Promise<Session>>();
 
-/** For a call that needs more of a session than requests, such as its stamp. */
+/**
+ * Waits for the real session if `session` is a stand-in. Use it to read more than `request`, such as the session's
+ * `stamp`.
+ */
 export const whenOpen = (session: Session): Session | Promise<Session> => awaited.get(session)?.() ?? session;
 
 export class FirstSession {
@@ -20,7 +23,10 @@ export class FirstSession {
     this.#opened.catch(() => {});
   }
 
-  /** Stands in for the session: its requests wait. Throws when the time of the start is over. */
+  /**
+   * Returns a stand-in for the session, whose requests wait for the real one. Throws once the wait for the first
+   * session is over.
+   */
   standIn(): Session {
     const fail = (): never => {
       throw disconnected("not connected now");

@@ -1,6 +1,7 @@
 /**
- * Everything of an encrypted conversation passes this gate between the client and its session. The rest of the client
- * sees plain texts, and the node sees none. The work is in `encryption/`, which only a client with that option loads.
+ * The gate between the client and its session, through which all traffic of encrypted conversations passes. The rest of
+ * the client sees plain texts, and the node sees none. The cryptography is in `encryption/`, which is loaded only with
+ * the option `encryption`.
  */
 import type { Engine } from "./encryption/engine.ts";
 import type { EncryptionHost } from "./encryption/host.ts";
@@ -8,16 +9,19 @@ import { asError, disconnected, encryptionError } from "./errors.ts";
 import { groupIdText, isEncrypted } from "./ids.ts";
 import { isForEncrypted, type PushBody, type Request, type Session, type SessionGate } from "./session.ts";
 
-/** Their answers can contain texts of any conversation. */
+/** The requests whose responses can contain texts of any conversation. */
 const LISTS: ReadonlySet<Request["case"]> = new Set(["listGroups", "getOwn", "search"]);
-/** Pushes that wait to be opened. Beyond it, the session ends, and the next one fetches what is missing. */
+/**
+ * Maximum number of pushes that wait for decryption. Beyond it, the session ends, and the next one fetches what is
+ * missing.
+ */
 const WAITING_PUSHES = 2_000;
 
 export class Gate implements SessionGate {
   readonly #host: EncryptionHost;
   #engine: Promise<Engine> | undefined;
   #loaded: Engine | undefined;
-  /** The last waiting push of each group. */
+  /** For each group, the promise of its last queued push, after which the next one is decrypted. */
   readonly #pushes = new Map<string, Promise<void>>();
   #waitingPushes = 0;
 
@@ -39,37 +43,43 @@ export class Gate implements SessionGate {
     return this.#engine;
   }
 
-  /** The id of the device that the stored keys belong to. If they cannot be read, their first use says why. */
+  /**
+   * Returns the id of the device that the stored keys belong to. Undefined if they cannot be read; their first use then
+   * reports why.
+   */
   storedDevice(): Promise<bigint | undefined> {
     return this.engine()
       .then((engine) => engine.storedDevice())
       .catch(() => undefined);
   }
 
-  /** Whether the Hello that leaves now asks for the user's keys. They could be old by the time that the engine has loaded. */
+  /**
+   * Whether the Hello that is about to be sent asks for the user's keys. It does only if the engine is loaded, because
+   * the keys could otherwise be outdated by the time it is.
+   */
   asksForKeys(): boolean {
     this.#loaded?.askingForKeys();
     return this.#loaded !== undefined;
   }
 
-  /** Passes news on, in the order of the calls. */
+  /** Calls `news` with the engine once that is loaded. The callbacks run in the order of the calls. */
   tell(news: (engine: Engine) => void): void {
     this.engine().then(news, this.#host.report);
   }
 
   request(session: Session, request: Request): Promise<PushBody> | undefined {
-    // It has no text, and has to leave before a Goodbye that follows at once.
+    // A read mark has no text, and must be sent before a Goodbye that follows at once.
     if (request.case === "markRead") return session.forward(request);
     if (!LISTS.has(request.case) && !isForEncrypted(request)) return undefined;
     return this.engine().then((engine) => engine.request(session, request));
   }
 
-  /** Opens an answer in place that has come without a request of its own. */
+  /** Decrypts, in place, a response that arrived without a request of its own. */
   async open(body: PushBody): Promise<void> {
     await (await this.engine()).openBody(body);
   }
 
-  /** Calls `deliver` when the push is open. Those of one group keep their order. */
+  /** Decrypts a push if necessary, and then calls `deliver`. The pushes of one group keep their order. */
   push(body: PushBody, deliver: () => void): void {
     const { group } = body.value as { group?: Uint8Array };
     const isOwn = body.case === "ownChanged" && body.value.groups.some((state) => isEncrypted(state.group));

@@ -1,4 +1,6 @@
-/** The calls of a group for live rooms: signals, watching, and streamed messages. Most of their work is in `live/`. */
+/**
+ * The methods of a group for live rooms: signals, watching, and streamed messages. Most of their work is in `live/`.
+ */
 import { asError, Code, type FolkmootError, ignorable } from "./errors.ts";
 import type { Activated } from "./gen/folkmoot/v1/client_pb.ts";
 import type { Signals } from "./gen/folkmoot/v1/live_pb.ts";
@@ -13,10 +15,13 @@ import type { StreamOptions, StreamPost, StreamWriter } from "./live/types.ts";
 import type { Session } from "./session.ts";
 import type { View } from "./view.ts";
 
-/** A writer outlasts its group, so it uses the client's sessions. */
+/**
+ * The options of a group, plus `host`. A stream writer can outlive its `Group`, so it gets the client's sessions from
+ * `host`.
+ */
 export type LiveOptions = GroupOptions & { readonly host: IncomingHost };
 
-/** A part of `Group`. */
+/** A base class of `Group`, with the methods for live rooms. */
 export abstract class GroupLive extends GroupRequests {
   readonly #bytes: Uint8Array;
   readonly #host: IncomingHost;
@@ -24,15 +29,17 @@ export abstract class GroupLive extends GroupRequests {
   #wanted: OpenOptions = {};
   /** The session in which the group is active. */
   #session: Session | undefined;
-  /** Undefined until a server has said it. */
+  /** Whether the user is a watcher. Undefined until a server has answered. */
   #watching: boolean | undefined;
   #viewers: number | undefined;
   #counts: CountSender | undefined;
   #view: View | undefined;
   #texts: Promise<GrowingTexts> | undefined;
-  /** The newest seq at the last time when pieces may have been missed. */
+  /** Pieces of streamed messages up to this seq may have been missed. */
   #missedTo = 0;
-  /** The refusals in a row, and the timer of the next attempt to watch. */
+  /**
+   * Number of consecutive refusals to watch the group. It sets the backoff of `#retry`, the timer of the next attempt.
+   */
   #refusals = 0;
   #retry: ReturnType<typeof setTimeout> | undefined;
 
@@ -56,8 +63,9 @@ export abstract class GroupLive extends GroupRequests {
   }
 
   /**
-   * Adds to a count that all viewers get as "counts", such as hearts. Call it for each tap: the client sends the sums.
-   * Nothing is stored, and it is lost without a connection or if the server refuses it. A `name` above 64 bytes is an "error" event.
+   * Adds to a count that all viewers get as the event "counts", such as hearts. Call it for each tap: the client sends
+   * the sums. Nothing is stored, so a count is lost without a connection or if the server refuses it. A `name` longer
+   * than 64 bytes causes an "error" event.
    */
   sendCount(name: string, count: number = 1): void {
     if (!name || !Number.isInteger(count) || count < 1)
@@ -70,8 +78,9 @@ export abstract class GroupLive extends GroupRequests {
   }
 
   /**
-   * Sends at most 1 KiB to the current viewers, who get it as "value". It is not stored, and can be lost or replaced by
-   * this user's next value of that name. With more than 200 members, see `membersSendValues`. You need not await or catch it.
+   * Sends a value of at most 1 KiB to the current viewers, who get it as the event "value". It is not stored, and can
+   * be lost or replaced by this user's next value of that name. With more than 200 members, see `membersSendValues`.
+   * You need not await or catch the result.
    */
   sendValue(name: string, value: string): Promise<void> {
     return ignorable(
@@ -81,7 +90,10 @@ export abstract class GroupLive extends GroupRequests {
     );
   }
 
-  /** Begins a message whose text grows, after the messages that wait. It waits for a connection, but no store keeps it. */
+  /**
+   * Begins a streamed message, whose text grows, after the messages that are waiting in the outbox. It waits for a
+   * connection, but is not saved in the store.
+   */
   async stream(post: StreamPost = {}, { signal }: StreamOptions = {}): Promise<StreamWriter> {
     return (await import("./live/writer.ts")).streamInGroup(this.#host, this.#bytes, post, this.flush(), signal);
   }
@@ -91,7 +103,7 @@ export abstract class GroupLive extends GroupRequests {
     await (await import("./live/requests.ts")).stopStream(this.need(), this.#bytes, seq);
   }
 
-  /** @internal Adds options. */
+  /** @internal Turns on the given options, and keeps those that are on already. */
   want(options: OpenOptions): void {
     this.#wanted = {
       watch: options.watch || this.#wanted.watch,
@@ -109,7 +121,9 @@ export abstract class GroupLive extends GroupRequests {
     return this.#watching ?? this.#wanted.watch === true;
   }
 
-  /** @internal Without arguments: the group is no longer active. */
+  /**
+   * @internal Records that the group is active in `session`. Without arguments, records that it is no longer active.
+   */
   protected setActive(session?: Session, answer?: Activated): void {
     this.#session = session;
     clearTimeout(this.#retry);
@@ -121,7 +135,10 @@ export abstract class GroupLive extends GroupRequests {
     this.missedPieces(Number(answer.head?.seq ?? 0));
   }
 
-  /** @internal No server tells a watcher that a group is watchable again, so it asks: rarely, as thousands may wait. */
+  /**
+   * @internal Marks the group as inactive after a refusal. A watcher then retries, because no server announces that a
+   * group is watchable again. The retries are rare, because thousands may be waiting.
+   */
   protected loseAccess(why: FolkmootError, activate: () => void): void {
     this.setActive();
     if (this.#wanted.watch && why.code === Code.NotFound) {
@@ -139,7 +156,7 @@ export abstract class GroupLive extends GroupRequests {
     this.#withTexts((texts) => texts.missed(head));
   }
 
-  /** @internal Lets the texts of this view grow. */
+  /** @internal Shows the pieces of streamed messages in this view as they arrive. */
   protected growIn(view: View): void {
     this.#view = view;
     const look = (): void => this.#withTexts((texts) => texts.look());

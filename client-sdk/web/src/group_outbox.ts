@@ -1,4 +1,4 @@
-/** What an open group puts into the outbox of its client, and shows of it. */
+/** An open group's side of the client's outbox: adds items to it, and shows the waiting ones in the group's view. */
 import type { Entry } from "./entry.ts";
 import type { FolkmootError } from "./errors.ts";
 import { hex } from "./ids.ts";
@@ -15,14 +15,14 @@ const anchorOf = ({ seq, chain }: Entry): Anchor => ({ seq, chain: hex(chain) })
 export class GroupOutbox {
   /** The session whose server has confirmed the timeline. */
   checkedIn: Session | undefined;
-  /** Why the group takes nothing more. */
+  /** If set, the error with which the group refuses new items. */
   refusal: FolkmootError | undefined;
   readonly #id: string;
   readonly #outbox: Outbox;
   readonly #timeline: Timeline;
   #messages: readonly Outgoing[] | undefined;
 
-  /** `Group` makes it. */
+  /** Only `Group` calls this constructor. */
   constructor(id: string, outbox: Outbox, timeline: Timeline) {
     this.#id = id;
     this.#outbox = outbox;
@@ -30,7 +30,7 @@ export class GroupOutbox {
   }
 
   get messages(): readonly Outgoing[] {
-    // A closed group learns of no change.
+    // A closed group is not told of changes, so it cannot use its cached list.
     if (this.#messages === undefined || this.refusal !== undefined) this.#messages = this.#outbox.messages(this.#id);
     return this.#messages;
   }
@@ -44,11 +44,11 @@ export class GroupOutbox {
     return this.#outbox.add(this.#id, message, { id, refusal: this.refusal }) as unknown as Outgoing;
   }
 
-  /** Throws a TypeError if the change names no seq. */
+  /** Queues a change of an entry, such as an edit or a reaction. Throws a TypeError if `change.seq` is no valid seq. */
   add(change: EntryChange, evenIfClosed = false): Item {
     if (!Number.isSafeInteger(change.seq) || change.seq < 0) throw new TypeError("a message is named by its seq");
     const seq = Math.max(change.seq, "root" in change ? change.root : 0);
-    // The chain of an entry also stands for all before it.
+    // A later entry can be the anchor, because its chain also covers all entries before it.
     const entry = this.#timeline.entries.find((one) => one.seq >= seq) ?? this.#timeline.entries.at(-1);
     return this.#outbox.add(this.#id, change, {
       anchor: entry && anchorOf(entry),
@@ -57,7 +57,10 @@ export class GroupOutbox {
     });
   }
 
-  /** Does something with a message that this group has returned. */
+  /**
+   * Retries, discards or cancels an outgoing message of this group. Returns false if the message is not from this
+   * group.
+   */
   with<K extends "retry" | "discard" | "cancel">(action: K, outgoing: Outgoing): ReturnType<Outbox[K]> | false {
     // Applications may pass a copy.
     const item = this.#outbox.of(this.#id).find(({ key }) => key === outgoing.key) ?? (outgoing as unknown as Item);
@@ -80,14 +83,14 @@ export class GroupOutbox {
     );
   }
 
-  /** Looks for the user's messages among entries of the timeline. */
+  /** Tells the outbox which of the user's messages appear among these entries of the timeline, and so are committed. */
   saw(entries: readonly Entry[], me: string | undefined): void {
     for (const entry of entries)
       if (entry.sender === me) this.#outbox.committed(this.#id, entry.clientMsgId, entry.seq, anchorOf(entry));
     this.#outbox.covered(this.#id);
   }
 
-  /** Shows all that waits in a new view. */
+  /** Shows everything that is waiting in the outbox in a new view. */
   fill(view: View): void {
     view.showUnsent(this.messages);
     this.#showTexts(view);
@@ -107,7 +110,10 @@ export class GroupOutbox {
     } else if (wasOffline && view !== undefined && (kind === "edit" || kind === "recall")) this.#showTexts(view);
   }
 
-  /** With a connection, the entry arrives in a moment, and programs expect a new text to come with it. */
+  /**
+   * Shows in advance the edits and recalls that were made offline. Those made online are not shown: their entry arrives
+   * in a moment, and programs expect the new text to come with it.
+   */
   #showTexts(view: View): void {
     const texts = new Map<number, string | null>();
     for (const { record, wasOffline, state } of this.#outbox.of(this.#id)) {

@@ -1,4 +1,4 @@
-/** Changes and shows what the user keeps for themselves about one open group. */
+/** Changes and applies the user's private state of one open group, such as hidden messages and a mute. */
 import type { OwnChange } from "./group_types.ts";
 import { HIDE_AT_ONCE } from "./limits.ts";
 import type { Own } from "./own.ts";
@@ -13,14 +13,20 @@ export async function hideMessages(own: Own, queue: RequestQueue, seqs: readonly
   }
 }
 
-/** Leaves out the messages that the user has deleted. Until a new device knows them, it shows none. */
+/**
+ * Hides from a view the messages that the user has deleted. A new device hides all messages until it knows which those
+ * are.
+ */
 export function leaveOutHidden(own: Own, group: string, view: View): void {
   const kept = own.get(group);
   view.hide((seq) => !own.isKnown || isHidden(kept, seq));
   if (!own.isKnown) void own.known.then(() => leaveOutHidden(own, group, view));
 }
 
-/** Some settings are in the user's own state, and the others in their member row. */
+/**
+ * Changes the user's personal settings of a group. Some are stored in the user's private state, and the others in their
+ * member row.
+ */
 export async function changeOwn(
   own: Own,
   queue: RequestQueue,

@@ -1,4 +1,4 @@
-/** The calls of a group that only ask a server, and change none of the group's state. */
+/** The methods of a group that only send requests to a server, and change none of the group's local state. */
 import { Emitter } from "./emitter.ts";
 import { whenOpen } from "./first_session.ts";
 import { hideMessages } from "./group_own.ts";
@@ -23,7 +23,7 @@ import { RequestQueue } from "./request_queue.ts";
 import type { Session } from "./session.ts";
 import type { Message } from "./view.ts";
 
-/** A part of `Group`. */
+/** A base class of `Group`, with the methods that only send requests. */
 export abstract class GroupRequests extends Emitter<GroupEvents> {
   readonly id: string;
   /** @internal */
@@ -104,7 +104,10 @@ export abstract class GroupRequests extends Emitter<GroupEvents> {
     return this.loaded(seq) ?? (await readMessages(this.need(), this.#bytes, [seq]))[0];
   }
 
-  /** Reads a message and up to `reach` entries on each side of it, at most 49, without the entries up to the timeline. */
+  /**
+   * Reads a message and up to `reach` entries on each side of it; `reach` can be at most 49. Does not load the entries
+   * between these and the timeline.
+   */
   async around(seq: number, reach = 25): Promise<readonly Message[]> {
     const seqs = Array.from({ length: 2 * reach + 1 }, (_, at) => seq - reach + at).filter((near) => near > 0);
     const own = this.#own.get(this.id);
@@ -130,7 +133,7 @@ export abstract class GroupRequests extends Emitter<GroupEvents> {
     return findMembers(this.need(), this.#bytes, wanted);
   }
 
-  /** Counts the members who have read each of these entries, including its sender. At most 100 entries. */
+  /** For each of at most 100 entries, counts the members who have read it, including its sender. */
   async receipts(seqs: readonly number[]): Promise<Receipts> {
     return readReceipts(this.need(), this.#bytes, seqs);
   }

@@ -1,4 +1,7 @@
-/** Reads the rows of a group that its log does not contain: its own one, those of its members, and their cursors. */
+/**
+ * Reads the rows of a group, which its log does not contain: the group's own row, those of its members, and their
+ * cursors.
+ */
 import { create } from "@bufbuild/protobuf";
 import { GetCursorsSchema, type GroupInfo, type Member } from "./gen/folkmoot/v1/client_pb.ts";
 import { Role } from "./gen/folkmoot/v1/entry_pb.ts";
@@ -9,7 +12,7 @@ import type { Roster } from "./roster.ts";
 import type { Session } from "./session.ts";
 
 export interface RowsHooks {
-  /** Throws while the client is disconnected. */
+  /** Returns the current session. Throws while the client is disconnected. */
   session(): Session;
   info(info: GroupInfo): void;
   membersChanged(): void;
@@ -20,10 +23,10 @@ export class GroupRows {
   readonly #group: Uint8Array;
   readonly #roster: Roster;
   readonly #hooks: RowsHooks;
-  /** At the last activation, the group was too large for its cursors to be read. */
+  /** Whether the group was too large at its last activation for its members and cursors to be read. */
   #wasLarge = false;
 
-  /** `Group` makes it. */
+  /** Only `Group` calls this constructor. */
   constructor(group: Uint8Array, roster: Roster, hooks: RowsHooks) {
     this.#group = group;
     this.#roster = roster;
@@ -31,8 +34,9 @@ export class GroupRows {
   }
 
   /**
-   * Reads what an `Opening` does not have. `hasAllEntries`: the timeline continues without a gap, so it shows who has
-   * left. The timeline works without members and cursors, so errors are ignored.
+   * After an activation, reads the rows that its `Opening` did not include. `hasAllEntries` means that the timeline
+   * continues without a gap, and so shows who has left. Errors are ignored, because the timeline works without members
+   * and cursors.
    */
   async activated(
     info: GroupInfo | undefined,
@@ -58,7 +62,10 @@ export class GroupRows {
     await Promise.allSettled(isSmall ? [this.members(), this.cursors([])] : [readAdmins()]);
   }
 
-  /** Reads what applications expect of a small group, once a large one has become small. */
+  /**
+   * Reads all members and cursors once a large group has become small, because applications expect them in a small
+   * group.
+   */
   readIfShrunk(): void {
     if (!this.#wasLarge || (this.#roster.count ?? Infinity) > SMALL_GROUP) return;
     this.#wasLarge = false;

@@ -1,4 +1,6 @@
-/** The first request of a session. It also asks for what would otherwise take a request each. */
+/**
+ * Builds Hello, the first request of a session. Hello also asks for data that would otherwise need separate requests.
+ */
 import { create } from "@bufbuild/protobuf";
 import type { ConnectOptions } from "./client_types.ts";
 import { type Hello, HelloSchema, type Resume } from "./gen/folkmoot/v1/client_pb.ts";
@@ -24,13 +26,18 @@ const FEATURES = [
 type Since = { since: bigint } | undefined;
 type Fields = Pick<Hello, "token" | "device" | "changedSince" | "away" | "keys"> & { own: Since; contacts: Since };
 
-/** `used`: the open groups, the one that the application has asked for last at the end. */
+/**
+ * Returns the points from which Hello resumes the open groups. `used` lists the open groups in the order in which the
+ * application last asked for them, the most recent last.
+ */
 export function resumePoints(open: Iterable<Group>, used: Iterable<Group>): Resume[] {
   const latest = [...used].filter(({ id }) => !isEncrypted(id)).slice(-HELLO_OPENINGS);
   return [...open].slice(0, HELLO_GROUPS).map((group) => group.resumePoint(latest.includes(group)));
 }
 
-/** `followsEdges`: the client moves to the nodes that the server recommends. */
+/**
+ * Builds the Hello of a session. `followsEdges` means that the client moves to the nodes that the server recommends.
+ */
 export function helloOf(options: ConnectOptions, followsEdges: boolean, active: Resume[], fields: Fields): Hello {
   const { own, contacts, ...rest } = fields;
   const { encryption, client = "folkmoot-web/0.1.0", visit = false } = options;
@@ -53,6 +60,6 @@ export function helloOf(options: ConnectOptions, followsEdges: boolean, active: 
   });
 }
 
-/** For a session that only asks which user a token names. */
+/** Builds the Hello of a session that only asks which user a token names. */
 export const visitHello = (token: string, device: bigint): Hello =>
   create(HelloSchema, { token, device, versionMin: VERSION_MIN, versionMax: VERSION_MAX, visit: true });

@@ -13,13 +13,14 @@ import { LIST_PAUSE_MS, MESSAGES_AT_ONCE } from "./limits.ts";
 import { isChange, type Message, View } from "./view.ts";
 
 export type HistoryWindowEvents = {
-  /** The window has other messages, or other ends. */
+  /** The window's messages or its range have changed. */
   change: undefined;
 };
 
 /**
- * The entries from `first` to `last`. Their edits, recalls, reactions, votes and numbers of replies stay up to date until
- * `close`, or the group's "reset". The chain does not prove them, and the store does not keep them.
+ * A range of a group's history, from the seq `first` to `last`. Its edits, recalls, reactions, votes and numbers of
+ * replies stay up to date until `close`, or the group's event "reset". Its entries are not verified against the hash
+ * chain, and not saved in the store.
  */
 export class HistoryWindow extends Emitter<HistoryWindowEvents> {
   readonly #client: Folkmoot;
@@ -31,12 +32,12 @@ export class HistoryWindow extends Emitter<HistoryWindowEvents> {
   #last: number;
   #isClosed = false;
   #loading: Promise<void> = Promise.resolve();
-  /** The first seqs of the pages whose reactions and replies are asked for again. */
+  /** The first seq of each page whose reactions and replies must be fetched again. */
   readonly #outdated = new Set<number>();
   #timer: ReturnType<typeof setTimeout> | undefined;
   #joined: { own: readonly Message[]; live: readonly Message[]; all: readonly Message[] } | undefined;
 
-  /** Reads the messages around a seq before `group.entries`. Rejects with a FolkmootError. */
+  /** Opens a window around `seq`, which lies before `group.entries`. Rejects with a FolkmootError. */
   static async open(client: Folkmoot, group: Group, seq: number): Promise<HistoryWindow> {
     const opened = new HistoryWindow(client, group, Math.max(1, seq - MESSAGES_AT_ONCE / 2));
     try {
@@ -66,7 +67,7 @@ export class HistoryWindow extends Emitter<HistoryWindowEvents> {
       this.#view.on("change", () => this.emit("change", undefined)),
       group.on("entries", (entries) => this.#follow(entries)),
       group.on("reset", () => this.close()), // the client has missed changes
-      // Nobody repeats the pushes that were missed without a connection.
+      // Refresh all pages, because pushes that were missed while offline are not sent again.
       client.on("welcome", () => {
         for (let seq = this.#first; seq <= this.#last; seq++) this.#outdate(seq);
       }),
@@ -86,7 +87,7 @@ export class HistoryWindow extends Emitter<HistoryWindowEvents> {
   get hasNewer(): boolean {
     return this.#last + 1 < this.#liveFrom;
   }
-  /** Oldest first. Unless `hasNewer`, those of `group.view` follow. */
+  /** The window's messages, oldest first. If `hasNewer` is false, the messages of `group.view` follow them. */
   get messages(): readonly Message[] {
     const [own, live] = [this.#view.messages, this.#group.view.messages];
     if (this.hasNewer) return own;
@@ -96,12 +97,12 @@ export class HistoryWindow extends Emitter<HistoryWindowEvents> {
     return this.#joined.all;
   }
 
-  /** Adds up to 100 entries at the start. Rejects with a FolkmootError. */
+  /** Adds up to 100 older entries at the start of the window. Rejects with a FolkmootError. */
   loadOlder(): Promise<void> {
     return this.#load(() => [Math.max(1, this.#first - MESSAGES_AT_ONCE), this.#first - 1]);
   }
 
-  /** The same at the end. */
+  /** Adds up to 100 newer entries at the end of the window. Rejects with a FolkmootError. */
   loadNewer(): Promise<void> {
     return this.#load(() => [this.#last + 1, Math.min(this.#last + MESSAGES_AT_ONCE, this.#liveFrom - 1)]);
   }
@@ -118,7 +119,7 @@ export class HistoryWindow extends Emitter<HistoryWindowEvents> {
     return this.#group.entries[0]?.seq ?? this.#group.head.seq + 1;
   }
 
-  /** Each page begins where the one before it has ended, so they load one after the other. */
+  /** Loads a page after all earlier loads have finished, because each page begins where the previous one ended. */
   #load(range: () => [number, number]): Promise<void> {
     const done = this.#loading.then(() => this.#add(...range()));
     this.#loading = done.catch(() => {});
@@ -141,20 +142,22 @@ export class HistoryWindow extends Emitter<HistoryWindowEvents> {
     this.emit("change", undefined);
   }
 
-  /** The messages, followed by the latest change of each. */
+  /** Fetches the messages from `from` to `to`, followed by the latest change of each. */
   async #readEntries(from: number, to: number): Promise<Entry[]> {
     const seqs = Array.from({ length: to - from + 1 }, (_, at) => BigInt(from + at));
     const value = create(GetMessagesSchema, { group: groupIdBytes(this.#group.id), seqs });
     const answer = await this.#client.request({ case: "getMessages", value }, "messages");
     const entries = answer.entries.map((sealed) => readEntry(sealed)).filter(({ seq }) => seq >= from && seq <= to);
-    // Of too many bytes, the server sends the newest messages.
+    // If the messages do not fit into one response, the server sends the newest ones.
     const oldest = entries[0]?.seq ?? from;
     const rest = answer.more && oldest > from ? await this.#readEntries(from, oldest - 1) : [];
-    // An edit among them may be older than the one that its message already shows.
+    // Drop the edits in the range, which may be older than the latest change of their message.
     return [...rest, ...entries.filter((entry) => !isChange(entry)), ...answer.changes.map((one) => readEntry(one))];
   }
 
-  /** Returns the function that shows them. */
+  /**
+   * Fetches the reactions, votes and numbers of replies for a range. Returns a function that applies them to the view.
+   */
   async #readResponses(from: number, to: number): Promise<() => void> {
     const asked = { from, to, since: this.#view.moment };
     const group = groupIdBytes(this.#group.id);
@@ -167,7 +170,7 @@ export class HistoryWindow extends Emitter<HistoryWindowEvents> {
     return seq >= this.#first && seq <= this.#last;
   }
 
-  /** Takes new entries of the log. */
+  /** Applies new entries of the log that affect messages in the window. */
   #follow(entries: readonly Entry[]): void {
     const changes = entries.filter((entry) => isChange(entry) && this.#has(Number(entry.header.target)));
     if (changes.length > 0) this.#view.append(changes, 0);
@@ -197,7 +200,7 @@ export class HistoryWindow extends Emitter<HistoryWindowEvents> {
       try {
         (await this.#readResponses(from, from + MESSAGES_AT_ONCE - 1))();
       } catch (error) {
-        // A new connection asks for all pages.
+        // No retry is needed while offline, because a new connection refreshes all pages.
         if (asError(error).temporary && this.#client.state === "online") failed.push(from);
       }
     }

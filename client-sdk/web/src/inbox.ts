@@ -1,4 +1,4 @@
-/** What concerns the user in all groups: mentions, answers and followed threads. The inbox has no read position of its own. */
+/** The user's mentions, answers and followed threads in all groups. The inbox has no read position of its own. */
 import { create } from "@bufbuild/protobuf";
 import type { Conversation } from "./conversations.ts";
 import { asError } from "./errors.ts";
@@ -15,22 +15,30 @@ import type { Message } from "./view.ts";
 export interface InboxItem {
   /** Id of the group. */
   readonly group: string;
-  /** `thread`: a followed thread in which no unread reply mentions or answers the user. */
+  /**
+   * Why the item is in the inbox. `thread` is a followed thread in which no unread reply mentions or answers the user.
+   */
   readonly kind: "mention" | "answer" | "thread";
   /** Seq of the mention or answer, or of the latest reply. */
   readonly seq: number;
   /** The message with this seq; undefined in a thread if the user has deleted it. */
   readonly message: Message | undefined;
-  /** If the item is a followed thread: the seq of its first message. `group.threads.markRead` reads such an item. */
+  /**
+   * If the item is a followed thread: the seq of its first message. `group.threads.markRead` marks such an item as
+   * read.
+   */
   readonly thread: number | undefined;
-  /** That first message, unless it has expired or the user cannot see it. */
+  /** The first message of the followed thread, unless it has expired or the user cannot see it. */
   readonly first: Message | undefined;
-  /** Number of unread replies in a followed thread; otherwise 1 until the user has read the group up to the message, and up to an edit that added the mention. */
+  /**
+   * For a followed thread, the number of unread replies. Otherwise 1 or 0: it is 1 until the user has read the group up
+   * to the message, and up to any edit that added the mention.
+   */
   readonly unread: number;
 }
 
 export interface InboxPage {
-  /** The newest first. */
+  /** The items, the newest first. */
   readonly items: readonly InboxItem[];
   /** Ids of the groups that the server cannot read now. */
   readonly unknown: readonly string[];
@@ -44,7 +52,7 @@ interface Sources {
   isEmpty(group: string): Promise<boolean> | undefined;
 }
 
-/** Groups whose messages are read at the same time. */
+/** Maximum number of groups whose messages are fetched at the same time. */
 const PARALLEL_GROUPS = 8;
 
 function inParts<T>(all: readonly T[], size: number): T[][] {
@@ -88,7 +96,7 @@ async function itemsOf({ session, marks, own }: Sources, inbox: GroupInbox): Pro
   const me = userIdText(session.welcome.user);
   return wanted.flatMap(({ seq, thread, unread }): InboxItem[] => {
     const message = messages.get(seq);
-    // An unread thread stays, so that the user can open it to end its count.
+    // An unread thread stays listed without its message, so that the user can open it to clear its count.
     if ((message === undefined || message.recalled) && (thread === undefined || unread === 0)) return [];
     const isAnswer = message?.entry.answers === me;
     const isMention = message?.mentions.includes(me) || (thread === undefined && !isAnswer);

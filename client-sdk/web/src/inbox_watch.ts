@@ -8,9 +8,9 @@ import type { InboxPage } from "./inbox.ts";
 import { INBOX_REFRESH_MS, LIST_PAUSE_MS } from "./limits.ts";
 
 export interface InboxState {
-  /** Undefined until a server has answered. It stays while later readings fail. */
+  /** The latest inbox; undefined until a server has answered. It is kept when a later refresh fails. */
   readonly page?: InboxPage | undefined;
-  /** Why the last reading has failed. */
+  /** Why the last refresh has failed. */
   readonly error?: FolkmootError | undefined;
 }
 

@@ -35,11 +35,14 @@ function checkStream({ options, streams }: IncomingHost, start: IncomingStart, o
   }
 }
 
-/** A message that waits for the loop. */
+/** A message that is waiting to be yielded to the application's loop. */
 interface Offer {
   readonly turn: Turn;
   readonly message: IncomingMessage;
-  /** True: the loop has had it, and asks for the next one. */
+  /**
+   * Called with true when the loop has handled the message and asks for the next one, and with false if it was not
+   * handled.
+   */
   resolve(isHandled: boolean): void;
 }
 
@@ -55,11 +58,11 @@ export async function* readIncoming(
   }
   let reader: Reader | undefined;
   let positions: SavedPositions | undefined;
-  /** One for each page that is being worked on. */
+  /** One task for each page of messages that is being delivered. */
   const tasks = new Set<Promise<void>>();
-  /** The groups of these pages, and those whose message is postponed. */
+  /** The groups that have a page being delivered, or a postponed message. */
   const taken = new Set<string>();
-  /** The loop has the first one now, or gets it next. */
+  /** The messages for the loop, in order. The loop is handling the first one, or gets it next. */
   const offers: Offer[] = [];
   let failure: { readonly error: unknown } | undefined;
   let hasEnded = false;
@@ -67,11 +70,14 @@ export async function* readIncoming(
   const wake = (): void => resume();
   const isOver = (): boolean =>
     hasEnded || failure !== undefined || signal?.aborted === true || host.stopped() !== undefined;
-  // A reader whose session has ended does not know what waits.
+  // A reader whose session has ended cannot tell whether other groups are waiting, so assume that they are.
   const holdsUpOthers = (): boolean =>
     only === undefined && !isOver() && (offers.length > 1 || reader?.hasTurn === true || !reader?.session.alive);
 
-  /** Returns the message at which it has stopped, if that is unfinished. */
+  /**
+   * Delivers the messages of a page, and saves the position after each. If it stops at an unfinished message, it
+   * returns that delivery.
+   */
   async function deliver(turn: Turn, saved: SavedPositions): Promise<Delivery | undefined> {
     const { group, gap, from, end, ownIds } = turn;
     if (gap !== undefined) await onGap({ group: group.id, reason: gap });
@@ -146,7 +152,7 @@ export async function* readIncoming(
     for (const offer of offers) offer.resolve(false);
     for (const stop of stops) stop();
     signal?.removeEventListener("abort", wake);
-    // The next stream of this client must find the positions of what is still being finished.
+    // Wait for the unfinished deliveries, so that the next stream of this client finds their positions.
     await Promise.all([reader?.close(), ...tasks]);
     host.streams.delete(only);
   }

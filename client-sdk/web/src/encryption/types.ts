@@ -163,61 +163,88 @@ export interface Encryption {
   readonly keyEvents: readonly KeyEvent[];
   on<K extends keyof EncryptionEvents>(name: K, listener: (event: EncryptionEvents[K]) => void): () => void;
 
-  /** Asks the server, and returns `state`. */
+  /** Checks this device's keys with the server, and returns the new `state`. */
   refresh(): Promise<EncryptionState>;
-  /** Makes the user's first keys. Returns the recovery key, which nothing stores. */
+  /**
+   * Creates the user's first keys, and returns the recovery key. Nothing stores the recovery key, so the user must save
+   * it.
+   */
   setUp(): Promise<string>;
-  /** Changes nothing. Let the user save the key, then pass it to `newRecoveryKey` or `newKeys`. */
+  /**
+   * Generates a recovery key without changing anything. Let the user save the key, then pass it to `newRecoveryKey` or
+   * `newKeys`.
+   */
   drawRecoveryKey(): Promise<string>;
   /**
-   * Replaces the recovery key with a drawn one. After an error, one of the two works: repeat the call with the same key,
-   * on this device. The present key and earlier ones get `used_recovery_key`.
+   * Replaces the recovery key with one from `drawRecoveryKey`. After an error, either the old or the new key works:
+   * repeat the call with the same key, on this device. Passing the current key or an earlier one fails with
+   * `used_recovery_key`.
    */
   newRecoveryKey(drawn: string): Promise<void>;
   markRecoveryKeySaved(): Promise<void>;
-  /** Unlocks this device. Case, spaces and look-alike letters do not matter. */
+  /** Unlocks this device with the recovery key. Case, spaces and look-alike letters do not matter. */
   recover(recoveryKey: string): Promise<void>;
   /**
-   * Replaces the user's keys, ends all other devices, and includes `newRecoveryKey`. Unless this device is `ready`,
-   * earlier messages stay unreadable, and the user waits to be let into each group again.
+   * Replaces the user's keys, ends all other devices, and sets the recovery key as `newRecoveryKey` does. Unless this
+   * device is `ready`, earlier messages stay unreadable, and the user waits to be let into each group again.
    */
   newKeys(drawn: string): Promise<void>;
 
-  /** On a new device: returns a text to put at the end of an address, for a QR code. Once it is approved, `state` is `ready`. */
+  /**
+   * On a new device: returns a link request, to append to a URL for a QR code. Once another device approves it, `state`
+   * becomes `ready`.
+   */
   requestLink(): Promise<string>;
-  /** On an old device: returns the name of the new one. Always ask the user before `approveLink`. */
+  /**
+   * On a device that has keys: returns the name of the new device that made this link request. Always ask the user
+   * before `approveLink`.
+   */
   readLink(link: string): Promise<string>;
   approveLink(link: string): Promise<void>;
   markDevicesSeen(ids: readonly bigint[]): Promise<void>;
   /**
-   * Resolves when the device can read no new message in any conversation. After the error `unfinished`, the client goes
-   * on by itself. A device that ends itself deletes its keys, and leaves the conversations to the user's other devices.
+   * Revokes a device, and resolves when it can read no new message in any conversation. After the error `unfinished`,
+   * the client continues in the background. A device that ends itself deletes its keys, and leaves the rekeys to the
+   * user's other devices.
    */
   endDevice(id: bigint): Promise<void>;
-  /** The wait of `endDevice`: after its error `unfinished`, after `newKeys` or `newRecoveryKey`, and before a sign-out. */
+  /**
+   * Resolves when all conversations have a new key, as `endDevice` does. Call it after `endDevice` has failed with
+   * `unfinished`, after `newKeys` or `newRecoveryKey`, and before a sign-out.
+   */
   finishRekeys(): Promise<void>;
 
-  /** Whether this user can be in an encrypted conversation. */
+  /** Whether the given user has keys, and so can be in an encrypted conversation. */
   hasKeys(user: string): Promise<boolean>;
-  /** Undefined if this device has never seen keys of that user. */
+  /** Returns the safety number to compare with a user. Undefined if this device has never seen keys of that user. */
   safetyNumber(user: string): Promise<Safety | undefined>;
-  /** `digits` are those on the screen. With either value, it accepts changed keys. */
+  /**
+   * Records whether the safety number was compared with this user. Pass the `digits` that are on the screen. With
+   * either value of `compared`, this accepts the user's changed keys.
+   */
   setCompared(user: string, digits: string, compared: boolean): Promise<void>;
 
   /** Brings the keys of a conversation up to date. Without a connection, it returns what was last known. */
   status(group: string): Promise<ConversationKeys>;
-  /** What this device last knew. It asks no server. */
+  /** Returns the status of a conversation's keys as this device last knew it, without asking a server. */
   lastStatus(group: string): Promise<ConversationKeys>;
   /**
-   * Adds people to a group, and lets them in together. Messages of this device wait for that. After a temporary error
-   * or a restart, the client goes on by itself. Those without keys are added too, and stay `chosen` for 7 days.
+   * Adds people to a group, and lets them all in at once. Messages from this device wait for that. After a temporary
+   * error or a restart, the client continues in the background. People without keys are added too, and stay `chosen`
+   * for 7 days.
    */
   add(group: string, people: readonly Newcomer[]): Promise<Addition[]>;
   /** Lets waiting members read from now on. After the error `without_keys`, they stay `chosen` for 7 days. */
   letIn(group: string, users: readonly string[]): Promise<void>;
-  /** Gives a conversation all new keys. For admins, both sides of a direct chat, and anybody if no other member has keys. */
+  /**
+   * Replaces all keys of a conversation. Allowed for admins, for both users of a direct chat, and for anybody if no
+   * other member has keys.
+   */
   restart(group: string): Promise<void>;
 
-  /** Opens the field `encrypted` of a Web Push notification. Undefined: show its `body`. */
+  /**
+   * Decrypts the field `encrypted` of a Web Push notification. If the result is undefined, show the notification's
+   * `body` instead.
+   */
   openNotification(group: string, encrypted: PushedMessage): Promise<Message | undefined>;
 }

@@ -6,7 +6,10 @@ import { nodeFiles } from "../platform/node_files.ts";
 import type { Store } from "../store/store.ts";
 import type { KeyStorage } from "./types.ts";
 
-/** A tab that holds a lock for longer counts as frozen. If it goes on later, the keys are as after an old copy, which heals. */
+/**
+ * How long to wait for a lock before stealing it from a tab that is presumed frozen. If that tab resumes later, the
+ * effect is that of restoring an old copy of the keys, from which the client recovers.
+ */
 const LOCK_WAIT_MS = 30_000;
 const FILE_ENDING = ".key";
 
@@ -44,17 +47,17 @@ const inStore = (store: Store): KeyStorage => ({
   names: () => store.secretNames(),
 });
 
-/** What the vault has of a conversation. */
+/** Returns the name under which the vault stores one part of a conversation's data. */
 export const nameOf = (group: string, part: "state" | "notes" | "keys" | "page"): string => `group.${group}.${part}`;
 
 export class Vault {
   readonly #storage: KeyStorage;
   readonly #channel: string | undefined;
-  /** The last work under each lock in this tab. */
+  /** For each lock, the promise of the last work that this tab has queued. */
   readonly #queues = new Map<string, Promise<unknown>>();
   #isClosed = false;
 
-  /** The options have one of the two. */
+  /** The options must have `keys` or `store`. */
   constructor({ keys, store }: ConnectOptions) {
     this.#storage = typeof keys === "string" ? inFolder(keys) : (keys ?? inStore(store as Store));
     this.#channel = store?.channel;
@@ -68,7 +71,7 @@ export class Vault {
     await this.#use((storage) => storage.set(name, value));
   }
 
-  /** For values that the client can do without: a damaged one counts as missing. */
+  /** Reads a JSON value, and treats a damaged one as missing. Use it only for values that the client can do without. */
   async getJson<T extends object>(name: string): Promise<Partial<T>> {
     const text = new TextDecoder().decode(await this.get(name));
     try {
@@ -82,7 +85,7 @@ export class Vault {
     return this.set(name, new TextEncoder().encode(JSON.stringify(value)));
   }
 
-  /** The conversations that have notes. */
+  /** Returns the ids of the conversations for which the vault has notes. */
   async groups(): Promise<string[]> {
     const names = [...(await this.#use((storage) => storage.names()))];
     return names.flatMap((name) => /^group\.(\w+)\.notes$/.exec(name)?.[1] ?? []);
@@ -93,14 +96,14 @@ export class Vault {
     for (const name of names) if (name.startsWith("group.")) await this.set(name, undefined);
   }
 
-  /** Closes the vault, and deletes all in it. */
+  /** Closes the vault, and deletes everything in it. */
   async erase(): Promise<void> {
     this.close();
     await Promise.allSettled(this.#queues.values());
     for (const name of [...(await this.#storage.names())]) await this.#storage.set(name, undefined);
   }
 
-  /** Runs `work` while no other work of this name runs, in any tab. */
+  /** Runs `work` under the lock `name`, which all tabs share. */
   alone<T>(name: string, work: () => Promise<T>): Promise<T> {
     const done = (this.#queues.get(name) ?? Promise.resolve()).then(() => this.#amongTabs(name, work));
     const forget = (): unknown => this.#queues.get(name) === last && this.#queues.delete(name);
@@ -109,7 +112,7 @@ export class Vault {
     return done;
   }
 
-  /** The next client may already use the same storage. */
+  /** Refuses any further access, because the next client may already be using the same storage. */
   close(): void {
     this.#isClosed = true;
   }

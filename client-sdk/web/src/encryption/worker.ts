@@ -1,4 +1,6 @@
-/** The worker of a page: a change in a large group takes too long for the page's own thread. */
+/**
+ * The worker that runs the WebAssembly for a page. A change in a large group takes too long for the page's main thread.
+ */
 import { startInThread } from "./in_thread.ts";
 import type { KeysPort } from "./types.ts";
 

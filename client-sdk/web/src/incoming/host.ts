@@ -1,4 +1,4 @@
-/** What the stream of new messages needs of its client, and requests that outlast connections. */
+/** What the stream of new messages needs from its client, and helpers that retry requests across reconnects. */
 import { fullJitter } from "../backoff.ts";
 import type { ConnectOptions } from "../client_types.ts";
 import { Code, canSucceedLater, closedError, FolkmootError } from "../errors.ts";
@@ -13,10 +13,10 @@ export interface NewsListener {
 
 export interface IncomingHost {
   readonly options: ConnectOptions;
-  /** The running streams, by their group; undefined: that of all groups. */
+  /** The running streams, by their group. The key undefined is for the stream of all groups. */
   readonly streams: Map<string | undefined, NewsListener>;
   session(): Session | undefined;
-  /** Why the client will never connect again. */
+  /** Returns why the client will never connect again, or undefined while it still can. */
   stopped(): FolkmootError | undefined;
   isClosed(): boolean;
   on(event: "state" | "welcome", listener: () => void): () => void;
@@ -46,7 +46,10 @@ async function connectionChange(host: IncomingHost, signal: IncomingOptions["sig
   if (signal?.aborted) throw closedError("the signal was aborted");
 }
 
-/** Repeats `work` until it succeeds, a server refuses it for good, or the client stops. After `signal`, it is not repeated. */
+/**
+ * Retries `work` until it succeeds, a server refuses it for good, or the client stops. Once `signal` is aborted, there
+ * is no further retry.
+ */
 export async function persist<T>(
   host: IncomingHost,
   work: (session: Session) => Promise<T>,

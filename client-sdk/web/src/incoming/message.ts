@@ -1,4 +1,7 @@
-/** A message that the loop has now: its answers, and the messages around it. */
+/**
+ * The delivery of one incoming message to the application's loop, with the methods that answer it and read the messages
+ * around it.
+ */
 import { create } from "@bufbuild/protobuf";
 import { type Entry, readEntry } from "../entry.ts";
 import { asError, Code, FolkmootError, ignorable, LocalCode } from "../errors.ts";
@@ -26,18 +29,18 @@ export interface DeliveryOptions {
 
 export class Delivery {
   readonly message: IncomingMessage;
-  /** Set if the message is postponed. Resolves when the call that has caused this has ended. */
+  /** Set if the message is postponed. Resolves when the slow call that caused the postponement has ended. */
   postponement: Promise<unknown> | undefined;
   readonly #host: IncomingHost;
   readonly #group: Uint8Array;
   readonly #options: DeliveryOptions;
   #answersWithoutKey = 0;
-  /** Answers leave in the order of the calls. */
+  /** The promise of the last queued answer. Answers are sent in the order of the calls. */
   #answers: Promise<unknown> = Promise.resolve();
-  /** From `waitUntil`. */
+  /** The promises that were passed to `waitUntil`. */
   readonly #work: Promise<unknown>[] = [];
   #isInterrupted = false;
-  /** The loop no longer waits for this message. */
+  /** Whether the loop has stopped waiting for this message. */
   #isOver = false;
 
   constructor(host: IncomingHost, group: string, entry: Entry, options: DeliveryOptions) {
@@ -64,8 +67,8 @@ export class Delivery {
   }
 
   /**
-   * Waits for the work and the answers. False if the message is postponed, or if the signal or the end of the client has
-   * cut a call short, caught or not.
+   * Waits for the promises from `waitUntil` and for the answers. Returns false if the message is postponed, or if the
+   * signal or the end of the client has interrupted a call, even one whose error the application caught.
    */
   async isFinished(): Promise<boolean> {
     try {
@@ -88,7 +91,10 @@ export class Delivery {
     }
   }
 
-  /** Resolves with `instead` if the call holds up other groups. A rejection would end the programs that catch nothing. */
+  /**
+   * Runs `call`. If it takes long and holds up other groups, postpones the message and resolves with `instead`. It does
+   * not reject then, because that would end programs that catch no errors.
+   */
   async #orPostpone<T>(call: () => Promise<T>, instead: T): Promise<T> {
     if (this.postponement !== undefined) return instead;
     const result = call();
@@ -96,7 +102,7 @@ export class Delivery {
     const postponed = new Promise<T>((resolve) => {
       let before = this.#host.session();
       timer = setInterval(() => {
-        // Without a connection, no other group would get on either.
+        // Do not postpone while offline: no other group could make progress either.
         const wasConnected = before?.alive === true;
         before = this.#host.session();
         if (wasConnected && !this.#isOver && this.#options.holdsUpOthers()) this.#postpone(result);
@@ -113,7 +119,7 @@ export class Delivery {
     this.#host.report(new FolkmootError(Code.Unavailable, "unavailable", text, true));
   }
 
-  /** As `#orPostpone`, after the earlier answers. The loop waits for it. */
+  /** Like `#orPostpone`, but runs `call` after the earlier answers. The loop waits for it. */
   #inOrder<T>(call: () => Promise<T>, instead: T): Promise<T> {
     const done = this.#answers.then(() => this.#orPostpone(call, instead));
     this.#answers = done.catch(() => {});
@@ -136,7 +142,7 @@ export class Delivery {
       return { seq: Number(sent.seq) || undefined, repeated: sent.duplicate && !hasNewId };
     } catch (error) {
       const { code, message } = asError(error);
-      // The earlier answer had other words.
+      // A conflict means that this answer was already sent, with another text.
       const earlier = code === Code.Conflict && /entry (\d+)/.exec(message);
       if (earlier) return { seq: Number(earlier[1]), repeated: true };
       if (code !== Code.Expired || hasNewId) throw error;
@@ -181,7 +187,9 @@ export class Delivery {
     return { messages: this.#shown([...(await this.#read(more ? [] : [root])), ...messages]), more };
   }
 
-  /** Reads messages with their latest edits. Long ones do not fit into one answer. */
+  /**
+   * Reads messages with their latest edits. It takes several requests if long messages do not fit into one response.
+   */
   async #read(seqs: readonly number[]): Promise<readonly Message[]> {
     if (seqs.length === 0) return [];
     const found = await this.#persist((session) => readMessages(session, this.#group, seqs));

@@ -1,4 +1,6 @@
-/** The places in which a stream keeps its positions. */
+/**
+ * Stores the positions of a stream of new messages: in a folder, in the store, or through the application's callbacks.
+ */
 import type { ConnectOptions } from "../client_types.ts";
 import { nodeFiles } from "../platform/node_files.ts";
 import type { Store } from "../store/store.ts";
@@ -40,7 +42,10 @@ function inFolder(folder: string): Positions {
 }
 
 function inStore(store: Store): Positions {
-  /** A store hides its failures, but one that cannot be read must not count as empty. */
+  /**
+   * Runs `work` in the store, and throws if that fails. The store hides its failures, but an unreadable store must not
+   * count as empty.
+   */
   async function run<T>(work: (db: Tables) => Promise<T>): Promise<T> {
     let done: { result: T } | undefined;
     await store.change(async (db) => {
@@ -73,7 +78,9 @@ export class SavedPositions {
     this.#place = place;
   }
 
-  /** Without a place in the options, they are only in memory. */
+  /**
+   * Loads the saved positions. If the options have neither `positions` nor `store`, positions are kept only in memory.
+   */
   static async load({ positions, store }: ConnectOptions, user: string): Promise<SavedPositions> {
     const place =
       typeof positions === "string" ? inFolder(`${positions}/${user}`) : (positions ?? (store && inStore(store)));

@@ -1,6 +1,6 @@
 /**
- * Finds the groups that are behind, and fetches their next pages, in one session. The next session begins again with
- * the list: meanwhile, the user may have joined or left any group, and the server may have been restored.
+ * Finds the groups with new entries, and fetches their next pages, within one session. The next session reads the list
+ * of groups again: meanwhile, the user may have joined or left any group, and the server may have been restored.
  */
 import { create } from "@bufbuild/protobuf";
 import { asError, Code, canSucceedLater, encryptionError, FolkmootError, protocolError } from "../errors.ts";
@@ -24,21 +24,24 @@ import { advance, BEGINNING, isDue, originOf, resumeAt, type Step, takePage } fr
 import { withEndedMessages } from "./streamed.ts";
 import type { IncomingStart, Position } from "./types.ts";
 
-/** A group of the user. */
+/** The reader's state for one of the user's groups. */
 interface Followed {
   readonly id: string;
-  /** Undefined: the node is too old to say where the user joined. */
+  /**
+   * The seq up to which the stream skips the group's entries. Undefined if the node's version is too old to say where
+   * the user joined.
+   */
   origin: number | undefined;
   /** The highest seq that a server has named. */
   newest: number;
-  /** Fetches in a row that have brought nothing. */
+  /** Number of consecutive fetches that have brought nothing. */
   failures: number;
-  /** Its page is on the way or with the loop, or it waits after a failure. */
+  /** Whether a page of the group is being fetched or delivered, or the group is waiting to retry after a failure. */
   isBusy: boolean;
   isLost: boolean;
 }
 
-/** A fetched page. */
+/** A fetched page of one group, ready to be delivered to the loop. */
 export interface Turn extends Step {
   readonly group: Followed;
   readonly from: Position;
@@ -56,11 +59,11 @@ export interface ReaderOptions {
   readonly host: IncomingHost;
   readonly positions: SavedPositions;
   readonly start: IncomingStart;
-  /** The group of a stream that has only one. */
+  /** The id of the only group to read. Undefined if the stream reads all groups. */
   readonly only: string | undefined;
-  /** The groups of which the loop has a page, also from an earlier session. */
+  /** The groups of which the loop is handling a page, even one from an earlier session. */
   readonly taken: ReadonlySet<string>;
-  /** `take` may have a result now. */
+  /** Called when `take` may have a result. */
   wake(): void;
 }
 
@@ -70,14 +73,22 @@ const isRefusal = ({ code }: FolkmootError): boolean =>
 export class Reader implements NewsListener {
   readonly session: Session;
   readonly #options: ReaderOptions;
-  /** The user's private group. A position of it says that the first run with `now` is over. */
+  /**
+   * The id of the user's self group. A saved position for it marks that the first run with `start: "now"` is complete.
+   */
   readonly #marker: string;
   readonly #groups = new Map<string, Followed>();
   readonly #due: Lane = { waiting: new Set(), free: INCOMING_AHEAD };
-  /** Those that have failed or have no head. However many they are, they take no place of the others. */
+  /**
+   * The queue for groups whose fetch has failed or that have no head. However many they are, they take no fetch slots
+   * from the other groups.
+   */
   readonly #doubtful: Lane = { waiting: new Set(), free: 1 };
   readonly #turns: Turn[] = [];
-  /** Groups to find in the list, with the attempts so far: the list follows a join a moment later. */
+  /**
+   * The groups to look up in the user's list of groups, with the number of attempts so far. The list shows a join only
+   * after a short delay.
+   */
   readonly #lookups = new Map<string, number>();
   readonly #timers = new Set<ReturnType<typeof setTimeout>>();
   #needsList = true;
@@ -109,11 +120,11 @@ export class Reader implements NewsListener {
     return turn?.group.isLost ? this.take() : turn;
   }
 
-  /** The loop is done with a page. If its group has more, it waits behind the others. */
+  /** Called when the loop has finished a page. If its group has more entries, the group is queued behind the others. */
   finished({ group, from, end, gap }: Turn): void {
     const isBehind = end.seq < group.newest;
     if (isBehind && end.seq === from.seq && gap === undefined) {
-      // The copy that has answered lags, or a store has named a seq from before a restore.
+      // The replica that answered is behind, or a store has reported a seq from before a restore.
       if (group.failures >= FETCH_TRIES) group.newest = end.seq;
       this.#retry(group);
       return;
@@ -123,7 +134,10 @@ export class Reader implements NewsListener {
     if (isBehind) this.#queue(group, this.#due);
   }
 
-  /** The loop has left a page unfinished, or has finished one from an earlier session. */
+  /**
+   * Queues a page's group again, because the loop has left the page unfinished, or the page was from an earlier
+   * session.
+   */
   readAgain({ group }: Turn): void {
     group.isBusy = false;
     const current = this.#groups.get(group.id);
@@ -149,7 +163,7 @@ export class Reader implements NewsListener {
     }
   }
 
-  /** Resolves when this reader saves nothing anymore. */
+  /** Stops the reader, and resolves when it has finished saving positions. */
   async close(): Promise<void> {
     this.#isClosed = true;
     for (const timer of this.#timers) clearTimeout(timer);
@@ -172,7 +186,7 @@ export class Reader implements NewsListener {
     this.#options.wake();
   }
 
-  /** Returns a function that runs `work` earlier. */
+  /** Runs `work` after `ms`. Returns a function that runs it at once instead. */
   #later(ms: number, work: () => void): () => void {
     if (this.#isClosed) return () => {};
     const run = (): void => {
@@ -211,7 +225,8 @@ export class Reader implements NewsListener {
     if (this.#options.only === undefined) {
       const pages = await allPages((page) => this.#listPage({ page }));
       const summaries = pages.flatMap(({ groups }) => groups);
-      // The list leaves out what the user has left. Only one list is read at a time, so no known group is newer.
+      // Drop the groups that the list omits, which the user has left. Only one list is read at a time, so no known
+      // group is newer than this list.
       const listed = new Set(summaries.map(({ group }) => groupIdText(group)));
       for (const id of this.#groups.keys()) if (!listed.has(id)) this.#drop(id);
       await this.#follow(summaries);
@@ -280,7 +295,10 @@ export class Reader implements NewsListener {
     }
   }
 
-  /** The first run with `now`. Groups that the user joins after it begin at the join. */
+  /**
+   * On the first run with `start: "now"`, saves the head of each group as its position. Groups that the user joins
+   * later begin at the join.
+   */
   async #saveHeads(listed: ReadonlyMap<string, GroupSummary>): Promise<void> {
     const { only, positions } = this.#options;
     if (positions.get(only ?? this.#marker) !== undefined) return;
@@ -342,7 +360,10 @@ export class Reader implements NewsListener {
     this.#retry(group, error);
   }
 
-  /** A turn that only saves a position: both of its sources move later. */
+  /**
+   * Guesses where a group begins, from the user's read cursor and member row. Returns a page without messages that only
+   * saves this position, because both values move later.
+   */
   async #guessStart(group: Followed): Promise<Turn> {
     const value = create(GetGroupSchema, { group: groupIdBytes(group.id) });
     const { cursor, me, head } = await this.session.request({ case: "getGroup", value }, "group");

@@ -1,4 +1,7 @@
-/** The decisions of the stream of new messages. This module does no I/O; the Rust SDK runs the same vectors. */
+/**
+ * The rules of the stream of new messages. This module does no I/O, and the Rust SDK is tested with the same test
+ * vectors.
+ */
 import type { Entry } from "../entry.ts";
 import type { LogSlice } from "../gen/folkmoot/v1/client_pb.ts";
 import type { Head } from "../gen/folkmoot/v1/entry_pb.ts";
@@ -8,13 +11,16 @@ import type { IncomingGap, IncomingStart, Position } from "./types.ts";
 
 export const BEGINNING: Position = { seq: 0, chain: "", hlc: "" };
 
-/** The position after an entry. Its time never goes back: after a restore, it tells old messages from new ones. */
+/**
+ * Returns the position after an entry. Its `hlc` never decreases, because after a restore it tells old messages from
+ * new ones.
+ */
 export function advance(from: Position, to: { seq: number | bigint; chain?: Uint8Array; hlc?: bigint }): Position {
   const hlc = to.hlc && hlcText(to.hlc) > from.hlc ? hlcText(to.hlc) : from.hlc;
   return { seq: Number(to.seq), chain: to.chain ? hex(to.chain) : "", hlc };
 }
 
-/** The seq up to which the stream gives nothing of a group. */
+/** Returns a group's origin: the seq up to which the stream skips its entries. */
 export const originOf = (start: IncomingStart, joined: number): number => (start === "history" ? 0 : joined);
 
 /** Where a group continues. A position before the origin is from an earlier membership. */
@@ -29,11 +35,11 @@ export function isDue(position: Position, head: Head | undefined): boolean {
   return head === undefined || Number(head.seq) !== position.seq || hasOtherChain(position, head.chain);
 }
 
-/** What a page means for the stream. */
+/** What a fetched page gives the stream: a possible gap, the messages to deliver, and the next position. */
 export interface Step {
   readonly gap: IncomingGap["reason"] | undefined;
   readonly messages: readonly Entry[];
-  /** The position when all of them are finished. */
+  /** The position to save once all of `messages` are finished. */
   readonly end: Position;
 }
 
@@ -47,14 +53,17 @@ function isOtherHistory(position: Position, { head, covers, chainBefore }: Page)
   return Number(covers?.from) === position.seq + 1 && hasOtherChain(position, chainBefore);
 }
 
-/** A streamed message counts with each edit that ends it: an interrupted one can stay so for good. Their sender is its writer. */
+/**
+ * Whether an entry delivers a message of somebody else. A streamed message is delivered by each edit that ends or
+ * interrupts it, because an interrupted one may never be resumed. The sender of such an edit is the message's writer.
+ */
 function bringsMessage({ kind, sender, header: { streaming } }: Entry, me: string): boolean {
   if (sender === me) return false;
   if (kind === "edit") return [Streaming.FINISHED, Streaming.STOPPED, Streaming.INTERRUPTED].includes(streaming);
   return (kind === "message" || kind === "action") && streaming === Streaming.NONE;
 }
 
-/** Takes the page after `position` for the user `me`. */
+/** Decides what the page after `position` delivers to the user `me`. */
 export function takePage(position: Position, origin: number, me: string, page: Page): Step {
   if (isOtherHistory(position, page)) {
     const seq = Math.min(position.hlc === "" ? position.seq : origin, Number(page.head.seq));
@@ -74,7 +83,10 @@ export function takePage(position: Position, origin: number, me: string, page: P
   };
 }
 
-/** The client message id of an answer: the question's HLC, and FNV-1a of its id and the key. */
+/**
+ * Derives the client message id of an answer from the question's HLC, and the FNV-1a hash of the question's id and
+ * `key`.
+ */
 export function answerId(question: { readonly hlc: bigint; readonly id: Uint8Array }, key: string): Uint8Array {
   let hash = 0xcbf29ce484222325n;
   for (const byte of [...question.id, ...new TextEncoder().encode(key)]) {

@@ -9,10 +9,13 @@ import { groupIdBytes } from "../ids.ts";
 import type { Session } from "../session.ts";
 import { type Message, View } from "../view.ts";
 
-/** The message that an edit has ended. */
+/** Maps an edit that has ended or interrupted a streamed message to that message. */
 export const endedMessages = new WeakMap<Entry, Message>();
 
-/** Reads the messages of the edits among `entries`. Leaves out those that are no news. */
+/**
+ * Fetches the streamed messages that the edits among `entries` have ended, into `endedMessages`. Returns `entries`
+ * without the edits whose message is missing, recalled, or never got any text.
+ */
 export async function withEndedMessages(
   session: Session,
   group: string,

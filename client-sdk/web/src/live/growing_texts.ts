@@ -10,16 +10,16 @@ import { afterBytes, byteLength } from "./text.ts";
 
 interface Growing {
   revision: bigint | undefined;
-  /** The pieces of this revision, from its start and without a gap. */
+  /** The text of this revision, from its start up to the first gap. */
   text: string;
   bytes: number;
-  /** The end of the furthest piece of this revision. Beyond `bytes`, there is a gap. */
+  /** The byte offset at which the furthest piece of this revision ends. If it exceeds `bytes`, there is a gap. */
   end: number;
   /** The next text replaces the one on the screen, even if it is shorter. */
   isReplaced: boolean;
   /** Pieces may have been missed although no gap shows it. */
   isDoubted: boolean;
-  /** A request is open, or the pause after it lasts. */
+  /** Whether a request for the text is in flight, or the pause after it is still running. */
   isAsking: boolean;
 }
 
@@ -38,7 +38,7 @@ export class GrowingTexts {
     this.#session = session;
   }
 
-  /** Pushes have been missed while the log ended at `head` or earlier. */
+  /** Records that pushes may have been missed for the messages up to the seq `head`, and requests their texts. */
   missed(head: number): void {
     this.#missedTo = head;
     for (const growing of this.#texts.values()) growing.isDoubted = true;
@@ -80,7 +80,7 @@ export class GrowingTexts {
     if (offset <= growing.bytes && end > growing.bytes) {
       growing.text += afterBytes(text, growing.bytes - offset);
       growing.bytes = end;
-      // Entries overtake pieces, so the log can be further.
+      // Entries can overtake pieces, so the log may already have a longer text.
       const isBehind = !growing.isReplaced && this.#view.get(seq)?.text.startsWith(growing.text);
       growing.isReplaced = false;
       if (!isBehind) this.#view.grow(seq, growing.text);

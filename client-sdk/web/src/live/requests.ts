@@ -14,7 +14,10 @@ import {
 import type { Session } from "../session.ts";
 import { byteLength, tooLarge } from "./text.ts";
 
-/** A node would refuse them too, but it must not see the text first. */
+/**
+ * Throws for an encrypted conversation, which has no signals or streamed messages. A node would refuse them too, but
+ * only after it had seen the plain text.
+ */
 export function refuseEncrypted(group: Uint8Array): void {
   if (!isEncrypted(group)) return;
   const text = "an encrypted conversation has neither signals nor streamed messages: send a message instead";
@@ -46,7 +49,10 @@ export async function stopStream(session: Session, group: Uint8Array, seq: numbe
   await session.request({ case: "stopStream", value: { group, seq: BigInt(seq) } }, "ok");
 }
 
-/** Adds up the counts of one group. The first one leaves at once; then the names take turns. */
+/**
+ * Sums up the counts of one group, and sends them at a limited rate. The first count is sent at once; then the names
+ * take turns.
+ */
 export class CountSender {
   readonly #group: Uint8Array;
   readonly #session: () => Session | undefined;

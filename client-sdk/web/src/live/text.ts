@@ -5,7 +5,7 @@ const utf8 = new TextEncoder();
 
 export const byteLength = (text: string): number => utf8.encode(text).length;
 
-/** The rest of a text after its first bytes, which end with a whole character. */
+/** Returns a text without its first `bytes` bytes of UTF-8, which must end at a character boundary. */
 export function afterBytes(text: string, bytes: number): string {
   let [at, left] = [0, bytes];
   for (const character of text) {

@@ -15,7 +15,7 @@ import { byteLength, tooLarge } from "./text.ts";
 import type { StreamOptions, StreamPost, StreamWriter } from "./types.ts";
 
 const PLACEHOLDER = "…";
-/** Bytes that encode the field of the text and its length. */
+/** Bytes that Protobuf needs for the tag and the length of the field `text`. */
 const TEXT_OVERHEAD = 4;
 
 /** Repeats work across connections, as `persist` does. */
@@ -23,10 +23,16 @@ export type Persist = <T>(work: (session: Session) => Promise<T>) => Promise<T>;
 
 export interface StreamStart {
   readonly host: IncomingHost;
-  /** They send the placeholder, and the edit that finishes the message. They can reject with an `ending`. */
+  /**
+   * `first` runs the requests that send the placeholder, and `last` those for the edit that finishes the message. Both
+   * can reject with an `ending`.
+   */
   readonly first: Persist;
   readonly last: Persist;
-  /** These three are for an answer. Its id is the same in each run of a bot. */
+  /**
+   * The client message id of an answer, which is the same in each run of a bot. `replyTo` and `thread` are also only
+   * for answers.
+   */
   readonly clientMsgId?: Uint8Array;
   readonly replyTo?: number;
   readonly thread?: number | undefined;
@@ -42,7 +48,7 @@ export const ending = (name: keyof typeof ENDINGS): FolkmootError =>
   new FolkmootError(LocalCode.Closed, name, ENDINGS[name], false);
 const isEnding = ({ name }: FolkmootError): boolean => Object.hasOwn(ENDINGS, name);
 
-/** The writers that are sending, by client and message. Two of them would overwrite each other. */
+/** The writers that are sending, by client and message. Two writers of one message would overwrite each other. */
 const active = new WeakMap<object, Map<string, Writer>>();
 
 /** Sends an entry once. It gets a new id if it has none, or if its id is too old for a node to recognize it. */
@@ -57,7 +63,7 @@ function sendEntry(retry: Persist, value: Send): Promise<{ seq: number; repeated
         return { seq: Number(seq), repeated: duplicate && !isNew };
       } catch (error) {
         const { code, message } = asError(error);
-        // An earlier run had another placeholder.
+        // A conflict means that an earlier run has sent this message with another placeholder.
         const earlier = code === Code.Conflict && value.kind !== Kind.EDIT && /entry (\d+)/.exec(message);
         if (earlier) return { seq: Number(earlier[1]), repeated: true };
         if (code !== Code.Expired || isNew) throw error;
@@ -67,7 +73,10 @@ function sendEntry(retry: Persist, value: Send): Promise<{ seq: number; repeated
   });
 }
 
-/** What an earlier run has left. If this node's copy lacks the message, the answer to the first piece tells its state. */
+/**
+ * Reads the text and the state that an earlier run has left. If this node's replica lacks the message, the response to
+ * the first piece tells its state instead.
+ */
 async function readEarlier(session: Session, group: Uint8Array, seq: number) {
   const wanted = create(GetMessagesSchema, { group, seqs: [BigInt(seq)] });
   const { entries, changes } = await session.request({ case: "getMessages", value: wanted }, "messages");
@@ -105,7 +114,7 @@ export async function beginStream(group: Uint8Array, given: StreamPost, start: S
   }
 }
 
-/** `queued` resolves when the earlier messages of the group have left. */
+/** Begins a streamed message in an open group. `queued` resolves when the group's earlier messages have been sent. */
 export function streamInGroup(
   host: IncomingHost,
   group: Uint8Array,
@@ -124,17 +133,20 @@ class Writer implements StreamWriter {
   readonly signal = this.#aborter.signal;
   readonly #start: StreamStart;
   readonly #group: Uint8Array;
-  /** What the last edit repeats, with the placeholder as its text. */
+  /** The content that the final edit must repeat. Its text is the placeholder. */
   readonly #content: Content;
   readonly #most: number;
   readonly #others: Map<string, Writer>;
   readonly #key: string;
-  /** Whole characters, and their bytes. */
+  /** The text so far, in whole characters. `#bytes` is its length in UTF-8. */
   #text: string;
   #bytes: number;
-  /** The first half of a character whose second half is in the next piece. */
+  /** The first half of a surrogate pair whose second half comes with the next piece. */
   #half = "";
-  /** How much of the text the edge of this session has, in code units and in bytes. Undefined: it needs all of it. */
+  /**
+   * How much of the text the edge of this session has, in UTF-16 code units and in bytes. If undefined, the whole text
+   * must be sent.
+   */
   #sent: { readonly session: Session; readonly length: number; readonly bytes: number } | undefined;
   #hasNews = false;
   #idleAsks = 0;
