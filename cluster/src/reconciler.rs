@@ -62,11 +62,13 @@ pub struct Reconciler {
     pub(crate) stores: Stores,
     pub(crate) tasks: TaskTracker,
     pub(crate) stop: CancellationToken,
-    /// Receives failures after which this node must stop.
+    /// Reports failures after which this node must stop.
     pub(crate) fatal: mpsc::Sender<String>,
-    /// Locked while replicas start and stop. True: no replica starts any more.
+    /// Whether the reconciler has shut down, so that no more replicas start. The lock is held while
+    /// replicas start and stop.
     pub(crate) ended: Mutex<bool>,
-    /// Cancelled when the node stops: the holder of `ended` must then finish quickly.
+    /// Cancelled when the node stops. The task that holds the `ended` lock must then finish
+    /// quickly.
     pub(crate) ending: CancellationToken,
 }
 
@@ -172,7 +174,8 @@ impl Reconciler {
             ..shard.clone()
         };
         self.start_follower(&fewer).await?;
-        // Nothing changed for the remaining groups.
+        // The remaining groups are unaffected, so the new follower may answer reads for them as
+        // before.
         if let Some(new) = self.shared.followers.get(shard.id) {
             for (group, version) in follower.answering() {
                 new.answer_from(&group, version);
@@ -219,7 +222,7 @@ impl Reconciler {
             Arc::clone(&self.sums),
         )?;
         let feed = self.shared.feeds.start(shard, follower.watermark())?;
-        // The feed may have started before a split.
+        // Tell the feed the current slots, because it may have started before a split.
         let has = Applied {
             slots: Some(shard.slots),
             source: Some(follower.source()),
@@ -246,8 +249,7 @@ impl Reconciler {
         for group in &wanted {
             handle.want(*group).await;
         }
-        // Finds out again from which version the copies of this node speak for these
-        // groups.
+        // Find out again from which version on the local replicas of these groups may answer reads.
         self.resubscriber.follow(wanted);
         Ok(())
     }

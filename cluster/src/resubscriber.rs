@@ -19,14 +19,15 @@ use crate::read::read_router::ReadRouter;
 use crate::replica::change_feed::{FeedEvent, Publish};
 use crate::view::ClusterView;
 
-/// Pause before another attempt at groups that could not be followed.
+/// Interval between attempts to follow groups that could not be followed.
 const RETRY_PAUSE: Duration = Duration::from_secs(1);
 
 /// Moved groups that this node still has to follow at their new home.
 pub struct Resubscriber {
     view: Arc<ClusterView>,
     followers: Arc<Followers>,
-    /// Only groups that sessions need, so the number of sessions bounds it.
+    /// The groups that still have to be followed. It has only groups that sessions need, so the
+    /// number of sessions bounds its size.
     due: Mutex<BTreeSet<GroupId>>,
     work: Notify,
 }
@@ -42,8 +43,8 @@ impl Resubscriber {
         }
     }
 
-    /// The receiver of the feeds' events: forwards to the edge what concerns
-    /// sessions.
+    /// Returns the callback for the events of the change feeds. It handles moves of groups, and
+    /// forwards everything else to the edge.
     pub fn publish_to(self: &Arc<Self>, edge_port: Weak<dyn EdgePort>) -> Publish {
         let resubscriber = Arc::clone(self);
         Box::new(move |shard, news| {
@@ -62,7 +63,8 @@ impl Resubscriber {
         })
     }
 
-    /// A shard has only `slots` left: follows the groups outside of them at their new home.
+    /// Handles a shard that has shrunk to `slots`: follows its groups outside of these slots at
+    /// their new home.
     pub fn slots_changed(&self, shard: ShardId, slots: Slots) {
         let mut wanted = self.followers.wanted(shard);
         wanted.retain(|group| !has_slot(slots, group));
@@ -101,7 +103,8 @@ impl Resubscriber {
         Some(others.cloned().collect())
     }
 
-    /// Follows moved groups, and names groups at their homes, until the node stops.
+    /// Follows moved groups, and subscribes to the heads of groups at their homes, until the node
+    /// stops.
     pub async fn run(self: Arc<Self>, router: Arc<ReadRouter>, stop: CancellationToken) {
         let names = self.followers.named.run(&self.view, &router.feeds);
         let both = join(self.work(&router), names);

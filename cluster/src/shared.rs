@@ -1,4 +1,4 @@
-//! The parts that most other parts of a cluster need.
+//! The components that most other components of this crate depend on.
 
 use std::sync::Arc;
 
@@ -49,7 +49,8 @@ pub(crate) struct Shared {
 }
 
 impl Shared {
-    /// Entries for another node.
+    /// Answers another node's request for entries, from the archive too if it asks a voter for
+    /// that.
     pub(crate) async fn fetch_log(
         &self,
         place: Place,
@@ -63,7 +64,8 @@ impl Shared {
         Ok(self.archive.read(place.group, read).await?.into())
     }
 
-    /// Messages for another node.
+    /// Answers another node's request for messages, from the archive too if it asks for a voter's
+    /// answer.
     pub(crate) async fn fetch_messages(
         &self,
         place: Place,
@@ -76,7 +78,8 @@ impl Shared {
         self.archive.read(place.group, read).await
     }
 
-    /// Reads the stored state. `clock` is the node's own time, not that of the system.
+    /// Creates the shared components from the stored state. `clock` is the node's own time, not
+    /// that of the system.
     pub(crate) async fn open(
         parts: &Parts,
         clock: Arc<dyn Clock>,

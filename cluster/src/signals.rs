@@ -1,5 +1,5 @@
-//! Carries signals and the numbers of viewers between the nodes. [`folkmoot_actions::signals`]
-//! describes their way.
+//! Carries signals and viewer counts between the nodes. [`folkmoot_actions::signals`] describes how
+//! they are routed.
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -30,7 +30,7 @@ pub struct SignalRouter {
 
 #[derive(Default)]
 struct Routes {
-    /// The hubs that were chosen at this version of the routes.
+    /// Caches the hub of each shard. The cache is valid while `routes_version` equals `version`.
     hubs: BTreeMap<ShardId, NodeId>,
     version: u64,
 }
@@ -50,7 +50,8 @@ impl SignalRouter {
         }
     }
 
-    /// Lets the edge answer another node, and passes on what is meant for other edges.
+    /// Passes another node's request to this node's edge, and forwards the deliveries that are
+    /// meant for other edges.
     pub(crate) async fn answer(
         &self,
         edge_port: &Weak<dyn EdgePort>,
@@ -72,7 +73,7 @@ impl SignalRouter {
         next_hops(me, deliveries, &placement, &|node| self.view.alive(node))
     }
 
-    /// Ignores failures: signals may be lost.
+    /// Sends each node its deliveries. Ignores failures, because signals may be lost.
     async fn send(&self, hops: BTreeMap<NodeId, SignalDeliveries>) {
         let mut calls = Vec::new();
         for (node, deliveries) in hops {

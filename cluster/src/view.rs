@@ -43,12 +43,12 @@ pub struct ClusterView {
     placement: ArcSwap<Placement>,
     members: RwLock<Members>,
     leaders: RwLock<BTreeMap<ShardId, NodeId>>,
-    /// The QUIC addresses of nodes that advertise a name.
+    /// The resolved QUIC addresses of nodes that advertise a host name.
     resolved: RwLock<BTreeMap<NodeId, Vec<SocketAddr>>>,
     /// Living nodes with less free disk space than their reserve.
     short_of_disk: RwLock<Vec<NodeId>>,
     pub(crate) homes: Homes,
-    /// How often this node has heard that a group has another home.
+    /// Number of times that this node has learned that a group has another home.
     moves: AtomicU64,
     /// The shards whose voters need longer for a vote than the usual timeouts allow.
     pub(crate) slow_elections: Mutex<BTreeSet<ShardId>>,
@@ -56,7 +56,7 @@ pub struct ClusterView {
     /// Nodes that refuse connections because this node has left the cluster.
     denied_by: Mutex<BTreeSet<NodeId>>,
     denied: CancellationToken,
-    /// The time from which the regular timers of this node count.
+    /// The common origin of this node's periodic timers, so that they fire together.
     pub(crate) beats_from: Instant,
 }
 
@@ -80,15 +80,16 @@ impl ClusterView {
         }
     }
 
-    /// Counts the beats from the last full second of this time, as the other nodes do.
+    /// Aligns the periodic timers with the full seconds of the wall clock, as the other nodes do.
+    /// `wall_ms` is the current wall time.
     pub(crate) fn with_wall_clock(mut self, wall_ms: u64) -> Self {
         let second = Instant::now().checked_sub(Duration::from_millis(wall_ms % 1_000));
         self.beats_from = second.unwrap_or(self.beats_from);
         self
     }
 
-    /// The next time for work that repeats with this interval. Waking an idle node costs more than
-    /// most such work, so all of it counts from the same time.
+    /// Returns when work that repeats at `interval` is next due. All such timers share one origin,
+    /// so that they fire together: waking an idle node costs more than most of that work.
     #[must_use]
     pub fn next_beat(&self, interval: Duration) -> Instant {
         folkmoot_wire::beat::next_beat(self.beats_from, Instant::now(), interval)
@@ -111,7 +112,7 @@ impl ClusterView {
         true
     }
 
-    /// Waits until this node has a version of the meta state.
+    /// Waits until this node has at least this version of the meta state.
     pub async fn wait_for_version(&self, version: u64) {
         let mut changed = self.watch();
         // `changed` cannot fail: `self` holds the sender.
@@ -181,7 +182,7 @@ impl ClusterView {
         candidates(known, resolved)
     }
 
-    /// Replaces the addresses of the names that nodes advertise.
+    /// Replaces the resolved addresses of the nodes that advertise host names.
     pub(crate) fn set_resolved(&self, resolved: BTreeMap<NodeId, Vec<SocketAddr>>) {
         *self.resolved.write() = resolved;
     }
@@ -192,13 +193,13 @@ impl ClusterView {
         self.short_of_disk.read().clone()
     }
 
-    /// Replaces these nodes.
+    /// Replaces the list of nodes that are short of disk space.
     pub fn set_short_of_disk(&self, nodes: Vec<NodeId>) {
         *self.short_of_disk.write() = nodes;
     }
 
-    /// The region with this name in other capitals, if no region has exactly this name. Two such
-    /// regions would be a mistake of the operator.
+    /// Finds a region whose name differs from `name` only in letter case, unless one matches
+    /// exactly. Two such regions would be a mistake of the operator.
     #[must_use]
     pub fn region_in_other_case(&self, name: &str) -> Option<String> {
         let placement = self.placement();
@@ -254,7 +255,7 @@ impl ClusterView {
         if !matches!(why, TransportError::Closed { code, .. } if *code == Code::Forbidden as u32) {
             return;
         }
-        // The temporary nodes that this node remembers may all be gone.
+        // Temporary nodes do not count, because all those that this node remembers may be gone.
         let placement = self.placement();
         if placement.is_temporary(peer) {
             return;
@@ -262,10 +263,12 @@ impl ClusterView {
         let lasting = placement.nodes().filter(|(_, node)| !node.temporary);
         let mut denied_by = self.denied_by.lock();
         denied_by.insert(peer);
-        // The placement on this node still contains this node. A temporary one needs only half:
-        // it has no vote, and nodes with votes have copies of the messages that it has accepted.
+        // Subtract this node, which its own placement still lists. If this node is temporary, it
+        // was not counted, so half of the others suffice: it has no vote, and voters have copies of
+        // the messages that it has accepted.
         let others = lasting.count().saturating_sub(1);
-        // The other nodes of a removed region never confirm it, and may be the majority.
+        // If this node's region was removed, one refusal suffices: the other nodes of that region
+        // never confirm it, and may be the majority.
         let is_region =
             matches!(why, TransportError::Closed { reason, .. } if reason == REGION_REMOVED);
         if is_region || denied_by.len() * 2 > others {
@@ -310,7 +313,8 @@ impl ClusterView {
     }
 }
 
-/// Most moved groups remembered. When full, this node forgets all of them and asks again.
+/// Maximum number of moved groups in the cache. When it is full, this node clears it and asks
+/// again.
 const MOVED_GROUPS: usize = 200_000;
 
 /// Groups, each with its position in the request.
@@ -321,8 +325,8 @@ pub type IndexedGroups = Vec<(usize, GroupId)>;
 pub struct Homes(RwLock<BTreeMap<GroupId, Moved>>);
 
 impl Homes {
-    /// Learns the answer of a shard that is not the home of a group: the new home, or shard 0
-    /// when the shard does not know it.
+    /// Records the redirect `moved` from the shard `asked`, which is not the group's home. It names
+    /// the new home, or shard 0 if `asked` does not know it.
     fn learn(&self, group: GroupId, asked: ShardId, moved: Moved, placement: &Placement) {
         let mut kept = self.0.write();
         let known = kept.get(&group).copied();
@@ -360,7 +364,7 @@ impl ClusterView {
         self.homes.shard(group, &self.placement()).cloned()
     }
 
-    /// As [`ClusterView::home_of`], without a copy of the shard.
+    /// Like [`ClusterView::home_of`], but borrows the shard from `placement` instead of cloning it.
     #[must_use]
     pub fn home_in<'a>(&self, group: &GroupId, placement: &'a Placement) -> Option<&'a Shard> {
         self.homes.shard(group, placement)
@@ -400,8 +404,9 @@ impl ClusterView {
         }
     }
 
-    /// Learns that the shard `asked` is not the home of a group. Returns the error `moved`, on
-    /// which the caller tries the new home, or `not_found` if that was lost with its region.
+    /// Records that the shard `asked` is not the home of a group. Returns the error `moved`, on
+    /// which the caller tries the new home, or `not_found` if the new home was lost with its
+    /// region.
     pub fn moved(&self, group: &GroupId, asked: ShardId, moved: Moved) -> Fault {
         tracing::debug!(%group, asked = asked.0, shard = moved.shard, epoch = moved.epoch, "the group has another home");
         let placement = self.placement();

@@ -463,7 +463,7 @@ impl LocalReads {
     }
 }
 
-/// The request for the number of readers, for another node.
+/// Builds the request that asks another node for the number of readers.
 #[must_use]
 pub fn count_question(seqs: &[u64], group: Bytes, shard: u32) -> CountReaders {
     CountReaders {
@@ -474,7 +474,7 @@ pub fn count_question(seqs: &[u64], group: Bytes, shard: u32) -> CountReaders {
     }
 }
 
-/// The request for a list of readers, for another node.
+/// Builds the request that asks another node for a list of readers.
 #[must_use]
 pub fn find_question(wanted: &ReadersWanted, group: Bytes, shard: u32) -> FindReaders {
     FindReaders {
@@ -507,8 +507,8 @@ impl LocalReads {
         with_inbox: bool,
     ) -> Vec<Result<ReadState<H>, Fault>> {
         let keyspace = Keyspace::new(&*self.store as &dyn Read, shard.region);
-        // The heads are read first. If the user reads on in the meantime, the cursor may be
-        // ahead of the head, but never behind.
+        // The heads are read first. If the user's cursor advances in the meantime, it may be ahead
+        // of the head, but is never outdated relative to it.
         let heads: Vec<Bytes> = groups.iter().map(keys::heads::key).collect();
         let heads = all::<H>(&keyspace, Table::Heads, &heads);
         let cursors = keys::rows::of_groups(groups, &RowKey::Cursor(*user));
@@ -604,7 +604,8 @@ impl LocalReads {
     }
 }
 
-/// Adds something to the wanted states with unread entries. `read` gets all their cursors at once.
+/// Fills in one more field of each read state that has unread entries and passes `is_wanted`.
+/// `read` fetches the values for all their cursors in one batch, and `set` stores each value.
 fn complete<H: HeadCounters, T>(
     shard: &Shard,
     groups: &[GroupId],

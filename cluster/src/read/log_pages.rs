@@ -1,5 +1,5 @@
-//! Reads pages of a log: the entries of the local copy and, when this copy starts late, older
-//! entries that were fetched from the home or loaded from the archive.
+//! Reads pages of a log: the entries of the local replica and, if it lacks the oldest entries,
+//! those that were fetched from the home or loaded from the archive.
 
 use folkmoot_ports::{LogRange, refusal};
 use folkmoot_storage::{Place, archive, log};
@@ -16,18 +16,20 @@ use crate::read::expired::Hidden;
 use crate::read::local_reads::{LocalReads, storage};
 use crate::read::log_proof::{self, Page, ProofError};
 
-/// How to treat the part of a range that is older than the local copy.
+/// How to treat the part of a range that precedes the first entry of the local log.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum OlderPart {
-    /// It is missing.
+    /// The older entries are unavailable: a read that needs them fails with `not_here`.
     Missing,
-    /// The same for another copy, which does not get what is archived.
+    /// Like `Missing`, but archived entries are skipped. Used to replicate to another node, which
+    /// does not get archived entries.
     Unarchived,
-    /// A voter loads it from the archive.
+    /// This node is a voter, and loads the older entries from the archive.
     Archived,
-    /// It may be missing, because the entries are for another copy that starts late.
+    /// The older entries are skipped, because the requesting node's replica need not have the
+    /// oldest entries either.
     Optional,
-    /// It was fetched from the home, and is in the cache.
+    /// The older entries were fetched from the home, and are in the cache.
     Fetched,
 }
 
@@ -66,7 +68,7 @@ impl LocalReads {
         self.page(place, &range, OlderPart::Missing, check)
     }
 
-    /// The same at a voter, with the archive.
+    /// Like [`LocalReads::unexpired_log`], but also reads archived entries. Only for voters.
     pub(crate) fn whole_log(
         &self,
         place: &Place,
@@ -84,7 +86,7 @@ impl LocalReads {
         })
     }
 
-    /// The entries of a page that are in one part.
+    /// Reads an archived page. It is limited to the entries of one part of the archive.
     fn archived(
         &self,
         place: &Place,
@@ -176,7 +178,7 @@ impl LocalReads {
         })
     }
 
-    /// The page with these entries, as the reader gets them.
+    /// Builds the page that the reader gets from the entries in `found`, with hidden texts erased.
     fn shown(&self, place: &Place, wanted: Wanted, found: Found) -> Result<LogPage, Fault> {
         let Wanted {
             head,
@@ -277,8 +279,8 @@ impl LocalReads {
         (self.cache.read(&source, page)).map_err(|why| self.unproven(place, head, why))
     }
 
-    /// The same past the cache, which can be behind a recall. Also returns the seq up to which the
-    /// entries obey all recalls.
+    /// Like `proven`, but bypasses the cache, which may not reflect a recent recall yet. Also
+    /// returns the seq up to which all recalls are applied to the entries.
     pub(crate) fn uncached(&self, place: &Place, page: &Page) -> Result<(LogSlice, u64), Fault> {
         let snapshot = self.store.snapshot();
         let (read, group) = (place.keyspace(&*snapshot), &place.group);
@@ -330,7 +332,7 @@ impl LocalReads {
     }
 }
 
-/// What another node asks for.
+/// Converts another node's `FetchLog` request into the range to read.
 pub(crate) fn range_of(fetch: &FetchLog) -> Result<LogRange, Fault> {
     let reader = (!fetch.reader.is_empty()).then(|| UserId::from_slice(&fetch.reader));
     Ok(LogRange {
@@ -344,7 +346,7 @@ pub(crate) fn range_of(fetch: &FetchLog) -> Result<LogRange, Fault> {
     })
 }
 
-/// Repeats a read that a cut may have overtaken.
+/// Runs `read`, and retries it once after `not_here`, which a concurrent cut can cause.
 pub(super) fn again_after_cut<T>(mut read: impl FnMut() -> Result<T, Fault>) -> Result<T, Fault> {
     match read() {
         Err(fault) if fault.code == Code::NotHere => read(),
@@ -352,8 +354,8 @@ pub(super) fn again_after_cut<T>(mut read: impl FnMut() -> Result<T, Fault>) -> 
     }
 }
 
-/// The part of a range that the reader may see and that the copy has. Also returns whether
-/// entries before this part were deleted.
+/// Clamps a range to the entries that the reader may see and that the local log has. Also returns
+/// whether requested entries before the result were deleted.
 fn bounded(
     head: &Head,
     floor: u64,
@@ -378,7 +380,7 @@ fn bounded(
         _ => floor,
     };
     if before == OlderPart::Archived && begins == head.seq_before_stored() {
-        // The newest entries must not depend on the bucket.
+        // Stop at the archive's boundary: reading the newest entries must not depend on the bucket.
         if begins > floor && range.backward && end > begins {
             page.after = page.after.max(begins);
         }

@@ -109,8 +109,8 @@ pub fn read(
     Ok(proven)
 }
 
-/// The value of the chain after the entry `seq`, or at the start of the copy. The next entry
-/// proves whether it is correct.
+/// Returns the chain value after the entry `seq`, which may also be the position just before the
+/// local log's first entry. The value is unverified until the next entry is checked against it.
 ///
 /// # Errors
 /// When the entry is missing or cannot be read.

@@ -20,7 +20,7 @@ impl LocalReads {
         self.all_messages(place, fetch, &mut ArchivedEntries::default())
     }
 
-    /// The same at a voter, with the archive.
+    /// Like [`LocalReads::messages`], but also reads archived entries. Only for voters.
     pub(crate) fn all_messages(
         &self,
         place: &Place,
@@ -74,7 +74,8 @@ impl LocalReads {
     /// # Errors
     /// When the store fails.
     pub fn threads(&self, place: &Place, fetch: &FetchThreads) -> Result<Threads, Fault> {
-        // Clients count the replies after the head themselves.
+        // Read the head and the counts from one snapshot: clients count the replies after this head
+        // themselves.
         let read = self.store.snapshot();
         let head = log::read_head(&place.keyspace(&*read), &place.group).map_err(storage)?;
         let threads = threads(&*read, place, fetch.from, fetch.to).map_err(storage)?;
@@ -84,7 +85,8 @@ impl LocalReads {
         })
     }
 
-    /// Looks a user up in the directory. Without a user, the answer has at most the time of an erasure.
+    /// Looks a user up in the directory. If there is no such user, the result is empty, except for
+    /// the time of the erasure if the user was erased.
     ///
     /// # Errors
     /// When the store fails.

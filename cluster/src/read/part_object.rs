@@ -1,4 +1,5 @@
-//! The object of a part: a `LogSlice` with `group`, `chain_before` and `entries`, in one frame of zstd.
+//! The format of an archived part in S3: a `LogSlice` with `group`, `chain_before` and `entries`,
+//! compressed as one zstd frame.
 
 use bytes::Bytes;
 use folkmoot_chat::cut_plan::CUT_BYTES;
@@ -6,10 +7,10 @@ use folkmoot_wire::proto::LogSlice;
 use prost::Message;
 
 const LEVEL: i32 = 3;
-/// More than any part has before it is compressed, in bytes.
+/// Upper bound for the uncompressed size of a part, in bytes.
 const PLAIN_MAX: u64 = 2 * CUT_BYTES as u64;
 
-/// `None`: the compression has failed.
+/// Encodes and compresses the entries of a part. Returns `None` if the compression fails.
 #[must_use]
 pub fn encode(slice: &LogSlice) -> Option<Bytes> {
     let plain = slice.encode_to_vec();
@@ -19,12 +20,12 @@ pub fn encode(slice: &LogSlice) -> Option<Bytes> {
     Some(object.into())
 }
 
-/// `None`: the bytes are no such object.
+/// Decompresses and decodes the entries of a part. Returns `None` if `object` is malformed.
 #[must_use]
 pub fn decode(object: &[u8]) -> Option<LogSlice> {
     let size = zstd_safe::get_frame_content_size(object).ok()?;
     let mut plain = vec![0; size.filter(|size| *size <= PLAIN_MAX)? as usize];
     zstd_safe::decompress(&mut plain[..], object).ok()?;
-    // From a slice, so that no entry keeps the whole part in memory.
+    // Decoding from a slice copies the bytes, so that no entry keeps the whole part in memory.
     LogSlice::decode(&plain[..]).ok()
 }

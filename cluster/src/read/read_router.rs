@@ -54,8 +54,9 @@ impl ReadRouter {
         }
         let here = self.local_head(shard, group)?;
         let held = is_whole(here.as_ref());
-        // A replica without a vote may be ahead of a voter, and has published its rows already. A
-        // session that reads older ones, or compares an older head, would never hear of the difference.
+        // A non-voting replica on this node may be ahead of a voter, and has already published its
+        // rows. Reject older answers: a session that read older rows, or compared an older head,
+        // would never get the missing changes.
         let replica = self.local_replicas.kept(shard.id).and(here.as_ref());
         let enough = |reply: &node_reply::Reply| {
             let there = match reply {
@@ -96,7 +97,8 @@ impl ReadRouter {
         read: impl FnOnce(&Place) -> Result<T, Fault>,
     ) -> Result<T, Fault> {
         let read = read(&shard.place(*group));
-        // Checked after the read: if the group is still at home now, it was during the read.
+        // Check for a move after the read: if this shard is still the home now, it also was during
+        // the read.
         self.of_home(shard, group, self.owned_slots(shard.id), read)
     }
 
@@ -108,7 +110,7 @@ impl ReadRouter {
         read: impl FnOnce(&[GroupId]) -> Vec<Result<T, Fault>>,
     ) -> Vec<Result<T, Fault>> {
         let read = read(groups);
-        // After all reads, so one check is enough.
+        // One check of the slots after all reads is enough.
         let keeps = self.owned_slots(shard.id);
         let read = groups.iter().zip(read);
         read.map(|(group, read)| self.of_home(shard, group, keeps, read))
@@ -129,11 +131,11 @@ impl ReadRouter {
         }
     }
 
-    /// The state that an answer about a member must have reached at least. An old copy that is
-    /// no longer followed gives no bound.
+    /// Returns the minimum state that another node's answer about a member must have, based on the
+    /// local replica. A stale replica that is no longer followed sets no bound.
     ///
     /// # Errors
-    /// As [`ReadRouter::here`].
+    /// When the store fails, or `moved` when the group has another home.
     pub(crate) fn staleness_bound(
         &self,
         shard: &Shard,
@@ -155,10 +157,10 @@ impl ReadRouter {
         self.votes(shard) && self.leases.check(shard).is_ok()
     }
 
-    /// Whether the local copy may answer instead of the home.
+    /// Whether the local replica may answer instead of the home.
     ///
     /// # Errors
-    /// As [`ReadRouter::here`].
+    /// When the store fails, or `moved` when the group has another home.
     pub fn is_up_to_date(&self, shard: &Shard, group: &GroupId) -> Result<bool, Fault> {
         if self.leases.check(shard.id).is_err() {
             return Ok(false);
@@ -170,18 +172,18 @@ impl ReadRouter {
         Ok(self.may_answer(shard.id, group, here.as_ref()))
     }
 
-    /// Whether the local copy has every entry that its home stores.
+    /// Whether the local replica has every entry that its home stores.
     ///
     /// # Errors
-    /// As [`ReadRouter::here`].
+    /// When the store fails, or `moved` when the group has another home.
     pub fn has_all_entries(&self, shard: &Shard, group: &GroupId) -> Result<bool, Fault> {
         self.read_locally(shard, group, |place| self.reads.has_all_entries(place))
     }
 
-    /// Whether there is a local copy, however old, and the lease of its home is still valid.
+    /// Whether there is a local replica, however old, and the lease of its home is still valid.
     ///
     /// # Errors
-    /// As [`ReadRouter::here`].
+    /// When the store fails, or `moved` when the group has another home.
     pub fn has_usable_copy(&self, shard: &Shard, group: &GroupId) -> Result<bool, Fault> {
         let here = self.local_head(shard, group)?;
         Ok(is_whole(here.as_ref()) && self.leases.check(shard.id).is_ok())
@@ -191,7 +193,8 @@ impl ReadRouter {
         self.read_locally(shard, group, |place| self.reads.head(place))
     }
 
-    /// The head of a whole copy that this node keeps up to date, without asking anybody.
+    /// Returns the local head, without a request to another node, if this node has a complete
+    /// replica of the group and keeps it up to date.
     pub(crate) fn followed_head(&self, shard: &Shard, group: &GroupId) -> Option<Head> {
         if !self.votes(shard.id) && !self.follows(shard.id, group) {
             return None;
@@ -216,7 +219,8 @@ impl ReadRouter {
             .filter(|_| self.votes(shard))
     }
 
-    /// Whether this node follows the group in full.
+    /// Whether this node follows the group in full: it replicates the entries and rows, not only
+    /// the head.
     fn follows(&self, shard: ShardId, group: &GroupId) -> bool {
         let follower = self.followers.get(shard);
         follower.is_some_and(|follower| follower.wants(group))
@@ -317,7 +321,8 @@ fn row_request(shard: &Shard, group: &GroupId, key: &RowKey) -> node_request::Re
     })
 }
 
-/// Whether a copy is complete. Its entries arrive first, and its rows later.
+/// Whether the replica with this head has its rows too. A new replica gets its entries first, and
+/// its rows later.
 fn is_whole(head: Option<&Head>) -> bool {
     head.is_some_and(|head| head.version > 0)
 }
@@ -346,7 +351,8 @@ impl ReadRouter {
         }
     }
 
-    /// The head of a group at this voter of its home, and at no other node.
+    /// Reads the head of a group from `voter`, a voter of its home, without a fallback to other
+    /// nodes.
     ///
     /// # Errors
     /// When the voter does not answer, and while another shard may be the home already.
@@ -398,7 +404,8 @@ impl ReadRouter {
         self.check_moved(shard, group, self.ask_shard(shard, request).await?)
     }
 
-    /// A row as its home has it, which may be this node.
+    /// Reads a row from the group's home: locally if this node leads it, otherwise from another
+    /// voter.
     pub(crate) async fn home_row(
         &self,
         shard: &Shard,
@@ -432,7 +439,7 @@ impl ReadRouter {
         self.row_in(shard, group, reply)
     }
 
-    /// A row at this voter of its home, and at no other node.
+    /// Reads a row from `voter`, a voter of the group's home, without a fallback to other nodes.
     pub(crate) async fn row_at_voter(
         &self,
         voter: NodeId,
@@ -472,7 +479,8 @@ impl ReadRouter {
         }
     }
 
-    /// Asks a shard about several groups.
+    /// Sends a request to the leader of a shard, then to the other voters. It does not handle a
+    /// `Moved` reply, so it suits requests about several groups.
     ///
     /// # Errors
     /// When no voter answers.
@@ -517,8 +525,9 @@ impl ReadRouter {
 }
 
 impl ReadRouter {
-    /// Follows a group in full. Returns when the local copy has all entries that the home had.
-    /// The rows of a large group take longer: until then, the home answers reads.
+    /// Starts to replicate the entries and rows of a group to this node. Returns when the local
+    /// replica has all entries that the home had. The rows of a large group take longer: until they
+    /// arrive, the home answers reads.
     ///
     /// # Errors
     /// When the group does not exist, or when neither its home nor a copy is available.
@@ -527,7 +536,8 @@ impl ReadRouter {
         self.follow(shard, group, before).await
     }
 
-    /// Runs `work` with the home of a group, and tries again where the group has moved.
+    /// Runs `work` with the home shard of a group, and retries with the new home if the group has
+    /// moved.
     pub(crate) async fn with_home_of<T, W>(
         &self,
         group: &GroupId,
@@ -641,7 +651,7 @@ impl ReadRouter {
         }
     }
 
-    /// No longer follows a group in full.
+    /// Stops replicating the entries and rows of a group to this node.
     pub fn unwant(&self, group: GroupId) {
         self.reads.forget(&group);
         if let Some(shard) = self.followers.unwant(&group)

@@ -1,12 +1,12 @@
-//! Rejects outdated answers about members. When the leader does not answer, a voter may that is
-//! behind, and does not know yet that a user was removed.
+//! Rejects outdated answers about members. If the leader is unreachable, the answer may come from a
+//! lagging voter that does not know yet that a user was removed.
 
 use folkmoot_wire::proto::{Head, Row, RowPage, row};
 
-/// The state that an answer must have reached at least.
+/// The minimum state that an answer about a member must have to be accepted.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub(crate) struct StalenessBound {
-    /// The last entry on this node, or the entry of the member row on this node.
+    /// The seq of the last local entry or the seq in the local member row, whichever is higher.
     seq: u64,
     /// The version of the member row, in the order in which rows are merged.
     at: (u64, u64, u64),
@@ -21,8 +21,8 @@ impl StalenessBound {
         }
     }
 
-    /// Whether the answer is new enough. Seqs continue when a group moves. Versions do not, so
-    /// they are not compared.
+    /// Whether the answer is new enough. It compares seqs, which keep counting when a group moves
+    /// to another shard, and not the versions of heads, which do not.
     pub(crate) fn is_in(&self, answer: &RowPage) -> bool {
         let row = answer.rows.first();
         let seq = answer.head.as_ref().map_or(0, |head| head.seq);

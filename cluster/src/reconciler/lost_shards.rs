@@ -1,5 +1,5 @@
-//! Deletes what this node has of shards that were lost with their region. Empty shards take their
-//! slots, and use the same keys of the store.
+//! Deletes this node's data of shards that were lost with their region. New, empty shards take over
+//! their slots, and use the same keys in the store.
 
 use folkmoot_replication::placement::{Placement, Shard};
 
@@ -7,7 +7,8 @@ use super::Reconciler;
 use crate::deps::StartError;
 
 impl Reconciler {
-    /// Must run before the new shards start on this node.
+    /// Stops and deletes the followers and replicas of lost shards. Must run before the replacement
+    /// shards start on this node.
     pub(super) async fn drop_lost_shards(&self, placement: &Placement) -> Result<(), StartError> {
         for lost in &placement.state().given_up {
             let lost = Shard::from(lost);

@@ -123,7 +123,7 @@ impl Reconciler {
     }
 }
 
-/// Deletes the state of the meta shard.
+/// Returns a batch that deletes the state of the meta shard.
 fn deletion() -> Batch {
     let mut batch = Batch::new();
     let (from, to) = keys::shards::range(ShardId::META);

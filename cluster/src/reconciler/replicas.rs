@@ -1,5 +1,5 @@
-//! Starts and stops this node's replicas of shards. A new replica starts empty and copies
-//! the shard. A replica that will not return deletes everything except its promises.
+//! Starts and stops this node's replicas of shards. A new replica starts empty and copies the
+//! shard. A replica that is removed for good deletes everything except its Raft promises.
 
 use std::sync::Arc;
 
@@ -36,8 +36,8 @@ use crate::replica::slot_ownership::{SlotOwnership, overlap};
 use crate::replica::state_machine::ShardMachine;
 
 impl Reconciler {
-    /// Whether this node has a replica of the shard. The placement on this node can be from
-    /// before the replica was created. The replica then stays.
+    /// Whether this node should keep a replica of the shard. An existing replica is also kept if
+    /// this node's placement is outdated and predates that replica.
     pub(super) fn has_part_in(&self, shard: &Shard) -> Result<bool, StartError> {
         if shard.replicas.contains(&self.shared.me) {
             return Ok(true);
@@ -49,7 +49,7 @@ impl Reconciler {
         Ok(late && has_replica(shard.id, self.stores.stored())?)
     }
 
-    /// The change of the shard's voters that created this node's replica.
+    /// The number of the voter change (`Shard::change`) that created this node's replica.
     fn part_since(&self, shard: &Shard) -> Result<u64, StoreError> {
         node_number(&*self.shared.store, &keys::node::replica(shard.id))
     }
@@ -63,7 +63,8 @@ impl Reconciler {
             .collect()
     }
 
-    /// Deletes this node's copy of a shard. `slots`: the slots of this copy.
+    /// Returns a batch that deletes this node's data of a shard. `slots` are the slots that this
+    /// data covers.
     pub(super) fn deletion(&self, shard: &Shard, slots: Slots) -> Batch {
         let mut batch = Batch::new();
         for (table, from, to) in state_ranges(shard, slots, &self.directory_of(shard)) {
@@ -109,9 +110,9 @@ impl Reconciler {
         Ok(())
     }
 
-    /// Restarts replicas whose voters are now in other regions, with the election timeouts
-    /// for these regions. The replicas keep their data. Leaders come last, and first hand
-    /// their leadership over.
+    /// Restarts replicas whose election timeouts no longer suit their voters, for example because
+    /// those are now in other regions. The replicas keep their data. Leaders restart last, and hand
+    /// their leadership over first.
     pub(super) async fn retime(&self, placement: &Placement) -> Result<(), StartError> {
         let mut late = self.shared.local_replicas.all();
         late.retain(|voter| self.is_mistimed(&voter.raft, voter.id));
@@ -149,8 +150,8 @@ impl Reconciler {
         self.shared.store.sync()
     }
 
-    /// Tells the followers of this node that its copy was replaced, so that they compare
-    /// theirs.
+    /// Tells the nodes that follow the shard through this node that its state was replaced, so that
+    /// they compare their replicas with it.
     async fn restart_feed(&self, shard: &Shard, version: u64) {
         if let Some(feed) = self.shared.feeds.get(shard.id) {
             let replaced = Applied {
@@ -351,9 +352,9 @@ impl Reconciler {
         }
     }
 
-    /// The first slots of an empty replica. During a split, the replica may have to apply the
-    /// split itself, so it starts with the slots from before. If the new shard is already on
-    /// this node, it starts with the slots from after the split.
+    /// The initial slots of an empty replica. During a split, the replica may have to apply the
+    /// split itself, so it starts with the slots from before the split. If the new shard is already
+    /// on this node, it starts with the slots from after the split.
     fn slots_at_first(&self, shard: &Shard) -> Result<Slots, StartError> {
         let child = shard
             .child
@@ -369,8 +370,8 @@ impl Reconciler {
         if !has_replica(shard.id, self.stores.stored())? {
             return Ok(None);
         }
-        // The record comes from the snapshot, but the replica still has to delete the slots
-        // that it had before.
+        // While a snapshot is being installed, the stored slots are already those of the snapshot,
+        // but the replica must still delete the slots that it had before.
         if is_installing(shard.id, &*self.shared.store)? {
             return Ok(Some(shard.made));
         }
@@ -379,12 +380,12 @@ impl Reconciler {
         ))
     }
 
-    /// Whether this node may start a replica or a follower of the shard, because no other one
-    /// here still has some of its slots.
+    /// Whether this node may start a replica or a follower of the shard. It may not while a local
+    /// replica or follower of another shard still holds some of the shard's slots.
     ///
-    /// A follower has the slots that its upstream reported, or else those of the placement.
+    /// A follower holds the slots that its upstream reported, or else those of the placement.
     pub(super) fn is_free(&self, shard: &Shard) -> Result<bool, StartError> {
-        // A stored replica has the slots itself.
+        // Only a split causes overlaps, and a stored replica already holds its slots.
         if !shard.was_split() || has_replica(shard.id, self.stores.stored())? {
             return Ok(true);
         }

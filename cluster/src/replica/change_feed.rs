@@ -25,16 +25,17 @@ use crate::replica::traffic::Traffic;
 
 /// Interval at which merged heads are sent.
 const HEADS_EVERY: Duration = Duration::from_millis(200);
-/// Most batches of changes that wait for the feed. When it is full, apply or the follower
-/// waits.
+/// Maximum number of batches of changes in the feed's queue. When the queue is full, apply or the
+/// follower waits.
 const APPLIED_QUEUE: usize = 64;
-/// Most requests that wait for one feed. When it is full, callers wait.
+/// Maximum number of requests in the control queue of one feed. When the queue is full, callers
+/// wait.
 const CONTROL_QUEUE: usize = 256;
-/// Most batches that wait for the event stream. When there are more, the stream searches the logs
-/// for new entries.
+/// Maximum number of batches queued for the event stream. After an overflow, the stream searches
+/// the logs for new entries.
 const NEWS_QUEUE: usize = 512;
 
-/// Receives the changes on this node. The edge sends them to its sessions.
+/// The callback that receives the changes on this node. The edge sends them to its sessions.
 pub type Publish = Box<dyn Fn(ShardId, FeedEvent<'_>) + Send + Sync>;
 
 /// A change of a shard.
@@ -47,12 +48,12 @@ pub enum FeedEvent<'a> {
     Replaced,
 }
 
-/// Holds the receiver of changes, which is set when the edge starts.
+/// Holds the [`Publish`] callback, which is set when the edge starts.
 #[derive(Default)]
 pub struct Publisher(OnceLock<Publish>);
 
 impl Publisher {
-    /// Sets the receiver. Only the first call has an effect.
+    /// Sets the callback. Only the first call has an effect.
     pub fn set(&self, publish: Publish) {
         let _ = self.0.set(publish);
     }
@@ -64,7 +65,8 @@ impl Publisher {
     }
 }
 
-/// Changes of the groups that are named on this node: true for a new name.
+/// Changes to the set of named groups, which are the groups whose heads this node subscribes to.
+/// True adds a group, and false removes it.
 pub type NameChanges = BTreeMap<GroupId, bool>;
 
 enum Control {
@@ -83,7 +85,7 @@ enum Control {
 /// A handle on the feed of one shard.
 #[derive(Clone)]
 pub struct FeedHandle {
-    /// The recent entries. Only a voter sees those of all groups.
+    /// Counts the recent entries. Only on a voter does it cover all groups.
     pub traffic: Arc<Mutex<Traffic>>,
     control: mpsc::Sender<Control>,
     applied: mpsc::Sender<Applied>,
@@ -92,12 +94,12 @@ pub struct FeedHandle {
     news: broadcast::Sender<Arc<NewEntries>>,
 }
 
-/// Where a batch of the shard's Raft log has added entries.
+/// Says to which groups a batch of the shard's Raft log has added entries.
 #[derive(Debug, Clone, PartialEq)]
 pub struct NewEntries {
     /// The position of the batch.
     pub at: Position,
-    /// Groups, each with the first and the last new entry.
+    /// The groups, each with the seqs of its first and last new entry.
     pub groups: Vec<(GroupId, (u64, u64))>,
     /// Whether the batch has changed the head of a group, with or without an entry.
     pub changes_heads: bool,
@@ -106,7 +108,7 @@ pub struct NewEntries {
 /// The status of a feed.
 #[derive(Debug, Clone, Copy, Default)]
 pub struct FeedStatus {
-    /// Number of publications. It changes whenever there is something new.
+    /// Number of times that the feed has published changes. Watchers use it to notice new data.
     pub publications: u64,
     /// This node has all changes up to this version of the shard.
     pub watermark: u64,
@@ -114,12 +116,13 @@ pub struct FeedStatus {
     pub followers: usize,
     /// Number of pushes dropped because a queue was full.
     pub lost: u64,
-    /// Whether this node needs the heads of all groups, and not only named ones.
+    /// Whether this node needs the heads of all groups, and not only of those that subscribers have
+    /// asked for.
     pub needs_all_heads: bool,
 }
 
 impl FeedHandle {
-    /// Takes the changes of the shard. Only one sender may use it.
+    /// The channel through which the shard's changes enter the feed. Only one sender may use it.
     #[must_use]
     pub fn sink(&self) -> mpsc::Sender<Applied> {
         self.applied.clone()
@@ -131,21 +134,22 @@ impl FeedHandle {
         self.status.clone()
     }
 
-    /// The groups that followers of this feed want in full.
+    /// The groups whose entries and rows the followers of this feed want, and not only their heads.
     #[must_use]
     pub fn wanted(&self) -> watch::Receiver<BTreeSet<GroupId>> {
         self.wanted.clone()
     }
 
-    /// Names groups for the sessions of this node (true), or ends that (false). Each new name
-    /// makes the feed publish the head of the group.
+    /// Subscribes the sessions of this node to the heads of groups (true), or unsubscribes them
+    /// (false). For each added group, the feed publishes its head.
     pub async fn name_own(&self, changes: Vec<(GroupId, bool)>) {
         // Sending fails only when the node stops.
         let _ = self.control.send(Control::NameOwn(changes)).await;
     }
 
-    /// The groups that this node and its followers have named, and their later changes. Only the
-    /// latest caller gets changes. `None`: the node stops.
+    /// Returns the groups whose heads this node and its followers subscribe to, and a receiver of
+    /// later changes to that set. Only the latest caller gets changes. Returns `None` if the node
+    /// is stopping.
     pub async fn watch_names(&self) -> Option<(Vec<GroupId>, mpsc::Receiver<NameChanges>)> {
         // While the caller is busy, the feed merges further changes.
         let (sender, changes) = mpsc::channel(1);
@@ -155,7 +159,8 @@ impl FeedHandle {
         Some((names.await.ok()?, changes))
     }
 
-    /// Subscribes to new entries, without their content. Works where the feed belongs to a voter.
+    /// Subscribes to notifications about new entries, without their content. Works only on a voter
+    /// of the shard.
     #[must_use]
     pub fn news(&self) -> broadcast::Receiver<Arc<NewEntries>> {
         self.news.subscribe()
@@ -164,7 +169,8 @@ impl FeedHandle {
     /// Opens a subscription. Each push that arrives on its receiver must be confirmed with
     /// [`Subscription::taken`].
     pub async fn open(&self, open: FollowOpen) -> Option<Subscription> {
-        // Two more than the feed ever has unconfirmed, so that sending never blocks.
+        // The capacity is two more than the feed's maximum of unconfirmed pushes, so that sending
+        // never blocks.
         let (pushes, receiver) = mpsc::channel(limits::FOLLOW_QUEUE + 2);
         let (id, assigned) = oneshot::channel();
         let control = Control::Open { open, pushes, id };
@@ -281,7 +287,8 @@ fn feed_of(store: &Arc<dyn Store>, shard: &Shard, watermark: u64) -> Result<Feed
 struct FeedTask {
     traffic: Arc<Mutex<Traffic>>,
     feed: Feed,
-    /// The follower of this node, while it has an upstream.
+    /// Sends changes of the named groups to this node's follower, while that follower has an
+    /// upstream.
     name_watcher: Option<mpsc::Sender<NameChanges>>,
     shard: Shard,
     store: Arc<dyn Store>,
@@ -322,7 +329,7 @@ impl FeedTask {
         }
     }
 
-    /// The watcher of the names, if they have changed.
+    /// Returns `name_watcher` if the set of named groups has changed.
     fn watcher_with_news(&mut self) -> Option<mpsc::Sender<NameChanges>> {
         if !self.feed.has_name_changes() {
             return None;
@@ -345,7 +352,7 @@ impl FeedTask {
         if let Some(source) = applied.source {
             self.handle(Event::Source { source });
         }
-        // A shard without consumers of events does not pay for them.
+        // Skip this work if the shard has no consumers of events.
         if self.news.receiver_count() > 0 {
             let _ = self.news.send(Arc::new(applied.new_entries()));
         }
@@ -489,9 +496,10 @@ pub struct Applied {
     pub slots: Option<Slots>,
     /// At a follower: the new source of the heads, if it has changed.
     pub source: Option<HeadSource>,
-    /// At a voter: the last batch of these changes.
+    /// On a voter: the position of the last Raft batch in these changes.
     pub position: Position,
-    /// At a voter: entries that came with moved groups, and that consumers of events may lack.
+    /// On a voter: entries that groups already had when they moved to this shard, and that
+    /// consumers of events may lack.
     pub owed: Vec<Owed>,
 }
 

@@ -10,7 +10,7 @@ use crate::replica::local_replica::LocalReplicas;
 use crate::replica::proposal_batcher::NotDone;
 use crate::view::ClusterView;
 
-/// Most nodes asked in turn to find the leader of a shard.
+/// Maximum number of nodes that are asked, one after the other, to find the leader of a shard.
 const MAX_ASKED: usize = 6;
 
 /// The term in which this node leads a shard.

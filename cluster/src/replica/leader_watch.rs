@@ -15,13 +15,14 @@ use tokio_util::sync::CancellationToken;
 
 use crate::view::ClusterView;
 
-/// A shard without a leader for this long is worth a warning: an election takes less.
+/// Time without a leader after which a warning is logged. A normal election takes less.
 const LEADERLESS_AFTER: Duration = Duration::from_secs(2);
-/// Longest pause between two checks.
+/// Maximum interval between checks.
 const LOOK: Duration = Duration::from_secs(1);
 
-/// So many elections in a row do not end in ties by chance. Each needs a pre-vote, so a majority
-/// is reachable, but its votes come too late: a voter syncs its vote before it answers.
+/// Number of consecutive failed elections beyond which the timeouts count as too short. So many do
+/// not tie by chance. Each passed a pre-vote, so a majority is reachable, but the votes come too
+/// late: a voter syncs its vote to disk before it answers.
 const FAILED_ELECTIONS: u32 = 8;
 
 /// A change worth logging.
@@ -42,7 +43,7 @@ struct Known {
     leaderless_since: Option<Duration>,
     said: bool,
     term: u64,
-    /// Since the last leader.
+    /// Number of elections since the shard last had a leader.
     elections: u32,
 }
 

@@ -8,17 +8,18 @@ use folkmoot_wire::GroupId;
 use folkmoot_wire::limits::retention::DEADLINES;
 use tokio::sync::watch;
 
-/// The signals of one replica. A receiver sees a change after the store shows it.
+/// The signals that wake the leader's tasks of one replica. A signal changes only after the change
+/// is visible in the store.
 #[derive(Clone, Default)]
 pub struct LeaderWork {
     /// Changes when the outbox may have new deliveries.
     pub outbox: watch::Sender<(u64, u64)>,
-    /// Changes when the ledger may have new tasks.
+    /// Changes when there may be new timed tasks, such as payments for the ledger.
     pub dues: watch::Sender<u64>,
-    /// Whether the shard has records of moves.
+    /// Whether the shard has records of moved groups.
     pub has_moves: watch::Sender<bool>,
-    /// The groups that got a period or a timer since the leader last took them. With [`DEADLINES`]
-    /// of them, others may be missing.
+    /// The groups that got a retention period or an expiry timer since the leader last emptied this
+    /// set. If the set has reached [`DEADLINES`] groups, others may be missing.
     pub deadlines: watch::Sender<BTreeSet<GroupId>>,
 }
 

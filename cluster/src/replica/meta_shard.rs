@@ -1,8 +1,9 @@
-//! The meta shard on this node: a replica if this node votes, otherwise a copy that long polls
-//! keep up to date.
+//! The meta shard on this node: a replica if this node votes, otherwise a copy that long polls keep
+//! up to date.
 //!
 //! In a large cluster, a voter answers a poll only with its version, and a relay in the node's
-//! region sends the state. A relay never says what is current, so a stale one hides no change.
+//! region sends the state. Only voters say which version is current, so a stale relay cannot hide a
+//! change.
 
 #[cfg(test)]
 mod tests;
@@ -39,13 +40,13 @@ const PAUSE: Duration = Duration::from_millis(500);
 const CHECK_LEADERSHIP: Duration = Duration::from_secs(1);
 /// In a cluster of up to this many nodes, all get the state from the voters.
 const DIRECT_NODES: usize = 32;
-/// Time for a relay to deliver a version that a voter has. Then the voter sends it.
+/// How long to wait for the relay to deliver a new version, before fetching it from the voter.
 const RELAY_WAIT: Duration = Duration::from_secs(1);
 
 /// The replica of the meta shard on this node.
 #[derive(Clone)]
 pub struct MetaReplica {
-    /// The replica in consensus.
+    /// The replica's Raft instance.
     pub raft: Arc<RaftShard>,
     /// Stops the tasks of this replica.
     pub stop: CancellationToken,
@@ -78,7 +79,7 @@ impl MetaShard {
         }
     }
 
-    /// The copy from an earlier start.
+    /// Loads the meta state that [`MetaShard::keep`] has saved, possibly before a restart.
     ///
     /// # Errors
     /// When the store fails.
@@ -89,7 +90,7 @@ impl MetaShard {
             .transpose()
     }
 
-    /// Saves a copy for the next start.
+    /// Saves the meta state for the next start of this node.
     ///
     /// # Errors
     /// When the store fails.
@@ -151,7 +152,8 @@ impl MetaShard {
         voters
     }
 
-    /// Why the meta shard is still older than the last release, and what helps.
+    /// Explains to an operator why the meta shard still has an apply version older than the last
+    /// release, and how to fix that.
     pub(crate) fn upgrade_obstacle(&self) -> String {
         let dead = self.dead_voters();
         let dead: Vec<String> = dead.iter().map(|node| format!("node {}", node.0)).collect();
@@ -242,7 +244,8 @@ impl MetaShard {
             return true;
         }
         *turn += 1;
-        // The voters that this copy knows may have left the cluster, or may be outdated too.
+        // Also ask a non-voter: the voters in the local meta state may have left the cluster, or
+        // may be outdated too.
         let rest = self.rest(&voters);
         if let Some(node) = rest.get(*turn % rest.len().max(1)) {
             self.ask(peers, *node, Duration::ZERO).await;
@@ -273,7 +276,8 @@ impl MetaShard {
         self.ask(peers, voter, POLL).await
     }
 
-    /// The node of this region from which this one takes the state. `None`: from a voter.
+    /// The node of this region from which this node fetches the meta state, or `None` if it fetches
+    /// from a voter.
     fn relay(&self) -> Option<NodeId> {
         let placement = self.view.placement();
         if placement.nodes().count() <= DIRECT_NODES || self.may_vote().contains(&self.me) {
@@ -319,9 +323,9 @@ impl MetaShard {
     }
 }
 
-/// The error for a group for which this node knows no shard. Clients take `not_found` as final, and
-/// this node may not have heard of a new region yet. So a majority of the meta shard must confirm
-/// that it has no newer state.
+/// Returns the error for a group for which this node knows no shard. It is `not_found` only if a
+/// majority of the meta shard confirms that there is no newer state, because clients treat that as
+/// final and this node may not know a new region yet. Otherwise it is `unavailable`.
 pub(crate) async fn unknown_home(peers: &RpcClient, view: &ClusterView, group: &GroupId) -> Fault {
     let placement = view.placement();
     let version = placement.state().version;

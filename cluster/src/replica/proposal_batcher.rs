@@ -17,7 +17,7 @@ use crate::environment::Stamps;
 use crate::replica::encoded_commands::{EncodedCommands, Party, payload, split_outcomes};
 use crate::replica::fair_queue::{Bounds, QueueReceiver, Size};
 
-/// Most payloads of one shard in flight at once.
+/// Maximum number of payloads of one shard in flight at once.
 const IN_FLIGHT: usize = 8;
 
 /// Bounds of the queue in front of a shard.
@@ -27,7 +27,7 @@ pub(crate) const QUEUE: Bounds = Bounds {
     quantum: 64,
 };
 
-/// The size of a call in the queue. Large commands cost more of a turn.
+/// The size of one caller's commands in the fair queue. Large commands have a higher cost.
 pub(crate) fn size_of(commands: &EncodedCommands) -> Size {
     let bytes = commands.len_bytes();
     let by_bytes = bytes / (limits::BATCH_BYTES / limits::BATCH_COMMANDS);
@@ -45,11 +45,11 @@ pub(crate) struct Waiting {
     pub(crate) caller: Caller,
 }
 
-/// Takes the answer to a proposal. Dropping it means `unavailable`.
+/// The recipient of the answer to a proposal. Dropping it answers with `unavailable`.
 pub(crate) enum Caller {
     /// A task of this node.
     Task(oneshot::Sender<Answer>),
-    /// A lane from another node.
+    /// Another node, which sent the proposal over its lane (its stream of proposals).
     Lane(LaneCaller),
 }
 
@@ -67,10 +67,10 @@ impl Caller {
     }
 }
 
-/// One proposal of a lane.
+/// Returns the answer to one proposal to the lane on which it arrived.
 pub(crate) struct LaneCaller {
     number: u64,
-    /// `None` after the answer.
+    /// The lane's channel for answers, or `None` once this proposal has been answered.
     answers: Option<mpsc::UnboundedSender<(u64, Answer)>>,
 }
 
@@ -120,10 +120,10 @@ impl Round {
     }
 }
 
-/// Fills a round. A full round leaves at once. Any other waits until no other payload is in
-/// flight: each payload costs a round trip to the voters and an fsync on each of them, so on a
-/// busy shard a few large payloads are faster than many small ones. Returns `None` when there
-/// will be no more commands.
+/// Collects the commands for the next payload. A full round is returned at once. A partial one
+/// waits until no other payload is in flight: each payload costs a round trip to the voters and an
+/// fsync on each of them, so on a busy shard a few large payloads are faster than many small ones.
+/// Returns `None` when the queue is closed.
 async fn next_round(
     queue: &QueueReceiver<Party, Waiting>,
     held: &mut Option<Waiting>,
@@ -146,8 +146,8 @@ async fn next_round(
             return Some(round);
         }
         // The answers of one round trigger the next commands, which arrive one after the other.
-        // A round that left with the first command would delay all others. One turn of the
-        // runtime reads everything that has arrived.
+        // Sending a round with only the first command would delay all others. Yielding once lets
+        // the runtime read everything that has arrived.
         tokio::task::yield_now().await;
         if let Some(waiting) = queue.try_recv() {
             next = Some(waiting);
@@ -155,7 +155,7 @@ async fn next_round(
         }
         tokio::select! {
             biased;
-            // All places except the one that this round already has.
+            // Waits for all permits except the one that this round already holds.
             _ = in_flight.acquire_many(IN_FLIGHT as u32 - 1) => return Some(round),
             more = queue.recv() => match more {
                 Some(waiting) => next = Some(waiting),
@@ -176,7 +176,7 @@ pub(crate) async fn gather(
     let in_flight = Arc::new(Semaphore::new(IN_FLIGHT));
     let mut held: Option<Waiting> = None;
     loop {
-        // Waits for a free place first, because more commands arrive in the meantime.
+        // Wait for a permit first, so that more commands can accumulate in the meantime.
         let Ok(place) = Arc::clone(&in_flight).acquire_owned().await else {
             return;
         };

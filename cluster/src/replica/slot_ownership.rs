@@ -13,7 +13,8 @@ use folkmoot_wire::Slot;
 
 use crate::view::ClusterView;
 
-/// What a reader has to know about a replica.
+/// The slots of a replica and whether groups may have moved: what a read needs to check that a
+/// group belongs to the replica.
 #[derive(Debug, Clone, Copy)]
 pub struct OwnedSlots {
     /// The slots of the replica.
@@ -23,7 +24,7 @@ pub struct OwnedSlots {
 }
 
 impl OwnedSlots {
-    /// Assumes that there may be such records.
+    /// Describes a replica with these slots, and assumes that it may have records of moved groups.
     #[must_use]
     pub fn all_of(slots: Slots) -> Self {
         Self { slots, moves: true }
@@ -61,7 +62,7 @@ impl SlotOwnership {
         self.whole.load(Ordering::Acquire)
     }
 
-    /// What a reader has to know about this replica.
+    /// A snapshot of the slots, and of whether groups may have moved.
     #[must_use]
     pub fn kept(&self) -> OwnedSlots {
         OwnedSlots {
@@ -70,18 +71,18 @@ impl SlotOwnership {
         }
     }
 
-    /// Sets whether there may be records of groups that moved. Set to true before the records
-    /// are visible: a reader that sees false has read the state from before.
+    /// Sets whether there may be records of moved groups. It must be set to true before the records
+    /// become visible, so that a reader that sees false has read a state without them.
     pub fn set_may_have_moves(&self, moves: bool) {
         self.moves.store(moves, Ordering::Release);
     }
 
-    /// The replica loses its state, until [`SlotOwnership::fill`].
+    /// Marks the replica as having no state, until [`SlotOwnership::fill`].
     pub fn clear(&self) {
         self.whole.store(false, Ordering::Release);
     }
 
-    /// The replica has state from now on.
+    /// Marks the replica as having state.
     pub fn fill(&self) {
         self.whole.store(true, Ordering::Release);
     }

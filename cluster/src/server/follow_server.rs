@@ -14,13 +14,13 @@ use tokio::time::{MissedTickBehavior, interval, sleep};
 
 use crate::replica::change_feed::{ChangeFeeds, Subscription};
 
-/// Most bytes of pushes in one write.
+/// Maximum number of bytes of pushes in one write.
 const WRITE_BYTES: usize = 1024 * 1024;
 
 type Subscriptions = BTreeMap<u64, Subscription>;
 
-/// A subscription's next push; `None`: the feed has restarted, so the follower must
-/// subscribe again.
+/// The id of a subscription and its next push. `None` means that the feed has restarted, so the
+/// follower must subscribe again.
 type NextPush = (u64, Option<FollowPush>);
 
 /// Serves a stream until it ends. `far`: the follower is in another region.
@@ -61,8 +61,8 @@ pub(crate) async fn serve(feeds: Arc<ChangeFeeds>, stream: FramedStream, far: bo
     }
 }
 
-/// Handles a request of the follower. Returns a refused subscription: this node has no feed
-/// of the shard, or the stream has too many subscriptions.
+/// Handles a request of the follower. Returns the id of a subscription that is refused because this
+/// node has no feed of the shard, or the stream has too many subscriptions.
 async fn request(
     feeds: &ChangeFeeds,
     subscriptions: &mut Subscriptions,
@@ -106,8 +106,8 @@ fn ended(subscription: u64) -> FollowPush {
     }
 }
 
-/// The next push of any subscription. Low numbers come first; the others have their turn
-/// when the queues of these are empty.
+/// Waits for the next push of any subscription. Lower ids have priority: a subscription is served
+/// only when the queues of all lower ids are empty.
 async fn next(subscriptions: &mut Subscriptions) -> NextPush {
     std::future::poll_fn(|context| poll(subscriptions, context)).await
 }
@@ -121,7 +121,8 @@ fn poll(subscriptions: &mut Subscriptions, context: &mut Context<'_>) -> Poll<Ne
     Poll::Pending
 }
 
-/// Writes a push, and the pushes that have arrived since; `None`: the stream has ended.
+/// Writes the push `first`, and the pushes that have arrived since. Returns `None` if the stream
+/// has ended.
 async fn write(
     tx: &mut dyn FrameSend,
     subscriptions: &mut Subscriptions,

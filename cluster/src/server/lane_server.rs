@@ -1,5 +1,6 @@
-//! Serves the lane of another node: puts its proposals into the queues of the shards, and returns
-//! the answers. One task does this for the whole lane.
+//! Serves the lane of another node, which is its stream of proposals to this node. Puts the
+//! proposals into the queues of the shards, and returns the answers. One task does this for the
+//! whole lane.
 
 use bytes::Bytes;
 use folkmoot_transport::{FrameSend, FramedStream};

@@ -39,12 +39,13 @@ use crate::shared::Shared;
 use crate::signals::SignalRouter;
 use crate::write::store_and_forward::StoreAndForward;
 
-/// Requests of one stream that are handled at once. More requests wait in the stream.
+/// Maximum number of concurrently handled requests of one stream. Further requests wait in the
+/// stream.
 const AT_ONCE: usize = 256;
-/// Answers that wait to be written. If the queue is full, the handlers wait.
+/// Maximum number of answers in the write queue. If the queue is full, the handlers wait.
 const ANSWERS: usize = 1_024;
 
-/// Takes gossip's state packets, each with its sender.
+/// The channel that passes received state packets to gossip, each with its sender.
 pub type StatePackets = mpsc::Sender<(NodeId, Bytes)>;
 
 /// Answers the requests of other nodes.
@@ -93,8 +94,8 @@ impl RpcServer {
         }
     }
 
-    /// Serves one connection until it ends, or until the other node has left the
-    /// cluster, because its certificate is still valid.
+    /// Serves one connection until it ends. Closes it when the other node leaves the cluster: that
+    /// node's certificate stays valid, so TLS would not stop it.
     async fn connection(self: Arc<Self>, from: NodeId, connection: Arc<dyn Connection>) {
         if !self.admits(from, &*connection).await {
             return refuse(from, &*connection);
@@ -123,8 +124,8 @@ impl RpcServer {
         }
     }
 
-    /// Whether the key of a connection may speak for the node. Waits a moment before it says no,
-    /// because this node may not have heard of a new node yet.
+    /// Whether the connection's key is accepted for the node `from`. Waits briefly before it
+    /// refuses, because this node may not have heard of a new node yet.
     async fn admits(&self, from: NodeId, connection: &dyn Connection) -> bool {
         let Some(key) = connection.peer_key() else {
             return true;
@@ -137,7 +138,7 @@ impl RpcServer {
         matches!(self.stop.run_until_cancelled(accepted).await, Some(Ok(())))
     }
 
-    /// Waits until the key of a connection may no longer speak for the node.
+    /// Waits until the connection's key is no longer accepted for the node `from`.
     async fn distrusted(&self, from: NodeId, connection: &dyn Connection) {
         match connection.peer_key() {
             Some(key) => {
@@ -251,8 +252,8 @@ impl RpcServer {
         match what {
             node_request::Request::Raft(message) => self.raft(from, message).await,
             node_request::Request::Propose(propose) => {
-                // The caller does not wait longer. Without a time limit, a shard without a
-                // quorum would block the stream.
+                // The caller stops waiting after its deadline. Without this timeout, a shard
+                // without a quorum would block the stream.
                 let within = Duration::from_millis(request.deadline_ms.into());
                 let proposed = timeout(within, self.propose(propose)).await;
                 proposed.unwrap_or_else(|_| Err(Code::Deadline.into()))
@@ -425,8 +426,9 @@ impl RpcServer {
         Ok(node_reply::Reply::Raft(raft.handle(from, message).await))
     }
 
-    /// Whether a node has a replica of a shard, by the placement or by the shard's own log:
-    /// either can be outdated on this node. Consensus itself trusts every sender.
+    /// Whether a node has a replica of a shard according to either the placement or the shard's
+    /// Raft membership, since each can be outdated on this node. The check is needed because Raft
+    /// itself trusts every sender.
     fn has_part(&self, node: NodeId, shard: ShardId, raft: &RaftShard) -> bool {
         let placement = self.shared.view.placement();
         let placed = placement.shard(shard);
@@ -490,8 +492,8 @@ impl RpcServer {
         placement.shard(shard).cloned().ok_or_else(unknown)
     }
 
-    /// Checks that this node may answer for a shard, if the request asks for a voter's answer.
-    /// Only a voter with a complete copy and a valid lease may.
+    /// If the request asks for a voter's answer (`as_voter`), checks that this node is a voter of
+    /// the shard with a complete replica and a valid lease.
     fn may_answer(&self, shard: &Shard, as_voter: bool) -> Result<(), Fault> {
         if !as_voter {
             return Ok(());

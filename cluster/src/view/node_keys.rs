@@ -1,5 +1,5 @@
-//! Which keys may speak for a node. A certificate alone is not enough, because whoever has the key
-//! of the CA can sign one for any number.
+//! Decides which keys are accepted for a node. A certificate alone is not enough, because whoever
+//! has the key of the CA can sign one for any node id.
 
 use folkmoot_transport::Fingerprint;
 use folkmoot_wire::NodeId;
@@ -7,7 +7,7 @@ use folkmoot_wire::NodeId;
 use super::ClusterView;
 
 impl ClusterView {
-    /// Whether the node has announced another key than this one.
+    /// Whether the node has announced a key that differs from `key`.
     #[must_use]
     pub fn has_other_key(&self, node: NodeId, key: Fingerprint) -> bool {
         self.placement().node(node).is_some_and(|record| {
@@ -15,9 +15,9 @@ impl ClusterView {
         })
     }
 
-    /// Whether the node `me` serves a peer with this number and key. The cluster must have
-    /// admitted the number. The exception is a node that has outlived all nodes that it knows,
-    /// such as one from an old backup: only newer nodes can tell it what has changed.
+    /// Whether the node `me` serves a peer with this id and key. Normally the cluster must have
+    /// admitted the id. Unknown peers are accepted only if all other nodes that `me` knows are
+    /// dead, as after restoring an old backup: then only newer nodes can tell it what has changed.
     #[must_use]
     pub fn accepts(&self, me: NodeId, peer: NodeId, key: Fingerprint) -> bool {
         let placement = self.placement();

@@ -9,7 +9,7 @@ use futures_util::stream::{self, StreamExt, TryStreamExt};
 use crate::peers::rpc_client::{Class, RpcClient};
 use crate::view::ClusterView;
 
-/// Nodes asked for their versions at once.
+/// Maximum number of nodes that are asked for their versions concurrently.
 const ASKED_AT_ONCE: usize = 16;
 
 /// Checks the apply versions of nodes.
@@ -48,7 +48,7 @@ impl ApplyVersions {
         self.check_all(living, version).await
     }
 
-    /// Checks these nodes, also the dead ones.
+    /// Checks that all `nodes` support an apply version, without skipping dead ones.
     ///
     /// # Errors
     /// As [`ApplyVersions::check`], for the first node that fails.

@@ -1,6 +1,6 @@
-//! Collects the read cursors that the clients of this node move, and the messages that have reached
-//! them. Merges them, sends them to the home once a second or when a hundred wait, and keeps them
-//! until the home acknowledges them.
+//! Batches the read cursors and delivery receipts of this node's clients. Merges them, sends them
+//! to the home once a second or when a hundred are queued, and keeps them until the home
+//! acknowledges them.
 
 #[cfg(test)]
 mod tests;
@@ -25,10 +25,10 @@ use crate::view::ClusterView;
 use crate::write::outcome::{Unsettled, unsettled};
 use crate::write::router::Router;
 
-/// A group, a user, and how far the user has got.
+/// A group, a user, and the user's read and delivery positions in the group.
 type Change = (GroupId, UserId, Progress);
 
-/// The changes that wait.
+/// Queues changes of read cursors and delivery positions until their home acknowledges them.
 #[derive(Default)]
 pub struct CursorBatcher {
     waiting: Mutex<BTreeMap<(GroupId, UserId), Progress>>,
@@ -50,7 +50,8 @@ impl CursorBatcher {
     /// already waiting.
     #[must_use]
     pub fn put(&self, group: GroupId, user: UserId, progress: Progress) -> bool {
-        // Deliveries matter less: they leave room for cursors, and never hasten a report.
+        // Delivery receipts matter less than read cursors: they may fill only half of the queue,
+        // and never trigger an early flush.
         let has_read = progress.read > 0;
         let room = limits::CURSORS_WAITING.max(2 * self.sessions) / if has_read { 1 } else { 2 };
         let mut waiting = self.waiting.lock();

@@ -1,4 +1,5 @@
-//! Hands accepted messages over to their home, and repeats this until the home has answered.
+//! Hands tentative messages, which this region has accepted, over to their home, and retries until
+//! the home has answered.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -26,27 +27,27 @@ const GATHER: Duration = Duration::from_millis(10);
 /// Pause between two rounds while no messages wait.
 const IDLE: Duration = Duration::from_secs(5);
 
-/// The groups that are handed over together. The shard in which a group was created determines
-/// the relay, because all nodes agree on it. The home does not determine it: nodes may know
-/// different homes, and then each of two nodes could take the other one for the relay.
+/// Identifies the groups that are handed over together. Their relay is chosen by the shard in which
+/// they were created (`born`), because all nodes agree on that. Nodes may disagree about `home`,
+/// and two nodes could then each take the other for the relay.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 struct Batch {
     born: ShardId,
     home: ShardId,
 }
 
-/// When this node last repeated its messages.
+/// When this node last resent the tentative messages of each batch.
 #[derive(Default)]
 struct Rounds {
-    /// Messages given to the relay.
+    /// When this node last gave the messages to the relay.
     given: BTreeMap<Batch, Duration>,
-    /// Messages shown to the other nodes of the region.
+    /// When this node, as the relay, last announced the messages to the other nodes of the region.
     told: BTreeMap<Batch, Duration>,
 }
 
 impl Rounds {
-    /// Whether it is time to repeat: the relay shows its messages to the region, and every
-    /// other node gives its messages to the relay.
+    /// Whether it is time to resend the messages of a batch; if so, records `now`. The relay
+    /// resends them to its region, and every other node to the relay.
     fn is_due(&mut self, batch: Batch, is_relay: bool, now: Duration) -> bool {
         let last = match is_relay {
             true => &mut self.told,
@@ -106,7 +107,7 @@ impl StoreAndForward {
         }
     }
 
-    /// The groups with accepted messages.
+    /// The groups with tentative messages, by batch.
     fn batches(&self) -> BTreeMap<Batch, Vec<GroupId>> {
         let mut batches: BTreeMap<Batch, Vec<GroupId>> = BTreeMap::new();
         let (view, placement) = (
@@ -125,7 +126,8 @@ impl StoreAndForward {
         batches
     }
 
-    /// Other nodes may go with their disks at any time.
+    /// Whether a node can be a voter. Only such nodes keep messages safely: the others may
+    /// disappear with their disks at any time.
     fn has_votes(&self, node: NodeId) -> bool {
         let placement = self.parts.read_router.view.placement();
         !placement.node(node).is_some_and(|node| node.no_votes)
@@ -189,7 +191,7 @@ impl StoreAndForward {
                         self.work.notify_one();
                         return;
                     }
-                    // These groups move. A later round sends their messages to the new home,
+                    // These groups are moving. A later round sends their messages to the new home,
                     // and the other groups do not wait for them.
                     moving = true;
                     groups.retain(|group| !on_their_way.contains(group));
@@ -207,8 +209,8 @@ impl StoreAndForward {
         }
     }
 
-    /// Handles the outcomes. Returns the groups with messages that have no final outcome,
-    /// because the groups move.
+    /// Settles the tentative messages that have a final outcome, and tells the region. Returns the
+    /// groups whose messages have none yet, because the groups are moving.
     async fn answered(
         &self,
         shard: ShardId,
@@ -244,9 +246,9 @@ impl StoreAndForward {
     }
 }
 
-/// Translates an outcome for the clients. Each outcome is final: the home refuses a message for
-/// good, unless the group moves. After `rekey_first` and `old_key`, only the sender's device can
-/// encrypt the message again.
+/// Converts the home's outcome for a tentative message into the `Settled` notification for clients.
+/// Each outcome is final: unless the group is moving, a refusal is permanent. After `rekey_first`
+/// and `old_key`, only the sender's device can encrypt the message again.
 fn settled_by(tentative: &Tentative, outcome: Result<Outcome, Fault>) -> Settled {
     let append = &tentative.append;
     let settled = Settled {
@@ -274,9 +276,9 @@ fn settled_by(tentative: &Tentative, outcome: Result<Outcome, Fault>) -> Settled
 const STORE_DEADLINE: Duration = Duration::from_secs(1);
 
 impl StoreAndForward {
-    /// Stores a second copy on a node of the region with votes, and tries the living ones in turn.
-    /// When none of them answers, the message is not accepted. It stays on this node all the
-    /// same: it will be handed over, and a retry of the client does no harm.
+    /// Stores a second copy of the messages on another node of the region that can vote, trying the
+    /// live ones in turn. If none answers, the client gets an error. The messages still stay on
+    /// this node and will be handed over; a retry of the client does no harm.
     pub(crate) async fn second_copy(
         &self,
         group: GroupId,
@@ -305,8 +307,8 @@ impl StoreAndForward {
         })
     }
 
-    /// Gives messages to another node, together with all earlier messages that the node lacks:
-    /// it may hand messages over before this node tells it about the rest.
+    /// Gives messages to another node, together with all earlier messages that it lacks. Otherwise
+    /// that node could hand the later messages over to the home first.
     async fn give_with_earlier(
         &self,
         node: NodeId,
@@ -357,8 +359,8 @@ impl StoreAndForward {
         }
     }
 
-    /// Gives the relay all messages of these groups. If the relay has already handed them over
-    /// and its report got lost, it learns the outcome again.
+    /// Gives the relay all messages of these groups. If the relay has already handed them over and
+    /// its report got lost, this makes the home repeat the outcome.
     pub(crate) async fn give_all(&self, relay: NodeId, groups: &[GroupId]) {
         let kept = self.next(groups);
         if let Err(fault) = self.give(relay, &kept, limits::RPC_DEADLINE).await {
@@ -366,7 +368,8 @@ impl StoreAndForward {
         }
     }
 
-    /// Sends news to the other nodes of the region. Lost news is repeated later.
+    /// Sends an update about tentative messages to the other nodes of the region. Failures are
+    /// ignored, because the update is repeated later.
     pub(crate) async fn send_to_all(&self, news: &TentativeNews) {
         let tell = |node| self.send(node, news.clone(), STORE_DEADLINE);
         join_all(self.neighbours().into_iter().map(tell)).await;

@@ -1,10 +1,12 @@
-//! Lanes: one ordered stream to each node that leads shards, for all proposals to that node.
+//! A lane is one ordered stream to a node that leads shards, and carries all proposals to that
+//! node.
 //!
-//! The proposals of a turn share a frame, and so do their answers. A proposal has neither a task
-//! nor a timer: one task writes the lane, reads it, and checks all its open proposals.
+//! Proposals that are submitted together share a frame, and so do their answers. A proposal has
+//! neither a task nor a timer: one task writes the lane, reads it, and checks all its open
+//! proposals.
 //!
-//! No proposal waits for a lane to open. The router makes calls until the other node has accepted
-//! the lane, which an older node never does.
+//! No proposal waits for a lane to open. The router uses ordinary RPC calls until the other node
+//! has accepted the lane, which an older node never does.
 
 mod lane;
 #[cfg(test)]
@@ -28,7 +30,7 @@ use crate::view::ClusterView;
 pub(crate) use lane::former_leader;
 use lane::{Lane, LeaderOf};
 
-// An attempt has ended before the next one begins.
+// An attempt to open a lane must time out before the next one begins.
 const _: () = assert!(limits::RPC_DEADLINE.as_millis() < limits::LANE_AGAIN.as_millis());
 
 enum State {
@@ -89,7 +91,8 @@ impl Lanes {
             _ => states.insert(to, State::Tried(Instant::now())),
         };
         drop(states);
-        // A tunnel ends with any of its streams, so an older node would end it by its refusal.
+        // Open no lane through a tunnel: an older node would refuse the stream, and a tunnel ends
+        // when any of its streams ends.
         let tunnels = self.peers.tunnels().reached();
         if tunnels.iter().any(|(node, _)| *node == to) {
             return;

@@ -20,7 +20,7 @@ use crate::view::ClusterView;
 /// Returns the leader of a shard, if a replica on this node knows it.
 pub(crate) type LeaderOf = Arc<dyn Fn(ShardId) -> Option<NodeId> + Send + Sync>;
 
-/// The answer that a former leader would give.
+/// Builds the `NotLeader` answer that a former leader would give, which points to `leader`.
 pub(crate) fn former_leader(shard: ShardId, leader: NodeId) -> NotDone {
     NotDone::NotLeader(NotLeader {
         shard: shard.0,
@@ -31,17 +31,18 @@ pub(crate) fn former_leader(shard: ShardId, leader: NodeId) -> NotDone {
 
 struct Proposal {
     shard: ShardId,
-    /// Empty once they are written.
+    /// The encoded commands. Empty once they have been written to the lane.
     commands: Bytes,
     deadline: Instant,
-    /// Whether gossip reported the other node as alive at the start. If not, the proposal gets
-    /// its full deadline: the router had no better node to ask, and gossip may be wrong.
+    /// Whether gossip reported the other node as alive when the proposal was submitted. If not, the
+    /// proposal gets its full deadline: the router had no better node to ask, and gossip may be
+    /// wrong.
     was_alive: bool,
     caller: oneshot::Sender<Answer>,
 }
 
-/// The open proposals. The limits of the callers bound them: each has a caller that waits, or
-/// leaves at the next check.
+/// The unanswered proposals. The callers' own limits bound their number, because a proposal whose
+/// caller has stopped waiting is removed at the next check.
 #[derive(Default)]
 struct Proposals {
     by_number: BTreeMap<u64, Proposal>,
