@@ -5,22 +5,24 @@ use bytes::Bytes;
 use folkmoot_wire::proto::{ArchiveSetting, MetaState};
 use folkmoot_wire::{Fault, GroupId};
 
-/// The setting of a cluster; `None`: its archive was never on.
+/// The cluster's archive setting. `None`: the archive has never been turned on.
 #[must_use]
 pub fn setting_of(state: &MetaState) -> Option<ArchiveSetting> {
     state.retention.as_ref()?.archive
 }
 
-/// Names an object. It is written once, and the row `Part(last)` of its group names it while it is in use.
+/// The name of an object in the archive, which holds one part of a group's log. An object is
+/// written once, and the group's row `Part(last)` refers to it while it is in use.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct PartName {
     pub group: GroupId,
     pub last: u64,
-    /// `PartValue.object`.
+    /// The value of `PartValue.object` in that part's row.
     pub object: Bytes,
 }
 
-/// The caller limits the time and checks the bytes. Errors are only for operators.
+/// The object store of the archive. The caller applies timeouts and verifies the bytes. Errors are
+/// meant only for operators.
 #[async_trait]
 pub trait ArchiveBucket: Send + Sync + 'static {
     /// Stores an object.
@@ -36,13 +38,15 @@ pub trait ArchiveBucket: Send + Sync + 'static {
     async fn get(&self, name: &PartName, size: u32) -> Result<Bytes, Fault>;
 }
 
-/// How logs are divided, in entries. Only the simulator, whose logs are short, changes it.
+/// The sizes, in entries, by which logs are divided into archived parts. Only the simulator, whose
+/// logs are short, changes them.
 #[derive(Debug, Clone, Copy)]
 pub struct PartSizes {
-    /// Fewer entries are not worth an object, unless they are large.
+    /// Minimum number of entries in a part, unless the entries are large.
     pub least: u64,
     pub most: u64,
-    /// The newest entries stay in the store, so a group opens without the bucket.
+    /// Number of newest entries that stay in the store, so that a group opens without reading the
+    /// bucket.
     pub newest: u64,
 }
 
@@ -59,10 +63,10 @@ impl Default for PartSizes {
 /// What a node has done with the bucket since its start.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct ArchiveCounts {
-    /// Objects that it wrote, and read back.
+    /// Number of objects that the node wrote and read back.
     pub written: u64,
     pub failed_writes: u64,
-    /// Objects that it loaded for readers.
+    /// Number of objects that the node loaded for readers.
     pub read: u64,
     /// Loads that failed, and readers that could not wait for one.
     pub failed_reads: u64,

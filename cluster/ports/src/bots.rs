@@ -17,7 +17,7 @@ use crate::ClusterPort;
 #[derive(Debug, Clone)]
 pub struct CommandCall {
     pub bot: BotRecord,
-    /// Judges the answer of the bot.
+    /// The moderation service that checks the bot's answer.
     pub moderation: Option<Arc<dyn crate::moderation::ModerationService>>,
     /// The name of the command.
     pub command: String,
@@ -31,7 +31,8 @@ pub struct CommandCall {
     pub sub: String,
     /// The name of the member in the group.
     pub name: String,
-    /// These two identify the message of the member.
+    /// The id of the member's device. Together with `client_msg_id`, it identifies the member's
+    /// message.
     pub device: u64,
     pub client_msg_id: ClientMsgId,
 }
@@ -78,8 +79,8 @@ pub fn check_bot(state: &MetaState, bot: &BotRecord, now_ms: u64) -> Result<(), 
     Credential::Bot(bot).check(state, now_ms)
 }
 
-/// The hash of a webhook's secret, which the group stores. The secret is random, so nobody can
-/// find it by trying.
+/// The hash of a webhook's secret, which the group stores. The secret is random, so the hash cannot
+/// be reversed by brute force.
 #[must_use]
 pub fn webhook_hash(secret: &[u8]) -> Bytes {
     let hash = blake3::derive_key("folkmoot v1 incoming webhook", secret);

@@ -7,9 +7,9 @@ use std::sync::{Mutex, MutexGuard, PoisonError};
 
 pub use providers::{LastGroups, ProviderLog};
 
-/// Most systems in one log. Beyond it, a new one replaces another.
+/// Maximum number of systems in one log. Beyond it, a new system evicts another.
 const SYSTEMS_MAX: usize = 20_000;
-/// Longest text of an error, in bytes.
+/// Maximum length of an error's text, in bytes.
 const ERROR_MAX: usize = 300;
 
 /// The last success and the last failure. Times are milliseconds since 1970; 0: never.
@@ -31,14 +31,15 @@ impl<K> Default for CallLog<K> {
 }
 
 impl<K: Ord + Clone> CallLog<K> {
-    /// Notes the end of a call. `error`: why it failed, without secrets; `None`: it succeeded.
+    /// Records the result of a call. `error` says why it failed, and must contain no secrets; it is
+    /// `None` after a success.
     pub fn note(&self, system: K, now_ms: u64, error: Option<&str>) {
         let mut all = self.lock();
         if all.len() >= SYSTEMS_MAX && !all.contains_key(&system) {
             all.pop_first();
         }
         let calls = all.entry(system).or_default();
-        // Calls within one millisecond keep their order.
+        // Adjust the time so that a success and a failure within one millisecond keep their order.
         let now_ms = now_ms.max(calls.success_ms.max(calls.error_ms));
         match error {
             None => calls.success_ms = now_ms + u64::from(now_ms == calls.error_ms),

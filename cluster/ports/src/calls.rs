@@ -11,17 +11,18 @@ use folkmoot_wire::proto::{
 };
 use folkmoot_wire::{Fault, NodeId, UserId};
 
-/// How long a forwarder may take to give a seat, for which it reads the rights...
+/// Timeout for a forwarder to give a device a seat, for which it must read the user's rights.
 const SEAT_DEADLINE: Duration = Duration::from_secs(8);
-/// ...and to answer from its memory.
+/// Timeout for requests that a forwarder answers from its memory.
 const ANSWER_DEADLINE: Duration = Duration::from_secs(2);
-/// How long traffic may take. Until then it counts as waiting, and holds later traffic back.
+/// Timeout for passing call traffic to another node. Until it is answered, the traffic counts as
+/// pending, and holds later traffic back.
 const TRAFFIC_DEADLINE: Duration = Duration::from_secs(10);
 
 /// What a seat may do.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct SeatRights {
-    /// False: it only listens.
+    /// Whether the seat may send media. If not, it only listens.
     pub may_send: bool,
     /// The role of the member. Admins can mute and remove those with a lower one.
     pub role: i32,
@@ -31,15 +32,15 @@ pub struct SeatRights {
 pub struct Joining {
     pub user: UserId,
     pub name: String,
-    /// SDP.
+    /// The device's WebRTC offer, in SDP.
     pub offer: String,
     /// The seat of an earlier connection; 0: none.
     pub seat: u64,
     pub rights: SeatRights,
 }
 
-/// Passes on the sound and the pictures of the calls of this node. It knows nothing about groups:
-/// the edge tells it who may take part.
+/// Forwards the audio and video of the calls of this node. It knows nothing about groups: the edge
+/// tells it who may take part.
 #[async_trait]
 pub trait Forwarder: Debug + Send + Sync + 'static {
     /// Gives a device a seat. The first one creates the call.
@@ -58,16 +59,18 @@ pub trait Forwarder: Debug + Send + Sync + 'static {
     /// Ends a seat whose user may no longer take part.
     fn remove(&self, call: CallId, seat: u64);
 
-    /// Ends all seats, and forgets the call. Nothing else forgets one.
+    /// Ends all seats, and removes the call. This is the only way in which a call is removed.
     fn end(&self, call: CallId, why: SeatEnd);
 
-    /// `None`: nobody has joined the call here.
+    /// Returns who is in a call. `None`: nobody has joined the call at this node.
     async fn roster(&self, call: CallId) -> Option<Roster>;
 
-    /// Shares a call with another node, for as long as that one answers. Creates the call.
+    /// Shares a call with another node, for as long as that node answers. Creates the call if it
+    /// does not exist.
     fn link(&self, call: CallId, node: NodeId);
 
-    /// Takes what another node sends, and links that node. Creates the call.
+    /// Handles the traffic that another node sends for a call, and links that node. Creates the
+    /// call if it does not exist.
     fn receive_traffic(&self, call: CallId, traffic: CallTraffic);
 
     /// Waits for something to send to another node. The caller fills in `node`.

@@ -18,8 +18,8 @@ pub trait ClockPort: Send + Sync + 'static {
     /// The best known real time in milliseconds since 1970, for the expiry of tokens.
     fn wall_ms(&self) -> u64;
 
-    /// The time by which tokens expire: the later one, while it is open whether a step of the
-    /// system clock was right.
+    /// The time against which the expiry of tokens is checked, in milliseconds since 1970. While a
+    /// jump of the system clock is unconfirmed, this is the later of the two possible times.
     fn latest_ms(&self) -> u64 {
         self.wall_ms()
     }

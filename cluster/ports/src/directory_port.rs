@@ -12,7 +12,8 @@ use folkmoot_wire::{Code, Fault, GroupId, UserId};
 pub struct GroupsWanted {
     /// Lists the self groups of users instead of ordinary groups.
     pub users: bool,
-    /// A part of the name, or of the `sub` of a user, in any case. Empty: all.
+    /// A substring of the group's name, or of the user's `sub`, compared case-insensitively. Empty:
+    /// matches all.
     pub search: String,
     /// `next` of the previous page. Empty: the first page.
     pub from: Bytes,
@@ -32,17 +33,18 @@ pub trait DirectoryPort: Send + Sync + 'static {
     /// As [`crate::WritePort::propose`].
     async fn resolve_user(&self, realm: &str, subject: &str) -> Result<UserId, Fault>;
 
-    /// As [`DirectoryPort::resolve_user`], for a token that was issued at this time, in milliseconds
+    /// Like [`DirectoryPort::resolve_user`], for a token that was issued at `_ms`, in milliseconds
     /// since 1970. The default suits a port that erases nobody.
     ///
     /// # Errors
-    /// Also `token_expired`, in place of a new user, if the token may be that of an erased one.
+    /// Also `token_expired`, instead of creating a new user, if the token may belong to an erased
+    /// user.
     async fn resolve_token(&self, realm: &str, sub: &str, _ms: u64) -> Result<UserId, Fault> {
         self.resolve_user(realm, sub).await
     }
 
-    /// Gives `(realm, subject)` to an existing user, unless it has a user. Returns the user that it
-    /// has afterwards. Without a cluster, this always fails.
+    /// Links `(realm, subject)` to an existing user, unless it is already linked to a user. Returns
+    /// the user to whom it is linked afterwards. Without a cluster, this always fails.
     ///
     /// # Errors
     /// As [`crate::WritePort::propose`].
@@ -51,7 +53,8 @@ pub trait DirectoryPort: Send + Sync + 'static {
     }
 
     /// The value of the claim with which a token proves that `user` is the user of `(realm,
-    /// subject)`. Call it only with an answer of the directory. `None` without a cluster.
+    /// subject)`. Call it only for a user whom the directory has returned. `None` without a
+    /// cluster.
     fn user_claim(&self, _realm: &str, _subject: &str, _user: UserId) -> Option<String> {
         None
     }
@@ -68,7 +71,8 @@ pub trait DirectoryPort: Send + Sync + 'static {
     /// When the directory cannot be reached.
     async fn find_user(&self, realm: &str, subject: &str) -> Result<Option<UserId>, Fault>;
 
-    /// The same without the cache, which can still have an erased user of this subject.
+    /// Like [`DirectoryPort::find_user`], but bypasses the cache, which can still have an erased
+    /// user for this subject.
     ///
     /// # Errors
     /// When the directory cannot be reached.
@@ -89,7 +93,8 @@ pub trait DirectoryPort: Send + Sync + 'static {
         Err(Code::Unavailable.into())
     }
 
-    /// Proposes this claim to the directory. Without a cluster, this always fails.
+    /// Proposes a claim on an application's group key to the directory. Without a cluster, this
+    /// always fails.
     ///
     /// # Errors
     /// As [`crate::WritePort::propose`].
@@ -115,9 +120,10 @@ pub trait DirectoryPort: Send + Sync + 'static {
         Err(Code::Unavailable.into())
     }
 
-    /// The groups in which these people are or have been, also those of which their lists have not
-    /// heard yet. Without people: the groups of which anybody's list has not. A shard whose leader has
-    /// an older release adds nothing to the lists. Without a cluster, this always fails.
+    /// The groups in which these people are or have been, including groups that have not reached
+    /// their lists of groups yet. With no people given, returns the groups that have yet to reach
+    /// anybody's list. A shard whose leader runs an older release adds no groups beyond those in
+    /// the lists. Without a cluster, this always fails.
     ///
     /// # Errors
     /// While any shard does not answer.

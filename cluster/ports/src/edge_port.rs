@@ -22,12 +22,12 @@ pub struct Sessions {
     pub websocket: u64,
 }
 
-/// A new face, as one node tells it to the others.
+/// A change of a user's face (their name and picture), as one node sends it to the others.
 #[derive(Message)]
 pub struct FaceChange {
     #[prost(bytes = "bytes", tag = "1")]
     pub user: Bytes,
-    /// Only `hlc`, `erased_ms`, `name` and `picture`.
+    /// The user's new values. Only `hlc`, `erased_ms`, `name` and `picture` are set.
     #[prost(message, optional, tag = "2")]
     pub person: Option<PersonValue>,
     /// The groups of the user.
@@ -45,12 +45,13 @@ pub trait EdgePort: Send + Sync + 'static {
     /// the entries before this call.
     fn publish(&self, pushes: &[GroupPush]);
 
-    /// This node replaced its whole copy of these groups: entries that are published
-    /// next do not continue the entries that were published before.
+    /// Called when this node has replaced its whole replica of the groups that `is_of` selects: the
+    /// entries that are published next do not continue those published before.
     fn replaced(&self, is_of: &dyn Fn(&GroupId) -> bool);
 
-    /// Stops the deliveries of these groups to each session until its access was checked again.
-    /// Ends the sessions of users with such a self group, if nobody answers for them any longer.
+    /// Suspends the delivery of the groups that `is_of` selects to each session, until that
+    /// session's access has been checked again. If a user's self group is selected and their access
+    /// can no longer be confirmed, ends their sessions.
     fn reauthorize(&self, is_of: &dyn Fn(&GroupId) -> bool);
 
     /// Shows messages of a group whose home is unreachable, and the outcome of
@@ -60,7 +61,7 @@ pub trait EdgePort: Send + Sync + 'static {
     /// Shows the presence of users, as the leader of their shard reported it.
     fn presence(&self, states: &States);
 
-    /// Takes signals or viewers from another node, or answers its question about them.
+    /// Handles another node's request that brings signals or viewer counts, or asks about them.
     ///
     /// # Errors
     /// As `Exchange::answer` in `folkmoot_actions::signals`.
@@ -69,13 +70,14 @@ pub trait EdgePort: Send + Sync + 'static {
     /// Shows the new name or picture of a user in the groups of this user.
     fn face_changed(&self, change: &FaceChange);
 
-    /// Takes the round trips that clients of another node measured.
+    /// Receives the median round-trip times that the clients of another node have measured.
     fn network_medians(&self, told: &NetworkMedians);
 
-    /// While `away` is true: sends clients to other nodes, and admits none.
+    /// While `away` is true, the edge redirects its clients to other nodes, and admits no new ones.
     fn send_away(&self, away: bool);
 
-    /// Charges one of the daily look-ups of a user, who needs no session here.
+    /// Counts one look-up of another user against the daily limit of `user`, who needs no session
+    /// at this node.
     ///
     /// # Errors
     /// How long the user has to wait.
@@ -87,9 +89,10 @@ pub trait EdgePort: Send + Sync + 'static {
     /// The media service of this node, if it has one.
     fn media(&self) -> Option<Arc<dyn MediaService>>;
 
-    /// The calls that this node forwards, unless they are off.
+    /// The service for the calls that this node forwards. `None`: calls are turned off.
     fn calls(&self) -> Option<Arc<dyn CallService>>;
 
-    /// The word lists and the check of this node, if it has any.
+    /// The moderation service of this node, with its word lists and moderation webhook, if it has
+    /// one.
     fn moderation(&self) -> Option<Arc<dyn ModerationService>>;
 }

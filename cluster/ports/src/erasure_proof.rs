@@ -3,7 +3,7 @@
 use async_trait::async_trait;
 use folkmoot_wire::{Fault, UserId};
 
-/// Makes an erasure last, and certifies it.
+/// Records an erasure in the backup, so that it survives a restore, and certifies it.
 #[async_trait]
 pub trait ErasureProof: Send + Sync {
     /// Notes the erasure in the backup, so that a restore repeats it. Repeating the call costs little.
@@ -12,8 +12,8 @@ pub trait ErasureProof: Send + Sync {
     /// When the backup fails, and under a hold. The sweep can go on: the certificate waits for the note.
     async fn note(&self, user: UserId) -> Result<(), Fault>;
 
-    /// Makes all nodes purge their files, once the sweep has ended. When all have, it writes the
-    /// certificate, and returns its seq in the audit log of the user's region.
+    /// Makes all nodes purge their files, once the sweep has ended. When all nodes have done so,
+    /// writes the certificate, and returns its seq in the audit log of the user's region.
     ///
     /// # Errors
     /// When the user's home or the audit log does not answer.

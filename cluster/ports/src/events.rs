@@ -28,11 +28,12 @@ pub fn check_hook(state: &MetaState, id: ConsumerId, now_ms: u64) -> Result<(), 
     hook.map_or(Ok(()), |hook| Credential::Hook(hook).check(state, now_ms))
 }
 
-/// A committed entry of a group. There are none for the private groups of users, and none for
-/// commands that make no entry, such as reactions and joins into large groups.
+/// A committed entry of a group, as consumers receive it. There are no events for the self groups
+/// of users, nor for commands that make no entry, such as reactions and joins into large groups.
 ///
-/// A streamed message has one event, at the edit that first ends it. That event has the header of the
-/// message with the seq, the time and the state of the edit, and the seq of the message in `target`.
+/// A streamed message has one event, at the edit that first ends it. That event has the header of
+/// the message, but with the seq, the time and the state of the edit, and with the seq of the
+/// message in `target`.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Event {
     pub group: GroupId,
@@ -52,7 +53,8 @@ impl Event {
         entry: SealedEntry,
         read: impl FnOnce(u64) -> Result<Option<SealedEntry>, E>,
     ) -> Result<Option<Self>, E> {
-        // Imported entries are no news: nobody must be notified, and no bot must answer.
+        // Imported entries (those with `said_ms`) have no event: nobody must be notified, and no
+        // bot must answer.
         let is_news = |it: &EntryHeader| it.said_ms == 0 && it.streaming() != Streaming::Writing;
         let Some(header) = entry.decode_header().ok().filter(is_news) else {
             return Ok(None);
@@ -71,7 +73,7 @@ impl Event {
         Ok(Some(event))
     }
 
-    /// Makes the event of a streamed message out of that of its edit.
+    /// Turns the event of the edit that ends a streamed message into the event of `message` itself.
     fn stand_for(&mut self, message: &SealedEntry) {
         let Ok(mut header) = message.decode_header() else {
             return;
@@ -112,7 +114,8 @@ impl Event {
     }
 }
 
-/// The seq under which members know the entry of an event with this header.
+/// The seq by which members know the entry of an event with this header: for a streamed message,
+/// the seq of the message and not of the edit that ended it.
 #[must_use]
 pub fn shown_seq(header: &EntryHeader) -> u64 {
     match header.kind() == Kind::Message && header.streaming().is_end() {
@@ -125,7 +128,7 @@ pub fn shown_seq(header: &EntryHeader) -> u64 {
 #[derive(Debug, Clone, thiserror::Error)]
 #[error("took {taken} events, then failed: {why}")]
 pub struct NotTaken {
-    /// It took this many of the events, from the first one on.
+    /// Number of events that the consumer took, counted from the first one.
     pub taken: usize,
     pub why: Fault,
 }
@@ -139,8 +142,8 @@ impl From<Fault> for NotTaken {
 /// Receives committed entries on every node that leads a shard.
 #[async_trait]
 pub trait Consumer: Send + Sync + 'static {
-    /// The consumer needs no entries from before this time, in milliseconds since 1970. It counts
-    /// until the shard has stored a position for the consumer, a few seconds later.
+    /// The time, in milliseconds since 1970, before which the consumer needs no entries. Used only
+    /// until the shard has stored a position for the consumer, which takes a few seconds.
     fn since_ms(&self) -> u64;
 
     /// Whether the consumer needs this entry. Must be quick, and must not depend on anything that
@@ -161,7 +164,8 @@ pub trait Consumer: Send + Sync + 'static {
         None
     }
 
-    /// Entries of a group up to this seq were deleted before the consumer took them.
+    /// Called when the entries of a group up to this seq were deleted before the consumer took
+    /// them.
     ///
     /// # Errors
     /// The stream repeats the call after a growing pause.
@@ -173,7 +177,8 @@ pub trait Consumer: Send + Sync + 'static {
 /// Identifies a consumer. The shards store a position for each id, so an id is never used again.
 pub type ConsumerId = u32;
 
-/// The push notifications of the cluster. Other ids belong to the hooks of the operator.
+/// The id of the consumer that sends push notifications. All other ids belong to the operator's
+/// hooks.
 pub const PUSH: ConsumerId = 0;
 
 type All = BTreeMap<ConsumerId, Arc<dyn Consumer>>;

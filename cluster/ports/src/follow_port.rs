@@ -1,19 +1,19 @@
-//! The local copies of groups that have their home elsewhere.
+//! The local replicas of groups that have their home elsewhere.
 
 use async_trait::async_trait;
 use folkmoot_wire::{Fault, GroupId};
 
-/// Says which groups this node follows, and whether its copies are current.
+/// Controls which groups this node follows, and tells whether its replicas are current.
 #[async_trait]
 pub trait FollowPort: Send + Sync + 'static {
     /// Whether the home of the group has answered this node within `authority_lease`. The default
-    /// suits a cluster with a single copy.
+    /// suits a cluster with a single replica.
     fn has_lease(&self, _: &GroupId) -> bool {
         true
     }
 
-    /// Whether this node reads the rows of the group without asking its home. The default suits a
-    /// cluster with a single copy.
+    /// Whether this node's replica is current, so that it reads the rows of the group without
+    /// asking the home. The default suits a cluster with a single replica.
     fn has_current_copy(&self, _: &GroupId) -> bool {
         true
     }
@@ -28,8 +28,9 @@ pub trait FollowPort: Send + Sync + 'static {
     /// Stops following a group in full, because no session has it active any longer.
     fn unwant(&self, group: GroupId);
 
-    /// Publishes the head of a group soon, and again after each change, because a session has
-    /// the group passive. Does not wait. A port that publishes every change needs nothing here.
+    /// Subscribes to the head of a group that a session has passive: the head is published soon,
+    /// and again after each change. Does not wait. A port that publishes every change need not
+    /// implement this.
     fn want_head(&self, _: GroupId) {}
 
     /// Ends [`FollowPort::want_head`]. Does not wait.

@@ -21,7 +21,7 @@ pub trait Ledger: Debug + Send + Sync + 'static {
     /// After any other error the caller must repeat the payment, which may have been made.
     async fn pay(&self, payment: &Payment) -> Result<(), Fault>;
 
-    /// The content of an account in cents. `None`: Folkmoot does not know it.
+    /// The balance of an account in cents. `None`: Folkmoot does not know it.
     ///
     /// # Errors
     /// When the ledger cannot be reached.
@@ -35,7 +35,7 @@ pub struct Accounts {
 }
 
 impl Accounts {
-    /// A ledger whose new accounts contain this amount.
+    /// Creates a ledger whose new accounts start with `opening_cents`.
     #[must_use]
     pub fn new(cluster_port: Arc<dyn ClusterPort>, opening_cents: u64) -> Self {
         Self {

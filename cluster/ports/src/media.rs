@@ -15,17 +15,18 @@ use prost::Message;
 
 use crate::ReadPort;
 
-/// The record of a file has the [`object_name`] of the file with this ending.
+/// The suffix that turns the [`object_name`] of a file into the name of its record (its metadata).
 pub const RECORD: &str = ".about";
-/// A node that deletes a file leaves an empty *deletion note* with its [`object_name`] in this
-/// folder. The backup thus tells a deleted file from a lost one, and removes the note later.
+/// The folder for deletion notes. A node that deletes a file leaves an empty object here, under the
+/// file's [`object_name`]. The backup thus tells a deleted file from a lost one, and removes the
+/// note later.
 pub const DELETION_NOTES: &str = "deleted";
 /// An empty file in the data folder, with which a restore tells the running node to look at its
 /// files again.
 pub const RESTORE_MARK: &str = "media.restored";
 
-/// The name of a file in its store. It begins with the node that took the upload, and few
-/// objects share a folder.
+/// The name of a file in its store. It begins with the node that took the upload, and spreads the
+/// objects over many folders.
 #[must_use]
 pub fn object_name(file: &ObjectId) -> String {
     let text = file.to_string();
@@ -46,7 +47,8 @@ pub type FileBytes = BoxStream<'static, Result<Bytes, Fault>>;
 /// A file that an application sends in one request.
 pub struct NewFile {
     pub name: String,
-    /// The media type, as the application says. The service finds the type by the content.
+    /// The media type that the application claims. The service detects the real type from the
+    /// content.
     pub media_type: String,
     /// In bytes.
     pub size: u64,
@@ -96,8 +98,8 @@ pub trait MediaService: Debug + Send + Sync + 'static {
         file: ObjectId,
     ) -> Result<(Attachment, FileBytes), Fault>;
 
-    /// Copies a file of this group into a record, also one that only waits for its deletion. Returns
-    /// the id of the copy, which an entry of the record must name within a day.
+    /// Copies a file of this group into a record, even a file that is about to be deleted. Returns
+    /// the id of the copy, which an entry of the record must refer to within a day.
     ///
     /// # Errors
     /// As [`MediaService::describe`].
@@ -108,15 +110,15 @@ pub trait MediaService: Debug + Send + Sync + 'static {
         record: GroupId,
     ) -> Result<ObjectId, Fault>;
 
-    /// The entry `seq` names these files from now on. Does not wait.
+    /// Notes that the entry `seq` refers to these files from now on. Does not wait.
     fn named(&self, seq: u64, files: Vec<ObjectId>);
 
-    /// The entries `seqs`, which named these files, were recalled. Without `seqs`: a report no longer
-    /// delays their deletion. Does not wait.
+    /// Notes that the entries `seqs`, which referred to these files, were recalled. Empty `seqs`
+    /// mean that a report no longer delays the deletion of the files. Does not wait.
     fn recalled(&self, seqs: Vec<u64>, files: Vec<ObjectId>);
 
-    /// Ends a picture that a moderator removes, although its row may still have it, and the larger
-    /// one from which it was made. One that a message has stays.
+    /// Deletes a picture that a moderator has removed, even if a row still refers to it, and the
+    /// larger original from which it was made. A file that a message refers to stays.
     ///
     /// # Errors
     /// When no replica or the home of its group answers, or the store fails.
@@ -179,8 +181,8 @@ pub fn files_of_row(row: Row) -> Vec<ObjectId> {
     }
 }
 
-/// The seqs of a message and of its latest edit, as far as they name files, and these files. `None`:
-/// there are none, or the message cannot be read now.
+/// Returns the seqs of those versions of a message (the original and its latest edit) that refer to
+/// files, and these files. `None`: there are no files, or the message cannot be read now.
 pub async fn files_of_message(
     cluster_port: &dyn ReadPort,
     group: GroupId,

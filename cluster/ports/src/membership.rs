@@ -43,8 +43,9 @@ pub async fn member(
 /// The member row of a user at the home of the group.
 ///
 /// # Errors
-/// As [`member`]. Clients take a refusal as final, so only a confirmed leader gives one: after a
-/// leader has failed, the other voters may not have applied the last join that it acknowledged.
+/// As [`member`]. Clients take a refusal as final, so it is based only on the answer of a confirmed
+/// leader: after a leader has failed, the other voters may not have applied the last join that it
+/// acknowledged.
 pub async fn member_at_home(
     cluster_port: &dyn ReadPort,
     group: GroupId,

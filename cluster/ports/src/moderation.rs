@@ -1,4 +1,5 @@
-//! Word lists and the application's check, as the edge and the HTTP API see them.
+//! The traits through which the edge and the HTTP API use word lists and the check (the
+//! application's moderation webhook).
 
 use std::fmt::Debug;
 use std::sync::Arc;
@@ -21,17 +22,18 @@ pub fn may_call_check(state: &MetaState, now_ms: u64) -> Result<(), Fault> {
     Credential::Check(state.check_by.as_ref()).check(state, now_ms)
 }
 
-/// What may happen with a text that is still being written.
+/// The moderation verdict on a streamed text that is still being written.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Screened {
-    /// The word lists allow so many bytes from its beginning. Further text decides about the rest.
+    /// Number of bytes at the beginning of the text that the word lists allow. Further text decides
+    /// about the rest.
     pub passed: usize,
-    /// Nobody may see them before the application's check has.
+    /// Whether the application's check must approve the passed bytes before anybody may see them.
     pub needs_check: bool,
 }
 
 impl Screened {
-    /// No rule concerns the text.
+    /// The verdict for a text to which no rule applies: all of it passes.
     #[must_use]
     pub fn whole(text: &str) -> Self {
         Self {
@@ -44,18 +46,19 @@ impl Screened {
 /// Judges what people write. `sub` is the id of the sender in the application; empty: unknown.
 #[async_trait]
 pub trait ModerationService: Debug + Send + Sync + 'static {
-    /// Whether there is any list, check or limit. Takes no lock.
+    /// Whether any word list, check or limit is configured. Takes no lock.
     fn is_on(&self) -> bool;
 
-    /// For how long people count as new, in milliseconds; 0: not at all.
+    /// The time for which a user counts as new, in milliseconds. 0: nobody counts as new.
     fn new_user_ms(&self) -> u64;
 
-    /// Whether the operator has set all lists that have made this report to `count`. `false` while
-    /// this node may not know them yet.
+    /// Whether the operator has switched all word lists that made this report to the action
+    /// `count`. `false` while this node may not have the current lists yet.
     fn has_dropped_rules_of(&self, report: &RuleReport) -> bool;
 
-    /// Judges a text that others get without its author, by the word lists alone. A list that would
-    /// report it refuses it, so it never causes a commit. The default suits a service without lists.
+    /// Checks a text that others receive without its author, against the word lists alone. A list
+    /// that would report the text refuses it instead, so this never causes a commit. The default
+    /// suits a service without lists.
     ///
     /// # Errors
     /// `forbidden`.
@@ -66,9 +69,9 @@ pub trait ModerationService: Debug + Send + Sync + 'static {
     /// Whether these commands must go through [`ModerationService::propose_many`].
     fn must_review(&self, group: GroupId, ops: &[Op]) -> bool;
 
-    /// As [`WritePort::propose_many`], for commands of one sender. Refused ones get `forbidden`,
-    /// unless an earlier attempt has another answer. One that must wait gets `busy`, and so do all
-    /// behind it.
+    /// Like [`WritePort::propose_many`], but moderates the commands, which all have one sender. A
+    /// refused command gets `forbidden`, unless an earlier attempt of it had another result. A
+    /// command that must wait gets `busy`, and so do all later ones.
     async fn propose_many(
         &self,
         group: GroupId,
@@ -100,8 +103,9 @@ pub trait ModerationService: Debug + Send + Sync + 'static {
         texts: &[&str],
     ) -> Result<(), Fault>;
 
-    /// Judges the text so far of a streamed message. It counts and reports nothing: the edits that
-    /// store the text do. The default suits a service without lists and without a check.
+    /// Checks the text that a streamed message has so far. Counts and reports nothing: that happens
+    /// for the edits that store the text. The default suits a service without lists and without a
+    /// check.
     ///
     /// # Errors
     /// `forbidden` if no further text could make it acceptable.
@@ -110,7 +114,8 @@ pub trait ModerationService: Debug + Send + Sync + 'static {
     }
 }
 
-/// Proposes one command, through the service if it has to see it.
+/// Proposes one command: through the moderation service if that must review it, and otherwise
+/// directly.
 ///
 /// # Errors
 /// As [`WritePort::propose`] and [`ModerationService::propose_many`].

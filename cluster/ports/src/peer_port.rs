@@ -37,8 +37,8 @@ pub trait PeerPort: Send + Sync + 'static {
         news: &PresenceUpdate,
     ) -> Result<(NodeId, Answer), Fault>;
 
-    /// Charges a user's look-up of another one with [`crate::EdgePort::may_find`] at the user's home. `None`:
-    /// no node there has answered.
+    /// Counts a user's look-up of another user against their daily limit, by calling
+    /// [`crate::EdgePort::may_find`] at the user's home. `None`: no node there has answered.
     async fn count_look_up(&self, _: UserId) -> Option<Result<(), Duration>> {
         None
     }

@@ -27,7 +27,8 @@ pub trait PlacementPort: Send + Sync + 'static {
         true
     }
 
-    /// Waits until the state in the placement has a higher version. Without a cluster, it never has.
+    /// Waits until the meta state in the placement has a version above `_version`. Without a
+    /// cluster, this never returns.
     async fn placement_newer_than(&self, _version: u64) {
         std::future::pending().await
     }

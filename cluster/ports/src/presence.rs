@@ -10,8 +10,8 @@ pub struct Presence {
     pub online: bool,
     /// The group in which the user is typing.
     pub typing: Option<GroupId>,
-    /// Whether several edges have sessions of the user. Only these edges learn
-    /// of a change.
+    /// Whether several edges have sessions of the user. Only those edges are told when this flag
+    /// changes.
     pub several: bool,
 }
 
@@ -51,11 +51,11 @@ impl Stamp {
 /// The presence of several users, as reported by their home.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct States {
-    /// The time of the report.
+    /// The position of this report among the messages of its home.
     pub stamp: Stamp,
     /// The users.
     pub users: Vec<(UserId, Presence)>,
-    /// Changes of their own state at other edges.
+    /// Changes that users have made to their own state at other edges.
     pub nudges: Vec<Nudge>,
 }
 

@@ -1,21 +1,21 @@
-//! How far the entries of a group have got with one member.
+//! A member's read and delivery positions in a group.
 
 use folkmoot_wire::UserId;
 use folkmoot_wire::proto::CursorChange;
 
-/// What an edge reports about a member. A seq of 0 means no news.
+/// The positions that an edge reports for a member. A seq of 0 means no change.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct Progress {
     /// The last entry that the member has read.
     pub read: u64,
-    /// The member read it with receipts turned off.
+    /// Whether the member had read receipts turned off when they read that entry.
     pub is_hidden: bool,
     /// The last message that has reached a device of the member.
     pub delivered: u64,
 }
 
 impl Progress {
-    /// The further positions of both.
+    /// Merges two reports, and keeps the higher value of each position.
     #[must_use]
     pub fn merge(self, other: Self) -> Self {
         let (read, is_hidden) = (self.read, self.is_hidden).max((other.read, other.is_hidden));
@@ -26,7 +26,7 @@ impl Progress {
         }
     }
 
-    /// The same as a part of a command.
+    /// Converts these positions into the `CursorChange` of a command, for `user`.
     #[must_use]
     pub fn change_of(self, user: UserId) -> CursorChange {
         CursorChange {

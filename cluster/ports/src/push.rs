@@ -1,4 +1,4 @@
-//! Push notifications for users who use no session.
+//! Push notifications for users who are not using any session.
 
 use std::fmt::Debug;
 
@@ -16,7 +16,8 @@ pub enum Connected {
     InUse,
     /// The user has turned away from all sessions, or has none.
     Away,
-    /// This node leads the home only since a short time: some nodes have not reported yet.
+    /// This node has only recently become the leader of the user's home, and some nodes have not
+    /// reported yet.
     Unknown,
     /// Another node leads the home.
     Elsewhere,
@@ -32,7 +33,7 @@ pub trait PushService: Debug + Send + Sync + 'static {
     /// When the key cannot be stored.
     async fn offer(&self) -> Result<PushOffer, Fault>;
 
-    /// Checks how a device wants to receive notifications.
+    /// Checks the target at which a device wants to receive notifications.
     ///
     /// # Errors
     /// `invalid` if this cluster cannot send them there.
@@ -45,8 +46,9 @@ pub trait PushService: Debug + Send + Sync + 'static {
     /// When the directory or the home of the former owner cannot be reached.
     async fn claim(&self, user: UserId, target: &PushTarget) -> Result<(), Fault>;
 
-    /// Takes news for users whose home this node leads. Does not wait. Returns false if the sender
-    /// must repeat them: the end of this leader would still lose some of their notifications.
+    /// Accepts new messages or recalls about which users whose home this node leads must be
+    /// notified. Does not wait. Returns false if the sender must repeat the call, because some of
+    /// these notifications would still be lost if this leader failed.
     fn absent(&self, news: AbsentNews) -> bool;
 }
 
@@ -72,7 +74,7 @@ pub trait PushPort: Send + Sync + 'static {
     /// When the store fails, or the shard is unknown.
     fn users(&self, shard: ShardId, from: Bytes) -> Result<(Vec<UserId>, Bytes), Fault>;
 
-    /// Sends news to the node that leads the home of these users. Returns its answer, as
+    /// Sends `news` to the node that leads the home of its users. Returns that node's result of
     /// [`PushService::absent`].
     ///
     /// # Errors

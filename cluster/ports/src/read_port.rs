@@ -13,19 +13,19 @@ use crate::{Counts, ReadState};
 /// A range of a group's log.
 #[derive(Debug, Clone, Copy)]
 pub struct LogRange {
-    /// Exclusive.
+    /// The range begins after this seq.
     pub after: u64,
-    /// Exclusive; 0: no bound.
+    /// The range ends before this seq. 0: no bound.
     pub before: u64,
-    /// Most entries to return.
+    /// Maximum number of entries to return.
     pub limit: u32,
-    /// Most bytes of entries to return.
+    /// Maximum total size of the returned entries, in bytes.
     pub max_bytes: usize,
     /// Returns the last `limit` entries of the range instead of the first. They are still
     /// sorted by seq.
     pub backward: bool,
-    /// The user who will see the entries. The copy that answers checks the membership itself,
-    /// because another copy that was asked before may have been older.
+    /// The user who will see the entries. The replica that answers checks their membership itself,
+    /// because a replica that was asked before may have been staler.
     pub reader: Option<UserId>,
 }
 
@@ -84,7 +84,7 @@ pub struct ReadersWanted {
     pub of: ReadersOf,
     /// The end of the previous page, as returned with it. Empty: the first page.
     pub after: Bytes,
-    /// Most members to check.
+    /// Maximum number of members to check.
     pub limit: u32,
 }
 
@@ -97,8 +97,8 @@ pub trait ReadPort: Send + Sync + 'static {
     /// When no node that has the group can be reached.
     async fn head(&self, group: GroupId) -> Result<Option<Head>, Fault>;
 
-    /// The head of the group at its home. The local copy may be behind, and the user may
-    /// already know of newer entries from elsewhere.
+    /// The head of the group at its home. Needed because the local replica may be behind, while the
+    /// user already knows of newer entries from elsewhere.
     ///
     /// # Errors
     /// When no node that has the group can be reached.
@@ -106,7 +106,7 @@ pub trait ReadPort: Send + Sync + 'static {
 
     /// The head of the group with everything that was committed before the call. Unlike
     /// [`ReadPort::home_head`], it proves that a later entry does not exist, and it costs a round
-    /// among the voters. The default suits a cluster with a single copy.
+    /// trip among the voters. The default suits a cluster with a single replica.
     ///
     /// # Errors
     /// When the home has no leader with a majority, or the group is moving.
@@ -126,7 +126,8 @@ pub trait ReadPort: Send + Sync + 'static {
             .collect()
     }
 
-    /// As [`ReadPort::read_states`], with the inboxes, and with the mentions of edits.
+    /// Like [`ReadPort::read_states`], but also fills in each `inbox`, and includes mentions that
+    /// edits have added.
     async fn inboxes(&self, user: UserId, groups: &[GroupId]) -> Vec<Option<ReadState>> {
         self.read_states(user, groups).await
     }
@@ -137,7 +138,7 @@ pub trait ReadPort: Send + Sync + 'static {
     /// When no node that has the group can be reached.
     async fn row(&self, group: GroupId, key: RowKey) -> Result<Option<Row>, Fault>;
 
-    /// Reads one row at the home, because a local copy is always slightly behind. While the
+    /// Reads one row at the home, because a local replica is always slightly behind. While the
     /// leader is unreachable, another voter may answer.
     ///
     /// # Errors
@@ -145,7 +146,8 @@ pub trait ReadPort: Send + Sync + 'static {
     async fn row_at_home(&self, group: GroupId, key: RowKey) -> Result<Option<Row>, Fault>;
 
     /// Reads one row with everything that was committed before the call, as
-    /// [`ReadPort::confirmed_head`] reads a head. The default suits a cluster with a single copy.
+    /// [`ReadPort::confirmed_head`] reads a head. The default suits a cluster with a single
+    /// replica.
     ///
     /// # Errors
     /// When the home has no leader with a majority, or the group is moving.
@@ -201,7 +203,8 @@ pub trait ReadPort: Send + Sync + 'static {
         visible_from: u64,
     ) -> Result<Messages, Fault>;
 
-    /// As [`ReadPort::messages`], with those that have expired and are still stored.
+    /// Like [`ReadPort::messages`], but also returns messages that have expired and are still
+    /// stored.
     ///
     /// # Errors
     /// When no node that has the entries can be reached.
@@ -219,8 +222,8 @@ pub trait ReadPort: Send + Sync + 'static {
     /// When no node that has the entries can be reached.
     async fn threads(&self, group: GroupId, from: u64, to: u64) -> Result<Threads, Fault>;
 
-    /// Reads entries of a group. Those that have expired count as deleted: the head of the page
-    /// has a floor after them, or they are erased.
+    /// Reads entries of a group. Expired entries count as deleted: either the floor in the page's
+    /// head is after them, or they are returned erased.
     ///
     /// # Errors
     /// When no node that has the entries can be reached.

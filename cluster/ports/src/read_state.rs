@@ -17,13 +17,13 @@ pub trait HeadCounters: Message + Default + Clone + From<Head> {
     /// Number of entries so far that mention all members.
     fn at_all(&self) -> u64;
 
-    /// The same two numbers for the deleted entries.
+    /// The values of `count` and `at_all` for the entries that retention has deleted.
     fn deleted(&self) -> DeletedCounts;
 
     /// Whether entries of the group have ever moved into the archive.
     fn was_archived(&self) -> bool;
 
-    /// Removes the fields that only concern the copy from which the head was read.
+    /// Removes the fields that only concern the replica from which the head was read.
     #[must_use]
     fn for_others(self) -> Self {
         self
@@ -123,16 +123,18 @@ impl From<Head> for Counts {
 pub struct ReadState<H = Head> {
     pub head: Option<H>,
     pub cursor: Option<CursorValue>,
-    /// Entries after the cursor that mention the user by name.
+    /// Number of entries after the cursor that mention the user by name.
     pub mentions: u64,
     /// The recalled messages after the cursor.
     pub recalls: Recalls,
-    /// Only from [`crate::ReadPort::inboxes`]. `None`: it is empty, or the user is no member.
+    /// The user's inbox for this group. Set only by [`crate::ReadPort::inboxes`]. `None`: the inbox
+    /// is empty, or the user is no member.
     pub inbox: Option<Box<GroupInbox>>,
 }
 
 impl<H: HeadCounters> ReadState<H> {
-    /// The running count up to which the user has read everything, or nobody can read it any longer.
+    /// The running count up to which nothing is unread: the user's cursor, or the count of deleted
+    /// entries if that is higher.
     #[must_use]
     pub fn read_count(&self) -> u64 {
         let read = self.cursor.as_ref().map_or(0, |cursor| cursor.count);
@@ -147,7 +149,8 @@ impl<H: HeadCounters> ReadState<H> {
         head.saturating_sub(read + between(&self.recalls.messages, read, head))
     }
 
-    /// How many of them the user has deleted for themselves.
+    /// Number of unread entries, without recalled ones, that lie in `hidden`: the ranges that the
+    /// user has deleted for themselves.
     #[must_use]
     pub fn unread_among(&self, hidden: &[HiddenRange]) -> u64 {
         let (read, runs) = (self.read_count(), &self.recalls.messages);
@@ -161,7 +164,8 @@ impl<H: HeadCounters> ReadState<H> {
         hiding::unread(hidden, read).saturating_sub(hidden.iter().map(recalled).sum())
     }
 
-    /// Whether an entry after the cursor can be a recall or an edit: not all of them are messages.
+    /// Whether an entry after the cursor can be a recall or an edit. This is so if some of these
+    /// entries do not count as unread.
     #[must_use]
     pub fn may_have_recalls(&self) -> bool {
         let cursor = self.cursor.unwrap_or_default();
@@ -188,7 +192,8 @@ impl<H: HeadCounters> ReadState<H> {
         threads.filter(|thread| thread.unread > 0)
     }
 
-    /// Raises the cursor to this running count. The edge of a user knows it before the home.
+    /// Raises the cursor to this running count. Needed because the user's edge knows the new count
+    /// before the home does.
     pub fn raise_cursor(&mut self, count: u64) {
         if count <= self.cursor.as_ref().map_or(0, |cursor| cursor.count) {
             return;

@@ -6,13 +6,14 @@ use folkmoot_replication::placement::FOUNDER;
 use folkmoot_wire::proto::MetaState;
 use folkmoot_wire::{Code, Fault, NodeId};
 
-/// This setting has the first node number that was free at the last restore.
+/// The key of the setting with the first node number that was free at the last restore.
 pub const FIRST_NEW_NODE: &str = "restored_nodes";
 
-/// This setting has the time of the last restore, in milliseconds since 1970.
+/// The key of the setting with the time of the last restore, in milliseconds since 1970.
 pub const RESTORED_AT: &str = "restored_at_ms";
 
-/// This setting has a value if the last restore found its place for files in use.
+/// The key of a setting that is set if the last restore found its storage location for uploaded
+/// files already in use.
 pub const SHARES_FILES: &str = "restored_shares_files";
 
 /// The value of a setting; empty if it has none.
@@ -22,7 +23,8 @@ pub fn setting<'a>(state: &'a MetaState, key: &str) -> &'a str {
     found.map_or("", |setting| &setting.value)
 }
 
-/// Whether the cluster must not act on other systems. It may be a trial, or still be wrong.
+/// Whether the cluster was restored and has not gone live yet. It must not act on other systems
+/// then, because the restore may be a trial, or may still be wrong.
 #[must_use]
 pub fn is_paused(state: &MetaState) -> bool {
     !setting(state, PAUSED).is_empty()

@@ -11,7 +11,7 @@ use folkmoot_wire::{Fault, UserId};
 pub enum Reader {
     /// A user, in the groups of which the user is a member.
     User(UserId),
-    /// The same without direct chats.
+    /// Like `User`, but without the user's direct chats.
     UserInGroups(UserId),
     /// An application, in the group that the request names. The caller has checked its rights.
     Application,

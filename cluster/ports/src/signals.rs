@@ -1,5 +1,5 @@
-//! The way of signals between the nodes, as the edge sees it. `folkmoot_actions::signals`
-//! describes it.
+//! The trait through which the edge sends signals to other nodes. `folkmoot_actions::signals`
+//! describes how signals travel.
 
 use std::fmt::Debug;
 
@@ -16,12 +16,12 @@ pub trait SignalPort: Debug + Send + Sync + 'static {
     /// Changes whenever a group may have got another hub.
     fn routes_version(&self) -> u64;
 
-    /// Asks another node, once.
+    /// Sends a request to another node, without retries.
     ///
     /// # Errors
     /// When the node does not answer in time, or the reason for its refusal.
     async fn ask(&self, node: NodeId, request: SignalRequest) -> Result<SignalReply, Fault>;
 
-    /// Sends signals to the other nodes that they name, once.
+    /// Sends each delivery to the other nodes that it names, without retries.
     async fn deliver(&self, deliveries: Vec<SignalDelivery>);
 }

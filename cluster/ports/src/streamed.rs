@@ -11,7 +11,7 @@ pub struct Writer {
     pub seq: u64,
     /// `None`: the application.
     pub user: Option<UserId>,
-    /// Tells this session or HTTP request from others that write the same message.
+    /// Distinguishes this session or HTTP request from others that write the same message.
     pub session: u64,
 }
 
@@ -24,7 +24,8 @@ pub trait StreamPort: Send + Sync {
     /// As that request.
     async fn append_piece(&self, by: Writer, offset: usize, text: &str) -> Result<Appended, Fault>;
 
-    /// The writer has gone. Unless the message `has_ended`, it is interrupted within a second.
+    /// Notes that the writer has gone. Unless the message `has_ended`, it is marked as interrupted
+    /// within a second.
     fn leave_stream(&self, writer: Writer, has_ended: bool);
 
     /// Does what `StopStream` does for a client. `by` is `None` for the application.

@@ -1,9 +1,7 @@
-//! The state machine of the meta shard, which stores what all nodes agree on
-//! about the cluster.
+//! The state machine of the meta shard, which stores what all nodes agree on about the cluster.
 //!
-//! The state is small and read often, so it is one value, and every node keeps
-//! a copy. Apply reads no clock here either: each command carries the time of
-//! its proposer.
+//! The state is small and read often, so it is one value, and every node keeps a copy. As in other
+//! shards, applying a command reads no clock: each command carries the time of its proposer.
 
 mod api_keys;
 mod bots;
@@ -57,12 +55,13 @@ pub use times::{
     has_refused_old_webhook, upgraded_ms,
 };
 
-/// The setting with the time of the last `restore --go-live`, in milliseconds since 1970. It only
-/// rises: a cluster that finds a later time in its backup takes itself for replaced.
+/// The key of the setting with the time of the last `restore --go-live`, in milliseconds
+/// since 1970. The time only rises: a cluster that finds a later time in its backup concludes that
+/// it has been replaced.
 pub const LIVE_SINCE: &str = "backup_live_since";
-/// Most nodes of a cluster. Removed nodes do not count.
+/// Maximum number of nodes in a cluster. Removed nodes do not count.
 pub const NODES_MAX: usize = 1_000;
-/// Further limits for the state of a cluster.
+/// Maximum number of regions in a cluster.
 const REGIONS_MAX: usize = 200;
 const TOKENS_MAX: usize = 1_000;
 const SETTINGS_MAX: usize = 200;

@@ -5,20 +5,22 @@ use std::sync::{Mutex, MutexGuard, PoisonError};
 
 use super::{CallLog, LastCalls};
 
-/// Most providers whose groups are kept, including removed ones.
+/// Maximum number of providers, including removed ones, whose last groups are kept.
 const PROVIDERS_MAX: usize = 64;
-/// Most groups of one sign-in that are kept, and the bytes of each.
+/// Maximum number of groups that are kept of one sign-in. `GROUP_BYTES_MAX` limits the length of
+/// each name.
 const GROUPS_MAX: usize = 50;
 const GROUP_BYTES_MAX: usize = 200;
 
-/// The groups that arrived with the last person whom a provider has vouched for.
+/// The groups that an identity provider reported for the last person whom it authenticated.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct LastGroups {
     /// Milliseconds since 1970.
     pub at_ms: u64,
     /// `None`: the provider sent no list.
     pub groups: Option<Vec<String>>,
-    /// Sign-ins in a row, up to this one, that no group allowed. 0: this one was allowed.
+    /// Number of consecutive sign-ins, up to this one, that were refused because no group allowed
+    /// them. 0: this one was allowed.
     pub turned_away: u32,
 }
 
@@ -30,8 +32,8 @@ pub struct ProviderLog {
 }
 
 impl ProviderLog {
-    /// Notes that the provider has vouched for a person with these groups, and whether they allow
-    /// the sign-in.
+    /// Records that the provider has authenticated a person with these groups, and whether the
+    /// groups allow the sign-in.
     pub fn vouched(&self, name: &str, now_ms: u64, groups: Option<&[String]>, is_allowed: bool) {
         let cut = |group: &String| group[..group.floor_char_boundary(GROUP_BYTES_MAX)].to_owned();
         let mut all = self.lock();
@@ -50,8 +52,9 @@ impl ProviderLog {
         }
     }
 
-    /// Notes a failure of the provider or of its settings; `why` has no secret. Leave out what any
-    /// visitor can cause, such as a wrong code: an entry here raises an alert.
+    /// Records a failure of the provider or of its settings; `why` must contain no secrets. Do not
+    /// record failures that any visitor can cause, such as a wrong code, because an entry here
+    /// raises an alert.
     pub fn failed(&self, name: &str, now_ms: u64, why: &str) {
         self.calls.note(name.to_owned(), now_ms, Some(why));
     }

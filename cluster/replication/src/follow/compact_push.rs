@@ -1,15 +1,15 @@
-//! Compact pushes leave out what the follower can derive: the head, the chains
-//! and the covered range. They carry a mark of the resulting head instead, so
-//! that the follower can check its result.
+//! Compact pushes leave out what the follower can derive: the head, the chains and the covered
+//! range. Instead they carry a mark (a short fingerprint) of the resulting head, so that the
+//! follower can check its result.
 
 use bytes::Bytes;
 use folkmoot_wire::proto::{GroupPush, Head, HeadMark, SealedEntry};
 use prost::Message;
 
-/// Bytes of a mark that identify the chain. No other log has the same mark,
-/// neither by accident nor by design.
+/// Number of bytes of a mark that identify the chain. Enough that no other log has the same mark,
+/// by accident or through an attack.
 const CHAIN_MARK: usize = 16;
-/// Bytes that identify the rest of the head. Followers also compare the full
+/// Number of bytes of a mark that identify the rest of the head. Followers also compare the full
 /// head whenever they connect.
 const STATE_MARK: usize = 8;
 
@@ -45,8 +45,8 @@ fn state(head: &Head) -> Bytes {
     Bytes::copy_from_slice(&hasher.finalize().as_bytes()[..STATE_MARK])
 }
 
-/// Removes everything from a push that follows from `before`, the last head
-/// that the follower received. `None` if the new head does not follow from it.
+/// Makes a push compact: removes everything that the follower can derive from `before`, the last
+/// head that it received. `None` if the new head cannot be derived.
 #[must_use]
 pub(super) fn shrink(push: &GroupPush, before: Option<&Head>) -> Option<GroupPush> {
     let head = push.head.as_ref()?;

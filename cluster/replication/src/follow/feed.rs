@@ -1,14 +1,13 @@
 //! Pushes the changes of one shard, at a voter or at a relay.
 //!
-//! Each subscriber receives full pushes of the groups that it wants, heads of
-//! the groups that it names, and every move. A subscriber that does not name
-//! groups receives all heads. A subscriber that is too slow loses pushes. The
-//! feed remembers the affected groups and sends their heads when there is room
-//! again.
+//! Each subscriber receives full pushes of the groups that it *wants*, only the heads of the groups
+//! that it *names*, and every move of a group. A subscriber that does not use names receives all
+//! heads. A subscriber that is too slow loses pushes. The feed remembers the affected groups and
+//! sends their heads when there is room again.
 //!
-//! No change is lost between a read at the home and a new name, because the
-//! feed answers each name with the current head. A relay that lacks the head
-//! passes the name on, and the answer of its upstream is a change like any other.
+//! No change is lost between reading a group at its home and naming it, because the feed answers
+//! each newly named group with its current head. A relay that lacks the head names the group at its
+//! upstream, whose answer is a change like any other.
 
 mod backlog;
 mod heads;
@@ -26,18 +25,18 @@ use self::subscriber::{Subscriber, Wanted};
 use super::compact_push;
 use super::stored_heads::StoredHeads;
 
-/// Heads in one push of owed heads.
+/// Maximum number of heads in one push that makes up for missed changes.
 const HEADS_PER_PUSH: usize = 500;
 
 /// Which heads of a shard reach a node.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum HeadSource {
-    /// All, and the store has them: the node votes, or copies every group.
+    /// All heads, which are in the store: the node is a voter, or follows every group.
     Store,
-    /// Those that the node has named.
+    /// Only the heads of the groups that the node has named.
     Named,
-    /// All, but only the memory has them: the upstream or a subscriber is of a
-    /// release without names.
+    /// All heads, which are only in memory: the upstream or a subscriber runs a release that cannot
+    /// name groups.
     Unnamed,
 }
 
@@ -83,14 +82,17 @@ pub struct Send {
     pub push: FollowPush,
 }
 
-/// What subscribers get of one push.
+/// The forms in which one push reaches the different subscribers.
 struct News {
     group: GroupId,
-    /// For those that want the group in full, if there are any. All of them get a move.
+    /// The push for subscribers that want the group in full, if there are any. If it reports a
+    /// move, all subscribers get it.
     full: Option<GroupPush>,
-    /// For the others, if the push mentions a user.
+    /// The head and the mentions, for the subscribers that get only heads. Set only if the push
+    /// mentions a user.
     mention: Option<GroupPush>,
-    /// The group was away. Every subscriber has learned that, so all need the head.
+    /// Whether the group has returned after moving to another shard. Every subscriber has learned
+    /// of that move, so all need the head.
     has_returned: bool,
 }
 
@@ -101,10 +103,11 @@ pub struct Feed {
     heads: Heads,
     source: HeadSource,
     subscribers: BTreeMap<SubscriberId, Subscriber>,
-    /// Pushes that were lost because a subscriber's queue was full.
+    /// Number of pushes that were lost because a subscriber's queue was full.
     lost: u64,
     wanted: Wanted,
-    /// The names of the subscribers. Its changes also contain those of `own_names`.
+    /// The groups that subscribers have named. Its `changed` also includes the changes of
+    /// `own_names`.
     named: Wanted,
     /// The groups that this node names for its own sessions.
     own_names: BTreeSet<GroupId>,
@@ -129,19 +132,19 @@ impl Feed {
         })
     }
 
-    /// Takes the place of `before`, whose state was replaced. Its subscribers
-    /// have to open again.
+    /// Takes over from the feed `before`, whose shard state was replaced, and keeps its
+    /// `own_names`. The subscribers of `before` have to subscribe again.
     pub fn replace(&mut self, before: Self) {
         self.own_names = before.own_names;
     }
 
-    /// Names groups for the sessions of this node (true), or ends that (false).
-    /// Returns the heads and moves that are known of the new names.
+    /// Starts (true) or stops (false) naming groups for the sessions of this node. Returns the
+    /// known heads and moves of the groups that it starts to name.
     pub fn name_own(&mut self, changes: &[(GroupId, bool)]) -> Vec<GroupPush> {
         let mut pushes = Vec::new();
         for (group, is_named) in changes.iter().copied() {
             if is_named {
-                // Also a repeated name goes to the upstream, to bring the head.
+                // Pass even a repeated name to the upstream, so that it sends the head.
                 self.own_names.insert(group);
                 self.named.changed.insert(group, true);
                 pushes.extend(self.heads.push_of(&group));
@@ -152,7 +155,7 @@ impl Feed {
         pushes
     }
 
-    /// The groups that this node or a subscriber has named. Some may come twice.
+    /// The groups that this node or a subscriber has named. A group may appear twice.
     pub fn names(&self) -> impl Iterator<Item = GroupId> {
         let relayed = self.named.counts.keys();
         self.own_names.iter().chain(relayed).copied()
@@ -246,7 +249,7 @@ impl Feed {
     fn set_source(&mut self, source: HeadSource) {
         match std::mem::replace(&mut self.source, source) {
             before if before == source => {}
-            // The old watermark says nothing about heads that nobody had named.
+            // Reset the watermark, which did not cover the heads of groups that nobody had named.
             _ if source == HeadSource::Unnamed => self.watermark = 0,
             _ => {
                 let mut kept = std::mem::take(&mut self.heads.kept);
@@ -267,7 +270,8 @@ impl Feed {
         }
     }
 
-    /// One subscriber no longer wants, or no longer names, these groups.
+    /// Releases groups that one subscriber no longer wants in full (`wanted`) or no longer names
+    /// (`names`).
     fn release(&mut self, wanted: BTreeSet<GroupId>, names: BTreeSet<GroupId>) {
         self.wanted.remove(wanted.iter().copied());
         self.named.remove(names.iter().copied());

@@ -1,9 +1,8 @@
-//! Keeps a copy of a shard up to date, at a relay or at an edge.
+//! Keeps a replica of a shard up to date, at a relay or at an edge.
 //!
-//! The follower stores logs and rows, verifies every chain, and fetches what
-//! the pushes left out. It advances its watermark only when no fetch is open.
-//! It publishes its changes as pushes of its own, for local sessions and, at a
-//! relay, for its own feed.
+//! The follower stores logs and rows, verifies every chain, and fetches what the pushes left out.
+//! It advances its watermark only when no fetch is open. It publishes its changes as pushes of its
+//! own, for local sessions and, at a relay, for its own feed.
 
 mod copy;
 mod derived;
@@ -49,8 +48,8 @@ pub struct Config {
     pub digest_key: [u8; 32],
     /// Whether to follow every group in full, instead of only wanted groups.
     pub all_groups: bool,
-    /// A copy that lacks more entries than this starts with the newest ones,
-    /// unless the follower follows every group.
+    /// Maximum number of missing entries to fetch. A replica that lacks more restarts with the
+    /// newest entries, unless the follower follows every group.
     pub catch_up: u64,
 }
 
@@ -69,8 +68,8 @@ impl Config {
 pub enum Event {
     /// A push arrived.
     Push(FollowPush),
-    /// Compare the copy of a group with this head of its leader. No push shows
-    /// that the copy of a quiet group is wrong.
+    /// Compare the replica of a group with this head from its leader. Needed because a quiet group
+    /// has no pushes that would reveal a wrong replica.
     Check { group: GroupId, head: Box<Head> },
     /// The answer to [`Fetch::Log`].
     Log { group: GroupId, slice: LogSlice },
@@ -109,9 +108,8 @@ pub enum Fetch {
     Rows {
         group: GroupId,
         asked: ReconcileRows,
-        /// Only the leader of the shard may answer, after a quorum has
-        /// confirmed it: the answer replaces rows, and any other node can be
-        /// behind this copy.
+        /// Whether only the leader of the shard may answer, after a quorum has confirmed it. Needed
+        /// when the answer replaces rows, because any other node can be behind this replica.
         of_leader: bool,
     },
 }
@@ -121,15 +119,14 @@ pub enum Fetch {
 pub struct Reconciled {
     /// The group.
     pub group: GroupId,
-    /// Answers received.
+    /// Number of answers received.
     pub answers: u64,
     /// Bytes of all messages, in both directions.
     pub bytes: u64,
-    /// Rows that the upstream had and this copy lacked, or had in another
-    /// version.
+    /// Number of rows that the upstream had and this replica lacked, or had in another version.
     pub rows: u64,
-    /// Rows of this copy that were deleted or replaced, because the upstream
-    /// has no such rows.
+    /// Number of rows of this replica that were deleted or replaced, because the upstream has no
+    /// such rows.
     pub wrong: u64,
 }
 
@@ -160,8 +157,8 @@ pub struct Output {
     pub watermark: Option<u64>,
     /// Requests to send. An event answers each of them.
     pub fetches: Vec<Fetch>,
-    /// Copies that were deleted because their chain differed from the
-    /// upstream's. A disk or another node returned wrong data.
+    /// Groups whose replica was deleted because its chain differed from the upstream's. A disk or
+    /// another node returned wrong data.
     pub diverged: Vec<GroupId>,
     /// Finished comparisons of rows.
     pub reconciled: Vec<Reconciled>,
@@ -180,8 +177,8 @@ pub struct Follower {
     copies: Copies,
     fetches: Fetches,
     wanted: BTreeSet<GroupId>,
-    /// Heads of groups that are not followed in full. With them, a copy begins
-    /// without waiting for the upstream's head.
+    /// Heads of groups that are not followed in full. When such a group becomes wanted, fetching
+    /// can begin without waiting for the upstream's head.
     known: RecentHeads,
     source: HeadSource,
     /// The next push is the first of a subscription.
@@ -237,16 +234,16 @@ impl Follower {
         })
     }
 
-    /// The message that starts following from the current state, at any
-    /// upstream. `named`: this node needs only the heads that it names.
+    /// Builds the message that subscribes at any upstream, continuing from the current state. With
+    /// `named`, this node asks only for the heads of the groups that it names.
     #[must_use]
     pub fn open_message(&mut self, named: bool) -> FollowOpen {
         self.upstream_starts.clear();
         self.is_opening = true;
         FollowOpen {
             shard: self.config.shard.0,
-            // An upstream that ignores names has to send all heads, also those
-            // that earlier upstreams left out.
+            // Send 0 if only named heads have arrived so far: an upstream that ignores names must
+            // send all heads, including those that earlier upstreams left out.
             watermark: match self.source {
                 HeadSource::Named => 0,
                 HeadSource::Store | HeadSource::Unnamed => self.watermark,
@@ -270,9 +267,9 @@ impl Follower {
         self.source
     }
 
-    /// The groups that have moved away, as far as this node knows. Each new
-    /// subscription has to name them: one may have returned in between, and
-    /// this node would send its readers to the wrong shard for ever.
+    /// The groups that have moved to another shard, as far as this node knows. Each new
+    /// subscription must name them, because a group may have returned in the meantime. Otherwise
+    /// this node would send its readers to the wrong shard forever.
     #[must_use]
     pub fn moved_groups(&self) -> &BTreeMap<GroupId, GroupMoved> {
         &self.moved
@@ -325,8 +322,8 @@ impl Follower {
         Ok(out)
     }
 
-    /// The upstream has answered a new subscription, and says whether it obeys
-    /// names.
+    /// Handles the upstream's first push of a new subscription. `named` tells whether the upstream
+    /// sends only the heads of named groups.
     fn opened(&mut self, named: bool, out: &mut Output) {
         let source = match (self.source, named) {
             (HeadSource::Store, _) => return,
@@ -386,9 +383,9 @@ impl Follower {
         Ok(())
     }
 
-    /// Compares this copy with the upstream's `head`, and fetches the
-    /// difference. A head without a chain only says that there is a newer one;
-    /// the answer contains it.
+    /// Compares this replica with the upstream's `head`, and fetches the difference. A head without
+    /// a chain is a placeholder that only says that a newer head exists; the response to the fetch
+    /// contains that head.
     fn compare(&mut self, group: GroupId, head: &Head, out: &mut Output) -> Result<(), ApplyError> {
         self.check(group, out)?;
         let local = self.copies.head(&group)?;
@@ -403,9 +400,8 @@ impl Follower {
             self.fetches.settled(&group, local.version);
         } else if local.rows_digest != head.rows_digest || local.rows_count != head.rows_count {
             let mut comparison = RowComparison::new(group, 0, false);
-            // Compare with the version, not with the tombstones that this copy
-            // knows: those can come from a previous shard of the group, which
-            // had higher versions.
+            // Use the replica's version, not its `tombstones` value: that value can come from a
+            // previous shard of the group, which had higher versions.
             comparison.drops = local.version < head.tombstones;
             self.fetches.want_rows(group, comparison, head.clone());
         } else {

@@ -1,7 +1,7 @@
 //! Reads the heads of one shard from the store.
 //!
-//! No index says which groups changed since a version: every message would pay for it, and only
-//! a node that copies all groups asks, when it connects.
+//! There is no index of the groups that have changed since a version. Every message would have to
+//! update it, and only a node that follows all groups would use it, when it connects.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -56,9 +56,9 @@ impl StoredHeads {
         moved_groups(&self.keyspace, self.shard)
     }
 
-    /// Reads the next `limit` heads after the group `after`, and returns those with a version
-    /// above `since`. Leaves out groups with another home, and damaged heads: every read of
-    /// such a group reports the damage, and it must not hide the groups after it.
+    /// Reads the next `limit` heads after the group `after`, and returns those with a version above
+    /// `since`. Leaves out groups with another home. Also skips damaged heads, so that they do not
+    /// hide the groups after them; every read of such a group reports the damage.
     ///
     /// # Errors
     /// When the store fails.

@@ -1,7 +1,8 @@
-//! The heads that a subscriber asked for: by name, or as everything since a version.
+//! The heads that a subscriber has asked for: those of named groups, or all that have changed since
+//! a version.
 //!
-//! They may be millions, and most come from the store. So only one push of them is under way at a
-//! time, and new entries pass them.
+//! There may be millions, and most come from the store. So only one push of them is in flight at a
+//! time, and new entries overtake them.
 
 use std::collections::BTreeSet;
 
@@ -10,14 +11,14 @@ use folkmoot_wire::proto::GroupPush;
 
 use super::heads::Heads;
 
-/// Heads that one step reads from the store.
+/// Maximum number of heads that one step reads from the store.
 const STEP: usize = 1_000;
 
 #[derive(Default)]
 pub(super) struct Backlog {
     pub(super) groups: BTreeSet<GroupId>,
     walk: Option<Walk>,
-    /// Pushes that the transport has to accept before the next step.
+    /// Number of pushes that the transport has to accept before the next step.
     pub(super) waits_for: usize,
 }
 
@@ -40,7 +41,8 @@ impl Backlog {
         self.groups.is_empty() && self.walk.is_none()
     }
 
-    /// The next heads; they may be none although more follow. `None`: no step is due.
+    /// Returns the next batch of heads, which may be empty although more follow. `None`: no step is
+    /// due.
     pub(super) fn step(&mut self, heads: &mut Heads) -> Option<Vec<GroupPush>> {
         if self.is_empty() || self.waits_for > 0 {
             return None;

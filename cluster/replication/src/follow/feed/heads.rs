@@ -55,7 +55,8 @@ impl Heads {
         self.moved.remove(group).is_some()
     }
 
-    /// Returns the previous head, if it is in memory. With `keep`, the head stays in memory.
+    /// Stores a group's new head, and returns the previous one if it is in memory. With `keep`, the
+    /// head is not evicted from memory.
     pub(super) fn insert(&mut self, group: GroupId, head: Head, keep: bool) -> Option<Head> {
         let is_kept = keep || self.kept.contains_key(&group);
         let kept = is_kept.then(|| self.kept.insert(group, head.clone()));

@@ -12,12 +12,12 @@ use super::backlog::Backlog;
 pub(super) struct Subscriber {
     pub(super) all: bool,
     pub(super) wanted: BTreeSet<GroupId>,
-    /// Whether it names the groups whose heads it needs.
+    /// Whether the subscriber names the groups whose heads it needs.
     pub(super) is_naming: bool,
-    /// The named groups. `None`: it gets the heads of all groups.
+    /// The groups that the subscriber has named. `None`: it gets the heads of all groups.
     pub(super) names: Option<BTreeSet<GroupId>>,
     pub(super) backlog: Backlog,
-    /// Pushes that the transport has not accepted yet.
+    /// Number of pushes that the transport has not accepted yet.
     pub(super) in_flight: usize,
     /// Groups that changed without a push. The subscriber is owed their heads.
     pub(super) owed: BTreeSet<GroupId>,
@@ -73,7 +73,7 @@ impl Subscriber {
         names.is_none_or(|names| names.contains(group)) || self.wants(group)
     }
 
-    /// Whether it was sent everything that the feed has for it.
+    /// Whether the subscriber has been sent everything that the feed has for it.
     pub(super) fn is_complete(&self) -> bool {
         self.owed.is_empty() && self.heads_due.is_empty() && self.backlog.is_empty()
     }

@@ -118,8 +118,8 @@ impl Copies {
             return Ok(());
         }
         let covers = Covers {
-            // Calculate in this order: in a forged entry, the last seq can be
-            // the highest possible number.
+            // Subtract 1 from the length first, to avoid an overflow: in a forged entry, the last
+            // seq can be `u64::MAX`.
             from: head.seq - (taken.len() as u64 - 1),
             to: head.seq,
         };
@@ -312,7 +312,8 @@ impl Copies {
         self.fresh.keys().any(|(of, _)| of == group)
     }
 
-    /// The driver has written the batch of the previous event.
+    /// Notes that the driver has written the batch of the previous event, and drops what was cached
+    /// for it.
     pub(super) fn settled(&mut self) {
         self.fresh.clear();
         if self.heads.len() > limits::RECENT_HEADS {
@@ -321,8 +322,8 @@ impl Copies {
     }
 }
 
-/// Takes the floor and the end of the archive from the upstream. Returns whether one has risen. They
-/// never go back: another upstream may be behind.
+/// Adopts the upstream's floor and end of the archive. Returns whether either has risen. They are
+/// never lowered, because another upstream may be behind.
 pub(super) fn raise_marks(local: &mut Head, upstream: &Head) -> bool {
     let archived = |head: &Head| head.archived.as_ref().map_or(0, |last| last.seq);
     let rises = |from: u64, to: u64| from < to && to <= local.seq;
@@ -345,7 +346,8 @@ fn delete_old_entries(group: &GroupId, local: &mut Head, upstream: &Head, batch:
         return;
     }
     without!(CopiesCut => { return; });
-    // Also after a cut within the archive: this erases the stored edits of the deleted messages.
+    // Do this even after a cut within the archived part, because it erases the stored edits of the
+    // deleted messages.
     let (from, to) = keys::log::range(group, 0, local.seq_before_stored().saturating_add(1));
     batch.delete_range(Table::Log, from, to);
 }

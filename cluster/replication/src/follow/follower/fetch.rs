@@ -9,7 +9,7 @@ use folkmoot_wire::proto::Head;
 use super::{Entries, Reconciled};
 use crate::reconcile::{SHAPE, Session};
 
-/// Fetches of one shard that run at once. The others wait, ordered by group.
+/// Maximum number of concurrent fetches for one shard. The others wait, ordered by group.
 const AT_ONCE: usize = 16;
 
 #[derive(Debug, Clone)]
@@ -24,20 +24,20 @@ pub(super) enum Need {
 #[derive(Debug, Clone)]
 pub(super) struct RowComparison {
     pub(super) session: Session,
-    /// Replace the local rows with the leader's instead of merging them. An
-    /// earlier comparison left a difference: the local rows are wrong, or newer
-    /// than the upstream's. Versions do not tell which, because an incomplete
-    /// copy has rows that are newer than its version.
+    /// Whether to replace the local rows with the leader's instead of merging them. Set after an
+    /// earlier comparison has left a difference: the local rows are then wrong, or newer than the
+    /// upstream's. Versions do not tell which, because an incomplete replica has rows that are
+    /// newer than its version.
     pub(super) mirror: bool,
-    /// This copy is older than the last deletion of tombstones at the home. A
-    /// row that exists only here was therefore deleted there.
+    /// Whether to delete rows that exist only here. Set if this replica is older than the last
+    /// deletion of tombstones at the home, so that such rows must have been deleted there.
     pub(super) drops: bool,
     /// The head in the latest answer. `None` before the first answer.
     pub(super) their_head: Option<Head>,
     /// The digest of the local rows when the latest message was sent.
     pub(super) our_digest: Bytes,
-    /// The other node's rows changed between two answers, or an answer may be
-    /// older than the local rows.
+    /// Whether the result is unreliable: the other node's rows changed between two answers, or an
+    /// answer may be older than the local rows.
     pub(super) moved: bool,
     /// The cost and the result so far.
     pub(super) cost: Reconciled,
@@ -118,7 +118,8 @@ impl Fetches {
         }
     }
 
-    /// The copy has everything up to `version`.
+    /// Notes that the replica has everything up to `version`, and cancels a fetch that is not
+    /// running and is no longer needed.
     pub(super) fn settled(&mut self, group: &GroupId, version: u64) {
         let reached = |open: &Open| open.target.version <= version;
         if !self.running.contains(group) && self.open.get(group).is_some_and(reached) {
@@ -152,9 +153,9 @@ impl Fetches {
             ..
         }) = self.open.get_mut(group)
         {
-            // The home deleted tombstones after `after` started. Rows that
-            // exist only here were deleted there, so the next comparison
-            // deletes them too.
+            // Whether the home has deleted tombstones since the comparison `after` began. If so,
+            // rows that exist only here were deleted there, and the next comparison deletes them
+            // too.
             let since = comparison.drops && !after.drops;
             *comparison = after.next(mirror && !since);
             comparison.drops |= since;
@@ -183,7 +184,8 @@ impl Fetches {
         }) = self.open.get_mut(&group)
             && comparison.mirror
         {
-            // While the leader is unreachable, the upstream may have new rows.
+            // Compare with the upstream again: while the leader is unreachable, the upstream may
+            // have new rows.
             *comparison = comparison.next(false);
         }
     }

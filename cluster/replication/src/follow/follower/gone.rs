@@ -31,8 +31,8 @@ impl Copies {
         self.delete(group, held, out)
     }
 
-    /// Deletes rows that the upstream does not have. This copy is older than
-    /// the last deletion of tombstones there, so no push will name these rows.
+    /// Deletes rows that the upstream does not have. Used when this replica is older than the
+    /// upstream's last deletion of tombstones, so that no push will name these rows.
     pub(super) fn drop_rows(
         &mut self,
         group: GroupId,

@@ -157,8 +157,8 @@ impl Copies {
         Ok(())
     }
 
-    /// Moves the end of the copy to `at`, without an entry, if the copy ended
-    /// before it.
+    /// If the replica ends before `at`, deletes its entries and makes it end at `at`. Returns
+    /// whether it did.
     fn begin(&mut self, group: GroupId, at: &Floor, out: &mut Output) -> Result<bool, ApplyError> {
         let mut head = self.head(&group)?;
         if head.seq >= at.seq || entry::chain_from(&at.chain).is_err() {

@@ -10,7 +10,7 @@ use super::{Follower, Output};
 use folkmoot_chat::ApplyError;
 
 impl Follower {
-    /// The upstream reports that the home of the group is another shard.
+    /// Handles the upstream's report that the group has moved to another shard.
     pub(super) fn take_moved(
         &mut self,
         group: GroupId,

@@ -106,7 +106,7 @@ impl Follower {
     }
 }
 
-/// A head with its own bytes. A decoded one keeps its whole frame in memory.
+/// Copies the bytes of a head, because a decoded head keeps its whole frame in memory.
 fn detached(mut head: Head) -> Head {
     let floor = head.floor.as_mut().map(|floor| &mut floor.chain);
     let archived = head.archived.as_mut().map(|last| &mut last.chain);

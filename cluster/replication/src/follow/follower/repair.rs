@@ -45,9 +45,9 @@ impl Copies {
             return Ok(head.chain != local.chain);
         }
         if local.seq_before_first() > head.seq {
-            // An upstream reported the start of this copy, and no chain proves
-            // it. A head that is newer than everything completed here, and that
-            // ends before this start, disproves it.
+            // The start of this replica was only reported by an upstream, and no chain proves it. A
+            // head disproves it if the head ends before that start and is newer than every version
+            // completed here.
             return Ok(head.version > local.version.max(newest));
         }
         let ours = self.chain_at(group, head.seq)?;

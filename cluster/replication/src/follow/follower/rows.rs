@@ -25,7 +25,8 @@ impl Follower {
                 }
                 Need::Rows(comparison) => comparison,
             };
-            // The store does not have the rows from the current event yet.
+            // The rows that the current event wrote are not in the store yet, so they cannot be
+            // compared now.
             let readable = !self.copies.has_fresh(&group);
             let asked = self.sums.with(&self.config.place(group), |sums| {
                 if !readable || !sums.refresh(limits::ROW_SUM_READS)? {
@@ -71,7 +72,8 @@ impl Follower {
         let version = diff.head.as_ref().map(|head| head.version);
         let local = self.copies.head(&group)?;
         comparison.moved |= version < Some(target.version);
-        // A relay that still fetches rows changes them and keeps its version.
+        // Compare whole heads: a relay that is still fetching rows changes them without changing
+        // its version.
         comparison.moved |= comparison.their_head.is_some() && comparison.their_head != diff.head;
         // A push may have overtaken the leader's answer.
         comparison.moved |= comparison.mirror && comparison.our_digest != local.rows_digest;
@@ -97,8 +99,8 @@ impl Follower {
             self.copies
                 .mirror_rows(group, found.theirs, found.ours, out)?;
         } else if version >= Some(local.version) {
-            // An older answer is left out, like an older push: it can have rows
-            // that the home has deleted since, and no later push would name them.
+            // This branch skips an answer that is older than this replica, as for an older push: it
+            // can have rows that the home has deleted since, and no later push would name them.
             if comparison.drops && is_newest {
                 let theirs: BTreeSet<Bytes> = found.theirs.iter().map(|r| r.key.clone()).collect();
                 let mut ours = found.ours;
