@@ -1,5 +1,5 @@
-//! Reads and changes groups for one answer to an operator. No read waits long, and the lookup
-//! remembers the regions that have not answered.
+//! Reads and changes groups while handling one request of an operator. Each read has a short
+//! timeout, and the lookup remembers the regions that have not answered.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -17,11 +17,11 @@ use tokio::time::timeout;
 use crate::cluster::Cluster;
 use crate::questions::WAIT;
 
-/// How long to wait for a region that has already missed a read of this answer. A local copy needs
-/// no longer.
+/// Timeout for a region that has already failed to answer a read of this lookup. It is enough for a
+/// read from a local copy.
 const WAIT_AGAIN: Duration = Duration::from_millis(100);
 
-/// The reads and changes of one answer.
+/// The context for the reads and changes of one request of an operator.
 pub struct GroupLookup<'a> {
     pub cluster: &'a Cluster,
     /// The placement when the lookup began.
@@ -47,7 +47,8 @@ impl<'a> GroupLookup<'a> {
         home.map_or(group.region(), |home| home.region)
     }
 
-    /// Waits for a read in a shard of this region.
+    /// Awaits `read`, which goes to a shard of `region`, with a timeout. Remembers the region if it
+    /// does not answer.
     pub async fn in_region<T>(
         &self,
         region: RegionId,
@@ -65,14 +66,14 @@ impl<'a> GroupLookup<'a> {
         Err(Fault::new(Code::Unavailable, detail))
     }
 
-    /// Waits for a read in a group.
+    /// Awaits `read`, which goes to `group`, with the timeout of the group's home region.
     pub async fn in_group<T>(
         &self,
         group: GroupId,
         read: impl Future<Output = Result<T, Fault>>,
     ) -> Result<T, Fault> {
         let read = self.in_region(self.home_region(&group), read).await?;
-        // A copy has answered, which may be old.
+        // If no voter of the home is reachable, the answer came from a copy that may be stale.
         if let Some(home) = self.cluster.view.home_in(&group, &self.placement)
             && !home.voters.iter().any(|node| self.cluster.reaches(*node))
         {
@@ -124,7 +125,7 @@ impl<'a> GroupLookup<'a> {
         self.change(group, op).await
     }
 
-    /// The regions that have missed a read so far.
+    /// The regions that have failed to answer a read so far.
     pub fn silent_homes(&self) -> BTreeSet<RegionId> {
         self.silent_homes.lock().clone()
     }

@@ -1,6 +1,6 @@
-//! People who make a group face to face. This node keeps the meetings of the shards that it
-//! leads, and asks the leaders of other shards about all others. The rules are in
-//! [`folkmoot_actions::meetings`].
+//! Keeps meetings, in which people create a group face to face. This node stores the meetings of
+//! the shards that it leads, and asks the leaders of other shards about all others. The rules are
+//! in [`folkmoot_actions::meetings`].
 
 use std::collections::BTreeMap;
 use std::sync::Arc;

@@ -1,14 +1,14 @@
-//! A box that shortens the compilation.
+//! A box that reduces compile time.
 
 use std::borrow::Borrow;
 use std::ops::Deref;
 
-/// Owns a value, and hides its fields from the compiler's proofs of `Send` and `Sync`.
+/// Owns a value, and hides its fields from the compiler's checks of `Send` and `Sync`.
 ///
-/// The compiler proves these traits field by field, through all that a struct refers to. It repeats
-/// that for each method of an `#[async_trait]` and for each generic function of an HTTP handler. At a
-/// trait object, the proof ends. So fields that lead to much of the node are `Opaque`, for the price of
-/// a virtual call at each use.
+/// The compiler checks these traits field by field, through everything that a struct refers to. It
+/// repeats that for each method of an `#[async_trait]` and for each generic function of an HTTP
+/// handler. The check stops at a trait object. So fields that lead to much of the node are
+/// `Opaque`, at the cost of a virtual call for each use.
 pub struct Opaque<T>(Box<dyn Borrow<T> + Send + Sync>);
 
 impl<T: Send + Sync + 'static> Opaque<T> {

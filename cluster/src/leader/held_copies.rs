@@ -1,5 +1,6 @@
-//! Erases the copies of recalled messages that no hold covers any longer, at the leader of their
-//! record. While a home does not say whether a hold covers a copy, the copy stays.
+//! Erases the copies of recalled messages that no hold covers any longer, at the leader of the
+//! record that stores them. A copy stays as long as a home has not answered whether a hold covers
+//! it.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -14,7 +15,8 @@ use tokio::time::timeout_at;
 use crate::cluster_port::NodePort;
 use crate::shared::Shared;
 
-/// How often a leader looks for new copies: their hold may have ended while they were made.
+/// Interval at which a leader checks for new copies, whose hold may have ended while they were
+/// being made.
 const EVERY: Duration = Duration::from_secs(10);
 
 /// Runs for ever. Does nothing in a cluster that never had limits or holds.
@@ -51,13 +53,13 @@ pub(crate) async fn run(shared: Arc<Shared>, port: Arc<NodePort>) {
     }
 }
 
-/// One way through a record, while the holds stay the same.
+/// The progress of one pass through a record. It is valid while the holds stay the same.
 #[derive(Default)]
 struct Walk {
     coverage: Coverage,
-    /// The last entry that is decided.
+    /// The seq of the last entry that has been checked.
     after: u64,
-    /// Whether a copy up to there stays.
+    /// Whether any copy up to `after` had to be kept.
     has_kept: bool,
 }
 

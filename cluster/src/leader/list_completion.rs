@@ -1,8 +1,8 @@
 //! Completes the users' lists of groups once, after an upgrade. The leader of the meta shard finds
-//! who has left something in each old group, and the group tells their self groups.
+//! the users who have data in each old group, and the group notifies their self groups.
 //!
-//! Each step can be repeated, so a new leader simply begins again. Until the end, erasures and exports
-//! read all groups.
+//! Each step is idempotent, so a new leader simply begins again. Until the lists are complete,
+//! erasures and exports read all groups.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -49,7 +49,8 @@ pub(crate) async fn run(shared: Arc<Shared>, port: Arc<NodePort>) {
     }
 }
 
-/// After an error, `wanted` says where to continue.
+/// Processes all groups, then marks the lists as complete. After an error, `wanted` says where to
+/// continue.
 async fn complete(port: &dyn ClusterPort, wanted: &mut GroupsWanted) -> Result<(), Fault> {
     loop {
         let page = port.scan_groups(wanted).await?;
@@ -96,7 +97,7 @@ async fn tell_authors(port: &dyn ClusterPort, group: GroupId) -> Result<(), Faul
     Ok(())
 }
 
-/// Who has written or joined before apply version 16. `None`: the group is younger than that.
+/// The users who wrote or joined before apply version 16. `None` if the group was created later.
 async fn authors_of_old_entries(
     port: &dyn ClusterPort,
     group: GroupId,
@@ -106,7 +107,7 @@ async fn authors_of_old_entries(
         let range = LogRange {
             after,
             before: 0,
-            // In a young group, the first entry decides.
+            // Read only one entry at first: it is enough to show that a group is too new.
             limit: if after == 0 { 1 } else { limits::PAGE_ENTRIES },
             max_bytes: limits::PAGE_BYTES,
             backward: false,
@@ -128,7 +129,7 @@ async fn authors_of_old_entries(
         if after == before {
             return Ok(Some(users));
         }
-        // A local read waits for nothing, and must let the messages of the node pass.
+        // A local read never suspends, so yield to the node's other tasks.
         tokio::task::yield_now().await;
     }
 }

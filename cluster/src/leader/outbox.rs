@@ -23,7 +23,7 @@ use crate::view::ClusterView;
 use crate::write::outcome::{Unsettled, is_unknown, unsettled};
 use crate::write::router::Router;
 
-/// Deliveries in one round: as many as a payload can hold.
+/// Maximum number of deliveries in one round: as many as a payload can hold.
 const ROUND: usize = 1_024;
 /// The pause after a failure.
 const PAUSE: Duration = Duration::from_millis(500);
@@ -31,7 +31,7 @@ const PAUSE: Duration = Duration::from_millis(500);
 /// Delivers the outbox of one shard.
 #[derive(Clone)]
 pub struct Outbox {
-    /// The shard.
+    /// This node's replica of the shard.
     pub voter: LocalReplica,
     /// Changes when the outbox may have new deliveries.
     pub added: watch::Receiver<(u64, u64)>,
@@ -64,7 +64,7 @@ impl Outbox {
         self.voter.raft.status().is_leader
     }
 
-    /// Delivers to the groups of one part of a region.
+    /// Delivers to the groups of one [`Part`] of a region.
     async fn deliver(&self, waiting: Vec<Pending>) -> Result<(), Fault> {
         let mut by_shard: BTreeMap<ShardId, Vec<(GroupId, Command)>> = BTreeMap::new();
         for Pending {
@@ -87,9 +87,9 @@ impl Outbox {
         try_join_all(shards).await.map(|_| ())
     }
 
-    /// Fails if the shard did not take every delivery, because only taken deliveries may
-    /// be acknowledged. A shard does not take a delivery whose target moved to another
-    /// shard without this node's knowledge.
+    /// Proposes deliveries to one shard. Fails unless it accepts all of them, because only accepted
+    /// deliveries may be acknowledged. A shard does not accept a delivery whose target has moved to
+    /// another shard without this node's knowledge.
     async fn deliver_to(
         &self,
         shard: &Shard,
@@ -191,7 +191,8 @@ impl Leader {
         pending(store, shard, after, ROUND).map_err(crate::read::local_reads::storage)
     }
 
-    /// Returns the parts that did not take all their deliveries.
+    /// Delivers to each part concurrently. Returns the parts that did not accept all their
+    /// deliveries.
     async fn deliver(&self, waiting: Vec<Pending>) -> BTreeSet<Part> {
         let mut by_part: BTreeMap<Part, Vec<Pending>> = BTreeMap::new();
         for delivery in waiting {
@@ -220,7 +221,7 @@ impl Leader {
         Ok(())
     }
 
-    /// Delivers to one part until the part has everything that was read.
+    /// Delivers to a part that is behind, until it has everything that was read from the outbox.
     async fn catch_up(self: Arc<Self>, part: Part) {
         loop {
             let Some(from) = self.progress.lock().behind(part) else {
@@ -253,15 +254,15 @@ pub(crate) fn part_of(target: &GroupId) -> Part {
     (target.region(), target.slot().0 >> 12)
 }
 
-/// How far deliveries are. A part that is unreachable delays only its own deliveries.
+/// The progress of the deliveries. A part that is unreachable delays only its own deliveries.
 ///
-/// Progress is counted for parts and not for shards: a target can move to another shard,
-/// but its id always names the same slot.
+/// Progress is counted for parts and not for shards: a target can move to another shard, but its id
+/// always names the same slot.
 #[derive(Debug, Default)]
 pub(crate) struct Progress {
     /// Everything up to this number was delivered, except to the parts in `behind`.
     read: u64,
-    /// The last number that each of these parts has taken.
+    /// The parts that are behind, each with the number of the last delivery that it has accepted.
     behind: BTreeMap<Part, u64>,
 }
 
@@ -281,8 +282,8 @@ impl Progress {
         self.behind.get(&part).copied()
     }
 
-    /// Notes that everything up to `to` was delivered, except to the parts in `refused`.
-    /// Returns the parts that are behind only since this page.
+    /// Records that everything up to `to` was delivered, except to the parts in `refused`. Returns
+    /// the parts that have newly fallen behind.
     pub(crate) fn read_on(&mut self, to: u64, refused: BTreeSet<Part>) -> Vec<Part> {
         let from = std::mem::replace(&mut self.read, to);
         let mut fallen = Vec::new();

@@ -50,7 +50,7 @@ impl NodeHistory {
         }
     }
 
-    /// The health of a node. An unknown node counts as up since now.
+    /// The health of a node. An unknown node counts as having just come up.
     #[must_use]
     pub fn health(&self, node: NodeId) -> Health {
         let millis = |since: Instant| u64::try_from(since.elapsed().as_millis()).unwrap_or(0);
@@ -108,17 +108,18 @@ impl PlacementDriver {
         let _ = stop.run_until_cancelled(work).await;
     }
 
-    /// Notes which nodes are up now. An operator's command cannot use the last beat: a node may have
-    /// come or died since.
+    /// Records which nodes are up now. An operator's command calls this too, because a node may
+    /// have come up or died since the last periodic check.
     fn look(&self, placement: &Placement) {
         let is_up = |node| node == self.shared.me || self.shared.view.is_seen(node);
         self.seen
             .look(placement.nodes().map(|(node, _)| (node, is_up(node))));
     }
 
-    /// Raises the meta shard to the version of the last release once all its voters have it, and to
-    /// the newest one once all live nodes have that too. Dead voters count: one that returned with an
-    /// older build would drop newer commands, and differ from the others.
+    /// Raises the meta shard's apply version to that of the last release once all its voters
+    /// support it, and to the newest one once all voters and live nodes support that. Dead voters
+    /// count too: one that returned with an older build would drop newer commands, and diverge from
+    /// the others.
     async fn raise_apply_version(&self, placement: &Placement) -> Result<(), Fault> {
         let (shared, state) = (&self.shared, placement.state());
         // A call to a dead voter would delay the next steps of the placement.
@@ -144,7 +145,8 @@ impl PlacementDriver {
         leaders.insert(ShardId::META, self.shared.me);
         let millis = |time: Duration| u64::try_from(time.as_millis()).unwrap_or(u64::MAX);
         let health = |node| match self.seen.health(node) {
-            // This node would hand its leadership over again.
+            // Treat a node that must not lead as just started, so that it is not chosen: it would
+            // only hand the leadership over again.
             Health::Up(_) if misled.contains(&node) => Health::Up(0),
             health => health,
         };
@@ -188,7 +190,8 @@ impl PlacementDriver {
         }
     }
 
-    /// What the cluster would lose without a node, in words. Empty: nothing.
+    /// Describes each loss that the cluster would no longer survive without a node. Empty if there
+    /// is none.
     #[must_use]
     pub fn lost_without(&self, node: NodeId) -> Vec<String> {
         let placement = self.shared.view.placement();
@@ -205,11 +208,11 @@ impl PlacementDriver {
         lost_without(&view, node)
     }
 
-    /// The placement in which the cluster would come to rest after this command. It takes long with
-    /// thousands of shards. `statuses`: of the nodes that answer.
+    /// Predicts the final placement after this command, which is slow with thousands of shards.
+    /// `statuses` are the reports of the nodes that answer.
     ///
     /// # Errors
-    /// The refusal of the meta shard.
+    /// When the meta shard would refuse the command.
     pub fn preview(
         &self,
         placement: &Placement,
@@ -223,7 +226,7 @@ impl PlacementDriver {
             health: &|node| self.seen.health(node),
             leaders: &leaders(statuses),
             replace_after_ms: u64::try_from(self.replace_after.as_millis()).unwrap_or(u64::MAX),
-            // Leaders move no data.
+            // Plan no changes of leaders, because they move no data.
             lead_after_ms: u64::MAX,
             behind: &self.seen.behind(),
         };
@@ -275,8 +278,8 @@ impl PlacementDriver {
     }
 }
 
-/// The leader of each shard, as the leaders report themselves. Of two, the one with the
-/// later term counts.
+/// The leader of each shard, according to the nodes' own reports. If two nodes claim a shard, the
+/// one with the later term wins.
 fn leaders(statuses: &[NodeStatus]) -> BTreeMap<ShardId, NodeId> {
     let mut leaders: BTreeMap<ShardId, (u64, NodeId)> = BTreeMap::new();
     for status in statuses {

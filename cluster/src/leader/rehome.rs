@@ -23,7 +23,7 @@ use crate::view::ClusterView;
 use crate::write::outcome::judged;
 use crate::write::router::Router;
 
-/// Records read at once.
+/// Number of records that are read at once.
 const PAGE: usize = 256;
 /// After this many unanswered steps in a row, other moves take their turn.
 const UNANSWERED: u32 = 3;
@@ -87,8 +87,8 @@ impl Rehomer {
         self.voter.raft.wait_until_leading().await;
     }
 
-    /// The open moves. Moves whose other shard did not answer come last, so that they do
-    /// not block the others.
+    /// The unfinished moves in `page`. Moves whose other shard did not answer come last, so that
+    /// they do not block the others.
     fn to_do(&self, page: Vec<HomeRecord>, left: &BTreeMap<GroupId, Patience>) -> Vec<HomeRecord> {
         let mut to_do = page;
         to_do.retain(|record| self.is_to_do(record));
@@ -249,7 +249,7 @@ pub(crate) async fn propose_step(
     Err(Code::Unavailable.into())
 }
 
-/// The time that a move may take.
+/// Tracks how long a move has taken, to enforce its timeouts.
 struct Patience {
     epoch: u64,
     began: Instant,

@@ -22,7 +22,7 @@ pub struct Begun {
     pub from: (u32, String),
     /// The new shard, and its region.
     pub to: (u32, String),
-    /// The group's epoch.
+    /// The epoch of the group's move.
     pub epoch: u64,
 }
 

@@ -1,5 +1,5 @@
-//! Opens the cases that word lists and the check have asked for, and copies the files that cases
-//! still await.
+//! Opens the moderation cases that word lists and the moderation webhook ("the check") have
+//! requested, and copies the files that cases still wait for.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -16,15 +16,17 @@ use super::tasks::Work;
 use crate::cluster_port::NodePort;
 use crate::shared::Shared;
 
-/// A report that has waited this long ends once its lists only count. Otherwise a list that was far
-/// too broad would fill the queue again and again.
+/// A report that has waited this long is dropped if its word lists have been switched to only count
+/// matches. Otherwise a list that was far too broad would fill the queue again and again.
 const BACKLOG_MS: u64 = 60_000;
-/// How long a report is repeated after a lasting error: its person may be about to be created.
+/// How long a report is retried after a permanent error, because the reported person may be about
+/// to be created.
 const REFUSED_MS: u64 = 3_600_000;
-/// How often the leader of a record tries to copy the files that it awaits.
+/// Interval at which the leader of a record of cases tries to copy the files that they wait for.
 const COPY_EVERY: Duration = Duration::from_secs(5);
 
-/// Files the reports that the groups of a shard have stored, in the region of its leader.
+/// Turns the reports that the groups of a shard have stored into cases, in the region of the
+/// shard's leader.
 pub(crate) struct RuleReports {
     pub port: Arc<NodePort>,
 }
@@ -72,7 +74,8 @@ impl RuleReports {
     }
 }
 
-/// Runs for ever. Only the leader of a record does anything.
+/// Periodically copies the files that cases wait for, in the records that this node leads. Never
+/// returns.
 pub(crate) async fn copy_awaited_files(shared: Arc<Shared>, port: Arc<NodePort>) {
     loop {
         sleep_until(shared.view.next_beat(COPY_EVERY)).await;

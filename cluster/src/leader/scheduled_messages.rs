@@ -43,7 +43,8 @@ pub(super) async fn send(
     outcomes.into_iter().try_for_each(|o| judged(o).map(drop))
 }
 
-/// Only the home of a user has this row, and the rules of a group cannot ask for it.
+/// Reads a user's `Person` row at their home. Only the home has this row, and the rules of a group
+/// cannot request it during apply.
 async fn person(read_router: &ReadRouter, user: UserId) -> Result<Option<Row>, Fault> {
     let own = user.self_group();
     let row = read_router.with_home_of(&own, |shard| async move {
@@ -53,7 +54,8 @@ async fn person(read_router: &ReadRouter, user: UserId) -> Result<Option<Row>, F
     timeout(AUTHOR_DEADLINE, row).await.map_err(silent)?
 }
 
-/// Fails if the home has not answered, so that the task is repeated.
+/// Whether the author has lost the access with which they scheduled the message. Fails if their
+/// home has not answered, so that the task is retried.
 fn has_ended(
     state: &MetaState,
     user: UserId,

@@ -28,21 +28,22 @@ use crate::view::ClusterView;
 use crate::write::outcome::judged;
 use crate::write::router::Router;
 
-/// Pause between checks during a split,
+/// Interval between checks during a split.
 const LOOK: Duration = Duration::from_millis(100);
-/// while the log is not purged yet,
+/// Interval between checks after a split, until the log is purged and the new outboxes are
+/// released.
 const SELDOM: Duration = Duration::from_secs(2);
-/// and without a split.
+/// Interval between checks while there is no split.
 const IDLE: Duration = Duration::from_secs(10);
 /// The leader waits this long for voters that have not applied the split.
 const PATIENCE: Duration = Duration::from_secs(60);
 /// How long the purge after a split waits for the backup.
 const BACKUP_PATIENCE: Duration = Duration::from_secs(30);
 
-/// Steps that need no repetition.
+/// The progress after a split, so that steps are not repeated.
 #[derive(Default)]
 struct Done {
-    /// The index up to which the log must be purged, and since when.
+    /// The index up to which the log must be purged, and when the first attempt was made.
     purging: Option<(u64, Instant)>,
     /// New shards that may deliver their outboxes.
     released: BTreeSet<ShardId>,
@@ -123,7 +124,7 @@ impl Splitter {
         if self.leads() && !shard.voters.iter().all(has) && since.elapsed() < PATIENCE {
             return false;
         }
-        // A gap in a backup that fails is the smaller harm.
+        // Stop waiting for the backup: a gap in a backup that is failing is the smaller harm.
         if since.elapsed() >= BACKUP_PATIENCE && self.voter.raft.is_purge_waiting() {
             self.voter.raft.keep_log_after(Some(at));
         }
@@ -232,10 +233,10 @@ fn child_of(placement: &Placement, parent: ShardId) -> Option<&Shard> {
     unborn.find(|shard| shard.parent == Some(parent))
 }
 
-/// A split that the meta shard decided.
+/// A split that the meta shard has decided on.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Split {
-    /// The shard.
+    /// The shard that is split.
     pub shard: ShardId,
     /// The slots that this shard keeps.
     pub keeps: (Slot, Slot),

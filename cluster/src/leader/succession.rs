@@ -10,7 +10,7 @@ use folkmoot_wire::{NodeId, ShardId};
 use crate::view::ClusterView;
 
 /// Hands the leadership of a shard to the best other voter. Does nothing if this replica does not
-/// lead, or no other voter answers.
+/// lead, or if no other voter answers.
 pub(crate) async fn hand_over(view: &ClusterView, shard: ShardId, raft: &RaftShard) {
     let mut voters = raft.answering_voters();
     voters.retain(|(node, _)| view.alive(*node));
@@ -25,8 +25,9 @@ pub(crate) async fn hand_over(view: &ClusterView, shard: ShardId, raft: &RaftSha
     }
 }
 
-/// Orders voters, each with the length of its log: those in the home region first, then by their
-/// logs. Among equals, each shard begins with another one, so that they share the work.
+/// Ranks `voters`, each given with the length of its log: those in the home region first, then the
+/// longest log first. Ties are broken differently for each shard, so that the voters share the
+/// work.
 fn successors(placement: &Placement, id: ShardId, mut voters: Vec<(NodeId, u64)>) -> Vec<NodeId> {
     let shard = placement.shard(id);
     let home = shard.and_then(|shard| placement.region_name(shard.region));

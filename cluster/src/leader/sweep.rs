@@ -28,11 +28,13 @@ use crate::cluster_port::NodePort;
 use crate::replica::local_replica::LocalReplica;
 use crate::shared::Shared;
 
-/// Steps of all sweeps that a node does at the same time.
+/// Maximum number of steps that run concurrently on a node, over all sweeps.
 const STEPS_AT_ONCE: usize = 64;
-/// The pause after a sign of new tasks, so that a busy shard reads them less often.
+/// Delay between a notification of new tasks and reading them, so that a busy shard reads them less
+/// often.
 const GATHER: Duration = Duration::from_millis(100);
-/// Time between two reads of the tasks while there are some, and otherwise.
+/// The interval between reads of the tasks: the first value while there are tasks, the second while
+/// there are none.
 const READ_AGAIN: (Duration, Duration) = (Duration::from_secs(1), Duration::from_secs(10));
 
 /// What the sweeps of one node share.
@@ -41,7 +43,8 @@ pub(crate) struct Sweeper {
     pub(crate) port: Arc<NodePort>,
     pub(crate) edge_port: OnceLock<Weak<dyn EdgePort>>,
     steps: Semaphore,
-    /// A step in the directory keeps its shard busy for a moment, so a node does one at a time.
+    /// Allows one step in the directory at a time on this node, because each keeps its shard busy
+    /// for a moment.
     directory_step: Semaphore,
 }
 
@@ -77,7 +80,7 @@ impl Sweeper {
         let mut runs = FuturesUnordered::new();
         let mut handles: BTreeMap<(u64, Vec<u8>), AbortHandle> = BTreeMap::new();
         while voter.raft.status().is_leader {
-            // A store that fails stops the node.
+            // Ignore a read error: a store that fails stops the node anyway.
             let tasks = dues(
                 &*self.shared.store,
                 voter.id,
@@ -112,8 +115,8 @@ impl Sweeper {
         }
     }
 
-    /// Tells the owners of files that these entries no longer name them. Their own search makes up for
-    /// lost news.
+    /// Notifies the nodes that own these files that the entries `seqs` no longer refer to them. If
+    /// the notification is lost, their own search finds the files later.
     fn release_files(&self, seqs: Vec<u64>, files: Vec<ObjectId>) {
         let edge_port = self.edge_port.get().and_then(Weak::upgrade);
         if let Some(media) = edge_port.and_then(|edge_port| edge_port.media())

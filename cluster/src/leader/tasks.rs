@@ -1,5 +1,5 @@
-//! Does the stored tasks of a shard when they are due, while this node leads it. A task that fails
-//! gets a later time, so it delays no other task.
+//! Runs the stored tasks of a shard when they are due, while this node leads it. A task that fails
+//! is rescheduled, so it delays no other task.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -20,39 +20,42 @@ use crate::replica::local_replica::LocalReplica;
 use crate::view::ClusterView;
 use crate::write::router::Router;
 
-/// Tasks in one round, which run at the same time.
+/// Maximum number of tasks in one round. They run concurrently.
 const ROUND: usize = 64;
-/// The pause after a sign of new tasks, so that a busy shard reads them less often.
+/// Delay between a notification of new tasks and reading them, so that a busy shard reads them less
+/// often.
 const GATHER: Duration = Duration::from_millis(20);
-/// Time between two looks at the clock, which can jump.
+/// Interval at which the wall clock is read again, because it can jump.
 const CHECK_CLOCK: Duration = Duration::from_secs(1);
-/// First and longest time until a failed task is repeated.
+/// The first and the maximum delay before a failed task is retried.
 const AGAIN_MS: (u64, u64) = (500, 30_000);
-/// New tasks are rarely due earlier than this before the current time.
+/// How far back a normal read looks for due tasks. A new task is rarely due longer ago than this.
 const LATE_MS: u64 = 60_000;
-/// The tasks from before that time are read this often.
+/// Interval at which all tasks are read, including those that were due more than [`LATE_MS`] ago.
 const READ_ALL: Duration = Duration::from_mins(1);
 /// The pause after a failure that [stops all tasks](Work::stops_all).
 const STOPPED: Duration = Duration::from_secs(5);
 
-/// A kind of tasks. Each kind has its own range of times, so none waits for another.
+/// A kind of task. Each kind is stored in its own range of due times, so that no kind waits for
+/// another.
 pub(crate) trait Work {
-    /// The stored time of a task that was due in 1970.
+    /// The offset that is added to the due times of this kind of task when they are stored.
     const FIRST_MS: u64;
 
-    /// What a task is, for the log.
+    /// Describes a task for log messages.
     fn describe(task: &StoredDue) -> &'static str;
 
-    /// Whether the later tasks would fail in the same way. All then wait in their order.
+    /// Whether the later tasks would fail with the same fault. If so, all tasks wait and keep their
+    /// order.
     fn stops_all(_: &Fault) -> bool {
         false
     }
 
-    /// Does a task, which may have been done before.
+    /// Runs a task. The same task may already have run before.
     fn work_on(&self, task: &StoredDue) -> impl Future<Output = Result<(), Fault>> + Send;
 }
 
-/// Does one kind of the tasks of one shard.
+/// Runs the tasks of one kind in one shard.
 pub(crate) struct Tasks<W> {
     pub voter: LocalReplica,
     /// Changes when the shard may have new tasks.
@@ -70,7 +73,7 @@ impl<W: Work> Tasks<W> {
         let _ = stop.run_until_cancelled(self.follow_leadership()).await;
     }
 
-    /// The current time, as the tasks have it.
+    /// The current time on the scale of the stored tasks, which includes [`Work::FIRST_MS`].
     fn now_ms(&self) -> u64 {
         W::FIRST_MS + self.stamps.wall_ms()
     }
@@ -82,11 +85,12 @@ impl<W: Work> Tasks<W> {
         }
     }
 
-    /// Does tasks as they become due, for as long as this node leads and at most for [`READ_ALL`]:
-    /// a command can be committed long after its time.
+    /// Runs tasks as they become due while this node leads. Returns after [`READ_ALL`] at the
+    /// latest, so that the next call reads all tasks again: a task can be committed long after it
+    /// was due.
     async fn lead(&mut self) {
-        // There are no tasks from before this time. Without it, each round would read the
-        // tombstones of all earlier tasks.
+        // No task is due before this time. Without this bound, each round would read the tombstones
+        // of all earlier tasks.
         let mut none_before = W::FIRST_MS;
         // When the tasks must be read again.
         let mut due_ms = 0;
@@ -143,7 +147,8 @@ impl<W: Work> Tasks<W> {
         Ok(!is_stopped)
     }
 
-    /// Does a task. Returns the command that removes or postpones it; none if it keeps its place.
+    /// Runs a task. Returns the command that removes or postpones it, or `None` if it must stay as
+    /// it is.
     async fn finish(&self, due: Due) -> Option<Command> {
         let again_ms = match self.work.work_on(&due.task).await {
             Ok(()) => 0,

@@ -37,12 +37,13 @@ pub struct TombstoneGc {
 struct Walk {
     /// The last row that was read; empty: the next walk starts.
     after: Bytes,
-    /// Commands that wait until every voter has their rows, the number of these rows, and
-    /// the version that contains all of them.
+    /// The delete commands that wait until every voter has their rows. `rows` is the number of
+    /// these rows, and `seen_at` the version that contains all of them.
     found: Vec<Command>,
     rows: usize,
     seen_at: u64,
-    /// The last applied entry, and the version of the holds, if the shard had nothing to delete then.
+    /// The last applied index and the meta shard's version, which covers the holds, at which a walk
+    /// last found nothing to delete. No new walk starts while they stay the same.
     none_at: Option<(u64, u64)>,
 }
 
@@ -63,7 +64,7 @@ impl TombstoneGc {
             }
             let placement = self.view.placement();
             let shard = placement.shard(self.voter.id);
-            // A change of voters changes whose disks count.
+            // Wait while the voters change, because it is then unclear whose disks count.
             let Some(shard) = shard.filter(|shard| shard.next.is_empty()) else {
                 continue;
             };
@@ -86,7 +87,7 @@ impl TombstoneGc {
         if walk.found.is_empty() || !self.all_have(shard, walk.seen_at) {
             return Ok(());
         }
-        // The next walk finds rows again whose deletion was not committed.
+        // If the deletion is not committed, the next walk finds the rows again.
         let (found, rows) = (std::mem::take(&mut walk.found), walk.rows);
         self.router.propose(shard, found).await?;
         self.voter.count_tombstones(rows as u64);
@@ -132,7 +133,8 @@ impl TombstoneGc {
             .collect();
         for key in &keys {
             let (place, row) = Place::parse_row_key(key)?;
-            // These rows tie a held person to the groups that they leave.
+            // Keep the rows of people under a hold: they link a person to the groups that the
+            // person leaves.
             let person = match row {
                 RowKey::Member(user) => Some(user),
                 RowKey::Listed(_) => place.group.self_user(),
@@ -144,7 +146,8 @@ impl TombstoneGc {
         }
         walk.rows = 0;
         for (place, rows) in groups {
-            // The group's next home has copied these rows, and would keep them.
+            // Skip a group that is moving: its next home has copied these rows, and would keep
+            // them.
             if self.moves(&place.group)? {
                 continue;
             }

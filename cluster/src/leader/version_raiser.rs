@@ -1,9 +1,9 @@
 //! Raises the apply version of a shard, at its leader.
 //!
 //! A shard that is new, or older than the last release, takes the version of the cluster before it
-//! serves. It waits for nobody, because no older node may run beside this one. Any other shard rises
-//! as soon as its voters and all live nodes support the newest version. All of them count, because
-//! followers derive rows by the same rules.
+//! serves. It waits for no other node, because no older node may run beside this one. Any other
+//! shard is raised as soon as its voters and all live nodes support the newest version. Nodes that
+//! do not vote count too, because followers derive rows by the same rules.
 
 use std::sync::Arc;
 

@@ -36,10 +36,10 @@ pub struct VoterChange {
 }
 
 impl VoterChange {
-    /// Runs until the replica ends, for a replica whose log an earlier build may have begun.
+    /// Like [`Self::run`], but for a replica whose log an earlier build may have begun.
     ///
-    /// Such a build judged the first commands of a shard by apply version 1, whose rules this
-    /// build lacks. A replica that applied them again would differ from the others. So this
+    /// Such a build applied the first commands of a shard with apply version 1, whose rules this
+    /// build lacks. A replica that applied them again would diverge from the others. So this
     /// replica first purges the start of its log: from then on, it can only send a snapshot to an
     /// empty replica.
     pub async fn run_after_upgrade(self, stop: CancellationToken) {
@@ -67,7 +67,7 @@ impl VoterChange {
                     return;
                 };
                 if self.raft.status().is_leader && self.is_timed(&placement, shard) {
-                    // The time limit exists because the placement may have changed since.
+                    // Limit the time of a step, because the placement may change meanwhile.
                     let step = timeout(limits::MOVE_STEP, self.step(shard));
                     self.report(shard, step.await.ok());
                 }
@@ -175,8 +175,9 @@ pub(crate) fn timing(
 ) -> RaftOptions {
     match placement.is_across_regions(shard) {
         true => options.clone().across_regions(),
-        // The heartbeat stays, because other voters may still have the short timeouts. The lease
-        // differs from that across regions: it tells which timing a replica has.
+        // Keep the heartbeat interval, because other voters may still have the short timeouts. The
+        // lease deliberately differs from the one across regions: it shows which timing a replica
+        // has.
         false if view.slow_elections.lock().contains(&shard.id) => RaftOptions {
             election_min: Duration::from_millis(1_000),
             election_max: Duration::from_millis(1_700),

@@ -16,16 +16,17 @@ use folkmoot_wire::limits;
 use zstd_safe::zstd_sys::ZSTD_EndDirective::ZSTD_e_flush;
 use zstd_safe::{CCtx, CParameter, DCtx, DParameter, InBuffer, OutBuffer};
 
-/// The lowest level that compares two matches and takes the better one. On the pushes of a real
-/// channel, the result is a ninth smaller than with level 3, at the same speed.
+/// The zstd level: the lowest one that compares two matches and takes the better. On the pushes of
+/// a real channel, the result is a ninth smaller than with level 3, at the same speed.
 const LEVEL: i32 = 6;
 /// Size of the match tables, as a power of two. With this size a sender needs 850 KB.
 const TABLE_LOG: u32 = 16;
-/// Repeated parts are short: a nick, the start of an id, a tag with a length.
+/// Minimum length of a match, in bytes. It is low because repeated parts are short: a nick, the
+/// start of an id, a tag with a length.
 const MATCH_MIN: u32 = 4;
 /// Bytes decompressed in one step.
 const STEP: usize = 16 * 1024;
-/// Longest length prefix, as a varint.
+/// Maximum size of a frame's length prefix, a varint, in bytes.
 const LENGTH_MAX: usize = 5;
 
 fn broken(what: &str) -> TransportError {
@@ -90,7 +91,8 @@ struct Unpacker {
     packed: Bytes,
     /// Decompressed, but not cut into frames yet.
     plain: BytesMut,
-    /// The last step filled its buffer: the decoder may have more output without new input.
+    /// Whether the last step filled its buffer, so that the decoder may have more output without
+    /// new input.
     full: bool,
     max: usize,
 }

@@ -15,7 +15,7 @@ use tokio::time::{Instant, sleep, timeout_at};
 
 use crate::view::ClusterView;
 
-/// Time until the next address of a node is dialled too.
+/// Delay before the next address of a node is dialled in parallel.
 const NEXT_ADDRESS: Duration = Duration::from_millis(250);
 /// Pause between a failed dial and the next one.
 pub(crate) const REDIAL_PAUSE: Duration = Duration::from_millis(300);
@@ -23,7 +23,7 @@ pub(crate) const REDIAL_PAUSE: Duration = Duration::from_millis(300);
 #[derive(Clone)]
 enum State {
     Idle,
-    /// When the dial began.
+    /// A dial is in progress, and began at this time.
     Dialling(Instant),
     Up(Arc<dyn Connection>),
     Failed(Instant, Fault),

@@ -91,27 +91,27 @@ impl Scan {
 pub(super) struct Backlog {
     region: RegionId,
     groups: BTreeMap<GroupId, Waiting>,
-    /// Groups whose next entry has not failed, in turn.
+    /// The queue of groups whose next entry has had no failed delivery.
     ready: VecDeque<GroupId>,
     /// Groups whose last delivery failed, by the time of the next attempt.
     paused: BTreeSet<(Instant, GroupId)>,
-    /// Deliveries that run, and how many of them are repetitions.
+    /// The number of deliveries in progress. `retrying` counts those that are retries.
     delivering: usize,
     retrying: usize,
     scan: Option<Scan>,
-    /// New entries after this position were not noted, so another scan has to find them.
+    /// New entries after this position were not recorded, so another scan has to find them.
     missed: Option<Position>,
     /// The last batch whose new entries were noted.
     seen: Position,
-    /// The last position that the shard was asked to keep.
+    /// The last position that the shard was asked to store.
     kept: Position,
-    /// Whether the position changes once all entries are delivered.
+    /// Whether the stored position will need an update once all entries are delivered.
     changed: bool,
     /// Groups whose deliveries failed since the last success.
     failed: BTreeSet<GroupId>,
-    /// While the consumer is down: no delivery is repeated before this time.
+    /// While the consumer is down: no delivery is retried before this time.
     next_retry: Option<Instant>,
-    /// While it is down: it has asked for no calls at all before this time.
+    /// While the consumer is down: the time until which it has asked to receive no calls at all.
     asked_until: Option<Instant>,
 }
 
@@ -139,8 +139,9 @@ impl Backlog {
 
     /// Notes the new entries of a batch.
     pub(super) fn add(&mut self, news: &NewEntries) {
-        // While a head is newer than the position, entries whose HLC is ahead of their batch count
-        // as missing, and no cut would delete them.
+        // Any change of a head needs a new position. While a head is newer than the position,
+        // entries whose HLC is ahead of their batch count as undelivered, and no cut would delete
+        // them.
         self.changed |= news.changes_heads;
         for &(group, (first, last)) in &news.groups {
             self.changed = true;
@@ -160,7 +161,7 @@ impl Backlog {
         self.seen = self.seen.max(news.at);
     }
 
-    /// News were lost.
+    /// Records that notifications about new entries were lost, so that a scan is needed.
     pub(super) fn miss(&mut self) {
         self.missed.get_or_insert(self.seen);
     }
@@ -184,7 +185,8 @@ impl Backlog {
         self.ready.push_back(group);
     }
 
-    /// The scan that can continue now.
+    /// The scan to continue now, if there is one and the backlog has room. Starts a scan for missed
+    /// entries when needed.
     pub(super) fn scan(&mut self) -> Option<&Scan> {
         if self.scan.is_none() && self.groups.len() < GROUPS_MAX / 2 {
             self.scan = self.missed.take().map(|at| Scan::from(Start::After(at)));
@@ -193,18 +195,19 @@ impl Backlog {
         self.scan.as_ref().filter(|_| has_room)
     }
 
-    /// The scan has found waiting entries.
+    /// Records the undelivered entries `first..=last` that the scan has found in a group.
     pub(super) fn found(&mut self, group: GroupId, (first, last): (u64, u64)) {
         let base = self.scan.as_ref().map_or(self.kept, |scan| scan.base);
         self.changed = true;
         match self.groups.get_mut(&group) {
-            // The group delivers in order, so it still has to deliver `next`.
+            // A group is delivered in order, so its `next` stays as it is.
             Some(waiting) => waiting.last = waiting.last.max(last),
             None => self.insert(group, (first, last), base),
         }
     }
 
-    /// The scan has read all groups before the key `next`; `None`: all groups.
+    /// Records that the scan has read all groups before the key `next`. `None` means that the scan
+    /// is complete.
     pub(super) fn scanned(&mut self, next: Option<Bytes>) {
         match next {
             Some(next) => {
@@ -220,7 +223,8 @@ impl Backlog {
         self.failed.len() >= DOWN
     }
 
-    /// When the next failed delivery may be repeated. `None`: there is none, or no place for it.
+    /// When the next failed delivery may be retried. `None` if there is none, or the maximum number
+    /// of retries is already running.
     fn retry_at(&self) -> Option<Instant> {
         let places = if self.is_down() { 1 } else { RETRIES_AT_ONCE };
         let (due, _) = self.paused.first().filter(|_| self.retrying < places)?;
@@ -242,14 +246,14 @@ impl Backlog {
         Some((group, (waiting.next, waiting.last)))
     }
 
-    /// When [`Backlog::next`] may return another group, without any news.
+    /// When [`Backlog::next`] may return another group even if no new entries arrive.
     pub(super) fn wakes_at(&self) -> Option<Instant> {
         let first_attempt = self.asked_until.filter(|_| !self.ready.is_empty());
         let at = first_attempt.or_else(|| self.retry_at());
         at.filter(|_| self.delivering < AT_ONCE)
     }
 
-    /// Frees the place of a delivery. Returns whether it was a repetition.
+    /// Updates the counters when a delivery ends. Returns whether it was a retry.
     fn end_delivery(&mut self, group: GroupId) -> bool {
         let was_retry = self.groups.get(&group).is_some_and(|one| one.failures > 0);
         self.delivering -= 1;
@@ -257,10 +261,10 @@ impl Backlog {
         was_retry
     }
 
-    /// The consumer has the entries of a group before `next`.
+    /// Records a successful delivery: the consumer has the group's entries before `next`.
     pub(super) fn delivered(&mut self, group: GroupId, next: u64, now: Instant) {
         if self.end_delivery(group) && self.is_down() {
-            // The consumer is back: nobody has to wait any longer.
+            // The consumer is back, so all paused groups may be retried at once.
             let paused = self.paused.iter();
             self.paused = paused.map(|&(at, group)| (at.min(now), group)).collect();
         }
@@ -271,7 +275,8 @@ impl Backlog {
         }
     }
 
-    /// The entries before `next` were not for the consumer, so nothing shows whether it works.
+    /// Records that the entries before `next` were not meant for the consumer. Unlike a delivery,
+    /// this does not show whether the consumer works.
     pub(super) fn passed(&mut self, group: GroupId, next: u64) {
         self.end_delivery(group);
         self.forget_failure(group);
@@ -287,7 +292,7 @@ impl Backlog {
         }
     }
 
-    /// A delivery failed after the entries before `next`.
+    /// Records that a delivery failed at the entry `next`, and schedules a retry.
     pub(super) fn failed(
         &mut self,
         group: GroupId,
@@ -318,7 +323,8 @@ impl Backlog {
         }
     }
 
-    /// Ends the pause of the group that is stuck at this event, which its next delivery leaves out.
+    /// Handles an event that an operator has skipped: ends the pause of the group that is stuck at
+    /// it. The group's next delivery leaves the event out.
     pub(super) fn skipped(&mut self, event: &EventPlace) {
         let Ok(group) = GroupId::from_slice(&event.group) else {
             return;
@@ -359,7 +365,7 @@ impl Backlog {
         more
     }
 
-    /// The consumer has everything up to this position.
+    /// The position up to which the consumer has everything.
     fn has(&self) -> Position {
         without!(EventsKept => { return self.seen; });
         let marks = self.groups.values().filter_map(|one| one.marks.front());
@@ -373,9 +379,9 @@ impl Backlog {
         self.groups.is_empty() && self.scan.is_none() && self.missed.is_none()
     }
 
-    /// The position that the shard should keep now, if it has changed. If it is not new, the shard
-    /// only has to apply a batch: this leader knows no position after the entries that the scan
-    /// has found.
+    /// The position that the shard should store now, or `None` if no update is needed. It can be
+    /// the same position as before: this leader may know no position after the entries that the
+    /// scan has found, and gets one only when the shard applies another batch.
     pub(super) fn next_kept(&mut self) -> Option<Position> {
         if !self.changed {
             return None;
@@ -389,8 +395,8 @@ impl Backlog {
         self.is_empty().then_some(has)
     }
 
-    /// The number of noted entries that wait, and the time in milliseconds since 1970 up to which
-    /// the consumer has everything; 0: it has all entries.
+    /// The number of known undelivered entries, and the time up to which the consumer has
+    /// everything, in milliseconds since 1970. The time is 0 if the consumer has all entries.
     pub(super) fn status(&self) -> (u64, u64) {
         let waiting = self.groups.values();
         let waiting = waiting.map(|one| (one.last + 1).saturating_sub(one.next));
@@ -401,7 +407,7 @@ impl Backlog {
         (waiting.sum(), behind)
     }
 
-    /// The events that have failed most often, and the number of all that have failed.
+    /// The events whose delivery has failed most often, and the total number of failing events.
     pub(super) fn stuck(&self) -> (Vec<StuckEvent>, u64) {
         let groups = self.groups.values();
         let mut all: Vec<_> = groups.filter(|one| one.failure.event.is_some()).collect();

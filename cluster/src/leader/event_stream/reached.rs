@@ -1,12 +1,12 @@
-//! The positions that a consumer has reached. Each waits until the consumer no longer has an event
-//! from before it only in memory.
+//! Holds back the positions that a consumer has reached. A position is released once no earlier
+//! event is left that the consumer has only in memory.
 
 use std::collections::VecDeque;
 
 use folkmoot_chat::events::Position;
 use tokio::time::Instant;
 
-/// Positions that wait. A further one replaces the newest.
+/// Maximum number of positions that are held back. A further one replaces the newest.
 const MOST: usize = 64;
 
 #[derive(Debug, Default)]
@@ -18,7 +18,8 @@ impl Reached {
         self.0.push_back((now, position));
     }
 
-    /// The last position that was reached before the consumer took its oldest unfinished event.
+    /// Removes the positions that were reached before the consumer took its oldest unfinished
+    /// event, and returns the last of them.
     pub(super) fn take_before(&mut self, unfinished_since: Option<Instant>) -> Option<Position> {
         let is_finished = |at: Instant| unfinished_since.is_none_or(|since| at < since);
         let finished = self.0.partition_point(|(at, _)| is_finished(*at));

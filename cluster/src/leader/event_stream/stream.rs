@@ -21,12 +21,13 @@ use super::{EventStream, Progress};
 use crate::read::local_reads::storage;
 use crate::replica::change_feed::NewEntries;
 
-/// Entries in one delivery, and their bytes. An entry can be larger.
+/// Maximum number of entries in one delivery. `PAGE_BYTES` limits their total size, but a single
+/// entry may exceed it.
 const PAGE: usize = 64;
 const PAGE_BYTES: usize = 256 * 1024;
-/// Heads that a scan reads at once.
+/// Number of heads that a scan reads at once.
 const HEADS: usize = 500;
-/// How often the progress is published.
+/// Interval at which the progress is published.
 const REPORT_EVERY: Duration = Duration::from_secs(1);
 /// The pause after an error of the store.
 const STORE_PAUSE: Duration = Duration::from_secs(1);
@@ -41,12 +42,12 @@ pub(super) struct Stream {
     pub(super) progress: Arc<Progress>,
 }
 
-/// The end of one delivery.
+/// The result of one delivery.
 struct Delivered {
     group: GroupId,
     /// The consumer has all entries before this one.
     next: u64,
-    /// `true`: the consumer has taken events.
+    /// `Ok(true)` if the consumer has accepted events, `Ok(false)` if none were meant for it.
     result: Result<bool, Failure>,
 }
 
@@ -72,7 +73,8 @@ fn place_of(event: &Event) -> EventPlace {
 impl Stream {
     /// Runs until it is dropped.
     pub(super) async fn run(self) {
-        // Entries that are applied from now on are in the news; the scan finds the others.
+        // Subscribe first: entries that are applied from now on are announced, and the scan finds
+        // the earlier ones.
         let news = self.of.feed.news();
         let start = loop {
             match self.start() {
@@ -137,7 +139,7 @@ impl Stream {
         }
     }
 
-    /// Notes the end of a delivery. Returns the error; empty: it succeeded.
+    /// Records the result of a delivery. Returns the error text, which is empty after a success.
     fn ended(&self, backlog: &mut Backlog, done: Delivered) -> String {
         let Delivered {
             group,
@@ -220,8 +222,8 @@ impl Stream {
             if is_cut && has_slot(self.of.voter.extent.slots(), group) {
                 self.report_lost(group, last).await?;
             }
-            // Or the group has moved, and its next home delivers these entries. Or the slot of the
-            // group belongs to a shard that was split off, which does the same.
+            // The entries are gone. Unless they were cut, another shard delivers them: the group's
+            // next home after a move, or the shard that got the group's slot in a split.
             *next = last + 1;
             return Ok(false);
         };

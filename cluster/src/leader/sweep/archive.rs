@@ -1,4 +1,5 @@
-//! An erasure ends only when the leaders have rewritten its parts of the archive.
+//! Makes an erasure wait until the leaders have rewritten the archive parts with the person's
+//! entries.
 
 use bytes::Bytes;
 use folkmoot_ports::{PlacementPort, ReadPort, restored};
@@ -12,7 +13,8 @@ use super::{Sweeper, wake};
 /// The beginning of the keys of the rows that describe stale parts.
 const STALE: &[u8] = &[RowKind::StalePart as u8];
 
-/// Whether a part of the group still has entries of erased people, and can lose them.
+/// Whether an archive part of the group still has entries of erased people, and can be rewritten.
+/// If so, wakes the archiver.
 pub(super) async fn must_wait(node: &Sweeper, group: GroupId) -> Result<bool, Fault> {
     let placement = node.port.placement();
     let retention = placement.state().retention.as_ref();
@@ -37,7 +39,8 @@ pub(super) async fn must_wait(node: &Sweeper, group: GroupId) -> Result<bool, Fa
     Ok(false)
 }
 
-/// A page of rows of at least this confirmed version: an older one may lack the last recalls.
+/// Reads a page of rows from a replica that has at least the confirmed `version`. An older one may
+/// lack the last recalls.
 async fn rows_after(
     node: &Sweeper,
     home: &Shard,

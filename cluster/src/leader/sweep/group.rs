@@ -24,8 +24,8 @@ use parking_lot::Mutex;
 use super::places::Place;
 use super::{Sweeper, archive};
 
-/// Of each role, this many of the oldest members can become the owner. In an old group, many of them
-/// are disabled.
+/// Number of the oldest members of each role that are considered as the next owner. It is large
+/// because, in an old group, many of them are disabled.
 const HEIRS: usize = 1_000;
 
 /// What a sweep removes.
@@ -33,14 +33,15 @@ pub(super) struct Scope<'a> {
     pub(super) node: &'a Sweeper,
     pub(super) user: UserId,
     pub(super) erases: bool,
-    /// Of the messages, in milliseconds since 1970.
+    /// The time range of the messages to remove, in milliseconds since 1970.
     pub(super) times: RangeInclusive<u64>,
-    /// Of notes, stickers and the like. `None`: no moderator has asked for a sweep.
+    /// The time range of the notes, stickers and similar items to remove. `None` if no moderator
+    /// has asked for a sweep.
     pub(super) items: Option<SweptTimes>,
     pub(super) progress: Mutex<SweepProgress>,
 }
 
-/// The version of the meta shard's state, unless a hold in it names the user.
+/// The version of the meta shard's state. Fails if a hold in that state names the user.
 pub(super) fn version_without_hold(node: &Sweeper, user: UserId) -> Result<u64, Fault> {
     let placement = node.shared.view.placement();
     let state = placement.state();
@@ -62,7 +63,8 @@ pub(super) fn swept(outcome: Outcome) -> Result<Swept, Fault> {
 }
 
 impl Scope<'_> {
-    /// For the next command. It fails once a hold stops the erasure.
+    /// The `meta_version` for the next command, or 0 if this is not an erasure. Fails once a hold
+    /// stops the erasure.
     pub(super) fn meta_version(&self) -> Result<u64, Fault> {
         match self.erases {
             true => version_without_hold(self.node, self.user),
@@ -70,7 +72,7 @@ impl Scope<'_> {
         }
     }
 
-    /// Does all that is possible now. After an error, `place` says where to continue.
+    /// Sweeps a group as far as is possible now. After an error, `place` says where to continue.
     pub(super) async fn sweep(&self, group: GroupId, place: &mut Place) -> Result<(), Fault> {
         place.waits_for_archive = self.erases && group.self_user().is_none();
         let mut open = Vec::new();
@@ -83,7 +85,8 @@ impl Scope<'_> {
             let _turn = self.node.steps.acquire().await;
             place.unread = Some(match place.unread {
                 None => match self.enter(group, place).await {
-                    // No failure: the next pass tries to enter again.
+                    // A hold keeps the items. This is not a failure: the next pass calls `enter`
+                    // again.
                     Err(fault) if fault.detail == KEEPS_ITEMS => {
                         place.waits_for_archive = false;
                         return Ok(());
@@ -92,7 +95,7 @@ impl Scope<'_> {
                 },
                 Some(last) => self.sweep_page(group, last, &mut place.packets).await?,
             });
-            // A local read waits for nothing, and must let the messages of the node pass.
+            // A local read never suspends, so yield to the node's other tasks.
             tokio::task::yield_now().await;
         }
         if place.waits_for_archive {
@@ -101,9 +104,11 @@ impl Scope<'_> {
         Ok(())
     }
 
-    /// Returns the last entry that can be the person's.
+    /// Begins the sweep of a group: removes the person's items, and in an erasure makes the group
+    /// forget the person. Returns the seq of the last entry that can be theirs.
     async fn enter(&self, group: GroupId, place: &Place) -> Result<u64, Fault> {
-        // First, so that no scheduled message follows the head below.
+        // Sweep the items first, so that no scheduled message is posted after the head that is read
+        // below.
         self.sweep_items(group).await?;
         if self.erases && self.forget(group, place, None).await?.needs_heir {
             let heir = self.heir(group).await?.map(|heir| heir.to_bytes());
@@ -152,7 +157,8 @@ impl Scope<'_> {
         swept(self.node.port.propose(group, forget).await?)
     }
 
-    /// The oldest admin, or else the oldest member, whose access has no end.
+    /// Chooses the next owner: the longest-serving admin, or else member, whose access does not
+    /// expire.
     async fn heir(&self, group: GroupId) -> Result<Option<UserId>, Fault> {
         let mut unknown = None;
         for role in [Role::Admin, Role::Member] {
@@ -175,7 +181,7 @@ impl Scope<'_> {
         Ok(unknown)
     }
 
-    /// Those who have had a role for the longest time. Muted members come last.
+    /// The members who have had `role` for the longest time. Muted members come last.
     async fn oldest(&self, group: GroupId, role: Role) -> Result<Vec<UserId>, Fault> {
         let mut wanted = MembersWanted {
             sorted: Sorted::Role(role as u8),
@@ -209,7 +215,8 @@ impl Scope<'_> {
         }
     }
 
-    /// Sweeps the page that ends with the entry `last`. Returns the end of the next one, or 0.
+    /// Sweeps the page that ends with the entry `last`. Returns the last seq of the next older
+    /// page, or 0 if the sweep of the log is done.
     async fn sweep_page(
         &self,
         group: GroupId,
@@ -263,7 +270,8 @@ impl Scope<'_> {
         Ok(if unread <= floor { 0 } else { unread })
     }
 
-    /// Whether an entry is the person's, and still has something to lose.
+    /// Whether the sweep covers an entry: it is the person's, lies in the time range, and still has
+    /// content to remove.
     fn covers(&self, group: GroupId, header: &EntryHeader, entry: &SealedEntry) -> bool {
         let has_content = !entry.body.is_empty() || (self.erases && !header.nick.is_empty());
         let creates_self = header.kind() == Kind::Create && group.self_user().is_some();
@@ -273,7 +281,7 @@ impl Scope<'_> {
             && is_swept(header, self.user.as_bytes(), self.erases)
     }
 
-    /// Returns the red packets that have to wait.
+    /// Recalls the entries `seqs`. Returns the seqs of the red packets that cannot be recalled yet.
     async fn recall(&self, group: GroupId, seqs: Vec<u64>) -> Result<Vec<u64>, Fault> {
         let recall = Op::RecallAll(RecallAll {
             user: self.user.to_bytes(),

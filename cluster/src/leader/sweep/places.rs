@@ -11,7 +11,7 @@ use folkmoot_wire::{Fault, GroupId, UserId, limits, safeguard};
 /// What remains to do in one group.
 #[derive(Default)]
 pub(super) struct Place {
-    /// Otherwise the person may never have been there.
+    /// Whether the person is known to have been in the group.
     pub(super) is_certain: bool,
     /// In the self group of another user: the groups in which the person has sent them notices.
     pub(super) notices_in: Vec<Bytes>,
@@ -19,7 +19,7 @@ pub(super) struct Place {
     pub(super) unread: Option<u64>,
     /// The seqs of red packets that have not ended.
     pub(super) packets: Vec<u64>,
-    /// The archive may still have entries of the person.
+    /// Whether the archive may still have entries of the person.
     pub(super) waits_for_archive: bool,
     pub(super) failures: u32,
 }
@@ -30,7 +30,7 @@ impl Place {
     }
 }
 
-/// The places that the person's self group names.
+/// The groups to sweep according to the rows of the person's self group.
 pub(super) async fn known(
     port: &dyn ClusterPort,
     user: UserId,
@@ -43,7 +43,8 @@ pub(super) async fn known(
         kinds.extend([RowKind::Own, RowKind::Contact]);
         places.entry(own).or_default().is_certain = true;
     }
-    // Users choose the ids in some rows, and the sweep would wait for ever for a home.
+    // Users choose the ids in some rows, so skip groups that cannot exist: the sweep would wait
+    // forever for their home.
     let can_exist = |group: GroupId| !group.is_record() && placement.birth_shard(&group).is_some();
     let sweeps_departed = safeguard!(SweepsDeparted, true);
     for kind in kinds {

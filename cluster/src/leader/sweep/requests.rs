@@ -1,4 +1,5 @@
-//! Withdraws the friend requests of a person, whose greetings are in no log.
+//! Withdraws a person's friend requests. They need a step of their own, because their greetings are
+//! not in any log.
 
 use std::ops::RangeInclusive;
 
@@ -11,7 +12,7 @@ use folkmoot_wire::proto::{ContactValue, SetContact};
 use folkmoot_wire::row::{RowKey, RowKind};
 use folkmoot_wire::{Fault, UserId, limits};
 
-/// Withdraws the requests of these times that nobody has accepted.
+/// Withdraws the requests that the user made within `times` and that nobody has accepted.
 pub(super) async fn withdraw(
     port: &dyn ClusterPort,
     user: UserId,
@@ -27,7 +28,8 @@ pub(super) async fn withdraw(
             {
                 let set = SetContact {
                     user: other.to_bytes(),
-                    // Each later decision of the person wins.
+                    // Use the HLC just after the request, so that any later decision of the person
+                    // wins.
                     hlc: asked.next().as_u64(),
                     wants: Some(false),
                     ..SetContact::default()

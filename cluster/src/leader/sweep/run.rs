@@ -29,18 +29,19 @@ use super::places::{self, Place};
 use super::{Sweeper, requests};
 use crate::write::outcome::judged;
 
-/// Groups in which one sweep works at the same time.
+/// Maximum number of groups that one sweep processes concurrently.
 const GROUPS_AT_ONCE: usize = 16;
 /// With this many unfinished groups, the search through all groups waits.
 const UNFINISHED_MAX: usize = 10_000;
 /// The first and the longest pause between two passes.
 const PAUSES: (Duration, Duration) = (Duration::from_millis(250), Duration::from_secs(8));
-/// Time between two notes of the progress.
+/// Interval at which the progress is recorded.
 const NOTE_EVERY: Duration = Duration::from_secs(1);
-/// Time in which the sessions of a person end who was disabled with the sweep.
+/// How long the sessions of a person can take to end after the person was disabled together with
+/// the sweep.
 const DISABLING_MS: u64 = 10_000;
 
-/// Does a task of `shard`, however long that takes.
+/// Runs one sweep task of `shard` to completion, retrying for as long as that takes.
 pub(super) async fn complete(node: &Sweeper, shard: ShardId, due: Due) {
     let group = GroupId::from_slice(&due.task.group).ok();
     let Some(user) = group.and_then(|group| group.self_user()) else {
@@ -85,13 +86,14 @@ struct Left {
     has_subjects: bool,
     has_role: bool,
     has_requests: bool,
-    /// The shards have yet to name the joins of which the self group has not heard. An erasure needs
-    /// none of this: such news makes it run again.
+    /// Whether the shards must still be asked for joins that the self group has not learned of yet.
+    /// An erasure does not need this, because such a join makes it run again.
     has_late_joins: bool,
 }
 
 impl<'a> Run<'a> {
-    /// Returns whether it has removed the task. Usually the last step does so, which drops the run.
+    /// Makes one attempt to advance the run. Returns whether it removed the task. Usually the
+    /// sweep's last step removes the task instead, which drops this run.
     async fn attempt(
         &self,
         work: &mut Option<(Scope<'a>, Left)>,
@@ -125,7 +127,8 @@ impl<'a> Run<'a> {
         Ok(false)
     }
 
-    /// After a split or a move, the new home takes the task: other copies of the self group may lack rows.
+    /// Hands the task to the self group's new home after a split or a move, because other copies of
+    /// the self group may lack rows.
     async fn hand_over(&self) -> Result<(), Fault> {
         match self.advance(Step::Adopt(true), 0).await {
             Err(fault) if fault.code != Code::Conflict => Err(fault),
@@ -237,7 +240,7 @@ impl<'a> Run<'a> {
         ))
     }
 
-    /// Returns only when the run is outdated.
+    /// Records the progress periodically. Returns only when the run is outdated.
     async fn keep_noting(&self, scope: &Scope<'_>) -> Fault {
         let mut noted = None;
         loop {
@@ -253,7 +256,7 @@ impl<'a> Run<'a> {
         }
     }
 
-    /// Tries everything that is left. Returns one of the errors.
+    /// Makes one pass over all remaining work. If several steps fail, returns one of the errors.
     async fn pass(&self, scope: &Scope<'_>, left: &mut Left) -> Result<(), Fault> {
         let role = async {
             if left.has_role {
@@ -287,7 +290,8 @@ impl<'a> Run<'a> {
         check_archives(&left.places)
     }
 
-    /// Also revokes the keys and links that the person has made.
+    /// Disables the person and removes their role. This also revokes the keys and links that they
+    /// have created.
     async fn remove_role(&self) -> Result<(), Fault> {
         let (port, user) = (&*self.node.port, self.user.to_bytes());
         access::change(port, self.user, Change::Disable, By::Machine).await?;
@@ -356,7 +360,8 @@ impl<'a> Run<'a> {
     }
 }
 
-/// Names a group that waits for its archive. Unlike a failure, this delays no other group.
+/// Fails with the id of a group that waits for its archive, if there is one. Unlike a failure in
+/// that group, the wait delays no other group.
 fn check_archives(places: &BTreeMap<GroupId, Place>) -> Result<(), Fault> {
     let Some((group, _)) = places.iter().find(|(_, place)| place.waits_for_archive) else {
         return Ok(());
@@ -367,7 +372,8 @@ fn check_archives(places: &BTreeMap<GroupId, Place>) -> Result<(), Fault> {
     Err(Fault::new(Code::Busy, detail))
 }
 
-/// The time of the last message to recall. While a sweep waits, the person may be enabled again.
+/// The time up to which messages are recalled. There is a limit because the person may be enabled
+/// again while the sweep waits.
 fn last_ms(sweep: &SweepValue, is_disabled: bool) -> u64 {
     match (sweep.erases, is_disabled) {
         (true, _) => u64::MAX,
@@ -376,18 +382,19 @@ fn last_ms(sweep: &SweepValue, is_disabled: bool) -> u64 {
     }
 }
 
-/// The progress leaves self groups out.
+/// How much a group counts in the progress: 0 for a self group, and 1 otherwise.
 fn counted(group: &GroupId) -> u64 {
     u64::from(group.self_user().is_none())
 }
 
-/// Sweeps these places, and removes those that are done. A shard is not asked again after a failure,
-/// which may take seconds.
+/// Sweeps these places, and removes those that are done. After a failure, the other groups of the
+/// same shard are skipped, because each failure may take seconds.
 async fn sweep_all(scope: &Scope<'_>, places: &mut BTreeMap<GroupId, Place>) -> Result<(), Fault> {
     let home = |group: GroupId| scope.node.port.home_of(&group).map(|home| home.id);
     let (mut failed, mut result) = (BTreeSet::new(), Ok(()));
     let mut queue: Vec<(&GroupId, &mut Place)> = places.iter_mut().collect();
-    // A group that always fails must not keep the others of its shard waiting.
+    // Try the groups with the fewest failures first, so that one that always fails does not block
+    // the others of its shard.
     queue.sort_by_key(|(_, place)| std::cmp::Reverse(place.failures));
     let mut running = FuturesUnordered::new();
     loop {

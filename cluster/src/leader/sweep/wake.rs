@@ -1,4 +1,5 @@
-//! An erasure wakes the archiver of a group's home, whose next scan can be an hour away.
+//! Lets an erasure wake the archiver at a group's home, whose next scan could otherwise be an hour
+//! away.
 
 use std::sync::Arc;
 
@@ -15,7 +16,8 @@ use crate::shared::Shared;
 
 const TOPIC: &str = "archive wake";
 
-/// Ignores failures, such as `unknown_request` from an older node: the erasure's next pass asks again.
+/// Wakes the archiver at the leader of `home`. Ignores failures, such as `unknown_request` from an
+/// older node, because the erasure's next pass asks again.
 pub(super) async fn archiver_of(shared: &Shared, home: &Shard) {
     let Ok(leader) = shared.router.confirm_leader(home).await else {
         return;
@@ -33,7 +35,7 @@ pub(super) async fn archiver_of(shared: &Shared, home: &Shard) {
     let _ = call.await;
 }
 
-/// Lets other nodes wake the archivers of this one from now on.
+/// Registers the handler with which other nodes wake this node's archivers.
 pub(crate) fn serve(questions: &Questions, archive: Arc<Archive>) {
     let answerer = move |_: Bytes| {
         archive.wakes.send_replace(());
