@@ -71,8 +71,8 @@ impl Identity {
         })
     }
 
-    /// A placeholder for the unknown node at `addr`: the receiver of an announcement to a
-    /// seed.
+    /// Returns a placeholder for the still unknown node at `addr`, to which an announcement to a
+    /// seed is addressed.
     pub(crate) fn seed(addr: SocketAddr) -> Self {
         Self {
             incarnation: 0,
@@ -114,7 +114,7 @@ impl Identity {
         self.quic
     }
 
-    /// The number of this start of the node.
+    /// The node's incarnation number, which is higher after each restart.
     #[must_use]
     pub fn incarnation(&self) -> u64 {
         self.incarnation
@@ -150,12 +150,12 @@ impl Identity {
 }
 
 impl foca::Identity for Identity {
-    // The node, not its address: a node that returns with another address is the same
-    // node and replaces its earlier identity.
+    // The key is the node's id, not its network address: a node that returns with another address
+    // is the same node and replaces its earlier identity.
     type Addr = u32;
 
-    /// The next identity of the same start, for a node that the cluster wrongly considers
-    /// dead. A node that leaves does not return.
+    /// Returns a new identity with the same incarnation, for a node that the cluster wrongly
+    /// considers dead. Returns `None` for a node that is leaving.
     fn renew(&self) -> Option<Self> {
         (!self.leaving() && self.renewal < u32::MAX).then(|| self.renewed(self.flags))
     }

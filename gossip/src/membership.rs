@@ -34,19 +34,19 @@ pub const SEEDS_MAX: usize = 64;
 /// Maximum number of addresses of former members that are kept for reconnecting. Further
 /// ones are not stored.
 const LOST_MAX: usize = 4_096;
-/// Number of announcements in one round while this node is alone or others return.
+/// Number of announcements in one round while this node is alone or lost nodes are returning.
 const ANNOUNCES_AT_ONCE: usize = 8;
-/// After one node has returned, all other lost nodes are contacted for this long. After a
-/// partition each side considers all nodes of the other side dead, and each node must
-/// learn this to return.
+/// How long all other lost nodes are contacted after one node has returned. After a partition each
+/// side considers all nodes of the other side dead, and a node can rejoin only once it learns that
+/// it is considered dead.
 const RETURNS_FOR: Duration = Duration::from_secs(10);
-/// Time between two rounds during that time.
+/// Interval between rounds of announcements during [`RETURNS_FOR`].
 const RETURNS_EVERY: Duration = Duration::from_millis(500);
 /// Maximum number of sources whose rejected packets are reported. Those of further
 /// sources are only counted.
 const SOURCES_MAX: usize = 256;
 
-/// The state machine.
+/// The membership state machine of one node.
 pub struct Membership {
     foca: Foca<Identity, SwimCodec, SwimRng, NoCustomBroadcast>,
     runtime: AccumulatingRuntime<Identity>,
@@ -55,17 +55,19 @@ pub struct Membership {
     config: SwimConfig,
     view: BTreeMap<NodeId, Member>,
     seeds: Vec<SocketAddr>,
-    /// The addresses of nodes that advertise a name.
+    /// The resolved addresses of the nodes that advertise a host name.
     resolved: BTreeMap<NodeId, Vec<SocketAddr>>,
     lost: BTreeMap<NodeId, SocketAddr>,
-    /// Where the next round through seeds and lost members starts.
+    /// The index into the addresses of seeds and lost members at which the next round of
+    /// announcements starts.
     next_announce: usize,
     announced_at: Option<Duration>,
-    /// Whether a node, possibly this one, has just returned.
+    /// Whether a node that was considered dead, possibly this one, has just rejoined.
     returned: bool,
     returned_at: Option<Duration>,
     suspect_timeout: SuspectTimeout,
-    /// The timer of the next round of updates, while there are none to send.
+    /// The timer of the next gossip round, which is held back here while there are no updates to
+    /// send.
     next_round: Option<Timer>,
     connected: bool,
     left: bool,
@@ -74,7 +76,8 @@ pub struct Membership {
 }
 
 impl Membership {
-    /// A node that knows no others yet. [`Event::Announce`] starts it.
+    /// Creates the state of a node that knows no others yet. [`Event::Announce`] makes it contact
+    /// the seeds.
     ///
     /// # Errors
     /// If the timings contradict each other.
@@ -130,7 +133,7 @@ impl Membership {
         self.foca.identity()
     }
 
-    /// Whether another node is active.
+    /// Whether this node sees at least one other active node.
     #[must_use]
     pub fn connected(&self) -> bool {
         self.connected
@@ -142,7 +145,7 @@ impl Membership {
         &self.stats
     }
 
-    /// Processes one event. `now` is any clock that does not run backwards.
+    /// Processes one event. `now` is the time on any clock that does not run backwards.
     pub fn handle(&mut self, event: Event, now: Duration) -> Vec<Action> {
         let mut actions = Vec::new();
         match event {
@@ -292,8 +295,8 @@ impl Membership {
         self.reconnect();
     }
 
-    /// After a change of identity, foca considers itself alone: it would neither probe
-    /// nor notice that it is alone until another node sends a message.
+    /// Makes foca resume probing after a change of identity. foca then considers itself alone, and
+    /// would neither probe nor report this until another node sends a message.
     fn reconnect(&mut self) {
         let result = self
             .foca
@@ -335,8 +338,8 @@ impl Membership {
                     self.returned = true;
                     self.reconnect();
                 }
-                // The view is compared with the previous one instead, because foca does
-                // not report suspicions.
+                // foca does not report suspicions, so `refresh_view` detects changes of members
+                // instead.
                 OwnedNotification::MemberUp(_)
                 | OwnedNotification::MemberDown(_)
                 | OwnedNotification::Rename(..) => {}
@@ -360,7 +363,7 @@ impl Membership {
             let is_round = matches!(timer, foca::Timer::PeriodicGossip(_));
             let timer = Timer(timer);
             match is_round {
-                // An earlier timer that still waits here is one that foca no longer wants.
+                // This may replace an earlier timer, which foca no longer needs.
                 true => self.next_round = Some(timer),
                 false => actions.push(Action::Schedule { after, timer }),
             }

@@ -45,8 +45,8 @@ pub enum LinkError {
     Closed,
 }
 
-/// Carries the messages of the exchange of node states over the authenticated connections
-/// of the nodes. Payloads have at most [`crate::state::MESSAGE_MAX`] bytes.
+/// Carries the messages with which nodes exchange their published values, over the authenticated
+/// connections between them. Payloads have at most [`crate::state::MESSAGE_MAX`] bytes.
 #[async_trait]
 pub trait StateLink: Send + Sync {
     /// Sends one message. It may be lost.
@@ -63,6 +63,5 @@ pub trait StateLink: Send + Sync {
 /// Deadline for sending a state message. A late one is dropped, because the next round
 /// sends a newer one.
 pub const STATE_SEND_DEADLINE: Duration = Duration::from_secs(5);
-/// Maximum number of state messages that are being sent. Further ones are dropped and
-/// counted.
+/// Maximum number of state messages in flight. Further ones are dropped and counted.
 pub const STATE_SENDS_MAX: usize = 32;

@@ -20,8 +20,8 @@ use zeroize::Zeroizing;
 
 use crate::port::DATAGRAM_MAX;
 
-/// The version of the packet format and of the encrypted messages (those of foca 2 with our
-/// identities, in postcard).
+/// The version of the packet format and of the messages inside it, which are foca 2 messages with
+/// our identities, encoded with postcard.
 const VERSION: u8 = 1;
 const CLUSTER_AT: usize = 2;
 const NONCE_AT: usize = 6;
@@ -41,7 +41,7 @@ pub enum Refused {
     /// Longer than any node sends.
     #[error("longer than {DATAGRAM_MAX} bytes")]
     Long,
-    /// Encrypted by an older or newer version.
+    /// The packet has an older or newer format version.
     #[error("unknown packet version: do the nodes run very different versions of Folkmoot?")]
     Version,
     /// Encrypted for another cluster.
@@ -100,7 +100,7 @@ pub enum KeyringError {
     /// The current key is not among the keys.
     #[error("the current gossip key {0} is not among the configured keys")]
     NoCurrent(u8),
-    /// More than [`KEYS_MAX`].
+    /// There are more than [`KEYS_MAX`] keys.
     #[error(
         "at most {KEYS_MAX} gossip keys are allowed, got {0}: remove the keys that no node uses for encryption"
     )]
@@ -163,7 +163,7 @@ pub struct Seal {
 }
 
 impl Seal {
-    /// For the cluster with this id.
+    /// Creates the cipher for the cluster whose id is `cluster`.
     #[must_use]
     pub fn new(cluster: impl Into<String>, keyring: Keyring) -> Self {
         let cluster = cluster.into();

@@ -21,8 +21,9 @@ pub use self::outbox::StateTraffic;
 
 /// Maximum number of nodes whose values are kept. Values of further nodes are ignored.
 pub const NODES_MAX: usize = 4_096;
-/// Maximum length of a message, in bytes; longer ones are refused. It is enough for 16,000
-/// identities: each node is one, and each of its restarts is another one for half of [`GRACE`].
+/// Maximum length of a message, in bytes; longer ones are refused. This is enough for 16,000
+/// identities. Each node counts as one identity, and each restart adds another one for half of
+/// [`GRACE`].
 pub const MESSAGE_MAX: usize = 1024 * 1024;
 /// Maximum number of keys of a node, including deleted ones.
 pub const KEYS_MAX: usize = 32;
@@ -89,10 +90,10 @@ pub trait NodeState: Send + Sync {
     /// The values of all nodes including this one.
     fn all(&self) -> BTreeMap<NodeId, BTreeMap<String, String>>;
 
-    /// Sets the other nodes that are active now, with which values are exchanged.
+    /// Sets the peers with which values are exchanged: the other nodes that are active now.
     fn peers(&self, active: &[NodeId]);
 
-    /// The counters.
+    /// Returns the counters of sent, received, dropped and refused messages.
     fn traffic(&self) -> StateTraffic;
 
     /// Ends the exchange.

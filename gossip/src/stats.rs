@@ -17,9 +17,9 @@ pub struct GossipStats {
     pub bytes_out: u64,
     /// Rejected packets by reason.
     pub refused: BTreeMap<Refused, u64>,
-    /// How often this node was considered dead and returned with a new identity.
+    /// Number of times that this node was considered dead and rejoined with a new identity.
     pub rejoins: u64,
-    /// How often this node found itself alone.
+    /// Number of times that this node found itself without other active nodes.
     pub idles: u64,
     /// Timers and messages that SWIM rejected.
     pub swim_errors: u64,

@@ -15,7 +15,7 @@ use crate::seal::OVERHEAD;
 
 /// Maximum size of a message, in bytes.
 const MESSAGE_MAX: NonZeroUsize = NonZeroUsize::new(DATAGRAM_MAX - OVERHEAD).unwrap();
-/// How often an update is passed on. SWIM requires a small multiple of log(n); this is
+/// Number of times that an update is passed on. SWIM requires a small multiple of log(n); this is
 /// enough for a thousand nodes with some packet loss.
 const TRANSMISSIONS: NonZeroU8 = NonZeroU8::new(12).unwrap();
 /// Number of nodes that receive updates in each round.
@@ -24,10 +24,10 @@ const FANOUT: NonZeroUsize = NonZeroUsize::new(3).unwrap();
 /// The timings of membership. They must be the same on every node.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct SwimConfig {
-    /// Time between two probes of this node.
+    /// Interval between the probes that this node sends.
     pub probe_period: Duration,
-    /// After this time without an answer, other nodes probe too. Must be longer than the
-    /// longest round trip between regions and shorter than `probe_period`.
+    /// Timeout of a direct probe, after which other nodes are asked to probe too. Must be longer
+    /// than the longest round trip between regions and shorter than `probe_period`.
     pub probe_rtt: Duration,
     /// Number of other nodes that are asked to probe.
     pub indirect_probes: NonZeroUsize,
@@ -35,17 +35,17 @@ pub struct SwimConfig {
     pub suspect_for: Duration,
     /// Time after which a dead member is forgotten.
     pub forget_after: Duration,
-    /// Time between two rounds of updates, while there are any.
+    /// Interval between gossip rounds while there are updates to send.
     pub gossip_every: Duration,
     /// Time between two announcements of a node that sees no others.
     pub announce_alone_every: Duration,
-    /// Time between two announcements otherwise. Each goes to one seed or lost member, so
-    /// that halves of a cluster that forgot each other reconnect.
+    /// Interval between the announcements of a node that sees other nodes. Each goes to one seed or
+    /// lost member, so that halves of a cluster that forgot each other reconnect.
     pub announce_every: Duration,
 }
 
 impl Default for SwimConfig {
-    /// For regions with a distance of up to 250 ms.
+    /// Returns timings that suit regions up to 250 ms apart.
     fn default() -> Self {
         Self {
             probe_period: Duration::from_secs(1),
@@ -63,7 +63,8 @@ impl Default for SwimConfig {
 /// Why SWIM cannot work with these timings.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum SwimConfigError {
-    /// The indirect probe would be sent after the decision.
+    /// `probe_rtt` is zero, or so long that the indirect probe would be sent after the probe period
+    /// has ended.
     #[error("probe_rtt ({rtt:?}) must be above 0 and below probe_period ({period:?})")]
     Probe {
         /// The allowed round trip.
@@ -117,7 +118,7 @@ impl SwimConfig {
             suspect_to_down_after: self.suspect_for,
             remove_down_after: Some(self.forget_after),
             max_packet_size: MESSAGE_MAX,
-            // A node that is wrongly considered dead must learn this to return.
+            // A node that is wrongly considered dead must be told so, or it cannot rejoin.
             notify_down_members: true,
             periodic_announce: Some(PeriodicParams {
                 frequency: Duration::from_secs(30),
@@ -171,8 +172,8 @@ pub(crate) enum CodecError {
     NoNode,
 }
 
-/// Encodes messages with postcard. Accepts an announcement to the placeholder of a seed
-/// as one to this node, and rejects node 0 everywhere else.
+/// Encodes and decodes messages with postcard. An announcement addressed to a seed's placeholder
+/// identity (node 0) counts as addressed to this node. Node 0 is rejected everywhere else.
 pub(crate) struct SwimCodec {
     pub(crate) me: Identity,
 }

@@ -32,9 +32,9 @@ impl UdpDatagrams {
     }
 }
 
-/// Whether an error concerns an earlier datagram to an unreachable node: the next call
-/// reports the ICMP answer, whatever its own receiver is. SWIM detects unreachable nodes
-/// itself.
+/// Whether an error concerns an earlier datagram to an unreachable node. The socket reports that
+/// ICMP response at its next call, even one for another peer. Such errors can be ignored, because
+/// SWIM detects unreachable nodes itself.
 fn is_about_a_peer(error: &io::Error) -> bool {
     matches!(
         error.kind(),
@@ -49,7 +49,7 @@ fn is_about_a_peer(error: &io::Error) -> bool {
 #[async_trait]
 impl Datagrams for UdpDatagrams {
     async fn send(&self, to: SocketAddr, packet: &[u8]) -> io::Result<()> {
-        // A name can have addresses that this socket cannot use.
+        // A host name can resolve to IPv6 addresses, which an IPv4 socket cannot use.
         if to.is_ipv6() && self.local.is_ipv4() {
             return Ok(());
         }

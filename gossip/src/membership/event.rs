@@ -10,7 +10,7 @@ use folkmoot_wire::NodeId;
 use crate::identity::Identity;
 use crate::seal::{Keyring, Refused};
 
-/// A timer of SWIM. The driver returns it when it is due.
+/// A timer of SWIM. The driver passes it back as [`Event::Timer`] when it is due.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Timer(pub(super) foca::Timer<Identity>);
 
@@ -24,19 +24,19 @@ pub enum Event {
         /// The encrypted content.
         bytes: Bytes,
     },
-    /// A scheduled timer is due. Every timer must be returned.
+    /// A scheduled timer is due. The driver must pass back every timer.
     Timer(Timer),
-    /// Must happen about once a second.
+    /// A clock tick, which the driver must send about once a second.
     Tick,
     /// Replaces the seeds with these addresses and contacts them now.
     Announce(Vec<SocketAddr>),
-    /// Replaces the addresses to which the names of nodes resolve. Messages to these nodes
-    /// go to all of their addresses.
+    /// Replaces the addresses to which the host names of nodes resolve. Messages to these nodes go
+    /// to all of their addresses.
     Resolved(BTreeMap<NodeId, Vec<SocketAddr>>),
-    /// Stops accepting new work.
+    /// Tells the other nodes that this node accepts no new work.
     Drain,
-    /// Sends a goodbye. Repeat it, because datagrams can be lost. All other events are
-    /// ignored afterwards.
+    /// Tells the other nodes that this node leaves. Repeat this event, because datagrams can be
+    /// lost. All other events except `Keys` are ignored afterwards.
     Leave,
     /// Replaces the gossip keys.
     Keys(Keyring),
@@ -56,13 +56,13 @@ pub enum Action {
     Schedule {
         /// The time from now.
         after: Duration,
-        /// The timer to return.
+        /// The timer to pass back in the event.
         timer: Timer,
     },
     /// The members, or what is known of them, have changed.
     Changed,
-    /// The first packet from this source that was rejected for this reason: log it. The
-    /// counters include all rejected packets.
+    /// Log that a packet was rejected. This action occurs only for the first packet of each source
+    /// and reason; the counters include all rejected packets.
     Warn {
         /// The source.
         from: SocketAddr,

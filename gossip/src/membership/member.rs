@@ -53,7 +53,7 @@ pub struct Member {
     pub addr: SocketAddr,
     /// The address of its QUIC endpoint.
     pub quic: SocketAddr,
-    /// The number of its start: higher after each restart.
+    /// Its incarnation number, which is higher after each restart.
     pub incarnation: u64,
     /// Its state.
     pub state: MemberState,

@@ -1,9 +1,9 @@
-//! Decides old suspicions.
+//! Raises a suspicion again if it has stayed undecided for too long.
 //!
-//! foca forgets its timers when this node takes another identity, so a member that was a
-//! suspect at that moment would stay one. Answers to probes do not clear a suspect. Only
-//! a message of the suspect itself does, and the suspect may never have learned of the
-//! suspicion. So the suspicion is raised again and sent to the suspect.
+//! foca forgets its timers when this node takes another identity, so a member that was a suspect at
+//! that moment would stay one. Answers to probes do not clear a suspect. Only a message of the
+//! suspect itself does, and the suspect may never have learned of the suspicion. So the suspicion
+//! is raised again and sent to the suspect.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -18,8 +18,8 @@ use crate::identity::Identity;
 pub(super) struct SuspectTimeout(BTreeMap<NodeId, (Identity, Incarnation, Duration)>);
 
 impl SuspectTimeout {
-    /// Checks all members. Returns the suspicions that are older than `limit`, to be
-    /// raised again: with a higher incarnation than the known one.
+    /// Checks all members, and returns the suspicions that are older than `limit` and must be
+    /// raised again. Each has a higher incarnation than the known one.
     pub(super) fn look<'a>(
         &mut self,
         members: impl Iterator<Item = &'a Member<Identity>>,

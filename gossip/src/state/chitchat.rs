@@ -47,12 +47,12 @@ const COUNTERS_LEN: usize = 24;
 /// Every node publishes this key, so that the others notice a restart even if the node
 /// publishes nothing else.
 const LIFE: &str = "_life";
-/// This often, one of the active nodes is contacted even if chitchat considers it dead,
-/// and forgotten nodes are removed.
+/// Interval at which one of the active nodes is contacted, even if chitchat considers it dead, and
+/// the nodes that chitchat has forgotten are removed.
 const NUDGE: Duration = Duration::from_secs(5);
 
-/// chitchat identifies nodes by socket addresses. These addresses encode node ids and are
-/// never contacted.
+/// Encodes a node id as a socket address, because chitchat identifies nodes by addresses. These
+/// addresses are never contacted.
 fn address(node: NodeId) -> SocketAddr {
     let [a, b, c, d] = node.0.to_be_bytes();
     let (high, low) = (u16::from_be_bytes([a, b]), u16::from_be_bytes([c, d]));
@@ -77,12 +77,13 @@ struct LinkSocket {
     /// Empty until chitchat has started.
     chitchat: Arc<OnceLock<Arc<tokio::sync::Mutex<Chitchat>>>>,
     beats_from: Instant,
-    /// The nodes that have got a `Syn`.
+    /// The nodes to which this node has sent a `Syn`.
     contacted: BTreeSet<NodeId>,
 }
 
 impl LinkSocket {
-    /// Reads a message, and changes a `Syn` so that chitchat can answer it.
+    /// Decodes a message. Turns a `Syn` into a `SynAck` if this node's digest might not fit into
+    /// the response.
     fn decode(&self, payload: &[u8]) -> Option<ChitchatMessage> {
         let syn = payload.strip_prefix(&SYN);
         if payload.len() > syn.map_or(ANSWER_MAX, |_| MESSAGE_MAX) {
@@ -106,8 +107,9 @@ impl LinkSocket {
         )
     }
 
-    /// The greatest possible length of this node's digest after it has learned the identities in
-    /// a received digest. `None` while another task uses chitchat.
+    /// Returns the maximum length that this node's digest can have after it has learned the
+    /// identities in a received digest. Returns `None` while another task holds the lock on
+    /// chitchat.
     fn answer_digest_len(&self, mut received: &[u8]) -> Option<usize> {
         let chitchat = self.chitchat.get()?.try_lock().ok()?;
         let known = chitchat.node_states();
@@ -140,8 +142,9 @@ impl Socket for LinkSocket {
             return Ok(());
         };
         let payload = Bytes::from(message.serialize_to_vec());
-        // After the first exchange with a node, all begin at the same beat: packets and their
-        // acknowledgements then wake a node once a round, not once for each peer.
+        // Every `Syn` to a node but the first waits for the next beat, a tick that all exchanges
+        // share. Packets and their acknowledgements then wake a node once a round, not once for
+        // each peer.
         if payload.starts_with(&SYN) && !self.contacted.insert(to) {
             let (outbox, due) = (
                 self.outbox.clone(),
@@ -183,7 +186,8 @@ pub struct ChitchatState {
 }
 
 impl ChitchatState {
-    /// Starts the exchange on the current tokio runtime. Its rounds count from `beats_from`.
+    /// Starts the exchange on the current tokio runtime. Its rounds are aligned to the instant
+    /// `beats_from`.
     ///
     /// # Errors
     /// If chitchat does not start.

@@ -29,7 +29,7 @@ struct Message {
 #[derive(Default)]
 struct Peers {
     active: BTreeSet<NodeId>,
-    /// Since when a known node has not been active.
+    /// For each known node that is inactive, the time since which it has been inactive.
     away: BTreeMap<NodeId, Instant>,
     /// The node that was contacted in the last round.
     last: Option<NodeId>,
@@ -115,8 +115,8 @@ impl Shared {
             self.table
                 .nodes()
                 .into_iter()
-                // Half the time after which this node drops them, so that nodes do not
-                // send forgotten ones back and forth.
+                // Stop sending an inactive node's values after half the time for which they are
+                // kept, so that nodes do not send forgotten values back and forth.
                 .filter(|&(node, _)| !peers.away_for(node, GRACE / 2, now))
                 .map_while(|(node, published)| {
                     let values = published.values.iter();
@@ -169,8 +169,8 @@ impl Shared {
 }
 
 impl Peers {
-    /// Whether the node has been inactive for this time. Always false for this node,
-    /// which is not among the peers; [`Table::retain`] keeps it anyway.
+    /// Whether `node` has been inactive for at least `time`. Always false for the local node, which
+    /// is not among the peers; [`Table::retain`] keeps it anyway.
     fn away_for(&self, node: NodeId, time: std::time::Duration, now: Instant) -> bool {
         self.away
             .get(&node)

@@ -7,7 +7,7 @@ use parking_lot::Mutex;
 
 use super::{KEYS_MAX, NODES_MAX, StateError, check};
 
-/// The values that a node has published since one of its starts.
+/// The values that a node has published in one incarnation, that is, between two restarts.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub(super) struct Published {
     pub(super) incarnation: u64,
@@ -70,8 +70,8 @@ impl Table {
         Ok(true)
     }
 
-    /// Stores one value of another node. Without a pair: the node started with this
-    /// incarnation.
+    /// Stores one key and value of another node. If `pair` is `None`, records only that the node
+    /// has started with this incarnation.
     pub(super) fn observe(&self, node: NodeId, incarnation: u64, pair: Option<(&str, &str)>) {
         if node == self.me {
             return;

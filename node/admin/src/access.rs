@@ -17,11 +17,12 @@ use folkmoot_wire::{Code, Fault, ShardId, UserId};
 
 pub use folkmoot_node_core::roles::{Right, Role, has_owner, role_of};
 
-/// How long a change waits for this node's own copy of the meta state.
+/// How long a change waits for this node's replica of the meta state. Also the timeout for requests
+/// to a person's home in `set_role`.
 const COPY_WAIT: Duration = Duration::from_secs(2);
 
-/// What a caller whose access may have ended may still do: the console is needed most during an
-/// outage.
+/// The rights that a caller keeps while their sign-in cannot be checked, because the console is
+/// needed most during an outage.
 const ROUTINE_RIGHTS: [Right; 5] = [
     Right::Public,
     Right::SignedIn,
@@ -29,8 +30,8 @@ const ROUTINE_RIGHTS: [Right; 5] = [
     Right::SeeGroups,
     Right::OperateCluster,
 ];
-/// Except these actions, by the beginning of their names. They would outlast the caller's access, or
-/// delete messages.
+/// Name prefixes of the actions that a caller whose sign-in cannot be checked may not take, despite
+/// [`ROUTINE_RIGHTS`]. These actions would outlast the caller's access, or delete messages.
 const LASTING_ACTIONS: [&str; 7] = [
     "ca.",
     "console.passkey",
@@ -40,31 +41,34 @@ const LASTING_ACTIONS: [&str; 7] = [
     "retention.",
     "hold.end",
 ];
-/// Pause between two searches for disabled people whose role lacks its mark.
+/// Interval between searches for disabled people whose role in the meta state is not yet marked as
+/// disabled.
 const MARKS_PAUSE: Duration = Duration::from_secs(60);
-/// Pause before each attempt to give a home the disablings that it has missed.
+/// Pause before each attempt to tell people's home regions that these people were disabled, if the
+/// homes have missed it.
 const DISABLING_PAUSE: Duration = Duration::from_secs(2);
 
 /// The sender of a request to the admin API.
 #[derive(Debug, Clone)]
 pub struct Caller {
-    /// Its role at this moment.
+    /// The caller's current role.
     pub role: Role,
-    /// The person; `None` for a script and on the node's machine.
+    /// The calling person; `None` for a script, or for a command on the node's machine.
     pub user: Option<UserId>,
-    /// The name of the key.
+    /// The name of the API key that the caller uses, if any.
     pub key: Option<String>,
-    /// How it reached the node.
+    /// How the caller reached the node.
     pub way: Way,
     /// Where the request came from; `None`: from loopback.
     pub address: Option<IpAddr>,
-    /// When its sign-in or key ends, in milliseconds since 1970; 0: never.
+    /// When the caller's sign-in or API key expires, in milliseconds since 1970; 0 means never.
     pub expires_ms: u64,
-    /// The session of the person's account in which they call.
+    /// The id of the account session that the calling person uses.
     pub session: Option<u64>,
-    /// The person who has made the key of this script.
+    /// If the caller is a script: the person who created its API key.
     pub key_creator: Option<UserId>,
-    /// False while the home of the person does not answer: their session may have ended there.
+    /// Whether the sign-in is known to be valid. False while the person's home region does not
+    /// answer, because their session may have ended there.
     pub is_checked: bool,
 }
 
@@ -75,7 +79,7 @@ impl Caller {
         self.role.may(right) && (self.is_checked || ROUTINE_RIGHTS.contains(&right))
     }
 
-    /// Demands a right.
+    /// Checks that the caller has `right`.
     ///
     /// # Errors
     /// `forbidden`, with the roles that have the right; `unavailable` if the caller cannot be checked.
@@ -92,7 +96,8 @@ impl Caller {
         Err(Fault::new(Code::Forbidden, detail))
     }
 
-    /// Demands what a route needs. `action`: its name in the audit log.
+    /// Checks that the caller may use a route that needs `right`. `action` is the route's name in
+    /// the audit log.
     ///
     /// # Errors
     /// As [`Caller::require`].
@@ -105,7 +110,8 @@ impl Caller {
         }
     }
 
-    /// The caller as the creator of a link, a key, a hook or a join token. `None`: the machine.
+    /// Returns the caller as the creator to record for a link, an API key, a hook or a join token.
+    /// Returns `None` for a command on the node's machine.
     #[must_use]
     pub fn as_creator(&self, running: &Running) -> Option<Creator> {
         let key = self.key.clone().filter(|_| self.way == Way::Key);
@@ -124,13 +130,13 @@ impl Caller {
         })
     }
 
-    /// The person who calls, or who has created the key of this script.
+    /// Returns the calling person or, for a script, the person who created its API key.
     #[must_use]
     pub fn person(&self) -> Option<UserId> {
         self.user.or(self.key_creator)
     }
 
-    /// The caller as the one who disables, enables or signs out a person.
+    /// Returns the caller as the actor to record when a person is disabled, enabled or signed out.
     #[must_use]
     pub fn by(&self) -> By {
         match self.way {
@@ -163,8 +169,9 @@ impl Caller {
     }
 }
 
-/// The creator of a key or a hook, as lists show it: the id of the person, or the name of the script's
-/// key if no person has made that. `null`: the machine, or an earlier release.
+/// Returns the creator of an API key or a hook as lists show it: the person's id, or the name of
+/// the script's key if no person created that key. Returns `None` (`null` in JSON) if the node's
+/// machine or an earlier release created it.
 #[must_use]
 pub fn creator_name(creator: Option<&Creator>) -> Option<String> {
     let creator = creator.filter(|creator| !creator.user.is_empty() || !creator.key.is_empty());
@@ -179,7 +186,7 @@ fn unchecked() -> Fault {
     Fault::new(Code::Unavailable, detail)
 }
 
-/// Whether no majority of the voters of this person's home is alive.
+/// Whether this person's home shard has lost its quorum: at most half of its voters are alive.
 #[must_use]
 pub fn is_cut_off(running: &Running, user: UserId) -> bool {
     let view = &running.node.cluster.view;
@@ -189,8 +196,9 @@ pub fn is_cut_off(running: &Running, user: UserId) -> bool {
     })
 }
 
-/// Lets the meta shard and the homes learn from each other who is disabled, and the meta shard whether
-/// an owner had left before the upgrade. Runs until it is dropped.
+/// Keeps the meta shard and people's home shards in agreement about who is disabled. Also runs the
+/// one-time searches after an upgrade, for former owners and for the devices of old client tokens.
+/// Runs until it is dropped.
 pub async fn keep_marks(running: Arc<Running>) {
     tokio::join!(
         tell_meta_shard(&running),
@@ -209,7 +217,7 @@ async fn tell_homes(running: &Running) {
             cluster.cluster_port.placement_newer_than(version).await;
             continue;
         }
-        // In this time, the request that has begun a disabling usually completes it.
+        // Give the request that began to disable a person time to finish, which it usually does.
         tokio::time::sleep(DISABLING_PAUSE).await;
         if cluster.leads(ShardId::META)
             && let Err(fault) = complete_disablings(&*cluster.cluster_port).await
@@ -233,7 +241,8 @@ async fn tell_meta_shard(running: &Running) {
     }
 }
 
-/// Gives a person a role, or takes it away. `by`: the person who asks, and must still be an owner.
+/// Gives a person a role, or takes it away if `role` is `None`. `by` is the person who asks, and
+/// must still be an owner.
 ///
 /// # Errors
 /// When the person is the last owner, `by` is no owner, or the meta shard has no leader.
@@ -260,18 +269,19 @@ pub async fn set_role(
         by: by.map(|by| by.to_bytes()).unwrap_or_default(),
     };
     change(running, Op::SetRole(set)).await?;
-    // The person may be disabled. If their home is slow, `keep_marks` finds that out.
+    // If the person is disabled, mark the role accordingly. If their home is too slow, `keep_marks`
+    // does so later.
     let marked = mark_if_disabled(cluster_port, user);
     let _ = tokio::time::timeout(COPY_WAIT, marked).await;
     Ok(())
 }
 
-/// Changes roles or keys, and waits until this node judges requests by the change.
+/// Changes roles or API keys, and waits until the change is in effect on this node.
 pub async fn change(running: &Running, op: Op) -> Result<(), Fault> {
     let cluster_port = &running.node.cluster.cluster_port;
     let outcome = cluster_port.change_cluster(op).await?;
     let copied = cluster_port.placement_newer_than(outcome.version.saturating_sub(1));
-    // The change is committed, also if the copy takes longer.
+    // The change is committed even if this node's replica takes longer to get it.
     let _ = tokio::time::timeout(COPY_WAIT, copied).await;
     Ok(())
 }

@@ -86,8 +86,8 @@ pub fn serve(
     }))
 }
 
-/// Adds the admin API and the metrics to all other routes of the clients' port, and keeps the console
-/// to its address.
+/// Adds the admin API and the metrics to the other routes of the clients' port, and restricts the
+/// console to its configured address.
 pub fn beside(clients: Router, admin: &Arc<Admin>) -> Router {
     let own = operations(admin, Port::Clients, "/admin/v1").merge(remote_metrics::routes());
     let all = clients.merge(own.with_state(Arc::clone(admin)));
@@ -118,7 +118,7 @@ fn operations(admin: &Arc<Admin>, port: Port, prefix: &str) -> Router<Arc<Admin>
     router
 }
 
-/// The routes of the address `metrics`, which change nothing and need no key.
+/// Returns the routes served at the `metrics` address. They change nothing and need no API key.
 pub fn monitoring() -> Router<Arc<Admin>> {
     Router::new()
         .route("/livez", get(|| async { "ok" }))

@@ -1,6 +1,6 @@
-//! Finds out, once after the upgrade to apply version 18, whether an owner had left before it. The meta
-//! state forgets a removed role, so only the audit log tells such a cluster from one that has always had
-//! the same owners.
+//! Finds out, once after the upgrade to apply version 18, whether anybody had stopped being an
+//! owner before the upgrade. The meta state forgets a removed role, so only the audit log
+//! distinguishes such a cluster from one that has always had the same owners.
 
 use std::time::Duration;
 
@@ -16,12 +16,13 @@ use folkmoot_wire::proto::{Creator, MetaState, SetSetting, Setting, meta_command
 use folkmoot_wire::{Fault, ShardId, UserId, limits, version};
 use tokio::time::sleep;
 
-/// Pause while the cluster is not upgraded, another node leads, or a region does not answer.
+/// Interval between attempts while the cluster is not upgraded, another node leads the meta shard,
+/// or a region does not answer.
 const RETRY: Duration = Duration::from_secs(10);
 const PAGE_PAUSE: Duration = Duration::from_millis(20);
 
-/// Notes a departure, which pauses the credentials of unknown creators. Ends once the cluster knows
-/// whether there was one.
+/// Records in the meta state whether an owner has left. If so, credentials whose creator is unknown
+/// are paused. Returns once the cluster knows the result.
 pub(super) async fn note_departure(running: &Running) {
     let cluster = &running.node.cluster;
     while !is_settled(cluster.view.placement().state()) {
@@ -58,7 +59,8 @@ async fn search_and_note(running: &Running) -> Result<(), Fault> {
     cluster.cluster_port.change_cluster(note).await.map(drop)
 }
 
-/// Waits while a region is silent, because only its log may have the answer.
+/// Searches the audit log for a former owner. Waits while a region is unreachable, because that
+/// region's log may hold the only evidence.
 async fn has_former_owner(running: &Running) -> bool {
     let mut filter = AuditFilter {
         limit: limits::PAGE_ENTRIES as usize,
@@ -83,13 +85,14 @@ async fn has_former_owner(running: &Running) -> bool {
     }
 }
 
-/// Whether this entry shows somebody as an owner who is none now.
+/// Whether this entry shows that somebody was an owner who no longer is one.
 fn shows_former_owner(entry: &Entry, state: &MetaState) -> bool {
     let is_about_owner = entry.old["role"] == OWNER || entry.new["role"] == OWNER;
     let owner = match entry.action.as_str() {
         "owner.claim" => Some(&entry.target),
         "role.set" | "role.claim" if is_about_owner => Some(&entry.target),
-        // Only owners create keys. Some releases wrote no entry about a role from a provider.
+        // Only owners create API keys. This matters because some releases did not log roles granted
+        // by an identity provider.
         "key.create" => entry.person.as_ref(),
         _ => None,
     };

@@ -22,15 +22,18 @@ use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, Fault, ShardId, UserId, limits, version};
 use tokio::time::sleep;
 
-/// The setting with the time at which all such devices were marked, in milliseconds since 1970.
+/// The key of the setting that holds the time at which all devices of old client tokens were
+/// marked, in milliseconds since 1970.
 const MARKED: &str = "old_token_devices_marked";
-/// Pause while the cluster is not upgraded, another node leads, or a region does not answer.
+/// Interval between attempts while the cluster is not upgraded, another node leads the meta shard,
+/// or a region does not answer.
 const RETRY: Duration = Duration::from_secs(10);
-/// Most users that the meta state lists. Beyond it, the old webhooks of all users are in doubt.
+/// Maximum number of users that the meta state lists. With more, the old webhooks of all users are
+/// treated as suspect.
 const LISTED_MAX: usize = 500;
 const PAGE_PAUSE: Duration = Duration::from_millis(20);
 
-/// Ends once the devices are marked.
+/// Marks the devices of old client tokens, and returns once all are marked.
 pub(super) async fn mark(running: &Running) {
     let cluster = &running.node.cluster;
     while !is_done(cluster.view.placement().state()) {
@@ -50,7 +53,8 @@ fn is_done(state: &MetaState) -> bool {
         && (!began_before_18(state) || !setting(state, MARKED).is_empty())
 }
 
-/// A silent region delays the end, but not the devices of the other regions.
+/// Finds the users with old client tokens in the audit log, and marks their devices. An unreachable
+/// region delays completion, but not the marking in other regions.
 async fn search_and_mark(running: &Running) -> Result<(), Fault> {
     let mut filter = AuditFilter {
         action: "person.token".to_owned(),
@@ -95,7 +99,7 @@ async fn note(running: &Running, key: &str, value: String) -> Result<(), Fault> 
     cluster_port.change_cluster(change).await.map(drop)
 }
 
-/// The user for whom an owner or a key has asked for a token.
+/// Returns the user for whom an owner or an API key requested a token in this audit entry.
 fn user_of(entry: &Entry) -> Option<UserId> {
     let user = entry.target.parse().ok();
     user.filter(|_| entry.way != Way::Machine)

@@ -1,4 +1,5 @@
-//! Checks the archive, gives up its lost objects, and deletes its former ones.
+//! Checks the archive, accepts the loss of missing objects, and deletes objects that it no longer
+//! uses.
 
 use std::sync::Arc;
 
@@ -11,7 +12,8 @@ use folkmoot_wire::{Code, Fault};
 
 use super::state::{Admin, Refusal};
 
-/// The bucket may now be that of the restored cluster.
+/// Fails if a restored cluster has replaced this one, because the bucket may now belong to that
+/// cluster.
 fn check_not_replaced(admin: &Admin) -> Result<(), Fault> {
     match admin.running.node.is_replaced() {
         true => Err(Fault::new(Code::Conflict, REPLACED)),

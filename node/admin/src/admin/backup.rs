@@ -29,12 +29,13 @@ use super::contract::OptionalJson;
 use super::state::{Admin, Refusal};
 use crate::access::Caller;
 
-/// How long a node may take to write and read an object.
+/// Timeout for a node's test write and read of an object in the backup.
 const TRY_OUT_WAIT: Duration = Duration::from_secs(60);
-/// The most bytes of a URL with its access key.
+/// Maximum combined length of a backup's URL and access key, in bytes.
 const LOCATION_MAX: usize = 2_048;
 
-/// A second claim of the same cluster would make the first one look replaced.
+/// Lets only one request at a time make the cluster go live. If the same cluster claimed the backup
+/// twice, the first claim would look replaced.
 static GOING_LIVE: tokio::sync::Mutex<()> = tokio::sync::Mutex::const_new(());
 
 fn conflict(detail: impl Into<String>) -> Fault {
@@ -60,7 +61,8 @@ fn check_not_paused(cluster: &Cluster) -> Result<(), Fault> {
     }
 }
 
-/// The public key that a request leads to. `known`: that of the cluster's backup, if the place has it.
+/// Chooses the backup's public key: the one `sent` in the request, or the `known` one. `known` is
+/// the key of the cluster's current backup, if the location already holds a backup with that key.
 fn chosen_key(
     sent: Option<String>,
     if_known: Option<IfBackupKnown>,
@@ -75,8 +77,8 @@ fn chosen_key(
     }
 }
 
-/// Begins a backup, or changes its place or its access key, once all living nodes can use it. The
-/// caller becomes its creator.
+/// Begins a backup, or changes its location or its access key, after checking that all live nodes
+/// can use it. The caller is recorded as the backup's creator.
 pub(super) async fn set(
     State(admin): State<Arc<Admin>>,
     Extension(caller): Extension<Caller>,
@@ -109,7 +111,8 @@ pub(super) async fn set(
     unclaimed.await.map_err(refused)?;
     let keeps_versions = repository.keeps_versions().await.map_err(refused)?;
     let known = known.filter(|former| former.public_key == public_key);
-    // A copy has the key too, but may lack the end of the log.
+    // A matching key does not prove that this is the same backup: a copy of it has the key too, but
+    // may lack the end of the log.
     let is_same = match &known {
         Some(former) if former.location.url == location.url => true,
         Some(former) => repository
@@ -146,7 +149,7 @@ pub(super) async fn set(
     }))
 }
 
-/// Whether the place of a backup is in this folder. A bucket is not.
+/// Whether the backup location `url` is inside `folder`. Always false for a bucket.
 fn is_inside(url: &str, folder: &std::path::Path) -> bool {
     let both = std::fs::canonicalize(url)
         .ok()
@@ -154,7 +157,8 @@ fn is_inside(url: &str, folder: &std::path::Path) -> bool {
     both.is_some_and(|(place, folder)| place.starts_with(folder))
 }
 
-/// The settings of the cluster's backup, if the place has a backup with their key.
+/// Returns the settings of the cluster's current backup, if `location` holds a backup of cluster
+/// `id` with the same public key.
 async fn known_at(cluster: &Cluster, location: &Location, id: &str) -> Option<Settings> {
     let former = current(cluster).ok()?;
     let key = PublicKey::parse(&former.public_key).ok()?;
@@ -162,8 +166,8 @@ async fn known_at(cluster: &Cluster, location: &Location, id: &str) -> Option<Se
     (found.cluster == id).then_some(former)
 }
 
-/// Also finds out whether a bucket takes checksums: Object Lock demands them, and some servers
-/// refuse them.
+/// Creates the backup repository. Also records in `location` whether a bucket accepts checksums:
+/// Object Lock demands them, and some servers refuse them.
 async fn create(
     location: &mut Location,
     key: PublicKey,
@@ -201,7 +205,8 @@ async fn try_out_everywhere(cluster: &Cluster, settings: &Settings) -> Result<()
     Ok(())
 }
 
-/// The place and the key stay, so that the same URL continues the backup.
+/// Turns the backup off. Its location and key stay in the settings, so that setting the same URL
+/// continues the backup.
 pub(super) async fn turn_off(
     State(admin): State<Arc<Admin>>,
 ) -> Result<Json<StoppedBackup>, Refusal> {
@@ -221,7 +226,7 @@ pub(super) async fn show(State(admin): State<Arc<Admin>>) -> Json<BackupStatus> 
     Json(progress(&admin.running.node.cluster, None).await)
 }
 
-/// Starts a round on all nodes, and does not wait for it.
+/// Starts a backup round on all nodes, and does not wait for it.
 pub(super) async fn now(
     State(admin): State<Arc<Admin>>,
     Json(BackupRound { state }): Json<BackupRound>,
@@ -229,7 +234,8 @@ pub(super) async fn now(
     start_round(&admin.running.node.cluster, state, false).await
 }
 
-/// Makes the nodes give up the uploaded files that they miss, in a new round if there is a backup.
+/// Makes the nodes accept the loss of uploaded files that they cannot find. Also starts a backup
+/// round if there is a backup.
 pub(super) async fn accept_loss(
     State(admin): State<Arc<Admin>>,
 ) -> Result<Json<BackupStatus>, Refusal> {
@@ -304,7 +310,7 @@ pub(super) async fn periods(
     }))
 }
 
-/// Damage is a refusal, so that the audit log shows it.
+/// Checks the backup for damage. Damage is returned as an error, so that the audit log shows it.
 pub(super) async fn check(State(admin): State<Arc<Admin>>) -> Result<Json<BackupCheck>, Refusal> {
     let cluster = &admin.running.node.cluster;
     let repository = current(cluster)?.open().await.map_err(refused)?;
@@ -325,7 +331,8 @@ pub(super) async fn checked(
     Ok(Json(NotedBackupCheck { checked: true }))
 }
 
-/// No check passes while a node reports that it cannot save its part.
+/// Records the time of a successful check. Fails while a node reports that it cannot save its part
+/// of the backup.
 async fn note_check(cluster: &Cluster) -> Result<(), Fault> {
     if let Some(error) = progress(cluster, None).await.errors.first() {
         return Err(conflict(format!(
@@ -335,13 +342,15 @@ async fn note_check(cluster: &Cluster) -> Result<(), Fault> {
     settings::set(cluster, CHECKED, cluster.wall_ms().to_string()).await
 }
 
-/// The time at which this cluster goes live, if it does so now.
+/// Returns the time to record if the cluster goes live now. It is always later than the previous
+/// time of going live.
 fn next_live_ms(cluster: &Cluster) -> u64 {
     let former_ms = settings::live_since_ms(cluster.view.placement().state());
     cluster.wall_ms().max(former_ms + 1)
 }
 
-/// Takes the backup unless another cluster may run. Returns the time of the claim, if there is one.
+/// Claims the backup for this cluster. Fails if another cluster may still be running, unless
+/// `accepts_loss` is set. Returns the time of the claim, if one was made.
 async fn take_over_backup(cluster: &Cluster, accepts_loss: bool) -> Result<Option<u64>, Fault> {
     let Some(settings) = current(cluster).ok().filter(|it| it.series.is_some()) else {
         return Ok(None);
@@ -355,7 +364,7 @@ async fn take_over_backup(cluster: &Cluster, accepts_loss: bool) -> Result<Optio
         checked =
             original::check_stopped(&settings, shares_files, restored_ms, cluster.wall_ms()).await;
     }
-    // The check takes its time, in which a second request may have succeeded.
+    // The check is slow, so a second request may have succeeded meanwhile.
     if !is_paused(cluster.view.placement().state()) {
         return Err(conflict("this cluster is live already"));
     }
@@ -385,7 +394,8 @@ pub(super) async fn go_live(
     }
     let claimed_ms = take_over_backup(cluster, request.accept_loss).await?;
     let since_ms = claimed_ms.unwrap_or_else(|| next_live_ms(cluster));
-    // After the last lease of the original, and before the new series.
+    // This time is after the original cluster's last lease on the backup, and before the new backup
+    // series.
     let original_until = claimed_ms.map(|_| format_rfc3339(cluster.wall_ms().saturating_sub(1)));
     let settings = current(cluster)
         .ok()
@@ -393,7 +403,7 @@ pub(super) async fn go_live(
     if let Some(settings) = settings.clone() {
         settings.with_new_series(cluster).store(cluster).await?;
     }
-    // Without a claim, the first round that succeeds writes this into the backup.
+    // If the backup was not claimed above, the first successful round writes this time into it.
     settings::set(cluster, LIVE_SINCE, since_ms.to_string()).await?;
     settings::set(cluster, PAUSED, String::new()).await?;
     Ok(Json(LiveCluster {

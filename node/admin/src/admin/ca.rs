@@ -17,7 +17,7 @@ pub(super) async fn show(State(admin): State<Arc<Admin>>) -> Result<Json<CaState
     Ok(Json(state_of(&admin)?))
 }
 
-/// The nodes go on without further requests.
+/// Begins to replace the CA. The nodes complete the change without further requests.
 pub(super) async fn rotate(
     State(admin): State<Arc<Admin>>,
     Json(request): Json<RotateCa>,
@@ -34,7 +34,8 @@ pub(super) async fn rotate(
     Ok(Json(state_of(&admin)?))
 }
 
-/// Every member gets a new certificate, also a stolen one as soon as somebody starts it.
+/// Before a change of the CA begins, checks that all nodes are reachable. Every member gets a new
+/// certificate, even a stolen node as soon as somebody starts it.
 fn check_all_answer(admin: &Admin) -> Result<(), Fault> {
     let cluster = &admin.running.node.cluster;
     let placement = cluster.view.placement();

@@ -20,19 +20,19 @@ use super::ticket::{Ticket, no_role};
 use crate::access::{Caller, Role, is_cut_off, role_of};
 use crate::api_keys;
 
-/// How long to wait for a copy of a person's data while their home is cut off.
+/// Timeout for reading a person's data from a replica while their home region is unreachable.
 const COPY_WAIT: Duration = Duration::from_millis(500);
 
 /// The port at which a request arrived.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Port {
-    /// The address `admin`, for the node's machine.
+    /// The port at the `admin` address, which is meant for commands on the node's machine.
     Admin,
     /// The ports of clients, which everybody reaches.
     Clients,
 }
 
-/// The address from which a request without a caller came; `None`: loopback.
+/// The source address of a request that has no identified caller; `None` for loopback.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct Address(pub(super) Option<IpAddr>);
 
@@ -51,8 +51,8 @@ pub(super) fn check_page(admin: &Admin, port: Port, parts: &Parts) -> Result<(),
     Err(Fault::new(Code::Forbidden, refusal))
 }
 
-/// A browser adds an origin to the request of a page, or the page uses a host name that resolves to
-/// this machine. The command line does neither.
+/// Whether a request comes from a web page: it has an `Origin` header, or uses a host name that
+/// resolves to this machine. The command line does neither.
 fn is_from_a_page(headers: &HeaderMap) -> bool {
     let host = headers
         .get(header::HOST)
@@ -63,7 +63,8 @@ fn is_from_a_page(headers: &HeaderMap) -> bool {
     foreign || headers.contains_key(header::ORIGIN)
 }
 
-/// Cookies ignore ports, so a page on another port of the same host counts as foreign too.
+/// Whether a request comes from a page of another origin. Cookies ignore ports, so a page on
+/// another port of the same host counts as foreign too.
 fn is_from_another_site(parts: &Parts, own_origin: Option<&str>) -> bool {
     let site = parts.headers.get("sec-fetch-site");
     if site.is_some_and(|site| site != "same-origin" && site != "none") {
@@ -119,7 +120,7 @@ pub(super) async fn identify(
     Ok(Caller { address, ..caller })
 }
 
-/// The valid key with this secret.
+/// Returns the API key with this secret, or an error if there is no valid one.
 pub(super) fn key(running: &Running, secret: &str) -> Result<ApiKey, Fault> {
     let cluster = &running.node.cluster;
     let placement = cluster.view.placement();
@@ -197,7 +198,7 @@ pub(super) fn owner(way: Way, expires_ms: u64) -> Caller {
 /// When a person signed in, in milliseconds since 1970, and their session.
 type SignedIn = (u64, Option<SessionClaim>);
 
-/// A person who has signed in, with the role that they have now.
+/// Returns the caller for a signed-in person, with the role that they have now.
 async fn of_person(running: &Running, user: UserId, sign_in: SignedIn) -> Result<Caller, Fault> {
     let is_checked = check_sign_in(running, user, sign_in).await?;
     let placement = running.node.cluster.view.placement();
@@ -211,8 +212,9 @@ async fn of_person(running: &Running, user: UserId, sign_in: SignedIn) -> Result
     })
 }
 
-/// Refuses a sign-in that has ended. Returns false if the home of the person is cut off: the marks on
-/// their role and a copy of their data can prove an end, but not that there was none.
+/// Fails if a sign-in has ended, and returns true if it is still valid. Returns false if that is
+/// unknown because the person's home is unreachable: the marks on their role and a replica of their
+/// data can prove that a sign-in has ended, but not that it is valid.
 async fn check_sign_in(running: &Running, user: UserId, sign_in: SignedIn) -> Result<bool, Fault> {
     // Also for a pause, this code lets the console offer its other ways to sign in.
     let ended = |end: End| {

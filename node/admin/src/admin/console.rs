@@ -1,5 +1,5 @@
-//! The routes behind the pages of the console. Each answers within seconds, also in a region that is
-//! cut off, and names in `unreached` what is missing from its answer.
+//! The routes behind the pages of the console. Each responds within seconds, even in a region that
+//! is cut off, and lists in `unreached` what is missing from its response.
 
 pub(super) mod cases;
 pub(super) mod connections;
