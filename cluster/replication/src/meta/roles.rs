@@ -73,8 +73,9 @@ fn keep_for_good(state: &mut MetaState, now: u64, set: &SetRole) -> Result<u32, 
     Ok(0)
 }
 
-/// Takes from a restored state the roles and keys that a `later` one lacks. Another role replaces the
-/// restored one, unless it is that of an owner. Even the last owner goes: the machine can make a new one.
+/// Takes from a restored state the roles and keys that a `later` one lacks. Nobody gains a right: only
+/// an owner gets their later role, because each other role has rights that the rest lack. Even the last
+/// owner goes: the machine can make a new one.
 pub fn end_access_as_in(state: &mut MetaState, later: &MetaState, now: u64) {
     for held in state.roles.clone() {
         let newer = role_record(later, &held.user);
@@ -85,8 +86,11 @@ pub fn end_access_as_in(state: &mut MetaState, later: &MetaState, now: u64) {
             end_owner(state, now, &held.user);
         }
         state.roles.retain(|record| record.user != held.user);
-        match newer {
-            Some(newer) => state.roles.push(newer.clone()),
+        match newer.filter(|_| held.role == OWNER) {
+            Some(newer) => state.roles.push(RoleRecord {
+                disabled: held.disabled || newer.disabled,
+                ..newer.clone()
+            }),
             None => record_role(state, &held.user, None),
         }
     }

@@ -410,4 +410,14 @@ fn a_restored_state_loses_the_roles_and_keys_that_ended_later_and_gains_none() {
     assert_eq!(roles, ["", "auditor", "auditor", ""]);
     let hashes = Vec::from_iter(restored.api_keys.iter().map(|key| &key.hash[..]));
     assert_eq!(hashes, [b"kept"]);
+
+    let others = ["operator", "moderator", "auditor"];
+    for before in others {
+        for later in others {
+            let mut restored = state(&[("ada", before)], ["a", "b"]);
+            end_access_as_in(&mut restored, &state(&[("ada", later)], ["a", "b"]), 1);
+            let expected = if before == later { before } else { "" };
+            assert_eq!(role_of(&restored, &"ada".into()), expected, "{later}");
+        }
+    }
 }
