@@ -49,7 +49,7 @@ use folkmoot_cluster::replica::meta_shard::MetaShard;
 use folkmoot_cluster::{Cluster, Opaque};
 use folkmoot_consensus::RaftOptions;
 use folkmoot_edge::EdgeOptions;
-use folkmoot_erasure::{Erasures, RepeatedErasures};
+use folkmoot_erasure::{Erasures, RepeatedRemovals};
 use folkmoot_gossip::{Keyring, StateKind, SwimConfig, UdpDatagrams};
 use folkmoot_ledger::{ANSWER_WAIT, WebhookLedger};
 use folkmoot_ops::{Folder, Identity, Kind};
@@ -354,7 +354,7 @@ async fn open(
     let networks = networks.without(at.http_sockets());
     let commands = Arc::new(Commands::new(networks.clone())?);
     let previews = previews(config, &at)?;
-    let repeated = RepeatedErasures::read(folder, quic.clone())?;
+    let repeated = RepeatedRemovals::read(folder, quic.clone())?;
     let node = Node::start(NodeParts {
         cluster: Parts {
             me: NodeId(identity.node),

@@ -27,7 +27,7 @@ use serde_json::json;
 pub use host::{Host, Services};
 pub use local::Purged;
 use local::{LocalPurges, Question, reason};
-pub use repeated::RepeatedErasures;
+pub use repeated::RepeatedRemovals;
 
 /// The topic that asks a node whether it has purged its files since a sweep.
 const PURGED: &str = "erasure_purged";

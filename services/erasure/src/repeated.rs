@@ -33,7 +33,7 @@ const LOG_EVERY: Duration = Duration::from_secs(10);
 
 /// The erasures, and the ends of access, that a node must repeat. As a listener, it turns clients away
 /// until then.
-pub struct RepeatedErasures {
+pub struct RepeatedRemovals {
     file: PathBuf,
     people: Vec<UserId>,
     access_file: PathBuf,
@@ -57,7 +57,7 @@ fn remove(file: &Path) -> anyhow::Result<()> {
     std::fs::remove_file(file).with_context(|| format!("cannot delete {}", file.display()))
 }
 
-impl RepeatedErasures {
+impl RepeatedRemovals {
     /// Reads the files that a restore has left in this folder, if there are any.
     pub fn read(folder: &Folder, listener: Arc<dyn Listener>) -> anyhow::Result<Arc<Self>> {
         let file = folder.path().join(FILE);
@@ -205,7 +205,7 @@ async fn erase(port: &dyn ClusterPort, user: UserId) -> Result<(), Fault> {
 }
 
 #[async_trait]
-impl Listener for RepeatedErasures {
+impl Listener for RepeatedRemovals {
     async fn accept(&self) -> Option<Arc<dyn Connection>> {
         loop {
             let connection = self.listener.accept().await?;
