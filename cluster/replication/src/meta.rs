@@ -255,11 +255,12 @@ fn register(state: &mut MetaState, now: u64, register: RegisterNode) -> Result<u
     node.joined_ms = now;
     node.left = false;
     node.has_ca = false;
-    // An older voter would drop both. No node proposes them before all voters know them.
+    // An older voter would drop the fields `no_votes` and `temporary`. No node proposes them before
+    // all voters know them.
     node.no_votes &= supports(state, folkmoot_wire::version::APPLY_16);
     node.temporary &= node.no_votes;
     if !voters_know_version_15(state) {
-        // An older voter would drop it. The node announces it later.
+        // An older voter would drop the field `site`. The node announces its site later.
         node.site.clear();
     }
     node.public_key = register.public_key;
@@ -520,13 +521,14 @@ fn update_node(state: &mut MetaState, node: Option<NodeRecord>) -> Result<u32, F
     held.gossip_name = node.gossip_name;
     held.admin_addr = node.admin_addr;
     held.name = node.name;
-    // A node announces its own copy of the record, which may be older than its removal.
+    // Never undo a removal: a node announces its own copy of the record, which may be older than
+    // its removal.
     held.left = node.left || (held.left && knows_holders);
     held.follows_all = node.follows_all;
     held.site = node.site;
     held.has_ca = node.has_ca && knows_holders;
-    // The first key stays. Nodes announce one only when all replicas have this rule: see
-    // `upgrade::must_wait`.
+    // A key that is set is never replaced. Nodes announce a key only when all replicas have this
+    // rule: see `upgrade::must_wait`.
     if held.key_fingerprint.is_empty() {
         held.key_fingerprint = node.key_fingerprint;
     }

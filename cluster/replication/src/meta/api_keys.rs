@@ -8,14 +8,14 @@ use super::creator_roles::outlasts_creator;
 use super::creators::{Credential, OWNER};
 use super::roles::role_record;
 
-/// Most keys of a cluster. All nodes keep them in memory.
+/// Maximum number of API keys in a cluster. All nodes keep them in memory.
 const KEYS_MAX: usize = 200;
-/// Most groups that a key can name.
+/// Maximum number of groups to which an API key can be limited.
 const GROUPS_MAX: usize = 50;
 /// An expired key is kept this long, so that its holder learns why it no longer works.
 const EXPIRED_KEEP_MS: u64 = 7 * 24 * 3600 * 1000;
 
-/// Adds a key that has a role, an end or groups.
+/// Adds an API key that has a role, an expiry time or a list of groups.
 pub(super) fn add_limited(state: &mut MetaState, now: u64, key: ApiKey) -> Result<u32, Fault> {
     if key.groups.len() > GROUPS_MAX {
         let detail = format!("a key can name at most {GROUPS_MAX} groups");
@@ -65,7 +65,7 @@ pub(super) fn add(state: &mut MetaState, key: Option<ApiKey>) -> Result<u32, Fau
         let detail = "only an owner, or a key that an owner has made, can make a key with a role";
         return Err(Fault::new(Code::Forbidden, detail));
     }
-    // Entries contain this name like a nick.
+    // Log entries contain the key's name in place of a nick, so it has the same limit.
     if !(1..=limits::NICK_MAX).contains(&key.name.len()) {
         let detail = format!(
             "the name of a key must have 1 to {} bytes",

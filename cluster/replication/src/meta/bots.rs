@@ -12,8 +12,8 @@ pub fn is_long_bot(record: &BotRecord) -> bool {
     bot.is_some_and(|bot| check(bot, Unit::Bytes).is_err())
 }
 
-/// Adds a bot, or replaces the one with the same name, which keeps its secret. Returns 1 if the bot
-/// has the new secret, and otherwise 0.
+/// Adds a bot, or replaces the bot with the same name, which then keeps its old secret. Returns 1
+/// if the stored bot has the secret in `new`, and otherwise 0.
 pub(super) fn set(state: &mut MetaState, new: BotRecord, unit: Unit) -> Result<u32, Fault> {
     let bot = new.bot.clone().unwrap_or_default();
     check(&bot, unit)?;
@@ -54,7 +54,7 @@ fn is_named(held: &BotRecord, name: &str) -> bool {
 
 fn check(bot: &Bot, unit: Unit) -> Result<(), Fault> {
     let invalid = |detail: String| Err(Fault::new(Code::Invalid, detail));
-    // Entries contain this name like a nick.
+    // Log entries contain the bot's name in place of a nick, so it has the same limit.
     if !(1..=limits::NICK_MAX).contains(&unit.length(&bot.name)) {
         let most = limits::NICK_MAX;
         return invalid(format!("the name of a bot must have 1 to {most} {unit}"));

@@ -1,5 +1,5 @@
-//! The change to a new CA. A step begins only when all nodes have taken the one before, so any two
-//! nodes accept each other's certificates at all times.
+//! Rotates the cluster's certificate authority (CA). A step begins only when all nodes have taken
+//! the previous one, so any two nodes accept each other's certificates at all times.
 
 use folkmoot_wire::proto::{CaChange, CaStep, MetaState, TakeCaStep};
 use folkmoot_wire::{Code, Fault, limits, version};
@@ -47,7 +47,7 @@ pub(super) fn begin(state: &mut MetaState, last: u32) -> Result<u32, Fault> {
     Ok(0)
 }
 
-/// Ignores a step that is repeated or late.
+/// Records that a node has taken the current step. Ignores a step that is repeated or late.
 pub(super) fn take_step(state: &mut MetaState, taken: TakeCaStep) -> Result<u32, Fault> {
     if !supports(state, version::APPLY_17) {
         return Err(Code::UnknownRequest.into());
@@ -79,7 +79,8 @@ pub(super) fn advance(state: &mut MetaState) {
     };
     let next_step = match change.step() {
         CaStep::Make | CaStep::Done => return,
-        // It may have had the only copy of the new key, and no node shows a new certificate yet.
+        // Start over: the node that made the new CA is gone, and may have had the only copy of its
+        // key. This is safe, because no node presents a new certificate yet.
         CaStep::Trust if !is_member(state, change.maker) => {
             state.ca_change = Some(first_step_after(change.number));
             return;
@@ -94,7 +95,8 @@ pub(super) fn advance(state: &mut MetaState) {
         change.set_step(next_step);
         change.ready.clear();
         if next_step == CaStep::Show {
-            // They name the old CA, but only the joining node checks that.
+            // Remove the unused join tokens. They name the old CA, but only the joining node checks
+            // that.
             state.tokens.retain(|token| token.used);
         }
     }

@@ -1,12 +1,12 @@
-//! The answers that all nodes give to a certificate authority. A name has one answer at a time, so
-//! nodes that share a name order their certificates one after the other.
+//! The responses to ACME challenges, which all nodes serve to a certificate authority. A name has
+//! one response at a time, so nodes that share a name order their certificates one after the other.
 
 use folkmoot_wire::proto::{AcmeChallenge, MetaState};
 use folkmoot_wire::{Code, Fault};
 
 use super::checks::invalid;
 
-/// Most challenges at once.
+/// Maximum number of challenges at the same time.
 const CHALLENGES_MAX: usize = 64;
 /// Length of the longest domain, in bytes.
 const NAME_MAX: usize = 253;

@@ -8,7 +8,8 @@ pub(super) fn invalid(why: impl Into<String>) -> Fault {
     Fault::new(Code::Invalid, why.into())
 }
 
-/// The record, if it has not changed since the sender read `change`.
+/// The record of a shard. Fails unless its change counter is still `change`, the value that the
+/// sender has read.
 pub(super) fn current(
     state: &mut MetaState,
     shard: u32,
@@ -33,7 +34,8 @@ pub fn voters_know_version_15(state: &MetaState) -> bool {
     state.nodes.iter().any(|node| !node.token_key.is_empty())
 }
 
-/// Whether the meta shard applies the rules of an apply version, from 16 on.
+/// Whether the meta shard applies the rules of this apply version. Meaningful only for versions
+/// from 16 on.
 #[must_use]
 pub fn supports(state: &MetaState, version: u32) -> bool {
     state.apply_version >= version

@@ -1,7 +1,8 @@
-//! Which passkeys open the console, and whether anything else does.
+//! Decides which passkeys may sign in to the console, and whether the console requires a passkey.
 //!
-//! A person adds passkeys to their account by themselves, and so does a thief of their password. A
-//! passkey therefore counts only once an owner's link, or another such passkey, has vouched for it.
+//! A person can add passkeys to their own account, and so can a thief of their password. A passkey
+//! therefore counts only after it has been approved through an owner's link, or with another
+//! approved passkey.
 
 use folkmoot_wire::proto::{AllowPasskey, MetaState, PasskeyHolder};
 use folkmoot_wire::{Code, Fault, limits, version};
@@ -23,7 +24,8 @@ fn check_supported(state: &MetaState) -> Result<(), Fault> {
     }
 }
 
-/// Demands a passkey, or no longer does. A password may have confirmed a laptop, so these keys end.
+/// Sets whether the console requires a passkey. Turning this on revokes the API keys that act for
+/// people (those of their laptops), because a password alone may have confirmed them.
 pub(super) fn require(state: &mut MetaState, is_on: bool) -> Result<u32, Fault> {
     check_supported(state)?;
     if is_on && !state.role_passkey {
@@ -33,7 +35,8 @@ pub(super) fn require(state: &mut MetaState, is_on: bool) -> Result<u32, Fault> 
     Ok(0)
 }
 
-/// Lets a passkey open the console. With a link, it replaces the person's others, which may be lost.
+/// Approves a passkey for the console. If it is approved through an owner's link, it replaces the
+/// person's other passkeys, which may be lost.
 pub(super) fn allow(state: &mut MetaState, allow: AllowPasskey) -> Result<u32, Fault> {
     check_supported(state)?;
     let refuse = |detail: &str| Err(Fault::new(Code::Forbidden, detail));
@@ -58,7 +61,8 @@ pub(super) fn allow(state: &mut MetaState, allow: AllowPasskey) -> Result<u32, F
         return refuse("this link was used: ask an owner for a new one");
     } else if holder.passkeys.contains(&allow.by_passkey) {
         if holder.passkeys.len() >= limits::PASSKEYS {
-            // The oldest one makes room, unless it vouches.
+            // Drop the oldest passkey, or the second oldest if the oldest is the one that approves
+            // the new one.
             let oldest = usize::from(holder.passkeys.first() == Some(&allow.by_passkey));
             holder.passkeys.remove(oldest);
         }

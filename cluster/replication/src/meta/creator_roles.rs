@@ -36,8 +36,9 @@ pub(super) fn as_all_voters_read(state: &MetaState, mut op: Op) -> Op {
     op
 }
 
-/// Whether any owner may have made this key of a script, because it names no person. Only from apply
-/// version 17 on does a missing creator prove that the machine of a node has made the key.
+/// Whether this script's key has a role and names no person as its creator, so that any owner may
+/// have made it. Only from apply version 17 on does a missing creator prove that the key was made
+/// on the machine of a node.
 pub(super) fn has_unknown_creator(state: &MetaState, key: &ApiKey) -> bool {
     let is_unknown = match &key.by {
         Some(by) => by.user.is_empty() && supports(state, version::APPLY_17),
@@ -46,8 +47,8 @@ pub(super) fn has_unknown_creator(state: &MetaState, key: &ApiKey) -> bool {
     key.user.is_empty() && !key.role.is_empty() && is_unknown
 }
 
-/// Whether a person who is no longer an owner has made this key of a script, or may have. Only apply
-/// versions before 17 have left such keys with a known creator.
+/// Whether this script's key was, or may have been, made by a person who is no longer an owner.
+/// Such a key can have a known creator only if it was left by an apply version before 17.
 pub(super) fn outlasts_creator(state: &MetaState, key: &ApiKey) -> bool {
     if has_unknown_creator(state, key) {
         return times::get(state, times::OWNER_LEFT).is_some_and(|left| key.created_ms <= left);
@@ -88,9 +89,10 @@ pub fn role_of_creator<'a>(state: &'a MetaState, creator: &'a Creator, now_ms: u
     }
 }
 
-/// Whether a client token from the admin API, or a device that it has registered, has ended with its
-/// creator. A creator with neither person nor key is unknown: an earlier release has signed the token
-/// at `at_ms`, perhaps for an owner who has left since.
+/// Whether a client token from the admin API, or a device that it has registered, is no longer
+/// valid because its creator is no longer an owner. A creator with neither person nor key is
+/// unknown: an earlier release has signed the token at `at_ms`, perhaps for an owner who has left
+/// since.
 #[must_use]
 pub fn has_token_ended(state: &MetaState, creator: &Creator, now_ms: u64) -> bool {
     if !creator.user.is_empty() || !creator.key.is_empty() {
@@ -101,7 +103,8 @@ pub fn has_token_ended(state: &MetaState, creator: &Creator, now_ms: u64) -> boo
     upgraded.is_some_and(|upgraded| has_owner_left_since(state, creator.at_ms.min(upgraded)))
 }
 
-/// Whether the creator of something that only owners make could make it now.
+/// Whether the creator of something that only owners may make is still an owner. True if there is
+/// no creator.
 pub(super) fn is_still_owner(state: &MetaState, creator: Option<&Creator>, now_ms: u64) -> bool {
     creator.is_none_or(|creator| role_of_creator(state, creator, now_ms) == OWNER)
 }
@@ -121,9 +124,11 @@ pub(super) fn note_owner_left(state: &mut MetaState, now: u64) {
     }
 }
 
-/// Ends what a person who is no longer an owner could become one again with.
+/// Handles a person's loss of the owner role: revokes the credentials with which they could become
+/// an owner again.
 pub(super) fn end_owner(state: &mut MetaState, now: u64, user: &[u8]) {
-    // The person may have made the link, also on the machine of a node.
+    // Remove the owner's link whoever is recorded as its creator: the person may have made it on
+    // the machine of a node.
     state.owner_link = None;
     note_owner_left(state, now);
     if supports(state, version::APPLY_17) && !supports(state, version::APPLY_18) {

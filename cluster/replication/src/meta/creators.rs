@@ -14,14 +14,14 @@ use folkmoot_wire::{Code, Fault, GroupId, UserId, version};
 use super::checks::supports;
 use super::{setting_creators, times};
 
-/// The setting with the users for whom an owner or a key has asked for a client token before apply
-/// version 18: their ids, separated by spaces, or `*` for all users.
+/// The key of the setting that lists the users for whom an owner or an API key has asked for a
+/// client token before apply version 18: their ids, separated by spaces, or `*` for all users.
 pub const OLD_TOKEN_USERS: &str = "old_token_users";
 /// The name of the role that may do everything.
 pub const OWNER: &str = "owner";
 const OPERATOR: &str = "operator";
-/// The longest chain of keys that were created by keys. A cluster has no more keys, so a longer chain
-/// is a cycle.
+/// Maximum length of a chain of API keys that were created by other keys. A cluster cannot have
+/// more keys than this, so a longer chain is a cycle.
 const CHAIN_MAX: usize = 200;
 
 /// Something that gives another system lasting access to the cluster.
@@ -30,14 +30,16 @@ pub enum Credential<'a> {
     Key(&'a ApiKey),
     Hook(&'a Hook),
     Bot(&'a BotRecord),
-    /// The moderation check, given by its creator, [`MetaState::check_by`].
+    /// The moderation check, represented by its creator, [`MetaState::check_by`].
     Check(Option<&'a Creator>),
-    /// The backup, given by [`MetaState::backup_by`]. The owner who sets it up can read all data.
+    /// The backup, represented by its creator, [`MetaState::backup_by`]. The owner who sets it up
+    /// can read all data.
     Backup(Option<&'a Creator>),
     /// All webhooks that applications or client tokens from the admin API created before apply version
     /// 18, given by [`MetaState::old_webhooks_by`]. They do not name their keys.
     OldWebhooks(Option<&'a Creator>),
-    /// A provider, a role or a shared key. Those that must not pause are [`settings_in_doubt`] instead.
+    /// A provider, a role or a key of the shared configuration. A setting that must never be paused
+    /// is reported by [`settings_in_doubt`] instead.
     Setting(&'a SettingCreator),
 }
 
@@ -63,8 +65,9 @@ impl fmt::Display for Pause {
 }
 
 impl<'a> Credential<'a> {
-    /// The keys, hooks, bots and settings. The keys of laptops are sessions, and expired keys have
-    /// ended, so both are left out. Only their services know whether there is a check or a backup.
+    /// Lists all API keys, hooks, bots and settings. Leaves out expired keys, and the keys of
+    /// laptops, which are sessions. Also leaves out the check and the backup, because only their
+    /// services know whether they exist.
     pub fn all(state: &'a MetaState, now_ms: u64) -> impl Iterator<Item = Self> {
         let keys = state.api_keys.iter();
         let keys = keys.filter(move |key| key.user.is_empty() && !is_expired(key, now_ms));
@@ -75,8 +78,8 @@ impl<'a> Credential<'a> {
             .chain(state.setting_creators.iter().map(Self::Setting))
     }
 
-    /// Its kind, and the name or number by which commands address it. A cluster has only one of
-    /// the other kinds, so they have no name.
+    /// The kind of this credential, and the name or number by which commands address it. The name
+    /// is empty for the kinds of which a cluster has only one.
     #[must_use]
     pub fn kind_and_name(self) -> (&'static str, String) {
         match self {
@@ -90,7 +93,8 @@ impl<'a> Credential<'a> {
         }
     }
 
-    /// Who created or adopted it. `None`: the machine of a node, or an earlier release.
+    /// Who created or adopted this credential. `None`: it was created on the machine of a node, or
+    /// by an earlier release.
     #[must_use]
     pub fn creator(self) -> Option<&'a Creator> {
         match self {
@@ -102,14 +106,14 @@ impl<'a> Credential<'a> {
         }
     }
 
-    /// Why it is paused. `None`: it works.
+    /// Why this credential is paused. `None`: it works.
     #[must_use]
     pub fn pause(self, state: &'a MetaState, now_ms: u64) -> Option<Pause> {
         if matches!(self, Self::Setting(setting) if !setting_creators::can_pause(&setting.name)) {
             return None;
         }
-        // A stopped backup risks all data, and a paused setting locks users out, so a guess about
-        // their creator does not pause them.
+        // A stopped backup risks all data, and a paused setting locks users out, so an unknown
+        // creator does not pause them.
         let is_vital = matches!(self, Self::Backup(_) | Self::Setting(_));
         let by_person = |one: Self| {
             let pause = one.pause_by_person(state);
@@ -129,7 +133,7 @@ impl<'a> Credential<'a> {
         Some(Pause::CreatingKeyEnded)
     }
 
-    /// Checks that it works.
+    /// Checks that this credential is not paused.
     ///
     /// # Errors
     /// `forbidden`, with the reason of the pause and the command that ends it.
@@ -148,7 +152,8 @@ impl<'a> Credential<'a> {
         Err(Fault::new(Code::Forbidden, detail))
     }
 
-    /// Judges the person who created it, directly or with a key of theirs.
+    /// Why this credential must pause because of the person who created it, directly or with a key
+    /// of theirs. `None`: that person gives no reason.
     fn pause_by_person(self, state: &MetaState) -> Option<Pause> {
         let Some(by) = self.creator() else {
             return (self.may_be_of_former_owner(state)).then_some(Pause::CreatorUnknown);
@@ -168,7 +173,8 @@ impl<'a> Credential<'a> {
             Self::Key(key) if !key.user.is_empty() => return false,
             Self::Key(key) => Some(key.created_ms),
             Self::Hook(hook) => Some(hook.created_ms),
-            // Nobody can adopt or replace these during an upgrade.
+            // Never pause these during the upgrade to version 18, when nobody can adopt or replace
+            // them.
             Self::Check(_) | Self::Backup(_) | Self::OldWebhooks(_)
                 if !supports(state, version::APPLY_18) =>
             {
@@ -195,7 +201,7 @@ pub(super) fn has_owner_left_since(state: &MetaState, time_ms: u64) -> bool {
         || (state.roles.iter()).any(|held| held.role == OWNER && held.disabled)
 }
 
-/// Whether the provider or the shared key with this name of a setting is paused.
+/// Whether the provider or the shared key with this setting name is paused.
 #[must_use]
 pub fn is_setting_paused(state: &MetaState, name: &str) -> bool {
     let mut all = state.setting_creators.iter();
@@ -209,7 +215,8 @@ pub fn is_provider_paused(state: &MetaState, name: &str) -> bool {
     !name.is_empty() && is_setting_paused(state, &setting_creators::of_provider(name))
 }
 
-/// The names of the settings that stay in force although an owner who has left has, or may have, set them.
+/// The names of the settings that stay in force although they were, or may have been, set by an
+/// owner who has left.
 #[must_use]
 pub fn settings_in_doubt(state: &MetaState) -> Vec<String> {
     let all = state.setting_creators.iter();
@@ -247,9 +254,10 @@ pub fn has_old_link_ended(state: &MetaState, user: UserId, made_ms: u64) -> bool
     may_be_of_old_token(state, user, made_ms) && has_owner_left_since(state, 0)
 }
 
-/// Whether a webhook is paused. Webhooks are stored in their groups, where no owner can list and adopt
-/// them. So the webhook of an application follows the key that created it. Once that key is revoked, it
-/// follows the person, and so survives an ordinary rotation of keys.
+/// Whether a webhook is paused. Webhooks are stored in their groups, where no owner can list and
+/// adopt them. So an application's webhook is paused whenever the API key that created it is. Once
+/// that key is revoked, the webhook depends on the key's creator instead, and so survives an
+/// ordinary rotation of keys.
 #[must_use]
 pub fn is_webhook_paused(state: &MetaState, webhook: &IncomingWebhook, now_ms: u64) -> bool {
     let user = UserId::from_slice(&webhook.by);
@@ -288,7 +296,7 @@ pub fn named_groups(hook: &Hook) -> impl Iterator<Item = GroupId> {
     groups.filter_map(|id| GroupId::from_slice(id).ok())
 }
 
-/// The creator of what this key creates now.
+/// The `Creator` to record for something that this API key creates now.
 #[must_use]
 pub fn creator_with_key(key: &ApiKey, now_ms: u64) -> Creator {
     Creator {
@@ -316,7 +324,7 @@ fn key_at<'a>(state: &'a MetaState, name: &str, at_ms: u64) -> Option<&'a ApiKey
     keys.find(|key| key.name == name && key.created_ms <= at_ms)
 }
 
-/// Empty: the person has no role, or is disabled.
+/// The role of a person. Empty: the person has no role, or is disabled.
 pub(super) fn role_of_person<'a>(state: &'a MetaState, user: &[u8]) -> &'a str {
     let record = state.roles.iter().find(|held| held.user[..] == *user);
     let is_disabling = state.disabling.iter().any(|held| held[..] == *user);

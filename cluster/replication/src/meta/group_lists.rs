@@ -1,5 +1,5 @@
-//! Whether the self group of each user names all groups that have something of theirs. Before apply
-//! version 16, it forgot some of the groups that the user had left.
+//! Records whether the self group of each user lists all groups that hold data of that user. Before
+//! apply version 16, self groups forgot some of the groups that the user had left.
 
 use folkmoot_wire::proto::{MetaState, Setting};
 

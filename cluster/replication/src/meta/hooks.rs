@@ -56,7 +56,7 @@ pub(super) fn change(state: &mut MetaState, change: ChangeHook) -> Result<u32, F
     Ok(change.id)
 }
 
-/// Notes that a hook does not get an event.
+/// Records that a hook must skip an event.
 pub(super) fn skip(state: &mut MetaState, skip: SkipEvent) -> Result<u32, Fault> {
     if !supports(state, version::APPLY_16) {
         return Err(Code::UnknownRequest.into());
@@ -81,7 +81,8 @@ pub(super) fn paused(state: &MetaState, now: u64) -> Vec<u32> {
     paused.map(|hook| hook.id).collect()
 }
 
-/// Notes the end of a pause. `before`: the hooks that were [`paused`] before the command.
+/// Records the current time in each hook whose pause has just ended. `before` lists the hooks that
+/// were [`paused`] before the command.
 pub(super) fn note_resumed(state: &mut MetaState, now: u64, before: &[u32]) {
     // Before version 18, a hook that resumes is not noted. From then on, it is.
     if before.is_empty() || !supports(state, version::APPLY_18) {
@@ -95,8 +96,8 @@ pub(super) fn note_resumed(state: &mut MetaState, now: u64, before: &[u32]) {
     }
 }
 
-/// Whether the undelivered events of a group must stay however old they are: one of its hooks is paused,
-/// or was so recently that it may still be catching up.
+/// Whether the undelivered events of a group must be kept, however old they are: one of its hooks
+/// is paused, or has resumed so recently that it may still be catching up.
 #[must_use]
 pub fn is_held_for_hook(state: &MetaState, group: &GroupId, now_ms: u64) -> bool {
     let mut hooks = state.hooks.iter().flat_map(|all| &all.hooks);

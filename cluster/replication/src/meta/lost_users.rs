@@ -1,5 +1,6 @@
-//! The users whose home was given up. Only that home knew who was disabled, so all of them are
-//! refused until an owner decides. So are the people whom a lost part of the directory may have named.
+//! Tracks the users whose home shard was lost and given up. Only that home knew who was disabled,
+//! so all these users are refused until an owner admits them. People whose entries may have been in
+//! a lost part of the directory are refused too.
 
 use folkmoot_wire::proto::{LostUsers, MetaState, ShardRecord};
 use folkmoot_wire::{Fault, RegionId, ShardId, Slot, UserId, version};
@@ -7,10 +8,11 @@ use folkmoot_wire::{Fault, RegionId, ShardId, Slot, UserId, version};
 use super::checks::invalid;
 use super::providers;
 
-/// Replaces the earlier losses of these slots. The list is bounded, because only splits make ranges.
+/// Records the loss of a shard's users, and replaces earlier losses within its slots. The list
+/// stays bounded, because only splits create new ranges of slots.
 pub(super) fn add(state: &mut MetaState, now: u64, lost: &ShardRecord) {
-    // A restored shard keeps its id, and can be lost again. A restore to an earlier time also
-    // forgets marks, so they follow the clock.
+    // Choose a new mark for this loss: a restored shard keeps its id, and can be lost again. A
+    // restore to an earlier time forgets marks, so marks also follow the clock.
     let marks = state.lost_users.iter().map(|held| held.mark);
     let unused = marks.max().unwrap_or(0).wrapping_add(1);
     let mark = unused.max(u32::try_from(now / 1_000).unwrap_or(0));
@@ -27,14 +29,15 @@ pub(super) fn add(state: &mut MetaState, now: u64, lost: &ShardRecord) {
     });
 }
 
-/// Records that a restore begins this shard empty. The node that restores is the only voter, so it
-/// can raise the apply version: an older release must not run this state, and let the users in.
+/// Records that a restore starts this shard empty, so that its users are lost. Also raises the
+/// apply version, because an older release must not run this state and let those users in. The
+/// restoring node can do that, because it is the only voter.
 pub fn lose_in_restore(state: &mut MetaState, now: u64, lost: &ShardRecord) {
     providers::raise_apply_version(state, now, version::APPLY_17);
     add(state, now, lost);
 }
 
-/// Lets the lost users of a region in again. No state has any before apply version 17.
+/// Admits the lost users of a region again. There are no lost users before apply version 17.
 pub(super) fn admit(state: &mut MetaState, region: u32) -> Result<u32, Fault> {
     if state.lost_users.iter().all(|held| held.region != region) {
         return Err(invalid("no shard of this region was given up"));
@@ -52,8 +55,8 @@ fn latest(state: &MetaState, region: RegionId, slot: Slot) -> Option<&LostUsers>
     })
 }
 
-/// The id of a new user. After a loss, `unique` begins with the mark of that loss, which
-/// tells the user from the lost ones without a request.
+/// Builds the id of a new user. After a loss of the slot's shard, the id's `unique` part begins
+/// with the mark of that loss, which distinguishes the user from the lost users without a request.
 #[must_use]
 pub fn new_user_id(
     state: &MetaState,
@@ -67,9 +70,10 @@ pub fn new_user_id(
     UserId::new(region, slot, unique)
 }
 
-/// The id of a new user whose entry belongs to the shard `directory`, if a restore has lost that shard
-/// and its users are not admitted yet. The person may have had a disabled user, which nothing names any
-/// longer. So the id is one of the lost ones: in their slots, and without the mark.
+/// Builds the id of a new user whose directory entry belongs to the shard `directory`, if a restore
+/// has lost that shard and its users are not admitted yet; otherwise `None`. The person may have
+/// had a disabled user, to which nothing refers any longer. So the new id looks like a lost user's:
+/// it is in their slots, and lacks the mark.
 #[must_use]
 pub fn id_in_lost_directory(
     state: &MetaState,
@@ -79,13 +83,14 @@ pub fn id_in_lost_directory(
 ) -> Option<UserId> {
     let shard = state.shards.iter().find(|shard| shard.id == directory.0)?;
     let region = RegionId(shard.region as u16);
-    // A split leaves a shard its first slot, and its part of the directory.
+    // Find the loss by the shard's first slot: after a split, a shard keeps that slot and its part
+    // of the directory.
     let loss = latest(state, region, Slot(shard.slot_from as u16))?;
     let slot = loss.slot_from + u32::from(slot.0) % (loss.slot_to - loss.slot_from + 1);
     (!loss.admitted).then(|| UserId::new(region, Slot(slot as u16), unique))
 }
 
-/// The latest loss of this user's home, if the user is older than it.
+/// The latest loss of this user's home, if the user was created before that loss.
 #[must_use]
 pub fn loss_of(state: &MetaState, user: UserId) -> Option<&LostUsers> {
     let loss = latest(state, user.region(), user.slot());

@@ -11,7 +11,8 @@ use super::setting_creators;
 
 /// The roles, with the most rights first.
 const RANKS: [&str; 4] = ["owner", "operator", "moderator", "auditor"];
-/// No further person gets a role from a group if this many have one. Owners can give some more.
+/// Once this many people have a role, no further person gets one from a provider's group. Owners
+/// can still give some more.
 const CLAIMED_MAX: usize = 400;
 
 /// Notes in which groups of a provider a person is.
@@ -54,7 +55,8 @@ pub(super) fn claim(state: &mut MetaState, now: u64, claim: ClaimRole) -> Result
     Ok(0)
 }
 
-/// Forgets the groups at a provider whose people are no longer the same.
+/// Forgets the groups that people have at a provider, because the provider's ids no longer stand
+/// for the same people.
 pub(super) fn forget(state: &mut MetaState, provider: &str) {
     let all = (state.roles.iter_mut()).filter_map(|held| held.claimed.as_mut());
     for claimed in all.filter(|claimed| claimed.provider == provider) {
@@ -62,7 +64,8 @@ pub(super) fn forget(state: &mut MetaState, provider: &str) {
     }
 }
 
-/// Gives everybody the best of the role from an owner and the roles of their groups.
+/// Recomputes each person's role as the highest of the role that an owner gave them and the roles
+/// of their groups at a provider.
 pub(super) fn settle(state: &mut MetaState, now: u64) {
     let mut records = std::mem::take(&mut state.roles);
     for record in &mut records {
@@ -79,7 +82,7 @@ pub(super) fn settle(state: &mut MetaState, now: u64) {
         };
         let role = RANKS.into_iter().find(has).unwrap_or_default();
         if role != record.role {
-            // The same follows when an owner changes a role.
+            // Revoke the same credentials as when an owner changes a role.
             if record.role == RANKS[0] {
                 end_owner(state, now, &record.user);
             }

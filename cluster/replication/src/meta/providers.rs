@@ -7,13 +7,14 @@ use prost::Message;
 use super::checks::{invalid, supports};
 use super::{provider_roles, setting_creators, shared_config, times};
 
-/// Most providers of a cluster.
+/// Maximum number of providers in a cluster.
 const PROVIDERS_MAX: usize = 10;
-/// Size of all settings of one provider, in bytes. All nodes keep them in memory.
+/// Maximum size of all settings of one provider, in bytes. All nodes keep them in memory.
 const PROVIDER_BYTES_MAX: usize = 4096;
 /// Length of the longest name, in bytes.
 const NAME_MAX: usize = 32;
-/// Most former providers that the cluster remembers. A further one replaces the oldest.
+/// Maximum number of former providers that the cluster remembers. A further one replaces the
+/// oldest.
 const FORMER_MAX: usize = 20;
 
 /// Adds a provider, or replaces the one with the same name.
@@ -44,7 +45,8 @@ pub(super) fn set(state: &mut MetaState, now: u64, provider: Provider) -> Result
         let detail = format!("a cluster can have at most {PROVIDERS_MAX} providers");
         return Err(Fault::new(Code::TooLarge, detail));
     }
-    // The issuer decides who signs in. A change of anything else must not adopt it unnoticed.
+    // Record a new creator only if the issuer changes, which decides who can sign in. Another
+    // change must not silently adopt the provider.
     if (held.as_ref()).is_none_or(|held| held.issuer != provider.issuer) {
         let name = setting_creators::of_provider(&provider.name);
         setting_creators::record(state, name, Some(set_by));
@@ -69,8 +71,9 @@ pub(super) fn set(state: &mut MetaState, now: u64, provider: Provider) -> Result
     Ok(0)
 }
 
-/// Raises the apply version to `next`, and prepares the providers for it. Before 17, rechecks were off unless an owner
-/// turned them on, and a chosen "off" was stored in the same way.
+/// Raises the apply version to `next`, and prepares the providers for it. Before version 17,
+/// rechecks were off unless an owner turned them on, and an explicit "off" was stored in the same
+/// way as the default.
 pub(super) fn raise_apply_version(state: &mut MetaState, now: u64, next: u32) {
     if next >= version::APPLY_17 && !supports(state, version::APPLY_17) {
         for provider in &mut state.providers {

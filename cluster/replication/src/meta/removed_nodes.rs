@@ -1,5 +1,5 @@
-//! Drops the records of removed nodes, so that nodes can come and go for ever. A number is never
-//! used again, so a used number without a record still says that its node was removed.
+//! Drops the records of removed nodes, so that nodes can come and go indefinitely. A node id is
+//! never reused, so an assigned id without a record still shows that its node was removed.
 
 use std::collections::BTreeSet;
 
@@ -8,10 +8,11 @@ use folkmoot_wire::proto::MetaState;
 use super::NODES_MAX;
 use super::checks::voters_know_version_15;
 
-/// Records of removed nodes that stay, so that operators still see their names.
+/// Number of records of removed nodes that are kept, so that operators still see their names.
 const KEPT: usize = 100;
 
-/// The nodes whose records go before another node joins: those with the lowest numbers.
+/// The removed nodes whose records are dropped before another node joins: those with the lowest
+/// ids.
 pub(super) fn to_forget(state: &MetaState) -> BTreeSet<u32> {
     if !voters_know_version_15(state) {
         return BTreeSet::new();

@@ -1,6 +1,6 @@
-//! Removes regions. The ids of groups and users name the region of their birth, so its shards stay
-//! for ever: another region, the *heir*, keeps them. A shard that was lost begins again empty, under
-//! a new id, so that nothing takes it for the old one.
+//! Removes regions. The ids of groups and users contain the region in which they were created, so
+//! that region's shards exist forever: another region, the *heir*, takes them over. A lost shard
+//! starts again empty, under a new id, so that nothing mistakes it for the old one.
 
 #[cfg(test)]
 mod tests;
@@ -50,7 +50,8 @@ pub(super) fn remove(state: &mut MetaState, now: u64, remove: &RemoveRegion) -> 
     Ok(0)
 }
 
-/// `kept`: the regions whose shards the removed one has.
+/// Checks that the shards in `lost` may be given up. `kept` lists the regions whose shards the
+/// removed region hosts, including itself.
 fn check_loss(state: &MetaState, kept: &[u32], lost: &[u32]) -> Result<(), Fault> {
     if state
         .directory
@@ -85,7 +86,7 @@ fn give_up(state: &mut MetaState, now: u64, shard: u32, voter: u32) {
         slot_from: lost.slot_from,
         slot_to: lost.slot_to,
         voters: vec![voter],
-        // The terms start again, so the generation must raise the epochs.
+        // The Raft terms start again, so raise the generation to keep the epochs increasing.
         generation: lost.generation + 1,
         ..ShardRecord::default()
     });

@@ -12,7 +12,7 @@ use folkmoot_wire::{Code, Fault, GroupId, UserId, expiry, version};
 
 use super::checks::supports;
 
-/// This setting has a value from a restore until `folkmoot restore --go-live`.
+/// The key of a setting that is set from a restore until `folkmoot restore --go-live`.
 pub const PAUSED: &str = "restored";
 
 /// Applies a change. Repeating it changes nothing.
@@ -50,7 +50,8 @@ pub(super) fn change(
         Some(Change::Archive(setting)) if supports(state, version::APPLY_16) => {
             retention.archive = archive_after(retention.archive, setting)?;
         }
-        // An older voter cannot read the setting, and all must answer alike.
+        // An older voter cannot read the archive setting, so refuse it as that voter would: all
+        // voters must answer alike.
         Some(Change::Archive(_)) | None => {
             return Err(Fault::new(Code::Invalid, "the command changes nothing"));
         }
@@ -59,8 +60,9 @@ pub(super) fn change(
     Ok(0)
 }
 
-/// What stays expired when these limits are replaced. A restored cluster notes nothing until it
-/// goes live: its operator may be changing the limits to save messages.
+/// Returns the record of what stays expired when these limits are replaced. A restored cluster
+/// records nothing until it goes live, because its operator may be changing the limits to save
+/// messages.
 fn former_limits(state: &MetaState, limits: &RetentionLimits, now: u64) -> Option<FormerLimits> {
     let is_paused = (state.settings.iter()).any(|it| it.key == PAUSED && !it.value.is_empty());
     // Before version 18, the former limits stay as they are. From then on, the ending limits are
@@ -71,7 +73,8 @@ fn former_limits(state: &MetaState, limits: &RetentionLimits, now: u64) -> Optio
     }
 }
 
-/// The first marker stays for ever: its bucket may have parts.
+/// Returns the archive setting after a change to `new`. The first marker is never replaced, because
+/// its bucket may hold parts.
 fn archive_after(
     old: Option<ArchiveSetting>,
     new: ArchiveSetting,

@@ -10,13 +10,14 @@ use super::creator_roles::{end_owner, note_owner_left};
 use super::creators::OWNER;
 use super::setting_creators::record_role;
 
-/// Most people with a role. All nodes keep them in memory.
+/// Maximum number of people with a role. All nodes keep them in memory.
 const ROLES_MAX: usize = 500;
-/// Most people whose home has yet to confirm their disabling. For further ones, the caller repeats it.
+/// Maximum number of people whose home has yet to confirm that they are disabled. For further
+/// people, the caller must retry the disabling.
 const DISABLING_MAX: usize = 1_000;
 
-/// Gives a person a role or takes it away, and revokes the keys that act for the person. The
-/// sender's copy of the state may be old, so this decides whether the sender is still an owner.
+/// Gives a person a role or takes it away, and revokes the keys that act for the person. Checks
+/// here that the sender is still an owner, because the sender's copy of the state may be stale.
 pub(super) fn set(state: &mut MetaState, now: u64, set: SetRole) -> Result<u32, Fault> {
     if set.user.is_empty() {
         return Err(Fault::new(Code::Invalid, "the command names no user"));
@@ -56,8 +57,8 @@ pub(super) fn set(state: &mut MetaState, now: u64, set: SetRole) -> Result<u32, 
     Ok(0)
 }
 
-/// A role that the person has from a provider's group no longer depends on the group. It counts as
-/// given now, so that it revives no session of a password.
+/// Makes a role that the person has from a provider's group independent of that group. The role
+/// counts as given now, so that it revives no session that began with a password.
 fn keep_for_good(state: &mut MetaState, now: u64, set: &SetRole) -> Result<u32, Fault> {
     let is_claimed =
         |held: &RoleRecord| held.user == set.user && providers::source_of_role(held).is_some();
@@ -99,7 +100,7 @@ pub fn end_access_as_in(state: &mut MetaState, later: &MetaState, now: u64) {
         .retain(|key| later.api_keys.iter().any(|held| held.hash == key.hash));
 }
 
-/// Whether the cluster takes this mark.
+/// Checks that the cluster would accept this `MarkPerson` command.
 ///
 /// # Errors
 /// If its sender is no longer an owner, or it would disable the last owner.
@@ -113,8 +114,9 @@ pub fn check_mark(state: &MetaState, mark: &MarkPerson) -> Result<(), Fault> {
     }
 }
 
-/// Marks the role of a person, and revokes their laptops. A disabled person also loses their join
-/// tokens and the owner's link. The mark pauses the keys, hooks and bots that they have created.
+/// Records on a person's role that they are disabled, enabled or signed out, and revokes the keys
+/// of their laptops. A disabled person also loses their join tokens and the owner's link, and the
+/// keys, hooks and bots that they have created are paused.
 pub(super) fn mark(state: &mut MetaState, now: u64, mark: &MarkPerson) -> Result<u32, Fault> {
     check_supported(state)?;
     if mark.user.is_empty() {
@@ -175,7 +177,8 @@ pub(super) fn settle_disabling(state: &mut MetaState, user: &Bytes) -> Result<u3
     Ok(0)
 }
 
-/// Notes ended sessions on the role of their person. It keeps as many as a person can have at once.
+/// Records ended sessions on the role of their person. Keeps only as many as a person can have at
+/// once.
 pub(super) fn mark_sessions(state: &mut MetaState, mark: &MarkSessions) -> Result<u32, Fault> {
     check_supported(state)?;
     if let Some(record) = state.roles.iter_mut().find(|held| held.user == mark.user) {
@@ -194,7 +197,8 @@ fn check_supported(state: &MetaState) -> Result<(), Fault> {
     }
 }
 
-/// `by`: the person who asks; empty: nobody.
+/// Checks that `by`, the person who sent the command, is still an enabled owner. An empty `by`
+/// means that no person sent it, and passes.
 fn check_sender(state: &MetaState, by: &Bytes) -> Result<(), Fault> {
     match by.is_empty() || is_enabled_owner(state, by) {
         true => Ok(()),
@@ -229,7 +233,7 @@ pub fn role_record<'a>(state: &'a MetaState, user: &[u8]) -> Option<&'a RoleReco
     state.roles.iter().find(|record| record.user[..] == *user)
 }
 
-/// Empty: the person has no role.
+/// The name of a person's role. Empty: the person has no role.
 fn role_of<'a>(state: &'a MetaState, user: &Bytes) -> &'a str {
     role_record(state, user).map_or("", |record| &record.role)
 }

@@ -1,7 +1,9 @@
-//! Records who has set the providers, roles and shared keys through which a person can get in, or
-//! receive data. `creators.rs` decides what becomes of them when that person leaves.
+//! Records who has set the providers, roles and shared configuration keys through which a person
+//! can gain access, or receive data. `creators.rs` decides what happens to them when that creator
+//! leaves.
 //!
-//! Only the person is recorded: the rotation of a script's key must not lock users out.
+//! Only the person is recorded, and not their API key: the rotation of a script's key must not lock
+//! users out.
 
 use bytes::Bytes;
 use folkmoot_wire::proto::{Creator, MetaState, SettingCreator};
@@ -10,16 +12,17 @@ use folkmoot_wire::{UserId, version};
 use super::checks::supports;
 
 const PROVIDER: &str = "provider:";
-/// The shared keys that verify client tokens.
+/// The keys of the shared configuration whose values verify client tokens.
 pub const TOKEN_KEYS: [&str; 4] = [
     "jwt_secret",
     "jwt_old_secret",
     "jwt_public_key",
     "jwt_public_key_url",
 ];
-/// The shared keys with an address that receives notifications.
+/// The keys of the shared configuration whose values are addresses that receive notifications.
 pub const PUSH_KEYS: [&str; 4] = ["push_url", "apns_url", "apns_sandbox_url", "fcm_url"];
-/// The shared keys with an address without which files or money would be lost.
+/// The keys of the shared configuration whose values are addresses without which files or money
+/// would be lost.
 const VITAL_KEYS: [&str; 4] = ["s3_bucket", "s3_endpoint", "media_url", "ledger_url"];
 
 /// The name of the setting that stands for a provider.
@@ -28,12 +31,12 @@ pub fn of_provider(name: &str) -> String {
     format!("{PROVIDER}{name}")
 }
 
-/// Whether the cluster loses no data, and no owner, while this setting is paused.
+/// Whether this setting may be paused: the cluster then loses no data and no owner.
 pub(super) fn can_pause(name: &str) -> bool {
     name.starts_with(PROVIDER) || TOKEN_KEYS.contains(&name) || PUSH_KEYS.contains(&name)
 }
 
-/// The creator that is recorded for this person. Empty: the machine of a node.
+/// The `Creator` to record for this person. An empty `user` stands for the machine of a node.
 pub(super) fn person(user: Bytes) -> Creator {
     Creator {
         user,
@@ -41,7 +44,7 @@ pub(super) fn person(user: Bytes) -> Creator {
     }
 }
 
-/// Records the person who has set something. `None`: it is removed.
+/// Records `user` as the person who has set the setting `name`. `None`: the setting was removed.
 pub(super) fn record(state: &mut MetaState, name: String, user: Option<Bytes>) {
     // Before version 18, nothing is recorded.
     if supports(state, version::APPLY_18) {
@@ -75,7 +78,8 @@ pub(super) fn release_provider(state: &mut MetaState, provider: &str, user: &Byt
     }
 }
 
-/// Lists the providers, and those of these shared keys that give access, with an unknown creator.
+/// At the upgrade to version 18, records an unknown creator for all providers, and for those of
+/// these shared keys that give access.
 pub(super) fn note_upgrade(state: &mut MetaState, keys: impl Iterator<Item = String>) {
     let providers = state.providers.iter().map(|held| of_provider(&held.name));
     let names = providers.chain(keys.filter(|key| gives_access(key)));

@@ -13,7 +13,7 @@ const PREFIX: &str = "config.";
 /// Values by their keys.
 pub type Values = BTreeMap<String, String>;
 
-/// The shared values, with the secret ones.
+/// All values of the shared configuration, including the secret ones.
 #[must_use]
 pub fn values(state: &MetaState) -> Values {
     let value = |setting: &Setting| {
@@ -39,7 +39,7 @@ pub fn remove(state: &mut MetaState, is_removed: impl Fn(&str) -> bool) {
     settings.retain(|setting| !setting.key.strip_prefix(PREFIX).is_some_and(&is_removed));
 }
 
-/// Adds values whose keys the state does not have.
+/// Adds values to the shared configuration. The state must not have their keys yet.
 pub fn add(state: &mut MetaState, values: Values) {
     for (key, value) in values {
         let key = format!("{PREFIX}{key}");
@@ -52,7 +52,8 @@ pub(super) fn change(state: &mut MetaState, change: ChangeConfig) -> Result<u32,
         return Err(Code::UnknownRequest.into());
     }
     let new = values_after(state, &change.values);
-    // The proposer has checked the change together with the values that it has read.
+    // Refuse if the state has changed, because the proposer has validated the change against the
+    // values that it read.
     if state.version != change.read_version && new != values(state) {
         let detail = "the cluster has changed meanwhile: try again";
         return Err(Fault::new(Code::Conflict, detail));
