@@ -175,9 +175,9 @@ impl HlcClock {
         self.last
     }
 
-    /// The bound to store now, [`RESERVE_MS`] ahead, if less than half of the reserve is
-    /// left. Meanwhile, timestamps that [`HlcClock::is_covered`] may be used; others must
-    /// wait.
+    /// Returns a new bound to store, [`RESERVE_MS`] ahead, if less than half of the reserve is
+    /// left. While it is being stored, only timestamps for which [`HlcClock::is_covered`] is true
+    /// may be used.
     #[must_use]
     pub fn persist_due(&self) -> Option<Hlc> {
         let ahead = |ms| Hlc::from_parts(self.last.millis().saturating_add(ms), u16::MAX);
@@ -197,7 +197,8 @@ impl HlcClock {
         self.bound = self.bound.max(bound);
     }
 
-    /// Whether a clock that is restarted now would create only timestamps above `stamp`.
+    /// Whether the bound on disk covers `stamp`: a clock that restarted now would create only
+    /// greater timestamps.
     #[must_use]
     pub fn is_covered(&self, stamp: Hlc) -> bool {
         stamp <= self.bound

@@ -1,9 +1,9 @@
-//! Safeguards that can be removed one at a time, to show that the simulator detects their
-//! absence.
+//! Mutation testing: safeguards that can be removed one at a time, to show that the simulator
+//! detects their absence.
 //!
-//! Only a build with `--cfg folkmoot_mutants` contains this; `make sim-mutants` creates
-//! one in a separate folder. In all other builds the macros expand to the plain code, and
-//! this module is empty.
+//! Only a build with `--cfg folkmoot_mutants` contains this; `make sim-mutants` creates one in a
+//! separate folder. In all other builds the macros expand to the plain code, and this module is
+//! empty.
 
 /// The condition of a safeguard. Always false in a mutant without this safeguard.
 ///
@@ -19,8 +19,8 @@ macro_rules! safeguard {
     };
 }
 
-/// Code that runs instead of a safeguard in a mutant without it. Expands to nothing in
-/// other builds.
+/// Runs the given block only in a mutant build in which the named safeguard is removed. Expands to
+/// nothing in other builds.
 #[cfg(not(folkmoot_mutants))]
 #[macro_export]
 macro_rules! without {

@@ -1,7 +1,8 @@
-//! A page that members write together: an automerge document with one text.
+//! A note is a page that members edit together: an automerge document with one text.
 //!
-//! A note is stored as the list of its changes, so that a reader can get the new ones from a node
-//! that never loads the document. [`accept`] decides at the home of the group what joins the list.
+//! It is stored as the list of its changes, so that a reader can get the new ones from a node that
+//! never loads the document. At the home of the group, [`accept`] decides which changes are added
+//! to the list.
 
 use std::collections::BTreeSet;
 
@@ -13,19 +14,21 @@ use automerge::{
 use crate::profile::{ProfileError, guard};
 
 const TEXT: &str = "text";
-/// The author of the first change of later generations, followed by their number.
+/// Prefix of the automerge actor id that writes the first change of each later generation. The
+/// generation's number follows it.
 const HOME_ACTOR: &[u8] = b"folkmoot";
-/// No list that [`accept`] has returned comes near this size, in bytes.
+/// Maximum size of a list of changes that is parsed, in bytes. Lists that [`accept`] has allowed
+/// stay far below it.
 const READ_MAX: usize = 256 * 1024;
 
-/// The sizes of a note, in bytes.
+/// The size limits of a note, in bytes.
 #[derive(Debug, Clone, Copy)]
 pub struct Limits {
-    /// The text.
+    /// Maximum size of the text.
     pub text: usize,
-    /// The changes of one write. It may have as many operations.
+    /// Maximum size of the changes of one write, and also their maximum number of operations.
     pub write: usize,
-    /// All changes of a generation. It may have as many operations.
+    /// Maximum size of all changes of a generation, and also their maximum number of operations.
     pub history: usize,
 }
 
@@ -38,7 +41,7 @@ pub enum NoteError {
     /// One write has too many bytes or operations.
     #[error("the changes have more than {0} bytes or operations: shorten the note")]
     TooManyChanges(usize),
-    /// The data is no change, or one that is not accepted.
+    /// The data is not an automerge change, or is a kind of change that is not accepted.
     #[error("not an acceptable change of a note: {0}")]
     Malformed(String),
     /// The changes depend on unknown ones, or contradict known ones.
@@ -88,8 +91,9 @@ impl Note {
         text.unwrap_or_default()
     }
 
-    /// Changes the text to this one with the fewest edits, as the author `actor`. Returns the change,
-    /// unless the text is the same. An author must never make two changes from the same state.
+    /// Changes the note's text to `text` with the fewest edits, as the author `actor`. Returns the
+    /// change, or `None` if the text is the same. An author must never make two changes from the
+    /// same state.
     ///
     /// # Errors
     /// If the document cannot be changed.
@@ -135,7 +139,7 @@ impl Note {
         Ok(made.first().map(|change| change.raw_bytes().to_vec()))
     }
 
-    /// The text after these changes and those on which they depend.
+    /// The text as of the changes `heads` and their dependencies.
     fn text_at(&self, heads: &[ChangeHash]) -> Result<String, AutomergeError> {
         match self.doc.get_at(ROOT, TEXT, heads)? {
             Some((_, id)) => self.doc.text_at(id, heads),
@@ -143,7 +147,7 @@ impl Note {
         }
     }
 
-    /// The text, if the document has nothing else.
+    /// Returns the text, or an error if the document contains anything else.
     fn only_text(&self) -> Result<String, AutomergeError> {
         let is_alone = self.doc.length(ROOT) == 1 && self.doc.get_all(ROOT, TEXT)?.len() == 1;
         match text_id(&self.doc) {
@@ -156,13 +160,13 @@ impl Note {
 /// What a write does to the list of changes.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum History {
-    /// The changes at these positions of the write are new, and join the list.
+    /// The changes at these indexes of the write are new, and are appended to the list.
     Grows(Vec<usize>),
     /// The list is full. This change, which has the whole text, begins the next generation.
     Restarts(Vec<u8>),
 }
 
-/// A write that fits its note.
+/// The result of a write that [`accept`] has allowed.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Accepted {
     pub history: History,
@@ -170,12 +174,12 @@ pub struct Accepted {
     pub before: String,
     /// The text after the write.
     pub text: String,
-    /// The bytes and operations that had to be loaded.
+    /// The cost of the check: the sum of the bytes and operations that had to be loaded.
     pub weight: usize,
 }
 
-/// Judges the changes `written` for a note whose `generation` has the changes `held`. All replicas
-/// get the same result.
+/// Validates the new changes `written` against a note whose current `generation` consists of the
+/// changes `held`. All replicas get the same result.
 ///
 /// # Errors
 /// If the changes are invalid or too large, or do not fit those that are held.
@@ -226,7 +230,8 @@ pub fn accept<B: AsRef<[u8]>>(
     })
 }
 
-/// The change that begins the generation after this one. It has the text and nothing of its past.
+/// Builds the first change of the generation after `generation`. It contains `text`, and none of
+/// its history.
 ///
 /// # Errors
 /// If the document cannot be made.

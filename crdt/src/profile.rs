@@ -24,7 +24,7 @@ const NAME: &str = "name";
 const TOPIC: &str = "topic";
 const ANNOUNCEMENT: &str = "announcement";
 const PINS: &str = "pins";
-/// The key of the generation. Only the home of the group writes it.
+/// The document key that stores the generation number. Only the home of the group writes it.
 const GENERATION: &str = "folkmoot_generation";
 const GENESIS_ACTOR: &[u8] = b"folkmoot";
 
@@ -43,7 +43,7 @@ pub enum ProfileError {
          shorten the announcement or write less often"
     )]
     TooLarge { got: usize, max: usize },
-    /// The data is no change or document, or one of a kind that is not accepted.
+    /// The data is not an automerge change or document, or is of a kind that is not accepted.
     #[error("not an acceptable automerge {what}: {why}")]
     Malformed { what: &'static str, why: String },
     /// The changes depend on other changes that the profile lacks.
@@ -123,8 +123,8 @@ impl Profile {
         Ok(profile)
     }
 
-    /// Loads a document and rebuilds it from its changes: the library trusts parts of a
-    /// saved document that a change has to prove.
+    /// Loads a document and rebuilds it from its changes, because automerge trusts some parts of a
+    /// saved document that it verifies in a change.
     fn rebuild(bytes: &[u8]) -> Result<Result<Self, ProfileError>, automerge::AutomergeError> {
         let loaded = Automerge::load(bytes)?;
         let mut doc = Automerge::new();
@@ -266,9 +266,9 @@ impl Profile {
             .collect())
     }
 
-    /// Edits the profile like [`Profile::edit`], but as it was in the state `version`, and then
-    /// merges the edit with everything that changed since. Without this state, for example
-    /// because it belongs to an earlier generation, this edits the current profile.
+    /// Like [`Profile::edit`], but edits the earlier state `version`, and then merges the edit with
+    /// everything that has changed since. If that state is unknown, for example because it belongs
+    /// to an earlier generation, edits the current profile.
     ///
     /// # Errors
     /// As [`Profile::edit`].
@@ -328,9 +328,9 @@ impl Profile {
         seqs
     }
 
-    /// Bytes that are equal if and only if the sets of changes are: the sorted hashes of
-    /// the latest changes, each of which includes those of its dependencies. They also name
-    /// this state for [`Profile::edit_since`].
+    /// Identifies the profile's state: two results are equal if and only if the sets of changes
+    /// are. The bytes are the sorted hashes of the latest changes, which cover their dependencies.
+    /// They also serve as `version` for [`Profile::edit_since`].
     #[must_use]
     pub fn fingerprint_input(&self) -> Vec<u8> {
         let mut heads: Vec<ChangeHash> = self.doc.get_heads();
@@ -364,7 +364,7 @@ fn pinned(doc: &impl ReadDoc, pins: &automerge::ObjId, key: &str) -> Option<u64>
     let seq: u64 = key.parse().ok()?;
     let (value, _) = doc.get(pins, key).ok()??;
     let set = matches!(value, Value::Scalar(v) if *v == ScalarValue::Boolean(true));
-    // "007" would be a second key for entry 7.
+    // Accept only the canonical form: "007" would be a second key for entry 7.
     (set && seq.to_string() == key).then_some(seq)
 }
 

@@ -7,22 +7,23 @@
 
 /// Maximum correction by time synchronisation between two reads.
 pub const SLEW_MS: u64 = 50;
-/// A step forward that is larger than this may be a mistake that is soon corrected. Following it
-/// would delete expiring messages early, and cannot be undone.
+/// A forward step of the system clock above this size may be a mistake that is soon corrected.
+/// Following it would delete expiring messages early, which cannot be undone.
 pub const LARGE_STEP_MS: u64 = 60_000;
-/// How long such a step must last before a clock without other nodes follows it. Until then, the
-/// messages after a right step, as when a virtual machine resumes, get times that are too early.
+/// How long a forward step above [`LARGE_STEP_MS`] must persist before a clock without other nodes
+/// follows it. If the step was correct, as when a virtual machine resumes, messages get too early
+/// times until then.
 pub const STEP_LASTS_MS: u64 = 300_000;
 
-/// The clock. All times are in milliseconds. `mono_ms` counts from any fixed start and
-/// never runs backwards.
+/// A wall clock that does not jump when the system clock is set. All times are in milliseconds. The
+/// `mono_ms` arguments count from any fixed start and never run backwards.
 #[derive(Debug, Clone)]
 pub struct SteadyClock {
     wall_ms: u64,
     at_ms: u64,
-    /// Whether it runs at half speed.
+    /// Whether the clock runs at half speed, so that the system clock can catch up.
     lingers: bool,
-    /// A large step forward of the system clock that has not lasted yet.
+    /// A large forward step of the system clock that has not yet persisted for [`STEP_LASTS_MS`].
     step: Option<Step>,
 }
 
@@ -36,12 +37,12 @@ struct Step {
 /// Which clock is right after the system clock was set.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Belief {
-    /// This clock, because other nodes confirm it or can be asked.
+    /// The steady clock is right, because other nodes confirm it or can be asked.
     Steady,
-    /// The system clock, because no other node knows better. This clock follows a small
-    /// step forward at once, and a large one after [`STEP_LASTS_MS`]. After a step back it
-    /// runs at half speed until the system clock has caught up, because timestamps never
-    /// run backwards.
+    /// The system clock is right, because no other node knows better. The steady clock follows a
+    /// small step forward at once, and a large one after [`STEP_LASTS_MS`]. After a step back it
+    /// runs at half speed until the system clock has caught up, because timestamps never run
+    /// backwards.
     System,
 }
 
@@ -57,7 +58,8 @@ impl SteadyClock {
         }
     }
 
-    /// The time, if the system clock shows `system_ms`.
+    /// Returns the current time, given the readings of the system clock and the monotonic clock.
+    /// `belief` decides if the system clock was set.
     pub fn read(&mut self, system_ms: u64, mono_ms: u64, belief: Belief) -> u64 {
         let now = self.at(mono_ms);
         let is_near = system_ms.abs_diff(now) <= SLEW_MS;
@@ -74,13 +76,15 @@ impl SteadyClock {
         now
     }
 
-    /// Whether the last read has found a large step forward that has not lasted yet.
+    /// Whether the last read found a large forward step that has not yet persisted for
+    /// [`STEP_LASTS_MS`].
     #[must_use]
     pub const fn doubts_step(&self) -> bool {
         self.step.is_some()
     }
 
-    /// The step that puts the system clock `size_ms` ahead. A second large step has to last too.
+    /// Describes the step that puts the system clock `size_ms` ahead. It keeps the start time of
+    /// the pending step, unless the size differs so much that this is a new large step.
     fn step_of(&self, size_ms: u64, mono_ms: u64) -> Step {
         let is_same = |step: &Step| step.size_ms.abs_diff(size_ms) <= LARGE_STEP_MS;
         let known = self.step.filter(is_same);

@@ -12,7 +12,8 @@ use tokio::time::timeout;
 
 use folkmoot_ops::AdminClient;
 
-/// A node that is paused or cut off accepts a request and never answers.
+/// Timeout of a request for a token. A node that is paused or cut off accepts a request and never
+/// answers.
 const TOKEN_WAIT: Duration = Duration::from_secs(30);
 
 /// The addresses and the data folder of a node.
@@ -23,7 +24,7 @@ pub struct Place {
     pub region: usize,
     /// Its data folder.
     pub folder: PathBuf,
-    /// Address for clients in the same region. It has no delay.
+    /// Address for clients in the same region, without a simulated delay.
     pub listen: SocketAddr,
     /// Address from which the node sends gossip.
     pub gossip: SocketAddr,

@@ -142,7 +142,8 @@ fn compare(
             wrong.push(format!(
                 "{whose}expected {expected:?} at entry {seq}, found {found:?}"
             ));
-            // All later entries differ too, because they have moved.
+            // Report only the first difference: later entries are probably shifted, and would all
+            // differ too.
             return;
         }
     }

@@ -17,29 +17,29 @@ use tokio::time::{sleep, timeout};
 use super::replay::Replay;
 use super::script::{Act, Script, User};
 
-/// A new cluster enables names of users within this time.
+/// How long to retry setting a user's name. A new cluster enables this feature within that time.
 const NAMED: Duration = Duration::from_secs(60);
 const PAUSE: Duration = Duration::from_millis(200);
-/// Fewest lines of an exchange that becomes a conversation.
+/// Minimum number of lines for an exchange between two users to become a conversation.
 const LINES_MIN: usize = 5;
-/// Most direct chats of a user.
+/// Maximum number of direct chats of a user.
 const DIRECT_MAX: usize = 3;
-/// Most other members of a small group.
+/// Maximum number of other members in a small group.
 const FRIENDS_MAX: usize = 5;
 
 /// A message of one user to another.
 #[derive(Debug, Clone, PartialEq, Eq)]
 struct Line {
-    /// The number of its step.
+    /// The index of the message's step in the script.
     at: usize,
     from: User,
     to: User,
-    /// With the name of the other user at the beginning.
+    /// The text, which begins with the name of the addressed user.
     text: String,
 }
 
 impl Line {
-    /// The text without the name.
+    /// The text without the leading name of the addressed user.
     fn said(&self) -> &str {
         let rest = self
             .text
@@ -61,7 +61,8 @@ struct Plan {
     group: Vec<Line>,
 }
 
-/// The users with the most conversations, one for each region.
+/// The planned conversations of one user in each region: the user with the most conversation
+/// partners.
 pub(super) struct Conversations {
     replay: Arc<Replay>,
     plans: Vec<Plan>,
@@ -102,7 +103,7 @@ impl Conversations {
     }
 }
 
-/// Holds the conversations of one user.
+/// Creates the conversations of one user, and sends their messages.
 async fn hold(replay: Arc<Replay>, plan: Plan) -> anyhow::Result<()> {
     let mut people = People {
         replay,

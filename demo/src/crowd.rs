@@ -22,14 +22,14 @@ use super::script::BRIDGE;
 const NAME: &str = "the square";
 /// Home of the group: the first region.
 const HOME: usize = 0;
-/// Places that remain free for members with clients and for visitors of the web page, if the
-/// group has the largest allowed size.
+/// Number of memberships that are reserved for members with clients and for visitors of the web
+/// page, if the group has the largest allowed size.
 const ROOM: u32 = 300;
 
 /// The large group and the number of members that have joined.
 pub(super) struct Crowd {
     pub(super) group: GroupId,
-    /// Members that join without a client.
+    /// Number of members that join without a client.
     pub(super) members: u32,
     cluster: Arc<Cluster>,
     dialers: Arc<Dialers>,

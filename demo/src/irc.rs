@@ -14,7 +14,7 @@ use std::time::Duration;
 pub const BUILT_IN: &[u8] = include_bytes!("../irc/2010-03-08.txt");
 /// Name of the built-in log.
 pub const BUILT_IN_NAME: &str = "2010-03-08";
-/// Name of its channel.
+/// Name of the built-in log's channel.
 const BUILT_IN_CHANNEL: &str = "#ubuntu";
 
 const MINUTE: Duration = Duration::from_secs(60);

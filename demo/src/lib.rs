@@ -133,7 +133,8 @@ fn say(json: bool, what: std::fmt::Arguments<'_>) {
     }
 }
 
-/// The result after Ctrl-C: an error only with `--exit`, because the check is then missing.
+/// The result after Ctrl-C. It is an error only with `--exit`, because the final check has then not
+/// run.
 fn stopped(options: &Options) -> anyhow::Result<()> {
     if options.exit {
         bail!("interrupted");

@@ -20,8 +20,8 @@ pub fn command() -> Command {
     Options::augment_args(Command::new("demo"))
 }
 
-/// With `--as-node`, this process becomes a node of a demo. Returns only if that fails, or
-/// without the flag.
+/// With `--as-node`, turns this process into a node of a demo. Returns only on failure, with the
+/// error, or with `None` if the flag is absent.
 pub(super) fn as_node(args: &ArgMatches) -> Option<anyhow::Error> {
     let options = Options::from_arg_matches(args).ok()?;
     Some(supervisor::become_node(options.as_node?, &options.node))
@@ -82,7 +82,7 @@ pub(super) struct Options {
     #[arg(long, value_name = "N")]
     #[arg(value_parser = value_parser!(u32).range(1..=i64::from(limits::MEMBER_CAP_MAX)))]
     pub(super) members: Option<u32>,
-    /// Internal: become a node of the demo with this process id
+    /// Internal: run as a node of the demo whose process id is PID
     #[arg(long, value_name = "PID", hide = true)]
     as_node: Option<u32>,
     #[arg(value_name = None, last = true, num_args = 0.., hide = true)]

@@ -39,7 +39,7 @@ use super::wan::Wan;
 const POLICY: &str = "default-src 'none'; script-src 'self'; style-src 'self'; img-src data:; \
     connect-src 'self' ws:; base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
 
-/// Frames on their way in one direction.
+/// Maximum number of queued WebSocket frames in one direction.
 const FRAMES: usize = 256;
 
 /// The built files of the page.
@@ -53,12 +53,12 @@ pub struct PageFiles {
     pub script: &'static [u8],
 }
 
-/// The user of a pane.
+/// The user of one region's pane on the web page.
 struct Visitor {
     user: String,
     nick: String,
     token: String,
-    /// Opens the app in this region, signed in as another user.
+    /// A link that opens the chat app in this region, signed in as another user.
     app: Option<String>,
 }
 

@@ -17,7 +17,8 @@ use folkmoot_wire::{Code, Fault};
 use crate::write::store_and_forward::StoreAndForward;
 
 impl StoreAndForward {
-    /// Checks a message. `before`: the earlier messages of the same call.
+    /// Checks whether this region may accept a message as tentative. `before` has the earlier
+    /// messages of the same call.
     pub(crate) fn check(
         &self,
         message: &Tentative,
@@ -58,8 +59,9 @@ impl StoreAndForward {
         }
     }
 
-    /// Whether an encrypted conversation would take the message, as far as this region knows. The
-    /// region shows what it accepts, so a key that a former member has must not pass.
+    /// Whether an encrypted conversation would accept the message, as far as this region knows. The
+    /// region shows tentative messages at once, so a message encrypted with a key that a former
+    /// member has must not pass.
     fn fits_keys(&self, message: &Tentative) -> Result<bool, Fault> {
         let append = &message.append;
         if !message.group.is_encrypted()
@@ -70,7 +72,8 @@ impl StoreAndForward {
         let Some(row::Value::GroupKeys(keys)) = self.row(message, &RowKey::GroupKeys)? else {
             return Ok(false);
         };
-        // This node would go on keeping the form with the earlier key, which the home refuses.
+        // Refuse a retry that was encrypted anew: this node would keep the earlier version, whose
+        // key the home refuses.
         let known = self.known.lock();
         let kept = known.get(message.group, message.attempt());
         Ok(message.speaks()
@@ -119,8 +122,8 @@ impl StoreAndForward {
         Ok(must_wait(&group, &who, message.id().hlc.millis()).is_some())
     }
 
-    /// Whether the message answers in a thread that the local copy has, and that its sender can
-    /// see.
+    /// Whether the message is a reply in a thread that the local replica has, and that its sender
+    /// can see.
     fn answers(&self, message: &Tentative, authority: &MemberAuthority) -> Result<bool, Fault> {
         let fetch = FetchMessages {
             wanted: Some(GetMessages {
@@ -178,7 +181,8 @@ impl StoreAndForward {
     }
 }
 
-/// Accepted joins and leaves are newer than the local copy.
+/// Whether the user counts as a member. A tentative join or leave (`pending`) overrides the local
+/// row, because it is newer.
 fn is_member(authority: &MemberAuthority, pending: Option<&PendingMembership>) -> bool {
     match pending {
         Some(PendingMembership::Joining { .. }) => authority.status() != MemberStatus::Banned,

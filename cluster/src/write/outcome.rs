@@ -10,7 +10,7 @@ pub(crate) fn effect_is_awaited(op: &command::Op) -> bool {
     op.append().is_some_and(is_awaited)
 }
 
-/// As [`effect_is_awaited`], for an append.
+/// Like [`effect_is_awaited`], but takes the `Append` itself.
 pub(crate) fn is_awaited(append: &Append) -> bool {
     append.keep_ms == 0
         && !matches!(
@@ -29,14 +29,14 @@ pub(crate) fn may_be_tentative(op: &command::Op) -> bool {
 
 /// Why a command has no final outcome: the shard is not the home of the group.
 pub(crate) enum Unsettled {
-    /// The group is about to move, or the move fails and the group stays.
+    /// The group is locked for a move. It will either move, or stay if the move fails.
     Fenced,
     /// The group has moved.
     Moved(Moved),
 }
 
-/// Whether the command has to be proposed again, later or elsewhere. For commands of users,
-/// apply returns `unavailable` only while a group moves.
+/// Returns why the command must be proposed again, later or elsewhere, or `None` if the outcome is
+/// final. For commands of users, apply returns `unavailable` only while a group is moving.
 pub(crate) fn unsettled(outcome: &Outcome) -> Option<Unsettled> {
     match &outcome.result {
         Some(outcome::Result::Moved(moved)) => Some(Unsettled::Moved(*moved)),

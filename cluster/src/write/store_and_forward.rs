@@ -41,13 +41,13 @@ use crate::read::read_router::ReadRouter;
 use crate::write::outcome::is_awaited;
 use crate::write::router::Router;
 
-/// Most messages sent in one call.
+/// Maximum number and size of the messages that are sent in one call.
 pub(super) const PAGE: Page = Page {
     messages: limits::BATCH_COMMANDS / 4,
     bytes: limits::BATCH_BYTES / 2,
 };
 
-/// The parts of a [`StoreAndForward`].
+/// The dependencies of a [`StoreAndForward`].
 pub struct StoreAndForwardParts {
     pub store: Arc<dyn Store>,
     pub commit: Arc<dyn Commit>,
@@ -55,7 +55,7 @@ pub struct StoreAndForwardParts {
     pub router: Arc<Router>,
 }
 
-/// The accepted messages on this node.
+/// Stores tentative messages on this node, and forwards them to their home.
 pub struct StoreAndForward {
     pub(super) parts: StoreAndForwardParts,
     pub(super) known: Mutex<Tentatives>,
@@ -136,10 +136,10 @@ impl StoreAndForward {
         self.began.elapsed()
     }
 
-    /// Whether a new message may go directly to the home. It may not while the home is
-    /// unreachable, or while earlier messages of the group wait on this node. In the latter
-    /// case this waits for their outcome for a while: if it accepted further messages at once,
-    /// a busy group would never catch up.
+    /// Whether a new message may go directly to the home. It may not while the home is unreachable,
+    /// or while earlier tentative messages of the group are pending on this node. In the second
+    /// case, this first waits a while for their outcome: if further messages became tentative at
+    /// once, a busy group would never catch up.
     pub async fn may_propose(&self, shard: ShardId, group: &GroupId) -> bool {
         // `None`: earlier messages still wait.
         let verdict = || {
@@ -222,7 +222,8 @@ impl StoreAndForward {
             self.check(&tentative, &messages, wall_ms)?;
             messages.push(tentative);
         }
-        // A home that answers other proposals may refuse only this group, because it moves.
+        // Do not mark a home as unreachable if it answers other proposals: it may be refusing only
+        // this group, which is moving.
         if !self.parts.router.answers(shard.id) && self.cut.lock().insert(shard.id) {
             tracing::warn!(
                 shard = shard.id.0,
@@ -246,7 +247,8 @@ impl StoreAndForward {
         let written = {
             let (mut known, now) = (self.known.lock(), self.now());
             for tentative in messages {
-                // The messages before this one are stored. A retry will find them.
+                // If there is no room, the messages before this one are still stored, and a retry
+                // will find them.
                 let told = match known.take(tentative.clone(), true, now) {
                     Ok(told) => told,
                     Err(error) => {
@@ -277,8 +279,8 @@ impl StoreAndForward {
                     })),
                 });
             }
-            // Still under the lock: a known message was submitted earlier, so waiting for this
-            // batch also waits for that message, even when this batch is empty.
+            // Submit under the lock: a known message was then submitted earlier, so waiting for
+            // this batch, even an empty one, also waits for that message.
             let (done, written) = oneshot::channel();
             let done = Box::new(move |result| drop(done.send(result)));
             self.parts.commit.submit(batch, done);
@@ -313,8 +315,8 @@ impl StoreAndForward {
             .collect()
     }
 
-    /// Handles news from another node of the region: messages to show or to store, and
-    /// outcomes.
+    /// Handles an update from another node of the region: tentative messages to show or to store,
+    /// and outcomes.
     ///
     /// # Errors
     /// When the messages cannot be stored.
@@ -455,8 +457,7 @@ impl StoreAndForward {
         }
     }
 
-    /// The nick of the sender. `waiting`: the effect of accepted joins and leaves on the
-    /// sender.
+    /// The nick of the sender. `waiting` is the sender's tentative join or leave, if any.
     fn nick(&self, tentative: &Tentative, waiting: Option<PendingMembership>) -> String {
         if let Some(PendingMembership::Joining { nick }) = waiting {
             return nick;
@@ -485,8 +486,8 @@ fn entry(tentative: &Tentative, nick: &str) -> SealedEntry {
     }
 }
 
-/// Outcomes whose effects the local copy does not have yet. The bounds of the accepted messages
-/// also bound this list.
+/// Queues outcomes until the local replica has their effects. The limits on tentative messages also
+/// bound this queue.
 #[derive(Debug, Default)]
 pub(crate) struct Effects {
     due: Mutex<Vec<(GroupId, Settled)>>,
@@ -501,7 +502,8 @@ impl Effects {
 }
 
 impl StoreAndForward {
-    /// Shows these outcomes as soon as the local copy has their effects, until the node stops.
+    /// Shows each outcome queued in `Effects` as soon as the local replica has its effect. Runs
+    /// until the node stops.
     pub async fn show_effects(self: Arc<Self>, stop: CancellationToken) {
         let work = async {
             loop {
@@ -519,7 +521,7 @@ impl StoreAndForward {
 
     async fn show_effect(&self, group: GroupId, settled: Settled) {
         let read_router = &self.parts.read_router;
-        // 0: the command did not change anything.
+        // A seq of 0 means that the command did not change anything.
         if settled.seq > 0
             && let Some(shard) = read_router.view.home_of(&group)
             && let Err(fault) = read_router

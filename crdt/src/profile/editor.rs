@@ -5,8 +5,8 @@ use automerge::{ObjId, ObjType, ROOT, ReadDoc, Value};
 
 use super::{ANNOUNCEMENT, GENERATION, NAME, PINS, ProfileError, TOPIC, get, pinned, text};
 
-/// Given to the function in [`super::Profile::edit`]. Setting an unchanged value writes
-/// nothing.
+/// Changes the fields of a profile in the callback of [`super::Profile::edit`]. Setting an
+/// unchanged value writes nothing.
 pub struct Editor<'a, 'doc> {
     tx: &'a mut Transaction<'doc>,
 }

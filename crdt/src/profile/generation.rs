@@ -1,8 +1,8 @@
 //! Generations of a profile.
 //!
-//! A document keeps its whole history, so it would be full one day. Before that, the home of
-//! the group replaces it with a document of the next *generation*, which has only the current
-//! content. Copies keep the document of the highest generation.
+//! A document keeps its whole history, so it would reach its size limit one day. Before that, the
+//! home of the group replaces it with a document of the next *generation*, which has only the
+//! current content. Replicas keep the document of the highest generation.
 
 use std::collections::VecDeque;
 
@@ -22,8 +22,8 @@ impl Profile {
         }
     }
 
-    /// Ends a change of the profile `before`. If the history with the change is larger than
-    /// `most` bytes, this starts a new generation.
+    /// Finalizes `self`, the result of a change to the profile `before`. If its history is larger
+    /// than `most` bytes, returns a new generation with only the current content.
     ///
     /// # Errors
     /// If the current content alone is larger than `most` bytes, unless the change makes it
@@ -109,7 +109,8 @@ fn copy(from: &Automerge, tx: &mut Transaction<'_>) -> Result<(), AutomergeError
     Ok(())
 }
 
-/// The object at a key. The first change of all profiles has already made some.
+/// Returns the object of this kind at `key`, and creates it if necessary. Some already exist from
+/// the first change that all profiles share.
 fn object(
     tx: &mut Transaction<'_>,
     map: &ObjId,

@@ -18,12 +18,13 @@ const DOCUMENT: u8 = 0;
 const CHANGE: u8 = 1;
 const HASH_LEN: u64 = 32;
 
-/// Maximum number of values and characters that the columns of changes may represent, per
-/// byte of the size limit. Not lower, because deleting the text of other authors takes
-/// almost no bytes.
+/// Maximum number of values and characters that the columns of changes may represent, per byte of
+/// the size limit. It cannot be lower, because deleting the text of other authors takes almost no
+/// bytes.
 const EXPANSION: usize = 4;
 
-/// Calls the library with external data.
+/// Runs an automerge call on untrusted data, and turns its errors and panics into
+/// `ProfileError::Malformed`.
 pub(crate) fn contain<T, E: std::fmt::Display>(
     what: &'static str,
     run: impl FnOnce() -> Result<T, E>,
@@ -55,9 +56,8 @@ pub(crate) fn change(bytes: &[u8], max: usize) -> Result<(), ProfileError> {
     within(weight, max.saturating_mul(EXPANSION), "change")
 }
 
-/// Checks a set of changes: their total number of values, and that no operation counter
-/// is ahead of the number of operations, because a change could otherwise use up the
-/// counters.
+/// Checks that a set of changes does not represent too many values, and that no operation counter
+/// exceeds the total number of operations. Otherwise a change could exhaust the counters.
 pub(crate) fn weigh(changes: &[Change], max: usize) -> Result<(), ProfileError> {
     let ops: u64 = changes.iter().map(|c| c.len() as u64).sum();
     let mut total = 0u64;
@@ -227,8 +227,8 @@ fn booleans(column: &mut Input<'_>) -> Walk<u64> {
 }
 
 fn runs(column: &mut Input<'_>, kind: u64) -> Walk<u64> {
-    // The weight of a value: for a group the announced number of items, for a string its
-    // length, but at least one.
+    // The weight of a value is at least 1. In a group column it is the announced number of items,
+    // and for a string its length.
     let value = |column: &mut Input<'_>| -> Walk<u64> {
         Ok(match kind {
             0 => column.unsigned()?.max(1),

@@ -13,17 +13,17 @@ use tokio::time::{interval, sleep};
 use super::Crowd;
 use crate::regions;
 
-/// Members with clients, in all regions together.
+/// Number of members with clients, in all regions together.
 const CLIENTS: usize = 240;
-/// Number of these members that send messages.
+/// Number of members with clients that also send messages.
 const SENDERS: usize = 24;
 /// Time between two messages.
 const MESSAGE_INTERVAL: Duration = Duration::from_millis(200);
-/// Clients that connect at the same time.
+/// Number of clients that connect concurrently.
 const CONNECTING: usize = 12;
 /// Shortest time after which a member reads new messages, in milliseconds.
 const READ_AFTER_MIN: u64 = 500;
-/// Difference between the longest and the shortest such time, in milliseconds.
+/// Range of the random delay that is added to [`READ_AFTER_MIN`], in milliseconds.
 const READ_AFTER_SPREAD: u64 = 12_000;
 
 impl Crowd {

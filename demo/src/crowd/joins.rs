@@ -15,13 +15,13 @@ use tokio::time::sleep;
 
 use super::{BRIDGE_SUBJECT, Crowd, HOME, nick, user};
 
-/// Clients of the owner.
+/// Number of clients with which the owner adds members.
 const CLIENTS: u32 = 8;
-/// Open requests of each client.
+/// Maximum number of requests in flight for each client.
 const OPEN_REQUESTS: usize = 256;
 /// Pause between the first joins. See [`Crowd::join_slowly`].
 const PAUSE: Duration = Duration::from_millis(250);
-/// Largest number of slow joins.
+/// Maximum number of joins in [`Crowd::join_slowly`].
 const SLOW_JOINS: u32 = 100;
 
 impl Crowd {
@@ -55,9 +55,9 @@ impl Crowd {
             .context("connecting the owner of the large group")
     }
 
-    /// Adds members slowly until a join writes no log entry. A new cluster needs a few
-    /// seconds to switch to the rules for large groups, and a million entries would slow down
-    /// the demo. Returns the number of the next user.
+    /// Adds members slowly until a join no longer writes a log entry. A new cluster needs a few
+    /// seconds to switch to the rules for large groups, and a million entries would slow down the
+    /// demo. Returns the number of the next user.
     async fn join_slowly(&self) -> anyhow::Result<u32> {
         let client = self.owner().await?;
         let group = client.group(self.group);

@@ -84,7 +84,8 @@ pub(super) struct Lane {
     proposals: Mutex<Proposals>,
     /// Wakes the writer.
     added: Notify,
-    /// Wakes the check, which needs no timer while the lane is idle.
+    /// Wakes the periodic check when the lane stops being idle, so that an idle lane needs no
+    /// timer.
     in_use: Notify,
 }
 
@@ -191,8 +192,9 @@ impl Lane {
         }
     }
 
-    /// Fails the proposals that should wait no longer. The connection to a dead node breaks only
-    /// seconds after gossip or an election has reported its death.
+    /// Fails the proposals whose deadline has passed, whose shard has another leader, or whose node
+    /// has died. The connection to a dead node breaks only seconds after gossip or an election has
+    /// reported its death.
     fn check(&self) {
         let (now, is_alive) = (Instant::now(), self.view.alive(self.to));
         let mut leaders = BTreeMap::new();
