@@ -159,6 +159,24 @@ impl Upload {
     }
 }
 
+/// The failures of an upload since its last progress.
+#[derive(Default)]
+struct Failures {
+    /// Includes lost connections, which lengthen the backoff too.
+    all: u32,
+    /// Those that count towards [`TRIES`].
+    counted: u32,
+}
+
+impl Failures {
+    /// Notes a failure, and returns whether the upload may try again.
+    fn allow_retry_after(&mut self, is_lost: bool) -> bool {
+        self.all += 1;
+        self.counted += u32::from(!is_lost);
+        self.counted <= TRIES
+    }
+}
+
 /// A download in progress.
 #[derive(Debug)]
 pub struct Download(Body, Option<Box<Decryption>>);
@@ -236,7 +254,7 @@ impl Group {
     pub async fn upload(&self, upload: &mut Upload) -> Result<Attachment> {
         self.encrypt_if_needed(upload).await?;
         let (backoff, mut rng) = (Backoff::default(), StdRng::from_os_rng());
-        let mut failures = 0;
+        let mut failures = Failures::default();
         loop {
             let before = upload.sent;
             let error = match self.try_upload(upload).await {
@@ -253,15 +271,13 @@ impl Group {
             }
             let asked = Duration::from_millis(error.retry_after_ms());
             let is_lost = matches!(error, ClientError::Transport(_));
-            failures = if upload.sent > before {
-                1
-            } else {
-                failures + 1
-            };
-            if asked > PAUSE_MAX || (failures > TRIES && !is_lost) {
+            if upload.sent > before {
+                failures = Failures::default();
+            }
+            if asked > PAUSE_MAX || !failures.allow_retry_after(is_lost) {
                 return Err(error);
             }
-            tokio::time::sleep(backoff.delay(failures, asked, &mut rng)).await;
+            tokio::time::sleep(backoff.delay(failures.all, asked, &mut rng)).await;
         }
     }
 
@@ -498,4 +514,18 @@ async fn piece(upload: &Upload, offset: u64) -> Result<reqwest::Body> {
         }
     });
     Ok(reqwest::Body::wrap_stream(chunks))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::{Failures, TRIES};
+
+    #[test]
+    fn an_outage_uses_up_no_tries_of_an_upload() {
+        let mut failures = Failures::default();
+        assert!((0..100).all(|_| failures.allow_retry_after(true)));
+        assert!((0..TRIES).all(|_| failures.allow_retry_after(false)));
+        assert!(failures.allow_retry_after(true));
+        assert!(!failures.allow_retry_after(false));
+    }
 }

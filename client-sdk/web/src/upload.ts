@@ -148,7 +148,9 @@ export class Upload extends Emitter<UploadEvents> {
   async #run(): Promise<void> {
     if (this.#running) return; // the running loop continues
     this.#running = true;
+    // Lost connections lengthen the backoff, but only the other failures count towards the limit.
     let failures = 0;
+    let counted = 0;
     while (this.#state === "sending" || this.#state === "waiting") {
       const { signal } = this.#abort;
       const before = this.#sent;
@@ -161,9 +163,9 @@ export class Upload extends Emitter<UploadEvents> {
       } catch (thrown) {
         if (signal.aborted) continue;
         const error = asError(thrown);
-        if (this.#sent > before) failures = 0;
+        if (this.#sent > before) [failures, counted] = [0, 0];
         const isLost = error.code === LocalCode.Disconnected;
-        if (!isLost && (!error.temporary || error.retryAfterMs > UPLOAD_WAIT_MS || ++failures > UPLOAD_TRIES)) {
+        if (!isLost && (!error.temporary || error.retryAfterMs > UPLOAD_WAIT_MS || ++counted > UPLOAD_TRIES)) {
           this.#error = error;
           this.#set("failed");
           this.#reject(error);
@@ -171,7 +173,7 @@ export class Upload extends Emitter<UploadEvents> {
         }
         this.#error = error;
         this.#set("waiting");
-        await pause(Math.max(error.retryAfterMs, fullJitter(isLost ? ++failures : failures, this.#access.random)), signal);
+        await pause(Math.max(error.retryAfterMs, fullJitter(++failures, this.#access.random)), signal);
         if (this.#state === "waiting") this.#set("sending");
       }
     }

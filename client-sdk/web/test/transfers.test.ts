@@ -1,7 +1,7 @@
 /** Uploads and downloads leave connections for the session. */
 import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
-import { TRANSFERS_AT_ONCE } from "../src/limits.ts";
+import { TRANSFERS_AT_ONCE, UPLOAD_TRIES } from "../src/limits.ts";
 import { Media, MediaKeys } from "../src/media.ts";
 import { range, until } from "./support/harness.ts";
 
@@ -75,4 +75,16 @@ test("a new token changes the addresses of a visitor, and not those of a user", 
     token = "new";
     assert.equal(await tea.url("picture"), `/tea/picture?key=${key}`);
   }
+});
+
+test("an outage uses up no tries of an upload", async (t) => {
+  const outage = 2 * UPLOAD_TRIES;
+  let requests = 0;
+  t.mock.method(globalThis, "fetch", async () => {
+    if (++requests <= outage) throw new TypeError("fetch failed");
+    return new Response("", { status: 503 });
+  });
+  const tea = new Media("tea", new MediaKeys({ base: () => "", token: async () => "token", random: () => 0 }));
+  await assert.rejects(tea.upload(new Blob(["photo"])).done, /status 503/);
+  assert.equal(requests, outage + UPLOAD_TRIES + 1);
 });

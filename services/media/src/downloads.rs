@@ -9,6 +9,7 @@ use axum::response::{IntoResponse, Response};
 use folkmoot_actions::watching::{TokenHolder, Visitor, watching};
 use folkmoot_ports::media::{FileBytes, MediaService};
 use folkmoot_ports::{member_at_home, member_of};
+use folkmoot_wire::keys::WAITING;
 use folkmoot_wire::proto::Attachment;
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, Fault, GroupId, ObjectId, UserId, id_text, limits};
@@ -288,7 +289,12 @@ impl Media {
         let cluster_port = &*self.cluster_port;
         let own = cluster_port.row(group, RowKey::Member(user)).await?;
         if let Ok(member) = member_of(own) {
-            return Ok(visible_from(&member));
+            if visible_from(&member) != WAITING {
+                return Ok(visible_from(&member));
+            }
+            // The home may have let them in a moment ago.
+            let newest = member_at_home(cluster_port, group, user).await;
+            return Ok(visible_from(&newest.unwrap_or(member)));
         }
         // Only the connection of a watcher knows when they have arrived.
         if watching(cluster_port, group, Some(user)).await.is_ok() {
