@@ -6,17 +6,18 @@ use axum::http::{StatusCode, header};
 use axum::middleware::Next;
 use axum::response::{IntoResponse, Redirect, Response};
 
-/// What the console's own host serves. Nothing that users write appears there.
+/// The path prefixes that are served on the console's own host name. Nothing that users write
+/// appears there.
 const PATHS: [&str; 3] = ["/console", "/admin/", "/v1/sign-in/"];
 
 /// The setting `console`.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum ConsoleHost {
-    /// Every address of the node.
+    /// The console is at every address of the node.
     Any,
-    /// There is no console. Keys still work.
+    /// There is no console. API keys still work.
     Off,
-    /// Only this host name, in lower case.
+    /// The console is only at this host name, which is in lower case.
     Own(String),
 }
 
@@ -41,12 +42,13 @@ impl ConsoleHost {
         }
     }
 
-    /// The origin of the app, if the console shares it. Behind a proxy, requests name another host.
+    /// Returns the app's origin `url` if the console shares it. That origin must be accepted
+    /// separately, because requests behind a proxy name another host.
     pub(super) fn other_origin<'a>(&self, url: Option<&'a str>) -> Option<&'a str> {
         url.filter(|_| *self == Self::Any)
     }
 
-    /// Why a request at another address finds no console.
+    /// Returns the error message for a request to an address that has no console.
     pub(super) fn absence(&self) -> String {
         match self {
             Self::Own(host) => format!("the console is only at the host {host}"),
@@ -66,7 +68,8 @@ pub(super) fn authority(parts: &Parts) -> &str {
     of_uri.or(header).unwrap_or_default()
 }
 
-/// Keeps the console's pages to its address, and the app away from a host that is the console's own.
+/// Middleware that serves the console's pages only at its address, and does not serve the app on
+/// the console's own host name.
 pub(super) async fn confine(
     State(console): State<ConsoleHost>,
     request: Request,

@@ -1,5 +1,5 @@
-//! With `role_passkey`, only a passkey opens the console, and only one for which an owner's link or
-//! another such passkey has vouched.
+//! With the setting `role_passkey`, signing in to the console needs a passkey. That passkey must
+//! have been approved through an owner's link or by another approved passkey.
 
 use std::net::IpAddr;
 use std::sync::Arc;
@@ -28,25 +28,28 @@ use crate::access::{self, Caller};
 const PURPOSE: &str = "console passkey";
 /// How long a link is valid, in milliseconds.
 const LINK_MS: u64 = 24 * 3_600_000;
-/// How long after a sign-in its passkey vouches for another, in milliseconds. A thief of the cookie
-/// must not get a lasting key.
+/// How long after a sign-in its passkey can approve another passkey, in milliseconds. The time is
+/// short so that a thief of the cookie cannot get a lasting key.
 const RECENT_MS: u64 = 10 * 60_000;
 
-/// The sealed content of a link. Without a passkey of the person's account, it opens nothing.
+/// The encrypted content of a link that approves a passkey. The link is useless without a passkey
+/// of the person's account.
 #[derive(Clone, PartialEq, Message)]
 struct Link {
     #[prost(bytes = "bytes", tag = "1")]
     user: Bytes,
     #[prost(uint64, tag = "2")]
     made_ms: u64,
-    /// Since when the person has their role. The link ends with it.
+    /// When the person got their role, in milliseconds since 1970. The link becomes invalid when
+    /// that role ends.
     #[prost(uint64, tag = "3")]
     role_ms: u64,
     #[prost(message, optional, tag = "4")]
     by: Option<Creator>,
 }
 
-/// Hashes the public key, because the client can choose any id for a passkey.
+/// Returns the hash that identifies a passkey. It is a hash of the public key, because the client
+/// can choose any id for a passkey.
 fn hash_of(passkey: &Passkey) -> Bytes {
     Bytes::copy_from_slice(blake3::hash(&passkey.public_key).as_bytes())
 }
@@ -80,7 +83,8 @@ async fn prove(
     Ok(proven.inspect_err(|refusal| sign_in.tally.refused(refusal, address))?)
 }
 
-/// The ticket for a passkey, which a link may vouch for.
+/// Returns the console ticket for a sign-in with a passkey. A link may be given to approve that
+/// passkey.
 pub(super) async fn ticket(
     running: &Running,
     credential: &Value,

@@ -133,7 +133,8 @@ pub(in crate::admin) async fn show(
     }))
 }
 
-/// Serves the copy of a file. Of one that could not be copied, serves the original while it exists.
+/// Serves the evidence copy of a reported file. If the file could not be copied, serves the
+/// original while it exists.
 pub(in crate::admin) async fn file(
     State(admin): State<Arc<Admin>>,
     Extension(caller): Extension<Caller>,
@@ -201,7 +202,8 @@ pub(in crate::admin) async fn decide(
     }))
 }
 
-/// For a sweep that has begun outside a case.
+/// Closes the cases that a sweep of `author`'s messages settles, for a sweep that was not begun
+/// from a case.
 pub(super) async fn close_swept_cases(
     admin: &Admin,
     caller: &Caller,

@@ -47,7 +47,8 @@ pub(in crate::admin) async fn search(
     }))
 }
 
-/// Reads the id of a group that has a page.
+/// Parses a group id, and refuses ids that have no page in the console, such as those of direct
+/// chats.
 pub(super) fn ordinary(text: &str) -> Result<GroupId, Fault> {
     let group = parse(text)?;
     if !group.is_group() || group.is_record() {

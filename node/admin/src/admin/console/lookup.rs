@@ -1,4 +1,5 @@
-//! Reads for one answer of the console. No read waits long, and the answer names what is missing.
+//! Performs the reads for one response of the console. Each read has a short timeout, and the
+//! response names the nodes and regions that did not answer.
 
 use std::collections::BTreeSet;
 use std::ops::Deref;
@@ -53,7 +54,7 @@ impl<'a> Lookup<'a> {
         self.silent_nodes.lock().insert(node);
     }
 
-    /// Asks all nodes how they are.
+    /// Asks all nodes for their status, and records those that do not answer.
     pub(super) async fn survey(&self, wanted: Wanted) -> Survey {
         let survey = Survey::of_all(self.running, Arc::clone(&self.placement), wanted).await;
         for (node, _) in self.placement.nodes() {
@@ -64,7 +65,7 @@ impl<'a> Lookup<'a> {
         survey
     }
 
-    /// The person with this name. An id is taken as it is.
+    /// Finds the person with this name. If `name` is a user id, returns it without a lookup.
     pub(super) async fn person(&self, name: &str) -> Result<UserId, Fault> {
         match name.parse() {
             Ok(user) => Ok(user),
@@ -94,14 +95,15 @@ impl<'a> Lookup<'a> {
         }
     }
 
-    /// A group that another node has named.
+    /// Returns the name and summary of a group whose id another node has reported. Returns `None`
+    /// if `id` is invalid.
     pub(super) async fn named_group(&self, id: &str) -> Option<GroupName> {
         let group: GroupId = id.parse().ok()?;
         let value = self.group(group).await.ok();
         Some(self.group_name(group, value.as_ref()))
     }
 
-    /// The first answer of a voter of the shard.
+    /// Sends `question` to all voters of the shard, and returns the first successful response.
     pub(super) async fn ask_voters<A: DeserializeOwned>(
         &self,
         shard: &Shard,
@@ -124,7 +126,8 @@ impl<'a> Lookup<'a> {
         self.in_region(shard.region, first).await
     }
 
-    /// The regions and nodes that have not answered. Call it after the last read of an answer.
+    /// Returns the regions and nodes that have not answered. Call this after the last read for a
+    /// response.
     pub(super) fn unreached(&self) -> Unreached {
         let silent = self.silent_nodes.lock();
         let all = || self.placement.nodes();
@@ -142,7 +145,7 @@ impl<'a> Lookup<'a> {
     }
 }
 
-/// Reads the parameter `page`.
+/// Decodes the `page` parameter into the cursor at which the page starts.
 pub(super) fn page_start(page: &str) -> Result<Bytes, Fault> {
     hex::decode(page).map(Bytes::from).map_err(|_| bad_page())
 }
@@ -151,7 +154,7 @@ pub(super) fn bad_page() -> Fault {
     Fault::new(Code::Invalid, "page: must be `next` of the previous answer")
 }
 
-/// The field `next` of an answer.
+/// Encodes a cursor as the `next` field of a response. Returns `None` after the last page.
 pub(super) fn next_page(next: &[u8]) -> Option<String> {
     (!next.is_empty()).then(|| hex::encode(next))
 }

@@ -97,7 +97,8 @@ fn node_view(here: &Node, survey: &Survey, id: NodeId, record: &NodeRecord) -> M
         region: record.region.clone(),
         address: record.quic_addr.clone(),
         health,
-        // A lost node is drained and removed too, so the drain comes first.
+        // An unreachable node can be drained and removed too, so draining takes precedence in the
+        // state.
         state: match (record.draining, status) {
             (true, _) if survey.is_empty(id) => MapNodeState::Drained,
             (true, _) => MapNodeState::Draining,

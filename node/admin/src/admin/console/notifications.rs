@@ -13,16 +13,16 @@ use folkmoot_wire::proto::{GroupValue, MemberSelf, NotifyAbout};
 use crate::report::answers::Calls;
 use crate::words::counted;
 
-/// Most conversations that an explanation names.
+/// Maximum number of conversations that an explanation names.
 const CONVERSATIONS_MAX: usize = 20;
 
-/// What decides about the notifications of a person.
+/// The facts that determine which notifications a person gets.
 #[derive(Default)]
 pub(super) struct Facts {
     pub is_disabled: bool,
     pub is_in_use: bool,
     pub devices: Vec<Device>,
-    /// The errors with which devices have ended since the nodes started.
+    /// The errors that caused devices to be removed since the nodes started.
     pub removed_devices: Vec<String>,
     pub conversations: Vec<Conversation>,
     /// The person is in no conversation.

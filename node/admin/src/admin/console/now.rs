@@ -1,4 +1,5 @@
-//! The first page: what needs an operator, what a new server lacks, and the figures of the last day.
+//! The console's first page: problems that need an operator, what a new server still lacks, and the
+//! figures of the last day.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -20,7 +21,7 @@ use crate::report::day::{STEP_MS, STEPS, Step};
 use crate::survey::Survey;
 use crate::words::rounded;
 
-/// The setting with which an operator has said that the key of the CA has a copy.
+/// The key of the setting in which an operator confirms that the CA's key has been copied.
 const CA_KEY_COPIED: &str = "ca_key_copied";
 
 pub(in crate::admin) async fn show(State(admin): State<Arc<Admin>>) -> Json<ClusterNow> {
@@ -47,7 +48,8 @@ pub(in crate::admin) async fn show(State(admin): State<Arc<Admin>>) -> Json<Clus
     })
 }
 
-/// Only the pages of older nodes read the setting.
+/// Records that the operator has copied the CA's key. Only the console pages of older nodes read
+/// this setting.
 pub(in crate::admin) async fn ca_key_copied(
     State(admin): State<Arc<Admin>>,
 ) -> Result<Json<CaKeyCopied>, Refusal> {
@@ -85,7 +87,8 @@ fn figures(survey: &Survey, now_ms: u64) -> DayFigures {
     let online_now: u64 = newest.map(|step| step.online).sum();
     let shards = survey.placement.shards();
     let rates = shards.filter_map(|shard| survey.entries_per_minute(shard.id));
-    // The current step may have just begun.
+    // The current time step may have just begun and have no value, so fall back to the previous
+    // one.
     let delivery_now = delivery.iter().rev().take(2).find_map(|ms| *ms);
     DayFigures {
         step_ms: STEP_MS,

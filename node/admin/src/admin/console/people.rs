@@ -36,7 +36,7 @@ use crate::admin::credentials::leaves_behind;
 use crate::admin::state::{Admin, Refusal};
 use crate::report::answers::{self, Calls, PersonReport};
 
-/// Most conversations whose settings the explanation of notifications reads.
+/// Maximum number of conversations whose settings are read to explain a person's notifications.
 const CONVERSATIONS_READ: u32 = 200;
 
 pub(in crate::admin) async fn search(
@@ -98,7 +98,7 @@ fn shown_person(
     }
 }
 
-/// The address that the person has entered, or else one from a provider.
+/// Returns the email address that the person has entered, or else one from an identity provider.
 fn email(account: &CredentialsValue) -> Option<&String> {
     let of_providers = account.identities.iter().map(|held| &held.email);
     let mut all = [&account.email].into_iter().chain(of_providers);
@@ -136,14 +136,14 @@ fn identities(lookup: &Lookup<'_>, account: &CredentialsValue) -> Vec<PersonIden
         .collect()
 }
 
-/// Reads the person with this name.
+/// Finds a person by name or user id, and reads their row.
 pub(super) async fn find(lookup: &Lookup<'_>, id: &str) -> Result<(UserId, PersonValue), Fault> {
     let nobody = || Fault::new(Code::NotFound, "there is no person with this id");
     let user = lookup.person(id).await?;
     if let Some(row::Value::Person(person)) = lookup.row(user.self_group(), RowKey::Person).await? {
         return Ok((user, person));
     }
-    // A new user has no such row yet.
+    // A new user has no `Person` row yet, so check whether their self group exists.
     let group = lookup.row(user.self_group(), RowKey::Group).await?;
     group
         .map(|_| (user, PersonValue::default()))
@@ -231,7 +231,8 @@ fn signed_in_device(session: &AccountSession) -> SignedInDevice {
     }
 }
 
-/// Leaves out the token and the keys, with which others could notify the device.
+/// Describes a push device for the console. Leaves out its token and keys, with which others could
+/// notify the device.
 fn notified_device(device: &PushDevice, service: &str, calls: &Calls) -> NotifiedDevice {
     let target = device.target.clone().unwrap_or_default();
     let url: Option<Url> = match &target.service {
@@ -248,7 +249,8 @@ fn notified_device(device: &PushDevice, service: &str, calls: &Calls) -> Notifie
     }
 }
 
-/// Every node may have sent notifications: as a leader of the person's home, or as a test.
+/// Collects the reports of all nodes about a person. Any node may have sent them notifications, as
+/// a leader of their home shard or as a test.
 async fn reports(lookup: &Lookup<'_>, user: UserId) -> Vec<PersonReport> {
     let mut reports = Vec::new();
     let id = user.to_string();
@@ -292,7 +294,8 @@ async fn blocked_people(lookup: &Lookup<'_>, user: UserId) -> Result<usize, Faul
     Ok(rows.iter().filter(is_blocked).count())
 }
 
-/// A page of the person's list, without the groups that the person has left.
+/// Returns a page of the person's groups, without those that they have left, and the cursor of the
+/// next page.
 async fn group_ids(
     lookup: &Lookup<'_>,
     user: UserId,
@@ -307,7 +310,8 @@ async fn group_ids(
     Ok((ids.filter(|id| id.self_user().is_none()).collect(), next))
 }
 
-/// `None`: the group does not answer.
+/// Reads a group and the user's member row in it. Returns `None` if the group does not answer or
+/// has no such row.
 async fn membership(
     lookup: &Lookup<'_>,
     user: UserId,
@@ -319,7 +323,8 @@ async fn membership(
     }
 }
 
-/// Whether the person has no conversation, and the settings in those that answer.
+/// Returns whether the person has no conversations at all, and their settings in the conversations
+/// that could be read.
 async fn conversations(
     lookup: &Lookup<'_>,
     user: UserId,

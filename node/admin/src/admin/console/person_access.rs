@@ -26,7 +26,8 @@ pub(super) async fn target(admin: &Admin, caller: &Caller, text: &str) -> Result
     let lookup = Lookup::new(admin);
     let user = lookup.person(text).await?;
     check_only(&*lookup.cluster.cluster_port, text, user).await?;
-    // The meta shard can take its part of a change while the home does not answer.
+    // Tolerate an unreachable home region: the meta shard can commit its part of a change without
+    // it.
     if role_of(lookup.placement.state(), user).is_none()
         && !is_lost(lookup.placement.state(), user)
         && !is_cut_off(&admin.running, user)
@@ -80,7 +81,7 @@ pub(in crate::admin) async fn disable(
     let mut adopted = Ok(None);
     if disabled && adopt {
         caller.require(Right::ManageAccess)?;
-        // Adopting comes first, so that nothing pauses in between.
+        // Adopt the person's credentials before disabling them, so that none is paused in between.
         let names = Effect::of_disabling(user, cluster.view.placement().state(), now_ms).paused;
         let done = adopt_as(&admin.running, &caller, &names).await;
         adopted = done.map(|()| Some(names));

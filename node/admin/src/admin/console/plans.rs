@@ -34,7 +34,7 @@ impl Plan {
         }
     }
 
-    /// The plan that leads to another placement.
+    /// Returns the plan that leads from the current placement to `after`.
     pub(super) fn towards(survey: &Survey, after: &Placement) -> Self {
         let mut plan = Self::default();
         let mut gains = BTreeMap::new();
@@ -109,7 +109,8 @@ impl Plan {
         });
     }
 
-    /// Does not count on the space of shards that leave a node: they may leave last.
+    /// Adds to the plan whether each node has room for the bytes that it gains. Space freed by
+    /// shards that leave a node does not count, because they may leave last.
     fn count_disks(&mut self, survey: &Survey, gains: BTreeMap<NodeId, Option<u64>>) {
         for (node, gain) in gains {
             let (name, disk) = (survey.name(node), survey.disk(node));
@@ -195,8 +196,8 @@ impl Plan {
         }
     }
 
-    /// Identifies what an operator has agreed to. Sizes change all the time, so it only has whether
-    /// they fit.
+    /// Returns a hash of the plan, which identifies what an operator has agreed to. Sizes change
+    /// all the time, so the hash covers only whether the data fits on the disks.
     pub(super) fn digest(&self, command: &str) -> String {
         let moves = self.moves.iter();
         let moves: Vec<_> = moves.map(|to| (to.shard, &to.from, &to.to)).collect();
@@ -206,7 +207,7 @@ impl Plan {
     }
 }
 
-/// The bytes of a part of a shard, by its slots.
+/// Estimates the size of `part` from its share of the slots of `whole`, whose size is `bytes`.
 fn share(bytes: u64, part: &Shard, whole: &Shard) -> u64 {
     let slots = |shard: &Shard| u128::from(shard.slots.1.0.saturating_sub(shard.slots.0.0)) + 1;
     (u128::from(bytes) * slots(part) / slots(whole)) as u64

@@ -1,5 +1,6 @@
-//! Shows what a drain, a removal, a survival goal, a move or a split would do. With the parameter
-//! `previewed`, their routes do it only if it is still the same.
+//! Previews what a drain, a node's removal, a new survival goal, a move or a split would do. Given
+//! the parameter `previewed`, the routes of these commands run only if their plan still matches the
+//! preview.
 
 use std::borrow::Cow;
 use std::sync::Arc;
@@ -35,7 +36,8 @@ use crate::report::blocking;
 use crate::survey::Survey;
 use crate::words::counted;
 
-/// A [`PlannedChange`] that the handler reads itself, so that its refusal of a mistake is `invalid`.
+/// A [`PlannedChange`] as raw JSON. The handler parses it itself, so that a malformed request is
+/// refused with the code `invalid`.
 #[derive(Deserialize)]
 pub(in crate::admin) struct UnreadChange(Value);
 
@@ -55,7 +57,7 @@ impl ToSchema for UnreadChange {
     }
 }
 
-/// The parts of the path below `/v1`, and the body of the request that runs the command.
+/// Returns the request that runs the command: the segments of its path below `/v1`, and its body.
 fn request(command: &PlannedChange) -> ([String; 3], Value) {
     let path = |kind: &str, name: &str, verb: &str| [kind, name, verb].map(str::to_owned);
     match command {
@@ -81,24 +83,27 @@ fn request(command: &PlannedChange) -> ([String; 3], Value) {
 
 fn digest(command: &PlannedChange, plan: &Plan) -> String {
     let mut fields = json!(command);
-    // This one only adds a refusal, and the request that confirms a drain lacks it.
+    // Leave out `keep_files`: it can only add a refusal, and the request that confirms a drain
+    // lacks it.
     if let Some(fields) = fields.as_object_mut() {
         fields.remove("keep_files");
     }
     plan.digest(&json!([fields, loss(command, plan)]).to_string())
 }
 
-/// The loss that the command causes. An operator accepts it by confirming the preview.
+/// Returns the plan's warning about the files that a node's removal would lose. An operator accepts
+/// the loss by confirming the preview.
 fn loss<'a>(command: &PlannedChange, plan: &'a Plan) -> Option<&'a String> {
     let is_removal = matches!(command, PlannedChange::Remove { .. });
     let mut warnings = plan.warnings.iter();
     warnings.find(|warning| is_removal && warning.starts_with(node_files::GIVES_UP))
 }
 
-/// The request that runs the command if the plan is still this one.
+/// Returns the request that confirms this plan, which runs the command only if the plan is
+/// unchanged. Returns `None` if the plan has refusals.
 fn confirmation(command: &PlannedChange, plan: &Plan) -> Option<PlanConfirmation> {
     let (parts, body) = request(command);
-    // Only the path counts. A URL escapes the names in it.
+    // The host is a dummy: `Url` is used only to escape the names in the path.
     let mut url = Url::parse("http://node/v1").ok()?;
     url.path_segments_mut().ok()?.extend(parts);
     let accepts = loss(command, plan).map_or("", |_| "&accept_loss=true");
@@ -177,7 +182,8 @@ async fn plan(admin: &Admin, lookup: &Lookup<'_>, command: &PlannedChange) -> Re
     Ok(plan)
 }
 
-/// Runs the planner. Also returns the placement at its end, unless the meta shard refuses `op`.
+/// Simulates `op` with the placement planner. Returns the plan and, unless the meta shard would
+/// refuse `op`, the resulting placement.
 async fn settle(
     admin: &Admin,
     survey: &Survey,
@@ -285,7 +291,8 @@ async fn plan_move(
     region: &str,
 ) -> Result<Plan, Fault> {
     let group = groups::parse(id)?;
-    // The outer result is about the home, and the inner one about the move.
+    // The outer `Result` says whether the group's home answered, and the inner one whether the move
+    // is allowed.
     let check = async { Ok(lookup.cluster.rehome_requests.check(group, region).await) };
     let (from, to) = match lookup.in_group(group, check).await.and_then(|check| check) {
         Ok(shards) => shards,
@@ -370,7 +377,7 @@ pub(in crate::admin) async fn split(
     Query(Previewed { previewed }): Query<Previewed>,
     request: Json<SplitRequest>,
 ) -> Result<Json<ShardSplit>, Refusal> {
-    // The route itself refuses what is no number.
+    // If the shard is not a number, `split_shard` refuses the request.
     if let Ok(shard) = number.0.parse() {
         let at = request.at;
         check(&admin, previewed, PlannedChange::Split { shard, at }).await?;

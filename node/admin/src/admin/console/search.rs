@@ -1,7 +1,7 @@
-//! Searches people or groups in all shards, and leaves out those that do not answer.
+//! Searches for people or groups in all shards, skipping shards that do not answer.
 //!
-//! There is no index of names: the voters read the names of a shard in the order of its keys. A page
-//! ends after a second, and the next one continues there.
+//! There is no index of names: the voters scan a shard's names in key order. A page stops scanning
+//! after a second, and the next page continues from there.
 
 use std::time::Duration;
 
@@ -16,20 +16,22 @@ use tokio::time::Instant;
 
 use super::lookup::{Lookup, page_start};
 
-/// Most results in a page.
+/// Maximum number of results in a page.
 pub(super) const PAGE: usize = 50;
-/// Most shards in a page. Their first scans run at the same time, because most are far away.
+/// Maximum number of shards that one page scans. Their first scans run concurrently, because most
+/// shards are far away.
 const SHARDS: usize = 64;
-/// After this time, a page starts no further scan.
+/// Time after which a page starts no further scan.
 const SCAN_TIME: Duration = Duration::from_secs(1);
 
-/// The checked text, and the start of the page.
+/// Validates the query, and returns its search text and the cursor at which the page starts.
 pub(super) fn read(query: &NameSearch) -> Result<(&str, Bytes), Fault> {
     text::check_length("search", &query.search, limits::NAME_MAX)?;
     Ok((query.search.trim(), page_start(&query.page)?))
 }
 
-/// A page of users or groups, and the start of the next one, which is empty after the last.
+/// Returns a page of matching users or groups, and the cursor of the next page, which is empty
+/// after the last.
 pub(super) async fn find(
     lookup: &Lookup<'_>,
     query: &NameSearch,
@@ -55,7 +57,7 @@ pub(super) async fn find(
                 if found.len() == PAGE {
                     return Ok((found, shard.place(id).key()));
                 }
-                // A record has no value.
+                // Skip records such as the audit log, which have no group value.
                 if users || group.value.is_some() {
                     found.push((id, group));
                 }
@@ -72,7 +74,8 @@ pub(super) async fn find(
     Ok((found, later.unwrap_or_default()))
 }
 
-/// The shards with keys from `start` on, each with the range of these keys, in their order.
+/// Returns the shards that have keys at or after `start`, each with the range of those keys, in key
+/// order.
 fn ranges_from<'a>(lookup: &'a Lookup<'_>, start: &Bytes) -> Vec<(&'a Shard, Bytes, Bytes)> {
     let mut ranges = Vec::new();
     // A shard that is being split off does not answer for its slots yet.
@@ -86,7 +89,8 @@ fn ranges_from<'a>(lookup: &'a Lookup<'_>, start: &Bytes) -> Vec<(&'a Shard, Byt
     ranges
 }
 
-/// `None`: the shard does not answer.
+/// Scans one shard for matches, starting at the key `from`. Returns `None` if the shard does not
+/// answer.
 async fn scan(
     lookup: &Lookup<'_>,
     shard: &Shard,
@@ -94,7 +98,7 @@ async fn scan(
     search: &str,
     users: bool,
 ) -> Result<Option<ScannedGroups>, Fault> {
-    // A local scan does not wait for anything, and must let the messages of the node pass.
+    // A local scan never yields, so yield here to let the node handle its other messages.
     tokio::task::yield_now().await;
     let scan = ScanGroups {
         shard: shard.id.0,

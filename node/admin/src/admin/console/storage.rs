@@ -17,7 +17,8 @@ use crate::report::answers::{LargeGroup, NodeReport, Wanted};
 use crate::report::day::{STEP_MS, STEPS};
 use crate::survey::Survey;
 
-/// A disk that lasts longer than ten years has no day on which it is full.
+/// How far ahead a full disk is forecast: ten years, in milliseconds. A disk that lasts longer gets
+/// no date.
 const HORIZON_MS: u64 = 3_650 * 86_400_000;
 
 pub(in crate::admin) async fn show(State(admin): State<Arc<Admin>>) -> Json<ClusterStorage> {

@@ -1,4 +1,4 @@
-//! Recalls the messages of a person, erases a person, and shows how far that is.
+//! Recalls the messages of a person, erases a person, and shows the progress of either.
 
 use std::sync::Arc;
 

@@ -24,7 +24,8 @@ use super::lookup::Lookup;
 use crate::access;
 use crate::admin::state::{Admin, Refusal};
 
-/// Most open groups that a preview names, and most pages of groups that it reads for them.
+/// Limits of a preview: the maximum number of open groups that it lists, and the maximum number of
+/// pages of groups that it scans.
 const PREVIEW: (usize, usize) = (200, 400);
 
 type Answer<T> = Result<Json<T>, Refusal>;
@@ -107,7 +108,8 @@ pub(in crate::admin) async fn set(
     show(State(admin)).await
 }
 
-/// The other settings stay for the next time, and guests stay guests.
+/// Turns the team off by clearing its name. Its other settings are kept for when it is turned on
+/// again, and guests stay guests.
 pub(in crate::admin) async fn turn_off(State(admin): State<Arc<Admin>>) -> Answer<TeamDetails> {
     if let Some(mut held) = team::of(&state_of(&admin)).cloned() {
         held.name.clear();
@@ -162,7 +164,7 @@ pub(in crate::admin) async fn add_group(
     show(State(Arc::clone(&admin))).await
 }
 
-/// Its members stay.
+/// Removes a group from those that colleagues join by themselves. The group keeps its members.
 pub(in crate::admin) async fn remove_group(
     State(admin): State<Arc<Admin>>,
     Path(group): Path<String>,
@@ -222,7 +224,8 @@ pub(in crate::admin) async fn set_default_kind(
     change_kinds(admin, |all| all.default = name).await
 }
 
-/// The users of the kind may do nothing afterwards. A built-in kind gets its usual rights back.
+/// Removes a kind, whose users may then do nothing. A built-in kind is instead reset to its default
+/// rights.
 pub(in crate::admin) async fn remove_kind(
     State(admin): State<Arc<Admin>>,
     Path(name): Path<String>,
@@ -233,7 +236,7 @@ pub(in crate::admin) async fn remove_kind(
         let detail = "there is no such kind, or it has its built-in rights: see `folkmoot kind ls`";
         return Err(Fault::new(Code::NotFound, detail).into());
     }
-    // A built-in kind remains.
+    // A built-in kind continues to exist, so rules may still refer to it.
     if !kinds::names(&MetaState::default()).contains(&name.as_str())
         && let Some(detail) = state.kinds.as_ref().and_then(|all| use_of(all, &name))
     {
@@ -242,7 +245,7 @@ pub(in crate::admin) async fn remove_kind(
     change_kinds(admin, |all| all.kinds.retain(|held| held.name != name)).await
 }
 
-/// Says which rule still names a kind.
+/// Returns an error message that says which rule still refers to the kind `name`, if any does.
 fn use_of(all: &UserKinds, name: &str) -> Option<String> {
     if all.default == name {
         return Some(format!(

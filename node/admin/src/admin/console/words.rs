@@ -1,4 +1,5 @@
-//! Word lists, the check, and the time for which people count as new.
+//! Moderation rules: word lists, the check (the moderation webhook), and the time for which people
+//! count as new.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -27,10 +28,10 @@ use crate::admin::hooks;
 use crate::admin::state::{Admin, Refusal};
 use crate::report::answers::Wanted;
 
-/// Size of a request with a list, or with a file in base64, in bytes.
+/// Maximum size of a request with a word list, or with a file in base64, in bytes.
 pub(in crate::admin) const BODY_MAX: usize = limits::FILE_BYTES * 3 / 2;
-/// How often a change begins again because another one was first, and how long it waits for that
-/// one to arrive here.
+/// Maximum number of retries after a conflict with a concurrent change, and how long each retry
+/// waits for that change to reach this node.
 const RETRIES: (u32, Duration) = (10, Duration::from_secs(1));
 
 type Answer<T> = Result<Json<T>, Refusal>;
@@ -168,7 +169,7 @@ pub(in crate::admin) async fn set_list(
         list.tidy();
         check_may_change(&caller, &list)?;
         let (stored, shown) = (stored.map(list_view), list_view(list.clone()));
-        // A repetition finds its own result.
+        // A retried request finds its own result already stored, which is not a conflict.
         let has_changed = |before: api::WordList| match &stored {
             Some(stored) => *stored != before && *stored != shown,
             None => !before.name.is_empty(),
@@ -186,7 +187,8 @@ pub(in crate::admin) async fn set_list(
     Ok(Json(change(&admin, edit).await?))
 }
 
-/// With a common word, a list that reports from direct chats lets its creator read them.
+/// Requires `Right::ManageAccess` for a list that reports matches in direct chats. By listing a
+/// common word, its creator could otherwise read those chats.
 fn check_may_change(caller: &Caller, list: &WordList) -> Result<(), Fault> {
     let mut groups = list
         .groups
@@ -238,7 +240,7 @@ pub(in crate::admin) async fn read_file(Json(saved): Json<WordFile>) -> Answer<W
     }))
 }
 
-/// Without a group, all lists count.
+/// Tests a sample text against the word lists. If the request names no group, all lists apply.
 pub(in crate::admin) async fn test_text(
     State(admin): State<Arc<Admin>>,
     Json(sample): Json<SampleText>,
@@ -312,7 +314,8 @@ pub(in crate::admin) async fn set_check(
             secret: (check.secret == secret).then(|| secret.clone()),
         })
     };
-    // Only naming the URL ends a pause: a new deadline must not resume calls to a former owner's server.
+    // Only a request that sets the URL resumes a paused check: a new deadline must not resume calls
+    // to a former owner's server.
     let creator = caller.as_creator(&admin.running).unwrap_or_default();
     let check_by = wanted.url.is_some().then_some(&creator);
     Ok(Json(change_with_creator(&admin, check_by, edit).await?))

@@ -47,7 +47,8 @@ fn reason_name(reason: i32) -> String {
         .to_lowercase()
 }
 
-/// A line of the queue. It has no texts, because the audit log does not note who lists the queue.
+/// Returns a case's row in the moderators' queue. It contains no message texts, because the audit
+/// log does not record who lists the queue.
 pub(super) fn summary(lookup: &Lookup<'_>, case: &Case) -> CaseSummary {
     let (Subject { group, seq }, newest) = (case.subject, case.newest());
     let mut reasons: BTreeMap<String, u64> = BTreeMap::new();
@@ -99,7 +100,8 @@ pub(super) fn summary(lookup: &Lookup<'_>, case: &Case) -> CaseSummary {
     CaseSummary { facts, author }
 }
 
-/// What reporters, moderators and the author have said. `of_author` may contain the case itself.
+/// Collects what reporters, moderators and the author have said about a case. `of_author` lists the
+/// author's cases, and may include `case` itself.
 pub(super) fn history(case: &Case, of_author: &[Case], names: &Names) -> CaseHistory {
     let comments = case
         .values()
@@ -122,7 +124,7 @@ pub(super) fn history(case: &Case, of_author: &[Case], names: &Names) -> CaseHis
         .iter()
         .filter(|other| other.subject != case.subject);
     let earlier = others.filter_map(|other| {
-        // A dismissed answer leaves the measure before it in force.
+        // Dismissing the author's answer leaves the earlier measure in force, so show that measure.
         let verdicts = other.verdicts();
         let measure = verdicts
             .iter()
@@ -157,7 +159,7 @@ fn verdict(verdict: &CaseVerdict, names: &Names) -> Verdict {
     }
 }
 
-/// All copies of a case as one. `copies`: the oldest first.
+/// Merges all copies of a case's evidence into one view. `copies` must be ordered oldest first.
 pub(super) fn evidence(subject: Subject, copies: &[(GroupId, Evidence)]) -> CaseEvidence {
     let all = || copies.iter().map(|(_, evidence)| evidence);
     let file = |one: &Attachment| {
@@ -196,7 +198,7 @@ pub(super) fn evidence(subject: Subject, copies: &[(GroupId, Evidence)]) -> Case
             items.push(item);
         }
     }
-    // Any reporter may lie, so none replaces the quote of another.
+    // Any reporter may lie, so keep the quotes of all reporters.
     let (mut quotes, mut proofs) = (Vec::new(), Vec::new());
     for evidence in all() {
         if !evidence.quote.is_empty() && !quotes.contains(&evidence.quote.as_str()) {
@@ -217,7 +219,8 @@ pub(super) fn evidence(subject: Subject, copies: &[(GroupId, Evidence)]) -> Case
     }
 }
 
-/// Each entry once and in order, from its first copy that is not erased.
+/// Converts entries to messages, ordered by seq. Of several copies of an entry, uses the first that
+/// is not erased.
 fn lines<'a>(
     entries: impl Iterator<Item = &'a SealedEntry>,
     file: &dyn Fn(&Attachment) -> CaseFile,
@@ -225,7 +228,8 @@ fn lines<'a>(
     let mut by_seq = BTreeMap::new();
     for entry in entries {
         let header = entry.decode_header().unwrap_or_default();
-        // The sender sets `cipher`, so a readable body is shown, except where members see another text.
+        // The sender controls `cipher`, so ignore it and show any body that decodes, except where
+        // members would see a different text.
         let content = Content::decode(entry.body.clone())
             .ok()
             .filter(|_| header.key == 0)
@@ -260,7 +264,8 @@ fn lines<'a>(
     by_seq.into_values().collect()
 }
 
-/// The sender chooses the preview, so it can show something else than its file.
+/// Returns the path of an attachment's thumbnail. The sender chooses the thumbnail, so it may show
+/// something other than the file.
 fn preview_path(one: &Attachment, file: &dyn Fn(&Attachment) -> CaseFile) -> Option<String> {
     let preview = Attachment {
         object: one.thumbnail.clone(),
@@ -269,7 +274,8 @@ fn preview_path(one: &Attachment, file: &dyn Fn(&Attachment) -> CaseFile) -> Opt
     file(&preview).path
 }
 
-/// The texts of a message beside its `text`.
+/// Returns the texts of a message other than its `text` field, such as poll options and link
+/// previews.
 fn extras(content: Content) -> Vec<String> {
     let (poll, link) = (
         content.poll.unwrap_or_default(),
@@ -285,7 +291,7 @@ fn extras(content: Content) -> Vec<String> {
         content.forwarded_from,
         content.data,
     ]);
-    // The sender sets `fallback`, so only what the text really repeats is left out.
+    // The sender controls `fallback`, so leave out only those texts that `text` really repeats.
     let repeated = if content.fallback {
         content.text.as_str()
     } else {
