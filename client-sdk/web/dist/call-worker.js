@@ -86,7 +86,7 @@ function isNew(stream, counter) {
   return true;
 }
 var Frames = class {
-  /** The newest first. */
+  /** The keys of the call, the newest first. */
   #keys = [];
   #sends = false;
   #lacksKey;
@@ -109,7 +109,7 @@ var Frames = class {
     };
     this.#keys = [held, ...this.#keys].slice(0, KEYS_MAX);
   }
-  /** Undefined: the frame must not leave. */
+  /** Encrypts a frame. Resolves with undefined if the frame must not be sent. */
   async seal(source, frame) {
     const [held, clear] = [this.#keys[0], clearBytes(frame, isPicture(source))];
     if (held === void 0 || !this.#sends || frame.length <= clear) return void 0;
@@ -121,7 +121,7 @@ var Frames = class {
     const [counter, start] = [stream.counter++, frame.subarray(0, clear)];
     return joined(start, await encrypt(await stream.key, counter, start, frame.subarray(clear)));
   }
-  /** Undefined: the frame must not be played. */
+  /** Decrypts a frame. Resolves with undefined if the frame must not be played. */
   async open(isVideo, frame) {
     const clear = clearBytes(frame, isVideo);
     const [start, sealed] = [frame.subarray(0, clear), frame.subarray(clear)];

@@ -2,9 +2,9 @@ import type { Folkmoot } from "./client.js";
 export interface Ban {
     /** Name of the group. */
     readonly name: string;
-    /** May be empty. */
+    /** Why the user was banned. May be empty. */
     readonly reason: string;
-    /** In milliseconds since 1970; undefined: the ban has no end. */
+    /** When the ban ends, in milliseconds since 1970. Undefined if it is permanent. */
     readonly until: number | undefined;
 }
 /** Reads the ban of this user from a group. Undefined if the user is not banned. */

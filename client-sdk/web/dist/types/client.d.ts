@@ -12,7 +12,7 @@ import { Media } from "./media.js";
 import { People } from "./people.js";
 import { Push } from "./push.js";
 import { Reports } from "./reports.js";
-import { type Reply, type ReplyCase, type Request } from "./session.js";
+import { type Reply, type ReplyCase, type RequestShape } from "./session.js";
 import type { Store } from "./store/store.js";
 export declare class Folkmoot extends ClientRequests {
     #private;
@@ -81,7 +81,7 @@ export declare class Folkmoot extends ClientRequests {
     /** Leaves a group, after all that waits in it, and closes it. It waits for a connection like a message. */
     leaveGroup(id: string): Promise<void>;
     /** Sends any request of the protocol, once. Rejects with a FolkmootError. */
-    request<K extends ReplyCase>(request: Request, expect: K): Promise<Reply<K>>;
+    request<K extends ReplyCase>(request: RequestShape, expect: K): Promise<Reply<K>>;
     /** Reconnects at once if the client is waiting to reconnect. In the background of a phone, it goes on waiting. */
     reconnectNow(): void;
     /** As `group.flush`, for all that this client has to send. Without a connection, that can take long. */

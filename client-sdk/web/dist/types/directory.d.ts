@@ -1,10 +1,10 @@
 import type { Folkmoot } from "./client.js";
 export interface DirectoryQuery {
-    /** A part of the name, in any case and without accents. Default: all. */
+    /** A part of the name to search for. Case and accents are ignored. Default: list everything. */
     readonly search?: string | undefined;
     /** `next` of the previous page of the same search. */
     readonly page?: Uint8Array | undefined;
-    /** At most 200. Default: 50. */
+    /** Maximum number of entries on the page: at most 200. Default: 50. */
     readonly limit?: number | undefined;
 }
 export interface DirectoryPage<Entry> {
@@ -18,12 +18,12 @@ export interface DirectoryPage<Entry> {
 export interface Colleague {
     readonly user: string;
     readonly name: string;
-    /** For `client.people.pictureUrl`. */
+    /** The id of the person's picture, for `client.people.pictureUrl`. */
     readonly picture: string | undefined;
     readonly status: string;
 }
 export interface OpenGroup {
-    /** `client.joinBy` joins it. */
+    /** The group's id. Pass it to `client.joinBy` to join. */
     readonly group: string;
     readonly name: string;
     readonly picture: string | undefined;
@@ -31,8 +31,9 @@ export interface OpenGroup {
     readonly members: number;
 }
 /**
- * The lists can be a minute old. The calls reject with `forbidden` if there is no team or the user has no right to
- * them, and with `too_large` if the team has more than 10,000 people.
+ * Lists the colleagues and the open groups of a team. The lists can be a minute old. The methods reject with
+ * `forbidden` if there is no team or the user may not read the lists, and with `too_large` if the team has more than
+ * 10,000 people.
  */
 export declare class Directory {
     #private;

@@ -14,8 +14,6 @@ export declare function genesis(cluster: Uint8Array, group: Uint8Array): Uint8Ar
 export declare function bodyHash(salt: Uint8Array, body: Uint8Array): Uint8Array;
 /** Returns the chain value after an entry with this header and body hash. */
 export declare function link(previous: Uint8Array, header: Uint8Array, hash: Uint8Array): Uint8Array;
-/** Seals an entry that follows the chain value `previous`, as the home of a group does. For tests. */
-export declare function seal(previous: Uint8Array, header: Uint8Array, salt: Uint8Array, body: Uint8Array): SealedEntry;
 /** The same entry without nick and body, as after the erasure of a person. */
 export declare function blanked({ header: whole, chain }: SealedEntry): SealedEntry;
 /** Returns whether the entry follows the chain value `previous`. A blank entry follows any. */

@@ -56,4 +56,4 @@ export { SqliteStore, type ExpoSqliteDatabase, type OpenSqlite, type SqliteDatab
 export type { Store, StoreLimits } from "./store/store.js";
 export { nativePlatform, type NativeModules } from "./platform/native.js";
 export type { Platform, PlatformListener, SmallValues } from "./platform/platform.js";
-export type { Reply, ReplyCase, Request, Socket, SocketConstructor } from "./session.js";
+export type { Reply, ReplyCase, Request, RequestShape, Socket, SocketConstructor } from "./session.js";

@@ -1,6 +1,6 @@
-/** The names and pictures that a server has sent along with messages. */
+/** Caches the users' names and pictures ("faces") that a server has sent along with messages. */
 import type { Person } from "./gen/folkmoot/v1/client_pb.js";
-/** What a message shows of its sender. */
+/** The name and picture that a message shows for its sender. */
 export interface Face {
     readonly name: string;
     /** Id of the user's picture, for `pictureUrl`. */
@@ -11,7 +11,7 @@ export interface Face {
 export declare const faceOf: ({ name, picture, erased }: Person) => Face;
 export declare class Faces {
     #private;
-    /** By user id. The one that has arrived last is at the end. */
+    /** The cached names and pictures by user id, the most recently received last. */
     readonly known: Map<string, Face>;
     constructor(changed: (faces: ReadonlyMap<string, Face>) => void);
     take(people: readonly Person[]): void;

@@ -2,11 +2,14 @@ import { GroupRequests } from "./group_requests.js";
 import type { GroupOptions } from "./group_types.js";
 import type { IncomingHost } from "./incoming/host.js";
 import type { StreamOptions, StreamPost, StreamWriter } from "./live/types.js";
-/** A writer outlasts its group, so it uses the client's sessions. */
+/**
+ * The options of a group, plus `host`. A stream writer can outlive its `Group`, so it gets the client's sessions from
+ * `host`.
+ */
 export type LiveOptions = GroupOptions & {
     readonly host: IncomingHost;
 };
-/** A part of `Group`. */
+/** A base class of `Group`, with the methods for live rooms. */
 export declare abstract class GroupLive extends GroupRequests {
     #private;
     constructor(bytes: Uint8Array, options: LiveOptions);
@@ -16,16 +19,21 @@ export declare abstract class GroupLive extends GroupRequests {
     /** Number of sessions that have the group open, in all regions; undefined until a server has named it, and while `lost`. */
     get viewers(): number | undefined;
     /**
-     * Adds to a count that all viewers get as "counts", such as hearts. Call it for each tap: the client sends the sums.
-     * Nothing is stored, and it is lost without a connection or if the server refuses it. A `name` above 64 bytes is an "error" event.
+     * Adds to a count that all viewers get as the event "counts", such as hearts. Call it for each tap: the client sends
+     * the sums. Nothing is stored, so a count is lost without a connection or if the server refuses it. A `name` longer
+     * than 64 bytes causes an "error" event.
      */
     sendCount(name: string, count?: number): void;
     /**
-     * Sends at most 1 KiB to the current viewers, who get it as "value". It is not stored, and can be lost or replaced by
-     * this user's next value of that name. With more than 200 members, see `membersSendValues`. You need not await or catch it.
+     * Sends a value of at most 1 KiB to the current viewers, who get it as the event "value". It is not stored, and can
+     * be lost or replaced by this user's next value of that name. With more than 200 members, see `membersSendValues`.
+     * You need not await or catch the result.
      */
     sendValue(name: string, value: string): Promise<void>;
-    /** Begins a message whose text grows, after the messages that wait. It waits for a connection, but no store keeps it. */
+    /**
+     * Begins a streamed message, whose text grows, after the messages that are waiting in the outbox. It waits for a
+     * connection, but is not saved in the store.
+     */
     stream(post?: StreamPost, { signal }?: StreamOptions): Promise<StreamWriter>;
     /** Ends a streamed message with its text so far. For its writer, the user whom it answers, and admins. */
     stopStream(seq: number): Promise<void>;

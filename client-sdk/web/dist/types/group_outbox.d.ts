@@ -1,4 +1,4 @@
-/** What an open group puts into the outbox of its client, and shows of it. */
+/** An open group's side of the client's outbox: adds items to it, and shows the waiting ones in the group's view. */
 import type { Entry } from "./entry.js";
 import type { FolkmootError } from "./errors.js";
 import type { Outbox } from "./outbox.js";
@@ -11,24 +11,27 @@ export declare class GroupOutbox {
     #private;
     /** The session whose server has confirmed the timeline. */
     checkedIn: Session | undefined;
-    /** Why the group takes nothing more. */
+    /** If set, the error with which the group refuses new items. */
     refusal: FolkmootError | undefined;
-    /** `Group` makes it. */
+    /** Only `Group` calls this constructor. */
     constructor(id: string, outbox: Outbox, timeline: Timeline);
     get messages(): readonly Outgoing[];
     get mark(): ReturnType<Outbox["markOf"]>;
     send(message: NewMessage, handoverId: string | undefined): Outgoing;
-    /** Throws a TypeError if the change names no seq. */
+    /** Queues a change of an entry, such as an edit or a reaction. Throws a TypeError if `change.seq` is no valid seq. */
     add(change: EntryChange, evenIfClosed?: boolean): Item;
-    /** Does something with a message that this group has returned. */
+    /**
+     * Retries, discards or cancels an outgoing message of this group. Returns false if the message is not from this
+     * group.
+     */
     with<K extends "retry" | "discard" | "cancel">(action: K, outgoing: Outgoing): ReturnType<Outbox[K]> | false;
     hurry(isAtOnce: boolean): void;
     flush(): Promise<void>;
     /** Whether a server has confirmed this entry of the timeline. */
     confirms(session: Session, { seq, chain }: Anchor): boolean;
-    /** Looks for the user's messages among entries of the timeline. */
+    /** Tells the outbox which of the user's messages appear among these entries of the timeline, and so are committed. */
     saw(entries: readonly Entry[], me: string | undefined): void;
-    /** Shows all that waits in a new view. */
+    /** Shows everything that is waiting in the outbox in a new view. */
     fill(view: View): void;
     added({ record, done }: Item, view: View | undefined): void;
     changed({ record: { kind }, wasOffline }: Item, view: View | undefined): void;

@@ -1,4 +1,4 @@
-/** The calls of a group that only ask a server, and change none of the group's state. */
+/** The methods of a group that only send requests to a server, and change none of the group's local state. */
 import { Emitter } from "./emitter.js";
 import type { GroupSettings } from "./group_settings.js";
 import type { GroupEvents, GroupOptions } from "./group_types.js";
@@ -6,7 +6,7 @@ import type { MemberPage, MemberQuery, ReactorPage, ReactorQuery, ReaderPage, Re
 import { type ThreadPage, type ThreadQuery } from "./messages.js";
 import type { NewPacket } from "./packets.js";
 import type { Message } from "./view.js";
-/** A part of `Group`. */
+/** A base class of `Group`, with the methods that only send requests. */
 export declare abstract class GroupRequests extends Emitter<GroupEvents> {
     #private;
     readonly id: string;
@@ -41,7 +41,10 @@ export declare abstract class GroupRequests extends Emitter<GroupEvents> {
     thread(root: number, wanted?: ThreadQuery): Promise<ThreadPage>;
     /** Returns any message of the group, such as a quoted one. It comes from the view or, without reactions, from a server. */
     message(seq: number): Promise<Message | undefined>;
-    /** Reads a message and up to `reach` entries on each side of it, at most 49, without the entries up to the timeline. */
+    /**
+     * Reads a message and up to `reach` entries on each side of it; `reach` can be at most 49. Does not load the entries
+     * between these and the timeline.
+     */
     around(seq: number, reach?: number): Promise<readonly Message[]>;
     /** Finds the seq of the first entry at or after a time in milliseconds since 1970, or else of the newest one. */
     seqAt(time: number): Promise<number | undefined>;
@@ -49,7 +52,7 @@ export declare abstract class GroupRequests extends Emitter<GroupEvents> {
     pinned(): Promise<readonly Message[]>;
     /** Finds members by the start of their nick, by their role or by their ids, one page at a time. */
     findMembers(wanted?: MemberQuery): Promise<MemberPage>;
-    /** Counts the members who have read each of these entries, including its sender. At most 100 entries. */
+    /** For each of at most 100 entries, counts the members who have read it, including its sender. */
     receipts(seqs: readonly number[]): Promise<Receipts>;
     /**
      * Lists the members who have read an entry, one page at a time, in groups of up to 200 members. With `unread`, it

@@ -1,4 +1,4 @@
-import { type GroupProfile, type Opening } from "./gen/folkmoot/v1/client_pb.js";
+import type { GroupProfile, Opening } from "./gen/folkmoot/v1/client_pb.js";
 import { type GroupValue, type Row, type SettingsChange as WireChange } from "./gen/folkmoot/v1/entry_pb.js";
 import { type AppData } from "./app_data.js";
 import { type Attachment } from "./attachments.js";

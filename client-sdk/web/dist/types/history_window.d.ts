@@ -3,16 +3,17 @@ import { Emitter } from "./emitter.js";
 import type { Group } from "./group.js";
 import { type Message } from "./view.js";
 export type HistoryWindowEvents = {
-    /** The window has other messages, or other ends. */
+    /** The window's messages or its range have changed. */
     change: undefined;
 };
 /**
- * The entries from `first` to `last`. Their edits, recalls, reactions, votes and numbers of replies stay up to date until
- * `close`, or the group's "reset". The chain does not prove them, and the store does not keep them.
+ * A range of a group's history, from the seq `first` to `last`. Its edits, recalls, reactions, votes and numbers of
+ * replies stay up to date until `close`, or the group's event "reset". Its entries are not verified against the hash
+ * chain, and not saved in the store.
  */
 export declare class HistoryWindow extends Emitter<HistoryWindowEvents> {
     #private;
-    /** Reads the messages around a seq before `group.entries`. Rejects with a FolkmootError. */
+    /** Opens a window around `seq`, which lies before `group.entries`. Rejects with a FolkmootError. */
     static open(client: Folkmoot, group: Group, seq: number): Promise<HistoryWindow>;
     private constructor();
     get first(): number;
@@ -20,11 +21,11 @@ export declare class HistoryWindow extends Emitter<HistoryWindowEvents> {
     get hasOlder(): boolean;
     /** Whether entries are missing between the window and `group.entries`. */
     get hasNewer(): boolean;
-    /** Oldest first. Unless `hasNewer`, those of `group.view` follow. */
+    /** The window's messages, oldest first. If `hasNewer` is false, the messages of `group.view` follow them. */
     get messages(): readonly Message[];
-    /** Adds up to 100 entries at the start. Rejects with a FolkmootError. */
+    /** Adds up to 100 older entries at the start of the window. Rejects with a FolkmootError. */
     loadOlder(): Promise<void>;
-    /** The same at the end. */
+    /** Adds up to 100 newer entries at the end of the window. Rejects with a FolkmootError. */
     loadNewer(): Promise<void>;
     close(): void;
 }

@@ -6,21 +6,29 @@ import type { Message } from "./view.js";
 export interface InboxItem {
     /** Id of the group. */
     readonly group: string;
-    /** `thread`: a followed thread in which no unread reply mentions or answers the user. */
+    /**
+     * Why the item is in the inbox. `thread` is a followed thread in which no unread reply mentions or answers the user.
+     */
     readonly kind: "mention" | "answer" | "thread";
     /** Seq of the mention or answer, or of the latest reply. */
     readonly seq: number;
     /** The message with this seq; undefined in a thread if the user has deleted it. */
     readonly message: Message | undefined;
-    /** If the item is a followed thread: the seq of its first message. `group.threads.markRead` reads such an item. */
+    /**
+     * If the item is a followed thread: the seq of its first message. `group.threads.markRead` marks such an item as
+     * read.
+     */
     readonly thread: number | undefined;
-    /** That first message, unless it has expired or the user cannot see it. */
+    /** The first message of the followed thread, unless it has expired or the user cannot see it. */
     readonly first: Message | undefined;
-    /** Number of unread replies in a followed thread; otherwise 1 until the user has read the group up to the message, and up to an edit that added the mention. */
+    /**
+     * For a followed thread, the number of unread replies. Otherwise 1 or 0: it is 1 until the user has read the group up
+     * to the message, and up to any edit that added the mention.
+     */
     readonly unread: number;
 }
 export interface InboxPage {
-    /** The newest first. */
+    /** The items, the newest first. */
     readonly items: readonly InboxItem[];
     /** Ids of the groups that the server cannot read now. */
     readonly unknown: readonly string[];

@@ -2,9 +2,9 @@ import type { Folkmoot } from "./client.js";
 import { FolkmootError } from "./errors.js";
 import type { InboxPage } from "./inbox.js";
 export interface InboxState {
-    /** Undefined until a server has answered. It stays while later readings fail. */
+    /** The latest inbox; undefined until a server has answered. It is kept when a later refresh fails. */
     readonly page?: InboxPage | undefined;
-    /** Why the last reading has failed. */
+    /** Why the last refresh has failed. */
     readonly error?: FolkmootError | undefined;
 }
 /** The seqs of the unread messages of one group that mention or answer the user, oldest first: at most 100. */

@@ -13,8 +13,8 @@ export interface Answer {
 export interface OutboxHooks extends ItemsHooks {
     /** Whether this tab sends for all. */
     leads(): boolean;
-    /** Sends a record once. Rejects with a FolkmootError. */
-    transmit(session: Session, record: Waiting): Promise<Answer>;
+    /** Sends a record once. `follows`: the client message id before it in its round. Rejects with a FolkmootError. */
+    transmit(session: Session, record: Waiting, follows?: Uint8Array): Promise<Answer>;
     /** Whether the server has the history in which the user did it. Rejects with a FolkmootError. */
     hasHistory(session: Session, record: Waiting): Promise<boolean>;
     random(): number;
@@ -64,5 +64,5 @@ export declare class Outbox extends OutboxItems {
     attach(session: Session): void;
     close(why: FolkmootError): void;
     protected heard({ record, result }: Note): void;
-    protected kick(group: string): void;
+    protected kick(group: string, most?: number): void;
 }

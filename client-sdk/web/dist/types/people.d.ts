@@ -1,3 +1,4 @@
+/** The users of the cluster: their names and pictures, and the friends of this user. */
 import { type AppData } from "./app_data.js";
 import type { Card, Contact, Contacts } from "./contacts.js";
 import { type Face, type Faces } from "./faces.js";

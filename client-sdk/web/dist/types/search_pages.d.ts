@@ -1,4 +1,4 @@
-import type { Reply, Request } from "./session.js";
+import type { Reply, RequestShape } from "./session.js";
 import type { Store } from "./store/store.js";
 import type { Message } from "./view.js";
 /** Narrows a search. All conditions must hold. */
@@ -54,7 +54,7 @@ export interface SearchPage {
 }
 interface Searcher {
     readonly store: Store | undefined;
-    request(request: Request, expect: "searchResults"): Promise<Reply<"searchResults">>;
+    request(request: RequestShape, expect: "searchResults"): Promise<Reply<"searchResults">>;
 }
 export declare const HOLDS: {
     readonly media: 1;

@@ -1,5 +1,7 @@
+/** One connection to a server: handshake, requests with deadlines, and heartbeats. */
+import { type MessageInitShape } from "@bufbuild/protobuf";
 import { FolkmootError } from "./errors.js";
-import { type ClientFrame, type EdgeInfo, type Hello, type ServerFrame, type Welcome } from "./gen/folkmoot/v1/client_pb.js";
+import { ClientFrameSchema, type ClientFrame, type EdgeInfo, type Hello, type ServerFrame, type Welcome } from "./gen/folkmoot/v1/client_pb.js";
 /** The part of a WebSocket that this client uses. Browsers' sockets have it, and those of the package `ws`. */
 export interface Socket {
     binaryType: string;
@@ -16,6 +18,10 @@ export interface Socket {
 export type SocketConstructor = new (url: string) => Socket;
 /** One request of the protocol. */
 export type Request = Exclude<ClientFrame["request"], {
+    case: undefined;
+}>;
+/** The same, in which the fields that have their default may be missing. */
+export type RequestShape = Exclude<MessageInitShape<typeof ClientFrameSchema>["request"], undefined | {
     case: undefined;
 }>;
 type Body = Exclude<ServerFrame["body"], {
@@ -78,9 +84,9 @@ export declare class Session {
      */
     replacement(open: () => Promise<Session | undefined>): Promise<Session>;
     /** Sends a request and waits for its reply. Rejects with a FolkmootError. */
-    request<K extends ReplyCase>(request: Request, expect: K, deadlineMs?: number): Promise<Reply<K>>;
+    request<K extends ReplyCase>(shape: RequestShape, expect: K, deadlineMs?: number): Promise<Reply<K>>;
     /** Sends a request that has passed the gate of this tab or another one. Resolves with its reply, whatever it is. Rejects with a FolkmootError. */
-    forward(request: Request): Promise<PushBody>;
+    forward(request: RequestShape): Promise<PushBody>;
     /** Sends a signal that gets no answer, not even an error. Only for a server with the feature "signals". */
     sendUnanswered(request: Extract<Request, {
         case: "sendSignal";

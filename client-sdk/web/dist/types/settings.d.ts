@@ -1,3 +1,4 @@
+/** The user's own settings of one group. They are the same on all devices of the user. */
 import type { MemberSelf, Row } from "./gen/folkmoot/v1/entry_pb.js";
 import type { Session } from "./session.js";
 /**

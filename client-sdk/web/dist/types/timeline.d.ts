@@ -1,6 +1,6 @@
 /**
- * The timeline of one group: a part of its log without gaps, from `first` to `tip`. The chain values prove that each
- * entry follows the previous one. This module does no I/O.
+ * The timeline of one group: a part of its log, from `first` to `tip`, without long runs of edits and replies. The chain
+ * values prove that each entry follows the previous one. This module does no I/O.
  */
 import { type Entry } from "./entry.js";
 import type { LogSlice } from "./gen/folkmoot/v1/client_pb.js";
@@ -34,6 +34,11 @@ export type Outcome = {
 export declare function verifyOlder(batch: Batch, pause: () => Promise<void>): Promise<readonly Entry[]>;
 export declare class Timeline {
     #private;
+    /** The runs of edits and replies that were skipped, the newest first. */
+    skipped: {
+        readonly from: number;
+        readonly to: number;
+    }[];
     constructor(max?: number);
     /** The entries, oldest first. It is a new array after each change at the start. */
     get entries(): readonly Entry[];
@@ -58,6 +63,8 @@ export declare class Timeline {
      * result of `verifyOlder` for this page, if there is one.
      */
     prepend(batch: Batch, verified?: readonly Entry[]): readonly Entry[];
+    /** Adds those of these edits that were skipped, and returns them. */
+    addSkipped(edits: readonly Entry[]): readonly Entry[];
     /** Clears the timeline. */
     reset(): void;
     /** Leaves out entries that have expired. The range of seqs stays. */

@@ -10,12 +10,13 @@ export type CallEvents = {
     muted: undefined;
 };
 /**
- * The call connects again by itself when the network changes or a node stops, and goes on while the chat has no session,
- * until a minute after the end of an application's token. It never stops your tracks: do that when `state` is `ended`.
+ * This device's part in a call. It reconnects by itself when the network changes or a node stops. It also continues
+ * while the chat has no session, until a minute after the application's token expires. It never stops your tracks: do
+ * that when `state` is `ended`.
  */
 export declare class Call extends Emitter<CallEvents> {
     #private;
-    /** Text of the group's id. */
+    /** The group's id, as text. */
     readonly group: string;
     /** Seq of the call's message. */
     readonly seq: number;
@@ -25,30 +26,34 @@ export declare class Call extends Emitter<CallEvents> {
     end: CallEnd | undefined;
     /** Why a node has refused this device, or why the last attempt to connect has failed. */
     error: FolkmootError | undefined;
-    /** Names this device among `people`; 0 until a node has answered. */
+    /** The id of this device's seat, as in `people`; 0 until a node has answered. */
     seat: bigint;
-    /** At most 100, in the order in which they came: this device, all who send or have raised a hand, and then others. */
+    /**
+     * At most 100 devices in the call, in the order in which they joined. The list always has this device, and prefers
+     * those who send or have raised a hand.
+     */
     people: readonly CallPerson[];
     /** Number of devices in the call. */
     seats: number;
     /** The seats that speak, the loudest first. */
     speaking: readonly bigint[];
     /**
-     * False: this device only listens, by the rights of the user or because 50 others talk. Your tracks pass again
-     * afterwards, unless you have removed them.
+     * False if this device may only listen, because of the user's rights or because 50 others are talking. When it
+     * becomes true, your tracks are sent again, unless you have removed them.
      */
     maySend: boolean;
     isAdmin: boolean;
-    /** A wanted picture has stopped, so that the voices stay. */
+    /** Whether a video that you want has been stopped, to leave bandwidth for the voices. */
     lacksBandwidth: boolean;
     hand: boolean;
     /** The voices of the others, and the sound of their screens. Play all of them. Each connection has new ones. */
     sounds: readonly CallTrack[];
     private constructor();
     /**
-     * Begins a call and joins it. If one is running in the group, it joins that. Get the microphone first, so that nobody
-     * is rung by a caller who cannot talk. Rejects like a message. In an encrypted conversation, the name of the error can
-     * also be `cannot_seal`, if the browser is too old, or the `access` of its keys.
+     * Starts a call and joins it, or joins the call that is already running in the group. Get the microphone first, so
+     * that nobody is rung by a caller who cannot talk. Rejects with the same errors as sending a message. In an encrypted
+     * conversation, the name of the error can also be `cannot_seal`, if the browser is too old, or the `access` of the
+     * conversation's keys.
      */
     static start(client: Folkmoot, group: string, options?: NewCall & CallOptions): Promise<Call>;
     /** Joins the call of this message. If that fails, the call ends, and `end` says why. */
@@ -56,22 +61,34 @@ export declare class Call extends Emitter<CallEvents> {
         group: string;
         seq: number;
     }, options?: JoinOptions): Call;
-    /** A sealed call sends nothing at the moment: it waits for its first key, or for one that a former member lacks. */
+    /**
+     * Whether an encrypted call sends nothing at the moment, because it is waiting for its first key, or for a new key
+     * that a former member does not have.
+     */
     get waitsForKey(): boolean;
-    /** The camera or the screen of a seat, while it arrives. The same track can later show somebody else. */
+    /**
+     * Returns the video track of a seat's camera or screen, while this device receives it. The same track can later show
+     * somebody else.
+     */
     picture(seat: bigint, screen?: boolean): CallTrack | undefined;
-    /** Sends another track. Without one, the source is off, and the others see that. */
+    /** Sets the track to send for `source`. Undefined turns the source off, which the others see. */
     send(source: CallSource, track: CallTrack | undefined): void;
     /** Rings at most 50 members into this call, unless they have answered it before. Rejects like `start`. */
     ring(users: readonly string[]): Promise<void>;
     raiseHand(isRaised: boolean): void;
-    /** Says which pictures you show, the most important one first. Others do not arrive. Until then, the node chooses. */
+    /**
+     * Sets which videos you show, the most important one first. Other videos are not received. Until you call this, the
+     * node chooses.
+     */
     want(pictures: readonly WantedPicture[]): void;
-    /** Turns a microphone off. This and the next two are for admins, against lower roles, and need the state `connected`. */
+    /**
+     * Turns off the microphone of a seat. Like `remove` and `endForAll`, this is only for admins, works only against
+     * lower roles, and needs the state `connected`.
+     */
     mute(seat: bigint): void;
     /** Removes a person with all devices. They cannot return to this call. */
     remove(seat: bigint): void;
     endForAll(): void;
-    /** Hangs up. A direct call then ends, and another one with its last person. */
+    /** Hangs up. This ends a direct call. A group call ends when its last person leaves. */
     leave(): void;
 }

@@ -1,6 +1,10 @@
+/** Tests which transport calls can use on this device's network. */
 import type { Folkmoot } from "../client.js";
 import type { CallOptions } from "./types.js";
-/** `udp`: the best way. `relay`: UDP is closed, and calls use the port of HTTPS. `closed`: neither works. */
+/**
+ * The transport that calls can use. `udp`: the best one. `relay`: UDP is blocked, and calls use the HTTPS port.
+ * `closed`: neither works.
+ */
 export type CallWay = "udp" | "relay" | "closed";
 /** Connects to the node as a call does, without other people and without a microphone. Takes up to 16 seconds. */
 export declare function testCalls(client: Folkmoot, options?: CallOptions): Promise<CallWay>;

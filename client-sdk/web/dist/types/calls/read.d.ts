@@ -5,26 +5,29 @@ import { type CallSummary } from "./summary.js";
 import type { CallPerson } from "./types.js";
 /** The running call of a group. */
 export interface CallInfo {
-    /** Text of the group's id. */
+    /** The group's id, as text. */
     readonly group: string;
-    /** Seq of its message. */
+    /** Seq of the message that started the call. */
     readonly seq: number;
     /** Seq of the last message that has rung people into the call. */
     readonly rangSeq?: number;
-    /** A video call. */
+    /** Whether it is a video call. */
     readonly camera: boolean;
-    /** The first 50 who are in it. */
+    /** The first 50 devices in the call. */
     readonly people: readonly CallPerson[];
-    /** Number of devices in it; 0 also if its node does not answer. */
+    /** Number of devices in the call. It is also 0 if the call's node does not answer. */
     readonly seats: number;
-    /** The devices of this user ring for so many more milliseconds; 0: not at all. */
+    /** For how many more milliseconds this user's devices ring; 0 if they do not ring. */
     readonly ringMs: number;
-    /** These two: only with `ringMs`. */
+    /** The user id of the caller. It and `callerName` are set only while `ringMs` is above 0. */
     readonly caller: string;
     readonly callerName: string;
 }
 export declare function personOf({ seat, user, name, microphone, camera, screen, hand, reconnecting }: WirePerson): CallPerson;
 /** Resolves with undefined if no call is running in the group. */
 export declare function readCall(client: Folkmoot, group: string): Promise<CallInfo | undefined>;
-/** Reads `call` of a message, such as the last line of a conversation. Undefined if the message has begun none. */
+/**
+ * Fetches the field `call` of one message, such as the last line of a conversation. Resolves with undefined if the
+ * message did not start a call.
+ */
 export declare function readCallSummary(client: Folkmoot, group: string, seq: number): Promise<CallSummary | undefined>;

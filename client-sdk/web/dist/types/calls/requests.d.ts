@@ -1,13 +1,18 @@
 import type { Folkmoot } from "../client.js";
-/** Resolves with false if the call has ended, or another device of this user has answered first. */
+/**
+ * Accepts or declines a ringing call. Resolves with false if the call has ended, or another device of this user has
+ * answered first.
+ */
 export declare function answerRing(client: Folkmoot, group: string, seq: number, accept: boolean, busy?: boolean): Promise<boolean>;
 export declare function ringInto(client: Folkmoot, group: string, seq: number, users: readonly string[]): Promise<void>;
 export interface NewCall {
-    /** A video call. The tracks decide what this device sends. */
+    /** Whether it is a video call. The tracks decide what this device actually sends. */
     readonly camera?: boolean | undefined;
-    /** Ids of at most 50 members. A direct conversation always rings the other person. */
+    /** The user ids of at most 50 members to ring. A direct conversation always rings the other person. */
     readonly ring?: readonly string[] | undefined;
-    /** An `AbortSignal`. After it, no further attempt leaves this device. One that is under way can still succeed. */
+    /**
+     * An `AbortSignal`. Once it is aborted, no further attempt is sent. An attempt that is under way can still succeed.
+     */
     readonly signal?: {
         readonly aborted: boolean;
     } | undefined;

@@ -14,7 +14,9 @@ export type RingsEvents = {
     /** A ring has begun or ended: `list` is a new array. */
     change: readonly CallInfo[];
 };
-/** Make one for each client. It ends with the client, or with `close`. */
+/**
+ * Tracks the calls for which this device rings. Create one for each client. It ends with the client, or with `close`.
+ */
 export declare class Rings extends Emitter<RingsEvents> {
     #private;
     constructor(client: Folkmoot, { open }?: RingsOptions);
@@ -23,16 +25,20 @@ export declare class Rings extends Emitter<RingsEvents> {
     /** Asks whether a group rings. Call it when you learn of a call in another way, such as by a push notification. */
     check(group: string): void;
     /**
-     * Ends the ring on all devices of the user. Call it before you ask for the microphone, and then `Call.join`. Resolves
-     * with false if the call has ended, or another device was first. If this device cannot seal the calls of an encrypted
-     * conversation, it rejects as `Call.start` does, and the other devices ring on.
+     * Accepts a call, which ends the ring on all devices of the user. Call it before you ask for the microphone, and then
+     * call `Call.join`. Resolves with false if the call has ended, or another device was first. If this device cannot
+     * encrypt the calls of an encrypted conversation, it rejects as `Call.start` does, and the other devices keep
+     * ringing.
      */
     accept(call: CallInfo): Promise<boolean>;
-    /** Ends the ring on all devices of the user, and a direct call with it. `busy` tells its caller that the user is in another one. */
+    /**
+     * Declines a call, which ends the ring on all devices of the user, and ends a direct call. `busy` tells the caller
+     * that the user is in another call.
+     */
     decline(call: CallInfo, { busy }?: {
         readonly busy?: boolean;
     }): Promise<void>;
-    /** Ends the ring only here. The caller does not notice. */
+    /** Ends the ring only on this device. The caller does not notice. */
     ignore({ group, seq, rangSeq }: Pick<CallInfo, "group" | "seq" | "rangSeq">): void;
     close(): void;
 }

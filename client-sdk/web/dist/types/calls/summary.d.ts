@@ -1,27 +1,33 @@
-/** What the message of a call says about it. This module does no I/O. */
+/** The state of a call, as shown on the message that started it. This module does no I/O. */
 import type { Entry } from "../entry.js";
 import type { CallValue } from "../gen/folkmoot/v1/entry_pb.js";
 /** The call that a message has begun. Times are in milliseconds since 1970. */
 export interface CallSummary {
-    /** A video call. */
+    /** Whether it is a video call. */
     readonly camera: boolean;
     /** When the first other member accepted; 0: nobody has. */
     readonly answeredAt: number;
-    /** 0: it is running. */
+    /** When the call ended; 0 while it is running. */
     readonly endedAt: number;
-    /** The caller, and all who have accepted. 0: no server has told the state yet, or, with `endedAt`, the message only rings into a call. */
+    /**
+     * Number of people: the caller, and all who have accepted. 0 means that no server has reported the state yet or, if
+     * `endedAt` is set, that the message only rings people into another call.
+     */
     readonly people: number;
-    /** A direct call that the other person has declined. */
+    /** Whether this is a direct call that the other person has declined. */
     readonly declined: boolean;
-    /** With `declined`: they were in another call. */
+    /** Whether the other person declined because they were in another call. */
     readonly busy?: boolean;
-    /** A direct call that was accepted, and never connected both people. */
+    /** Whether this is a direct call that was accepted, but never connected both people. */
     readonly failed?: boolean;
-    /** What this user has done, on any device. The caller has accepted. */
+    /** How this user has answered, on any device. The caller counts as having accepted. */
     readonly own: "accepted" | "declined" | undefined;
 }
-/** No signature covers the bit, so an encrypted message also needs the text. */
+/**
+ * Whether an entry starts a call. No signature covers the bit `HOLDS_CALL`, so an encrypted message must also have the
+ * text `CALL_TEXT`.
+ */
 export declare const beginsCall: ({ header, text }: Entry) => boolean;
-/** `own` is a `RingAnswer`. */
+/** Converts the protocol's state of a call into a `CallSummary`. `own` is this user's `RingAnswer`. */
 export declare const summaryOf: (told?: CallValue, own?: number) => CallSummary;
 export declare const answerToWire: (call: CallSummary | undefined) => number;

@@ -1,5 +1,8 @@
 import type { KeysPort } from "./types.js";
-/** The client calls this. Pages get a worker; Node and other workers use their own thread. */
+/**
+ * Starts the WebAssembly for the client. In a page it runs in a new worker; in Node and in workers it runs in the
+ * calling thread.
+ */
 export declare function startKeys(): Promise<KeysPort>;
-/** The client calls this for each call. */
+/** Starts the worker that encrypts frames. The client starts one for each encrypted call. */
 export declare function startSealing(): unknown;

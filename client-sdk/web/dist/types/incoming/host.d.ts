@@ -9,10 +9,10 @@ export interface NewsListener {
 }
 export interface IncomingHost {
     readonly options: ConnectOptions;
-    /** The running streams, by their group; undefined: that of all groups. */
+    /** The running streams, by their group. The key undefined is for the stream of all groups. */
     readonly streams: Map<string | undefined, NewsListener>;
     session(): Session | undefined;
-    /** Why the client will never connect again. */
+    /** Returns why the client will never connect again, or undefined while it still can. */
     stopped(): FolkmootError | undefined;
     isClosed(): boolean;
     on(event: "state" | "welcome", listener: () => void): () => void;
@@ -22,5 +22,8 @@ export interface IncomingHost {
 }
 /** Milliseconds until the next attempt. */
 export declare const retryPause: (host: IncomingHost, attempt: number, error?: FolkmootError) => number;
-/** Repeats `work` until it succeeds, a server refuses it for good, or the client stops. After `signal`, it is not repeated. */
+/**
+ * Retries `work` until it succeeds, a server refuses it for good, or the client stops. Once `signal` is aborted, there
+ * is no further retry.
+ */
 export declare function persist<T>(host: IncomingHost, work: (session: Session) => Promise<T>, signal: IncomingOptions["signal"]): Promise<T>;

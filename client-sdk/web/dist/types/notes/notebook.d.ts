@@ -1,3 +1,4 @@
+/** The notes of all groups of a client: their lists, the open ones, and what the device keeps of them. */
 import type { Folkmoot } from "../client.js";
 import { Emitter } from "../emitter.js";
 import type { Automerge } from "./automerge.js";

@@ -1737,6 +1737,12 @@ export type Send = Message<"folkmoot.v1.Send"> & {
      */
     streaming: Streaming;
     /**
+     * a client_msg_id: `busy`, unless that is the last Send that the session has queued
+     *
+     * @generated from field: bytes follows = 560;
+     */
+    follows: Uint8Array;
+    /**
      * The rest: only in encrypted conversations.
      *
      * the number of the group key

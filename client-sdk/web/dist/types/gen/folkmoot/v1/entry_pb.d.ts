@@ -270,6 +270,19 @@ export type EntryHeader = Message<"folkmoot.v1.EntryHeader"> & {
      */
     followsInterruption: boolean;
     /**
+     * Of a reply that is only in its thread, or an edit without files or other mentions: so many entries
+     * right before it are of these two sorts too. From apply version 18 on, and never if encrypted.
+     *
+     * @generated from field: uint64 skippable = 560;
+     */
+    skippable: bigint;
+    /**
+     * the same for edits alone
+     *
+     * @generated from field: uint64 skippable_edits = 561;
+     */
+    skippableEdits: bigint;
+    /**
      * These two: only in encrypted conversations.
      *
      * the number of the key that encrypts the body, or that a rekey makes

@@ -261,8 +261,9 @@ export type PushDevice = Message<"folkmoot.v1.PushDevice"> & {
      */
     session: bigint;
     /**
-     * Who asked the admin API for the client token that registered it. The device gets notifications
-     * only while that person or key is an owner. From apply version 18 on.
+     * Set if the device was registered with a client token from the admin API: the person or key that
+     * requested the token. The device gets notifications only while that person or key is an owner.
+     * From apply version 18 on.
      *
      * @generated from field: folkmoot.v1.Creator creator = 5;
      */
@@ -314,7 +315,8 @@ export type ChangePush = Message<"folkmoot.v1.ChangePush"> & {
      */
     waitingSinceMs?: bigint;
     /**
-     * as in PushDevice
+     * As in PushDevice. With `ended`, it only becomes the creator of each device that has neither a creator
+     * nor a session; from apply version 18 on.
      *
      * @generated from field: folkmoot.v1.Creator creator = 7;
      */

@@ -1,1 +1,0 @@
-import{a as o}from"./part-FERN5XBN.js";import"./part-ZNH5XSVV.js";import"./part-C4UXLOXG.js";import"./part-INIDPLL5.js";import"./part-T77RC4DJ.js";import"./part-M6ZMEUIJ.js";import"./part-4JSEAKWB.js";import"./part-ST4YSXNV.js";import"./part-TFAJDGN6.js";import"./part-6INQPJNH.js";import"./part-7WQCHH5A.js";import"./part-W7AXPRBZ.js";export{o as notebookOf};

@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-BHQV2JBC.js";import"./part-EBVKKFGQ.js";import"./part-3MSYEVN2.js";import"./part-TERY2PTP.js";import"./part-FMIJC6FS.js";import"./part-ODKHKCK2.js";import"./part-LY5KLCIA.js";import"./part-7WQCHH5A.js";import"./part-W7AXPRBZ.js";export{r as ApproveLink,o as PasteLink};

@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m}from"./part-BIT7VQQY.js";import"./part-VF2C75EN.js";import"./part-JTEO3KW7.js";import"./part-7WQCHH5A.js";import"./part-W7AXPRBZ.js";export{o as NAMED_MOST,r as membersFor,m as search};

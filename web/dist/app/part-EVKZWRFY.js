@@ -1,1 +1,0 @@
-import{g as o,h as r,i as m}from"./part-4OBUVGEM.js";import"./part-LY5KLCIA.js";import"./part-7WQCHH5A.js";import"./part-W7AXPRBZ.js";export{r as setNotifications,o as showNotification,m as useNotifications};

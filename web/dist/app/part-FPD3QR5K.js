@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m}from"./part-X5QHF3PP.js";import"./part-G5PT6IE4.js";import"./part-4WQV4B2F.js";import"./part-SBLU762P.js";import"./part-LY5KLCIA.js";import"./part-7WQCHH5A.js";import"./part-W7AXPRBZ.js";export{o as NewNotices,m as Notices,r as NoticesSetting};

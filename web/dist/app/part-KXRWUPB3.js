@@ -1,1 +1,0 @@
-import{a as i,b as e,c as f,d as x,e as a,f as b}from"./part-LY5KLCIA.js";import"./part-7WQCHH5A.js";import{he as o,ie as r,ke as m,le as p,ne as t}from"./part-W7AXPRBZ.js";export{b as Confirm,a as Dialog,f as Menu,e as Popover,o as anchorOf,t as copy,r as pointOf,p as retract,m as tell,i as useBackCloses,x as useModal};

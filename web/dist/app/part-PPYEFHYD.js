@@ -1,1 +1,0 @@
-import{c as o,d as r,e as m,f as p}from"./part-3VEPWWZ4.js";import"./part-LY5KLCIA.js";import"./part-7WQCHH5A.js";import"./part-W7AXPRBZ.js";export{p as PacketCard,o as useEnded,m as useIsDirect,r as useStateOf};

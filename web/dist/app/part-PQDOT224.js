@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-X7FRQH63.js";import"./part-OFH6V2VB.js";import"./part-Z7GAWWPR.js";import"./part-CJ5MG5RO.js";import"./part-YM5B5YET.js";import"./part-LY5KLCIA.js";import"./part-7WQCHH5A.js";import"./part-W7AXPRBZ.js";export{r as EncryptionPanel,o as EncryptionSummary};

@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-LGWDG37L.js";import"./part-G5PT6IE4.js";import"./part-4WQV4B2F.js";import"./part-LY5KLCIA.js";import"./part-7WQCHH5A.js";import"./part-W7AXPRBZ.js";export{o as Report,r as ReportMessage};

@@ -1,1 +1,0 @@
-import{c as o,d as r,e as m}from"./part-IR6GBZOC.js";import"./part-JDTPZ7IW.js";import"./part-K6ANBGB5.js";import"./part-7WQCHH5A.js";import"./part-W7AXPRBZ.js";export{r as beginStream,o as ending,m as streamInGroup};

@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m,d as p}from"./part-JDTPZ7IW.js";import"./part-K6ANBGB5.js";import"./part-7WQCHH5A.js";import"./part-W7AXPRBZ.js";export{p as CountSender,o as refuseEncrypted,r as sendValue,m as stopStream};

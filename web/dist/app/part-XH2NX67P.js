@@ -1,1 +1,0 @@
-import{a as o}from"./part-5KODWZ4K.js";import"./part-BGMHZTVK.js";import"./part-TERY2PTP.js";import"./part-FMIJC6FS.js";import"./part-ODKHKCK2.js";import"./part-LY5KLCIA.js";import"./part-7WQCHH5A.js";import"./part-W7AXPRBZ.js";export{o as Devices};
