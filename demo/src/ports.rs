@@ -8,7 +8,8 @@ use std::net::{Ipv4Addr, SocketAddr, TcpListener, UdpSocket};
 use anyhow::bail;
 
 const FIRST: u16 = 20_000;
-/// The nodes in `tests/released/` have fixed ports above these.
+/// Number of ports in the range that begins at `FIRST`. The nodes in `tests/released/` have fixed
+/// ports above this range.
 const PORTS: u16 = 8_000;
 
 /// Returns a loopback address whose port is free for UDP and TCP. As long as this process runs, no
@@ -17,7 +18,7 @@ const PORTS: u16 = 8_000;
 /// # Errors
 /// When no port is free.
 pub fn free() -> anyhow::Result<SocketAddr> {
-    // Processes begin at different places, so that a port is not used again at once.
+    // Each process begins at a different offset, so that a port is not reused at once.
     let begin = (std::process::id().wrapping_mul(61) % u32::from(PORTS)) as u16;
     for port in (0..PORTS).map(|step| FIRST + (begin + step) % PORTS) {
         let addr = SocketAddr::from((Ipv4Addr::LOCALHOST, port));
@@ -28,8 +29,8 @@ pub fn free() -> anyhow::Result<SocketAddr> {
     bail!("no port from {FIRST} to {} is free", FIRST + PORTS - 1)
 }
 
-/// The reservation comes first, because trying a port could disturb the node for which it is
-/// reserved.
+/// Reserves the port for this process, and returns whether it is free. It claims the port before
+/// the test bind, which could otherwise disturb a node for which the port is already reserved.
 fn reserve(addr: SocketAddr) -> std::io::Result<bool> {
     let Some(reservation) = claim(&format!("folkmoot-port-{}", addr.port()))? else {
         return Ok(false);
@@ -41,7 +42,8 @@ fn reserve(addr: SocketAddr) -> std::io::Result<bool> {
     Ok(is_free)
 }
 
-/// An abstract socket needs no file, and ends with its process. `None`: the name is taken.
+/// Claims a machine-wide name by binding an abstract socket, which needs no file and is released
+/// when the process ends. Returns `None` if the name is taken.
 #[cfg(target_os = "linux")]
 fn claim(name: &str) -> std::io::Result<Option<std::os::unix::net::UnixDatagram>> {
     use std::os::linux::net::SocketAddrExt;
@@ -53,7 +55,8 @@ fn claim(name: &str) -> std::io::Result<Option<std::os::unix::net::UnixDatagram>
     }
 }
 
-/// The lock of a file ends with its process too. `None`: the name is taken.
+/// Claims a machine-wide name by locking a file. The lock is released when the process ends.
+/// Returns `None` if the name is taken.
 #[cfg(not(target_os = "linux"))]
 fn claim(name: &str) -> std::io::Result<Option<std::fs::File>> {
     let file = std::fs::File::create(std::env::temp_dir().join(name))?;

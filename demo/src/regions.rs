@@ -5,8 +5,8 @@ use std::time::Duration;
 /// Names of the regions. A demo with N regions uses the first N.
 pub const NAMES: [&str; 8] = ["eu", "us", "ap", "sa", "af", "in", "au", "me"];
 
-/// Typical round trips between data centres in these parts of the world, in milliseconds.
-/// Each row has the distances to the regions of the earlier rows.
+/// Typical round-trip times between data centres in the regions of [`NAMES`], in milliseconds. Row
+/// `i` has the times from region `i` to the regions before it.
 const ROUND_TRIPS: [&[u64]; 8] = [
     &[],
     &[75],

@@ -34,11 +34,11 @@ pub use stage::TIME_AHEAD;
 /// The `sub` in the tokens of the bridge, the user that owns the groups.
 /// No other user has it, because no nick has a space.
 pub const BRIDGE_SUBJECT: &str = "* bridge";
-/// Clients that connect at the same time.
+/// Maximum number of clients that connect concurrently.
 const CONNECTING: usize = 48;
-/// With [`Pace::Pipelined`]: speakers that send at the same time.
+/// Maximum number of speakers that send concurrently with [`Pace::Pipelined`].
 const SPEAKING: usize = 600;
-/// Places in a group for users who join from the web page.
+/// Number of memberships in a group that are reserved for users who join from the web page.
 const VISITORS: usize = 100;
 /// Pause between the last line of a day and the first line of the next day.
 const NIGHT: Duration = Duration::from_secs(60);
@@ -64,7 +64,7 @@ pub struct Log {
     pub script: Script,
     /// Time of each step at the original speed, since the first one.
     pub due: Vec<Duration>,
-    /// Places in the group for users who are not in the log.
+    /// Number of memberships in the group that are reserved for users who are not in the log.
     pub room: usize,
 }
 
@@ -200,8 +200,8 @@ impl Replay {
         })
     }
 
-    /// The `sub` in the tokens of a user. Users of the first log have short ones, with which people
-    /// sign in to the app.
+    /// The `sub` in the tokens of a user. For users of the first log it is just their name, with
+    /// which people can sign in to the app.
     #[must_use]
     pub fn subject(&self, group: &Performance, user: User) -> String {
         let name = &group.script.users[user];

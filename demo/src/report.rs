@@ -12,14 +12,14 @@ use super::regions;
 use super::replay::Quantiles;
 use super::wan::Sample;
 
-/// The log of a group in one region.
+/// The last seq and the chain of a group's log in one region.
 #[derive(Debug, Clone, PartialEq, Serialize)]
 pub struct HeadReport {
     pub seq: u64,
     pub chain: String,
 }
 
-/// One group.
+/// The results of one replayed group.
 #[derive(Debug, Clone, PartialEq, Serialize)]
 pub struct GroupReport {
     pub name: String,
@@ -30,7 +30,7 @@ pub struct GroupReport {
     /// Lines that create no entry, because they change nothing.
     pub unchanged: usize,
     pub kinds: BTreeMap<String, u64>,
-    /// By region.
+    /// The head of the group's log in each region, by the region's name.
     pub heads: BTreeMap<String, HeadReport>,
     /// Size of the encoded entries in one copy of the log.
     pub entry_bytes: u64,
@@ -70,7 +70,7 @@ pub(super) struct Bytes {
     pub(super) ratio_to_all_entries: Option<f64>,
     /// `between_regions / entries_to_other_regions`. `None` with a single region.
     pub(super) ratio: Option<f64>,
-    /// The same ratio without gossip.
+    /// Like `ratio`, but without the bytes of gossip.
     pub(super) ratio_without_gossip: Option<f64>,
     /// All bytes since the first node started, which includes joining the cluster and
     /// creating the groups.
@@ -80,8 +80,9 @@ pub(super) struct Bytes {
 }
 
 impl Bytes {
-    /// `before` and `after` are the counts at the first line and at the end. `entries` and
-    /// `others` are the sizes of the entries in replayed groups and in all other groups.
+    /// Computes the traffic of a replay. `before` and `after` are the counts at the first line and
+    /// at the end. `entries` and `others` are the sizes of the entries in replayed groups and in
+    /// all other groups.
     pub(super) fn of(before: &Sample, after: &Sample, entries: u64, others: u64) -> Self {
         let regions = after.quic.len();
         let mut ways = Vec::new();

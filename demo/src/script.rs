@@ -28,7 +28,7 @@ pub struct Script {
     pub steps: Vec<Step>,
     /// Number of events in the log that create no entry.
     pub unchanged: usize,
-    /// The group is so large that joins create no entries.
+    /// Whether the group is so large that joins create no entries.
     pub quiet_joins: bool,
 }
 
@@ -248,7 +248,7 @@ impl Writer {
     }
 }
 
-/// A nick as nodes keep it: clean, and within the maximum length.
+/// Normalizes a nick as nodes do: cleans it, and cuts it to the maximum length.
 fn shorten(mut nick: String) -> String {
     nick = text::clean_name(&nick);
     nick.truncate(text::cut(&nick, limits::NICK_MAX).len());

@@ -36,7 +36,7 @@ const STARTS_MAX: u32 = 20;
 pub struct Plan {
     /// Path of the program `folkmoot`.
     pub program: PathBuf,
-    /// Number of regions. They have the first of [`regions::NAMES`].
+    /// Number of regions. Their names are the first ones of [`regions::NAMES`].
     pub regions: usize,
     /// Number of nodes in each region.
     pub per_region: usize,
@@ -60,9 +60,9 @@ struct Site {
 pub struct Supervisor {
     program: PathBuf,
     processes: Vec<Process>,
-    /// For each process: how it starts, and how often it has started.
+    /// For each process: its launch settings, and the number of times that it has been started.
     launches: Vec<(Launch, u32)>,
-    /// Kept here because they stop when they are dropped.
+    /// The nodes' proxies, which are kept here because dropping one stops it.
     proxies: Vec<Proxy>,
 }
 
@@ -195,8 +195,8 @@ fn launch(plan: &Plan, site: &Site) -> Launch {
         format!("--advertise-gossip={}", site.gossip.addr()),
         format!("--shards={}", plan.shards),
         "--follow=full".to_owned(),
-        // A single node represents a region with several nodes, where commits wait for no
-        // other region.
+        // Each single node stands in for a region with several nodes, whose commits would not wait
+        // for another region.
         "--survival-goal=node".to_owned(),
     ];
     flags.extend(plan.flags.iter().cloned());

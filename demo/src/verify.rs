@@ -57,7 +57,8 @@ pub async fn agree_on(
     }
 }
 
-/// The number of the last entry if all nodes agree, otherwise a difference.
+/// Returns the seq of the last entry if all nodes agree on the group's head, otherwise the
+/// description of a difference.
 async fn heads(cluster: &Cluster, group: GroupId, entries: u64) -> Result<u64, String> {
     let mut first: Option<(u64, String)> = None;
     for member in &cluster.members {

@@ -28,7 +28,7 @@ use tokio_util::task::AbortOnDropHandle;
 use super::regions;
 use line::{LineIn, LineOut, line};
 
-/// Largest number of senders per proxy. The proxy drops and counts packets of others.
+/// Maximum number of senders per proxy. The proxy drops and counts the packets of further senders.
 const FLOWS_MAX: usize = 256;
 /// The largest UDP payload.
 const PACKET_MAX: usize = 65_535;
@@ -102,7 +102,7 @@ impl Traffic {
 #[derive(Debug)]
 pub struct Wan {
     scale: f64,
-    /// Bytes in a second from one node to another in a different region.
+    /// The bandwidth limit from a node to a node in another region, in bytes per second.
     rate: Option<f64>,
     /// Region of each socket from which nodes send.
     senders: Mutex<HashMap<SocketAddr, usize>>,
@@ -120,7 +120,8 @@ impl Wan {
         Self::with_rate(regions, scale, None)
     }
 
-    /// The same, whose lines between nodes carry at most `rate` bytes in a second.
+    /// Like [`Wan::new`], but limits each link between nodes of different regions to `rate` bytes
+    /// per second.
     #[must_use]
     pub fn with_rate(regions: usize, scale: f64, rate: Option<f64>) -> Arc<Self> {
         Arc::new(Self {
@@ -138,7 +139,8 @@ impl Wan {
         self.senders.lock().insert(addr, region);
     }
 
-    /// Cuts a region off from all others, or reconnects it. `false`: there is no such region.
+    /// Cuts a region off from all others, or reconnects it. Returns false if there is no such
+    /// region.
     pub fn set_cut(&self, region: usize, cut: bool) -> bool {
         let place = self.cut.get(region);
         if let Some(place) = place {
@@ -244,7 +246,7 @@ struct Flow {
 struct Link {
     wan: Arc<Wan>,
     carried: Carried,
-    /// The regions from which and to which it leads; `None`: the sender is unknown.
+    /// The source and destination regions, or `None` if the sender is unknown.
     regions: Option<(usize, usize)>,
     line: LineIn,
 }
@@ -270,7 +272,8 @@ impl Link {
     async fn carry_answers(self, inner: Arc<UdpSocket>) {
         let mut buffer = BytesMut::new();
         loop {
-            // After an error, the node is down. It may start again on the same port.
+            // An error means that the node is down. Keep receiving, because it may start again on
+            // the same port.
             if let Ok((packet, _)) = receive(&inner, &mut buffer).await {
                 self.carry(packet);
             }

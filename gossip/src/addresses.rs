@@ -5,10 +5,10 @@ use std::net::SocketAddr;
 /// Maximum number of addresses of one node.
 pub const ADDRESSES_MAX: usize = 4;
 
-/// The addresses at which a node may answer, the most probable one first: the `known` one that the
-/// node announced, and those to which its name `resolved` here. A machine often resolves its own
-/// name to a loopback address. That one leads nowhere from another machine, so it only counts if
-/// there is no other.
+/// Lists the addresses at which a node may answer, the most probable one first: the `known` address
+/// that the node announced, then those to which its name `resolved` here. Loopback addresses are
+/// left out unless there are no others: a machine often resolves its own name to one, which is
+/// useless from another machine.
 #[must_use]
 pub fn candidates(known: Option<SocketAddr>, resolved: &[SocketAddr]) -> Vec<SocketAddr> {
     let mut all: Vec<SocketAddr> = Vec::new();

@@ -22,21 +22,21 @@ use crate::state::{ChitchatState, MemoryState, NodeState, StateError};
 use crate::stats::GossipStats;
 use crate::swim::{SwimConfig, SwimConfigError};
 
-/// Maximum number of waiting commands. Beyond it callers wait.
+/// Maximum number of commands in the driver's queue. When it is full, callers wait.
 const COMMANDS_MAX: usize = 16;
-/// Number of goodbyes of a node that leaves, because a datagram can be lost, and the time
-/// between them.
+/// Number of times that a leaving node announces its departure, because a datagram can be lost.
+/// `GOODBYE_EVERY` is the interval.
 const GOODBYES: u32 = 3;
 const GOODBYE_EVERY: Duration = Duration::from_millis(200);
 /// Time until a socket is used again after an error.
 const RECV_RETRY: Duration = Duration::from_millis(100);
 
-/// The implementation of the exchange of node states.
+/// Selects the implementation with which nodes exchange their published states.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum StateKind {
     /// chitchat, for real clusters.
     Chitchat,
-    /// A deterministic one, for the simulator.
+    /// A deterministic implementation, for the simulator.
     Memory,
 }
 
@@ -55,7 +55,7 @@ pub struct GossipConfig {
     pub swim: SwimConfig,
     /// The implementation of the exchange of node states.
     pub state: StateKind,
-    /// The time from which the regular timers of the node count.
+    /// The common origin of the node's periodic timers, so that they fire together.
     pub beats_from: Instant,
 }
 
@@ -158,7 +158,7 @@ impl Gossip {
         self.members.borrow().clone()
     }
 
-    /// The members, whenever they change.
+    /// Subscribes to changes of the list of members.
     #[must_use]
     pub fn watch(&self) -> watch::Receiver<Arc<Vec<Member>>> {
         self.members.clone()
@@ -241,7 +241,7 @@ impl Gossip {
         self.state.stop().await;
     }
 
-    /// The counters.
+    /// The statistics of gossip and of the exchange of node states.
     #[must_use]
     pub fn stats(&self) -> GossipStats {
         let mut stats = self.stats.lock().clone();
@@ -270,7 +270,8 @@ struct Driver {
     publish: watch::Sender<Arc<Vec<Member>>>,
     stats: Arc<Mutex<GossipStats>>,
     socket_errors: u64,
-    /// The timers by due time; the number keeps timers of the same time in order.
+    /// The pending timers, keyed by due time and by a serial number that keeps simultaneous timers
+    /// in order.
     timers: BTreeMap<(Instant, u64), Timer>,
     next_timer: u64,
     started: Instant,
@@ -345,7 +346,8 @@ impl Driver {
         *self.stats.lock() = stats;
     }
 
-    /// A timer of whole beats fires at the nearest beat.
+    /// Returns when a timer set to `wait` is due. If `wait` is a multiple of [`BEAT`], the time is
+    /// rounded to the nearest beat, so that the node's timers fire together.
     fn due_after(&self, wait: Duration) -> Instant {
         let due = Instant::now() + wait;
         match wait >= BEAT && wait.as_micros().is_multiple_of(BEAT.as_micros()) {
@@ -377,7 +379,7 @@ impl Driver {
     }
 }
 
-/// Completes at this moment, or never.
+/// Sleeps until `due`, or forever if it is `None`.
 async fn at(due: Option<Instant>) {
     match due {
         Some(due) => tokio::time::sleep_until(due).await,

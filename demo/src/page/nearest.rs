@@ -1,5 +1,5 @@
-//! The network of a user who knows only the name of the cluster. This user is near the first region,
-//! but in none of them: connections to a region that is cut off break.
+//! Simulates the network of a user who knows only the host name of the cluster. This user is near
+//! the first region, but not inside any region, so connections to a region that is cut off break.
 
 use std::net::SocketAddr;
 use std::sync::Arc;
@@ -21,11 +21,11 @@ use crate::wan::Wan;
 const NEAR: Duration = Duration::from_millis(12);
 /// Round trips until a WebSocket is open: for TCP, for TLS and for the upgrade.
 const OPEN_ROUND_TRIPS: u32 = 3;
-/// Time between two looks at whether a region is cut off.
+/// Interval between checks whether a region is cut off.
 const LOOK: Duration = Duration::from_millis(100);
 
-/// Connects the page to a region. Without a region, the name leads to the last one, which is not the
-/// nearest.
+/// Connects the page's WebSocket to a region. If none is given, it acts like the cluster's host
+/// name, and picks the last reachable region, which is not the nearest.
 pub(super) async fn connect(
     State(shared): State<Arc<Shared>>,
     region: Option<Path<String>>,

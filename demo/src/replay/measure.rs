@@ -11,10 +11,10 @@ use tokio::time::Instant;
 /// Longest time that a histogram can store, in microseconds.
 const LONGEST: u64 = 600_000_000;
 
-/// Largest number of incomplete measurements. Beyond it, deliveries are not measured.
+/// Maximum number of incomplete measurements. Beyond it, deliveries are not measured.
 const OPEN_MAX: usize = 200_000;
 
-/// Times between one pair of regions, in milliseconds.
+/// The median and 99th percentile of the latency between one pair of regions, in milliseconds.
 #[derive(Debug, Clone, PartialEq, Serialize)]
 pub struct Quantiles {
     pub from: String,
@@ -24,13 +24,13 @@ pub struct Quantiles {
     pub p99_ms: f64,
 }
 
-/// Times between all pairs of regions.
+/// Latency histograms for commits and deliveries between all pairs of regions.
 #[derive(Debug)]
 pub(super) struct Delays {
     regions: usize,
     commit: Vec<Mutex<Histogram<u64>>>,
     deliver: Vec<Mutex<Histogram<u64>>>,
-    /// Incomplete measurements, by group and number of the entry.
+    /// Incomplete measurements, by the index of the group and the seq of the entry.
     open: Mutex<HashMap<(usize, u64), Open>>,
 }
 
@@ -39,8 +39,8 @@ pub(super) struct Delays {
 struct Open {
     /// Region of the sender, and the time when it sent the message.
     sent: Option<(usize, Instant)>,
-    /// Regions whose observer read the entry before its sender learned the number, and the
-    /// times.
+    /// The regions whose observer read the entry before the sender learned its seq, each with the
+    /// time of that read.
     seen: Vec<(usize, Instant)>,
     /// Number of regions whose delivery time is recorded.
     matched: usize,

@@ -21,7 +21,7 @@ const PAUSE: Duration = Duration::from_millis(200);
 /// The observers.
 pub struct Observers {
     clients: Vec<Client>,
-    /// Number of the last entry that was read, by region and group.
+    /// The seq of the last entry that was read, by region and group.
     seen: Arc<Vec<Vec<AtomicU64>>>,
     readers: JoinSet<()>,
 }
@@ -125,7 +125,7 @@ impl Observers {
     }
 }
 
-/// Starts to read a group. Repeats this, because a new group can take a moment to become known
+/// Starts to read a group. Retries on errors, because a new group can take a moment to become known
 /// in another region.
 async fn open(
     replay: &Replay,

@@ -15,7 +15,7 @@ use crate::script::User;
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(120);
 /// Time between two attempts to connect.
 const PAUSE: Duration = Duration::from_millis(500);
-/// Short pauses, because the demo starts a killed node again within seconds.
+/// The backoff for reconnects. It is short, because the demo restarts a killed node within seconds.
 const BACKOFF: Backoff = Backoff {
     base: Duration::from_millis(50),
     cap: Duration::from_secs(2),
@@ -56,7 +56,7 @@ impl Speaker {
         }
     }
 
-    /// Returns its client. Connects it first if necessary.
+    /// Returns the speaker's client, and connects it first if necessary.
     pub(super) async fn client(&self) -> anyhow::Result<Client> {
         let mut held = self.client.lock().await;
         if let Some(client) = &*held {
@@ -115,7 +115,7 @@ impl Speaker {
         }
     }
 
-    /// Returns its user id. Connects first if the id is still unknown.
+    /// Returns the speaker's user id, and connects first if the id is still unknown.
     pub(super) async fn id(&self) -> anyhow::Result<UserId> {
         let known = self.group.users.lock()[self.user];
         match known {
@@ -124,7 +124,7 @@ impl Speaker {
         }
     }
 
-    /// Disconnects its client after its last message.
+    /// Disconnects the speaker's client. Called after the speaker's last message.
     pub(super) async fn close(&self) {
         let client = self.client.lock().await.take();
         if let Some(client) = client {

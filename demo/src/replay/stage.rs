@@ -17,10 +17,9 @@ use super::speaker::Speaker;
 use super::{Observers, Performance, Replay};
 use crate::script::Act;
 
-/// Number of steps between the connection of a speaker and its first message.
+/// How many steps before its first message a speaker connects.
 const STEPS_AHEAD: usize = 48;
-/// Time between the connection of a speaker and its first message, with
-/// [`super::Pace::Timed`].
+/// How long before its first message a speaker connects, with [`super::Pace::Timed`].
 pub const TIME_AHEAD: Duration = Duration::from_secs(5);
 /// Largest number of refused messages in the report.
 const REFUSED_MAX: usize = 1_000;
@@ -31,7 +30,7 @@ pub(super) struct Stage {
     pub(super) group: Arc<Performance>,
     pub(super) number: usize,
     pub(super) speakers: Vec<Arc<Speaker>>,
-    /// Sends the notices.
+    /// The client of the bridge user, which sends the notices.
     pub(super) bridge: folkmoot_client::Client,
     /// The current step, with [`super::Pace::LineByLine`].
     at: watch::Sender<usize>,
@@ -275,8 +274,8 @@ impl Stage {
     }
 }
 
-/// A line of the log. Nodes refuse new messages that are blank, so such a line counts as forwarded
-/// from IRC.
+/// Builds the message for a line of the log. Nodes refuse new messages that are blank, so a blank
+/// line is marked as forwarded.
 fn message(kind: Kind, text: &str) -> SendOptions {
     let content = Content {
         text: text.to_owned(),
@@ -286,7 +285,8 @@ fn message(kind: Kind, text: &str) -> SendOptions {
     SendOptions::of(kind, content.encode_to_vec())
 }
 
-/// The order of steps under the same nick. See [`crate::script::Script::nick_from`].
+/// Keeps the order of steps in which different users use the same nick. See
+/// [`crate::script::Script::nick_from`].
 struct Nicks {
     /// For each step, the step for which it waits.
     from: Vec<Option<usize>>,

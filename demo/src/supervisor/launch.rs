@@ -15,8 +15,8 @@ use super::process::Process;
 /// A node that does not answer within this time is not ready.
 const ANSWER: Duration = Duration::from_secs(2);
 
-/// What each start of a node needs. The caller supplies the command: the program `folkmoot`, or one
-/// that becomes it, for example in another network or with another clock.
+/// The settings with which a node is started. The caller supplies the command: the program
+/// `folkmoot`, or a wrapper that executes it, for example in another network or with another clock.
 #[derive(Debug, Clone)]
 pub struct Launch {
     /// Its data folder.
@@ -58,7 +58,7 @@ impl Launch {
         Ok(())
     }
 
-    /// Starts the node. Only this start has the flags in `once`.
+    /// Starts the node. `once` has additional flags for this start only.
     ///
     /// # Errors
     /// As [`Process::start`].
@@ -91,7 +91,8 @@ impl Launch {
     pub async fn ready(&self) -> Result<(), String> {
         static HTTP: LazyLock<reqwest::Result<reqwest::Client>> = LazyLock::new(|| {
             let http = reqwest::Client::builder().no_proxy().timeout(ANSWER);
-            // A kept connection may lead to a node that was killed since.
+            // No connection pool: a pooled connection may lead to a node that has been killed
+            // since.
             http.pool_max_idle_per_host(0).build()
         });
         let http = HTTP.as_ref().map_err(ToString::to_string)?;

@@ -13,7 +13,8 @@ use tokio::time::sleep;
 
 /// A process that takes longer than this to stop is killed.
 const GRACE: Duration = Duration::from_secs(20);
-/// Time between two checks whether a process has ended. Short, because benchmarks measure kills.
+/// Interval between checks whether a process has ended. It is short, because benchmarks time what
+/// follows a kill.
 const END_POLL: Duration = Duration::from_millis(1);
 /// Processes that are not ready after this time have failed.
 const READY: Duration = Duration::from_secs(60);
@@ -24,9 +25,9 @@ const LOG_TAIL: u64 = 4_000;
 /// A process. Dropping it kills it and waits for its end, so that it writes nothing afterwards.
 pub struct Process {
     child: Child,
-    /// Empty if it has no log.
+    /// The path of the process's log file, or empty if it has none.
     log: PathBuf,
-    /// Once this is set, the process id may belong to another process.
+    /// The exit status. Once it is set, the process id may belong to another process.
     status: Option<ExitStatus>,
 }
 
@@ -112,7 +113,7 @@ impl Process {
         self.end_with(Signal::TERM).await
     }
 
-    /// The same for a process that is no longer needed.
+    /// Like [`Process::terminate`], but consumes the process.
     ///
     /// # Errors
     /// As [`Process::terminate`].
@@ -152,7 +153,7 @@ impl Process {
 impl Drop for Process {
     fn drop(&mut self) {
         let _ = self.child.kill();
-        // A process that waits for a frozen disk does not end.
+        // The wait has a deadline, because a process that is blocked on a frozen disk does not end.
         let deadline = Instant::now() + GRACE;
         while self.ended().is_none() && Instant::now() < deadline {
             std::thread::sleep(END_POLL);
@@ -169,7 +170,8 @@ pub fn open_log(log: &Path) -> anyhow::Result<File> {
     file.with_context(|| log.display().to_string())
 }
 
-/// Waits until `missing` returns `None`. Until then, it returns what is missing, or fails.
+/// Polls `missing` until it returns `Ok(None)`. Before that, it returns a description of what is
+/// missing, or an error.
 ///
 /// # Errors
 /// When one of the processes ends, or after a minute. The error has the last lines of the logs.
@@ -208,8 +210,8 @@ pub fn clean_command(program: impl AsRef<OsStr>) -> Command {
     command
 }
 
-/// Lets this process stop when `parent` ends, even if that is killed. This lasts across `exec`.
-/// Only Linux can do that: elsewhere, a parent that is killed leaves its children running.
+/// Makes this process stop when `parent` ends, even if the parent is killed. The setting survives
+/// `exec`. It works only on Linux: elsewhere, a killed parent leaves its children running.
 ///
 /// # Errors
 /// When the parent has already ended.

@@ -26,7 +26,7 @@ pub(super) async fn wait_for_cluster(
     .await
 }
 
-/// What a node still waits for.
+/// Describes what a node still waits for, or returns `None` if it is ready.
 async fn missing_on(plan: &Plan, member: &Member, nodes: usize) -> anyhow::Result<Option<String>> {
     let api = &member.place.api;
     let list = |answer: &Value, key: &str| answer[key].as_array().cloned().unwrap_or_default();

@@ -10,7 +10,8 @@ use tokio::time::{Instant, sleep_until};
 /// Largest number of packets in a queue. Beyond it, the queue drops new packets. With a
 /// delay of 105 ms, this allows about 80,000 packets per second.
 pub(super) const LINE_MAX: usize = 8_192;
-/// A line with a rate drops packets that would wait longer for their turn, like a router.
+/// Maximum queueing delay on a rate-limited line. Like a router, the line drops packets that would
+/// wait longer.
 const TURN_MAX: Duration = Duration::from_millis(50);
 
 /// The input of the queue.
@@ -18,7 +19,8 @@ const TURN_MAX: Duration = Duration::from_millis(50);
 pub(super) struct LineIn {
     tx: mpsc::Sender<(Instant, Bytes)>,
     delay: Duration,
-    /// Bytes in a second, if the line has a limit, and the time when it is free again.
+    /// If the line is rate-limited: its bytes per second, and the time when it is free for the next
+    /// packet.
     rate: Option<(f64, Mutex<Instant>)>,
 }
 
@@ -37,13 +39,13 @@ pub(super) fn line(delay: Duration) -> (LineIn, LineOut) {
 }
 
 impl LineIn {
-    /// Limits the line to so many bytes in a second.
+    /// Limits the line to `rate` bytes per second.
     pub(super) fn limited(mut self, rate: Option<f64>) -> Self {
         self.rate = rate.map(|rate| (rate, Mutex::new(Instant::now())));
         self
     }
 
-    /// Adds a packet. `false`: the queue is full and drops the packet.
+    /// Adds a packet. Returns false if it is dropped because the queue is full.
     pub(super) fn push(&self, packet: Bytes) -> bool {
         let mut sent = Instant::now();
         if let Some((rate, free)) = &self.rate {
@@ -60,8 +62,8 @@ impl LineIn {
 }
 
 impl LineOut {
-    /// Waits until the next packet is due. `None`: the input was dropped, and the queue is
-    /// empty.
+    /// Returns the next packet when it is due, or `None` once the input was dropped and the queue
+    /// is empty.
     pub(super) async fn next(&mut self) -> Option<Bytes> {
         let (due, packet) = self.rx.recv().await?;
         if due > Instant::now() {

@@ -42,7 +42,8 @@ pub(super) async fn forward(listener: TcpListener, target: SocketAddr) {
 
 async fn copy(mut outer: TcpStream, target: SocketAddr) -> io::Result<()> {
     let mut inner = TcpStream::connect(target).await?;
-    // The outer socket meets the faults of the chaos test, so it must behave like a node's.
+    // The chaos test injects its faults on the outer socket, so that socket must be configured like
+    // a node's.
     prepare_socket(&outer, TCP_STALL)?;
     inner.set_nodelay(true)?;
     copy_bidirectional(&mut outer, &mut inner).await.map(drop)
