@@ -126,7 +126,8 @@ pub(super) async fn ticket(
     })
 }
 
-/// When the link was made, if it is valid for this person. The meta shard knows whether it was used.
+/// Checks that a sealed link is valid for this person, and returns when it was made. Does not check
+/// whether it was already used; the meta shard knows that.
 async fn open_link(running: &Running, user: UserId, sealed: &str) -> Result<u64, Fault> {
     let cluster = &running.node.cluster;
     let placement = cluster.view.placement();
@@ -139,7 +140,8 @@ async fn open_link(running: &Running, user: UserId, sealed: &str) -> Result<u64,
             && link.made_ms + LINK_MS > cluster.wall_ms()
             && judge_by_role(state, user, (link.made_ms, None)).is_ok()
     });
-    // Like the owner's link, this one needs an owner.
+    // The creator of this link must meet the same condition as the creator of an owner link: being
+    // an owner.
     if let Some(link) = link
         && creator_may(
             &*cluster.cluster_port,
@@ -223,7 +225,8 @@ pub(super) async fn require(
     }))
 }
 
-/// Lets the passkey of this sign-in vouch for another one of the same person.
+/// Approves another passkey of the same person for the console, on the strength of the passkey of
+/// this sign-in.
 pub(super) async fn allow_another(
     State(admin): State<Arc<Admin>>,
     Extension(caller): Extension<Caller>,
@@ -242,7 +245,8 @@ pub(super) async fn allow_another(
         let detail = "first sign in again, with a passkey that is allowed for the console";
         return Err(Fault::new(Code::Invalid, detail).into());
     };
-    // The status 401 would say that this sign-in has ended.
+    // Use `Invalid` for a wrong passkey, because status 401 would tell the client that its sign-in
+    // has ended.
     let wrong = |detail: String| Fault::new(Code::Invalid, detail);
     let (holder, passkey) = match prove(running, &another.passkey.into(), caller.address).await {
         Err(fault) if fault.code == Code::TokenSignature => Err(wrong(fault.detail)),

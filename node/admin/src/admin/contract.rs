@@ -1,5 +1,5 @@
-//! What a route takes and answers, read from the signature of its handler. A handler whose request
-//! or answer has no schema does not compile as a route.
+//! Derives the request and response types of a route from the signature of its handler. A handler
+//! whose request or response has no schema does not compile as a route.
 
 use axum::Json;
 use axum::body::{Body, Bytes};
@@ -17,7 +17,7 @@ use super::state::Refusal;
 /// Schemas with their names.
 pub(super) type Schemas = Vec<(String, RefOr<Schema>)>;
 
-/// Adds the schema of a type, after those that it refers to.
+/// A function that appends the schema of a type, after the schemas that it refers to.
 pub(super) type AddSchemas = fn(&mut Schemas);
 
 fn add_schemas<T: ToSchema>(schemas: &mut Schemas) {
@@ -25,18 +25,18 @@ fn add_schemas<T: ToSchema>(schemas: &mut Schemas) {
     schemas.push((T::name().into_owned(), T::schema()));
 }
 
-/// The types of a route.
+/// The types of a route's query, request body and response.
 #[derive(Debug, Clone, Copy, Default)]
 pub(super) struct Contract {
     pub(super) query: Option<AddSchemas>,
     pub(super) body: Option<AddSchemas>,
     /// The body is a file of any size, which the handler reads itself.
     pub(super) takes_file: bool,
-    /// `None`: a [`Download`].
+    /// The type of the response; `None` for a [`Download`].
     pub(super) answer: Option<AddSchemas>,
 }
 
-/// A JSON body that may be absent, as in the scripts of earlier releases.
+/// A JSON body that may be absent, because scripts written for earlier releases send none.
 pub(super) struct OptionalJson<T>(pub(super) T);
 
 impl<T: DeserializeOwned + Default, S: Send + Sync> FromRequest<S> for OptionalJson<T> {
@@ -53,7 +53,7 @@ impl<T: DeserializeOwned + Default, S: Send + Sync> FromRequest<S> for OptionalJ
     }
 }
 
-/// An answer that is a file.
+/// A response that is a file.
 pub(super) struct Download(pub(super) Response);
 
 impl IntoResponse for Download {
@@ -62,7 +62,7 @@ impl IntoResponse for Download {
     }
 }
 
-/// A parameter of a handler.
+/// A parameter of a handler, which can add its type to the route's contract.
 pub(super) trait Part {
     fn describe(_: &mut Contract) {}
 }
@@ -97,7 +97,7 @@ impl Part for Body {
     }
 }
 
-/// The result of a handler.
+/// The return type of a handler, which provides the schemas of the response.
 pub(super) trait Answer {
     const SCHEMAS: Option<AddSchemas>;
 }
@@ -110,7 +110,7 @@ impl Answer for Download {
     const SCHEMAS: Option<AddSchemas> = None;
 }
 
-/// With a status or headers.
+/// A response with a status or headers has the schemas of its body.
 impl<H, A: Answer> Answer for (H, A) {
     const SCHEMAS: Option<AddSchemas> = A::SCHEMAS;
 }
@@ -119,7 +119,8 @@ impl<A: Answer, E> Answer for Result<A, E> {
     const SCHEMAS: Option<AddSchemas> = A::SCHEMAS;
 }
 
-/// A handler with a contract. `T` is that of axum's `Handler`: a marker, and the parameters.
+/// A handler whose contract can be derived from its signature. As in axum's `Handler`, `T` is a
+/// tuple of a marker and the parameter types.
 pub(super) trait Typed<T> {
     fn contract() -> Contract;
 }

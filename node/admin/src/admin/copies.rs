@@ -1,4 +1,4 @@
-//! Shows the copy of a group on any node, so that operators can compare copies.
+//! Shows the replica of a group on any node, so that operators can compare replicas.
 
 use bytes::Bytes;
 use folkmoot_wire::proto::{
@@ -13,7 +13,7 @@ use folkmoot_cluster::peers::rpc_client::Class;
 use folkmoot_ops::api::groups::{GroupCopy, GroupHead};
 use folkmoot_ports::ReadPort;
 
-/// The copy of node `at`, with its digests.
+/// Describes the group's replica on node `at`, with its digests.
 ///
 /// # Errors
 /// `not_here` if the node has no copy, or the error of a node that is unreachable.
@@ -54,9 +54,9 @@ pub(super) fn describe_head(head: &Head) -> GroupHead {
     }
 }
 
-/// Asks for the group's home, which determines where a node keeps its copy: since its start,
-/// this node may not have learned that the group has moved. An unreachable home is no error,
-/// because operators compare copies during outages.
+/// Makes this node learn the group's current home, which determines where a node keeps its replica.
+/// The group may have moved without this node learning of it since its start. An unreachable home
+/// is no error, because operators compare replicas during outages.
 async fn find_home(admin: &Admin, group: GroupId) {
     let head = admin.running.node.cluster.cluster_port.head(group);
     let _ = timeout(limits::RPC_DEADLINE, head).await;
@@ -99,7 +99,8 @@ async fn head(admin: &Admin, group: GroupId, at: NodeId) -> Result<Option<Head>,
     }
 }
 
-/// A page of the log in the copy of node `at`, which begins after the archive.
+/// Reads a page of the group's log from the replica on node `at`. That replica holds only the
+/// entries after the archived ones.
 pub(super) async fn log(
     admin: &Admin,
     group: GroupId,

@@ -1,4 +1,5 @@
-//! Adopts credentials, and foresees which of them a change would pause.
+//! Adopts credentials, which makes the caller their creator, and predicts which credentials a
+//! change would pause.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -24,14 +25,14 @@ use super::state::{Admin, Refusal};
 use crate::access::{self, Caller, Right};
 use crate::findings::{all_credentials, backup_in_doubt, credential_names, paused_credentials};
 
-/// How long the departure of an owner waits for the adoption of the caller's provider.
+/// Timeout for adopting the caller's identity provider when an owner leaves.
 const PROVIDER_WAIT: Duration = Duration::from_secs(2);
 
 /// What a change of the meta state does to the credentials.
 pub(super) struct Effect {
-    /// The names of the keys that it revokes.
+    /// The names of the API keys that the change revokes.
     pub(super) revoked: Vec<String>,
-    /// What works now, and not afterwards.
+    /// The credentials that work now and that the change pauses.
     pub(super) paused: CredentialNames,
     after: MetaState,
 }
@@ -53,8 +54,8 @@ impl Effect {
         }
     }
 
-    /// The effect of disabling a person. It includes what they have created and is paused already, so
-    /// that a repeated request adopts the same.
+    /// Returns the effect of disabling a person. `paused` also lists their credentials that are
+    /// already paused, so that a retried request adopts the same ones.
     pub(super) fn of_disabling(user: UserId, state: &MetaState, now_ms: u64) -> Self {
         let user = user.to_bytes();
         let mark = Op::MarkPerson(MarkPerson {
@@ -145,8 +146,9 @@ pub(super) async fn adopt_as(
     access::change(running, Op::AdoptCredentials(adopt)).await
 }
 
-/// Adopts the provider at which the caller has signed in, if it is about to pause with `leaver`: the caller
-/// trusts it, and would be locked out. After a failure it pauses, because nothing may block a departure.
+/// Adopts the provider at which the caller has signed in, if it would pause because `leaver`
+/// leaves: the caller trusts it, and would be locked out. A failure is ignored and lets the
+/// provider pause, because nothing may block a departure.
 pub(super) async fn adopt_own_provider(
     running: &Running,
     caller: &Caller,
@@ -169,7 +171,8 @@ pub(super) async fn adopt_own_provider(
     let _ = timeout(PROVIDER_WAIT, Box::pin(adopt)).await;
 }
 
-/// What disabling a person would revoke, pause and leave. `None` for a caller who may not list keys.
+/// Lists the credentials that disabling a person would revoke, pause or leave working. Returns
+/// `None` if the caller may not list API keys.
 pub(super) fn leaves_behind(
     caller: &Caller,
     state: &MetaState,
@@ -199,7 +202,7 @@ pub(super) fn leaves_behind(
     })
 }
 
-/// What works, and depends on no person.
+/// Lists the working credentials that have no person as their creator.
 fn without_person(state: &MetaState, now_ms: u64) -> WithoutMaker {
     let has_no_person = |by: Option<&Creator>| by.is_none_or(|by| by.user.is_empty());
     let working = Credential::all(state, now_ms)

@@ -1,5 +1,5 @@
-//! `folkmoot login`: a laptop makes a secret, and a person confirms its code in the console. The
-//! secret then is a key with the role of that person. No node ever sends it.
+//! `folkmoot login`: a laptop generates a secret, and a person confirms its code in the console.
+//! The secret then becomes an API key with that person's role. No node ever sends the secret.
 
 use std::sync::Arc;
 
@@ -22,7 +22,7 @@ use crate::access::{self, Caller};
 
 /// How long the key of a laptop lasts, in milliseconds.
 const KEY_MS: u64 = 30 * 24 * 3_600_000;
-/// Most laptops of one person. A further one replaces the oldest.
+/// Maximum number of laptops with a key per person. A further one replaces the oldest.
 const LAPTOPS_MAX: usize = 5;
 const DEVICE_MAX: usize = 64;
 
@@ -60,9 +60,10 @@ pub(super) async fn ask(
     }))
 }
 
-/// The laptop with this code, and the key that it would get.
+/// Finds the waiting laptop with the code `typed`, and returns it with the API key that it would
+/// get.
 async fn find(admin: &Admin, caller: &Caller, typed: &str) -> Result<(Laptop, ApiKey), Fault> {
-    // A key must not make another key that outlasts it.
+    // Only a console sign-in may confirm: an API key must not create another key that outlasts it.
     let (Way::Console, Some(user)) = (caller.way, caller.user) else {
         let detail = "only a person who has signed in to the console can confirm a code";
         return Err(Fault::new(Code::Forbidden, detail));
@@ -73,7 +74,8 @@ async fn find(admin: &Admin, caller: &Caller, typed: &str) -> Result<(Laptop, Ap
         return Err(Fault::new(Code::NotFound, detail));
     };
     let now_ms = cluster.wall_ms();
-    // The key has no role of its own. One from a provider's group lasts as long as the sign-in.
+    // The key has no role of its own. If the person's role comes from a group at a provider, the
+    // key expires with the sign-in.
     let expires_ms = match providers::is_source_of_role(&admin.running, user) {
         true => caller.expires_ms,
         false => now_ms + KEY_MS,
@@ -165,7 +167,8 @@ pub(super) async fn log_out(
     }))
 }
 
-/// Revokes a key. That of a laptop also leaves the devices of its person.
+/// Revokes an API key. For a laptop's key, also ends its session, which removes the laptop from the
+/// person's devices.
 pub(super) async fn revoke(running: &Running, name: &str) -> Result<(), Fault> {
     let placement = running.node.cluster.view.placement();
     let key = placement
@@ -179,7 +182,7 @@ pub(super) async fn revoke(running: &Running, name: &str) -> Result<(), Fault> {
         && let Ok(user) = UserId::from_slice(&key.user)
         && !access::is_cut_off(running, user)
     {
-        // Without its key, the session opens nothing.
+        // A failure is harmless: without its key, the session grants no access.
         let _ = running.sign_in.end_sessions(user, vec![key.session]).await;
     }
     Ok(())

@@ -1,4 +1,4 @@
-//! Shows how far an erasure is, and its certificate.
+//! Shows the progress of an erasure, and its certificate.
 
 use std::sync::Arc;
 
@@ -72,7 +72,8 @@ fn reason(reached: &SweepProgress) -> &str {
     }
 }
 
-/// The values of a certificate, with its place in the audit log.
+/// Reads an erasure certificate from entry `seq` of the audit log, and adds that entry's region,
+/// time, seq and hash.
 async fn certificate(
     running: &Running,
     user: UserId,

@@ -1,4 +1,4 @@
-//! What happens around every route of the admin API: the gate identifies the caller, demands the
+//! The middleware around every route of the admin API: the gate identifies the caller, checks the
 //! route's right, and writes the entries of the audit log.
 
 use std::collections::BTreeMap;
@@ -66,14 +66,15 @@ impl Gate {
             let refusal = Refusal::from(fault);
             if let Some(entry) = entry {
                 let entry = entry.answered(refusal.status(), refusal.message());
-                // The caller is refused in any case.
+                // Ignore a failure to write the audit log: the caller is refused either way.
                 let _ = audit.record(entry).await;
             }
             return Err(refusal);
         }
         if entry.is_some() && self.rule.contract.body.is_some() {
             let mut values = read_object(&body)?;
-            // The reason is for the audit log, and some handlers refuse fields that they do not know.
+            // Remove `reason` from the body: it is meant for the audit log, and some handlers
+            // refuse unknown fields.
             let takes_reason = self.rule.fields.iter().any(|name| name == "reason");
             if !takes_reason && values.remove("reason").is_some() {
                 body = json!(values).to_string().into();
@@ -87,7 +88,8 @@ impl Gate {
         let Some(entry) = entry.filter(|entry| !(is_read && audit.is_recent_read(entry))) else {
             return Ok(next.run(request).await);
         };
-        // A task of its own finishes the action and writes its result, also if the caller hangs up.
+        // Run the action in its own task, so that it finishes and its result is logged even if the
+        // caller disconnects.
         let action = tokio::spawn(async move {
             let entry = audit.begin(entry).await?;
             let response = next.run(request).await;
@@ -131,7 +133,8 @@ impl Gate {
             let is_id = value
                 .as_str()
                 .is_some_and(|id| id.parse::<UserId>().is_ok());
-            // Other fields do nothing, and could crowd out those that do.
+            // Drop unknown fields: they have no effect, and could crowd the relevant ones out of
+            // the entry.
             let is_known = self.rule.fields.contains(name);
             is_known && !is_empty && (is_id || !self.rule.hidden.contains(&name.as_str()))
         });
@@ -146,7 +149,8 @@ impl Gate {
     }
 }
 
-/// Handlers would also take their fields from an array, whose values the entry would lack.
+/// Parses a body that must be empty or a JSON object. Handlers would also accept their fields as an
+/// array, but the audit log entry would then lack the values.
 fn read_object(body: &[u8]) -> Result<BTreeMap<String, Value>, Fault> {
     match serde_json::from_slice(body) {
         Err(error) if !body.is_empty() => {

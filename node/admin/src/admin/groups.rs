@@ -193,8 +193,9 @@ pub(super) async fn create(
     }))
 }
 
-/// Finds the owner of a new group. It may be a user of the application who has not connected yet.
-/// Where people have accounts, only `sub:` says so: a mistyped name must not create a user.
+/// Finds the owner of a new group, who may be a user of the application who has not connected yet.
+/// If people have accounts, such a user must be named with the prefix `sub:`, so that a mistyped
+/// name does not create a user.
 async fn find_owner(running: &Running, text: &str) -> Result<UserId, Fault> {
     let (port, realm) = (&*running.node.cluster.cluster_port, &running.issuer);
     let asker = Asker::Operator(realm);
@@ -218,7 +219,8 @@ async fn find_owner(running: &Running, text: &str) -> Result<UserId, Fault> {
     }
 }
 
-/// The log as the clients of this node read it, or from the copy of a given node.
+/// Returns a page of a group's log as the clients of this node read it, or from the replica on the
+/// node that the query names.
 pub(super) async fn log(
     State(admin): State<Arc<Admin>>,
     Extension(caller): Extension<Caller>,
@@ -229,7 +231,7 @@ pub(super) async fn log(
     check_may_read(&caller, group, &query.reason)?;
     let slice = read_log(&admin, group, &query).await?;
     let entries: Vec<EntryLine> = slice.entries.iter().filter_map(EntryLine::of).collect();
-    // A command that follows the log mostly gets empty pages.
+    // Do not log empty pages, which are most of what a command that follows the log gets.
     if let (Some(first), Some(last)) = (entries.first(), entries.last()) {
         tracing::info!(%group, from = first.seq, to = last.seq, "an operator read the log of a group");
     }

@@ -1,4 +1,5 @@
-//! Holds of groups and of people: they stop deletions by time and erasures, and keep what is recalled.
+//! Legal holds on groups and people. A hold stops deletion by retention and erasures, and keeps
+//! recalled messages.
 
 use std::sync::Arc;
 
@@ -49,7 +50,8 @@ pub(super) async fn add(
     let cluster = &admin.running.node.cluster;
     let mut hold = resolve(&admin, &new).await?;
     let version = commit(cluster, Change::AddHold(hold.clone())).await?;
-    // Ids, because the audit log must not keep the name of somebody who is erased later.
+    // Log user ids, not names: the audit log must not keep the name of somebody who is erased
+    // later.
     let people = hold.people().map(|user| user.to_string());
     notes.target(
         [new.name.clone()]
@@ -94,11 +96,12 @@ async fn resolve(admin: &Admin, new: &NewHold) -> Result<RetentionHold, Fault> {
         name: new.name.clone(),
         ..RetentionHold::default()
     };
-    // The meta shard refuses one too many.
+    // Keep one group more than the limit, so that the meta shard refuses a list that is too long.
     for text in new.groups.iter().take(HOLD_GROUPS + 1) {
         let group = text.parse::<GroupId>();
         let group = group.map_err(|error| Fault::new(Code::Invalid, error.to_string()))?;
-        // A mistyped id would protect nothing. An unreachable home must not prevent a hold.
+        // Refuse a mistyped id, which would protect nothing. Ignore errors, because an unreachable
+        // home must not prevent a hold.
         if matches!(cluster_port.head(group).await, Ok(None)) {
             return Err(Fault::new(
                 Code::NotFound,

@@ -10,14 +10,14 @@ use folkmoot_wire::proto::HomePhase;
 use super::groups::parse;
 use super::state::{Admin, Refusal};
 
-/// Starts a move, which the leader of the home continues.
+/// Starts to move a group to another home region. The leader of its home shard completes the move.
 pub(super) async fn rehome(
     State(admin): State<Arc<Admin>>,
     Path(group): Path<String>,
     Json(request): Json<Rehome>,
 ) -> Result<Json<BegunMove>, Refusal> {
     let group = parse(&group)?;
-    // The move would wait for a dead node.
+    // Refuse to start while a node is down, because the move would wait for it.
     let cluster = &admin.running.node.cluster;
     cluster.check_nodes_answer().await?;
     let begun = cluster

@@ -25,7 +25,7 @@ use super::nodes::run;
 use super::state::{Admin, Refusal};
 use crate::access::{Caller, Right, creator_name};
 
-/// Adds a hook. Only this answer contains the secret that signs its calls.
+/// Adds a hook. The secret that signs the hook's requests appears only in this response.
 pub(super) async fn add(
     State(admin): State<Arc<Admin>>,
     Extension(caller): Extension<Caller>,
@@ -48,7 +48,7 @@ pub(super) async fn add(
     check_may_manage(&caller, &hook)?;
     let direct_chats = gets_direct_chats(&hook);
     let cluster = &admin.running.node.cluster;
-    // Only calls have a signature.
+    // Only HTTP requests are signed, so a stream needs no secret.
     let secret = hook.url.starts_with("http").then(|| hook.secret.clone());
     let added = cluster
         .cluster_port
@@ -62,7 +62,8 @@ pub(super) async fn add(
     }))
 }
 
-/// Whoever may not add a hook may not remove, change or test it either.
+/// Checks that the caller may add, change, remove or test this hook. The rule is the same for all
+/// four.
 fn check_may_manage(caller: &Caller, hook: &Hook) -> Result<(), Fault> {
     if !needs_owner(hook) || caller.may(Right::ManageAccess) {
         return Ok(());
@@ -83,8 +84,8 @@ pub(super) fn managed<'a>(
     check_may_manage(caller, hook).map(|()| hook)
 }
 
-/// The URL of a hook or a bot. Only those who can replace a hook see the path, where many services
-/// keep their secret.
+/// Returns the URL of a hook or a bot as the caller may see it. Many services keep their secret in
+/// the path, so only callers who can replace a hook see the path.
 pub(super) fn shown_url(caller: &Caller, url: &str) -> String {
     match caller.require_route(Right::OperateCluster, Some("hook.add")) {
         Ok(()) => without_secrets(url),
@@ -116,7 +117,8 @@ fn no_hook(hook: &str) -> Fault {
     Fault::new(Code::NotFound, detail)
 }
 
-/// Gives up a stuck event. The request names its seq, so a repetition skips no other one.
+/// Skips an event whose delivery is stuck. The request names the event's seq, so a retry cannot
+/// skip another event.
 pub(super) async fn skip(
     State(admin): State<Arc<Admin>>,
     Extension(caller): Extension<Caller>,
@@ -224,7 +226,8 @@ pub(super) fn view(
 ) -> HookStatus {
     let behind = shards.iter().map(|one| one.behind_ms).filter(|ms| *ms > 0);
     let paused = Credential::Hook(hook).check(state, now).err();
-    // The events of a paused hook only wait: the other system has refused none of them.
+    // Show no errors for a paused hook: its events are only queued, and the receiver has refused
+    // none of them.
     let tried = if paused.is_some() { &[] } else { &shards[..] };
     let error = tried.iter().find(|one| !one.error.is_empty());
     let mut stuck: Vec<_> = tried.iter().flat_map(|one| &one.stuck).collect();

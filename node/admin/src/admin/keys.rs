@@ -20,7 +20,7 @@ use super::{device_login, groups};
 use crate::access::{self, Caller, Role, creator_name, role_of};
 use crate::api_keys::{self, METRICS};
 
-/// The longest life of a key that ends: 10 years, in seconds.
+/// Maximum lifetime of an API key that expires: 10 years, in seconds.
 const SECONDS_MAX: u64 = 3_650 * 24 * 3600;
 
 pub(super) async fn list(State(admin): State<Arc<Admin>>) -> Json<KeyList> {

@@ -1,5 +1,6 @@
-//! The login of the admin port: a key in the data folder, which is new at each start. A refusal names
-//! the file, so that commands on this machine find it by themselves.
+//! Authentication on the admin port: a key in the data folder, which is generated anew at each
+//! start. A refused request gets the path of the key's file, so that commands on this machine can
+//! find the key.
 
 use std::path::{Path, PathBuf};
 
@@ -9,7 +10,7 @@ use folkmoot_ops::{Folder, Kind, admin_key};
 
 /// The key that the admin port demands.
 pub(super) struct Login {
-    /// Comparing hashes takes the same time for every wrong key.
+    /// The hash of the key. Comparing hashes takes the same time for every wrong key.
     hash: blake3::Hash,
     file: PathBuf,
 }

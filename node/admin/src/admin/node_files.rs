@@ -1,5 +1,5 @@
-//! Asks the nodes about their uploaded files: which would not survive a loss, and which would leave
-//! the cluster with a node.
+//! Asks the nodes about their uploaded files: which would not survive the loss of a node or region,
+//! and which would be lost if a node were removed.
 
 use std::sync::Arc;
 
@@ -19,7 +19,7 @@ fn media(running: &Running) -> Option<&Media> {
     running.node.media.as_ref().map(|(media, _)| &**media)
 }
 
-/// Answers the questions of other nodes from now on.
+/// Registers the handlers that answer other nodes' requests about this node's files.
 pub(super) fn serve(running: &Arc<Running>) {
     let weak = Arc::downgrade(running);
     questions::serve(&running.node.cluster, OWN_FILES, move |(): ()| {
@@ -35,12 +35,12 @@ pub(super) fn serve(running: &Arc<Running>) {
     });
 }
 
-/// The files of this node that a loss would take away.
+/// Counts this node's files that the loss of a node or region would destroy.
 pub(super) fn at_risk_here(running: &Running) -> FilesAtRisk {
     media(running).map(Media::files_at_risk).unwrap_or_default()
 }
 
-/// The same for all nodes that answer.
+/// Sums [`at_risk_here`] over all nodes that answer.
 pub(super) async fn at_risk(running: &Running) -> FilesAtRisk {
     let answers = questions::ask_all::<FilesAtRisk>(&running.node.cluster, AT_RISK, &()).await;
     let mut all = FilesAtRisk::default();
@@ -55,20 +55,22 @@ pub(super) async fn at_risk(running: &Running) -> FilesAtRisk {
     all
 }
 
-/// Asks a node how many files still depend on it.
+/// Asks a node how many of its files it has yet to hand over to other nodes.
 pub(super) async fn ask(running: &Running, node: NodeId) -> Result<usize, Fault> {
     questions::ask(&running.node.cluster, node, OWN_FILES, &(), questions::WAIT).await
 }
 
-/// Whether a drained node hands its files over. Nodes of the release before do not.
+/// Whether a drained node hands its files over to other nodes. Nodes of the previous release do
+/// not.
 pub(super) fn follow_shards(running: &Running) -> bool {
     media(running).is_none_or(Media::is_upgrade_complete)
 }
 
-/// Names the files that would leave with a node now, by its answer. `None`: no file would.
+/// Describes the files that removing `node` now would lose, given its `answer` to [`ask`]. Returns
+/// `None` if no file would be lost.
 fn loss(running: &Running, node: NodeId, answer: &Result<usize, Fault>) -> Option<String> {
     let placement = running.node.cluster.view.placement();
-    // A node without votes needs a bucket from its first day.
+    // A non-voting node must use a bucket from the start, so it has no files of its own.
     let has_no_files = placement.node(node).is_some_and(|record| record.no_votes)
         || media(running).is_none_or(|media| media.moved_nodes().contains(&node));
     match answer {
@@ -85,7 +87,8 @@ fn loss(running: &Running, node: NodeId, answer: &Result<usize, Fault>) -> Optio
     }
 }
 
-/// The part of a [`loss`] that a drain does not prevent. A node that is down hands nothing over.
+/// Like [`loss`], but only if a drain would not prevent the loss. For example, a node that is down
+/// hands nothing over.
 pub(super) fn loss_after_drain(
     running: &Running,
     node: NodeId,
@@ -95,19 +98,19 @@ pub(super) fn loss_after_drain(
     loss(running, node, answer).filter(|_| is_down || !follow_shards(running))
 }
 
-/// The warning that the removal of a node gives up files now. `None`: it gives up none.
+/// Returns a warning if removing `node` now would lose files.
 pub(super) async fn removal_warning(running: &Running, node: NodeId) -> Option<String> {
     let loss = loss(running, node, &ask(running, node).await)?;
     Some(format!("{GIVES_UP} {loss}."))
 }
 
-/// The same for a removal after a drain.
+/// Returns a warning if removing `node` would lose files even after a drain.
 pub(super) async fn drain_warning(running: &Running, node: NodeId) -> Option<String> {
     let loss = loss_after_drain(running, node, &ask(running, node).await)?;
     Some(format!("{GIVES_UP} {loss}."))
 }
 
-/// Refuses a drain after which the removal would give up files.
+/// Refuses a drain if removing the node afterwards would still lose files.
 pub(super) async fn check_none(running: &Running, node: NodeId) -> Result<(), Fault> {
     let advice = match running.node.cluster.reaches(node) {
         true => "Finish the upgrade of all nodes first",
@@ -116,7 +119,7 @@ pub(super) async fn check_none(running: &Running, node: NodeId) -> Result<(), Fa
     refuse(drain_warning(running, node).await, advice)
 }
 
-/// Refuses a removal that would give up files.
+/// Refuses a removal that would lose files.
 pub(super) async fn check_handed_over(running: &Running, node: NodeId) -> Result<(), Fault> {
     let advice = "Check that all nodes are up and have free disk space, and repeat the command";
     refuse(removal_warning(running, node).await, advice)

@@ -23,7 +23,7 @@ use super::state::{Admin, Refusal};
 
 pub(super) use crate::words::node_name as name;
 
-/// A node learns of its own removal within this time.
+/// How long a node waits to learn of its own removal after the request has failed.
 const REMOVAL_ARRIVES: Duration = Duration::from_secs(2);
 
 pub(super) fn named(id: NodeId, record: &NodeRecord) -> NodeName {
@@ -160,7 +160,8 @@ pub(super) async fn drain(
     }))
 }
 
-/// A node deletes the key when it learns of its removal, which a silent one does not.
+/// Returns a warning if `node` has the CA's key and is unreachable. A node deletes the key when it
+/// learns of its removal, and an unreachable node does not learn of it.
 pub(super) fn ca_warning(admin: &Admin, node: NodeId) -> Option<&'static str> {
     let cluster = &admin.running.node.cluster;
     let has_key = cluster.view.placement().ca_holders().contains(&node);
@@ -193,7 +194,8 @@ pub(super) async fn remove(
     }))
 }
 
-/// The other nodes close their connections to a removed one, perhaps before they have answered it.
+/// Removes the node that runs this request. The other nodes may close their connections to it
+/// before they respond, so learning of the removal also counts as success.
 async fn remove_this_node(admin: &Admin, op: Op) -> Result<(), Fault> {
     let answered = async {
         let answer = run(admin, op).await;

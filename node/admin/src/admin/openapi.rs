@@ -33,7 +33,7 @@ pub(super) fn document() -> Value {
     })
 }
 
-/// Adds the types that the operation refers to to `schemas`.
+/// Returns the OpenAPI operation of a route, and adds the types that it refers to to `schemas`.
 fn operation(rule: &Rule, schemas: &mut Map<String, Value>) -> Value {
     let mut refer = |named: Type| {
         let reference = named.reference();
@@ -95,14 +95,14 @@ fn operation(rule: &Rule, schemas: &mut Map<String, Value>) -> Value {
     operation
 }
 
-/// Makes a request's schema one flat object, with the type's fields beside `reason`. Its title
-/// names the type.
+/// Adds the fields of `body` to a request's schema, which becomes one flat object with those fields
+/// and `reason`. The schema's title names the type.
 fn add_fields(schema: &mut Value, body: &Type) {
     let own = &body.schemas[&body.name];
     let is_union = !list(own, "oneOf").is_empty();
     let mut required = Vec::new();
     for field in body.fields() {
-        // The type of a field can differ between variants, so only they describe it.
+        // In a union, a field's type can differ between variants, so only the variants describe it.
         schema["properties"][field.name] = match is_union {
             true => json!({}),
             false => field.schema.clone(),

@@ -20,7 +20,7 @@ use super::roles::find_person;
 use super::state::{Admin, Refusal};
 use crate::access::Caller;
 
-/// Most groups that the entry of an import names in the audit log.
+/// Maximum number of groups that the audit log entry of an import names.
 const NAMED_GROUPS: usize = 15;
 
 fn invalid(error: impl ToString) -> Fault {
@@ -90,7 +90,8 @@ pub(super) async fn import(
     Ok(Json(report))
 }
 
-/// The body, if the data folder has room for it beside the reserve.
+/// Returns the request body as a stream. Fails if the data folder has no room for it above the
+/// disk's reserve.
 fn pack(admin: &Admin, headers: &HeaderMap, body: Body) -> Result<FileBytes, Fault> {
     let size = headers
         .get(header::CONTENT_LENGTH)

@@ -119,11 +119,12 @@ pub(super) async fn set(
         cluster.view.placement().state(),
         &hex::encode(unique),
     )?;
-    // An older node would take it for the name of a group, and sign everybody out.
+    // An older node would treat `oidc::EVERYBODY` as the name of a group, and sign everybody out.
     if provider.allow.iter().any(|group| group == oidc::EVERYBODY) {
         cluster.check_versions(version::APPLY_18).await?;
     }
-    // An owner must be able to take roles away while the provider is down.
+    // Contact the issuer only if it has changed: an owner must be able to take roles away while the
+    // provider is down.
     if old_issuer.as_ref() != Some(&provider.issuer) {
         let checked = admin.running.oidc.check(&provider.issuer).await;
         checked.map_err(|error| Fault::new(Code::Invalid, format!("issuer: {error}")))?;
@@ -185,7 +186,8 @@ pub(super) async fn attach(
         providers::realm(&provider),
     );
     let holder = match provider_people::find(port, realm, &sub).await {
-        // Attaching it again to a former account is the way out.
+        // Ignore this error, because attaching the identity to one of its former accounts again is
+        // how an owner resolves it.
         Err(fault) if fault.code == Code::TooLarge => None,
         found => found?,
     };
@@ -200,7 +202,7 @@ pub(super) async fn attach(
     }
     running.sign_in.attach(user, &provider, &sub).await?;
     if holder != Some(user) {
-        // The groups were those of somebody else.
+        // The stored provider groups belonged to a different identity.
         forget_groups(running, user, &provider).await?;
     }
     Ok(Json(AttachedProvider {
@@ -226,7 +228,8 @@ pub(super) async fn detach(
     }))
 }
 
-/// The role goes first, so that repeating the request after a failure completes it.
+/// Detaches a person's identity at a provider from their account. The role that came with it is
+/// removed first, so that a retry after a failure completes the change.
 async fn take_away(running: &Running, user: UserId, provider: &Provider) -> Result<(), Fault> {
     running.sign_in.check_may_release(user, provider).await?;
     forget_groups(running, user, provider).await?;
@@ -285,8 +288,8 @@ pub(super) fn is_source_of_role(running: &Running, user: UserId) -> bool {
     record.and_then(providers::source_of_role).is_some()
 }
 
-/// The ticket for a person whom a provider has just checked. It depends on a session of the account,
-/// which the provider can end.
+/// Returns the console ticket for a person whom a provider has just authenticated. The ticket
+/// depends on a session of the account, which the provider can end.
 pub(super) async fn ticket(running: &Running, arrival: &Arrival) -> Result<Ticket, Fault> {
     let vouched = running.sign_in.arrive(&running.oidc, arrival, true).await;
     let vouched = running.providers.heed(vouched).await?;

@@ -1,4 +1,5 @@
-//! The page about the admin API, and the document from which the console's types are made.
+//! Generates the reference page of the admin API, and the OpenAPI document from which the console's
+//! types are generated.
 
 use serde_json::{Map, Value};
 
@@ -131,7 +132,8 @@ fn write_types(page: &mut Page, schemas: &Map<String, Value>) {
 
 const TITLES: [&str; 3] = ["field", "type", "meaning"];
 
-/// That of an optional type stands in one of its variants.
+/// Returns the description of a schema. For an optional type, the description is in one of its
+/// variants.
 fn meaning(schema: &Value) -> String {
     let optional = list(schema, "oneOf")
         .iter()

@@ -1,4 +1,4 @@
-//! Removes a region, after naming what that costs.
+//! Removes a region, after telling the operator what would be lost.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -84,7 +84,7 @@ pub(super) async fn remove(
     }))
 }
 
-/// Lets in all users of the shards that were given up with a region.
+/// Admits again all users whose shards were lost when a region was removed.
 pub(super) async fn admit(
     State(admin): State<Arc<Admin>>,
     Path(name): Path<String>,
@@ -94,7 +94,7 @@ pub(super) async fn admit(
     let unknown = || Fault::new(Code::UnknownRegion, format!("there is no region {name}"));
     let id = placement.region_id(&name).ok_or_else(unknown)?;
     let op = Op::AdmitLostUsers(id.0.into());
-    // Older voters would not know the command.
+    // Try the command locally first, so that it is refused if older voters would not know it.
     tried_out(&placement, op.clone())?;
     cluster.change_meta(op).await?;
     Ok(Json(RegionAdmission { admitted: name }))
@@ -108,7 +108,8 @@ fn heir_node(cluster: &Cluster, placement: &Placement, heir: &str) -> Result<Nod
     found.map(|(id, _)| id).ok_or_else(|| invalid(why()))
 }
 
-/// The shards that would be given up with these nodes of a region, and all losses in words.
+/// Returns the shards that would be lost with these nodes of a region, and a description of each
+/// loss.
 async fn losses(
     running: &Running,
     placement: &Placement,

@@ -1,4 +1,5 @@
-//! Turns a request into the settings of a provider, and decides whose accounts its people get.
+//! Turns a request into the settings of a provider, and decides whether its people keep the
+//! accounts of an earlier provider or get new ones.
 
 use folkmoot_ops::api::providers::{ClientAuth, ProviderChange, ProviderPeople};
 use folkmoot_sign_in::oidc::check_sign_out_url;
@@ -30,7 +31,9 @@ fn known(state: &MetaState) -> impl Iterator<Item = &Provider> {
     (state.providers.iter()).chain(state.former_providers.iter().rev())
 }
 
-/// The provider whose people this one may have: itself, or else one with its issuer.
+/// Finds the provider whose accounts the changed one may take over: the current one of the same
+/// name, or else one with the same issuer. If the request sets `people`, a former one of the same
+/// name also counts.
 fn predecessor<'a>(change: &ProviderChange, state: &'a MetaState) -> Option<&'a Provider> {
     let has_issuer = |old: &&Provider| Some(&old.issuer) == change.issuer.as_ref();
     let has_client = |old: &&Provider| Some(&old.client_id) == change.client_id.as_ref();
@@ -41,7 +44,8 @@ fn predecessor<'a>(change: &ProviderChange, state: &'a MetaState) -> Option<&'a 
         .or_else(|| known(state).find(had_name))
 }
 
-/// The new settings. `unique`: a word that no realm has yet.
+/// Applies `change`, and returns the provider's new settings. `unique` is a string that no realm
+/// contains yet, for naming a new realm.
 pub(super) fn apply(
     change: ProviderChange,
     state: &MetaState,
@@ -109,8 +113,9 @@ pub(super) fn apply(
     Ok(provider)
 }
 
-/// The `realm` and the `subs_realm` of a provider. An id holds only for one issuer, and at some
-/// providers only for one client, so only an owner can know whom it names after a change.
+/// Chooses the `realm` and the `subs_realm` of a provider. A person's id is valid only for one
+/// issuer, and at some providers only for one client. So after a change, only an owner can know
+/// whether the ids still name the same people.
 fn realms(
     new: &Provider,
     (before, is_added): (Option<&Provider>, bool),
@@ -128,7 +133,7 @@ fn realms(
         };
     };
     let kept = providers::realm(old).to_owned();
-    // A further client of one issuer has always shared its people.
+    // A newly added client of a known issuer shares that issuer's accounts.
     let has_client = old.issuer == new.issuer && (is_added || old.client_id == new.client_id);
     let has_claim = old.subject_claim == new.subject_claim;
     match people {
