@@ -1,10 +1,10 @@
 //! Checks for the processor instructions that this build needs.
 
-/// `make` compiles RocksDB with hardware checksums and sets this variable for Cargo;
-/// a plain `cargo build` on another machine does neither.
+/// Whether RocksDB was compiled with hardware checksums. `make` does that and sets the variable for
+/// Cargo; a plain `cargo build` on another machine does neither.
 const HARDWARE_CHECKSUMS: bool = option_env!("ROCKSDB_HARDWARE_CHECKSUMS").is_some();
 
-/// The first instruction set that is missing here, or `None`.
+/// Returns the first instruction set that this build needs and this processor lacks, if any.
 #[must_use]
 pub fn missing() -> Option<&'static str> {
     if !HARDWARE_CHECKSUMS {

@@ -1,7 +1,8 @@
-//! Sends traces of some messages to a collector, as OTLP over HTTP with JSON.
+//! Sends traces of a sample of the messages to a collector, as OTLP over HTTP with JSON.
 //!
-//! A hash of the message's id decides whether it has a trace, and gives the ids of the trace and of
-//! its spans. All nodes therefore choose the same messages, without a word about it on the wire.
+//! A hash of the message's id decides whether the message is traced, and yields the ids of the
+//! trace and its spans. All nodes therefore sample the same messages without exchanging any trace
+//! context.
 
 use std::fmt::Debug;
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
@@ -18,17 +19,18 @@ use tracing::field::{Field, Visit};
 use tracing::{Event, Subscriber};
 use tracing_subscriber::layer::{Context, Layer};
 
-/// Most spans that wait for the collector. The node drops further ones.
+/// Maximum number of spans that are queued for the collector. The node drops further ones.
 const WAITING_MAX: usize = 4_096;
-/// Most spans in a request.
+/// Maximum number of spans in one request.
 const REQUEST_SPANS: usize = 512;
-/// Time between two requests that are not full.
+/// Pause after a request that had fewer than `REQUEST_SPANS` spans.
 const PAUSE: Duration = Duration::from_secs(1);
-/// How long the collector may take.
+/// Timeout of a request to the collector.
 const ANSWER_WAIT: Duration = Duration::from_secs(10);
 /// The kind `SPAN_KIND_SERVER` of OTLP.
 const KIND_SERVER: u8 = 2;
-/// The variables in which OpenTelemetry names the headers of requests. The first that is set counts.
+/// OpenTelemetry's environment variables for the headers of requests to the collector. The first
+/// one that is set is used.
 const HEADER_VARIABLES: [&str; 2] = [
     "OTEL_EXPORTER_OTLP_TRACES_HEADERS",
     "OTEL_EXPORTER_OTLP_HEADERS",
@@ -38,11 +40,12 @@ const HEADER_VARIABLES: [&str; 2] = [
 #[derive(Default)]
 struct Span {
     stage: String,
-    /// The hash of the message's id: 16 bytes name the trace, the next 8 its root.
+    /// The hash of the message's id. The first 16 bytes are the trace id, the next 8 the id of the
+    /// root span.
     hash: [u8; 32],
     began_ms: u64,
     ended: Duration,
-    /// Without the span `send`, `commit` is the root of the trace.
+    /// Whether the trace has a `send` span. If not, the `commit` span is its root.
     has_send: bool,
 }
 
@@ -82,7 +85,7 @@ impl Span {
                 (hex::encode(&hash.as_bytes()[..8]), root)
             }
         };
-        // The beginning may come from another node, whose clock can be ahead.
+        // The start time may come from another node, whose clock can be ahead.
         let began = Duration::from_millis(self.began_ms).min(self.ended);
         json!({
             "traceId": hex::encode(&self.hash[..16]),
@@ -96,14 +99,15 @@ impl Span {
     }
 }
 
-/// Takes the reports of [`spans`] out of the stream of log events.
+/// A `tracing` layer that intercepts the events of [`spans`], and queues the sampled ones for
+/// export.
 pub(crate) struct Sampler {
     one_in: u32,
     sampled: mpsc::Sender<Span>,
 }
 
 impl<S: Subscriber> Layer<S> for Sampler {
-    /// Refuses the reports after reading them, so that the log does not show them.
+    /// Reads the events of [`spans`] and then disables them, so that they do not appear in the log.
     fn event_enabled(&self, event: &Event<'_>, _: Context<'_, S>) -> bool {
         if event.metadata().target() != spans::TARGET {
             return true;
@@ -113,7 +117,7 @@ impl<S: Subscriber> Layer<S> for Sampler {
         if span.is_sampled(self.one_in) {
             let now = SystemTime::now().duration_since(UNIX_EPOCH);
             span.ended = now.unwrap_or_default();
-            // A slow collector costs spans, and never delays a message.
+            // Drop the span if the queue is full: a slow collector must never delay a message.
             let _ = self.sampled.try_send(span);
         }
         false
@@ -127,7 +131,7 @@ pub(crate) struct Exporter {
     sampled: mpsc::Receiver<Span>,
 }
 
-/// Both parts; `None` without `traces_url`.
+/// Creates the sampler and its exporter, or returns `None` if `traces_url` is not set.
 pub(crate) fn of(config: &Config) -> anyhow::Result<Option<(Sampler, Exporter)>> {
     let Some(url) = config.optional("traces_url") else {
         return Ok(None);
@@ -146,7 +150,7 @@ pub(crate) fn of(config: &Config) -> anyhow::Result<Option<(Sampler, Exporter)>>
     let value = |name: &'static str| Some((name, std::env::var(name).ok()?));
     let mut set = HEADER_VARIABLES.into_iter().filter_map(value);
     if let Some((name, text)) = set.find(|(_, text)| !text.is_empty()) {
-        // The value has a secret, so the error does not show it.
+        // The value contains a secret, so the error must not quote it.
         let headers = headers(&text).ok_or_else(|| {
             anyhow::anyhow!("{name} must be pairs such as `api-key=VALUE`, separated by commas")
         })?;
@@ -175,14 +179,14 @@ fn headers(text: &str) -> Option<HeaderMap> {
 }
 
 impl Exporter {
-    /// Runs until it is dropped.
+    /// Sends the queued spans in batches, until the future is dropped.
     pub(crate) async fn run(mut self, identity: Identity) {
         let mut has_failed = false;
         let mut spans = Vec::new();
         while self.sampled.recv_many(&mut spans, REQUEST_SPANS).await > 0 {
             let request = self.http.post(&self.url).json(&body(&identity, &spans));
             let answer = request.send().await;
-            // The URL can contain a password.
+            // Keep the URL out of the error, because it can contain a password.
             let status = answer.map(|answer| answer.status());
             let result = match status.map_err(|error| error.without_url().to_string()) {
                 Ok(status) if !status.is_success() => Err(format!("it answers {status}")),

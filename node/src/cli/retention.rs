@@ -81,8 +81,8 @@ pub(super) enum HoldAction {
         /// Only in the group with this id or name; can be repeated [default: all]
         #[arg(long)]
         group: Vec<String>,
-        /// In the groups and direct chats of this person, whose erasure waits: an id, a sign-in
-        /// name, mail:ADDRESS or sub:SUB; can be repeated
+        /// Only in the groups and direct chats of this person, whose erasure is postponed: an id, a
+        /// sign-in name, mail:ADDRESS or sub:SUB; can be repeated
         #[arg(long, value_name = "PERSON")]
         user: Vec<String>,
     },
@@ -112,7 +112,7 @@ pub(super) fn seconds_or_off(text: &str) -> Result<u64, String> {
     }
 }
 
-/// A time as the flags take it.
+/// Formats a duration in the form that the flags accept, such as `90d`, or `off` for 0.
 fn time_text(seconds: u64) -> String {
     let units = [("y", 365 * 86_400), ("d", 86_400), ("h", 3_600), ("m", 60)];
     let unit = units
@@ -150,7 +150,8 @@ pub(super) async fn run(api: &AdminClient, flags: Flags) -> anyhow::Result<()> {
         false => api.submit("/v1/retention", &given).await?,
     };
     if flags.enforce {
-        // Without a proposal, this repeats an attempt that not all shards have confirmed.
+        // If nothing is proposed, enforce the current limits again: this retries an earlier attempt
+        // that not all shards have confirmed.
         let settings = &reply.body.settings;
         let limits = settings.proposed.unwrap_or(settings.enforced);
         let mut enforced = api

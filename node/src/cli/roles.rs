@@ -61,7 +61,8 @@ pub(super) enum Action {
     },
 }
 
-// What happens to the credentials that the person has created.
+// Flags that decide what happens to the credentials that a person has created, when the person's
+// role changes.
 #[derive(Args)]
 #[group(skip)]
 pub(super) struct LossFlags {

@@ -44,7 +44,7 @@ const HOLDERS: &[Column<ShardHolder>] = &[
     ("behind by", |row| text(&row.behind)),
 ];
 
-/// How often to ask whether the new shard has a leader.
+/// Interval between checks whether the new shard has a leader.
 const POLL: Duration = Duration::from_millis(200);
 /// Number of requests after which the command stops waiting.
 const POLLS_MAX: u32 = 150;

@@ -42,8 +42,8 @@ pub(super) enum Action {
         yes: bool,
         #[arg(long, help = NO_TRIAL_HELP)]
         no_trial: bool,
-        /// Keys that need each other go into one command. For a secret, KEY_file PATH reads the
-        /// value from a file
+        /// Pairs of key and value. Set keys that depend on each other in one command. For a secret,
+        /// KEY_file PATH reads the value from a file
         #[arg(required = true, num_args = 2.., value_names = ["KEY", "VALUE"])]
         words: Vec<String>,
     },
@@ -71,7 +71,8 @@ fn key_and_value(pair: &[String]) -> anyhow::Result<(String, Value)> {
         let text = text.with_context(|| format!("cannot read {value}"))?;
         return Ok((secret.to_owned(), text.trim().into()));
     }
-    // With a word missing, a secret stands in the place of a key. It must not reach the audit log.
+    // Check the key before sending it: if the user left out a word, a secret may be in the key's
+    // position, and must not reach the audit log.
     shared::key(&name)?;
     Ok((name, value.as_str().into()))
 }

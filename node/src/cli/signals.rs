@@ -4,14 +4,15 @@ use std::io;
 
 use tokio::signal::unix::{Signal, SignalKind, signal};
 
-/// SIGTERM and SIGINT (Ctrl-C). They no longer end the process by themselves.
+/// Handlers for SIGTERM and SIGINT (Ctrl-C). Once they are installed, these signals no longer end
+/// the process by themselves.
 pub(super) struct StopSignals {
     terminate: Signal,
     interrupt: Signal,
 }
 
 impl StopSignals {
-    /// Receives the signals from now on.
+    /// Installs the signal handlers.
     ///
     /// # Errors
     /// When the system refuses the handlers.
@@ -22,8 +23,9 @@ impl StopSignals {
         })
     }
 
-    /// The same for process 1, the first process of a container: it receives only signals that it
-    /// handles. `None` for every other process, which these signals end anyway.
+    /// Installs the handlers only if this is process 1, the first process of a container, which
+    /// receives only the signals that it handles. Returns `None` in any other process, because the
+    /// signals end it even without handlers.
     ///
     /// # Errors
     /// As [`StopSignals::listen`].
@@ -40,8 +42,9 @@ impl StopSignals {
         }
     }
 
-    /// Ends the process at the first signal, as the system does for other processes. The exit
-    /// codes are those that a shell reports.
+    /// Spawns a task that exits the process at the first signal, as the system does by default for
+    /// processes other than process 1. The exit codes are those that a shell reports for these
+    /// signals.
     pub(super) fn end_process(mut self) {
         tokio::spawn(async move {
             let code = tokio::select! {

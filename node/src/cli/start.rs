@@ -27,12 +27,13 @@ use crate::pages;
 use crate::traces::{self, Sampler};
 use folkmoot_ops::Kind;
 
-/// A removed node runs on for this long: the command that has removed it may wait for its answer,
-/// which first waits up to two seconds for the audit log.
+/// How long a node keeps running after its removal from the cluster. The command that removed it
+/// may still be waiting for its response, which the audit log can delay by up to two seconds.
 const LAST_ANSWER: Duration = Duration::from_secs(4);
-/// How many log lines wait for a slow reader. The node drops further lines.
+/// Maximum number of log lines that are queued for a slow reader. The node drops further lines.
 const LOG_LINES: usize = 10_000;
-/// How long a temporary node continues to start after a signal.
+/// How long a temporary node may take to finish starting after a stop signal, so that it can then
+/// leave the cluster.
 const FINISH_START: Duration = Duration::from_secs(10);
 
 /// Reads the configuration from the flags, the environment and the file of a command.
@@ -60,9 +61,9 @@ pub(super) fn layers(args: &ArgMatches) -> Layers {
     }
 }
 
-/// Writes the log to stderr, on a thread of its own: a full disk, a closed terminal or a reader
-/// that pauses then costs log lines, and never stops the node. Dropping the guard writes the
-/// remaining lines.
+/// Sets up logging to stderr on a separate thread, so that a full disk, a closed terminal or a
+/// stalled reader only loses log lines, and never blocks the node. Dropping the returned guard
+/// flushes the remaining lines.
 fn trace(config: &Config, sampler: Option<Sampler>) -> anyhow::Result<WorkerGuard> {
     let level = if sampler.is_some() { "trace" } else { "off" };
     let filter = log_filter::parse(config.text("log")).context("log: invalid filter")?;
@@ -139,7 +140,8 @@ pub(super) async fn run_node(
     let _exports = exports.map(|exports| AbortOnDropHandle::new(tokio::spawn(exports)));
     let app = App::of(&config, &running)?;
     let shared = Admin::of(&config, &running)?;
-    // Before any port says that the node is ready: commands need this file to use the admin key.
+    // Write the file that commands need to use the admin key, before any port reports that the node
+    // is ready.
     let file = running.file()?;
     let mut servers = http::serve(
         sockets.https,
@@ -186,7 +188,8 @@ pub(super) async fn run_node(
             () = running.move_clients() => {}
             () = signals.received() => {}
         }
-        // Applications may have read more in the meantime.
+        // Write the audit log's records of reads again: applications may have read more in the
+        // meantime.
         running.audit.write_reads().await;
     }
     drop(file);
@@ -201,8 +204,8 @@ pub(super) async fn run_node(
     outcome
 }
 
-/// `None`: a signal came first. A temporary node may have joined by then, so it finishes its start
-/// in order to leave the cluster again.
+/// Starts the node, or returns `None` if a stop signal arrives first. A temporary node may have
+/// joined the cluster by then, so it finishes starting in order to leave again.
 async fn boot_unless_stopped(
     config: &Config,
     signals: &mut StopSignals,
@@ -244,7 +247,8 @@ async fn until_end(running: &boot::Running, signals: &mut StopSignals) -> anyhow
     Ok(())
 }
 
-/// Says so if the cluster is not one that serves real users.
+/// Logs a warning if the cluster still awaits its owner or is a development cluster. For the
+/// latter, also prints a development token.
 fn describe_cluster(running: &boot::Running) {
     if running.awaits_owner() {
         tracing::warn!("{}", boot::AWAITS_OWNER);
@@ -258,7 +262,7 @@ fn describe_cluster(running: &boot::Running) {
     }
 }
 
-/// Only a development cluster has such a link.
+/// Prints the link to the console of a development cluster. Other clusters have no such link.
 async fn print_console_link(admin: Arc<Admin>) {
     if let Ok(link) = admin::development_link(&admin).await {
         print_without_waiting(std::io::stderr(), &format!("the console: {link}"));

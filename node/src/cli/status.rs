@@ -37,7 +37,7 @@ const STATUS: &[Column<NodeStatus>] = &[
     ("not survived", |row| sentences(&row.not_survived)),
 ];
 
-/// The command has printed what is wrong, and must end with exit code 1.
+/// Error that makes the command exit with code 1, after it has already printed what is wrong.
 #[derive(Debug, thiserror::Error)]
 #[error("the cluster is not healthy")]
 pub(super) struct Unhealthy;
@@ -96,7 +96,7 @@ fn describe(status: &NodeStatus) -> String {
     lines.join("\n")
 }
 
-/// One line for each sentence.
+/// Formats a list of sentences, one on each line.
 fn sentences(list: &[String]) -> String {
     Vec::from_iter(list.iter().map(text)).join("\n")
 }

@@ -7,7 +7,7 @@ use serde_json::Value;
 
 use super::output::{out, printable};
 
-/// A column: its title, and the [`text`] of a row.
+/// A table column: its title, and a function that returns the cell's [`text`] for a row.
 pub(super) type Column<T> = (&'static str, fn(&T) -> String);
 
 /// Prints objects as a table.
@@ -52,7 +52,8 @@ fn cell(title: &str, text: &str) -> Cell {
     }
 }
 
-/// A value on one line, harmless for a terminal. `None` is empty, and commas divide a list.
+/// Formats a value as one line that is safe to print in a terminal. `None` becomes an empty string,
+/// and list items are separated by commas.
 pub(super) fn text(value: &(impl Serialize + ?Sized)) -> String {
     json_text(&serde_json::to_value(value).unwrap_or_default())
 }

@@ -33,7 +33,7 @@ const KINDS: &[Column<KindOfUsers>] = &[
     ("may", |row| table::text(&row.may)),
 ];
 
-/// The items of a flag with commas.
+/// Splits the comma-separated value of a flag, and drops empty items and `none`.
 fn list(text: &str) -> Vec<String> {
     let items = text.split(',').map(str::trim);
     let items = items.filter(|item| !["", "none"].contains(item));
@@ -51,7 +51,7 @@ pub(super) enum Action {
         /// The name that the app shows
         #[arg(long, value_name = None)]
         name: Option<String>,
-        /// What nobody can use: packets, nearby; or `none`
+        /// Features to turn off for everybody: packets, nearby; or `none`
         #[arg(long, value_name = "LIST")]
         off: Option<String>,
         /// Turn it on although open groups become visible
@@ -70,11 +70,11 @@ pub(super) enum Action {
         /// removed from the chat group
         #[arg(long, value_name = "NAME")]
         provider_group: Option<String>,
-        /// Also if a closed group may have forgotten former members
+        /// Add them even if a closed group may have forgotten its former members
         #[arg(long)]
         yes: bool,
     },
-    /// Let no further colleagues join a group by themselves
+    /// Stop adding colleagues to a group automatically
     #[group(skip)]
     RemoveGroup {
         /// Its id or name
@@ -132,7 +132,8 @@ pub(super) async fn run(api: &AdminClient, action: Action) -> anyhow::Result<()>
     }
 }
 
-/// Fails if a team would show groups that so far only those could find who knew their id.
+/// Lists the open groups and fails, if there are any: a team would show them to all colleagues,
+/// whereas so far only people who knew their id could find them.
 async fn warn_of_open_groups(api: &AdminClient) -> anyhow::Result<()> {
     let reply = api.read::<TeamPreview>("/v1/team/preview", &[]).await?;
     let TeamPreview { open_groups, more } = reply.body;
@@ -156,7 +157,7 @@ async fn warn_of_open_groups(api: &AdminClient) -> anyhow::Result<()> {
 pub(super) enum KindAction {
     /// List all
     Ls,
-    /// Add or change a kind. A new one has only what you name
+    /// Add or change a kind. A new kind has only the rights that you name
     #[group(skip)]
     Set {
         /// Name of the kind
@@ -165,7 +166,7 @@ pub(super) enum KindAction {
         /// The kinds that its users can find, write to, add and befriend; `*`: all; or `none`
         #[arg(long, value_name = "LIST")]
         reach: Option<String>,
-        /// Of create, join, invite, rename and directory; or `none`
+        /// What its users may do: any of create, join, invite, rename and directory; or `none`
         #[arg(long, value_name = "LIST")]
         may: Option<String>,
     },

@@ -88,7 +88,7 @@ pub(super) enum Action {
     Email {
         #[arg(value_name = None, help = PERSON_HELP)]
         person: String,
-        /// '' removes it
+        /// The new address; '' removes the address
         #[arg(value_name = None)]
         address: String,
     },
@@ -131,7 +131,8 @@ pub(super) async fn run(api: &AdminClient, action: Action) -> anyhow::Result<()>
     }
 }
 
-/// Prints those who were found, and fails if others may be missing.
+/// Prints the people who match `search`. Then fails if a region did not respond, because the list
+/// may be incomplete.
 async fn list(api: &AdminClient, search: &str) -> anyhow::Result<()> {
     let (mut people, mut unreached, mut page) = (Vec::new(), Vec::new(), String::new());
     loop {
@@ -330,7 +331,8 @@ async fn print_owned_groups(api: &AdminClient, id: &str) -> anyhow::Result<()> {
     }
 }
 
-/// The line about a group of a disabled person, if it may need a new owner.
+/// Returns the line to print for a group of a disabled person, or `None` unless the group may need
+/// a new owner.
 fn ownership(membership: &Membership) -> Option<String> {
     let group = &membership.group;
     let (name, id) = (table::text(&group.name), table::text(&group.id));

@@ -30,7 +30,8 @@ const NODES: &[Column<ListedNode>] = &[
     ("started", |row| table::text(&row.started)),
 ];
 
-/// Prints the list that an answer has in the field `key`.
+/// Fetches a list from `path` and prints it: as a table, or with `--json` the field `key` of the
+/// response.
 pub(super) async fn list<A: DeserializeOwned, T>(
     api: &AdminClient,
     path: &str,

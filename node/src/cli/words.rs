@@ -26,7 +26,8 @@ const LIST: &[Column<WordList>] = &[
     ("groups", |row| table::text(&row.groups)),
     ("message", |row| table::text(&row.message)),
 ];
-/// With the numbers of the entries in their place.
+/// Columns of the overview, which shows the number of words, parts and exceptions instead of
+/// listing them.
 const SUMMARY: &[Column<CountedWordList>] = &[
     ("list", |row| table::text(&row.list.name)),
     ("action", |row| table::text(&row.list.action)),
@@ -66,7 +67,7 @@ pub(super) enum Action {
         /// The text to try
         #[arg(value_name = None)]
         text: String,
-        /// Only the lists that hold in this group
+        /// Use only the lists that apply in this group
         #[arg(long, value_name = None)]
         group: Option<String>,
     },
@@ -85,10 +86,10 @@ pub(super) struct SetFlags {
     /// Name of the list
     #[arg(value_name = None)]
     name: String,
-    /// What happens to a text with a match [at first: refuse]
+    /// What happens to a text that matches [default for a new list: refuse]
     #[arg(long, value_name = None, value_parser = ["refuse", "report", "count"])]
     action: Option<String>,
-    /// Whole words and phrases, with commas. `spam*` also finds `spammer`
+    /// Whole words and phrases, separated by commas. `spam*` also finds `spammer`
     #[arg(long, value_name = None)]
     words: Option<String>,
     /// Take the words from a text or CSV file
@@ -97,22 +98,22 @@ pub(super) struct SetFlags {
     /// The column of the file: its title, its number, or `all`
     #[arg(long, value_name = None, requires = "file")]
     column: Option<String>,
-    /// Of a file that is not Unicode, such as windows-1252
+    /// The encoding of a file that is not Unicode, such as windows-1252
     #[arg(long, value_name = None, requires = "file")]
     encoding: Option<String>,
-    /// These also match within words; with commas
+    /// Texts that also match inside a word, separated by commas
     #[arg(long, value_name = None)]
     parts: Option<String>,
-    /// Words and phrases that always pass, with commas
+    /// Words and phrases that always pass, separated by commas
     #[arg(long, value_name = None)]
     exceptions: Option<String>,
-    /// Keep the words, parts and exceptions that the list has
+    /// Add to the list's words, parts and exceptions instead of replacing them
     #[arg(long)]
     add: bool,
-    /// Ids or names, with commas. Empty: everywhere
+    /// The groups in which the list applies: ids or names, separated by commas. Empty: everywhere
     #[arg(long, value_name = None)]
     groups: Option<String>,
-    /// What a refused sender reads
+    /// The text that a sender sees when the list refuses their message
     #[arg(long, value_name = None)]
     message: Option<String>,
 }
@@ -152,7 +153,7 @@ async fn show(api: &AdminClient, name: &str) -> anyhow::Result<()> {
     }
 }
 
-/// The items of a flag with commas.
+/// Splits the value of a flag at commas and line breaks, and drops empty items.
 fn separated(text: &str) -> Vec<String> {
     let items = text.split([',', '，', '\n']).map(str::trim);
     items
@@ -185,7 +186,7 @@ async fn set(api: &AdminClient, flags: &SetFlags) -> anyhow::Result<()> {
     if api.json {
         return json_lines(&reply.json);
     }
-    // This answer lacks the last column, the matches.
+    // The response has no count of matches, so leave out the last column.
     let (list, matches) = (reply.body, 0);
     table::print_one(
         &SUMMARY[..SUMMARY.len() - 1],
@@ -195,7 +196,7 @@ async fn set(api: &AdminClient, flags: &SetFlags) -> anyhow::Result<()> {
 
 async fn read_file(api: &AdminClient, path: &str, flags: &SetFlags) -> anyhow::Result<Vec<String>> {
     let mut file = Vec::new();
-    // The node refuses the byte beyond the limit.
+    // Read one byte more than the limit, so that the node refuses a file that is too large.
     File::open(path)?
         .take(limits::FILE_BYTES as u64 + 1)
         .read_to_end(&mut file)?;
@@ -233,13 +234,13 @@ async fn test(api: &AdminClient, text: String, group: Option<String>) -> anyhow:
 #[derive(Args)]
 #[group(skip)]
 pub(super) struct NewPeopleFlags {
-    /// At most 720; 0: not at all
+    /// Number of hours, at most 720; 0 turns the smaller limits off
     #[arg(long, value_name = None)]
     hours: Option<u32>,
 }
 
 pub(super) async fn new_people(api: &AdminClient, flags: NewPeopleFlags) -> anyhow::Result<()> {
-    // Both answers have this field.
+    // The responses of both routes contain `new_user_hours`.
     let rule: NewPeopleRule = match flags.hours {
         Some(hours) => {
             api.submit("/v1/new-people", &NewPeopleChange { hours })

@@ -1,4 +1,4 @@
-//! Errors as HTTP answers.
+//! Turns errors into HTTP responses.
 
 use std::time::Duration;
 
@@ -51,7 +51,7 @@ impl From<Fault> for Failure {
     fn from(fault: Fault) -> Self {
         Self {
             code: fault.code,
-            // The API derives the ids of its commands from this header.
+            // Name the header that API callers know: the API derives `client_msg_id` from it.
             message: fault.message().replace("client_msg_id", "Idempotency-Key"),
             retry_after_ms: fault.retry_after_ms,
         }

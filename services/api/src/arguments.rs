@@ -1,4 +1,5 @@
-//! Reads the parts of a request. Every error has the same form.
+//! Extractors for the body, query and path of a request. All of them report errors in the same
+//! format.
 
 use axum::Json;
 use axum::extract::rejection::JsonRejection;
@@ -19,7 +20,7 @@ use crate::app_data::{self, AppData};
 use crate::surrogates::with_whole_pairs;
 use crate::{Api, Application, Failure};
 
-/// A JSON object.
+/// Extracts a request body that must be a JSON object.
 pub(crate) struct Body<T>(pub(crate) T);
 
 impl<S: Send + Sync, T: DeserializeOwned> FromRequest<S> for Body<T> {
@@ -30,7 +31,7 @@ impl<S: Send + Sync, T: DeserializeOwned> FromRequest<S> for Body<T> {
         let json = Bytes::from_request(Request::from_parts(parts.clone(), body), state).await;
         let json = with_whole_pairs(&json.map_err(JsonRejection::from)?);
         let request = Request::from_parts(parts, json.into());
-        // Without this step, a list of the values would be valid too.
+        // Parse into a map first, because serde would also accept an array of the field values.
         let fields = Json::<Map<String, Value>>::from_request(request, state);
         let Json(fields) = fields.await?;
         for (name, value) in &fields {
@@ -42,7 +43,7 @@ impl<S: Send + Sync, T: DeserializeOwned> FromRequest<S> for Body<T> {
     }
 }
 
-/// Refuses whole numbers that programs in many languages do not know.
+/// Rejects integers above `i64::MAX`, which many programming languages cannot represent.
 pub(crate) fn check_number(name: &str, number: Option<u64>) -> Result<(), Failure> {
     match number > Some(i64::MAX as u64) {
         true => Err(Failure::invalid(format!("{name}: is too large"))),
@@ -55,7 +56,7 @@ pub(crate) fn check_number(name: &str, number: Option<u64>) -> Result<(), Failur
 pub(crate) struct DataChange(Option<String>);
 
 impl<'de> Deserialize<'de> for DataChange {
-    /// Only a missing field changes nothing: `null` removes the data.
+    /// A missing field leaves the data unchanged, whereas `null` removes it.
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
         let data = Option::<AppData>::deserialize(deserializer)?;
         Ok(Self(Some(app_data::to_text(data))))
@@ -63,7 +64,7 @@ impl<'de> Deserialize<'de> for DataChange {
 }
 
 impl DataChange {
-    /// The new data, if the request has the field.
+    /// Checks the size of the new data and returns it, or `None` if the request lacks the field.
     pub(crate) fn checked(&self) -> Result<Option<String>, Fault> {
         check_size(
             "data",
@@ -74,12 +75,12 @@ impl DataChange {
     }
 }
 
-/// The part of the address behind the question mark.
+/// Extracts the query string of a request.
 #[derive(FromRequestParts)]
 #[from_request(via(axum::extract::Query), rejection(Failure))]
 pub(crate) struct Params<T>(pub(crate) T);
 
-/// The variable parts of the path.
+/// Extracts the path parameters of a request.
 #[derive(FromRequestParts)]
 #[from_request(via(axum::extract::Path), rejection(Failure))]
 pub(crate) struct Place<T>(pub(crate) T);
@@ -92,18 +93,18 @@ pub(crate) fn page_limit(limit: u32, max: u32) -> Result<u32, Failure> {
     }
 }
 
-/// The place where the next page starts, as a text. `None`: there is no further page.
+/// Encodes the cursor of the next page as text. Returns `None` if there is no further page.
 pub(crate) fn next_page(next: &[u8]) -> Option<String> {
     (!next.is_empty()).then(|| hex::encode(next))
 }
 
-/// Reads such a text. Empty: the first page.
+/// Decodes a cursor that `next_page` has encoded. An empty cursor means the first page.
 pub(crate) fn page_start(page: Option<&str>) -> Result<Bytes, Failure> {
     let start = hex::decode(page.unwrap_or_default());
     start.map(Bytes::from).map_err(|_| invalid_page())
 }
 
-/// The same for a list of rows of one kind.
+/// Like `page_start`, but also checks that the cursor is the key of a row of this `kind`.
 pub(crate) fn rows_after(page: Option<&str>, kind: RowKind) -> Result<Bytes, Failure> {
     let after = page_start(page)?;
     match after.is_empty() || RowKey::from_slice(&after).is_ok_and(|key| key.kind() == kind) {
@@ -126,7 +127,7 @@ pub(crate) fn invalid_page() -> Failure {
 }
 
 impl Api {
-    /// The user whom a request names.
+    /// Resolves the text with which a request names a user to the user's id.
     pub(crate) async fn user(
         &self,
         application: &Application,
@@ -136,7 +137,7 @@ impl Api {
         Ok(find_person(&*self.cluster_port, asker, text).await?)
     }
 
-    /// What others see of a user.
+    /// Reads the user's `Person` row, which is what others see of them.
     pub(crate) async fn person(&self, user: UserId) -> Result<PersonValue, Fault> {
         let row = self
             .cluster_port

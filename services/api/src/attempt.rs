@@ -1,5 +1,5 @@
-//! Turns requests into commands. A repeated request with the same `Idempotency-Key` repeats no
-//! command: its commands have the same ids, and the group remembers these.
+//! Turns requests into commands. A request that is retried with the same `Idempotency-Key` takes
+//! effect only once, because its commands get the same ids, which the group remembers.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -17,13 +17,14 @@ use prost::Message;
 
 use crate::{Api, Application, Failure};
 
-/// Length of the longest key, in bytes.
+/// Maximum length of an `Idempotency-Key`, in bytes.
 const KEY_MAX: usize = 255;
-/// The ids of all commands within this time have the same timestamp. A key is valid until the end
-/// of the next such time.
+/// Length of the periods into which time is divided for idempotency keys. All command ids derived
+/// from keys in one period have the same timestamp. A key stays valid until the end of the
+/// following period.
 const KEPT_MS: u64 = Duration::from_secs(24 * 3600).as_millis() as u64;
 
-/// An attempt of an application to change something.
+/// An application's request to change something, with its idempotency key if it has one.
 #[derive(Debug, Clone)]
 pub(crate) struct Attempt {
     pub(crate) application: Application,
@@ -58,7 +59,8 @@ impl<S: Send + Sync> FromRequestParts<S> for Attempt {
 }
 
 impl Attempt {
-    /// Bytes that are the same for each repetition, or random without a key.
+    /// Returns bytes that are the same for every retry with this idempotency key, or random bytes
+    /// if there is no key.
     pub(crate) fn unique(&self, api: &Api) -> [u8; 32] {
         match &self.key {
             Some(key) => *key.as_bytes(),
@@ -70,12 +72,14 @@ impl Attempt {
         }
     }
 
-    /// The same attempt for commands that a repetition does not repeat.
+    /// Returns this attempt without its idempotency key, so that its commands get new ids on every
+    /// retry.
     pub(crate) fn without_key(self) -> Self {
         Self { key: None, ..self }
     }
 
-    /// The device of the application in the entries, which the ids of other clients do not meet.
+    /// The device id in this application's entries. It is a hash of the application's name, so that
+    /// its command ids do not collide with those of other clients.
     fn device(&self) -> u64 {
         number(blake3::hash(self.application.name.as_bytes()).as_bytes())
     }
@@ -93,7 +97,7 @@ pub(crate) fn identified(cluster_port: &dyn ClusterPort, append: Append) -> Resu
     })
 }
 
-/// A number that identifies what was hashed.
+/// Returns the first 8 bytes of a hash as a number.
 pub(crate) fn number(hash: &[u8; 32]) -> u64 {
     let mut bytes = [0; 8];
     bytes.copy_from_slice(&hash[..8]);
@@ -101,8 +105,8 @@ pub(crate) fn number(hash: &[u8; 32]) -> u64 {
 }
 
 impl Api {
-    /// A command of this attempt. `place`: its place among the commands of the attempt. Without
-    /// `sender_name`, the entry has the name of the application.
+    /// Builds a command of `attempt`. `place` is its index among the attempt's commands. If
+    /// `append` has neither `sender` nor `sender_name`, the entry gets the application's name.
     pub(crate) fn command(
         &self,
         attempt: &Attempt,
@@ -155,8 +159,8 @@ impl Api {
     }
 }
 
-/// Posts a message of a webhook or a bot, which has a name and no sender. For a bot, `webhook`
-/// is the default.
+/// Posts a message from a webhook or a bot. Such a message has a sender name, but no sending user.
+/// Bots pass `IncomingWebhook::default()` as `webhook`.
 pub(crate) async fn post(
     cluster_port: &dyn ClusterPort,
     service: Option<&Arc<dyn ModerationService>>,
@@ -180,7 +184,7 @@ pub(crate) async fn post(
         .map(drop)
 }
 
-/// An entry of the application, with this kind and body.
+/// Builds an `Append` with this kind and body, for an entry that an application writes.
 pub(crate) fn with_body(kind: i32, body: &impl Message) -> Append {
     Append {
         kind,

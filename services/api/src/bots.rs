@@ -29,8 +29,8 @@ use crate::groups::group_id;
 use crate::subs::user_text;
 use crate::{Api, Application, Failure};
 
-/// How long it can take until this node knows a bot that another one has registered, and the pause
-/// between two looks.
+/// How long to wait until this node learns of a bot that was registered at another node, and the
+/// interval between checks.
 const NEW_BOT: (Duration, Duration) = (Duration::from_secs(2), Duration::from_millis(50));
 
 pub(crate) fn routes() -> OpenApiRouter<Arc<Api>> {
@@ -73,8 +73,8 @@ pub(crate) struct NewBot {
 pub(crate) struct RegisteredBot {
     name: String,
     commands: Vec<SlashCommand>,
-    /// Signs the calls, by the rules of Standard Webhooks. Only the answer to the first
-    /// registration contains it.
+    /// The secret that signs the calls to the bot, following Standard Webhooks. Only the response
+    /// to the first registration contains it.
     #[serde(skip_serializing_if = "Option::is_none")]
     secret: Option<String>,
     /// Why the bot gets no commands: its creator could no longer register it. Registering it again
@@ -83,7 +83,7 @@ pub(crate) struct RegisteredBot {
     paused: Option<String>,
 }
 
-/// All bots, without a certain order.
+/// All bots, in no particular order.
 #[derive(Debug, Serialize, ToSchema)]
 pub(crate) struct BotList {
     bots: Vec<RegisteredBot>,
@@ -101,17 +101,17 @@ pub(crate) struct NewWebhook {
 /// A URL with which another system posts into a group.
 #[derive(Debug, Serialize, ToSchema)]
 pub(crate) struct Webhook {
-    /// Names the webhook, to revoke it.
+    /// The id with which you revoke the webhook.
     id: String,
     name: String,
     /// The user who created it. `null`: an application.
     by: Option<String>,
     /// The `sub` of `by`.
     by_sub: Option<String>,
-    /// In milliseconds since 1970.
+    /// When the webhook was created, in milliseconds since 1970.
     created_ms: u64,
-    /// The path of the URL, at the address of any node. Only the answer to the creation contains
-    /// it: everybody who knows it can post.
+    /// The path of the webhook's URL, which works at any node. Everybody who knows it can post, so
+    /// only the response that creates the webhook contains it.
     #[serde(skip_serializing_if = "Option::is_none")]
     path: Option<String>,
 }
@@ -278,8 +278,9 @@ async fn list_webhooks(
 
 /// Create a URL with which another system posts into a group
 ///
-/// It takes the JSON of Slack's webhooks, such as `{"text": "Build 5 failed"}`: at each node one
-/// message in a second, and 60 at once. A `username` appears before the name of the webhook.
+/// The URL takes the JSON of Slack's webhooks, such as `{"text": "Build 5 failed"}`. Each node
+/// accepts one message per second, with bursts of up to 60. A `username` appears before the name of
+/// the webhook.
 #[utoipa::path(
     post, path = "/v1/groups/{group}/webhooks", request_body = NewWebhook,
     params(("group" = String, Path, description = "The id of the group")),
@@ -299,7 +300,8 @@ async fn create_webhook(
         hash: webhook_hash(&secret),
         name: clean_name(&new.name),
         by: Bytes::new(),
-        // Never before the creation of its key, which would then count as another key.
+        // Never earlier than the creation of the API key: otherwise the webhook would seem to
+        // belong to a different key.
         created_ms: api.cluster_port.wall_ms().max(creator.at_ms),
         key_creator: creator.user,
         key: application.name,
@@ -342,7 +344,7 @@ fn webhook(one: IncomingWebhook, path: Option<String>) -> Webhook {
 }
 
 impl Api {
-    /// The creator of what this application creates now.
+    /// Returns the `Creator` to record for a bot or webhook that this application creates now.
     fn creator(&self, application: &Application) -> Creator {
         let (placement, now_ms) = (self.cluster_port.placement(), self.cluster_port.wall_ms());
         let mut keys = placement.state().api_keys.iter();

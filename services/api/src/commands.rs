@@ -22,7 +22,7 @@ use crate::surrogates::with_whole_pairs;
 
 const TOO_LONG: &str = "The answer of the bot is too long.";
 
-/// Calls bots.
+/// The service that calls bots for slash commands, and shows their responses.
 #[derive(Debug, Clone)]
 pub struct Commands {
     caller: Caller,
@@ -43,7 +43,7 @@ struct Answer {
 /// Why a bot has given no answer.
 struct NoAnswer {
     for_member: String,
-    /// May name addresses, which members must not see.
+    /// The reason for the operator. It may contain addresses, which members must not see.
     for_operator: String,
 }
 
@@ -57,12 +57,13 @@ impl From<String> for NoAnswer {
 }
 
 impl Commands {
-    /// Prepares the calls. They may reach public addresses and those in `networks`.
+    /// Creates the service. Its calls may reach public addresses and those in `networks`.
     ///
     /// # Errors
     /// When TLS cannot be set up.
     pub fn new(networks: Networks) -> Result<Self, reqwest::Error> {
-        // `answer` decides earlier, and then knows that the time is over.
+        // Longer than the timeout around `answer`, so that that one fires first and the failure is
+        // reported as a timeout.
         let wait = limits::COMMAND_WAIT + Duration::from_secs(1);
         Ok(Self {
             caller: Caller::new(Reach::Public(networks), wait)?,
@@ -71,7 +72,7 @@ impl Commands {
         })
     }
 
-    /// How the last calls of this node to each bot have ended.
+    /// Returns the outcomes of this node's latest calls to each bot.
     #[must_use]
     pub fn last_calls(&self) -> Vec<(String, LastCalls)> {
         self.calls.range(..)
@@ -132,8 +133,8 @@ impl CommandService for Commands {
     }
 }
 
-/// A client repeats a message until it has an answer. Its command then has the same ids, so that
-/// its answer appears once.
+/// The hash from which the ids of a bot call and of its response are derived. When a client retries
+/// its message, the ids stay the same, so the bot's response appears only once.
 struct Ids(blake3::Hash);
 
 impl Ids {
@@ -176,7 +177,7 @@ async fn post(
     Ok(answer.body().await)
 }
 
-/// Asks the bot.
+/// Sends the member's command to the bot, and parses the bot's response.
 async fn answer(caller: &Caller, call: &CommandCall, ids: &Ids) -> Result<Answer, NoAnswer> {
     let data = json!({
         "command": call.command,
@@ -204,7 +205,8 @@ async fn answer(caller: &Caller, call: &CommandCall, ids: &Ids) -> Result<Answer
     }
 }
 
-/// Shows the answer of the bot. The error is for the member.
+/// Posts the bot's response to the group, or shows it only to the member who asked. An error is a
+/// text for that member.
 async fn show(
     cluster_port: &dyn ClusterPort,
     call: &CommandCall,
@@ -262,7 +264,7 @@ async fn tell(
         cluster_port.propose(call.group, tell)
     };
     let outcome = match propose(text.clone()).await {
-        // Nobody is there to write a shorter text.
+        // Truncate the text, because the bot cannot be asked for a shorter one.
         Err(fault) if fault.code == Code::TooLarge => {
             let room = limits::NOTICE_MAX.saturating_sub(bot(call).len());
             propose(shorten(text, room)).await
@@ -272,7 +274,7 @@ async fn tell(
     outcome.map(drop)
 }
 
-/// Cuts a text that has more than `most` bytes, and shows that it was cut.
+/// Truncates a text that has more than `most` bytes, and ends it with an ellipsis.
 fn shorten(mut text: String, most: usize) -> String {
     if text.len() > most {
         text.truncate(text.floor_char_boundary(most.saturating_sub('…'.len_utf8())));

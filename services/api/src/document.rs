@@ -63,7 +63,7 @@ const ERRORS: &[(&str, &str)] = &[
 )]
 struct Description;
 
-/// The document without operations.
+/// Creates a router with an OpenAPI document that has no operations yet.
 pub(crate) fn new() -> OpenApiRouter<Arc<Api>> {
     OpenApiRouter::with_openapi(Description::openapi())
 }
@@ -84,7 +84,8 @@ pub(crate) fn add_scope(document: &mut utoipa::openapi::OpenApi, scope: Scope) {
     }
 }
 
-/// Adds what all operations have in common.
+/// Returns the document as JSON, with the security scheme and the error responses that all
+/// operations share.
 pub(crate) fn complete(document: &utoipa::openapi::OpenApi) -> Value {
     let mut document = serde_json::to_value(document).unwrap_or_default();
     document["components"]["securitySchemes"] = json!({

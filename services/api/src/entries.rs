@@ -27,7 +27,7 @@ use crate::messages::only_text;
 use crate::subs::{Subs, user_text};
 use crate::{Api, Application, Failure};
 
-/// Most entries in a page.
+/// Maximum number of entries in a page.
 const PAGE_MAX: u32 = limits::MESSAGES as u32;
 
 pub(crate) fn routes() -> OpenApiRouter<Arc<Api>> {
@@ -50,9 +50,10 @@ pub(crate) struct Entry {
     sub: Option<String>,
     /// The name of the user, of the application or of its bot at that time.
     name: String,
-    /// The name of the key with which an application wrote the entry, also as a user.
+    /// The name of the API key with which an application wrote the entry, even if it acted as a
+    /// user.
     key: Option<String>,
-    /// The name of the webhook that posted the message. Members see it behind `name`.
+    /// The name of the webhook that posted the message. Members see it after `name`.
     webhook: Option<String>,
     /// The user whom the entry is about, such as a banned one.
     subject: Option<String>,

@@ -1,4 +1,4 @@
-//! The document as a page for people. It loads nothing from elsewhere.
+//! Renders the OpenAPI document as an HTML page that loads no other resources.
 
 use std::fmt::Write;
 
@@ -114,7 +114,7 @@ fn write_row(page: &mut String, name: &str, kind: &str, about: &str) -> std::fmt
     )
 }
 
-/// The type of a field in words.
+/// Describes the type of a field in words, such as "list of string".
 fn kind(document: &Value, field: &Value) -> String {
     let field = resolve(document, field);
     if let Some(values) = field["enum"].as_array() {
@@ -153,7 +153,7 @@ fn escaped(text: &str) -> String {
     text.replace('&', "&amp;").replace('<', "&lt;")
 }
 
-/// Text in which backticks mark code.
+/// Escapes a text for HTML, and turns the parts in backticks into `<code>` elements.
 fn prose(text: &str) -> String {
     let parts = escaped(text);
     let parts = parts.split('`').enumerate();
