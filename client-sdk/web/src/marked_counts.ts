@@ -1,17 +1,20 @@
-/** Finds out which messages of a group do not count after the user has marked one as unread. */
+/** Finds which messages of a group do not count as unread after the user has marked a message as unread. */
 import { asError } from "./errors.ts";
 import { groupIdBytes, userIdText } from "./ids.ts";
 import { MESSAGES_AT_ONCE } from "./limits.ts";
 import { readMessages } from "./messages.ts";
 import type { Session } from "./session.ts";
 
-/** Groups that are asked at the same time. */
+/** Maximum number of groups that are queried at the same time. */
 const PARALLEL_GROUPS = 4;
 
 interface Uncounted {
-  /** The count of the entry before the marked one. */
+  /** The running count of messages at the entry before the marked one. */
   readonly before: number;
-  /** Seqs of own and recalled messages among the `MESSAGES_AT_ONCE` entries from the mark on, when the server was asked. */
+  /**
+   * Seqs of the user's own and of recalled messages among the `MESSAGES_AT_ONCE` entries from the mark on, at the time
+   * of the request.
+   */
   readonly skipped: readonly number[];
 }
 
@@ -26,7 +29,10 @@ export class MarkedCounts {
     this.#changed = changed;
   }
 
-  /** What does not count for the marked `seq`. If it is not known yet, this asks a server. */
+  /**
+   * Returns which messages do not count as unread from the marked `seq` on. If that is not known yet, it returns
+   * undefined and asks a server.
+   */
   uncounted(group: string, seq: number | undefined): Uncounted | undefined {
     const known = this.#marks.get(group);
     if (known?.seq === seq) return known?.uncounted;
@@ -49,7 +55,7 @@ export class MarkedCounts {
         .filter(({ entry, sender, recalled }) => entry.header.countable && (sender === me || recalled))
         .map((message) => message.seq);
       const entry = messages[0]?.entry;
-      // The mark at a reply says nothing about the later messages outside its thread.
+      // A mark on a reply in a thread says nothing about the later messages outside that thread.
       const isReply = messages[0]?.thread !== undefined && !messages[0].alsoInGroup;
       if (entry?.seq === seq && !isReply)
         mark.uncounted = { before: entry.count - Number(entry.header.countable), skipped };

@@ -7,7 +7,7 @@ import { groupIdBytes } from "./ids.ts";
 import { messagesOf } from "./messages.ts";
 import type { Message } from "./view.ts";
 
-/** So many of the latest mentions are searched for those that edits have added. */
+/** Number of latest mentions that are searched for those that edits have added. */
 const LATEST_MENTIONS = 20;
 
 async function readGroupInbox(client: Folkmoot, id: string): Promise<GroupInbox | undefined> {
@@ -40,8 +40,8 @@ export async function readNewestUnread(
 }
 
 /**
- * The messages that mention the user `me` only through an edit from the time `since` on. Unread replies in threads are
- * left out: the list of conversations counts them.
+ * Returns the messages that mention the user `me` only because of an edit made at or after the time `since`. Unread
+ * replies in threads are left out, because the list of conversations counts them.
  */
 export async function readEditMentions(client: Folkmoot, id: string, me: string, since: number): Promise<Message[]> {
   const { mentions = [], threads = [] } = (await readGroupInbox(client, id)) ?? {};

@@ -1,7 +1,7 @@
 /**
- * Computes the row of an open group in the list of conversations, so that its viewers need not ask after each message.
- * The result is that of a server, in `groups.rs` and `last_messages.rs` of the edge. This module does no I/O.
- * Only an expired message leaves the counts earlier here. The module is loaded with the first such group.
+ * Computes an open group's row in the list of conversations, so that the client need not ask a server after each
+ * message. The result matches what the edge computes in `groups.rs` and `last_messages.rs`, except that an expired
+ * message leaves the counts earlier here. This module does no I/O, and is loaded with the first such group.
  */
 import { dataFromWire } from "./app_data.ts";
 import { HIDDEN_CHANGED, type Known, type LastLine } from "./conversation_types.ts";
@@ -13,34 +13,38 @@ import { LAST_LINE_BYTES, MENTIONS_MAX } from "./limits.ts";
 import { isHidden, type Kept } from "./own_values.ts";
 import { type FollowedThread, threadCounts } from "./thread_marks.ts";
 
-/** What a group knows that the server is sending. */
+/** What an open group knows from the entries and rows that the server pushes to it. */
 export interface OpenLog {
   readonly me: string;
   readonly entries: readonly Entry[];
-  /** The seq before the timeline; 0 if the user can read nothing earlier. */
+  /** The seq just before the timeline's first entry; 0 if the user can read nothing earlier. */
   readonly after: number;
   /** The last seq of the timeline, whose entry may have expired. */
   readonly tip: number;
   readonly readTo: number;
-  /** The age at which entries expire, in milliseconds; 0: at none. */
+  /** The age at which entries expire, in milliseconds; 0 if they never do. */
   readonly keepFor: number;
   readonly isAdmin: boolean;
-  /** These three are missing where a server's row may be more recent. */
+  /**
+   * The group's own row. It, `profile` and `threads` are undefined if the server's row in the list may be more recent.
+   */
   readonly value?: GroupValue;
   readonly profile?: GroupProfile;
   readonly threads: Iterable<FollowedThread> | undefined;
   refreshThreads(): void;
-  /** As on the server, the mentions and answers of such a sender do not count. */
+  /**
+   * Whether the user has blocked this sender. As on the server, a blocked sender's mentions and answers do not count.
+   */
   isBlocked(sender: string): boolean;
 }
 
-/** Mentions in the messages that are unread and not recalled, by seq. */
+/** The unread messages that are not recalled, by seq, with whether each mentions this user or all members. */
 type Unread = Map<number, { ofMe: boolean; ofAll: boolean }>;
 
 const addsMention = ({ header, mentions }: Entry, me: string): boolean => header.addsMentions && mentions.includes(me);
 const removesMention = ({ header }: Entry, me: string): boolean => header.removedMentions.map(userIdText).includes(me);
 
-/** The counts of the loaded messages when the log ended at `end`. */
+/** Counts the unread messages and mentions among the loaded entries, as of the seq `end`. */
 function countLoaded({ me, entries, isBlocked }: OpenLog, readTo: number, end: number, kept: Kept) {
   const unread: Unread = new Map();
   for (const entry of entries) {
@@ -63,7 +67,10 @@ function countLoaded({ me, entries, isBlocked }: OpenLog, readTo: number, end: n
   };
 }
 
-/** Undefined if they depend on entries that are not loaded. `news` are the entries after the head of `known`. */
+/**
+ * Computes the row's counts of unread messages and mentions. Returns undefined if they depend on entries that are not
+ * loaded. `news` are the entries after the head of `known`.
+ */
 function countsOf(known: Known, log: OpenLog, readTo: number, news: readonly Entry[], kept: Kept) {
   const { me, entries } = log;
   const now = countLoaded(log, readTo, Infinity, kept);
@@ -95,7 +102,7 @@ function beginningOf(text: string): string {
   return new TextDecoder().decode(bytes.subarray(0, end));
 }
 
-/** A line after the edits and recalls among these entries. */
+/** Returns the row's last line after applying the edits and recalls among `entries`. */
 function changed(line: LastLine, entries: readonly Entry[]): LastLine {
   let { text, nick, recalled } = line;
   for (const entry of entries) {
@@ -107,7 +114,7 @@ function changed(line: LastLine, entries: readonly Entry[]): LastLine {
   return { ...line, nick, recalled, text: recalled ? "" : beginningOf(text) };
 }
 
-/** Undefined if the last message is gone, and the one before it is not loaded. */
+/** Computes the row's last line. Returns undefined if the last message is gone, and the one before it is not loaded. */
 function lineOf(known: Known, log: OpenLog, news: readonly Entry[], kept: Kept, now: number) {
   const endOf = ({ header, time }: Entry): number =>
     Math.min(Number(header.eraseAtMs) || Infinity, time + (log.keepFor || Infinity));
@@ -116,7 +123,8 @@ function lineOf(known: Known, log: OpenLog, news: readonly Entry[], kept: Kept, 
   const found = log.entries.findLast((entry) => isShown(entry) && !isHidden(kept, entry.seq) && endOf(entry) > now);
   const { last } = known.shown;
   const { time, expires = 0 } = known;
-  // The timeline lacks a message from before its start, and a recalled one with a timer.
+  // Keep the known line if the timeline lacks its message: one from before the timeline's start, or a recalled one with
+  // a timer.
   if (last && last.seq > (found?.seq ?? 0) && !isHidden(kept, last.seq) && (expires || Infinity) > now) {
     return { last: changed(last, news), time, expires };
   }
@@ -131,7 +139,7 @@ function lineOf(known: Known, log: OpenLog, news: readonly Entry[], kept: Kept, 
   return { last, time: !last && newest?.count === 0 ? hlcText(newest.hlc) : time, expires };
 }
 
-/** The fields that do not come from the log. */
+/** Returns the fields of the row that do not come from the log. */
 const pushedOf = ({ value, profile, threads, isAdmin }: OpenLog): Partial<Known["shown"]> => ({
   ...(profile?.name && { name: profile.name }),
   ...(threads && threadCounts(threads)),
@@ -142,14 +150,15 @@ const pushedOf = ({ value, profile, threads, isAdmin }: OpenLog): Partial<Known[
   }),
 });
 
-/** Brings a row up to the end of the timeline. Undefined: only a server can tell. */
+/** Advances a row to the end of the timeline. Returns undefined if only a server can compute the result. */
 export function advanced(known: Known, log: OpenLog, kept: Kept, now: number): Known | undefined {
   const { headSeq } = known.shown;
   if (known.readTo === undefined || headSeq === undefined) return undefined;
   const shown = { ...known.shown, ...pushedOf(log) };
   if (log.tip < headSeq) return { ...known, shown }; // the timeline is catching up
   const news = log.entries.filter(({ seq }) => seq > headSeq);
-  // The limits of the operator decide when messages expire then. An admin sees the applicants.
+  // A new `keepFor` needs the server, because the operator's limits decide when messages expire. So does a new role,
+  // because an admin sees the applicants.
   const needsServer = ({ kind, settings, subject }: Entry): boolean =>
     kind === "dissolve" || settings?.keepFor !== undefined || (kind === "role" && subject === log.me && !log.value);
   if (log.after > headSeq || news.some(needsServer)) return undefined;

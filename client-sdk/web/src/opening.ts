@@ -1,6 +1,6 @@
 /**
- * Asks for the `Opening` of a group, and passes its parts on. It then answers for a short time the questions with which
- * an application begins to show the group, if they allow a `cached` answer.
+ * Requests a group's `Opening`, the data that comes with its activation, and distributes its parts. For a short time
+ * afterwards, it answers the first queries with which an application shows the group, if they allow a `cached` result.
  */
 import type { GetOpening, Opening } from "./gen/folkmoot/v1/client_pb.ts";
 import type { GroupSettings, LiveSettings } from "./group_settings.ts";
@@ -18,18 +18,18 @@ export class GroupOpening {
   readonly #responses: ResponseRequests;
   /** Set while the first attempt to activate the group is under way. */
   activation: Promise<void> | undefined;
-  /** The parts that nothing has changed since the client asked. */
+  /** The parts of the `Opening` that have not changed since the client requested it. */
   #parts = new Set<Part>();
   #arrivedAt = -Infinity;
 
-  /** `Group` makes it. */
+  /** Only `Group` calls this constructor. */
   constructor(settings: LiveSettings, threads: Threads, responses: ResponseRequests) {
     this.#settings = settings;
     this.#threads = threads;
     this.#responses = responses;
   }
 
-  /** Returns the request. */
+  /** Notes that an `Opening` is being requested, and returns the request. */
   asking(): Omit<GetOpening, "$typeName"> {
     this.#parts = new Set(PARTS);
     this.#arrivedAt = -Infinity;
@@ -37,7 +37,7 @@ export class GroupOpening {
     return { profileVersion: this.#settings.asking(), responses: this.#responses.asking(), inbox: true };
   }
 
-  /** Lets questions wait until `ended` resolves. */
+  /** Makes queries wait for the activation, until `ended` resolves. */
   activating(ended: Promise<unknown>): void {
     const activation: Promise<void> = ended.then(() => {
       if (this.activation === activation) this.activation = undefined;
@@ -45,7 +45,10 @@ export class GroupOpening {
     this.activation = activation;
   }
 
-  /** The group is active, with its newest entry at `head`. Each part that is missing takes a request. */
+  /**
+   * Distributes the `Opening` once the group is active, with its newest entry at `head`. Each missing part is fetched
+   * with a separate request.
+   */
   take(session: Session, head: number, opening: Opening | undefined, isWatching: boolean): void {
     this.#arrivedAt = opening === undefined ? -Infinity : Date.now();
     if (opening?.hasScheduled) this.outdate("nothingScheduled");
@@ -56,7 +59,7 @@ export class GroupOpening {
     if (this.#settings.known !== undefined) this.#settings.read(session).catch(() => {});
   }
 
-  /** Pushes may be missing from now on. */
+  /** Marks the `Opening` as outdated, because pushes may be missed from now on. */
   doubt(): void {
     this.#arrivedAt = -Infinity;
     this.#settings.current = {};
@@ -67,18 +70,26 @@ export class GroupOpening {
     this.#parts.delete(part);
   }
 
-  /** Undefined: ask a server. A program that reads them again expects a change of which no push has told yet. */
+  /**
+   * Returns the settings from the `Opening`, or undefined if the caller must ask a server. Only early reads get them: a
+   * program that reads again expects a change that no push has reported yet.
+   */
   async settings(): Promise<GroupSettings | undefined> {
     const isEarly = this.#settings.known === undefined || this.activation !== undefined;
     return isEarly && (await this.#has("settings")) ? this.#settings.use() : undefined;
   }
 
-  /** Whether the user has neither mentions nor threads in the group. False: ask a server. */
+  /**
+   * True if the `Opening` shows that the user has neither mentions nor threads in the group. If false, ask a server.
+   */
   async hasEmptyInbox(): Promise<boolean> {
     return (await this.#has("inbox")) && this.#threads.hasEmptyInbox;
   }
 
-  /** True at most once, because no push reports what other devices schedule. */
+  /**
+   * Whether the `Opening` shows that the user has no scheduled messages in the group. True at most once, because no
+   * push reports what other devices schedule.
+   */
   async hasNothingScheduled(): Promise<boolean> {
     return (await this.#has("nothingScheduled")) && this.#parts.delete("nothingScheduled");
   }

@@ -1,5 +1,5 @@
 /**
- * What waits in the outbox, as all tabs of a store see it. Each tab has all of it in memory. A tab that changes a record
+ * The items of the outbox, shared by all tabs of a store. Each tab has all items in memory. A tab that changes a record
  * stores it, and then tells the others.
  */
 import { dataFromWire } from "./app_data.ts";
@@ -21,12 +21,12 @@ import {
 import type { Session } from "./session.ts";
 import type { Store } from "./store/store.ts";
 
-/** A record and its result. That of a message is also its `Outgoing`. */
+/** A record of the outbox with its state and result. The item of a message also serves as its `Outgoing`. */
 export interface Item {
   record: Waiting;
   readonly key: number;
   readonly subject: string | undefined;
-  /** A call of this client has made it. */
+  /** Whether a call of this client has made the item, rather than another tab or an earlier visit. */
   readonly isOwn: boolean;
   state: SendState;
   clientMsgId?: Uint8Array | undefined;
@@ -37,35 +37,38 @@ export interface Item {
   resolve(result: number | Promise<number>): void;
   reject(error: FolkmootError): void;
   isStored?: boolean;
-  /** This tab has an attempt under way. */
+  /** Whether this tab has a request for the item in flight. */
   isSending?: boolean;
-  /** The session whose server is known to have the history of the record. */
+  /** The session whose server is known to have the same history of the group as the record refers to. */
   checkedIn?: Session | undefined;
-  /** Of a read mark: the tab that made it is connected, and sends it. */
+  /** For a read mark: whether the tab that made it is connected, and so sends it itself. */
   isLeftToWriter?: boolean;
-  /** Of a read mark: it does not wait for the pause that the server has named. */
+  /** For a read mark: whether it skips the pause that the server has asked for. */
   isUrgent?: boolean;
-  /** This tab had no connection when it learned of it. */
+  /** Whether this tab was offline when it learned of the item. */
   wasOffline?: boolean;
-  /** The result of a message, if it arrives before the answer that the message was accepted. */
+  /**
+   * The final result of a tentative message, if that arrives before the response which says that the message was
+   * accepted.
+   */
   became?: number | FolkmootError | undefined;
 }
 
-/** A message between tabs. With a result, the record has left the outbox. */
+/** A message between tabs about one record. If it has a `result`, the record has left the outbox. */
 export interface Note {
   readonly record: Waiting;
   readonly result?: number | ErrorFields;
   readonly isStored?: boolean | undefined;
-  /** The tab is connected, and the server has the history of the record. */
+  /** Whether the sending tab is connected, and its server has the history that the record refers to. */
   readonly isChecked?: boolean;
 }
 
 export interface ItemsHooks {
   /** The newest seq that the timeline of a group has; Infinity if the group is not open. */
   tip(group: string): number;
-  /** Whether this client can send to a group. It leaves the records of others to the clients that can. */
+  /** Whether this client can send to a group. It leaves the records of other groups to the clients that can. */
   serves(group: string): boolean;
-  /** An item waits from now on, until its `done` settles. */
+  /** Called when an item enters the outbox, where it waits until its `done` settles. */
   added(item: Item): void;
   /** An item is new, has another state, or is gone. */
   changed(item: Item): void;
@@ -79,7 +82,7 @@ function outcome(): Pick<Item, "done" | "resolve" | "reject"> {
   return { done, resolve, reject };
 }
 
-/** A program can use a `handoverId` again. */
+/** The key of a record in `#ended`. It includes `order`, because a program can reuse a `handoverId`. */
 const endedKey = ({ id, order }: Waiting): string => `${id} ${order}`;
 
 export abstract class OutboxItems {
@@ -89,9 +92,12 @@ export abstract class OutboxItems {
   /** The items that have no result yet, and failed messages, by id. */
   protected readonly waiting: Map<string, Item> = new Map();
   readonly #hooks: ItemsHooks;
-  /** By group, in order. They include what is committed and not in the timeline yet. */
+  /** The items of each group, in order. They include committed items whose entries are not in the timeline yet. */
   readonly #groups = new Map<string, Item[]>();
-  /** The records that have left lately: a note or a read can be older than that. */
+  /**
+   * The records that have recently left the outbox, so that a late note or an old read of the store does not bring them
+   * back.
+   */
   readonly #ended = new Set<string>();
   #channel: BroadcastChannel | undefined;
   #nextKey = 1;
@@ -110,7 +116,7 @@ export abstract class OutboxItems {
     this.#channel.onmessage = ({ data }: MessageEvent<string>) => this.#hear(decode(data));
   }
 
-  /** Sends what can leave in a group. */
+  /** Sends those items of a group that are ready to be sent. */
   protected abstract kick(group: string): void;
   /** Called after each note of another tab. */
   protected abstract heard(note: Note): void;
@@ -132,7 +138,7 @@ export abstract class OutboxItems {
     return this.of(group).filter(({ record }) => record.kind === "message") as unknown as Outgoing[];
   }
 
-  /** Takes over what earlier visits have left. */
+  /** Loads the records that earlier visits have left in the store. */
   async open(): Promise<void> {
     this.#joinTabs();
     await this.load();
@@ -153,7 +159,10 @@ export abstract class OutboxItems {
       this.#unlist(item);
   }
 
-  /** Fails the open calls, and all further ones. The store keeps what waits, for other tabs and the next client. */
+  /**
+   * Rejects the pending calls, and all further ones. The store keeps the waiting records, for other tabs and the next
+   * client.
+   */
   close(why: FolkmootError): void {
     if (this.closed !== undefined) return;
     this.closed = why;
@@ -162,10 +171,10 @@ export abstract class OutboxItems {
       this.fail(item, why);
       if (item.record.kind === "mark" && item.isStored) this.tell({ record: item.record, isStored: true });
     }
-    // Once for each group and kind: there can be thousands.
+    // Notify only once for each group and kind, because there can be thousands of items.
     for (const item of new Map(open.map((one) => [one.record.kind + one.record.group, one])).values())
       this.#hooks.changed(item);
-    // The notes of the last writes still leave.
+    // Close the channel later, so that the notes about the last writes are still sent.
     void this.store?.written.then(() =>
       setTimeout(() => {
         this.#channel?.close();
@@ -174,7 +183,10 @@ export abstract class OutboxItems {
     );
   }
 
-  /** Closes the outbox, deletes what this client has added, and hides the rest: the store is another user's. */
+  /**
+   * Closes the outbox because the store belongs to another user. Deletes the records that this client has added, and
+   * hides the rest.
+   */
   async abandon(why: FolkmootError): Promise<void> {
     this.close(why);
     for (const { isOwn, record } of this.waiting.values()) if (isOwn) this.#forget(record, why);
@@ -213,7 +225,10 @@ export abstract class OutboxItems {
     this.dropReplaced(item);
   }
 
-  /** Of the items with this one's subject, only the one that counts stays. The others get its result. */
+  /**
+   * Drops the items that are superseded by another with the same subject as this one. They get the result of the item
+   * that stays.
+   */
   protected dropReplaced({ subject, record: { group } }: Item): void {
     if (subject === undefined) return;
     const same = this.of(group).filter((item) => item.subject === subject && this.waits(item));
@@ -236,14 +251,14 @@ export abstract class OutboxItems {
   protected async update(item: Item, change: Partial<Waiting>): Promise<void> {
     if (this.waiting.get(item.record.id) !== item) return;
     const record = { ...item.record, ...change, version: item.record.version + 1 } as Waiting;
-    // Listeners may end the item, and its deletion has to follow this write.
+    // Start the write before calling listeners: they may end the item, and its deletion must follow this write.
     const written = this.store?.keepUnsent(record);
     this.#show(item, record);
     if (written === undefined) return;
     await written;
     item.isStored = this.store?.problem === undefined;
     const isChecked = item.checkedIn?.alive === true && this.closed === undefined;
-    // Also if it has ended: the tab that has cancelled it needs its client message id.
+    // Tell the other tabs even if the item has ended: the tab that has cancelled it needs its client message id.
     this.tell({ record, isStored: item.isStored, isChecked });
   }
 
@@ -256,7 +271,7 @@ export abstract class OutboxItems {
       Object.assign(item, { state: "committed", seq: result, error: undefined });
       item.resolve(result);
     } else if (item.state !== "failed") this.fail(item, result);
-    // Until its entry arrives, the item stands for it.
+    // The item stays listed in place of its entry, until that entry arrives.
     const awaitsEntry =
       ["message", "edit", "recall"].includes(record.kind) && (item.seq ?? 0) > this.#hooks.tip(record.group);
     if (awaitsEntry) this.#hooks.changed(item);
@@ -269,7 +284,10 @@ export abstract class OutboxItems {
     item.reject(error);
   }
 
-  /** Follows the store: in one record, or in all. It has what a tab has done whose notes have not arrived. */
+  /**
+   * Reloads the record of `only`, or all records, from the store. The store shows the changes of other tabs whose notes
+   * have not arrived.
+   */
   protected async load(only?: Item): Promise<void> {
     const { store } = this;
     if (store === undefined) return;
@@ -302,7 +320,7 @@ export abstract class OutboxItems {
     this.kick(record.group);
   }
 
-  /** Takes a record of the store or of another tab, unless this tab knows better. */
+  /** Adopts a record from the store or another tab, unless this tab has a newer version or knows that it has ended. */
   #take(record: Waiting, isStored: boolean): Item | undefined {
     if (this.closed !== undefined || this.#ended.has(endedKey(record))) return undefined;
     const known = this.waiting.get(record.id);
@@ -330,16 +348,17 @@ export abstract class OutboxItems {
     this.#hooks.changed(item);
   }
 
-  /** With a result, the other tabs learn it. */
+  /** Removes a record from memory and from the store. If there is a `result`, tells it to the other tabs. */
   #forget(record: Waiting, result?: number | FolkmootError): void {
     this.waiting.delete(record.id);
     this.#ended.add(endedKey(record));
     if (this.#ended.size > OUTBOX_MAX) this.#ended.delete(this.#ended.values().next().value as string);
-    // Each tab deletes it: its own write may be later than the deletion of another one.
+    // Each tab deletes the record itself, because its own write may come after another tab's deletion.
     const deleted = this.store?.deleteUnsent(record.id);
     if (result === undefined) return;
     const note = { record, result: result instanceof FolkmootError ? errorFields(result) : result };
-    // First for a tab that misses the record in the store, and then for one that has just started and found it there.
+    // Tell twice: now for a tab that finds the record missing from the store, and after the deletion for a tab that has
+    // just started and still found it.
     this.tell(note);
     void deleted?.then(() => this.tell(note));
   }

@@ -13,7 +13,7 @@ import type { NewMessage, Outgoing } from "./outbox_records.ts";
 import { pollAgain } from "./polls.ts";
 import type { Message } from "./view.ts";
 
-/** Characters of the name of a forwarded message's author. */
+/** Maximum number of characters in the name of a forwarded message's author. */
 const FORWARDED_FROM_MAX = 256;
 
 /** Throws a TypeError if no server would take this message. */
@@ -27,7 +27,7 @@ export function checkPost({ text = "", attach: attachments = [], poll }: Post): 
   if (attachments.length > ATTACHMENTS_MAX) throw new TypeError(`a message can have ${ATTACHMENTS_MAX} attachments`);
 }
 
-/** Throws a TypeError if the data is no object. */
+/** Returns the optional parts of a post as `Extras`. Throws a TypeError if `post.data` is not an object. */
 export function extrasOf(post: Post): Extras {
   const data = dataFromWire(dataToWire(post.data)); // a copy, so that each attempt sends the same
   if (post.data && data === undefined) throw new TypeError("the data of a message must be an object");
@@ -46,7 +46,10 @@ interface Source {
   message(seq: number): Promise<Message | undefined>;
 }
 
-/** @internal No signature covers a seq, so a node could put another encrypted message or edit there, and read its copy. */
+/**
+ * @internal Returns the message to forward. In an encrypted conversation, that is the message as the user saw it: no
+ * signature covers a seq, so a node could put another encrypted message or edit there, and read the forwarded copy.
+ */
 export async function toForward(from: Source, wanted: Forwarded): Promise<Message | undefined> {
   const named = typeof wanted === "number" ? { seq: wanted } : wanted;
   if (!isEncrypted(from.id)) return from.message(named.seq);
@@ -90,7 +93,7 @@ export async function forwardedCopies<Target extends { readonly id: string }>(
   );
 }
 
-/** Throws a TypeError if the data is no object. */
+/** Builds the outbox's form of a message. Throws a TypeError if `post.data` is not an object. */
 export function newMessageOf(text: string, post: Omit<Post, "text">): NewMessage {
   const { action = false, mentions = [], replyTo, thread } = post;
   const extras = extrasOf(post);
@@ -99,7 +102,7 @@ export function newMessageOf(text: string, post: Omit<Post, "text">): NewMessage
 
 type Sendable = Extras & Pick<Outgoing, "text" | "action" | "mentions" | "replyTo" | "thread" | "clientMsgId">;
 
-/** Throws `invalid` for a wrong id or number, as a server would. */
+/** Builds the `Send` request for a message. Throws `invalid` for a wrong id or number, as a server would. */
 export function sendOf(group: Uint8Array, item: Sendable): Send {
   try {
     return encode(group, item);

@@ -1,4 +1,4 @@
-/** The position of the user in a group. A read mark moves their cursor at once, and the outbox takes it to a server. */
+/** The user's read position in a group. A read mark moves their cursor at once, and the outbox sends it to a server. */
 import { type FolkmootError, ignorable, LocalCode } from "./errors.ts";
 import type { GroupOutbox } from "./group_outbox.ts";
 import { OTHER_HISTORY, unlessOtherHistory } from "./outbox.ts";
@@ -8,26 +8,28 @@ import type { Timeline } from "./timeline.ts";
 export interface PositionHooks {
   me(): string | undefined;
   isAway(): boolean;
-  /** A watcher has no position. */
+  /** Whether the user is or may be a watcher, who has no read position. */
   mayWatch(): boolean;
   moved(): void;
   /** A server has accepted a position. */
   accepted(): void;
-  /** A server has refused a position, so the cursor that it has named before may be missing. */
+  /**
+   * Called when a server has refused a position. The client may then lack the cursor that the server reported earlier.
+   */
   refused(me: string): void;
 }
 
 export class ReadPosition {
-  /** Whether a server has named the cursor. */
+  /** Whether a server has reported the user's cursor. */
   isKnown = false;
-  /** Whether a read mark has moved it. */
+  /** Whether a read mark has moved the cursor. */
   isMarked = false;
   readonly #outbox: GroupOutbox;
   readonly #roster: Roster;
   readonly #timeline: Timeline;
   readonly #hooks: PositionHooks;
 
-  /** `Group` makes it. */
+  /** Only `Group` calls this constructor. */
   constructor(outbox: GroupOutbox, roster: Roster, timeline: Timeline, hooks: PositionHooks) {
     this.#outbox = outbox;
     this.#roster = roster;
@@ -39,7 +41,7 @@ export class ReadPosition {
     return this.#roster.cursors.get(this.#hooks.me() ?? "");
   }
 
-  /** Resolves when a server has accepted this position or a later one. */
+  /** Marks the group as read up to `seq`. Resolves when a server has accepted this position or a later one. */
   read(seq: number): Promise<void> {
     return ignorable(this.#mark(seq, false));
   }
@@ -48,7 +50,10 @@ export class ReadPosition {
     void ignorable(this.#mark(seq, true));
   }
 
-  /** Shows the mark that waits, of any tab or an earlier visit, as far as the timeline goes. */
+  /**
+   * Moves the cursor to the read mark that is waiting in the outbox, from any tab or an earlier visit, but not beyond
+   * the end of the timeline.
+   */
   showWaiting(): void {
     const [mark, me, before] = [this.#outbox.mark, this.#hooks.me(), this.cursor];
     if (mark === undefined || me === undefined || !this.#move(Math.min(mark.record.seq, this.#timeline.tip))) return;
@@ -63,7 +68,7 @@ export class ReadPosition {
     });
   }
 
-  /** In another history, each seq names another entry. */
+  /** Forgets the position after the group's history was replaced, because each seq then names another entry. */
   forget(): void {
     this.isKnown = this.isMarked = false;
   }

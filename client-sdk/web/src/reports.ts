@@ -1,4 +1,4 @@
-/** Reports to the moderators of the cluster, and their notices. */
+/** Sends reports to the moderators of the cluster, and receives the moderators' notices. */
 import { create } from "@bufbuild/protobuf";
 import { hexToBytes } from "@noble/hashes/utils.js";
 import { Emitter } from "./emitter.ts";
@@ -10,23 +10,26 @@ import { type ModeratorNotice, REPORT_REASONS, type ReportReason } from "./moder
 import type { Session } from "./session.ts";
 import type { Message } from "./view.ts";
 
-/** Characters in the text of a report, and in the answer to a moderator. */
+/** Maximum number of characters in the text of a report, and in the answer to a moderator. */
 export const REPORT_TEXT_MAX = 300;
 const PROOF_MAX = 65_536;
 
-/** A message, a group without `seq`, or a person. */
+/** What to report: a message (`group` and `seq`), a group (no `seq`), or a person (`user`). */
 export type ReportTarget =
   | {
       readonly group: string;
       readonly seq?: number;
       /**
-       * The message as the user saw it, instead of `seq` and `quote`. Of an encrypted one, moderators then also get this
+       * The message as the user saw it, instead of `seq` and `quote`. If it is encrypted, moderators also get this
        * version with its files and its signature.
        */
       readonly message?: Message | undefined;
       /** The text as the user saw it. Moderators get it only if the message is encrypted, or was recalled meanwhile. */
       readonly quote?: string | undefined;
-      /** In a direct chat, moderators also get the five entries before and after. In other groups they always do. */
+      /**
+       * Whether moderators also get the five entries before and after the message in a direct chat. In other groups
+       * they always do.
+       */
       readonly withContext?: boolean | undefined;
     }
   | { readonly user: string };
@@ -37,7 +40,10 @@ export type ReportsEvents = {
 
 const invalid = (why: string): FolkmootError => new FolkmootError(Code.Invalid, "invalid", why, false);
 
-/** A server would end the session instead of reading a very large request. */
+/**
+ * Throws if the text is too long. The client checks this, because a server would end the session instead of reading a
+ * very large request.
+ */
 function checkLength(text: string): void {
   if ([...text].length <= REPORT_TEXT_MAX) return;
   throw new FolkmootError(Code.TooLarge, "too_large", `the text can have ${REPORT_TEXT_MAX} characters`, false);
@@ -51,7 +57,8 @@ function targetToWire(target: ReportTarget) {
   if (("seq" in target || message !== undefined) && !(Number.isSafeInteger(seq) && seq > 0))
     throw invalid("a message is named by its seq");
   const start = [...quote].slice(0, REPORT_QUOTE_MAX).join("");
-  // Never of a message that is fetched for this: no signature covers the seq, so a node could choose what it gets to read.
+  // Never fetch the message to get its proof: no signature covers the seq, so a node could choose which message it gets
+  // to read.
   const proof = message?.proof !== undefined && message.proof.length <= PROOF_MAX ? message.proof : undefined;
   return { group: groupIdBytes(group), seq: BigInt(seq), quote: start, proof, withContext };
 }
@@ -60,7 +67,7 @@ export class Reports extends Emitter<ReportsEvents> {
   readonly #session: () => Session;
   #notices: readonly ModeratorNotice[] = [];
 
-  /** `Folkmoot` makes it. `session` throws while the client is disconnected. */
+  /** Only `Folkmoot` calls this constructor. `session` throws while the client is disconnected. */
   constructor(session: () => Session) {
     super();
     this.#session = session;
@@ -88,7 +95,10 @@ export class Reports extends Emitter<ReportsEvents> {
     return this.#answer(id, "");
   }
 
-  /** Objects to a decision with at most 300 characters, so that moderators look again. It needs `mayAnswer`, and ends it. */
+  /**
+   * Objects to a decision with at most 300 characters, so that moderators look again. It requires the notice's
+   * `mayAnswer`, which is false afterwards.
+   */
   async answer(id: string, text: string): Promise<void> {
     if (text.trim() === "") throw invalid("an answer needs a text");
     checkLength(text);

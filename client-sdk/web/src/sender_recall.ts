@@ -9,29 +9,35 @@ import { groupIdBytes } from "./ids.ts";
 import { LARGE_PAGE } from "./limits.ts";
 import type { Signal } from "./platform/platform.ts";
 
-/** Most pages that one run reads, and most recalls that it sends. */
+/** Maximum number of pages that one run reads, and of recalls that it sends. */
 const [PAGES_MOST, RECALLS_MOST] = [100, 1_000];
 /** A run fails after this many attempts of one request, or if the server asks for a longer pause. */
 const [ATTEMPTS_MOST, PAUSE_MOST_MS] = [5, 10_000];
 
-/** It reads the log back from its end: the search lags behind, and knows neither encrypted messages nor the archive. */
+/**
+ * Finds a sender's messages by reading the log backwards, and recalls them. It does not use the search, which lags
+ * behind, and covers neither encrypted messages nor the archive.
+ */
 export class SenderRecall {
-  /** Messages that all runs have recalled. */
+  /** Number of messages that were recalled, in all runs together. */
   recalled = 0;
-  /** Messages whose recall the server has refused, such as red packets that still contain money. */
+  /** Number of messages whose recall the server has refused, such as red packets that still contain money. */
   refused = 0;
   readonly #client: Folkmoot;
   readonly #group: string;
   readonly #sender: string;
   readonly #since: number;
-  /** The next page ends before this seq. 0: the newest page; 1: there is none. */
+  /** The next page ends before this seq. 0 means the newest page, and 1 that no page is left. */
   #before = 0;
   /** The messages of the last page that are still to be recalled. */
   #found: number[] = [];
-  /** The targets of the recalls that were read, until the pages reach them. */
+  /** The seqs of messages that are already recalled, each kept until the reading reaches that message. */
   readonly #gone = new Set<number>();
 
-  /** `since` is in milliseconds since 1970. Messages that this user cannot read stay. */
+  /**
+   * Only messages from the time `since` on, in milliseconds since 1970, are recalled. Messages that this user cannot
+   * read stay.
+   */
   constructor(client: Folkmoot, group: string, sender: string, since: number) {
     this.#client = client;
     this.#group = group;
@@ -40,8 +46,9 @@ export class SenderRecall {
   }
 
   /**
-   * Recalls one message after the other, the newest first. Resolves to false if it has stopped at its limits or at
-   * `signal`, and rejects with a FolkmootError. In both cases, the next run continues at that place.
+   * Recalls one message after the other, the newest first. Resolves to true when done, and to false if it has stopped
+   * at its limits or because of `signal`. Rejects with a FolkmootError. After false or an error, the next run continues
+   * where this one stopped.
    */
   async run(signal?: Signal): Promise<boolean> {
     let [pages, recalls, failures] = [0, 0, 0];

@@ -1,6 +1,6 @@
 /**
- * Follows the groups that only other tabs have opened. For them, the session that the tabs share gets entries and rows
- * instead of bumps. The module is loaded with the first of them.
+ * Tracks changes in the groups that only other tabs have opened. For such groups, the session that the tabs share gets
+ * entries and rows instead of bumps. The module is loaded with the first such group.
  */
 import type { Bumped } from "./client_types.ts";
 import type { Conversations } from "./conversations.ts";
@@ -10,7 +10,7 @@ import type { PushBody } from "./session.ts";
 
 export class SharedNews {
   readonly #list: Conversations;
-  /** The bumps that wait for the list to have their count, by group. */
+  /** The bumps that are held back until the list of conversations has their unread count, by group. */
   readonly #bumps = new Map<string, { readonly seq: number; readonly mentioned: boolean }>();
 
   constructor(list: Conversations, bump: (news: Bumped) => void) {

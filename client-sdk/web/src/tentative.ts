@@ -12,12 +12,12 @@ const attempt = (of: Pick<Entry, "sender" | "device" | "clientMsgId">): string =
 export class TentativeMessages {
   readonly #entries = new Map<string, Entry>();
 
-  /** Ordered by time. */
+  /** The tentative messages, ordered by time. */
   get list(): readonly Entry[] {
     return [...this.#entries.values()].sort((a, b) => (a.hlc < b.hlc ? -1 : 1));
   }
 
-  /** Takes a push. */
+  /** Adds the tentative messages of a push, and removes those that it reports as settled. */
   take(push: Tentative, outgoing: readonly Outgoing[]): void {
     for (const sealed of push.entries) {
       const entry = readEntry(sealed);
@@ -30,7 +30,7 @@ export class TentativeMessages {
     }
   }
 
-  /** Returns whether this entry of the log was among them. */
+  /** Removes the tentative message that this entry of the log commits. Returns whether there was one. */
   committed(entry: Entry): boolean {
     return this.#entries.size > 0 && this.#entries.delete(attempt(entry));
   }

@@ -1,4 +1,7 @@
-/** How far the user has read threads, and which ones they follow, while no answer of a server has it yet. */
+/**
+ * Remembers how far the user has read threads, and which ones they follow, until the responses of a server include
+ * these changes.
+ */
 import type { ThreadState } from "./gen/folkmoot/v1/threads_pb.ts";
 import { THREAD_MARKS_MAX } from "./limits.ts";
 import type { Item } from "./outbox_items.ts";
@@ -23,7 +26,7 @@ export function threadCounts(followed: Iterable<FollowedThread>): { threads: num
   return { threads: unread.length, threadMentions: unread.filter(({ mention }) => mention !== undefined).length };
 }
 
-/** As `root`, it stands for all followed threads of a group. */
+/** The value of `root` that stands for all followed threads of a group. */
 export const ALL_THREADS = 0;
 
 interface Mark {
@@ -35,9 +38,9 @@ interface Mark {
 const keyOf = (group: string, root: number): string => `${group} ${root}`;
 
 export class ThreadMarks {
-  /** The latest mark of each thread in the outbox, with the latest decision. */
+  /** For each thread, its latest mark in the outbox, with the latest decision whether to follow it. */
   readonly #waiting = new Map<string, Mark>();
-  /** Positions that the tabs have marked. Answers of a server can be older. */
+  /** The read positions that the tabs have marked, by thread. A server's response can be older than these. */
   readonly #read = new Map<string, number>();
 
   /** Takes a new item of the outbox. */
@@ -55,7 +58,7 @@ export class ThreadMarks {
     done.then(end, () => end() && this.#read.delete(key));
   }
 
-  /** A thread of the server's answer, after the marks of this client. */
+  /** Returns a thread from the server's response, with this client's marks applied. */
   apply(group: string, state: Omit<ThreadState, "$typeName">): FollowedThread {
     const [root, last, named] = [Number(state.root), Number(state.last), Number(state.named)];
     const marked = [root, ALL_THREADS].map((one) => this.#read.get(keyOf(group, one)) ?? 0);
@@ -66,7 +69,10 @@ export class ThreadMarks {
     return { root, isFollowed, read, unread, mention, lastReply: last || undefined };
   }
 
-  /** Call it before you ask a server, and its result with the answer: that has the marks which are accepted now. */
+  /**
+   * Call this before requesting a group's threads, and call the returned function when the response arrives. That
+   * forgets the marks which were accepted before the request, because the response includes them.
+   */
   asking(group: string): () => void {
     const accepted = [...this.#read].filter(([key]) => key.startsWith(`${group} `) && !this.#waiting.has(key));
     return () => {
@@ -76,7 +82,7 @@ export class ThreadMarks {
     };
   }
 
-  /** The threads of a group for which a decision to follow still waits. */
+  /** Returns the roots of the group's threads whose request to follow is still in the outbox. */
   newlyFollowed(group: string): number[] {
     return [...this.#waiting.values()].filter((mark) => mark.group === group && mark.follow).map(({ root }) => root);
   }

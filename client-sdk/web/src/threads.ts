@@ -28,19 +28,24 @@ export class Threads extends Emitter<ThreadsEvents> {
   #states = new Map<number, ThreadState>();
   #followed: ReadonlyMap<number, FollowedThread> = new Map();
   #session: Session | undefined;
-  /** Programs that never look at threads cause no requests. */
+  /**
+   * Whether `followed` has been read. Until then no request is made, so that programs that ignore threads cause none.
+   */
   #isUsed = false;
   #isLoaded = false;
   #isStale = false;
   #isAsking = false;
-  /** The last answer, unless a later one is wanted or under way. */
+  /** The server's last response. Undefined while a newer one is needed or in flight. */
   #answer: Inbox | undefined;
   /** The entries up to this seq were counted in an `Opening`. */
   #countedTo = 0;
-  /** Set from the request for an `Opening` until the threads change. */
+  /**
+   * Forgets the marks that the requested `Opening` includes. It is set when the `Opening` is requested, and cleared
+   * when the threads change.
+   */
   #forgetMarks: (() => void) | undefined;
 
-  /** `Group` makes it. */
+  /** Only `Group` calls this constructor. */
   constructor(group: string, marks: ThreadMarks, outbox: GroupOutbox, tip: () => number, mayWatch: () => boolean) {
     super();
     this.#group = group;
@@ -50,7 +55,10 @@ export class Threads extends Emitter<ThreadsEvents> {
     this.#mayWatch = mayWatch;
   }
 
-  /** By the seq of their first message: at most 500. From the first use on, they stay up to date. */
+  /**
+   * The followed threads, at most 500, by the seq of their first message. After the first read of this property, they
+   * stay up to date.
+   */
   get followed(): ReadonlyMap<number, FollowedThread> {
     if (!this.#isUsed) {
       this.#isUsed = true;
@@ -65,8 +73,8 @@ export class Threads extends Emitter<ThreadsEvents> {
   }
 
   /**
-   * Marks a thread as read up to `seq`, by default the newest entry of the group. It does not follow the thread. Resolves
-   * when a server has accepted this, even if the client has to reconnect first.
+   * Marks a thread as read up to `seq`, by default the newest entry of the group. This does not make the user follow
+   * the thread. Resolves when a server has accepted this, even if the client has to reconnect first.
    */
   markRead(root: number, seq: number = this.#tip()): Promise<void> {
     return this.#mark(root, seq, undefined);
@@ -78,7 +86,10 @@ export class Threads extends Emitter<ThreadsEvents> {
     return this.#mark(ALL_THREADS, Math.max(this.#tip(), ...lastReplies), undefined);
   }
 
-  /** Follows a thread from now on, or stops until the user writes or is mentioned there. Resolves like `markRead`. */
+  /**
+   * Follows a thread from now on. If `on` is false, unfollows it until the user writes or is mentioned there. Resolves
+   * like `markRead`.
+   */
   async follow(root: number, on = true): Promise<void> {
     await this.#mark(root, on && !this.#followed.get(root)?.isFollowed ? this.#tip() : 0, on);
   }
@@ -113,7 +124,10 @@ export class Threads extends Emitter<ThreadsEvents> {
     this.#forgetMarks = this.#marks.asking(this.#group);
   }
 
-  /** @internal Uses a session in which the group is active, or none. */
+  /**
+   * @internal Sets the session in which the group is active, if any. Takes the threads from `opening` if possible, and
+   * otherwise refreshes them.
+   */
   attach(session: Session | undefined, opening?: Opening): void {
     const [inbox, forgetMarks] = [opening?.inbox, this.#forgetMarks];
     this.#session = session;
@@ -127,7 +141,10 @@ export class Threads extends Emitter<ThreadsEvents> {
     this.#take(inbox, forgetMarks);
   }
 
-  /** @internal Asks again if these new entries can change a count. The server reports it if they make the user follow a thread. */
+  /**
+   * @internal Refreshes the threads if these new entries can change a count. If they make the user follow a thread, the
+   * server reports that itself.
+   */
   appended(entries: readonly Entry[]): void {
     const changesCount = ({ seq, header: { thread, target } }: Entry): boolean => {
       if (seq <= this.#countedTo || thread + target === 0n) return false;
@@ -136,7 +153,7 @@ export class Threads extends Emitter<ThreadsEvents> {
     if (entries.some(changesCount)) this.refresh();
   }
 
-  /** @internal The server may have other threads or counts. */
+  /** @internal Marks the threads as outdated, and fetches them again if they are in use. */
   refresh(): void {
     this.#isStale = true;
     this.#answer = this.#forgetMarks = undefined;

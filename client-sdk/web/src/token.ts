@@ -32,7 +32,7 @@ function claimsOf(token: string): { exp?: unknown; iss?: unknown; sub?: unknown 
   }
 }
 
-/** In milliseconds since 1970. NaN if the token does not tell. */
+/** Returns when a token expires, in milliseconds since 1970. NaN if the token does not tell. */
 const expiryOf = (token: string): number => Number(claimsOf(token).exp) * 1000;
 
 /** A text that is the same for all tokens of one user. Undefined if the token names no user. */
@@ -51,13 +51,13 @@ export function laterTokens(
   random: () => number,
 ): () => Promise<string> {
   const expiry = expiryOf(session.token);
-  /** By the clock of this device. */
+  /** When the token expires, by the clock of this device. */
   const end = expiry - hlcMillis(session.stamp) + Date.now();
-  // The tokens of a crowd expire together.
+  // Add jitter, because the tokens of many users expire at the same time.
   const lead = TOKEN_LEAD_MS * (1 - random() / 2);
   return async () => {
     while (session.alive && expiry > 0) {
-      // Ever more often: the application may be down, or return the old token until its last seconds.
+      // Retry at shrinking intervals: the application may be down, or return the old token until its last seconds.
       const left = end - Date.now();
       const wait = Math.max(left - lead, left / 2, TOKEN_PAUSE_MS);
       await session.pause(Math.min(wait, STAY_MS));

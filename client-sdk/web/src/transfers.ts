@@ -1,4 +1,4 @@
-/** Lets the uploads and downloads of a client take turns, so that they leave connections for its session. */
+/** Limits how many uploads and downloads of a client run at once, so that connections stay free for its session. */
 import { disconnected } from "./errors.ts";
 import { TRANSFERS_AT_ONCE } from "./limits.ts";
 import { type MediaAccess, type MediaRequest, type MediaResponse, mediaRequest } from "./media_http.ts";
@@ -6,10 +6,10 @@ import type { Signal } from "./platform/platform.ts";
 
 class Turns {
   #running = 0;
-  /** In the order of their arrival. */
+  /** The functions that start the waiting transfers, in the order of their arrival. */
   readonly #waiting = new Set<() => void>();
 
-  /** Resolves when it is the caller's turn, which `end` must follow. Rejects if the signal comes first. */
+  /** Resolves when the transfer may start; call `end` afterwards. Rejects if `signal` is aborted first. */
   begin(signal: Signal | undefined): Promise<void> {
     return new Promise((resolve, reject) => {
       const start = (): void => {
@@ -38,7 +38,7 @@ class Turns {
 
 const turnsOfClients = new WeakMap<MediaAccess, Turns>();
 
-/** As `mediaRequest`, for a request that can take long. */
+/** Like `mediaRequest`, but waits for its turn among the client's transfers. Use it for requests that can take long. */
 export async function transferRequest(
   access: MediaAccess,
   path: string,

@@ -3,7 +3,10 @@ import type { Entry } from "./entry.ts";
 import { EXPIRED_UNREAD_MAX } from "./limits.ts";
 import { hiddenUnread, isHidden, type Kept } from "./own_values.ts";
 
-/** Keeps its last result: a view asks in each frame, and thousands of entries can be unread. */
+/**
+ * Counts the unread messages. It caches its last result, because a view asks in each frame, and thousands of entries
+ * can be unread.
+ */
 export class UnreadCount {
   #inputs: readonly unknown[] = [];
   #gone = 0;
@@ -12,18 +15,22 @@ export class UnreadCount {
   /** The running counts of later messages whose timers have ended, by seq. */
   readonly #expired = new Map<number, number>();
 
-  /** Those of `entries` with these seqs have expired, and leave the timeline. */
+  /** Records that the `entries` with these seqs have expired, and are leaving the timeline. */
   expire(entries: readonly Entry[], seqs: ReadonlySet<number>): void {
     this.#inputs = [];
     for (const { seq, count, header } of entries) {
       if (!seqs.has(seq)) continue;
-      // The period of a group has ended for the messages before the timeline too.
+      // Without a timer, the group's retention period has ended, and so all earlier messages have expired too, even
+      // those before the timeline.
       if (header.eraseAtMs === 0n) this.#floor = Math.max(this.#floor, count);
       else if (header.countable && this.#expired.size < EXPIRED_UNREAD_MAX) this.#expired.set(seq, count);
     }
   }
 
-  /** The messages between two running counts, without the expired ones, those that the user has deleted, and the recalled ones in `entries`. */
+  /**
+   * Returns the number of messages between two running counts. It excludes expired messages, those that the user has
+   * deleted, and the recalled ones in `entries`.
+   */
   between(cursor: number, head: number, entries: readonly Entry[], kept: Kept): number {
     const read = Math.max(cursor, this.#floor);
     const inputs = [read, entries[0], entries.at(-1), kept];

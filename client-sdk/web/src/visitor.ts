@@ -1,4 +1,4 @@
-/** What the session of a visitor may ask for. Each part of the client learns of the rest without a request. */
+/** The requests that a visitor's session may send. The client refuses all others itself, without asking a server. */
 import { Code, FolkmootError } from "./errors.ts";
 
 const ALLOWED =

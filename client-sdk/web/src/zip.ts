@@ -4,11 +4,11 @@ import { protocolError } from "./errors.ts";
 const SIGNATURE = { file: 0x04034b50, listed: 0x02014b50, end: 0x06054b50, end64: 0x06064b50, locator: 0x07064b50 };
 /** Bytes of the three records at the end of an archive without a comment. Small archives have only the last one. */
 const [END_64, LOCATOR, END] = [56, 20, 22];
-/** In a field of 32 bits: the value is in a record of ZIP64. */
+/** The value of a 32-bit field which means that the real value is in a ZIP64 record. */
 const LARGE = 0xffffffff;
 const VERSION_64 = 45;
 const UTF8_NAMES = 0x800;
-/** 1 January 1980, as the node dates its files. */
+/** The date of added files in MS-DOS format: 1 January 1980, which the node also uses. */
 const DATE = 0x21;
 
 const CRC_TABLE = Uint32Array.from({ length: 256 }, (_, byte) => {
@@ -23,7 +23,7 @@ function crc32(bytes: Uint8Array): number {
   return ~crc >>> 0;
 }
 
-/** Little-endian numbers. Each digit of `widths` is the number of bytes of one value. */
+/** Encodes numbers as little-endian bytes. Each digit of `widths` is the number of bytes of one value. */
 function pack(widths: string, ...values: number[]): Uint8Array<ArrayBuffer> {
   const bytesOf = (value: number, at: number): number[] =>
     Array.from({ length: Number(widths[at]) }, (_, byte) => Math.floor(value / 256 ** byte) % 256);
@@ -40,7 +40,7 @@ async function directoryOf(archive: Blob): Promise<[number, number, number]> {
   return [tail.getUint16(end + 10, true), tail.getUint32(end + 12, true), tail.getUint32(end + 16, true)];
 }
 
-/** `files`: by their paths, each below 4 GiB. They are not compressed. */
+/** Returns the archive with `files` added, uncompressed. `files` maps paths to contents, each below 4 GiB. */
 export async function appendToZip(archive: Blob, files: ReadonlyMap<string, Blob>): Promise<Blob> {
   const [before, size, start] = await directoryOf(archive);
   const contents: BlobPart[] = [archive.slice(0, start)];

@@ -2,7 +2,10 @@
 
 export type Bytes = Uint8Array<ArrayBuffer>;
 
-/** `In` is what may be written, if that is more than what is read. */
+/**
+ * Encodes and decodes one type. `Out` is what `read` returns, and `In` is what `write` accepts, which can be a wider
+ * type.
+ */
 export interface Codec<Out, In = Out> {
   write: (value: In) => Uint8Array;
   read: (reader: Reader) => Out;
@@ -14,7 +17,7 @@ export type Written<C> = C extends Codec<unknown, infer In> ? In : never;
 export class Reader {
   constructor(public rest: Uint8Array) {}
 
-  /** A copy, which stays valid when the memory of the WebAssembly changes. */
+  /** Consumes `length` bytes. Returns a copy, which stays valid when the memory of the WebAssembly changes. */
   take(length: number): Bytes {
     if (length > this.rest.length) throw new RangeError("keys.wasm does not belong to this version of the SDK");
     const taken = new Uint8Array(this.rest.subarray(0, length));
@@ -103,7 +106,7 @@ export function list<Out, In>(item: Codec<Out, In>): Codec<Out[], readonly In[]>
   };
 }
 
-/** The fields must have the order that they have in Rust. */
+/** Returns the codec of a struct. The fields must be in the same order as in Rust. */
 export function record<F extends Fields>(
   fields: F,
 ): Codec<{ [K in keyof F]: Read<F[K]> }, { [K in keyof F]: Written<F[K]> }> {
@@ -114,7 +117,7 @@ export function record<F extends Fields>(
   };
 }
 
-/** For what occurs only in results. */
+/** Returns a codec that only decodes, for types that occur only in results. */
 const onlyRead = <Out>(read: (reader: Reader) => Out): Codec<Out, never> => ({ write: (value) => value, read });
 
 export const optional = <Out>(value: Codec<Out, never>) =>

@@ -164,7 +164,10 @@ const calls = {
 type Calls = typeof calls;
 export type Keys = { [Name in keyof Calls]: (args: Written<Calls[Name][0]>) => Read<Calls[Name][1]> };
 
-/** client-sdk/keys/src/error.rs lists the codes. With "crashed", the WebAssembly has stopped, and starts anew. */
+/**
+ * An error of the WebAssembly. client-sdk/keys/src/error.rs lists the codes. The code "crashed" means that the
+ * WebAssembly has stopped, and the next call restarts it.
+ */
 export class KeysError extends Error {
   override name = "KeysError";
 
@@ -178,7 +181,9 @@ export class KeysError extends Error {
 
 type Exports = { memory: WebAssembly.Memory; keys_buffer(length: number): number; keys_call(): number };
 
-/** mls-rs declares imports for a clock, which it never reads here. */
+/**
+ * Returns stubs that throw for the module's imports. mls-rs declares imports for a clock, which it never reads here.
+ */
 function unusedImports(module: WebAssembly.Module): WebAssembly.Imports {
   const imports: WebAssembly.Imports = {};
   for (const { module: from, name } of WebAssembly.Module.imports(module)) {
@@ -199,7 +204,7 @@ export async function loadKeys(source: BufferSource | WebAssembly.Module): Promi
     instance ??= new WebAssembly.Instance(module, imports);
     const wasm = instance.exports as Exports;
     const buffer = (length: number) => {
-      // First: it may replace `memory.buffer`.
+      // Call this before reading `memory.buffer`, which the call may replace.
       const address = wasm.keys_buffer(length) >>> 0;
       return new Uint8Array(wasm.memory.buffer, address, length);
     };

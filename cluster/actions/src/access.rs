@@ -1,9 +1,10 @@
-//! The one rule that says whether a credential is valid. Everything that takes a credential asks
-//! [`judge`] at each use, and nothing else decides by the marks of a person.
+//! The one rule that says whether a credential is valid. Everything that accepts a credential calls
+//! [`judge`] at each use. No other code decides access from a person's marks, such as being
+//! disabled or signed out.
 //!
-//! The rule needs the rows of the person. Where nobody answers for them, links, notifications and
-//! scheduled messages wait. Only webhooks and operating the cluster continue, and chat connections
-//! until `authority_lease` ends.
+//! The rule needs the rows of the person. While no node answers for those rows, links,
+//! notifications and scheduled messages wait. Only webhooks and operating the cluster continue, and
+//! chat connections until `authority_lease` ends.
 
 mod changes;
 mod issued_links;
@@ -26,38 +27,44 @@ pub use changes::{
 pub use issued_links::{IssuedLink, creator_may};
 pub use sessions::{SessionClaim, admits_password, is_live};
 
-/// Something that a person holds or has made. Times are in milliseconds since 1970; an unknown one
-/// is 0, and so as old as any.
+/// Something that a person holds or has made, and that gives access. Times are in milliseconds
+/// since 1970. An unknown time is 0, and so counts as the oldest possible.
 #[derive(Debug, Clone, Copy)]
 pub enum Credential<'a> {
-    /// Returns with its person: a password, a passkey, a webhook, or an application that acts as them.
+    /// A credential that is valid whenever its person is enabled: a password, a passkey, a webhook,
+    /// or an application that acts as them.
     Standing,
-    /// Its application decides whom it gives tokens, so a token outlasts a time of being disabled.
+    /// A token that an application has signed. The application decides who gets tokens, so a token
+    /// is valid again once its person is enabled again.
     ApplicationToken { issued_ms: u64 },
-    /// A cookie, the token of an account, the key of a laptop, a device or the address of a file.
-    /// Disabling, signing out and a new password remove the session, so no clocks need to agree.
+    /// A credential that belongs to a session: a cookie, the token of an account, the key of a
+    /// laptop, a device or the address of a file. Disabling, signing out and a new password remove
+    /// the session, so no clocks need to agree.
     Session {
         user: UserId,
         claim: SessionClaim,
         sessions: &'a SessionsValue,
         state: &'a MetaState,
     },
-    /// One of these without a session. `password_ms`: when the password last changed or ended.
+    /// A credential of the kinds under `Session`, but without a session, and therefore judged by
+    /// when it was made. `password_ms` is when the password last changed or ended.
     Dated { made_ms: u64, password_ms: u64 },
     /// A link, an invitation or a scheduled message. It outlasts the sessions of its creator.
     Made { made_ms: u64, could_make_now: bool },
-    /// The token of a visitor, or the address of a file that it has got. It has no person.
+    /// The token of a visitor, or the address of a file that a visitor has got. It belongs to no
+    /// person.
     Visitor { ends_ms: u64 },
 }
 
 /// Why a credential is not valid.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum End {
-    /// Its person is disabled, or their time has ended.
+    /// The person is disabled, or their access has expired.
     Disabled,
-    /// It is from before its person was disabled or signed out, or its session is over.
+    /// The credential is from before its person was disabled or signed out, or its session has
+    /// ended.
     Outlived,
-    /// Its creator could not make it now.
+    /// The creator of the credential no longer has the right to make it.
     RightLost,
     /// Its session began at a provider that is paused. It is valid again after the adoption.
     Paused,
@@ -78,10 +85,10 @@ impl From<End> for Fault {
     }
 }
 
-/// Whether a credential of this person is valid at the time `now_ms`.
+/// Checks that a credential of this person is valid at the time `now_ms`.
 ///
 /// # Errors
-/// Why it is not.
+/// The reason why the credential is not valid.
 pub fn judge(credential: Credential<'_>, person: &PersonValue, now_ms: u64) -> Result<(), End> {
     if person.disabled || (1..=now_ms).contains(&person.until_ms) {
         return Err(End::Disabled);
@@ -100,7 +107,8 @@ pub fn judge(credential: Credential<'_>, person: &PersonValue, now_ms: u64) -> R
                 return Err(End::Paused);
             }
             Some(_) => true,
-            // A row that began again no longer shows which sessions had ended.
+            // After the person's rows were lost, the new row does not show which sessions had
+            // ended.
             None => !claim.has_ended(sessions) && !is_lost(state, user),
         },
         Credential::Dated {
@@ -150,26 +158,28 @@ pub fn judge_by_role(
             password_ms,
         },
         &person,
-        // The marks on a role have no end by time.
+        // The marks on a role do not expire, so any time will do as `now_ms`.
         made_ms,
     )
 }
 
-/// Whether a sign-in at `made_ms` is older than the person's role. The marks on the role may then miss
-/// its end: they go when a role is removed.
+/// Whether a sign-in at `made_ms` is older than the person's role. If so, the marks on the role may
+/// not show that the sign-in has ended, because they are deleted when a role is removed.
 #[must_use]
 pub fn predates_role(state: &MetaState, user: UserId, made_ms: u64) -> bool {
     let record = role_record(state, &user.to_bytes());
     record.is_some_and(|record| made_ms.saturating_add(ROLE_CLOCKS_DIFFER_MS) < record.since_ms)
 }
 
-/// The person as far as this node knows. A copy of their row may be old or missing, and their home may
-/// have missed the disabling. The meta state is on every node.
+/// Returns `person` with the marks from the meta state applied, such as a disabling. Every node has
+/// the meta state, whereas a replica of the person's row may be old or missing, and their home may
+/// have missed the disabling.
 #[must_use]
 pub fn with_mark(state: &MetaState, user: UserId, mut person: PersonValue) -> PersonValue {
     person.disabled |= awaits_admission(state, user, &person);
     if let Some(loss) = loss_of(state, user) {
-        // Any of them may have been signed out, or disabled for a time.
+        // Any person of a lost home may have been signed out, or disabled for a time, before the
+        // loss.
         person.signed_out_ms = person.signed_out_ms.max(loss.lost_ms);
         person.disabled_ms = person.disabled_ms.max(loss.lost_ms);
     }
@@ -186,13 +196,13 @@ pub fn is_lost(state: &MetaState, user: UserId) -> bool {
 }
 
 /// Whether the home of this person was given up, and nobody has decided about their access since.
-/// `person`: their row, without marks.
+/// `person` must be their row as stored, before [`with_mark`].
 #[must_use]
 pub fn awaits_admission(state: &MetaState, user: UserId, person: &PersonValue) -> bool {
     loss_of(state, user).is_some_and(|loss| !loss.admitted && person.disabled_ms < loss.lost_ms)
 }
 
-/// The person in this row. A new user has none yet.
+/// Returns the person in this row, or the default for a new user, who has no row yet.
 #[must_use]
 pub fn person_of(row: Option<Row>) -> PersonValue {
     match row.and_then(|row| row.value) {
@@ -210,8 +220,9 @@ pub fn sessions_of(row: Option<Row>) -> SessionsValue {
     }
 }
 
-/// Whether a link or an invitation that `user` made at `made_ms` has outlasted what has happened to
-/// its creator since. Only the home can say so: a copy may have missed the disabling.
+/// Whether a link or an invitation that `user` made at `made_ms` is still valid, given what has
+/// happened to its creator since. This asks the creator's home, because a replica may have missed a
+/// disabling.
 pub(crate) async fn outlasts(
     cluster_port: &dyn ClusterPort,
     user: UserId,
@@ -233,10 +244,10 @@ pub(crate) async fn outlasts(
     Ok(judge(made, &person, cluster_port.wall_ms()).is_ok())
 }
 
-/// Those of a user's devices that may get notifications.
+/// Returns those of a user's `devices` that may get notifications.
 ///
 /// # Errors
-/// When no copy of the user's rows answers.
+/// When no replica of the user's rows answers.
 pub async fn notified_devices(
     cluster_port: &dyn ClusterPort,
     user: UserId,
@@ -260,7 +271,8 @@ pub async fn notified_devices(
             return false;
         }
         let credential = match device.session {
-            // Disabling and signing out remove such a device.
+            // A device without a session needs no further check, because disabling and signing out
+            // remove it.
             0 => Credential::Standing,
             id => Credential::Session {
                 user,

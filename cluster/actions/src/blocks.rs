@@ -1,5 +1,5 @@
-//! Hides the mentions and replies of a blocked user from the one who blocks. The stored counts have them, and
-//! they also count if a home does not answer in time.
+//! Hides the mentions and replies of a blocked user from the user who blocks them. The stored
+//! counts include these messages, so they still count if a home does not answer in time.
 
 use std::collections::BTreeSet;
 use std::time::Duration;
@@ -13,14 +13,17 @@ use folkmoot_wire::{GroupId, UserId};
 use futures_util::future::join_all;
 use tokio::time::timeout;
 
-/// For each of two steps. Both must fit into the time that a `Welcome` has for its list.
+/// Timeout for each of the two steps: reading the blocked users, and reading their mentions. Both
+/// must fit into the time that a `Welcome` has for its list.
 const WAIT: Duration = Duration::from_millis(700);
-/// Most groups of one answer whose mentions are read.
+/// Maximum number of groups in one response whose mentions are read.
 const GROUPS_READ: usize = 50;
-/// Most threads of one group whose unread replies are read: those with the latest ones.
+/// Maximum number of threads of one group whose unread replies are read. Those with the latest
+/// replies come first.
 const THREADS_READ: usize = 10;
 
-/// Takes the unread mentions and answers of those whom `user` has blocked out of these states.
+/// Removes from these read states the unread mentions and answers that come from users whom `user`
+/// has blocked.
 pub async fn hide_mentions<H: HeadCounters>(
     cluster_port: &dyn ReadPort,
     user: UserId,
@@ -127,7 +130,8 @@ async fn hide_in<H: HeadCounters>(
         if hidden.contains(&thread.named) {
             thread.named = 0;
         }
-        // The list asks for threads; `GetUnread` has no use for them.
+        // Recount threads only for the list of conversations, which asks for them. `GetUnread` has
+        // no use for them.
         if has_threads && reads.len() < THREADS_READ {
             reads.push(hide_replies(cluster_port, user, blocked, group, thread));
         }
@@ -135,7 +139,7 @@ async fn hide_in<H: HeadCounters>(
     join_all(reads).await;
 }
 
-/// Counts a thread as if the blocked users had not replied.
+/// Recounts a thread's unread replies as if the blocked users had not replied.
 async fn hide_replies(
     cluster_port: &dyn ReadPort,
     user: UserId,
@@ -158,7 +162,8 @@ async fn hide_replies(
         .partition(|header| {
             UserId::from_slice(&header.sender).is_ok_and(|by| blocked.contains(&by))
         });
-    // The count ends at 100, so a mention by somebody else can be further back.
+    // The count stops at 100, so an unread mention by somebody else can lie further back. The
+    // thread must then stay unread.
     let least = u32::from(thread.named > thread.read);
     thread.unread = thread.unread.saturating_sub(hidden.len() as u32).max(least);
     thread.last = shown.last().map_or(thread.last, |header| header.seq);

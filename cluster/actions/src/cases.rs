@@ -1,4 +1,5 @@
-//! Files reports in the record of this node's region, so that a region that is cut off takes them.
+//! Files reports in the reports record of this node's own region, so that a region that is cut off
+//! can still accept them.
 
 pub mod awaited_files;
 mod items;
@@ -27,20 +28,25 @@ pub use folkmoot_chat::OPEN_PLACES;
 /// A report. The caller has checked that the reporter may see the group.
 #[derive(Debug, Clone)]
 pub struct NewReport {
-    /// For a person: their self group.
+    /// The reported group, or the group of the reported message. For a report about a person, their
+    /// self group.
     pub group: GroupId,
-    /// The message, or an edit of it. 0: the group or the person.
+    /// The seq of the reported message, or of an edit of it. 0 if the report is about the group or
+    /// the person.
     pub seq: u64,
     pub report: CaseReport,
     /// The first entry that the reporter may see.
     pub visible_from: u64,
-    /// Also copies the neighbours of the message, or the last messages of the group.
+    /// Whether the evidence also includes the messages around the reported one, or the last
+    /// messages of a reported group.
     pub with_context: bool,
     /// The text as the reporter saw it.
     pub quote: String,
-    /// Of an encrypted message: what the reporter's device has opened, with the signature.
+    /// For an encrypted message: the content that the reporter's device has decrypted, with the
+    /// sender's signature.
     pub proof: Bytes,
-    /// The entry `seq` as a rule has seen it. The group may have lost it since.
+    /// The entry `seq` as a word list or the moderation webhook saw it. The group may no longer
+    /// have it.
     pub judged: Option<SealedEntry>,
 }
 
@@ -61,7 +67,7 @@ async fn row_of_record(
     key: RowKey,
 ) -> Result<Option<row::Value>, Fault> {
     match port.row_at_home(record, key).await {
-        // The record begins with its first report.
+        // The record does not exist until its first report.
         Err(fault) if fault.code == Code::NotFound => Ok(None),
         row => Ok(row?.and_then(|row| row.value)),
     }
@@ -98,7 +104,7 @@ pub async fn count_open(port: &dyn ClusterPort, record: GroupId) -> Result<u32, 
     )
 }
 
-/// Files the report of a word list or of the check, which this task has kept.
+/// Files the report of a word list or of the moderation webhook, which `task` has stored.
 ///
 /// # Errors
 /// As [`file()`].
@@ -123,7 +129,7 @@ pub async fn report_by_rule(
             ..CaseReport::default()
         },
         visible_from: 1,
-        // Nobody has chosen to show more of a direct chat.
+        // No context in a direct chat: no participant has chosen to show more of it.
         with_context: group.is_group(),
         quote: String::new(),
         proof: Bytes::new(),
@@ -132,9 +138,9 @@ pub async fn report_by_rule(
     file(port, media, new, &Mutex::new(())).await.map(drop)
 }
 
-/// Files a report, with the evidence if its case lacks it. Reports that share `copying` copy one
-/// after the other, so that a crowd copies a message only once. Returns the seq of the case: for an
-/// edit, that of its message.
+/// Files a report, and copies the evidence if its case has none yet. Reports that share the lock
+/// `copying` copy one after the other, so that a message which many people report is copied only
+/// once. Returns the seq of the case: for an edit, that of its message.
 ///
 /// # Errors
 /// `target_not_found` for a message that the reporter cannot see, `invalid` for their own, `busy` if
@@ -156,7 +162,8 @@ pub async fn file(
     filing.read_subject().await?;
     let mut turn = None;
     if filing.lacks_evidence().await? {
-        // After this time, a second copy is better than a report that waits behind slow ones.
+        // After this timeout, copy without the lock: a second copy is better than a report that
+        // waits behind slow ones.
         let waited = timeout_at(Instant::now() + EVIDENCE_WAIT, copying.lock()).await;
         if filing.lacks_evidence().await? {
             turn = waited.ok();
@@ -167,7 +174,8 @@ pub async fn file(
         .propose(record, command::Op::FileReport(filing.op))
         .await?;
     drop(turn);
-    // The record awaits the files from here on, so their store can take its time.
+    // From here on, the record notes that the files are awaited, so copying them in the media store
+    // may take its time.
     if let (Some(media), Some(outcome::Result::Committed(_))) = (media, &outcome.result) {
         let NewReport { group, seq, .. } = filing.new;
         let files = original_files(&filing.evidence);

@@ -215,7 +215,7 @@ class Writer implements StreamWriter {
     void this.#run();
   }
 
-  /** Returns whether readers get another text. */
+  /** Adds a piece to the text, or replaces the text with it. Returns whether the text that readers see has changed. */
   #take(piece: string, replaces: boolean): boolean {
     if (typeof piece !== "string") throw new TypeError(`the text of a message must be a string, not ${typeof piece}`);
     const joined = replaces ? piece : this.#half + piece;
@@ -225,7 +225,7 @@ class Writer implements StreamWriter {
     if (bytes > this.#most) throw tooLarge("the text so far stays, but a streamed message", this.#most);
     const before = this.#text;
     [this.#text, this.#bytes, this.#half] = [replaces ? whole : before + whole, bytes, half];
-    // Some models give the whole text each time.
+    // Some language models return the whole text each time, so send all of it only if it does not extend the old text.
     if (replaces && (before === "" || !whole.startsWith(before))) this.#sent = undefined;
     return replaces ? whole !== before : whole !== "";
   }
@@ -240,7 +240,10 @@ class Writer implements StreamWriter {
     return this.#over === undefined && this.#ending === undefined;
   }
 
-  /** Sends one request at a time. Without news, it asks for a minute whether somebody has stopped the message. */
+  /**
+   * Sends the pieces, one request at a time. Without new text, it keeps asking for a minute whether somebody has
+   * stopped the message.
+   */
   async #run(): Promise<void> {
     if (this.#isRunning || !this.#isOpen) return;
     this.#isRunning = true;
@@ -276,9 +279,9 @@ class Writer implements StreamWriter {
 
   async #sendPiece(session: Session): Promise<void> {
     if (!this.#isOpen) return;
-    // Another edge may have a text from before a `replace`, so it gets all of it.
+    // A new session sends the whole text, because its edge may have a text from before a `replace`.
     const from = this.#sent?.session === session ? this.#sent : { length: 0, bytes: 0 };
-    // An empty piece only asks, so the placeholder has to stand for an empty text.
+    // An empty piece only asks for the state, so an empty text is sent as the placeholder.
     const isCleared = this.#hasNews && this.#text === "";
     const text = isCleared ? this.#content.text : this.#text.slice(from.length);
     const value = create(AppendPieceSchema, { group: this.#group, seq: BigInt(this.seq), offset: from.bytes, text });

@@ -11,7 +11,10 @@ export interface Files {
   readonly constants: { readonly W_OK: number };
 }
 
-/** Undefined outside of Node. Bundlers for browsers and phones would follow an import. */
+/**
+ * Returns `node:fs/promises`, or undefined outside Node. It uses no `import`, which bundlers for browsers and phones
+ * would follow.
+ */
 export function nodeFiles(): Files | undefined {
   const { process } = globalThis as { process?: { getBuiltinModule?(name: string): unknown } };
   return process?.getBuiltinModule?.("node:fs/promises") as Files | undefined;

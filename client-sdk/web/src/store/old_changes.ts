@@ -1,8 +1,14 @@
-/** Reads the reactions, recalls and marks that older clients have left in a store. Only a store with some loads it. */
+/**
+ * Reads the reactions, recalls and marks that older clients have left in a store. This module is loaded only if the
+ * store has any.
+ */
 import { hex } from "../ids.ts";
 import { CHANGE, type Waiting } from "../outbox_records.ts";
 
-/** `tip`: the newest stored entry of a group. It is of the history in which the user did it. */
+/**
+ * Converts an old stored change into a record of the outbox. `tip` returns a group's newest stored entry, which belongs
+ * to the history in which the user made the change.
+ */
 export async function recordOf(
   key: string,
   text: string,
@@ -15,6 +21,6 @@ export async function recordOf(
     kind === "recall"
       ? { kind: "cancel", id: `${CHANGE}cancel ${clientMsgId}` }
       : { kind, id: `${CHANGE}${kind} ${key}` };
-  // They are older than all that a tab does from now on.
+  // Date the record back, so that it precedes everything that a tab does from now on.
   return { seq: read, ...rest, ...fields, anchor, order: (Date.now() - 60_000) * 1_000, version: 0 };
 }

@@ -8,7 +8,10 @@ import type { Session } from "../session.ts";
 import { subjectOf } from "../token.ts";
 import type { Owner, Store } from "./store.ts";
 
-/** The refusal of a store that another cluster has filled. The server may only have started without its disk. */
+/**
+ * The error for a store that was filled from another cluster. The cause may only be that the server has started without
+ * its disk.
+ */
 export class OtherClusterError extends FolkmootError {
   /** The id of the cluster that has filled the store, and of the one that has answered. */
   readonly clusters: { readonly ofStore: string; readonly ofNode: string };
@@ -26,9 +29,9 @@ export class OtherClusterError extends FolkmootError {
 export class StoreOwner {
   /** Whether a server has confirmed that the client's user owns the store. */
   isConfirmed = false;
-  /** Whether the store is another user's, or the client has ended before it could tell. */
+  /** Whether the store belongs to another user, or the client has ended before it could tell. */
   isForeign = false;
-  /** Resolves when the client knows the owner that the store names. */
+  /** Resolves when the owner that is saved in the store has been read. */
   readonly restored: Promise<void>;
   readonly #store: Store | undefined;
   #known: Owner | undefined;
@@ -40,7 +43,7 @@ export class StoreOwner {
     this.restored = this.#restore();
   }
 
-  /** Whether the store waits to learn who the client's user is. */
+  /** Whether the store is locked until it is known who the client's user is. */
   get isAwaited(): boolean {
     return this.#hasLock && this.#store?.isLocked === true;
   }
@@ -68,7 +71,10 @@ export class StoreOwner {
     if (subject !== undefined && subject === this.#known?.subject) this.#unlock();
   }
 
-  /** The client has stopped. A store that is still locked must not take what it has written; otherwise it can serve the next client. */
+  /**
+   * Call this when the client has stopped. A store that is still locked is closed if the client has written to it, so
+   * that it never saves those writes. Otherwise it can serve the next client.
+   */
   stop(): void {
     if (!this.isAwaited) return;
     this.isForeign = true;

@@ -1,8 +1,9 @@
 //! Disables, enables and signs out a person, for the console, both APIs and imports.
 //!
-//! The home of the person decides. The meta shard also marks their role, which pauses what they have
-//! created, so that every node refuses them while their home does not answer. It keeps a disabling
-//! until the home has confirmed it.
+//! The person's home holds the authoritative state. The meta shard also marks their role, which
+//! suspends the credentials that they have created, so that every node refuses the person even
+//! while their home does not answer. The meta shard keeps a pending disabling until the home has
+//! confirmed it.
 
 use std::collections::BTreeSet;
 use std::time::Duration;
@@ -19,12 +20,12 @@ use tokio::time::timeout;
 
 use super::{Credential, awaits_admission, is_lost, judge, person_of, with_mark};
 
-/// Number of people whose homes are asked at the same time.
+/// Maximum number of people whose homes are asked at the same time.
 const AT_ONCE: usize = 32;
-/// How long the end of a session waits for the meta shard.
+/// Timeout for the meta shard to confirm that sessions have ended.
 const MARK_WAIT: Duration = Duration::from_secs(2);
 
-/// What happens to a person.
+/// A change of a person's access.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Change {
     Disable,
@@ -34,7 +35,7 @@ pub enum Change {
 }
 
 impl Change {
-    /// Disables, or enables.
+    /// Returns `Disable` if `disabled` is true, and otherwise `Enable`.
     #[must_use]
     pub fn to_disabled(disabled: bool) -> Self {
         match disabled {
@@ -51,16 +52,19 @@ impl Change {
 /// Who asks for a change.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum By {
-    /// A command on the machine of a node. Only it may disable the last owner: it can make a new one.
+    /// A command on the machine of a node. Only such a command may disable the last owner, because
+    /// it can also make a new owner.
     Machine,
-    /// A caller of the admin API. The person, if named, must still be an owner to act on a role.
+    /// A caller of the admin API. If the caller is a named person, they must still be an owner to
+    /// change somebody who has a role.
     Admin(Option<UserId>),
-    /// The key of an application, or an import. It gives no role back.
+    /// An application with its API key, or an import. It cannot enable a disabled person who has a
+    /// role.
     Application,
 }
 
-/// Changes whether a person has access. Repeating the call completes one that has failed. So does
-/// [`complete_disablings`], if the error says so.
+/// Disables, enables or signs out a person. Repeating a call that has failed completes it.
+/// [`complete_disablings`] also completes a disabling, if the error says so.
 ///
 /// # Errors
 /// `invalid` for the last owner; `forbidden` if the person has a role that the caller may not touch;
@@ -102,7 +106,8 @@ pub async fn change(
         change_at_home(cluster_port, user, change).await?;
         return set_mark(cluster_port, mark).await;
     }
-    // The meta shard may refuse, so it is first. Each part ends access without the other.
+    // Ask the meta shard first, because it may refuse. The mark and the change at the home each end
+    // access on their own.
     let awaits_home = change == Change::Disable;
     let mark = MarkPerson {
         awaits_home,
@@ -114,7 +119,7 @@ pub async fn change(
     }
     match change_at_home(cluster_port, user, change).await {
         Ok(()) if awaits_home && marked.is_ok() => {
-            // If this fails, `complete_disablings` does it.
+            // If this fails, `complete_disablings` settles the disabling later.
             let _ = settle(cluster_port, user).await;
             Ok(())
         }
@@ -127,7 +132,8 @@ pub async fn change(
     }
 }
 
-/// Tells the caller of a sign-out that an outage has left it undone.
+/// Rewords a temporary failure of a sign-out, to tell the caller that the person may still be
+/// signed in. Returns other faults unchanged.
 pub(super) fn unfinished(change: Change, fault: Fault) -> Fault {
     if change != Change::SignOut || !fault.code.temporary() {
         return fault;
@@ -153,7 +159,8 @@ async fn leave_to_meta(cluster_port: &dyn ClusterPort, mark: MarkPerson, missed:
     Fault::new(missed.code, detail)
 }
 
-/// Notes that the home has the disabling of this person, if the meta shard waits for that.
+/// Tells the meta shard that the home has applied this person's disabling, if it is still pending
+/// there.
 async fn settle(cluster_port: &dyn ClusterPort, user: UserId) -> Result<(), Fault> {
     let user = user.to_bytes();
     if !is_disabling(cluster_port.placement().state(), &user) {
@@ -162,8 +169,9 @@ async fn settle(cluster_port: &dyn ClusterPort, user: UserId) -> Result<(), Faul
     tell_meta(cluster_port, meta_command::Op::SettleDisabling(user)).await
 }
 
-/// Gives homes the disablings that they have missed. Only the leader of the meta shard calls this: by
-/// an old copy, another node would disable a person who has been enabled since.
+/// Applies the pending disablings at the homes that have missed them. Only the leader of the meta
+/// shard calls this: with an outdated replica, another node could disable a person who has been
+/// enabled since.
 ///
 /// # Errors
 /// When a home or the meta shard has not confirmed its part.
@@ -190,14 +198,15 @@ async fn complete_disabling(cluster_port: &dyn ClusterPort, user: UserId) -> Res
         Ok::<(), Fault>(())
     };
     match at_home.await {
-        // Nobody could tell a wrong id while the home did not answer.
+        // `NotFound` also settles the disabling: its id was wrong, which nobody could tell while
+        // the home did not answer.
         Err(fault) if fault.code != Code::NotFound => Err(fault),
         _ => settle(cluster_port, user).await,
     }
 }
 
-/// Tells all nodes that these sessions have ended, if their person has a role. This only serves an
-/// outage of the home, so it waits only briefly for the meta shard.
+/// Tells all nodes that these sessions have ended, if their person has a role. The mark matters
+/// only during an outage of the home, so this waits only briefly for the meta shard.
 ///
 /// # Errors
 /// When the meta shard has not confirmed the mark in that time.
@@ -216,7 +225,7 @@ pub async fn mark_sessions_ended(
     marked.unwrap_or_else(|_| Err(Code::Unavailable.into()))
 }
 
-/// The part of a [`Change::SignOut`] that the home of the person takes.
+/// Performs only the home's part of a [`Change::SignOut`], without the mark in the meta shard.
 ///
 /// # Errors
 /// When the home has not confirmed it.
@@ -246,7 +255,8 @@ pub async fn return_after_loss(
     cluster_port.propose(user.self_group(), set).await.map(drop)
 }
 
-/// Tells all nodes that the sessions of a person have ended in another way, as by a password link.
+/// Tells all nodes that a person's sessions have ended by other means than [`change`], such as a
+/// password link.
 ///
 /// # Errors
 /// When the person has a role, and the meta shard has not confirmed the change.
@@ -270,17 +280,18 @@ pub async fn mark_disabled_roles(cluster_port: &dyn ClusterPort) -> Result<(), F
     checks.collect::<Vec<_>>().await.into_iter().collect()
 }
 
-/// The people who have a role without the mark.
+/// Returns the people who have a role that is not marked as disabled.
 fn unmarked(state: &MetaState) -> BTreeSet<UserId> {
     let holders = state.roles.iter().filter(|held| !held.disabled);
     let users = holders.filter_map(|held| UserId::from_slice(&held.user).ok());
     users.collect()
 }
 
-/// As [`mark_disabled_roles`], for one person.
+/// Marks this person's role as disabled if their home says that they are disabled, as
+/// [`mark_disabled_roles`] does for everybody.
 ///
 /// # Errors
-/// The same.
+/// When the meta shard has not confirmed the mark.
 pub async fn mark_if_disabled(cluster_port: &dyn ClusterPort, user: UserId) -> Result<(), Fault> {
     let row = cluster_port.row_at_home(user.self_group(), RowKey::Person);
     match row.await.is_ok_and(|row| person_of(row).disabled) {
@@ -331,7 +342,8 @@ async fn set_mark(cluster_port: &dyn ClusterPort, mark: MarkPerson) -> Result<()
     tell_meta(cluster_port, meta_command::Op::MarkPerson(mark)).await
 }
 
-/// Proposes a change of the marks, and waits until this node judges by it.
+/// Proposes a change of the marks to the meta shard, and waits until this node's meta state
+/// includes it.
 async fn tell_meta(cluster_port: &dyn ClusterPort, op: meta_command::Op) -> Result<(), Fault> {
     let marked = cluster_port.change_cluster(op);
     let outcome = marked.await.map_err(|fault| match fault.code.temporary() {
@@ -344,12 +356,13 @@ async fn tell_meta(cluster_port: &dyn ClusterPort, op: meta_command::Op) -> Resu
         false => fault,
     })?;
     let copied = cluster_port.placement_newer_than(outcome.version.saturating_sub(1));
-    // The change is committed, also if the copy takes longer.
+    // Ignore a timeout: the change is committed even if this node's replica lags.
     let _ = timeout(limits::RPC_DEADLINE, copied).await;
     Ok(())
 }
 
-/// Whether a mark would change something. For most people it does not, and they need no meta shard.
+/// Whether the meta state names this user in a role or a credential, so that a mark would change
+/// something. For most people it does not, and their changes need no meta shard.
 fn names(state: &MetaState, user: &[u8]) -> bool {
     let is_creator = |by: &Option<Creator>| by.as_ref().is_some_and(|by| by.user[..] == *user);
     role_record(state, user).is_some()

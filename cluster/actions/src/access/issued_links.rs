@@ -16,7 +16,7 @@ pub enum IssuedLink {
 }
 
 impl IssuedLink {
-    /// Whether the role with this name may do it.
+    /// Whether the role with this name may issue this link.
     #[must_use]
     pub fn is_open_to(self, role: &str, state: &MetaState) -> bool {
         match self {
@@ -29,7 +29,8 @@ impl IssuedLink {
     }
 }
 
-/// Whether the link of this creator is valid. `None`: the machine of a node has made it.
+/// Whether a link from this creator is still valid. A `creator` of `None` means that a command on a
+/// node's machine made the link, which is then always valid.
 ///
 /// # Errors
 /// `unavailable` when the home of the creator does not answer.

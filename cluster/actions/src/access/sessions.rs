@@ -1,5 +1,6 @@
-//! Whether the session of an account is live. Apply removes a session that somebody ends. One that
-//! ends by time or by a setting stays in its row, so every reader has to ask here.
+//! Decides whether the session of an account is still valid. The state machine removes a session
+//! that somebody ends. But a session that expires, or that a setting ends, stays in its row, so
+//! every reader of the row must check it here.
 
 use folkmoot_crdt::hlc::Hlc;
 use folkmoot_replication::meta::{GUEST, role_record};
@@ -10,21 +11,22 @@ use folkmoot_wire::{UserId, limits, providers};
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct SessionClaim {
     pub id: u64,
-    /// A change of the row of sessions that contains the session.
+    /// The value of `change` in a version of the row of sessions that contained this session.
     pub seen: u64,
 }
 
 impl SessionClaim {
-    /// Whether this row proves the end of the session. An older row may not contain it yet.
+    /// Whether this row proves that the session has ended. A row that is older than `seen` proves
+    /// nothing, because it may not contain the session yet.
     #[must_use]
     pub fn has_ended(&self, row: &SessionsValue) -> bool {
         row.change >= self.seen && row.sessions.iter().all(|held| held.id != self.id)
     }
 }
 
-/// Whether a sign-in with a password or a passkey at `at_ms`, in milliseconds since 1970, counts. That
-/// of a guest without a role always does, because no provider knows guests. But becoming a guest
-/// revives no sign-in from before.
+/// Whether a sign-in with a password or a passkey at `at_ms`, in milliseconds since 1970, is
+/// accepted. It always is for a guest without a role, because no identity provider knows guests.
+/// But becoming a guest does not make an earlier sign-in valid again.
 #[must_use]
 pub fn admits_password(
     state: &MetaState,
@@ -38,8 +40,9 @@ pub fn admits_password(
             && role_record(state, &user.to_bytes()).is_none())
 }
 
-/// Whether a session that is in its row still counts. Use does not prolong one that began at a
-/// provider: the person may have lost the account there, and not every provider says so.
+/// Whether a session that is in its row is still valid. Use does not extend a session that began at
+/// an identity provider: the person may have lost the account there, and not every provider reports
+/// that.
 #[must_use]
 pub fn is_live(
     (user, person): (UserId, &PersonValue),
