@@ -1,4 +1,5 @@
-//! Puts the files of the chat app and of the console into the program, each as it is and compressed.
+//! Embeds the files of the chat app and of the console in the program, both uncompressed and
+//! compressed.
 
 use std::error::Error;
 use std::fmt::Write as _;
@@ -17,7 +18,7 @@ fn main() -> Result<(), Box<dyn Error>> {
     embed("console")
 }
 
-/// Writes the list of the files of one page.
+/// Generates the Rust source that lists the files of `page`, which is `app` or `console`.
 fn embed(page: &str) -> Result<(), Box<dyn Error>> {
     let built = PathBuf::from(env::var("CARGO_MANIFEST_DIR")?).join(BUILT);
     let root = built.join(page);
@@ -25,7 +26,7 @@ fn embed(page: &str) -> Result<(), Box<dyn Error>> {
     let mut list = String::from("&[\n");
     for (number, name) in names(&root)?.iter().enumerate() {
         let plain = fs::read(root.join(name))?;
-        // A copy, because the page may be built again before this crate is compiled.
+        // Embed a copy, because the page may be rebuilt before this crate is compiled.
         let path = out.join(format!("{page}-{number}"));
         fs::write(&path, &plain)?;
         let compressed = out.join(format!("{page}-{number}.gz"));
@@ -48,7 +49,7 @@ fn embed(page: &str) -> Result<(), Box<dyn Error>> {
 /// The paths of all files in a folder and its subfolders, with `/` on every system.
 fn names(root: &Path) -> Result<Vec<String>, Box<dyn Error>> {
     let mut names = Vec::new();
-    // The program also builds while `npm run build` has not made a page yet.
+    // The folder may be missing: the program must also build before `npm run build` has run.
     let mut folders = Vec::from_iter(root.is_dir().then(|| root.to_owned()));
     while let Some(folder) = folders.pop() {
         for entry in fs::read_dir(folder)? {

@@ -1,5 +1,6 @@
-//! Keeps a development cluster to its own machine. A reverse proxy connects from loopback too, and
-//! one in front of such a cluster means that a real node has probably started without its disk.
+//! Refuses requests from other machines to a development cluster, even through a reverse proxy,
+//! which connects from loopback too. A proxy in front of such a cluster probably means that a
+//! production node has started without its disk.
 
 use std::net::IpAddr;
 
@@ -24,10 +25,11 @@ const OF_PROXIES: [&str; 6] = [
     "x-forwarded-proto",
     "x-real-ip",
 ];
-/// The endings of the names that developers have for their own machine.
+/// The suffixes of host names that developers use for their own machine.
 const LOCAL_DOMAINS: [&str; 3] = [".localhost", ".test", ".docker.internal"];
 
-/// Puts the guard before all routes of a port, if this cluster needs it.
+/// Wraps all routes of a port in a layer that refuses outside requests, if this is a development
+/// cluster that is limited to loopback.
 pub(crate) fn guarded(routes: Router, running: &Running) -> Router {
     let is_for_this_machine = running.identity.kind == Kind::Development
         && running.sign_in.url().is_none()
@@ -47,8 +49,8 @@ async fn refuse_proxies(request: Request, next: Next) -> Response {
     Refused::from(Fault::new(Code::Unavailable, detail)).into_response()
 }
 
-/// A proxy that adds no header still passes on the host or the origin that its client has named,
-/// or speaks HTTP/1.0, as nginx does by default.
+/// Whether the request came through a proxy or names another machine. A proxy that adds no header
+/// still passes on its client's host or origin, or speaks HTTP/1.0, as nginx does by default.
 fn is_from_outside(request: &Request) -> bool {
     let headers = request.headers();
     let names_other_machine = |name| {
@@ -64,7 +66,8 @@ fn is_from_outside(request: &Request) -> bool {
         || names_other_machine(header::ORIGIN)
 }
 
-/// Emulators and containers reach their own machine at private addresses.
+/// Whether the address names another machine. Private IP addresses count as local, because
+/// emulators and containers use them to reach their host.
 fn is_elsewhere(address: &Uri) -> bool {
     let host = address.host().unwrap_or_default().to_ascii_lowercase();
     match host.trim_matches(['[', ']']).parse::<IpAddr>() {

@@ -1,4 +1,4 @@
-//! The sources of all metrics. `catalog.rs` has their names and descriptions.
+//! Collects the values of all metrics. `catalog.rs` has their names and descriptions.
 
 mod archive;
 mod calls;
@@ -57,9 +57,9 @@ pub async fn render(running: &Running) -> String {
     text
 }
 
-/// Renders what `observe` sets. Each scrape starts without series: otherwise a replica that left
-/// would keep its last values, and the counters of a new one would not rise before they pass those
-/// of its predecessor.
+/// Renders the metrics that `observe` sets. Each scrape uses a new, empty recorder. Otherwise a
+/// removed replica would keep its last values, and the counters of a new replica would not rise
+/// until they passed those of its predecessor.
 fn scrape(observe: impl FnOnce()) -> String {
     let recorder = PrometheusBuilder::new().build_recorder();
     metrics::with_local_recorder(&recorder, observe);
@@ -142,7 +142,8 @@ fn observe_feed(node: &Node, shard: ShardId, label: String) {
     if let Some(feed) = node.cluster.feed(shard) {
         counter!(PUSHES_LOST, "shard" => label.clone()).absolute(feed.status().borrow().lost);
     }
-    // Without a follower the counters are 0: an alert cannot see a series begin.
+    // Without a follower, report the counters as 0, because an alert cannot detect an increase in a
+    // series that has only just appeared.
     let follower = node.cluster.follower(shard);
     let status = follower
         .map(|follower| follower.status())

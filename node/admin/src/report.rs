@@ -1,4 +1,4 @@
-//! What this node tells any node about itself, and the figures that it keeps for the console.
+//! Answers other nodes' requests for reports about this node, and keeps statistics for the console.
 
 pub(crate) mod answers;
 pub mod day;
@@ -30,15 +30,16 @@ use answers::{
 };
 use day::{Day, STEP_MS, Step};
 
-/// Time between two samples of the figures.
+/// Interval between two samples of the statistics.
 const SAMPLE_EVERY: Duration = Duration::from_secs(20);
 /// Number of groups in the lists of the busiest and the largest ones.
 pub(crate) const TOP_GROUPS: usize = 10;
-/// Most unconfirmed people of one provider whom a node names.
+/// Maximum number of unconfirmed people that a report lists for each identity provider.
 const UNCONFIRMED_LISTED: usize = 10;
-/// A report waits this long for a new list of the largest groups, and then takes the last one.
+/// How long a report waits for a new list of the largest groups before it uses the previous list.
 const SURVEY_WAIT: Duration = Duration::from_secs(1);
-/// The next such survey waits this many times as long as the last one took.
+/// The interval between two scans for the largest groups, as a multiple of the last scan's
+/// duration.
 const SURVEY_PAUSE: u32 = 50;
 
 /// The counters at the last sample.
@@ -52,12 +53,12 @@ struct Sampled {
 struct Reporter {
     running: Weak<Running>,
     figures: Mutex<(Day, Sampled)>,
-    /// When the next survey of all groups may start. A running one holds the lock.
+    /// When the next scan for the largest groups may start. A running scan holds the lock.
     next_survey: tokio::sync::Mutex<Instant>,
     largest_groups: Mutex<Vec<LargeGroup>>,
 }
 
-/// Keeps the figures and answers questions, until the handle is dropped.
+/// Samples the statistics and answers requests for reports, until the returned handle is dropped.
 pub fn start(running: &Arc<Running>) -> AbortOnDropHandle<()> {
     let sampled = Sampled {
         at: Instant::now(),
@@ -97,7 +98,8 @@ pub fn start(running: &Arc<Running>) -> AbortOnDropHandle<()> {
     }))
 }
 
-/// Answers a topic on a thread that may wait for the disk.
+/// Registers `answer` as the handler of `topic`. It runs on a blocking thread, so it may wait for
+/// the disk.
 fn serve<Q, A>(
     running: &Arc<Running>,
     topic: &'static str,
@@ -113,7 +115,7 @@ fn serve<Q, A>(
     });
 }
 
-/// Runs work that would hold up the messages of this node.
+/// Runs `work` on a blocking thread, so that it does not delay this node's messages.
 pub(crate) async fn blocking<T: Send + 'static>(
     work: impl FnOnce() -> Result<T, Fault> + Send + 'static,
 ) -> Result<T, Fault> {
@@ -161,7 +163,7 @@ impl Reporter {
         blocking(move || Ok(self.report(&running, wanted))).await
     }
 
-    /// Renews the list of the largest groups, unless that has happened recently or happens now.
+    /// Refreshes the list of the largest groups, unless a refresh ran recently or is running.
     async fn survey(self: Arc<Self>, running: Arc<Running>) {
         let (Ok(mut next), start) = (self.next_survey.try_lock(), Instant::now()) else {
             return;
@@ -216,7 +218,7 @@ impl Reporter {
     }
 }
 
-/// The part of a report that takes no measurement.
+/// Builds the cheap part of a report, which needs no new measurement.
 pub(crate) fn brief(running: &Running) -> NodeReport {
     let (cluster, backup) = (&running.node.cluster, running.backups.figures());
     let certificate = running.certificate_state();
@@ -323,7 +325,8 @@ fn largest_groups(running: &Running) -> Result<Vec<LargeGroup>, StoreError> {
     let led = placement.shards().filter(|shard| cluster.leads(shard.id));
     let led: Vec<Shard> = led.cloned().collect();
     let mut groups = Vec::new();
-    // Entries differ in size, so the largest groups are among several times as many long ones.
+    // Entries differ in size, so measure several times as many of the longest logs as the list
+    // needs.
     for (entries, place) in running.disk.longest_logs(&led, 5 * TOP_GROUPS)? {
         groups.push(LargeGroup {
             group: place.group.to_string(),

@@ -1,7 +1,8 @@
-//! axum's `get` and `post`, for routers with many handlers.
+//! Replacements for axum's `get` and `post` that compile faster in routers with many handlers.
 //!
-//! axum compiles its layers of services anew for each type of handler, and proves in each layer that
-//! the handler's future is `Send`. Here all handlers of a router become one type first.
+//! axum's layers of services are compiled again for each handler type, and each layer proves that
+//! the handler's future is `Send`. These functions first convert all handlers of a router to one
+//! type.
 
 use std::sync::Arc;
 
@@ -13,7 +14,7 @@ use futures_util::future::BoxFuture;
 
 type Answer = BoxFuture<'static, Response>;
 
-/// Any handler with the state `S`.
+/// A type-erased handler with the state `S`.
 #[derive(Clone)]
 struct AnyHandler<S>(Arc<dyn Fn(Request, S) -> Answer + Send + Sync>);
 

@@ -1,4 +1,4 @@
-//! How the nodes are: what this one knows, or what all of them answer.
+//! Collects the state of all nodes, either from what this node knows or by asking each of them.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -22,13 +22,14 @@ use crate::words::node_name;
 #[derive(Default)]
 pub(crate) struct Survey {
     pub placement: Arc<Placement>,
-    /// Of each node that has answered.
+    /// The status of each node that has answered.
     pub statuses: BTreeMap<NodeId, NodeStatus>,
-    /// Older nodes have none.
+    /// The report of each node that sent one. Nodes of older versions send none.
     pub reports: BTreeMap<NodeId, NodeReport>,
     /// The nodes that were not asked, and that gossip reports as alive.
     pub taken_as_alive: BTreeSet<NodeId>,
-    /// By gossip: the nodes that are short of disk space, and those that have a `location`.
+    /// According to gossip, `short_of_disk` has the nodes that are short of disk space, and
+    /// `located` the nodes that have a `location`.
     pub short_of_disk: BTreeSet<NodeId>,
     pub located: BTreeSet<NodeId>,
     pub is_development: bool,
@@ -54,7 +55,7 @@ impl Survey {
         }
     }
 
-    /// Asks nobody, and waits for nothing.
+    /// Builds a survey from what this node already knows, without sending requests or waiting.
     pub(crate) fn of_this_node(running: &Running) -> Self {
         let cluster = &running.node.cluster;
         let placement = cluster.view.placement();
@@ -67,7 +68,7 @@ impl Survey {
         }
     }
 
-    /// Waits at most [`WAIT`] for the other nodes.
+    /// Builds a survey by asking all nodes. Waits at most [`WAIT`] for their answers.
     pub(crate) async fn of_all(
         running: &Running,
         placement: Arc<Placement>,
@@ -90,7 +91,8 @@ impl Survey {
         survey
     }
 
-    /// Adds how the last calls of the other nodes to other systems have ended, and nothing else.
+    /// Asks the other nodes for their reports, and adds only the results of their last calls to
+    /// external systems.
     pub(crate) async fn add_later_calls(&mut self, cluster: &Cluster) {
         let wanted = Wanted::default();
         let reports = questions::ask_all::<NodeReport>(cluster, answers::NODE, &wanted).await;
@@ -124,7 +126,7 @@ impl Survey {
         !shards.any(|shard| shard.replicas.contains(&node))
     }
 
-    /// The node that says that it leads the shard, in the latest term.
+    /// The leader of the shard: of the nodes that claim to lead it, the one with the latest term.
     pub(crate) fn leader(&self, shard: ShardId) -> Option<NodeId> {
         let claims = self.statuses.iter().filter_map(|(node, status)| {
             let own = status.shards.iter().find(|own| own.shard == shard.0)?;
@@ -133,7 +135,7 @@ impl Survey {
         claims.max().map(|(_, node)| node)
     }
 
-    /// The size of the largest copy of a shard.
+    /// The size of the largest replica of a shard.
     pub(crate) fn shard_bytes(&self, shard: ShardId) -> Option<u64> {
         let reports = self.reports.values();
         let copies = reports.filter_map(|report| report.shard_bytes.get(&shard.0));
@@ -145,14 +147,14 @@ impl Survey {
         report.entries_per_minute.get(&shard.0).copied()
     }
 
-    /// The groups of the last sign-in through a provider, at any node.
+    /// The groups that a provider reported in its latest sign-in at any node.
     pub(crate) fn last_groups(&self, provider: &str) -> Option<&ArrivedGroups> {
         let reports = self.reports.values();
         let arrived = reports.filter_map(|report| report.provider_groups.get(provider));
         arrived.max_by_key(|arrived| arrived.at_ms)
     }
 
-    /// The last calls of all nodes to one system.
+    /// The latest success and error, over all nodes, of calls to the external system `name`.
     pub(crate) fn calls(&self, kind: fn(&NodeReport) -> &CallsByName, name: &str) -> Calls {
         let reports = self.reports.values();
         Calls::latest(reports.filter_map(|report| kind(report).get(name)))

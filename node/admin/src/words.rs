@@ -1,4 +1,4 @@
-//! Names, numbers and lists in sentences.
+//! Formats names, numbers and lists for use in sentences.
 
 use folkmoot_wire::NodeId;
 use folkmoot_wire::proto::NodeRecord;
@@ -39,7 +39,7 @@ pub(crate) fn listed(items: &[String]) -> String {
     }
 }
 
-/// Rounds a figure for an answer.
+/// Rounds a number to one decimal place, for an API response.
 pub(crate) fn rounded(figure: f64) -> f64 {
     // Adding zero turns the -0 of an empty sum into 0.
     (figure * 10.0).round() / 10.0 + 0.0

@@ -1,5 +1,6 @@
-//! A file that only takes space. When another program fills the disk in spite of the reserve, the
-//! node deletes it, so that the store can open and users can read and recall.
+//! A file that only occupies disk space. When another program fills the disk in spite of the
+//! reserve, the node deletes this file, so that the store can open and users can read and recall
+//! messages.
 
 use std::fs::{self, File};
 use std::path::PathBuf;
@@ -12,12 +13,12 @@ use rustix::fs::statvfs;
 use crate::node::Node;
 
 const MB: u64 = 1_000_000;
-/// The smallest and the largest size. In between it grows with the store, as the space does that
-/// the store needs for its work.
+/// The minimum and maximum size of the file. In between, it grows with the store, because a larger
+/// store needs more working space.
 const SIZES: (u64, u64) = (8 * MB, 512 * MB);
-/// Time between two looks at the disk.
+/// Interval between two checks of the free disk space.
 const EVERY: Duration = Duration::from_secs(1);
-/// The size follows the store after so many looks.
+/// Number of disk checks between two adjustments of the file's size to the store's.
 const LOOKS_TO_RESIZE: u32 = 60;
 
 pub(crate) struct Ballast {
@@ -42,7 +43,7 @@ impl Ballast {
         Some(disk.f_bavail.saturating_mul(disk.f_frsize))
     }
 
-    /// Deletes the file if the disk has less free space than it takes.
+    /// Deletes the file if the disk's free space is smaller than the file.
     pub(crate) fn drop_if_disk_is_full(&self) {
         let size = self.size();
         if self.free_bytes().is_some_and(|free| free < size) && fs::remove_file(&self.file).is_ok()
@@ -54,7 +55,8 @@ impl Ballast {
         }
     }
 
-    /// Keeps the file while more than `reserve` is free. Runs until it is dropped.
+    /// Creates and grows the file while that leaves more than `reserve` bytes free, and deletes it
+    /// when the disk is full. Runs until the future is dropped.
     pub(crate) async fn keep(self, node: Arc<Node>, reserve: u64) {
         for look in (0..LOOKS_TO_RESIZE).cycle() {
             self.drop_if_disk_is_full();

@@ -95,28 +95,28 @@ pub use empty_folder::AWAITS_OWNER;
 pub use running_file::RunningFile;
 pub use sockets::{Addresses, Advertised, HttpSockets};
 
-/// How often a node checks whether its store still works.
+/// Interval between two checks of whether the store still works.
 const CHECK_STORE: Duration = Duration::from_secs(1);
 
-/// Key id, in client tokens, of the cluster's own secret.
-/// It must differ from `cluster`, by which the edge knows the tokens of earlier releases.
+/// The key id (`kid`) of the cluster's own secret in client tokens. It must not be `cluster`,
+/// because the edge recognizes tokens of earlier releases by that id.
 pub const CLUSTER_KEY: &str = "folkmoot";
 
 /// A node that runs on this machine.
 pub struct Running {
     /// The node.
     pub node: Arc<Node>,
-    /// The configuration with which it has started, with the shared values.
+    /// The configuration with which the node started, including the cluster's shared values.
     pub config: Config,
-    /// Its identity in the cluster.
+    /// The node's identity in the cluster.
     pub identity: Identity,
-    /// Its certificate for clients.
+    /// The node's certificate for clients.
     pub certificate: EdgeCertificate,
-    /// Its TCP connections with other nodes.
+    /// The node's TCP connections with other nodes.
     pub tcp: Arc<NodeTcp>,
-    /// Carries the sound and the pictures of calls, unless they are off.
+    /// Forwards the audio and video of calls; `None` if calls are off.
     pub calls: Option<Arc<NodeForwarder>>,
-    /// Its addresses.
+    /// The node's addresses.
     pub at: Addresses,
     client_keys: Arc<client_keys::ClientKeys>,
     /// Issuer that client tokens must name.
@@ -125,13 +125,13 @@ pub struct Running {
     pub audience: String,
     /// The accounts of people.
     pub sign_in: Arc<SignIn>,
-    /// Talks to the providers at which people sign in.
+    /// The client for the OIDC identity providers at which people sign in.
     pub oidc: Arc<folkmoot_sign_in::oidc::Oidc>,
-    /// Follows what they say about their people.
+    /// Applies what the identity providers report about their users.
     pub providers: Arc<Providers>,
     /// The origin of the console; empty without `url`.
     pub console_origin: String,
-    /// The proxies that name their clients.
+    /// The networks of the trusted proxies, whose `X-Forwarded-For` header names the client.
     pub proxies: Networks,
     /// Admits new nodes without a token.
     pub join_secret: Option<JoinSecret>,
@@ -143,7 +143,7 @@ pub struct Running {
     checkpoints: AbortOnDropHandle<()>,
     /// Chooses edges for clients.
     pub steering: Arc<Steering>,
-    /// Other systems that receive the events of groups.
+    /// Sends the events of groups to external systems.
     pub hooks: Arc<Hooks>,
     /// Runs the commands of bots.
     pub commands: Arc<Commands>,
@@ -151,13 +151,13 @@ pub struct Running {
     pub packs: Arc<folkmoot_packs::Packs>,
     /// The audit log.
     pub audit: Arc<AuditLog>,
-    /// Hands over the entries that wait for the audit log.
+    /// The task that delivers queued entries to the audit log.
     _audit: AbortOnDropHandle<()>,
-    /// How the last calls with each key of the HTTP API have ended.
+    /// The results of the last HTTP API requests, for each API key.
     pub key_calls: Arc<CallLog<String>>,
     /// Whether `s3_bucket` works.
     pub bucket: Arc<BucketWatch>,
-    /// Whether a copy of the cluster uses its files.
+    /// Detects whether a copy of this cluster uses the same file storage.
     pub copies: Arc<CopyWatch>,
     /// The configuration without the shared values.
     own_config: Config,
@@ -166,11 +166,12 @@ pub struct Running {
     pub archive: Option<Arc<Bucket>>,
     pub backups: Arc<Backups>,
     pub erasures: Arc<Erasures>,
-    /// The folder with pages that replace those in the program.
+    /// The folder with web pages that replace those embedded in the program.
     pub web_files: Option<PathBuf>,
     /// Keeps the hooks up to date.
     _hooks: AbortOnDropHandle<()>,
-    /// Keeps the list of edges up to date, watches the disk, writes backups, and answers DNS queries.
+    /// Background tasks, such as those that update the list of edges, watch the disk, write
+    /// backups, and answer DNS queries.
     _finding: Vec<AbortOnDropHandle<()>>,
 }
 
@@ -183,9 +184,9 @@ pub fn init(config: &Config, kind: Kind) -> anyhow::Result<Identity> {
     new_cluster::found(config, kind, true, &SystemRandom, now())
 }
 
-/// Starts the node of the configured data folder. If the folder is new, the node joins the
-/// cluster in the key `join`. Without one, it creates a cluster, unless the configuration suggests
-/// that one exists. Returns the TCP sockets, which the caller must serve.
+/// Starts the node of the configured data folder. If the folder is new, the node joins the cluster
+/// that the key `join` names. Without `join`, it creates a cluster, unless the configuration
+/// suggests that one exists. Returns the TCP sockets, which the caller must serve.
 ///
 /// # Errors
 /// When the node cannot start. The error says what the operator can do.
@@ -217,7 +218,8 @@ pub async fn start(config: &Config) -> anyhow::Result<(Running, HttpSockets)> {
     Ok((running, http))
 }
 
-/// Warns about keys that no longer have an effect.
+/// Warns if the configured `region` or `name` differs from the node's identity, which cannot
+/// change.
 fn warn_of_fixed(config: &Config, identity: &Identity) {
     for (key, fixed) in [("region", &identity.region), ("name", &identity.name)] {
         if config.is_set(key) && config.text(key) != fixed {
@@ -411,7 +413,8 @@ async fn open(
             link_previews: config.is_on("link_previews"),
             previews: Some(previews),
             forwarder: calls.clone().map(|calls| calls as _),
-            // Until `Backups` has looked whether the cluster was replaced.
+            // Start with an expired lease, until `Backups` has checked whether a restored cluster
+            // has replaced this one.
             lease_ms: 0,
             may_invite_accounts: accounts.may_invite_accounts,
             steering: Arc::clone(&steering),
@@ -568,7 +571,8 @@ fn backup_host(node: &Arc<Node>, bucket: Option<Arc<Bucket>>) -> folkmoot_backup
     }
 }
 
-/// Every user chooses what previews read, so they never get `outgoing_networks`.
+/// Creates the service for link previews. Any user can choose the URLs that it fetches, so it never
+/// gets access to `outgoing_networks`.
 fn previews(config: &Config, at: &Addresses) -> anyhow::Result<Arc<dyn PreviewService>> {
     let networks = config.networks("preview_networks")?;
     let previews = Previews::new(networks.without(at.http_sockets()))?;
@@ -634,7 +638,7 @@ impl Running {
         }
     }
 
-    /// Chooses the certificate for an authority that checks a name.
+    /// Returns the TLS certificate resolver that answers ACME challenges.
     #[must_use]
     pub fn challenge_answers(&self) -> Arc<dyn rustls::server::ResolvesServerCert> {
         Arc::new(certificates::Answers(Arc::clone(&self.node.cluster)))
@@ -654,7 +658,8 @@ impl Running {
         RunningFile::write(&self.folder, &self.at)
     }
 
-    /// Call this before the store closes, which makes the last checkpoint. A later one would fail.
+    /// Stops the periodic checkpoints. Call this before closing the store: closing makes the last
+    /// checkpoint, and a later one would fail.
     pub fn stop_checkpoints(&self) {
         self.checkpoints.abort();
     }
@@ -668,7 +673,8 @@ impl Running {
         error.map(|error| error.to_string())
     }
 
-    /// Notices a failed write on which no commit depends.
+    /// Polls the store until it fails, and returns the reason. This detects failed writes on which
+    /// no commit depends.
     async fn store_fails(&self) -> String {
         loop {
             tokio::time::sleep_until(self.node.cluster.view.next_beat(CHECK_STORE)).await;
@@ -735,8 +741,8 @@ fn gossip_parts(
     socket: UdpDatagrams,
     at: &Addresses,
 ) -> anyhow::Result<GossipParts> {
-    // Another machine that resolves its own name to loopback is not there. This node resolves the
-    // name itself.
+    // Skip a loopback address to which another machine resolved its own host name, because that
+    // machine is not reachable there. This node resolves the name itself.
     let is_there = |node: &NodeRecord, addr: &SocketAddr| {
         node.gossip_name.is_empty() || !addr.ip().is_loopback()
     };

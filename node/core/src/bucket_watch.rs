@@ -1,5 +1,6 @@
-//! Tries `s3_bucket` at the start and from then on. It has the only copy of the uploaded files and of
-//! the archive, and its failure would otherwise show only when somebody needs one of them.
+//! Probes `s3_bucket` at the start and at intervals. The bucket has the only copy of the uploaded
+//! files and of the archive, and its failure would otherwise show only when somebody needs one of
+//! them.
 
 #[cfg(test)]
 mod tests;
@@ -17,14 +18,14 @@ use tokio::time::{sleep, timeout};
 
 use crate::node::Node;
 
-/// The pause after a trial that has worked, and after one that has failed.
+/// `PAUSE` is the delay after a successful probe, and `RETRY` the delay after a failed one.
 const PAUSE: Duration = Duration::from_secs(30);
 const RETRY: Duration = Duration::from_secs(5);
-/// One of so many trials writes, because a bucket with versions keeps each object for a while.
+/// Only one in this many probes writes, because a versioned bucket keeps each object for a while.
 const WRITE_EVERY: u32 = 10;
-/// How long a trial may take.
+/// Timeout of one probe.
 const WAIT: Duration = Duration::from_secs(20);
-/// Most characters of a reason.
+/// Maximum length of a failure's reason, in characters.
 const REASON_MAX: usize = 400;
 
 /// Whether the bucket of this node works.
@@ -34,19 +35,19 @@ pub struct BucketWatch {
 }
 
 impl BucketWatch {
-    /// The result of the last trial; `None`: the node has no bucket, or has only just started.
+    /// The result of the last probe; `None` if the node has no bucket or has only just started.
     #[must_use]
     pub fn last(&self) -> Option<Result<(), String>> {
         self.last.lock().clone()
     }
 
-    /// Why the last trial has failed.
+    /// Why the last probe failed.
     #[must_use]
     pub fn failure(&self) -> Option<String> {
         self.last()?.err()
     }
 
-    /// Tries the bucket until it is dropped.
+    /// Probes the bucket at intervals, until the future is dropped.
     pub(crate) async fn run(self: Arc<Self>, objects: Objects, node: Arc<Node>) {
         self.watch(&objects, || writer(&node)).await;
     }
@@ -60,7 +61,8 @@ impl BucketWatch {
                 Ok(()) => PAUSE,
                 Err(_) => RETRY,
             };
-            // Only a trial that writes ends a failure.
+            // After a failure, the next probe writes, because only a successful write proves that
+            // the bucket has recovered.
             successes = match result {
                 Ok(()) => (successes + 1) % WRITE_EVERY,
                 Err(_) => 0,
@@ -83,13 +85,15 @@ impl BucketWatch {
     }
 }
 
-/// This node, if it may write. A restored cluster and its original may have the same bucket.
+/// This node's id, if it may write to the bucket. A paused or replaced cluster may not, because a
+/// restored cluster and its original can share a bucket.
 pub(crate) fn writer(node: &Node) -> Option<NodeId> {
     let is_guest = node.is_replaced() || is_paused(node.cluster.view.placement().state());
     (!is_guest).then_some(node.cluster.me())
 }
 
-/// Lists objects. With a `writer`, it also writes, reads and deletes the object `runs/trial-NODE`.
+/// Probes the bucket by listing objects. With a `writer`, also writes, reads and deletes the object
+/// `runs/trial-NODE`.
 ///
 /// # Errors
 /// What this node cannot do, and why, such as "cannot write: …".
@@ -112,7 +116,7 @@ async fn requests(objects: &Objects, writer: Option<NodeId>) -> Result<(), Strin
     let read = objects.get(&name).await;
     let deleted = objects.delete(&name).await;
     match read {
-        // Another trial of this node may have deleted it.
+        // A concurrent probe by this node may have deleted the object.
         Ok(_) | Err(ObjectError::NotFound) => deleted.map_err(|error| reason("delete", &error)),
         Err(error) => Err(reason("read", &error)),
     }
@@ -120,7 +124,8 @@ async fn requests(objects: &Objects, writer: Option<NodeId>) -> Result<(), Strin
 
 fn reason(what: &str, error: &ObjectError) -> String {
     let all = error.to_string();
-    // After its code, the answer can repeat the request, with a session token.
+    // Keep the response only up to its error code, because the rest can echo the request, including
+    // a session token.
     let first = all.split_inclusive("</Code>").next().unwrap_or_default();
     format!("cannot {what}: {}", text::cut(first, REASON_MAX)).replace(char::is_control, " ")
 }

@@ -62,7 +62,7 @@ struct Value {
 pub struct Config {
     values: BTreeMap<&'static str, Value>,
     notes: Vec<String>,
-    /// There is a TOML file, and it does not set `development`.
+    /// Whether there is a TOML file that does not set `development`.
     pub(crate) is_for_production: bool,
 }
 
@@ -103,7 +103,7 @@ impl Config {
         Ok(config)
     }
 
-    /// Only combines the layers, for keys that are a part of a configuration.
+    /// Combines the layers without checking the values, for a partial configuration.
     ///
     /// # Errors
     /// For unknown keys and unreadable files.
@@ -296,7 +296,7 @@ impl Config {
         Ok(())
     }
 
-    /// Files travel without TLS only on this machine.
+    /// Checks that `media_url` uses HTTPS. Plain HTTP is allowed only on this machine.
     fn check_media_url(&self) -> Result<(), ConfigError> {
         let is_cdn = |text: &str| {
             let Ok(url) = text.parse::<reqwest::Url>() else {
@@ -386,9 +386,9 @@ impl Config {
         }
     }
 
-    /// Whether the admin API demands a key in a cluster of this kind. By default, only a development
-    /// cluster without accounts has no login, and only on loopback. With `jwt_secret`, it has one too,
-    /// because the tokens that it signs are valid in every cluster with that secret.
+    /// Whether the admin API demands a key in a cluster of this kind. By default it does, except on
+    /// loopback in a development cluster without accounts. Setting `jwt_secret` also turns the
+    /// login on, because the tokens that the API signs are valid in every cluster with that secret.
     ///
     /// # Errors
     /// When the value is unknown, or turns the login off for other machines.
@@ -412,7 +412,7 @@ impl Config {
         }
     }
 
-    /// The configured reserve on the disk, in bytes.
+    /// The configured amount of disk space to keep free, in bytes.
     ///
     /// # Errors
     /// When the value is not a whole number.
@@ -520,7 +520,7 @@ impl Config {
         })
     }
 
-    /// The networks in this key, which calls may reach besides public addresses.
+    /// The networks that `key` lists, which outgoing requests may reach besides public addresses.
     ///
     /// # Errors
     /// When the value is not a list of networks.
@@ -590,8 +590,8 @@ impl Config {
             .map_err(|_| self.invalid(name, "a whole number"))
     }
 
-    /// The survival goal of the region, and the number of voters of each shard in the
-    /// region. 0 voters: three once the region has three nodes, one before that.
+    /// The region's survival goal, and the number of voters of each of its shards. A number of 0
+    /// means automatic: one voter, or three once the region has three nodes.
     ///
     /// # Errors
     /// When `survival_goal` or `voters` is invalid.
@@ -670,7 +670,7 @@ impl Config {
         }
     }
 
-    /// Checks that a key is only set together with another one.
+    /// Fails if the key `name` is set without the key `other`.
     fn needs(&self, name: &'static str, other: &'static str) -> Result<(), ConfigError> {
         match self.values.get(name) {
             Some(value) if !value.text.is_empty() && self.text(other).is_empty() => {

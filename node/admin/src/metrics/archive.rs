@@ -1,4 +1,5 @@
-//! What this node has done with the bucket of the archive, and what it misses.
+//! The metrics of the archive: this node's reads, writes and failures, and the lost objects and
+//! files.
 
 use folkmoot_node_core::boot::Running;
 use metrics::{counter, gauge};

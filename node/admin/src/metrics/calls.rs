@@ -1,4 +1,4 @@
-//! The figures of the forwarder of calls.
+//! The metrics of the forwarder, the media server for calls.
 
 use folkmoot_node_core::boot::Running;
 use metrics::{counter, gauge};

@@ -1,4 +1,4 @@
-//! The number of open cases.
+//! The metric for the number of open moderation cases.
 
 use folkmoot_actions::cases;
 use folkmoot_cluster::questions::WAIT;
@@ -9,8 +9,8 @@ use tokio::time::timeout;
 
 use super::catalog::OPEN_CASES;
 
-/// Counts those in the records whose shards this node leads, so that the sum has each once. `None`:
-/// a record cannot be read.
+/// Counts the open cases in the shards that this node leads, so that the sum over all nodes counts
+/// each case once. Returns `None` if a log of cases cannot be read.
 pub(super) async fn count(running: &Running) -> Option<u32> {
     let cluster = &running.node.cluster;
     let (port, mut open) = (&*cluster.cluster_port, 0);

@@ -20,7 +20,7 @@ macro_rules! catalog {
     ($($title:literal { $($constant:ident = $kind:ident $name:literal, $help:literal;)+ })+) => {
         $($(pub(super) const $constant: &str = $name;)+)+
 
-        /// All metrics, under the titles of the manual.
+        /// All metrics, grouped by their section titles in the manual.
         pub(super) const SECTIONS: &[(&str, &[Metric])] =
             &[$(($title, &[$(Metric { kind: Kind::$kind, name: $name, help: $help },)+]),)+];
     };
@@ -136,13 +136,14 @@ pub(super) fn all() -> impl Iterator<Item = &'static Metric> {
     SECTIONS.iter().flat_map(|(_, metrics)| *metrics)
 }
 
-/// Gives the recorder the descriptions. It prints those of the metrics that have a series.
+/// Registers the descriptions with the recorder, which prints them only for metrics that have a
+/// series.
 pub(super) fn describe() {
     for &Metric { kind, name, help } in all() {
         match kind {
             Kind::Counter => describe_counter!(name, help),
             Kind::Gauge => describe_gauge!(name, help),
-            // The recorder does not write these.
+            // `histograms.rs` writes the histograms without the recorder.
             Kind::Histogram => {}
         }
     }

@@ -88,7 +88,7 @@ fn observe_round_trips(running: &Running) {
     }
 }
 
-/// `None` on systems other than Linux.
+/// The resident memory of this process; `None` on systems other than Linux.
 fn resident_bytes() -> Option<u64> {
     let status = std::fs::read_to_string("/proc/self/status").ok()?;
     let line = status
@@ -98,8 +98,8 @@ fn resident_bytes() -> Option<u64> {
     Some(kibibytes * 1_024)
 }
 
-/// `None` on systems other than Linux. From Linux 6.2 on, the size of the folder is the count,
-/// which spares a walk over one entry for each client.
+/// The number of open file descriptors; `None` on systems other than Linux. Since Linux 6.2, the
+/// size of `/proc/self/fd` is that number, which avoids listing one entry for each client.
 fn open_files() -> Option<u64> {
     const FOLDER: &str = "/proc/self/fd";
     match std::fs::metadata(FOLDER).ok()?.len() {

@@ -1,4 +1,5 @@
-//! The histograms. The edge has already counted them, so this writes their text directly.
+//! Writes the histograms as Prometheus text. They bypass the recorder, because the edge has already
+//! counted their buckets.
 
 use std::fmt::Write;
 

@@ -1,4 +1,4 @@
-//! The page about the metrics.
+//! Generates and checks the manual's reference page of the metrics.
 
 use folkmoot_edge::Durations;
 

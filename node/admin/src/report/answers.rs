@@ -1,5 +1,5 @@
-//! The topics about which nodes ask each other for the console, with their questions and answers.
-//! Ids are texts, and times are milliseconds since 1970.
+//! The topics of the requests that nodes send each other for the console, with their request and
+//! response types. Ids are strings, and times are milliseconds since 1970.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -8,16 +8,17 @@ use serde::{Deserialize, Serialize};
 
 use super::day::Step;
 
-/// [`Wanted`], answered with [`NodeReport`].
+/// Requests a node's report. The request is a [`Wanted`], and the response a [`NodeReport`].
 pub(crate) const NODE: &str = "node";
-/// The number of a shard, answered by a voter with its busiest groups and their entries a minute.
+/// Requests a shard's busiest groups, with their entries per minute, from a voter. The request is
+/// the shard's number.
 pub(crate) const BUSIEST: &str = "busiest groups";
-/// A group, answered by a voter with [`GroupReport`].
+/// Requests a [`GroupReport`] from a voter. The request is the group's id.
 pub(crate) const GROUP: &str = "group";
-/// A user, answered with [`PersonReport`].
+/// Requests a [`PersonReport`]. The request is the user's id.
 pub(crate) const PERSON: &str = "person";
 
-/// The parts of a report that cost more.
+/// Selects the optional, more expensive parts of a [`NodeReport`].
 #[derive(Debug, Clone, Copy, Default, Serialize, Deserialize)]
 #[serde(default)]
 pub(crate) struct Wanted {
@@ -36,30 +37,31 @@ pub(crate) struct NodeReport {
     /// Damaged logs whose last repair has failed.
     pub unrepaired_logs: usize,
     pub disk: Option<Disk>,
-    /// For each shard on which the node votes.
+    /// The rate of new entries in each shard on which the node votes.
     pub entries_per_minute: BTreeMap<u32, f64>,
     pub shard_bytes: BTreeMap<u32, u64>,
-    /// To each other region, in milliseconds.
+    /// The shortest round trip to each other region, in milliseconds.
     pub round_trips: BTreeMap<String, f64>,
     pub day: Vec<Step>,
-    /// Of the shards that the node leads.
+    /// The largest groups in the shards that the node leads.
     pub largest_groups: Vec<LargeGroup>,
     /// The push services that the node is set up for.
     pub push_services: Vec<String>,
-    /// Users for whom the node will repeat a notification.
+    /// Number of users for whom the node will retry a notification.
     pub push_retrying: u64,
     pub hook_calls: CallsByName,
     pub push_calls: CallsByName,
     pub bot_calls: CallsByName,
-    /// Under the empty name.
+    /// The last calls to the moderation webhook. The only key is the empty string.
     pub check_calls: CallsByName,
-    /// Messages for which the check had no valid answer.
+    /// Number of messages for which the moderation webhook gave no valid response.
     pub check_unanswered: u64,
-    /// Texts in which each word list has found something.
+    /// For each word list, the number of texts that matched it.
     pub word_matches: BTreeMap<String, u64>,
-    /// Why the last trial of `s3_bucket` has failed.
+    /// Why the last probe of `s3_bucket` failed.
     pub bucket_failure: Option<String>,
-    /// The object that shows a copy of a data folder in the place for files.
+    /// The name of an object in the file storage which shows that a copy of a data folder uses that
+    /// storage too.
     pub folder_copy: Option<String>,
     pub key_calls: CallsByName,
     pub provider_calls: CallsByName,
@@ -78,7 +80,8 @@ pub(crate) struct NodeReport {
 }
 
 impl NodeReport {
-    /// Whether the last call of this node to some other system has failed.
+    /// Whether the last call from this node to any external system failed, or sign-ins through a
+    /// provider show a problem.
     pub(crate) fn has_failed_call(&self) -> bool {
         let kinds = [
             &self.hook_calls,
@@ -107,7 +110,7 @@ impl NodeReport {
     }
 }
 
-/// The groups that arrived with the last person whom a provider has vouched for.
+/// The groups that an identity provider reported for the last person whom it authenticated.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 #[serde(default)]
 pub(crate) struct ArrivedGroups {
@@ -115,23 +118,25 @@ pub(crate) struct ArrivedGroups {
     /// `None`: the provider sent no list.
     pub groups: Option<Vec<String>>,
     pub allowed: bool,
-    /// Sign-ins in a row, up to this one, that no group allowed.
+    /// Number of consecutive sign-ins, up to this one, that were refused because the person was in
+    /// no allowed group.
     pub turned_away: u32,
 }
 
 impl ArrivedGroups {
-    /// One person outside the allowed groups is normal. Several in a row suggest a wrong setting.
+    /// Whether the refused sign-ins suggest a wrong setting. One person outside the allowed groups
+    /// is normal, but several in a row are not.
     pub(crate) fn suggest_mistake(&self) -> bool {
         self.turned_away >= 3
     }
 }
 
-/// A node's part of the backup.
+/// The state of a node's part of the backup.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 #[serde(default)]
 pub(crate) struct BackupPart {
     pub failure: Option<String>,
-    /// How much a restore would lose.
+    /// The span of time whose data a restore would lose.
     pub age_ms: u64,
     pub checked_age_ms: u64,
     /// A restored cluster has taken over the backup.
@@ -145,9 +150,9 @@ pub(crate) struct Certificate {
     /// `file`, `acme` or `self-signed`.
     pub source: String,
     pub left_ms: u64,
-    /// Why the last order has failed, in whole or for some names.
+    /// Why the last ACME order failed, entirely or for some names.
     pub problem: Option<String>,
-    /// The wanted names that it lacks.
+    /// The wanted host names that the certificate lacks.
     pub missing_names: Vec<String>,
 }
 
@@ -193,15 +198,16 @@ pub(crate) struct GroupReport {
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 #[serde(default)]
 pub(crate) struct PersonReport {
-    /// Whether the user uses a session. Only the leader of the user's home knows it.
+    /// Whether the user is actively using a session. Only the leader of the user's home shard knows
+    /// this.
     pub is_in_use: Option<bool>,
-    /// The notifications that the node has sent, by device.
+    /// The results of the last push notifications that the node sent, by device.
     pub push_calls: CallsByName,
 }
 
 pub(crate) type CallsByName = BTreeMap<String, Calls>;
 
-/// How the last calls to another system have ended.
+/// The last success and the last error of calls to an external system.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub(crate) struct Calls {
@@ -211,7 +217,7 @@ pub(crate) struct Calls {
 }
 
 impl Calls {
-    /// The latest success and the latest error of several nodes.
+    /// Merges the results of several nodes, keeping the latest success and the latest error.
     pub(crate) fn latest<'a>(all: impl Iterator<Item = &'a Self>) -> Self {
         let mut latest = Self::default();
         for calls in all {

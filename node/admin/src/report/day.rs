@@ -1,36 +1,40 @@
-//! The figures of a node during the last day. They live in its memory, and end with its process.
+//! A node's statistics for the last 24 hours, in steps of five minutes. They are kept only in
+//! memory.
 
 use std::collections::VecDeque;
 
 use serde::{Deserialize, Serialize};
 
-/// The length of a step, and the number of steps in a day.
+/// `STEP_MS` is the length of a step, and `STEPS` is the number of steps in a day.
 pub(crate) const STEP_MS: u64 = 5 * 60_000;
 pub(crate) const STEPS: u64 = 288;
-/// The growth of the data needs an hour of steps.
+/// Estimating the growth of the data needs more than this many steps (one hour).
 const STEPS_FOR_GROWTH: usize = 12;
 
-/// The figures of one step, or of a part of it.
+/// The statistics of one five-minute step, or of a part of one.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub(crate) struct Step {
-    /// Steps since 1970, so that those of all nodes match.
+    /// The number of steps since 1970, so that all nodes number their steps alike.
     pub number: u64,
-    /// For how long the node has counted.
+    /// How much time the counters of this step cover.
     pub counted_ms: u64,
     /// New entries in the shards that the node leads.
     pub entries: u64,
-    /// Deliveries to clients, and the sum of their times.
+    /// `deliveries` counts the deliveries to clients, and `delivery_ms` is the sum of their
+    /// latencies.
     pub deliveries: u64,
     pub delivery_ms: u64,
-    /// These two are the last values of the step. `online`: users of the shards that the node leads.
+    /// The online users of the shards that the node leads. This field and `free_bytes` hold the
+    /// step's last sample, not a sum.
     pub online: u64,
     pub free_bytes: Option<u64>,
 }
 
 impl Step {
     pub(crate) fn entries_per_minute(&self) -> f64 {
-        // The first seconds of a step would exaggerate.
+        // Divide by at least a minute, because the first seconds of a step would exaggerate the
+        // rate.
         self.entries as f64 * 60_000.0 / self.counted_ms.max(60_000) as f64
     }
 }
@@ -42,7 +46,8 @@ pub(crate) struct Day(VecDeque<Step>);
 impl Day {
     /// Adds what happened since the last call.
     pub(crate) fn add(&mut self, part: Step) {
-        // After the clock was set back, steps lie in the future.
+        // Drop steps older than a day, and those that lie in the future because the clock was set
+        // back.
         let kept = part.number.saturating_sub(STEPS - 1)..=part.number;
         self.0.retain(|step| kept.contains(&step.number));
         match self.0.back_mut().filter(|last| last.number == part.number) {
@@ -63,8 +68,8 @@ impl Day {
         self.0.iter().cloned().collect()
     }
 
-    /// The bytes by which the free space falls in a day. It comes from the line that fits all steps
-    /// best, because compactions make single steps jump.
+    /// The number of bytes by which the free space falls per day. It is a linear regression over
+    /// all steps, because compactions make single steps jump.
     pub(crate) fn growth_per_day(&self) -> Option<i64> {
         let point = |step: &Step| Some((step.number as f64, step.free_bytes? as f64));
         let points: Vec<(f64, f64)> = self.0.iter().filter_map(point).collect();

@@ -1,4 +1,5 @@
-//! Opens the bucket of the archive, and starts its collector and its watch.
+//! Opens the bucket of the archive, and starts the tasks that collect its garbage and watch it for
+//! lost objects.
 
 use std::sync::Arc;
 
@@ -15,7 +16,8 @@ use tokio_util::task::AbortOnDropHandle;
 use super::media;
 use crate::config::{Config, Layers};
 
-/// `None`: the node has no bucket. `cluster` is the id of the cluster, in hex.
+/// Opens the bucket of the archive; `None` if the node has no bucket. `cluster` is the id of the
+/// cluster, in hex.
 pub(super) fn open(
     config: &Config,
     folder: &Folder,
@@ -37,8 +39,9 @@ pub(super) fn open(
     Ok(Some(Arc::new(Bucket::new(objects.behind(fence), cluster))))
 }
 
-/// Lets the node write parts, unless it is a copy. Returns the task of the collector and the watch. A
-/// copy is always paused, so it deletes nothing.
+/// Lets the node write archive parts, unless it is a copy restored from a backup. Returns the task
+/// that collects garbage and watches the bucket. A restored copy is always paused, so it deletes
+/// nothing.
 pub(super) fn start(
     cluster: &Arc<Cluster>,
     bucket: Option<Arc<Bucket>>,

@@ -1,4 +1,5 @@
-//! Starts the forwarder of calls, and connects it with the edge and with the socket of QUIC.
+//! Starts the forwarder (the media server for calls), and connects it to the edge and to the QUIC
+//! socket.
 
 use std::fmt;
 use std::io::ErrorKind;
@@ -17,13 +18,14 @@ use folkmoot_wire::{Fault, NodeId, UserId};
 use super::sockets::Addresses;
 use crate::config::Config;
 
-/// A port that nothing uses. It only gives the forwarder a name inside its relay.
+/// A port on which nothing listens. It only gives the forwarder an address inside its own TURN
+/// relay.
 const RELAY_ONLY_PORT: u16 = u16::MAX;
 
 /// The forwarder of this node.
 pub struct NodeForwarder {
     pub forwarder: Arc<Forwarder>,
-    /// Where browsers reach it without UDP.
+    /// The URL of the TURN relay, through which browsers reach the forwarder without UDP.
     relay_url: String,
 }
 
@@ -33,7 +35,7 @@ impl fmt::Debug for NodeForwarder {
     }
 }
 
-/// `None` if calls are off.
+/// Starts the forwarder. Returns `None` if calls are off.
 pub(super) fn start(
     config: &Config,
     at: &Addresses,
@@ -56,7 +58,8 @@ pub(super) fn start(
     let socket = quic.try_clone()?;
     socket.set_nonblocking(true)?;
     let forwarder = match Forwarder::start(options, socket) {
-        // The chat works at such an address, so the node starts.
+        // The advertised address is unusable for calls but works for chat, so start the node
+        // without calls.
         Err(error)
             if error.kind() == ErrorKind::InvalidInput && !config.is_set("calls_address") =>
         {
@@ -85,7 +88,8 @@ fn is_ignored_by_chromium(address: SocketAddr) -> bool {
     address.port() < 1_024 && (is_private || !matches!(address.port(), 80 | 443))
 }
 
-/// Without an address that it accepts, Chromium does not even try the relay.
+/// If Chromium would ignore all addresses, adds each again with `RELAY_ONLY_PORT`. Without an
+/// address that it accepts, Chromium does not even try the relay.
 fn add_addresses_for_chromium(addresses: &mut Vec<SocketAddr>) {
     if !addresses.iter().copied().all(is_ignored_by_chromium) {
         return;

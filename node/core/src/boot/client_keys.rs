@@ -15,15 +15,16 @@ use tokio_util::task::AbortOnDropHandle;
 use super::{CLUSTER_KEY, Running};
 use crate::config::Config;
 
-/// Shortest secret, in bytes, that nobody can guess by trying.
+/// Minimum length of a secret, in bytes, so that it cannot be found by brute force.
 const SECRET_MIN: usize = 32;
-/// Length of the longest answer of an identity provider, in bytes.
+/// Maximum size of an identity provider's response, in bytes.
 const ANSWER_MAX: usize = 256 * 1024;
 /// How long an identity provider may take to answer.
 const ANSWER_WAIT: Duration = Duration::from_secs(10);
-/// How often to read the keys.
+/// Interval between two reads of the keys.
 const INTERVAL: Duration = Duration::from_secs(300);
-/// The shortest time between two attempts, after a failure or for tokens that no key fits.
+/// Minimum interval between two reads. It applies after a failure, and when a token matches no
+/// known key.
 const PAUSE: Duration = Duration::from_secs(3);
 
 impl Running {
@@ -34,11 +35,11 @@ impl Running {
     }
 }
 
-/// The keys of a node, which follow the shared configuration.
+/// A node's keys for client tokens. They are updated when the shared configuration changes.
 pub(super) struct ClientKeys {
     issuer: String,
     audience: String,
-    /// The secret that holds while no key is set.
+    /// The cluster's own secret, which applies while no key is configured.
     default: Option<String>,
     /// The secret with which this node signs.
     secret: Mutex<Option<String>>,
@@ -49,7 +50,7 @@ pub(super) struct ClientKeys {
 struct Reader {
     /// The path or the URL.
     place: String,
-    /// Has only these keys, and shares them with its clones.
+    /// A verifier with only the keys from `place`. Its clones share these keys.
     auth: Auth,
     _task: AbortOnDropHandle<()>,
 }
@@ -71,13 +72,14 @@ impl ClientKeys {
         }
     }
 
-    /// The check that accepts no token.
+    /// Returns a verifier that accepts no token.
     pub(super) fn without_keys(&self) -> Auth {
         Auth::new(&self.issuer, &self.audience)
     }
 
-    /// Takes the keys of a configuration, and returns the check of client tokens with all but the paused
-    /// ones. `is_complete`: the configuration lacks no shared key for tokens.
+    /// Loads the keys of `config`, and returns a verifier of client tokens with all of them except
+    /// those in `paused`. `is_complete` says that `config` lacks none of the shared keys for
+    /// tokens.
     pub(super) fn load(
         &self,
         config: &Config,
@@ -114,7 +116,8 @@ impl ClientKeys {
         Ok(auth.with_paused(paused.first().copied()))
     }
 
-    /// The check with only the keys of this origin. Keeps those that it has read from there before.
+    /// Returns a verifier with only the keys of `origin`. If the origin is unchanged, the keys that
+    /// were already read from it are kept.
     fn read_from(&self, origin: Option<Origin>) -> anyhow::Result<Auth> {
         let mut reader = self.reader.lock();
         let Some(origin) = origin else {
@@ -150,7 +153,8 @@ pub(super) fn check(config: &Config) -> anyhow::Result<()> {
     Origin::of(config).map(drop)
 }
 
-/// One token is enough to try secrets offline, so a short secret protects nothing.
+/// Refuses secrets that are too short. One token is enough to guess secrets offline, so a short
+/// secret protects nothing.
 fn check_secrets(config: &Config) -> anyhow::Result<()> {
     for key in ["jwt_secret", "jwt_old_secret"] {
         if (config.optional(key)).is_some_and(|secret| secret.len() < SECRET_MIN) {
@@ -170,7 +174,7 @@ fn fixed_keys(config: &Config) -> anyhow::Result<Vec<Key>> {
     }
 }
 
-/// Reads the keys regularly, and when no known key fits the token of a client.
+/// Reloads the keys at intervals, and whenever a client's token matches no known key.
 async fn keep(mut source: KeySource, origin: Origin) {
     let mut failed = String::new();
     loop {
@@ -211,7 +215,7 @@ fn read_file(path: &str) -> anyhow::Result<Vec<Key>> {
         .with_context(|| format!("jwt_public_key_file: {path}"))
 }
 
-/// Where keys come from that can change.
+/// A source of public keys that can change while the node runs.
 enum Origin {
     File(String),
     /// An identity provider, which publishes a set of JSON Web Keys.

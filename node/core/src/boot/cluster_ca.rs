@@ -34,9 +34,11 @@ pub(super) fn joining(rotation: &Rotation, identity: &Identity) -> anyhow::Resul
     })
 }
 
-/// Deletes the key of a node that was removed, unless it may be the last copy. Returns whether it did.
+/// Deletes the CA's key from a removed node, unless it may be the last copy. Returns whether the
+/// key was deleted.
 pub(super) fn give_up_key(folder: &Folder, has_other_holder: bool) -> std::io::Result<bool> {
-    // During a change, it may have the key of the new CA. The cluster never needs this copy.
+    // During a CA rotation, the progress file may hold the key of the new CA. The cluster never
+    // needs this copy.
     let progress = folder.path().join(PROGRESS_FILE);
     if progress.try_exists()? {
         std::fs::remove_file(progress)?;
@@ -60,12 +62,12 @@ struct FolderCa {
     held: RwLock<Held>,
 }
 
-/// What the folder has.
+/// The CA certificate and the CA keys that the data folder holds.
 #[derive(Default)]
 struct Held {
     certificate: Bytes,
     signer: Option<Arc<ClusterCa>>,
-    /// The CA that the cluster changes to.
+    /// The new CA during a rotation, if this node has its key.
     next_signer: Option<Arc<ClusterCa>>,
 }
 
@@ -80,7 +82,8 @@ impl Held {
 }
 
 impl FolderCa {
-    /// Checks the key first: with a wrong `ca.key`, the node would not start again.
+    /// Writes the CA's key to `ca.key`. Validates the key first, because the node would not start
+    /// again with a wrong one.
     fn store(&self, key: &[u8]) -> anyhow::Result<()> {
         let mut held = self.held.write();
         let ca = ClusterCa::from_pem(&self.folder.read("ca.crt")?, std::str::from_utf8(key)?)?;
@@ -89,7 +92,7 @@ impl FolderCa {
         Ok(())
     }
 
-    /// Stores a step of a change, and reads the folder again.
+    /// Saves a step of a CA rotation, and reloads the CA from the folder.
     fn keep(&self, progress: &mut Progress) -> anyhow::Result<()> {
         let mut held = self.held.write();
         progress.write(&self.folder)?;

@@ -32,7 +32,7 @@ const TOKEN_KEYS: [&str; 4] = [
 /// Keys that give a node an address of its own, beside the `url` that all nodes share.
 const OWN_ADDRESS: [&str; 2] = ["advertise", "advertise_gossip"];
 
-/// The cluster that a new node without `join` creates. Fails if only `init` may create one.
+/// The kind of cluster that a new node without `join` creates. Fails if only `init` may create one.
 pub(super) fn kind_of_cluster(config: &Config) -> anyhow::Result<Kind> {
     let why = if config.url()?.is_some() {
         let Some(key) = OWN_ADDRESS.iter().find(|key| config.is_chosen(key)) else {
@@ -92,7 +92,7 @@ impl Running {
     }
 }
 
-/// What a development cluster cannot do with this configuration; `None`: the node may create one.
+/// Why this configuration forbids a development cluster; `None` if the node may create one.
 fn obstacle(config: &Config) -> Result<Option<String>, ConfigError> {
     if let Some(key) = PUBLIC.iter().find(|key| config.optional(key).is_some()) {
         return Ok(Some(format!("cannot begin with `{key}`")));

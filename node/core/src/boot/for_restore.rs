@@ -10,7 +10,7 @@ use folkmoot_ops::{Folder, open_offline};
 use super::{archive, cluster_ca, media};
 use crate::config::Config;
 
-/// Opens the place for uploaded files that a configuration names, and tries it.
+/// Opens and tests the storage for uploaded files that `config` names.
 pub async fn place_for_files(config: &Config, folder: &Folder) -> anyhow::Result<PlaceForFiles> {
     let (objects, scratch) = media::objects(config, folder)?;
     let bucket_name = config.optional("s3_bucket");

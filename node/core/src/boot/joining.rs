@@ -133,7 +133,8 @@ pub(super) fn record(config: &Config, identity: &Identity, at: &Addresses) -> No
     }
 }
 
-/// Checks the configuration against the record of the node, which has what it chose when it joined.
+/// Checks that `votes` and `temporary` in the configuration match the node's record, in which they
+/// were fixed when it joined.
 pub(super) fn check_role(config: &Config, record: Option<&NodeRecord>) -> anyhow::Result<()> {
     let votes = record.is_none_or(|node| !node.no_votes);
     let is_temporary = record.is_some_and(|node| node.temporary);
@@ -150,7 +151,7 @@ pub(super) fn check_role(config: &Config, record: Option<&NodeRecord>) -> anyhow
     Ok(())
 }
 
-/// Whether this node keeps full copies of all groups.
+/// Whether this node keeps full replicas of all groups.
 pub(super) fn follows_all(config: &Config) -> bool {
     config.text("follow") == "full"
 }

@@ -12,12 +12,14 @@ use tokio::time::{Instant, sleep, timeout};
 use super::Running;
 use crate::edge_directory::Published;
 
-/// How long a temporary node waits until the cluster has what waits on its disk.
+/// How long a stopping temporary node waits for its queued messages and audit entries to reach the
+/// cluster.
 const HAND_OVER: Duration = Duration::from_secs(10);
 const POLL: Duration = Duration::from_millis(100);
 /// This file exists while a temporary node deletes its data.
 const CLEARING: &str = "clearing";
-/// What it deletes. The folder may also have files of the operator, and a certificate worth keeping.
+/// The files and folders that a temporary node deletes. The rest stays, because the data folder may
+/// also hold the operator's files, and a certificate worth keeping.
 const DATA: [&str; 16] = [
     "db",
     "search",
@@ -37,7 +39,8 @@ const DATA: [&str; 16] = [
     CLEARING,
 ];
 
-/// Deletes the data of a temporary node that has left, if that has begun.
+/// Deletes the data of a temporary node that has left, if the file `CLEARING` marks it for
+/// deletion.
 pub(super) fn finish_clearing(folder: &Folder) -> anyhow::Result<()> {
     if !folder.path().join(CLEARING).exists() {
         return Ok(());
@@ -47,7 +50,7 @@ pub(super) fn finish_clearing(folder: &Folder) -> anyhow::Result<()> {
             true => fs::remove_dir_all(&path),
             false => fs::remove_file(&path),
         };
-        // A folder that is a volume of its own stays, but is empty.
+        // A folder that is a mount point cannot be removed, but is now empty.
         match removed {
             Err(error) if matches!(error.kind(), ErrorKind::NotFound | ErrorKind::ResourceBusy) => {
             }
@@ -73,7 +76,8 @@ impl Running {
             Ok(())
         };
         self.stop_checkpoints();
-        // After a goodbye, the cluster would remove a temporary node that an operator has drained.
+        // Say goodbye in gossip only if retiring succeeded. After a goodbye, the cluster would
+        // remove a temporary node that an operator has drained.
         self.node.shutdown(retired.is_ok()).await?;
         retired?;
         if is_temporary {
@@ -82,7 +86,8 @@ impl Running {
         Ok(())
     }
 
-    /// Waits until nothing depends on this node's disk. Then lets the cluster remove it after its goodbye.
+    /// Waits until nothing depends on this node's disk. Then marks the node as draining, so that
+    /// the cluster removes it after its goodbye in gossip.
     async fn retire(&self) -> anyhow::Result<()> {
         let cluster = &self.node.cluster;
         self.node.edge.drain().await;
@@ -94,7 +99,7 @@ impl Running {
         timeout(HAND_OVER, handed_over).await.ok().context(
             "this temporary node keeps its data, because messages or entries of the audit log still wait for their home. Another node has the messages too, and this log has the entries. If you can, start the node again within a day",
         )?;
-        // After a crash from now on, the next start makes a new node, and not a drained one.
+        // If the node crashes after this write, it restarts as a new node instead of a drained one.
         self.folder.write(CLEARING, b"")?;
         let (node, draining) = (cluster.me().0, true);
         if let Err(fault) = cluster
@@ -104,7 +109,8 @@ impl Running {
             tracing::warn!(%fault, "cannot leave the cluster now: it removes this node after a day");
             return Ok(());
         }
-        // Right after a start, gossip knows nobody who would hear the goodbye.
+        // Wait for a peer: right after a start, gossip knows no node that would receive the
+        // goodbye.
         let is_alone = || {
             let placement = cluster.view.placement();
             let mut others = placement.nodes().filter(|(id, _)| *id != cluster.me());
@@ -124,7 +130,7 @@ impl Running {
             let load = Published::of(node, id).load;
             id != cluster.me() && cluster.reaches(id) && load.is_some_and(|load| !load.is_draining)
         };
-        // Without another node, the time would only make the outage longer.
+        // If no other node takes clients, moving them slowly would only prolong the outage.
         let has_other = cluster
             .view
             .placement()

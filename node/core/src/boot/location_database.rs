@@ -1,4 +1,5 @@
-//! The database that tells where clients are. The node reads it again when its file changes.
+//! The database that maps clients' IP addresses to locations. The node reloads it when its file
+//! changes.
 
 use std::fs;
 use std::os::unix::fs::MetadataExt;
@@ -13,10 +14,11 @@ use tokio_util::task::AbortOnDropHandle;
 
 use crate::config::Config;
 
-/// How often to check the file.
+/// Interval between two checks of the file.
 const EVERY: Duration = Duration::from_secs(60);
 
-/// Gives the configured database to `steering`, and each later version until the handle is dropped.
+/// Loads the configured database into `steering`, and reloads it after each change until the handle
+/// is dropped.
 pub(super) fn keep(
     config: &Config,
     steering: &Arc<Steering>,
@@ -66,7 +68,7 @@ async fn reload(mut file: WatchedFile, steering: Arc<Steering>) {
 
 struct WatchedFile {
     path: PathBuf,
-    /// The second of the last change and the size, when the file was last read.
+    /// The file's modification time in seconds and its size, as of the last read.
     version: Option<(i64, u64)>,
 }
 

@@ -21,15 +21,17 @@ use crate::node::Node;
 pub(super) const UNUSABLE_KEYS: &str =
     "check `s3_endpoint`, `s3_bucket`, `s3_region` and `s3_key_id`";
 
-/// The shortest and the longest [`MediaOptions::grace`]. Even the shortest outlasts a check before
-/// delivery and a proposal.
+/// The minimum and maximum of [`MediaOptions::grace`]. Even the minimum outlasts a call to the
+/// moderation webhook plus a Raft proposal.
 const GRACE: (Duration, Duration) = (Duration::from_secs(10), Duration::from_mins(10));
-/// Such a node's cache, which must not replace that of the original.
+/// The cache folder of a restored node that still shares its original's file storage. It must not
+/// replace the original's cache.
 const SEPARATE_CACHE: &str = "media-cache";
-/// Lists the files that the folder for uploaded files should have.
+/// The file that lists which uploads the media folder should contain.
 const INVENTORY: &str = "media.list";
 
-/// The settings of the media service, and the secrets of the keys in the addresses of files.
+/// Returns the settings of the media service, and the secrets from which the keys in file URLs are
+/// made.
 pub(super) fn parts(
     config: &Config,
     folder: &Folder,
@@ -44,7 +46,7 @@ pub(super) fn parts(
     let is_shared = folder.path().join(WAITING_FILES).exists();
     let cache = folder.path().join(SEPARATE_CACHE);
     if !is_shared {
-        // Usually there is none.
+        // Ignore errors, because this cache usually does not exist.
         let _ = std::fs::remove_dir_all(&cache);
     }
     let (objects, folder) = objects(config, folder)?;
@@ -81,12 +83,14 @@ pub(super) fn objects(config: &Config, folder: &Folder) -> anyhow::Result<(Objec
     Ok((objects, folder))
 }
 
-/// Whether a copy of the data folder would use the same files.
+/// Whether uploaded files are configured to live outside the data folder, so that a copy of the
+/// folder would use the same files.
 pub(super) fn has_outside_place(config: &Config) -> bool {
     config.optional("s3_bucket").is_some() || config.optional("media").is_some()
 }
 
-/// Returns the task that looks for copies of the cluster with this id in the place for files.
+/// Starts the task that watches the file storage for signs that a copy of the cluster `cluster_id`
+/// uses it too.
 pub(super) fn watch_copies(
     node: &Arc<Node>,
     watch: &Arc<CopyWatch>,
@@ -100,7 +104,7 @@ pub(super) fn watch_copies(
     Some(watch.start(runs, cluster, cluster_id, media, may_write))
 }
 
-/// Returns the task that tries the bucket; `None`: the files are in a folder.
+/// Starts the task that probes the bucket. Returns `None` if the files are in a folder.
 pub(super) fn watch_bucket(
     node: &Arc<Node>,
     watch: &Arc<BucketWatch>,
@@ -111,7 +115,7 @@ pub(super) fn watch_bucket(
     Some(AbortOnDropHandle::new(tokio::spawn(trials)))
 }
 
-/// Checks the keys of the bucket, without calling it.
+/// Validates the bucket's configuration keys, without contacting the bucket.
 pub(super) fn check(config: &Config) -> anyhow::Result<()> {
     if let Some(bucket) = bucket(config) {
         Objects::in_bucket(&bucket).context(UNUSABLE_KEYS)?;

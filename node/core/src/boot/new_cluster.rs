@@ -13,8 +13,8 @@ use folkmoot_wire::NodeId;
 use super::empty_folder;
 use crate::config::Config;
 
-/// Creates the data folder of the first node of a new cluster, with the CA and the keys. Unless it
-/// `is_confirmed`, the cluster serves no users until an operator confirms it.
+/// Creates the data folder of the first node of a new cluster, with the CA and the keys. If
+/// `is_confirmed` is false, the cluster serves no users until an operator confirms it.
 pub(super) fn found(
     config: &Config,
     kind: Kind,

@@ -1,8 +1,8 @@
-//! Refuses to start beside a node that is older than the last release.
+//! Refuses to start if another node of the cluster is older than the last release.
 //!
-//! This happens before the store is opened for writing, so the old program can still use the
-//! folder. A folder has to pass only once: an old node that returns later must not keep the nodes
-//! of an upgraded cluster from restarting.
+//! The check runs before the store is opened for writing, so the old program can still use the
+//! folder. A data folder has to pass it only once: an old node that returns later must not keep the
+//! nodes of an upgraded cluster from restarting.
 
 use std::net::{IpAddr, SocketAddr};
 use std::sync::Arc;
@@ -19,7 +19,7 @@ use folkmoot_wire::version::APPLY_LAST_RELEASE;
 
 use super::sockets::SystemNames;
 
-/// The file with the apply version for which the folder has passed.
+/// The file that records the apply version for which this data folder has passed the check.
 const PASSED: &str = "versions.checked";
 
 /// Asks the other nodes for their versions, from the local address `ip`.
@@ -28,19 +28,19 @@ pub(super) async fn check(folder: &Folder, me: NodeId, ip: IpAddr) -> anyhow::Re
     if passed.parse().unwrap_or(0_u32) >= APPLY_LAST_RELEASE {
         return Ok(());
     }
-    // Opening the store, which comes next, says what is wrong with the folder.
+    // Ignore the error: the store is opened next, and that reports what is wrong with the folder.
     let Ok(meta) = last_meta(folder) else {
         return Ok(());
     };
     if meta.nodes.len() > 1 {
         ask(folder, me, ip, meta).await?;
     }
-    // A full disk must not prevent the start. The next one then asks again.
+    // A full disk must not prevent the start. The next start then repeats the check.
     let _ = folder.write(PASSED, APPLY_LAST_RELEASE.to_string().as_bytes());
     Ok(())
 }
 
-/// What the folder knows of its cluster. Writes nothing.
+/// Reads the last state of the meta shard that the folder has. Writes nothing.
 fn last_meta(folder: &Folder) -> anyhow::Result<MetaState> {
     let stored = match RocksStore::open_read_only(folder.store()) {
         Err(StoreError::Missing { .. }) => None,
@@ -62,7 +62,7 @@ async fn ask(folder: &Folder, me: NodeId, ip: IpAddr, meta: MetaState) -> anyhow
         options: QuicOptions::default(),
     })?;
     let older = older_nodes::find(me, meta, quic.clone(), &SystemNames).await;
-    // This also ends the dials that got no answer.
+    // Closing also cancels the connection attempts that got no answer.
     tokio::spawn(async move { quic.close().await });
     if older.is_empty() {
         return Ok(());

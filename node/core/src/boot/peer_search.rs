@@ -1,4 +1,4 @@
-//! Looks for other nodes at the addresses in `join`, while gossip misses one.
+//! Looks for other nodes at the addresses in `join`, while gossip cannot reach some node.
 
 use std::collections::BTreeSet;
 use std::future::ready;
@@ -20,12 +20,13 @@ use tokio_util::task::AbortOnDropHandle;
 use super::sockets::SystemNames;
 use crate::node::Node;
 
-/// The time between two searches. Before the first one, gossip finds the nodes that have not moved.
+/// Interval between two searches. The first search waits this long too, so that gossip can find the
+/// nodes that have not moved.
 const EVERY: Duration = Duration::from_secs(5);
 
 pub(super) struct PeerSearch {
     pub(super) joins: Vec<String>,
-    /// The gossip addresses in the records at the start.
+    /// The gossip addresses that the node records had when this node started.
     pub(super) seeds: Vec<SocketAddr>,
     /// Where others reach the gossip of this node.
     pub(super) own: SocketAddr,

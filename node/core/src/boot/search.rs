@@ -10,7 +10,8 @@ use folkmoot_wire::limits;
 
 use crate::config::{Config, ConfigError};
 
-/// Also returns the store that all writers must use.
+/// Returns the search options, and the store that all writers must use so that the index sees their
+/// changes.
 pub(super) fn options(
     config: &Config,
     folder: &Folder,
@@ -18,7 +19,8 @@ pub(super) fn options(
 ) -> Result<(SearchOptions, Arc<dyn Store>), ConfigError> {
     let folder = folder.path().join("search");
     if config.text("search") == "off" {
-        // Nothing would remove the words of recalled messages from it.
+        // Delete the old index, because nothing would remove the words of recalled messages from
+        // it.
         if let Err(error) = std::fs::remove_dir_all(&folder)
             && folder.exists()
         {

@@ -27,7 +27,8 @@ use crate::node::Node;
 const TOPIC: &str = "shared_config";
 /// The topic that asks a node whether its part of the user directory has an entry.
 const HAS_USERS: &str = "has_users";
-/// The shared keys of the bucket at the last start, for commands that run beside the node.
+/// The file with the bucket's shared settings as of the last start, for commands that run beside
+/// the node.
 pub(super) const BUCKET_FILE: &str = "bucket.json";
 
 fn check_services(config: &Config) -> anyhow::Result<()> {
@@ -37,13 +38,14 @@ fn check_services(config: &Config) -> anyhow::Result<()> {
     ledger(config).map(drop)
 }
 
-/// Checks that a node without values of its own can use what a change brings.
+/// Checks that a node with no settings of its own could use the change from `old` to `new`.
 ///
 /// # Errors
 /// The reason why it cannot.
 pub fn check(old: &Values, new: &Values) -> anyhow::Result<()> {
     let defaults = Config::load(Layers::default())?;
-    // A value of a newer build must not block other changes.
+    // A value that was already unusable, such as one from a newer build, must not block other
+    // changes.
     let known = defaults.with_shared(old, check_services).unusable;
     for (name, why) in defaults.with_shared(new, check_services).unusable {
         anyhow::ensure!(
@@ -54,12 +56,12 @@ pub fn check(old: &Values, new: &Values) -> anyhow::Result<()> {
     Ok(())
 }
 
-/// Tries the bucket that these shared values name, if any.
+/// Tests the bucket that these shared values name, if any.
 ///
 /// # Errors
 /// The reason why this node cannot use it.
 pub async fn try_bucket(running: &Running, values: &Values) -> anyhow::Result<()> {
-    // A node with a bucket of its own tries the shared one for the others.
+    // A node that overrides the bucket still tests the shared one, on behalf of the other nodes.
     let own = match running.own_config.is_set("s3_bucket") {
         true => Config::load(Layers::default())?,
         false => running.own_config.clone(),
@@ -74,7 +76,8 @@ pub async fn try_bucket(running: &Running, values: &Values) -> anyhow::Result<()
     tried.map_err(|why| anyhow::anyhow!("node {} {why}", cluster.me()))
 }
 
-/// A copy from a backup must not use the services of its cluster.
+/// The shared values that apply to this node. A copy restored from a backup gets none, because it
+/// must not use the original cluster's services.
 fn values_for(own: &Config, meta: &MetaState) -> Values {
     match restored_folder::is_copy(own.text("data").as_ref()) {
         true => Values::new(),
@@ -110,7 +113,8 @@ fn last_bucket(folder: &Folder) -> anyhow::Result<Values> {
     }
 }
 
-/// Adds the shared bucket with which the node of a folder has started. The node may be running.
+/// Returns `own` plus the shared bucket settings with which the node of `folder` last started. The
+/// node may be running.
 ///
 /// # Errors
 /// When the folder cannot be read, or the keys do not fit together.
@@ -119,19 +123,20 @@ pub fn with_bucket(own: &Config, folder: &Folder) -> anyhow::Result<Config> {
         .for_start()
 }
 
-/// The shared keys that do not hold on a node.
+/// The shared keys whose values are not in effect on a node.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 #[serde(default)]
 pub struct Differences {
-    /// The node has its own value.
+    /// Keys for which the node has its own value.
     pub overridden: BTreeSet<String>,
-    /// The node has started with another value.
+    /// Keys that had another value when the node started.
     pub needs_restart: BTreeSet<String>,
-    /// With the reasons.
+    /// Keys whose values the node cannot use, each with the reason.
     pub unusable: Values,
 }
 
-/// Asks all nodes. Each waits for this version of the meta shard first.
+/// Asks all nodes for their [`Differences`]. Each node first waits until it has `version` of the
+/// meta shard.
 pub async fn differences(
     cluster: &Cluster,
     version: u64,
@@ -139,7 +144,7 @@ pub async fn differences(
     questions::ask_all(cluster, TOPIC, &version).await
 }
 
-/// Whether the cluster has users, or a node that would know does not answer.
+/// Whether the cluster has users. Also true if a node that would know does not answer.
 pub async fn may_have_users(cluster: &Cluster) -> bool {
     let answers = questions::ask_all::<bool>(cluster, HAS_USERS, &()).await;
     answers.into_values().any(|answer| answer.unwrap_or(true))
@@ -167,11 +172,12 @@ struct Applied {
     /// The shared values, and the paused keys for tokens. `None`: nothing is applied yet.
     input: Option<(Values, Vec<&'static str>)>,
     differences: Differences,
-    /// Who has set the addresses of push services with which this node has started.
+    /// For each push service address with which this node started, who set it.
     push_creators: BTreeMap<&'static str, SettingCreator>,
 }
 
-/// Follows the shared configuration until it is dropped. `started`: the result of [`at_start`].
+/// Applies changes of the shared configuration until the future is dropped. `started` is the result
+/// of [`at_start`].
 pub(super) async fn follow(node: Arc<Node>, own: Config, started: Config, keys: Arc<ClientKeys>) {
     let follower = Arc::new(Follower {
         node,
@@ -218,8 +224,9 @@ impl Follower {
         applied.differences.clone()
     }
 
-    /// The node sends notifications to the addresses of its start. Once an address is replaced, it
-    /// depends on its last creator until the node restarts.
+    /// Pauses each push service address whose creator's credential is paused. The node keeps using
+    /// the addresses with which it started, so a replaced address depends on its last creator until
+    /// the node restarts.
     fn pause_push(
         &self,
         creators: &mut BTreeMap<&'static str, SettingCreator>,

@@ -33,7 +33,7 @@ pub(super) fn options(config: &Config, node: &NodeIdentity) -> anyhow::Result<Si
     })
 }
 
-/// Talks to the providers at which people sign in.
+/// Creates the client for the OIDC identity providers at which people sign in.
 pub(super) fn oidc(config: &Config, at: &Addresses) -> anyhow::Result<Oidc> {
     let networks = config.networks("outgoing_networks")?;
     let networks = networks.without(at.http_sockets());

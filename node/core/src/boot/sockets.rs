@@ -34,7 +34,7 @@ pub(super) struct Sockets {
     /// The UDP socket of `listen`.
     pub(super) quic: UdpSocket,
     pub(super) gossip: UdpDatagrams,
-    /// The caller that starts the node serves these.
+    /// The HTTP sockets, which the caller that starts the node must serve.
     pub(super) http: HttpSockets,
     /// The sockets of `dns`.
     pub(super) dns: Option<(tokio::net::UdpSocket, tokio::net::TcpListener)>,
@@ -98,7 +98,8 @@ impl Advertised {
         host.unwrap_or_else(|| self.addr.ip().to_string())
     }
 
-    /// Takes the address from an earlier start if the name has none now.
+    /// Falls back to `last`, the address from an earlier start, if the name did not resolve at this
+    /// start.
     pub(super) fn recall(&mut self, last: Option<&str>) {
         if let Some(last) = last.and_then(|last| last.parse().ok())
             && !self.is_resolved
@@ -215,7 +216,8 @@ fn both(addr: SocketAddr) -> anyhow::Result<(TcpListener, UdpSocket)> {
     }
 }
 
-/// Binds the socket of `local_http`. The default address must not keep a node from starting.
+/// Binds the socket of `local_http`. If the default port is in use, tries others, so that the node
+/// still starts.
 fn local_http(config: &Config) -> anyhow::Result<Option<TcpListener>> {
     let Some(addr) = config.local_http()? else {
         return Ok(None);
@@ -274,8 +276,8 @@ impl Names for SystemNames {
     }
 }
 
-/// Where others reach a socket that listens on all addresses, if only the other socket of the node
-/// has an advertised address.
+/// Combines the host of `advertised` with the port of `bound`, if `bound` listens on all addresses.
+/// Used when only the node's other socket has an advertised address.
 fn same_host(advertised: &str, bound: SocketAddr) -> Option<String> {
     let (host, _) = advertised.rsplit_once(':')?;
     let is_everywhere = bound.ip().is_unspecified();

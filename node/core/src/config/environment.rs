@@ -1,15 +1,16 @@
-//! Environment variables. Others set variables with this prefix too: Kubernetes does so for each
-//! service whose name begins with `folkmoot`.
+//! Reads the environment variables that begin with `FOLKMOOT_`. Other programs set such variables
+//! too: Kubernetes does for each service whose name begins with `folkmoot`.
 
 use std::ffi::OsString;
 
 use super::{ConfigError, KEYS, nearest};
 
 const PREFIX: &str = "FOLKMOOT_";
-/// Variables that set a flag of the command line, and no key.
+/// Variables that stand for a command-line flag instead of a configuration key.
 const FLAGS: [&str; 4] = ["config", "at_admin", "key", "fingerprint"];
 
-/// The keys among the variables, with their values. Adds a note for each variable that is no key.
+/// Returns the configuration keys that the variables set, with their values. Adds a note to `notes`
+/// for each variable that matches no key.
 pub(super) fn entries(
     variables: Vec<(OsString, OsString)>,
     notes: &mut Vec<String>,
@@ -46,7 +47,8 @@ pub(super) fn entries(
         if plain.is_empty() {
             continue;
         }
-        // Programs that sign tokens may read the same variable, and take every character.
+        // Keep quotes and spaces, because programs that sign tokens may read the same variable
+        // verbatim.
         if name == "jwt_secret" {
             if plain != text {
                 notes.push(format!(
@@ -61,7 +63,7 @@ pub(super) fn entries(
     Ok(entries)
 }
 
-/// The variable of a key.
+/// The name of the environment variable for the key `name`.
 pub(super) fn origin(name: &str) -> String {
     format!("{PREFIX}{}", name.to_uppercase())
 }
@@ -77,7 +79,7 @@ fn is_key(name: &str) -> bool {
 fn is_misspelt(name: &str) -> bool {
     KEYS.iter().any(|key| {
         let allowed = match key.name.len() {
-            // `FOLKMOOT_API` is no misspelt `app`.
+            // Short keys allow no typo: `FOLKMOOT_API` is not a misspelt `app`.
             ..=3 => 0,
             4 => 1,
             _ => 2,

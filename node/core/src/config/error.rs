@@ -25,7 +25,7 @@ pub enum ConfigError {
         key: &'static str,
         other: &'static str,
     },
-    /// The key describes one node.
+    /// The key is specific to one node, so the cluster cannot share it.
     #[error("`{key}` cannot be shared: set it on each node")]
     NotShared { key: &'static str },
     /// The value of an environment variable is not text.

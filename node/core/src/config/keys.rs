@@ -6,8 +6,8 @@ pub struct Key {
     /// The name in TOML. Flags use `-` instead of `_`, and environment variables have the prefix
     /// `FOLKMOOT_` and capitals.
     pub name: &'static str,
-    /// The description for `--help` and the manual. A default that is no fixed value comes last, after
-    /// "; default: ".
+    /// The description for `--help` and the manual. If the default is not a fixed value, the text
+    /// ends with it, after "; default: ".
     pub help: &'static str,
     /// The default as text, or "" for none.
     pub default: &'static str,

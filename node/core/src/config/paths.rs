@@ -28,7 +28,8 @@ pub(super) fn in_file(text: &str, folder: &Path) -> PathBuf {
     from_folder
 }
 
-/// Whether the working folder has this path. A node that was started there keeps its data.
+/// Whether this path exists, taken literally from the working folder. Such a path is preferred, so
+/// that a node that was started there keeps its data.
 fn is_there(text: &str) -> bool {
     Path::new(text).exists()
 }

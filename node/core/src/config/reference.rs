@@ -1,4 +1,4 @@
-//! The page about the keys.
+//! Generates and checks the manual's reference page of the configuration keys.
 
 use super::shared::{Effect, effect};
 use super::{KEYS, Key};
@@ -89,7 +89,7 @@ fn the_reference_page_is_current() {
 }
 
 fn row(key: &Key) -> [String; 4] {
-    // A default that is no fixed value ends the description.
+    // If the default is not a fixed value, it is at the end of the description.
     let (meaning, default) = match key.help.split_once("; default: ") {
         Some((meaning, default)) => (meaning, default.to_owned()),
         None if key.default.is_empty() => (key.help, String::new()),

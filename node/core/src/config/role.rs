@@ -21,7 +21,7 @@ impl Config {
         self.sessions().map(drop)
     }
 
-    /// The time over which a stopping node with so many sessions moves them to other nodes.
+    /// The time over which a stopping node moves `sessions` sessions to other nodes.
     ///
     /// # Errors
     /// When the value is not a whole number up to an hour.
@@ -33,7 +33,7 @@ impl Config {
         }
     }
 
-    /// The number of sessions that this node takes.
+    /// The maximum number of sessions on this node.
     ///
     /// # Errors
     /// When the value is not a whole number up to ten million.

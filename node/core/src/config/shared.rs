@@ -11,19 +11,20 @@ use super::{Config, ConfigError, KEYS, Key, nearest};
 
 pub(super) const ORIGIN: &str = "the shared configuration";
 
-/// When a node uses a shared value.
+/// When a change of a shared value takes effect on a node.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Effect {
     AtOnce,
     AtStart,
-    /// As `AtStart`, and a node that cannot use it does not start. It would accept other tokens,
-    /// keep files where no other node finds them, or pay with play money.
+    /// Like `AtStart`, but a node that cannot use the value does not start. Otherwise it would
+    /// accept the wrong tokens, keep files where no other node finds them, or pay with play money.
     RequiredAtStart,
-    /// As `AtOnce`. A node that cannot use it refuses its tokens, and does not start again.
+    /// Like `AtOnce`, but a node that cannot use the value refuses the tokens that depend on it,
+    /// and does not start again.
     RequiredAtOnce,
 }
 
-/// The keys that can be shared. A node uses all values of one line, or none.
+/// The keys that can be shared, in groups. A node uses all shared values of a group, or none.
 #[rustfmt::skip]
 const GROUPS: &[(Effect, &[&str])] = &[
     (Effect::RequiredAtStart, &["issuer", "audience"]),
@@ -55,7 +56,7 @@ pub fn names() -> impl Iterator<Item = &'static str> {
     GROUPS.iter().flat_map(|(_, names)| names.iter().copied())
 }
 
-/// Whether running nodes follow a change of this key.
+/// Whether running nodes apply a change of this key without a restart.
 #[must_use]
 pub fn holds_at_once(name: &str) -> bool {
     matches!(effect(name), Some(Effect::AtOnce | Effect::RequiredAtOnce))

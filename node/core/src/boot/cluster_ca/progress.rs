@@ -1,5 +1,5 @@
-//! How far this node has come in a change of the CA. After a restart, its copy of the meta shard
-//! may be older than what it has confirmed, so this has a file of its own.
+//! This node's progress in a CA rotation. It is stored in its own file, because after a restart the
+//! node's replica of the meta shard may be older than the step that the node has confirmed.
 
 use anyhow::Context;
 use folkmoot_ops::Folder;
@@ -30,7 +30,8 @@ pub(in crate::boot) fn finish_switch(folder: &Folder) -> anyhow::Result<()> {
     Progress::read(folder)?.switch_files(folder)
 }
 
-/// The CA with which the node of this folder would start; `None`: it lacks the key. Changes nothing.
+/// The CA with which the node of this folder would start; `None` if the node lacks the CA's key.
+/// Writes nothing.
 pub(in crate::boot) fn ca_after_switch(folder: &Folder) -> anyhow::Result<Option<ClusterCa>> {
     let progress = Progress::read(folder)?;
     match progress.is_switching() && !progress.key.is_empty() {
@@ -57,7 +58,7 @@ impl Progress {
         folder.write(PROGRESS_FILE, &json)
     }
 
-    /// The new CA, while its key is here.
+    /// The new CA, as long as `key` holds its private key.
     pub(super) fn signer(&self) -> anyhow::Result<Option<ClusterCa>> {
         if self.key.is_empty() {
             return Ok(None);
@@ -74,7 +75,8 @@ impl Progress {
         vec![self.former.clone().into(), self.next.clone().into()]
     }
 
-    /// Replaces the files of the old CA once that is due. It can be repeated after an interruption.
+    /// Replaces the old CA's files with the new CA's, if the rotation has reached that step. It is
+    /// safe to call again after an interruption.
     pub(super) fn switch_files(&mut self, folder: &Folder) -> anyhow::Result<()> {
         if !self.is_switching() {
             return Ok(());

@@ -1,7 +1,7 @@
-//! Takes this node's steps in a change of the CA. The meta shard says which step is due.
+//! Performs this node's steps in a CA rotation. The meta shard says which step is due.
 //!
-//! Nodes keep their keys. The new CA signs only the key that the meta shard has for a member, so
-//! the key of the old CA gets nobody a new certificate.
+//! Nodes keep their own keys. The new CA signs only the key that the meta shard has for a member,
+//! so nobody can get a new certificate with the old CA's key.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -28,7 +28,8 @@ use super::{FolderCa, Held};
 use crate::node::Node;
 
 const TOPIC: &str = "new_certificate";
-/// The pause after a step has failed, and the longest one after it has succeeded.
+/// The delay before a failed step is retried. Also the maximum wait for a successful step to appear
+/// in this node's view of the meta shard.
 const AGAIN: Duration = Duration::from_secs(2);
 
 /// Asks for a certificate from the CA whose own certificate is `ca`.
@@ -39,14 +40,15 @@ struct Renewal {
     ca: Vec<u8>,
 }
 
-/// Keeps the folder and the endpoints of this node in step with the cluster's CA.
+/// Keeps this node's data folder and endpoints up to date with the cluster's CA.
 pub(in crate::boot) struct Rotation {
     ca: Arc<FolderCa>,
     identity: Arc<NodeIdentity>,
 }
 
 impl Rotation {
-    /// Makes `identity` trust what it trusted when the node stopped.
+    /// Loads the CA from the folder, and makes `identity` trust the CAs that it trusted when the
+    /// node stopped.
     pub(in crate::boot) fn open(
         folder: &Folder,
         identity: &Arc<NodeIdentity>,
@@ -67,7 +69,8 @@ impl Rotation {
         Arc::<FolderCa>::clone(&self.ca)
     }
 
-    /// Runs until it is dropped.
+    /// Takes each rotation step that is due, and signs other nodes' new certificates. Runs until
+    /// the future is dropped.
     pub(in crate::boot) async fn run(self, node: Arc<Node>) {
         let cluster: &Cluster = &node.cluster;
         let (ca, weak_node) = (Arc::clone(&self.ca), Arc::downgrade(&node));
@@ -123,7 +126,7 @@ impl Rotation {
         Ok(())
     }
 
-    /// Creates the CA that this node offers.
+    /// Generates the CA that this node proposes as the new one.
     fn make(&self, number: u32) -> anyhow::Result<Progress> {
         let next = ClusterCa::generate(self.identity.cluster(), now())?;
         Ok(Progress {
@@ -136,7 +139,8 @@ impl Rotation {
         })
     }
 
-    /// Gets what this node lacks for a step. A node that has just joined may begin at any step.
+    /// Fetches the certificate and key that this node still lacks for a step. A node that has just
+    /// joined may begin at any step.
     async fn prepare(
         &self,
         cluster: &Cluster,
@@ -151,7 +155,8 @@ impl Rotation {
         if self.ca.certificate() == change.next || !progress.certificate.is_empty() {
             return Ok(progress);
         }
-        // A node that has just joined by the old CA must reach holders that already show the new one.
+        // Trust the new CA first: a node that has just joined under the old CA must reach key
+        // holders that already present the new one.
         let present = self.ca.folder.node_identity()?;
         self.identity.renew(&present, progress.other_cas())?;
         let mut failure = anyhow!("no node with the key of the new CA answers");
@@ -164,8 +169,9 @@ impl Rotation {
         Err(failure)
     }
 
-    /// Gets a certificate. Nodes that should have the key get it before any node gives up the old
-    /// one. Checks both, because the node would not start with wrong ones.
+    /// Fetches this node's new certificate from `holder`. A node that should hold the new CA's key
+    /// fetches that too, before any node deletes the old key. Validates both, because the node
+    /// would not start with wrong ones.
     async fn fetch(
         &self,
         cluster: &Cluster,
@@ -205,7 +211,7 @@ fn now() -> Duration {
     Duration::from_millis(SystemClock.wall_ms())
 }
 
-/// The change, if it waits for this node.
+/// The unfinished CA rotation, if its current step waits for this node.
 fn due(cluster: &Cluster) -> Option<CaChange> {
     let (placement, me) = (cluster.view.placement(), cluster.me());
     let change = unfinished(placement.state())?;
@@ -213,7 +219,7 @@ fn due(cluster: &Cluster) -> Option<CaChange> {
     (takes_part && awaited(placement.state()).contains(&me.0)).then(|| change.clone())
 }
 
-/// The live nodes that may have the key of the new CA, its maker first.
+/// The live nodes that may have the key of the new CA, starting with the node that generated it.
 fn holders(cluster: &Cluster, change: &CaChange) -> Vec<NodeId> {
     let placement = cluster.view.placement();
     let mut holders: Vec<NodeId> = placement.nodes().map(|(id, _)| id).collect();
@@ -225,7 +231,8 @@ fn holders(cluster: &Cluster, change: &CaChange) -> Vec<NodeId> {
     holders
 }
 
-/// Anybody may ask: the certificate is of use only with the private key of the member.
+/// Issues a member's certificate from the new CA. Anybody may request one, because it is useless
+/// without the member's private key.
 fn sign(ca: &FolderCa, cluster: &Cluster, renewal: &Renewal) -> Result<Vec<u8>, Fault> {
     let (placement, node) = (cluster.view.placement(), NodeId(renewal.node));
     let record = placement.node(node).filter(|record| !record.left);
