@@ -9,7 +9,7 @@ use folkmoot_replication::meta::creators::Credential;
 use folkmoot_wire::proto::{ApiKey, MetaState};
 use folkmoot_wire::{Code, Fault};
 
-/// The beginning of every secret, by which people and programs recognise it.
+/// The prefix of every secret, by which people and programs recognise it.
 pub(crate) const PREFIX: &str = "fmk_";
 /// The scope that reads the metrics on the clients' port.
 pub(crate) const METRICS: &str = "metrics";
@@ -21,14 +21,15 @@ pub fn generate(random: &dyn Random) -> String {
     format!("{PREFIX}{}", hex::encode(secret))
 }
 
-/// The hash of a secret. The secret is random, so nobody can find it by trying.
+/// Hashes a secret. The secret is random, so it cannot be found by brute force.
 pub fn hash(secret: &str) -> Bytes {
     let hash = blake3::derive_key("folkmoot v1 api key", secret.as_bytes());
     Bytes::copy_from_slice(&hash)
 }
 
-/// The hash of the secret of a key with a role, an end or groups. An older node does not know these
-/// limits, and by this hash it does not recognise the key either.
+/// Hashes the secret of a key that has a role, an expiry time or a list of groups. An older node
+/// would not enforce these limits, so this hash differs from [`hash`], and such a node does not
+/// recognise the key at all.
 pub fn hash_of_limited(secret: &str) -> Bytes {
     let hash = blake3::derive_key("folkmoot v1 limited key", secret.as_bytes());
     Bytes::copy_from_slice(&hash)
@@ -39,9 +40,10 @@ pub fn scopes() -> impl Iterator<Item = &'static str> {
     Scope::ALL.iter().map(|scope| scope.name()).chain([METRICS])
 }
 
-/// The key with this secret, unless it has expired or is paused.
+/// Returns the API key with this secret. Fails if it is unknown, has expired or is paused.
 pub fn valid<'a>(state: &'a MetaState, secret: &str, now_ms: u64) -> Result<&'a ApiKey, Fault> {
-    // How long the comparison takes tells nothing about the secret, only about its hash.
+    // The comparison need not take constant time: its timing reveals something only about the hash,
+    // not the secret.
     let hashes = [hash(secret), hash_of_limited(secret)];
     let Some(key) = state.api_keys.iter().find(|key| hashes.contains(&key.hash)) else {
         let detail = "this node does not know the key: it is wrong, or it was revoked";

@@ -127,7 +127,8 @@ async fn losses(
             answered.insert(*node);
         }
     }
-    // Gossip alone would do for a warning, but not for this: after a start, it knows nobody.
+    // A node of the region also counts as alive if it has answered. Gossip alone knows no nodes
+    // just after a start, which is good enough for a warning but not for giving up shards.
     let cluster = &running.node.cluster;
     let is_alive = |node: NodeId| match nodes.contains(&node) {
         true => cluster.reaches(node) || answered.contains(&node),
@@ -155,7 +156,8 @@ async fn losses(
     (shards, lost)
 }
 
-/// The placement right after a command, or the refusal of the meta shard.
+/// Applies `op` to a copy of the meta state. Returns the resulting placement, or the error with
+/// which the meta shard would refuse it.
 fn tried_out(placement: &Placement, op: Op) -> Result<Placement, Fault> {
     let mut state = MetaState::clone(placement.state());
     let (index, op) = (state.version + 1, Some(op));
@@ -176,7 +178,8 @@ fn check_ca_key(cluster: &Cluster, placement: &Placement, leaving: &[NodeId]) ->
     Err(invalid(why.to_owned()))
 }
 
-/// Describes the regions whose shards will survive less.
+/// Describes the regions whose shards survive fewer failures with the placement `after` than with
+/// `before`.
 fn weakened(before: &Placement, after: &Placement) -> Vec<String> {
     let mut lines = Vec::new();
     for region in after.regions().filter(|region| region.heir == 0) {

@@ -35,13 +35,14 @@ fn shards_of<'a>(
     placement.shards().filter(is_kept)
 }
 
-/// The further loss that all shards of a region survive, or `None` if it has no shards yet.
+/// Returns the largest additional failure that all shards of a region survive, or `None` if it has
+/// no shards yet.
 fn of_region(cluster: &Cluster, placement: &Placement, region: &RegionRecord) -> Option<Survives> {
     let of_shard = |shard| survives(placement, shard, |node| cluster.reaches(node));
     shards_of(placement, region).map(of_shard).min()
 }
 
-/// The further loss that the uploaded files of a region survive.
+/// Returns the largest additional failure that the uploaded files of a region survive.
 fn of_files(files: &FilesAtRisk, region: &RegionRecord) -> Survives {
     if files.on_one_node.contains_key(&region.name) {
         Survives::Nothing
@@ -52,8 +53,8 @@ fn of_files(files: &FilesAtRisk, region: &RegionRecord) -> Survives {
     }
 }
 
-/// Describes the losses that the cluster does not survive now. Counts the files of all nodes, or
-/// only those of this one.
+/// Describes the failures that the cluster would not survive now. Considers the files of all nodes
+/// if `all_nodes` is set, and otherwise only this node's.
 pub(super) async fn not_survived(running: &Running, all_nodes: bool) -> Vec<String> {
     let files = match all_nodes {
         true => node_files::at_risk(running).await,
@@ -102,7 +103,7 @@ fn not_survived_by_shards(cluster: &Cluster) -> Vec<String> {
     let regions = staying().filter_map(|region| {
         let name = &region.name;
         if stopped_shards(&outage, placement, region) > 0 {
-            // This loss has happened, and the problems say so.
+            // This failure has already happened, and is reported among the problems.
             return None;
         }
         match of_region(cluster, placement, region) {

@@ -1,4 +1,4 @@
-//! The metrics on the clients' port, for a Prometheus on another machine.
+//! Serves the metrics on the clients' port, for a Prometheus on another machine.
 
 use std::sync::Arc;
 
@@ -56,7 +56,8 @@ struct Labels {
     region: String,
 }
 
-/// All nodes. It includes those that do not answer, so that they raise an alert.
+/// Lists all nodes as Prometheus targets. Nodes that do not answer are included, so that they raise
+/// an alert.
 async fn targets(
     State(admin): State<Arc<Admin>>,
     headers: HeaderMap,

@@ -1,5 +1,6 @@
-//! The limits for the age of messages. New limits are first only proposed, and the answer says what
-//! they would delete. The age for the archive deletes nothing, and holds at once.
+//! The retention limits for the age of messages. New limits are first only proposed, and the
+//! response says what they would delete. The age at which messages move to the archive deletes
+//! nothing, so it takes effect at once.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -30,7 +31,7 @@ pub(super) fn current(cluster: &Cluster) -> Retention {
     retention.unwrap_or_default()
 }
 
-/// The limits that would hold after the proposal is enforced.
+/// Returns the limits that would apply once the proposal is enforced.
 fn next_limits(retention: &Retention) -> AgeLimits {
     let limits = retention.proposed.or(retention.enforced);
     limits.unwrap_or_default().into()
@@ -70,8 +71,8 @@ pub(super) async fn propose(
     Ok(show(State(Arc::clone(&admin))).await)
 }
 
-/// The request repeats the limits, so nobody enforces others than they have seen, and the audit log
-/// names them.
+/// Enforces the proposed limits. The request repeats them, so that nobody enforces limits that they
+/// have not seen, and so that the audit log records them.
 pub(super) async fn enforce(
     State(admin): State<Arc<Admin>>,
     Json(confirmed): Json<ConfirmedLimits>,
@@ -108,7 +109,8 @@ pub(super) async fn archive(
     Ok(Json(describe(&current(cluster))))
 }
 
-/// Changes the state of the meta shard. Returns its version, once this node has it.
+/// Commits a change of retention in the meta shard, waits until this node has it, and returns the
+/// new version of the meta state.
 pub(super) async fn commit(cluster: &Cluster, change: Change) -> Result<u64, Fault> {
     let op = meta_command::Op::ChangeRetention(ChangeRetention {
         change: Some(change),
@@ -122,7 +124,8 @@ pub(super) async fn commit(cluster: &Cluster, change: Change) -> Result<u64, Fau
     Ok(version)
 }
 
-/// Makes all shards refuse the deletions of a node that does not know this version yet.
+/// Proposes the fence `op` to all shards, so that they refuse deletions from any node that does not
+/// know `meta_version` yet.
 pub(super) async fn fence(
     cluster: &Cluster,
     op: fn(FenceCuts) -> command::Op,
@@ -144,7 +147,8 @@ pub(super) async fn fence(
     Err(Fault::new(Code::Unavailable, detail))
 }
 
-/// Returns the number of the shard if it did not confirm the fence.
+/// Proposes the fence `op` to one shard. Returns the shard's number if it did not confirm, and
+/// `None` on success.
 async fn fence_shard(cluster: &Cluster, shard: &Shard, op: command::Op) -> Option<String> {
     let fence = Command {
         group: Bytes::new(),
@@ -155,7 +159,8 @@ async fn fence_shard(cluster: &Cluster, shard: &Shard, op: command::Op) -> Optio
         let outcomes = cluster.propose(shard, vec![fence.clone()]).await;
         match outcomes.ok().and_then(|mut all| all.pop()?.result) {
             Some(outcome::Result::Done(_)) => return None,
-            // A new or upgraded shard is about to raise its apply version.
+            // Retry, because a new or upgraded shard rejects the fence only until it has raised its
+            // apply version.
             Some(outcome::Result::Rejected(_)) if Instant::now() < end => {
                 sleep(Duration::from_millis(limits::BUSY_RETRY_MS)).await;
             }

@@ -24,12 +24,12 @@ use super::credentials::{Effect, adopt_as, adopt_own_provider, check_nothing_pau
 use super::state::{Admin, Refusal};
 use crate::access::{self, Caller, Role, role_of};
 
-/// How long a list waits for the names of people.
+/// Timeout for reading a person's name for a list.
 const NAME_WAIT: Duration = Duration::from_secs(1);
-/// How long the answer to a change of a role waits for the search for others with the same name.
+/// Timeout for the search for other people with the same name, after a change of a role.
 const NAMESAKES_WAIT: Duration = Duration::from_secs(5);
 
-/// The name that others see; `None` if the person has none, or their home is unreachable.
+/// Returns a person's display name; `None` if they have none, or their home is unreachable.
 pub(super) async fn name_of(running: &Running, user: UserId) -> Option<String> {
     let cluster_port = &running.node.cluster.cluster_port;
     let read = timeout(
@@ -54,20 +54,22 @@ pub(super) async fn names_of(
     join_all(reads).await.into_iter().flatten().collect()
 }
 
-/// The person whom an operator names.
+/// Finds the person whom an operator names in `text`.
 pub(super) async fn find_person(running: &Running, text: &str) -> Result<UserId, Fault> {
     let cluster_port = &*running.node.cluster.cluster_port;
     people::find_person(cluster_port, Asker::Operator(&running.issuer), text).await
 }
 
-/// The person whose access an operator changes: nobody else may have the name.
+/// Like [`find_person`], but fails if somebody else has the same name. Used when an operator
+/// changes a person's access.
 pub(super) async fn find_only_person(running: &Running, text: &str) -> Result<UserId, Fault> {
     let user = find_person(running, text).await?;
     people::check_only(&*running.node.cluster.cluster_port, text, user).await?;
     Ok(user)
 }
 
-/// The ids of the others with this name; `None`: unknown. A role must change also during an outage.
+/// Returns the ids of the other people with this name, or `None` if the search fails. A failure is
+/// no error, because roles must be changeable during an outage.
 async fn namesakes(running: &Running, text: &str, user: UserId) -> Option<Vec<String>> {
     let found = people::namesakes(&*running.node.cluster.cluster_port, text, user);
     let found = timeout(NAMESAKES_WAIT, found).await.ok()?.ok()?;
@@ -103,7 +105,8 @@ pub(super) async fn list(State(admin): State<Arc<Admin>>) -> Json<RoleList> {
     })
 }
 
-/// The best role above `new` that the person's groups give them again at their next sign-in or recheck.
+/// Returns the highest role above `new` that the person's provider groups will give back to them at
+/// their next sign-in or recheck.
 fn returning_role(state: &MetaState, user: UserId, new: Option<Role>) -> Option<ReturningRole> {
     let claimed = role_record(state, &user.to_bytes())?.claimed.as_ref()?;
     let provider = providers::named(state, &claimed.provider)?;

@@ -1,5 +1,5 @@
-//! A route of the admin API. Its constructors demand a right, and for a change also an action of the
-//! audit log, so no route exists without them.
+//! A route of the admin API. Its constructors require a right and, for a change, the name of an
+//! action for the audit log, so no route can lack them.
 
 use std::sync::Arc;
 
@@ -13,7 +13,7 @@ use super::state::Admin;
 use crate::access::Right;
 use crate::routing::{get, post};
 
-/// Size of the largest body of most routes, in bytes.
+/// Default maximum size of a request body, in bytes.
 const BODY_MAX: usize = 64 * 1024;
 
 /// What the gate and the OpenAPI document know about a route.
@@ -27,13 +27,13 @@ pub(super) struct Rule {
     pub(super) action: Option<&'static str>,
     pub(super) summary: &'static str,
     pub(super) contract: Contract,
-    /// The names in the query and in the body.
+    /// The names of the query parameters and of the body's fields.
     pub(super) fields: Vec<String>,
     /// Fields that the audit log leaves out, beside those whose name says that they are secret.
     pub(super) hidden: &'static [&'static str],
     /// On the admin port, the route needs no key.
     pub(super) is_open_on_machine: bool,
-    /// Size of the largest body that is no file, in bytes.
+    /// Maximum size of a request body that is not a file, in bytes.
     pub(super) body_max: usize,
 }
 
@@ -72,7 +72,7 @@ impl Route {
         Self { rule, handler }
     }
 
-    /// A `GET` request without an entry in the audit log.
+    /// Creates a `GET` route that writes nothing to the audit log.
     pub(super) fn read<H: Handler<T, Arc<Admin>> + Typed<T>, T: 'static>(
         path: &'static str,
         right: Right,
@@ -89,7 +89,7 @@ impl Route {
         )
     }
 
-    /// A `GET` request with entries in the audit log.
+    /// Creates a `GET` route whose requests are recorded in the audit log.
     pub(super) fn audited_read<H: Handler<T, Arc<Admin>> + Typed<T>, T: 'static>(
         path: &'static str,
         right: Right,
@@ -102,7 +102,8 @@ impl Route {
         route
     }
 
-    /// A `POST` request that changes something, with entries in the audit log.
+    /// Creates a `POST` route that changes something, and whose requests are recorded in the audit
+    /// log.
     pub(super) fn change<H: Handler<T, Arc<Admin>> + Typed<T>, T: 'static>(
         path: &'static str,
         right: Right,
@@ -115,7 +116,8 @@ impl Route {
         route
     }
 
-    /// A `POST` request that changes nothing in the cluster.
+    /// Creates a `POST` route that changes nothing in the cluster, and writes nothing to the audit
+    /// log.
     pub(super) fn ask<H: Handler<T, Arc<Admin>> + Typed<T>, T: 'static>(
         path: &'static str,
         right: Right,
@@ -138,13 +140,13 @@ impl Route {
         self
     }
 
-    /// Lets the JSON of the body have this many bytes.
+    /// Sets the maximum size of the JSON body, in bytes.
     pub(super) fn body_up_to(mut self, bytes: usize) -> Self {
         self.rule.body_max = bytes;
         self
     }
 
-    /// Lets everybody who reaches the admin port read this, as monitoring scripts do.
+    /// Makes the route readable without a key on the admin port, for monitoring scripts.
     pub(super) fn open_on_machine(mut self) -> Self {
         self.rule.is_open_on_machine = true;
         self

@@ -1,13 +1,13 @@
-//! Reads the JSON Schema of a request or an answer.
+//! Reads the JSON Schema of a request or a response.
 
 use serde_json::{Map, Value, json};
 
 use super::contract::AddSchemas;
 
-/// What stands before the name of a type in a `$ref`.
+/// The prefix of a type's name in a `$ref`.
 const PREFIX: &str = "#/components/schemas/";
 
-/// A type, and those that it refers to.
+/// A type's name, with the schemas of that type and of all types that it refers to.
 pub(super) struct Type {
     pub(super) name: String,
     pub(super) schemas: Map<String, Value>,
@@ -51,8 +51,8 @@ pub(super) fn list<'a>(schema: &'a Value, key: &str) -> &'a [Value] {
     schema[key].as_array().map_or(&[], Vec::as_slice)
 }
 
-/// The fields of an object, also those of its flattened parts. Those of its variants are optional,
-/// unless all variants demand them.
+/// Returns the fields of an object, including those of its flattened parts and its variants. A
+/// variant's field is optional unless all variants require it.
 pub(super) fn fields<'a>(schema: &'a Value, schemas: &'a Map<String, Value>) -> Vec<Field<'a>> {
     if let Some(name) = referred(schema) {
         return fields(&schemas[name], schemas);

@@ -1,5 +1,5 @@
-//! The sign-in to the console. It asks again, also a person who is signed in to the app: a hole in
-//! the app must not lead into the console.
+//! The sign-in to the console. Even a person who is signed in to the app must authenticate again,
+//! so that a vulnerability in the app does not give access to the console.
 
 use std::net::IpAddr;
 use std::sync::Arc;
@@ -29,7 +29,7 @@ use super::{console_passkeys, providers};
 use crate::access::{Caller, Right};
 use crate::app::accounts;
 
-/// How long to wait for a new node, and how often to look.
+/// How long to wait until a new node can sign a ticket, and the interval between attempts.
 const NEW_NODE: (Duration, Duration) = (Duration::from_secs(20), Duration::from_millis(100));
 
 /// The header that sets or removes the cookie.
@@ -91,7 +91,8 @@ fn refused(running: &Arc<Running>, address: Option<IpAddr>, name: &str, fault: F
         let entry = Entry::new(Way::Console, "console.sign_in_failed").from(address);
         let mut entry = entry.answered(refusal.status(), refusal.message());
         let (running, name) = (Arc::clone(running), name.to_owned());
-        // The time of the answer must not tell whether the name exists.
+        // Look the name up in the background, so that the response time does not reveal whether it
+        // exists.
         tokio::spawn(async move {
             let user = match name.parse::<UserId>() {
                 Ok(user) => Some(user),
@@ -181,7 +182,8 @@ pub(super) async fn sign_out(
     }
     let ended = match ticket {
         Some(ticket) => {
-            // The page may close before an outage has made the node store the sign-out.
+            // End the session in its own task: during an outage, the page may close before the node
+            // has queued the sign-out.
             let running = Arc::clone(&admin.running);
             let ended = tokio::spawn(async move { ticket.end(&running).await });
             let ended = ended.await.unwrap_or_else(|_| Err(Code::Internal.into()));

@@ -73,7 +73,7 @@ fn slots((first, last): (Slot, Slot)) -> String {
     format!("{first}-{last}")
 }
 
-/// Describes the part of a shard in a split.
+/// Describes a shard's role in a split; empty if it has none.
 fn split(shard: &Shard) -> String {
     if let Some(child) = shard.child {
         return format!("loses slots to {child}");
@@ -96,7 +96,7 @@ pub(super) async fn split_shard(
         Fault::new(Code::Invalid, detail)
     })?;
     let at = request.at.map(Slot);
-    // The split would wait for a dead node.
+    // Refuse to start while a node is down, because the split would wait for it.
     let cluster = &admin.running.node.cluster;
     cluster.check_nodes_answer().await?;
     let split = cluster.split_requests.start(ShardId(number), at).await?;

@@ -22,7 +22,8 @@ use tokio::time::timeout;
 use super::state::{Admin, Refusal};
 use crate::access::{self, Caller};
 
-/// How often a change is checked again because the cluster has changed, and the longest pause.
+/// Maximum number of retries after a conflict with a concurrent change of the cluster, and the
+/// maximum wait before each retry.
 const RETRIES: (usize, Duration) = (10, Duration::from_secs(1));
 
 const ARCHIVE_STAYS: &str = "This cluster has an archive, which stays in the former bucket. Copy the folder archive/ while all nodes are stopped, or nobody can read old messages: see \"The archive\" in the manual";
@@ -80,8 +81,9 @@ fn moves_bucket(changes: &SharedConfigChange) -> bool {
         .any(|key| changes.values.contains_key(*key))
 }
 
-/// Refuses a bucket that can never work, and a move to one that fails. Returns a warning about any
-/// other failure: a script may create its first bucket later, or change a key and its secret in turn.
+/// Tests the S3 bucket with the changed settings. Refuses a bucket name that can never work, and a
+/// move to a bucket that fails the test. Any other failure only returns a warning, because a script
+/// may create its first bucket later, or change an access key and its secret in two steps.
 async fn check_bucket(
     admin: &Admin,
     changes: &SharedConfigChange,
@@ -138,7 +140,8 @@ pub(super) async fn set(
     Ok(Json(answer))
 }
 
-/// Refuses another `issuer` once there are users: a user is `iss` and `sub` together.
+/// Refuses to change `issuer` once there are users, because a user is identified by `iss` and `sub`
+/// together.
 async fn check_issuer(admin: &Admin, changes: &SharedConfigChange) -> Result<(), Fault> {
     let cluster = &admin.running.node.cluster;
     let Some(value) = changes
@@ -183,7 +186,8 @@ fn command(
             Value::Null => String::new(),
             Value::Number(number) => number.to_string(),
             Value::String(text) if !text.trim().is_empty() => text.clone(),
-            // A script that lacks a variable must not remove a secret.
+            // Refuse an empty text, so that a script with an unset variable does not remove a
+            // secret.
             _ => {
                 return Err(invalid(format!(
                     "`{key}` needs a text or a number: to remove it, use `folkmoot config unset`"

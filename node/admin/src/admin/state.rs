@@ -22,7 +22,7 @@ pub struct Admin {
     pub running: Opaque<Arc<Running>>,
     pub(super) config: Config,
     pub(super) doctor_turn: tokio::sync::Mutex<()>,
-    /// `None`: the admin port demands no key.
+    /// The key that the admin port requires; `None` if it requires none.
     pub(super) login: Option<Login>,
     pub(super) console: ConsoleHost,
     pub(super) laptops: Arc<PendingLogins>,
@@ -50,7 +50,7 @@ impl Admin {
 /// A fault as an HTTP response.
 pub struct Refusal {
     fault: Fault,
-    /// The file with the key that the request lacks.
+    /// The path of the file with the admin port's key, if the request lacks that key.
     key_file: Option<String>,
 }
 
@@ -99,7 +99,8 @@ impl Refusal {
     }
 
     pub(super) fn message(&self) -> String {
-        // The general texts of these codes are about the tokens, groups and messages of clients.
+        // Show only the detail for these codes, because their default messages speak of the tokens,
+        // groups and messages of chat clients.
         let is_about_clients = matches!(self.status().as_u16(), 401 | 403 | 404 | 409 | 429);
         match is_about_clients && !self.fault.detail.is_empty() {
             true => self.fault.detail.clone(),

@@ -17,7 +17,7 @@ pub(super) fn routes() -> Vec<Route> {
     sections.flat_map(|(_, routes)| routes).collect()
 }
 
-/// The routes under the titles of the manual.
+/// Returns all routes, grouped under their section titles in the manual.
 pub(super) fn sections() -> [(&'static str, Vec<Route>); 12] {
     [
         ("Nodes, regions and shards", cluster()),
@@ -84,7 +84,8 @@ fn of_retention() -> Vec<Route> {
     ]
 }
 
-/// A person who chooses the place and the key of the backup can read all messages.
+/// Returns the routes of the backup. Setting it up needs `Right::ManageAccess`, because whoever
+/// chooses its location and key can read all messages.
 #[rustfmt::skip]
 fn of_backups() -> Vec<Route> {
     vec![
@@ -209,7 +210,8 @@ fn of_team() -> Vec<Route> {
     ]
 }
 
-/// A person who chooses the address of the check can read all messages.
+/// Returns the routes of word lists and the check (the moderation webhook). Setting the check needs
+/// `Right::ManageAccess`, because whoever chooses its URL can read all messages.
 #[rustfmt::skip]
 fn of_words() -> Vec<Route> {
     vec![
@@ -226,7 +228,8 @@ fn of_words() -> Vec<Route> {
     ]
 }
 
-/// A sign-in has no caller yet, so its handler writes the entry itself.
+/// Returns the routes for signing in. A sign-in has no caller yet, so its handler writes the audit
+/// log entry instead of the gate.
 #[rustfmt::skip]
 fn sign_in() -> Vec<Route> {
     vec![

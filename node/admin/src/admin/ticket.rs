@@ -17,15 +17,16 @@ const PURPOSE: &str = "console";
 /// Proves a sign-in to the console.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 pub(super) struct Ticket {
-    /// `None`: the user who started the development cluster.
+    /// The id of the signed-in person; `None` for the user who started a development cluster.
     pub(super) user: Option<String>,
-    /// The id of the account's session with which the ticket ends.
+    /// The id of the account's session. The ticket becomes invalid when that session ends.
     pub(super) session: Option<u64>,
-    /// A change of the row of sessions that contains the session.
+    /// Identifies a version of the person's sessions row that contains this session.
     #[serde(default)]
     pub(super) seen: u64,
     pub(super) issued_ms: u64,
-    /// The home of the person could not begin a session. The ticket ends when the home is back.
+    /// Whether the ticket was issued without a session, because the person's home was unreachable.
+    /// Such a ticket becomes invalid when the home is back.
     #[serde(default)]
     pub(super) is_for_outage: bool,
     /// The hash of the passkey, in hex. Empty: the person has signed in without one.
@@ -34,8 +35,8 @@ pub(super) struct Ticket {
 }
 
 impl Ticket {
-    /// The ticket for a person who has just proved who they are. It has a session of its own, which
-    /// is listed under their devices.
+    /// Creates the ticket for a person who has just authenticated. The ticket has its own session,
+    /// which is listed among their devices.
     pub(super) async fn begin(
         running: &Running,
         user: UserId,
@@ -70,7 +71,7 @@ impl Ticket {
         self.session.map(|id| SessionClaim { id, seen })
     }
 
-    /// Ends the session, and so every copy of the cookie.
+    /// Ends the ticket's session, which invalidates every copy of the cookie.
     pub(super) async fn end(&self, running: &Running) -> Result<(), Fault> {
         let user = self.user.as_ref().and_then(|user| user.parse().ok());
         match user.zip(self.session) {
@@ -88,7 +89,8 @@ impl Ticket {
         running.sign_in.seal(PURPOSE, &json)
     }
 
-    /// The ticket, if a node of the cluster has signed it. It may have expired.
+    /// Decodes a ticket if a node of the cluster has signed it. Does not check whether it has
+    /// expired.
     pub(super) fn unseal(running: &Running, sealed: &str) -> Option<Self> {
         serde_json::from_slice(&running.sign_in.unseal(PURPOSE, sealed)?).ok()
     }
@@ -108,17 +110,18 @@ pub(super) fn no_role() -> Fault {
     Fault::new(Code::Forbidden, "you have no role: ask an owner for one")
 }
 
-/// The header `Set-Cookie` in the answer to a request. An empty ticket removes the cookie.
+/// Returns the value of the response's `Set-Cookie` header. An empty `sealed` removes the cookie.
 pub(super) fn set_cookie(running: &Running, request: &HeaderMap, sealed: &str) -> String {
     let (name, origin) = (cookie_name(running), request.get(header::ORIGIN));
-    // Pages without TLS exist only on loopback.
+    // Omit `Secure` for a page without TLS, which exists only on loopback.
     let is_plain = origin.is_some_and(|origin| origin.as_bytes().starts_with(b"http://"));
     let secure = if is_plain { "" } else { "; Secure" };
     let seconds = if sealed.is_empty() { 0 } else { LIFE_SECONDS };
     format!("{name}={sealed}; Path=/admin; Max-Age={seconds}; HttpOnly; SameSite=Strict{secure}")
 }
 
-/// Cookies ignore ports, so the name keeps the clusters of one host apart.
+/// Returns the cookie's name, which includes the start of the cluster's id. Cookies ignore ports,
+/// so clusters on one host would otherwise share the cookie.
 fn cookie_name(running: &Running) -> String {
     let cluster = &running.identity.cluster;
     format!("folkmoot_console_{}", cluster.get(..8).unwrap_or(cluster))

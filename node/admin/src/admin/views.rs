@@ -28,7 +28,7 @@ use crate::health::Health;
 
 /// How long a client token is valid by default.
 const CLIENT_TOKEN_SECONDS: u64 = 24 * 3600;
-/// How long to wait for the id of a token's user.
+/// Timeout for looking up the id of a token's user.
 const FIND_WAIT: Duration = Duration::from_millis(500);
 
 pub(super) async fn ready(State(admin): State<Arc<Admin>>) -> impl IntoResponse {
@@ -155,7 +155,8 @@ pub(super) async fn join_token(
     }))
 }
 
-/// Creates a client token, signed with the cluster's secret. It works while the caller is an owner.
+/// Creates a client token, signed with the cluster's secret. The token is valid only while the
+/// caller remains an owner.
 pub(super) async fn client_token(
     State(admin): State<Arc<Admin>>,
     Extension(caller): Extension<Caller>,
@@ -194,7 +195,8 @@ pub(super) async fn client_token(
         notes.target("visitors");
         return Ok(Json(NewClientToken { token }));
     };
-    // Tokens must not depend on the directory, which may be cut off. A new user has no id yet.
+    // Log a pseudonym if the lookup finds no id: a new user has none yet, and issuing tokens must
+    // not depend on the user directory, which may be unreachable.
     let found = running
         .node
         .cluster

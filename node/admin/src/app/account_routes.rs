@@ -26,7 +26,8 @@ use super::accounts::{
 use crate::access::{change, set_role};
 use crate::routing::{get, post};
 
-/// Largest request, in bytes: two passwords, in which JSON may escape every character.
+/// Maximum size of a request, in bytes. It fits two passwords in which JSON escapes every
+/// character.
 const REQUEST_MAX: usize = 16 * 1024;
 
 type Node = State<Arc<Running>>;
@@ -62,7 +63,8 @@ fn answer(body: Value) -> Response {
     ([NO_STORE], Json(body)).into_response()
 }
 
-/// Records what has happened already, so a failure must not keep the person out.
+/// Writes an entry to the audit log, and only warns if that fails: the action has already happened,
+/// and the person must not be locked out.
 async fn record(running: &Running, entry: Entry) {
     if let Err(fault) = running.audit.record(entry).await {
         tracing::warn!(%fault, "the audit log lacks a change of an account");
@@ -95,9 +97,11 @@ async fn token(State(running): Node, headers: HeaderMap, _: Body<Empty>) -> Answ
     signed_in(&running, &session, Value::Null).await
 }
 
-/// Removes the cookie even if the session cannot end now: the person leaves the browser to others.
+/// Signs out. Removes the cookie even if the session cannot be ended now, because others may use
+/// the browser next.
 async fn sign_out(State(running): Node, headers: HeaderMap, _: Body<Empty>) -> Response {
-    // The page may close before an outage has made the node store the sign-out.
+    // End the session in its own task: during an outage, the page may close before the node has
+    // queued the sign-out.
     let ended = tokio::spawn(Leaving::of(&running, &headers).end(None));
     let ended = ended.await.unwrap_or_else(|_| Err(Code::Internal.into()));
     let ended = ended.map_err(Refused::from);
@@ -190,11 +194,11 @@ async fn delete_account(
         .check_may_delete(&own, &password, client)
         .await?;
     let cookie = [(header::SET_COOKIE, running.sign_in.set_cookie(None))];
-    // The page may close as soon as the person is disabled.
+    // Erase in its own task, because the page may close as soon as the person is disabled.
     let erased = tokio::spawn(async move {
         let port = &*running.node.cluster.cluster_port;
         erasure::erase(port, own.user, By::Admin(None)).await?;
-        // Without the address, which the audit log would keep for ever.
+        // The entry omits the IP address, which the audit log would keep for ever.
         let entry = Entry::by_person(own.user, "account.delete");
         record(&running, entry.target(own.user.to_string())).await;
         Ok::<(), Fault>(())
@@ -208,7 +212,7 @@ struct OnlyLink {
     link: String,
 }
 
-/// The form behind the owner's link or an invitation.
+/// The form with which somebody creates an account from an owner link or an invitation.
 #[derive(Deserialize)]
 struct AccountForm {
     link: String,
@@ -238,7 +242,8 @@ async fn use_owner_link(
     headers: HeaderMap,
     Body(form): Body<AccountForm>,
 ) -> Answer {
-    // A browser that gives up must not leave a used link without an owner.
+    // Run in its own task, so that a browser that disconnects cannot leave the link used up without
+    // creating an owner.
     let claim = tokio::spawn(claim_ownership(running, peer, headers, form));
     claim.await.unwrap_or_else(|_| Err(Code::Internal.into()))
 }

@@ -1,4 +1,5 @@
-//! What all routes of the sign-in share: who asks, from where, and the form of the answers.
+//! Helpers for all sign-in routes: identifying the person and their IP address, and formatting
+//! responses.
 
 use std::net::{IpAddr, SocketAddr};
 use std::sync::Arc;
@@ -21,7 +22,7 @@ const FORWARDED_FOR: HeaderName = HeaderName::from_static("x-forwarded-for");
 /// Caches must not keep tokens, or what they say about a person.
 pub(super) const NO_STORE: (HeaderName, &str) = (header::CACHE_CONTROL, "no-store");
 
-/// A refusal as an answer.
+/// A sign-in [`Refusal`] as an HTTP response.
 #[derive(Debug)]
 pub struct Refused(pub Refusal);
 
@@ -54,7 +55,8 @@ impl IntoResponse for Refused {
             Code::NotFound => StatusCode::NOT_FOUND,
             Code::AlreadyExists => StatusCode::CONFLICT,
             Code::TooManyRequests => StatusCode::TOO_MANY_REQUESTS,
-            // The latter: the command is newer than the shard, during an upgrade.
+            // `UnknownRequest` is temporary here: during an upgrade, a shard may not know the
+            // command yet.
             _ if code.temporary() || code == Code::UnknownRequest => {
                 StatusCode::SERVICE_UNAVAILABLE
             }
@@ -85,7 +87,8 @@ impl IntoResponse for Refused {
     }
 }
 
-/// The usual texts of these codes speak of groups, tokens and applications.
+/// Returns the message for a fault in a sign-in. Replaces the default texts of some codes, which
+/// speak of groups, tokens and applications.
 fn message_of(fault: &Fault) -> String {
     match (fault.code, fault.detail.as_str()) {
         (Code::UserDisabled, _) => "this account is disabled".to_owned(),
@@ -99,7 +102,8 @@ fn message_of(fault: &Fault) -> String {
     }
 }
 
-/// The JSON in a request. Pages of other sites cannot send its content type without asking first.
+/// Extracts the JSON body of a request. Pages of other sites cannot send this content type without
+/// a CORS preflight.
 pub struct Body<T>(pub T);
 
 impl<T: DeserializeOwned, S: Send + Sync> FromRequest<S> for Body<T> {
@@ -113,8 +117,8 @@ impl<T: DeserializeOwned, S: Send + Sync> FromRequest<S> for Body<T> {
     }
 }
 
-/// Refuses requests of pages at another address than `url`. `SameSite` would allow other ports of
-/// the host, and other hosts of the domain.
+/// Refuses requests from pages whose origin is not `url`. The cookie's `SameSite` alone would allow
+/// other ports of the host, and other hosts of the domain.
 ///
 /// # Errors
 /// `forbidden`; `not_found` if this node has no `url`.
@@ -131,24 +135,25 @@ pub fn check_origin(running: &Running, headers: &HeaderMap) -> Result<(), Refuse
     Ok(())
 }
 
-/// The person whose cookie the request has.
+/// Returns the person and the session that the request's cookie identifies.
 ///
 /// # Errors
-/// When the session has ended, or neither the home of the account nor a copy can tell.
+/// When the session has ended, or neither the home of the account nor a replica can confirm it.
 pub async fn signed(running: &Running, headers: &HeaderMap) -> Result<Signed, Refusal> {
     running.sign_in.session_of(&cookies(headers)).await
 }
 
-/// HTTP/2 gives each cookie a header of its own.
+/// Joins all `Cookie` headers, because HTTP/2 sends each cookie in a header of its own.
 fn cookies(headers: &HeaderMap) -> String {
     texts(headers, &header::COOKIE).join(";")
 }
 
-/// The end of the session in a browser's cookie.
+/// A pending sign-out of the session in a browser's cookie.
 pub(super) struct Leaving {
     sign_in: Arc<SignIn>,
     cookies: String,
-    /// The page ends the console of its browser, but cannot reach one on another host.
+    /// Whether the console has another origin than the app. The page signs its browser out of the
+    /// console itself, but cannot do so on another host.
     is_console_apart: bool,
 }
 
@@ -162,9 +167,10 @@ impl Leaving {
         }
     }
 
-    /// Ends the session, unless it is one of the person who `stays`.
+    /// Ends the session, unless it belongs to the user `stays`.
     pub(super) async fn end(self, stays: Option<UserId>) -> Result<(), Refusal> {
-        // If the console is apart, nothing tells which of its sessions is in this browser.
+        // If the console is on another host, end the console sessions too: nothing tells which of
+        // them is in this browser.
         let (cookies, with_consoles) = (&self.cookies, self.is_console_apart);
         let ended = self.sign_in.sign_out_browser(cookies, stays, with_consoles);
         Ok(ended.await?)
@@ -176,15 +182,16 @@ fn texts<'a>(headers: &'a HeaderMap, name: &HeaderName) -> Vec<&'a str> {
     values.filter_map(|value| value.to_str().ok()).collect()
 }
 
-/// The address of the client. `None`: it is unknown, because the request comes from this machine,
-/// where a proxy may stand for all clients.
+/// Returns the client's IP address. Returns `None` if it is unknown because the request comes from
+/// this machine, where a proxy may forward the requests of all clients.
 #[must_use]
 pub fn client_address(running: &Running, peer: SocketAddr, headers: &HeaderMap) -> Option<IpAddr> {
     behind_proxies(&running.proxies, peer.ip(), headers)
 }
 
-/// Each proxy adds its client to the end of the header. The last address that is no proxy is the
-/// client, which may have invented all earlier ones.
+/// Finds the client's address behind trusted proxies. Each proxy appends its client to
+/// `X-Forwarded-For`. The last address that is not a proxy is the client, which may have forged all
+/// earlier ones.
 pub(crate) fn behind_proxies(
     proxies: &Networks,
     peer: IpAddr,
@@ -205,8 +212,8 @@ pub(crate) fn behind_proxies(
     (!client.is_loopback()).then_some(client)
 }
 
-/// Begins a session, and answers with its cookie, its first token and the fields of `extra`. Another
-/// person who is signed in in this browser is signed out.
+/// Begins a session, and responds with its cookie, its first token and the fields of `extra`. If
+/// another person is signed in in this browser, they are signed out.
 ///
 /// # Errors
 /// When the person is disabled, the proof no longer holds, or the home of the account is unreachable.
@@ -221,7 +228,7 @@ pub async fn begin(
     let session = running.sign_in.begin(user, proof, device).await?;
     let answer = signed_in(running, &session, extra).await?;
     let leaving = Leaving::of(running, headers);
-    // The home of that person may be unreachable.
+    // Sign the previous person out in the background, because their home may be unreachable.
     tokio::spawn(async move {
         if let Err(refusal) = leaving.end(Some(user)).await {
             tracing::warn!(%refusal, "cannot end the session that a sign-in has replaced");
@@ -230,7 +237,7 @@ pub async fn begin(
     Ok(answer)
 }
 
-/// Answers with a new token, and lets the cookie last longer.
+/// Responds with a new token, and extends the lifetime of the cookie.
 pub(super) async fn signed_in(
     running: &Running,
     session: &Signed,
