@@ -74,10 +74,11 @@ pub(crate) struct Entry {
     encrypted: bool,
     edited: bool,
     recalled: bool,
-    /// Of a streamed message: `writing`, `finished`, `stopped` or `interrupted`. While it is being
-    /// written, `text` can be ten seconds behind.
+    /// The state of a streamed message: `writing`, `finished`, `stopped` or `interrupted`. While it
+    /// is being written, `text` can be ten seconds behind.
     streaming: Option<String>,
-    /// When the timer of the message ends, in milliseconds since 1970. Then the list leaves it out.
+    /// When the message disappears, in milliseconds since 1970. From then on, the list leaves it
+    /// out.
     disappears_ms: Option<u64>,
     /// The message to which this one replies.
     reply_to: Option<u64>,
@@ -95,7 +96,8 @@ pub(crate) struct Entry {
 #[derive(Debug, Serialize, ToSchema)]
 pub(crate) struct EntryList {
     entries: Vec<Entry>,
-    /// `before` for the next request, or `after` if this one had it. `null`: there is no more.
+    /// The cursor for the next page. Pass it as `after` if this request used `after`, otherwise as
+    /// `before`. `null`: there are no more entries.
     next: Option<u64>,
 }
 
@@ -103,9 +105,9 @@ pub(crate) struct EntryList {
 #[serde(deny_unknown_fields)]
 #[into_params(parameter_in = Query)]
 pub(crate) struct EntriesQuery {
-    /// Only entries before this one, the latest ones. Missing: the end of the log.
+    /// Returns the latest entries before this number. Missing: the end of the log.
     before: Option<u64>,
-    /// Only entries after this one, the oldest ones. Not together with `before`.
+    /// Returns the oldest entries after this number. Not together with `before`.
     after: Option<u64>,
     /// Number of entries, at most 100. Missing: 50 messages and up to 500 events among them; with
     /// `after`, 50 entries. A page can have fewer although more follow.
@@ -132,7 +134,7 @@ pub(crate) struct RepliesQuery {
 pub(crate) struct Visible {
     pub(crate) header: EntryHeader,
     pub(crate) sealed: SealedEntry,
-    /// Its latest edit, or its recall.
+    /// The entry's latest edit or its recall, if it has one.
     change: Option<SealedEntry>,
 }
 
@@ -144,8 +146,8 @@ impl Visible {
 
 /// List the messages and events of a group
 ///
-/// Each with its latest edit. One request looks through at most 5,000 entries, edits included, so
-/// follow `next`.
+/// Each message comes with its latest edit. One request examines at most 5,000 entries, edits
+/// included, so follow `next`.
 #[utoipa::path(
     get, path = "/v1/groups/{group}/messages",
     params(("group" = String, Path, description = "The id of the group"), EntriesQuery),
@@ -194,7 +196,8 @@ async fn get_entry(
 
 /// List the replies in a thread
 ///
-/// Without the message with which it begins. The replies remain if that is recalled or expires.
+/// The list leaves out the message with which the thread begins. The replies remain if that message
+/// is recalled or expires.
 #[utoipa::path(
     get, path = "/v1/groups/{group}/messages/{seq}/replies",
     params(
@@ -219,7 +222,8 @@ async fn list_replies(
         ..GetMessages::default()
     };
     let group = api.chat_to_read(&application, &group).await?;
-    // First, because it lets this node catch up: a hook can hear of a reply before this node has it.
+    // Read the root first, because that makes this node catch up: a hook can report a reply before
+    // this node has received it.
     let root = api.visible_entry(group, seq).await;
     let found = api.cluster_port.messages(group, wanted, 0).await?;
     if found.entries.is_empty() && query.before.is_none() {
@@ -249,13 +253,13 @@ fn has_timed_out(sealed: &SealedEntry, now_ms: u64) -> bool {
     sealed.erase_at_ms().is_some_and(|ms| ms <= now_ms)
 }
 
-/// Edits and recalls, by the seq of their message.
+/// Indexes edits and recalls by the seq of the message that they change.
 fn by_target(changes: Vec<SealedEntry>) -> BTreeMap<u64, SealedEntry> {
     let with_target = |sealed: SealedEntry| Some((sealed.decode_header().ok()?.target, sealed));
     changes.into_iter().filter_map(with_target).collect()
 }
 
-/// The entries whose headers are readable.
+/// Pairs each entry with its decoded header, and skips entries whose header cannot be decoded.
 fn headers(entries: &[SealedEntry]) -> impl Iterator<Item = (EntryHeader, &SealedEntry)> {
     let with_header = |entry: &SealedEntry| entry.decode_header().ok();
     entries
@@ -278,7 +282,7 @@ pub(crate) fn content_of(header: &EntryHeader, sealed: &SealedEntry) -> Content 
     content.unwrap_or_default()
 }
 
-/// `change`: the latest edit of the message, or its recall.
+/// Converts a log entry to the API's form. `change` is the message's latest edit or its recall.
 pub(crate) fn entry(
     header: &EntryHeader,
     sealed: &SealedEntry,
@@ -343,7 +347,8 @@ pub(crate) fn entry(
 }
 
 impl Api {
-    /// The group whose messages a request reads, if it exists and the key may read them.
+    /// Parses the id of a group whose messages a request reads, and checks that the group exists
+    /// and the API key may read it. Logs the read, at a limited rate.
     pub(crate) async fn chat_to_read(
         &self,
         application: &Application,
@@ -358,7 +363,8 @@ impl Api {
         Ok(group)
     }
 
-    /// Leaves out expired messages, and edits, which have former texts.
+    /// Pairs the entries with their `changes`. Leaves out expired messages, and the edit and recall
+    /// entries themselves, because edits contain former texts.
     fn visible(
         &self,
         entries: &[SealedEntry],
@@ -367,7 +373,8 @@ impl Api {
         let now_ms = self.cluster_port.wall_ms();
         let visible = headers(entries).filter_map(|(header, sealed)| {
             let change = changes.remove(&header.seq);
-            // A recalled message has a recall. An erased one without it has expired a moment ago.
+            // An erased message that has no recall entry was not recalled, so it expired a moment
+            // ago.
             let has_expired =
                 has_timed_out(sealed, now_ms) || (sealed.is_erased() && change.is_none());
             let sealed = sealed.clone();
@@ -392,14 +399,15 @@ impl Api {
         entries.iter().map(describe).collect()
     }
 
-    /// One entry, with the changes that its home has.
+    /// Reads one entry, with the latest edit or recall that the group's home knows.
     pub(crate) async fn visible_entry(&self, group: GroupId, seq: u64) -> Result<Visible, Failure> {
         let head = self.cluster_port.home_head(group).await?;
         self.entry_as_of(group, seq, head.unwrap_or_default().seq)
             .await
     }
 
-    /// Also asks for the entry `newest`, so that a copy that is behind catches up first.
+    /// Reads the entry `seq`. Also requests the entry `newest`, which makes a lagging replica catch
+    /// up first.
     async fn entry_as_of(&self, group: GroupId, seq: u64, newest: u64) -> Result<Visible, Failure> {
         check_number("seq", Some(seq))?;
         let found = all_messages(&*self.cluster_port, group, vec![seq, newest]).await?;
@@ -411,7 +419,8 @@ impl Api {
             .ok_or_else(no_message)
     }
 
-    /// What an edit must repeat so that the message stays as it is, and the seq that has it.
+    /// Returns the content that an edit must repeat to leave the message unchanged, and the seq of
+    /// the entry (the message or its latest edit) that has this content.
     pub(crate) async fn content_to_keep(
         &self,
         group: GroupId,
@@ -437,8 +446,8 @@ impl Api {
         })
     }
 
-    /// Reads until it has `limit` entries for the list, which has no edits and recalls. Also returns
-    /// the last seq that it has examined, if more follow.
+    /// Reads the log until it has `limit` entries to list; edits and recalls are not listed. If
+    /// more entries follow, also returns the last seq that it examined.
     async fn listed_entries(
         &self,
         group: GroupId,
@@ -447,7 +456,8 @@ impl Api {
     ) -> Result<(Vec<SealedEntry>, Option<u64>), Fault> {
         let backward = query.after.is_none();
         let now_ms = self.cluster_port.wall_ms();
-        // Programs that name a `limit` rely on it, and those that read forward want every entry.
+        // Events count towards the limit if the caller set `limit`, because it relies on that, or
+        // reads forward, because it then wants every entry.
         let counts_events = query.limit.is_some() || !backward;
         let is_listed = |header: &EntryHeader| match query.replies {
             _ if query.events == Some(false) && is_event(header) => false,
@@ -514,7 +524,8 @@ impl Api {
     async fn page(&self, group: GroupId, range: LogRange) -> Result<LogSlice, Fault> {
         match self.cluster_port.log(group, range).await {
             Ok(page) => Ok(LogSlice::from(page)),
-            // There may be nothing after the last entry that the application knows.
+            // The application may be asking for entries after the newest one. That is an empty
+            // page, not an error.
             Err(fault) if fault.code == Code::NotHere && range.after > 0 => {
                 let head = self.cluster_port.home_head(group).await?;
                 match head.is_none_or(|head| head.seq <= range.after) {
@@ -526,7 +537,7 @@ impl Api {
         }
     }
 
-    /// The latest edit or the recall of each message.
+    /// Reads the latest edit or the recall of each message in `entries`, by the message's seq.
     async fn changes(
         &self,
         group: GroupId,

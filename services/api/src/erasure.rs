@@ -22,10 +22,10 @@ pub(crate) fn routes() -> OpenApiRouter<Arc<Api>> {
         .routes(routes!(get_erasure))
 }
 
-/// How far the erasure of a user is.
+/// The progress of a user's erasure.
 #[derive(Debug, Serialize, ToSchema)]
 pub(crate) struct Erasure {
-    /// The id of the user. Ask with it from now on: the `sub` soon names nobody, or a new user.
+    /// The id of the user. Use it in further requests: the `sub` soon names nobody, or a new user.
     user: String,
     /// `running`, `waiting` or `done`.
     state: String,
@@ -63,7 +63,8 @@ async fn erase_user(
     Place(user): Place<String>,
 ) -> Result<Json<Erasure>, Failure> {
     let (named, port) = (api.user(&application, &user).await?, &*api.cluster_port);
-    // To erase an earlier user of this `sub` again would succeed, and leave the present one.
+    // Bypass the cache: it may name an earlier, erased user with this `sub`. Erasing that user
+    // again would succeed, and leave the current one untouched.
     let present = match user.strip_prefix("sub:") {
         Some(sub) => port.find_user_uncached(&application.realm, sub).await?,
         None => None,

@@ -15,7 +15,7 @@ use crate::arguments::Place;
 use crate::files::FileContent;
 use crate::{Api, Application, Failure, Scope};
 
-/// Writes the data of users. The route needs it as an extension, in an `Arc`.
+/// Exports the data of users. The route needs it as a request extension, in an `Arc`.
 pub trait PersonExports: Send + Sync + 'static {
     /// A ZIP archive with the data of a user.
     ///

@@ -50,11 +50,11 @@ pub(crate) struct File {
     name: String,
     /// In bytes.
     size: u64,
-    /// Of a picture or video, in pixels.
+    /// The width of a picture or video, in pixels.
     width: Option<u32>,
-    /// Of a picture or video, in pixels.
+    /// The height of a picture or video, in pixels.
     height: Option<u32>,
-    /// Of a video or sound.
+    /// The duration of a video or sound, in milliseconds.
     duration_ms: Option<u32>,
     /// The id of a smaller picture.
     thumbnail: Option<String>,
@@ -252,11 +252,13 @@ impl Api {
     }
 
     async fn download(&self, group: GroupId, file: ObjectId) -> Result<Response, Failure> {
-        // `download` also serves exports, which get the files of expired messages.
+        // Check with `describe` first, because `download` also returns the files of expired
+        // messages, for exports.
         self.media()?.describe(group, file).await?;
         let (about, bytes) = self.media()?.download(group, file).await?;
         let size = about.size.to_string();
-        // Users choose the content. No browser may show it, also if a server passes the answer on.
+        // Users choose the content, so no browser may render it, even if a server forwards this
+        // response.
         let headers = [
             (header::CONTENT_TYPE, "application/octet-stream"),
             (header::CONTENT_DISPOSITION, "attachment"),

@@ -1,7 +1,8 @@
-//! Creates and finds groups by a key of the application.
+//! Creates and finds groups by a key that the application chooses.
 //!
-//! The directory gives a key its id before the group exists, and marks it as ready afterwards. So all
-//! requests for one key work on one group, and the next one finishes what a crash has left.
+//! The directory assigns a group id to the key before the group exists, and marks the key as ready
+//! afterwards. So all requests for one key work on the same group, and the next request completes a
+//! creation that a crash has interrupted.
 
 use std::sync::Arc;
 
@@ -43,10 +44,11 @@ async fn find_or_create_group(
     Body(new): Body<NewGroup>,
 ) -> Result<(StatusCode, Json<Group>), Failure> {
     check_group_key(&key)?;
-    // After a failure, the claim waits for a leader, and gives the same answer.
+    // Ignore a failed lookup: the claim below waits for a leader, and returns the same group.
     if let Ok(Some(group)) = api.cluster_port.group_by_key(&key).await {
         match api.describe_group(group).await {
-            // The backup of the group's shard may have been older than that of the directory.
+            // After a restore, the group may be missing although the directory lists it, because
+            // the backup of its shard was older. Create it again.
             Err(failure) if failure.code == Code::NotFound => {}
             found => return Ok((StatusCode::OK, found?)),
         }
@@ -83,7 +85,8 @@ async fn find_group(
 }
 
 impl Api {
-    /// The group of the key after this claim, and whether it is ready.
+    /// Claims `key` for `group`. Returns the group that holds the key afterwards, which may be
+    /// another one, and whether that group is ready.
     async fn claim(
         &self,
         key: &str,

@@ -26,9 +26,11 @@ use crate::attempt::{Attempt, with_body};
 use crate::subs::user_text;
 use crate::{Api, Failure, Scope};
 
-/// The place of its data among the commands for a new group. The joins have those from 1 on.
+/// Index of the command that sets a new group's data, among the commands of the attempt. The joins
+/// use the indexes from 1 on.
 const DATA_PLACE: u64 = u64::MAX;
-/// The same for its further settings.
+/// Index of the command that sets a new group's further settings, among the commands of the
+/// attempt.
 const SETTINGS_PLACE: u64 = u64::MAX - 1;
 
 pub(crate) fn routes() -> OpenApiRouter<Arc<Api>> {
@@ -38,7 +40,7 @@ pub(crate) fn routes() -> OpenApiRouter<Arc<Api>> {
         .routes(routes!(get_group, change_group, dissolve_group))
 }
 
-/// Something that a group can lack.
+/// A feature that can be turned off in a group.
 #[derive(Debug, Clone, Copy, Serialize, Deserialize, ToSchema)]
 #[serde(rename_all = "lowercase")]
 pub(crate) enum Feature {
@@ -98,20 +100,20 @@ pub(crate) struct Group {
     open: bool,
     /// While the group is open, users and visitors can read it without joining.
     watchable: bool,
-    /// Members send signals with values also when the group has more than 200 members.
+    /// Members can send signals with values even if the group has more than 200 members.
     members_send_values: bool,
     /// New members do not see earlier messages.
     history_from_join: bool,
     /// Only admins post. Members answer in threads.
     admins_post: bool,
-    /// Members add other users, and not only admins.
+    /// All members can add other users, not only admins.
     members_add: bool,
-    /// Members pin messages, and not only admins.
+    /// All members can pin messages, not only admins.
     members_pin: bool,
     callers: Callers,
     /// Replies count as unread only for the followers of their thread.
     threads_apart: bool,
-    /// What members cannot use.
+    /// The features that members cannot use.
     off: Vec<Feature>,
     /// How long members can edit their messages. 0: at any time.
     edit_within_seconds: u64,
@@ -119,7 +121,8 @@ pub(crate) struct Group {
     recall_within_seconds: u64,
     /// The time that a member waits between two messages. 0: none.
     slow_mode_seconds: u64,
-    /// The group deletes messages of this age, within the limits of the operator. 0: of no age.
+    /// The age at which the group deletes messages, within the operator's limits. 0: the group sets
+    /// no age limit.
     keep_seconds: u64,
     /// The group keeps only this many of its newest messages. 0: any number.
     keep_messages: u64,
@@ -149,14 +152,14 @@ pub(crate) struct NewGroup {
     /// While the group is open, users and visitors can read it without joining.
     #[serde(default)]
     watchable: bool,
-    /// Members send signals with values also when the group has more than 200 members.
+    /// Members can send signals with values even if the group has more than 200 members.
     #[serde(default)]
     members_send_values: bool,
     /// New members do not see earlier messages.
     #[serde(default)]
     history_from_join: bool,
-    /// Replies count as unread only for the followers of their thread. Clients from before
-    /// followed threads then show no unread replies.
+    /// Replies count as unread only for the followers of their thread. Older clients that cannot
+    /// follow threads then show no unread replies.
     #[serde(default)]
     threads_apart: bool,
     /// The largest number of members, at most 1,000,000. Missing: 500. In groups for more than
@@ -184,7 +187,7 @@ pub(crate) struct DirectChat {
     id: String,
 }
 
-/// Missing fields stay as they are.
+/// A change of a group's settings. Missing fields stay as they are.
 #[derive(Debug, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct GroupChange {
@@ -200,21 +203,21 @@ pub(crate) struct GroupChange {
     open: Option<bool>,
     /// While the group is open, users and visitors can read it without joining.
     watchable: Option<bool>,
-    /// Members send signals with values also when the group has more than 200 members.
+    /// Members can send signals with values even if the group has more than 200 members.
     members_send_values: Option<bool>,
     /// The largest number of members, from 1 to 1,000,000.
     #[schema(minimum = 1, maximum = 1000000)]
     member_cap: Option<u32>,
     /// Only admins post. Members answer in threads.
     admins_post: Option<bool>,
-    /// Members add other users, and not only admins.
+    /// All members can add other users, not only admins.
     members_add: Option<bool>,
-    /// Members pin messages, and not only admins.
+    /// All members can pin messages, not only admins.
     members_pin: Option<bool>,
     callers: Option<Callers>,
     /// Replies count as unread only for the followers of their thread. It cannot be turned off again.
     threads_apart: Option<bool>,
-    /// Replaces what members cannot use. Applications still can.
+    /// Replaces the list of features that members cannot use. Applications can still use them.
     off: Option<Vec<Feature>>,
     /// How long members can edit their messages. 0: at any time.
     #[schema(value_type = Option<u64>)]
@@ -225,7 +228,8 @@ pub(crate) struct GroupChange {
     /// The time that a member waits between two messages. 0: none.
     #[schema(value_type = Option<u64>)]
     slow_mode_seconds: Option<u32>,
-    /// Deletes messages of this age, also those that the group has now. 0: of no age.
+    /// The age at which the group deletes messages, including existing ones. 0: the group sets no
+    /// age limit.
     #[schema(value_type = Option<u64>)]
     keep_seconds: Option<u32>,
     /// Keeps only this many of the newest messages. 0: any number.
@@ -233,7 +237,7 @@ pub(crate) struct GroupChange {
     keep_messages: Option<u32>,
     /// The number of a message to pin.
     pin: Option<u64>,
-    /// The number of a message that is no longer pinned.
+    /// The number of a message to unpin.
     unpin: Option<u64>,
     /// Replaces your own data: at most 1 KiB as JSON. `null` removes it. Members read it, and admins
     /// can change it too.
@@ -272,8 +276,8 @@ async fn create_group(
 
 /// Open the direct chat of two users
 ///
-/// Creates it unless it exists, whatever their kinds and contacts allow, but a blocked user cannot
-/// write there. The key also needs the scopes `direct` and `as`.
+/// Creates the chat unless it exists, regardless of the users' kinds and contacts. A blocked user
+/// still cannot write there. The key also needs the scopes `direct` and `as`.
 #[utoipa::path(
     post, path = "/v1/direct-chats", request_body = NewDirectChat,
     responses((status = 200, body = DirectChat, description = "The chat, new or not")),
@@ -347,7 +351,8 @@ async fn change_group(
         api.propose(group, command::Op::SetOff(SetOff { off }))
             .await?;
     }
-    // Early, so that a cluster that cannot store data yet changes nothing.
+    // Set the data before the settings, so that they stay unchanged if the cluster cannot store
+    // data yet.
     api.set_data(&attempt, 2, group, data).await?;
     let settings = settings(change, held.rules.unwrap_or_default());
     api.set_settings(&attempt, 0, group, settings).await?;
@@ -357,7 +362,8 @@ async fn change_group(
             reason: String::new(),
         };
         let change = with_body(Kind::Slow as i32, &body);
-        // With the place of the first command, an Idempotency-Key would give both the same id.
+        // Use another index than the settings command: with an Idempotency-Key, both would
+        // otherwise get the same id.
         api.propose(group, api.command(&attempt, 1, change)?)
             .await?;
     }
@@ -382,7 +388,8 @@ async fn dissolve_group(
     Ok(StatusCode::NO_CONTENT)
 }
 
-/// Reads the id of a group. Records and the private groups of users are none for applications.
+/// Parses the id of a group. Records and self groups are reported as not found, because
+/// applications have no access to them.
 pub(crate) fn group_id(text: &str) -> Result<GroupId, Failure> {
     let group: Result<GroupId, _> = text.parse();
     match group {
@@ -474,7 +481,8 @@ impl Api {
         })
     }
 
-    /// Gives a group what its first entry lacks of the plan. A repetition changes nothing.
+    /// Applies the parts of the plan that the group's first entry does not cover: data, further
+    /// settings and members. A retry changes nothing.
     pub(crate) async fn fill_group(
         &self,
         attempt: &Attempt,
@@ -522,7 +530,8 @@ impl Api {
         self.propose(group, change).await.map(drop)
     }
 
-    /// The region for a new group.
+    /// Chooses the home of a new group: the region `name`, else the region of `user`, else the
+    /// cluster's first region.
     fn home(&self, name: Option<&str>, user: Option<UserId>) -> Result<RegionId, Failure> {
         let placement = self.cluster_port.placement();
         if let Err(fault) = placement.check_not_removed(name.unwrap_or_default()) {

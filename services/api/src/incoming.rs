@@ -1,5 +1,5 @@
-//! The URLs of webhooks: other systems post there what they would post to Slack. The answers are
-//! those that these systems know.
+//! Incoming webhooks: URLs that accept what other systems would post to Slack, and respond as these
+//! systems expect.
 
 mod admission;
 
@@ -104,8 +104,8 @@ async fn find(
     Ok(webhooks.find(|webhook| webhook.hash == hash))
 }
 
-/// Refuses a webhook whose creator is disabled or muted, or lost the role of an admin before the
-/// cluster began to end the webhooks of such users.
+/// Refuses a webhook whose creator is disabled, muted or no longer an admin. The last case covers
+/// creators who lost the role before the cluster began to revoke webhooks on such a loss.
 async fn check_creator(
     cluster_port: &dyn ClusterPort,
     group: GroupId,
@@ -134,13 +134,15 @@ async fn check_creator(
     if authority.is_some_and(|authority| authority.muted_until_ms > cluster_port.wall_ms()) {
         return Err(ToolError::PROHIBITED);
     }
-    // Alerts must arrive while the home of the creator is unreachable. Users can connect then too.
+    // Ignore a failed read: alerts must arrive while the creator's home is unreachable, just as
+    // users can still connect then.
     let person = person.ok().and_then(Result::ok).flatten();
     let person = with_mark(cluster_port.placement().state(), creator, person_of(person));
     judge(Credential::Standing, &person, cluster_port.wall_ms()).map_err(|_| ToolError::PROHIBITED)
 }
 
-/// Lets the findings name the pause. After a failure, the next refusal tries again.
+/// Records in the meta shard that a paused old webhook was refused, so that a finding can report
+/// the pause. If that fails, the next refusal tries again.
 async fn note_refused_old_webhook(cluster_port: &dyn ClusterPort, now_ms: u64) {
     if has_refused_old_webhook(cluster_port.placement().state(), now_ms) {
         return;
@@ -153,8 +155,8 @@ async fn note_refused_old_webhook(cluster_port: &dyn ClusterPort, now_ms: u64) {
     let _ = timeout(CREATOR_WAIT, cluster_port.change_cluster(note)).await;
 }
 
-/// The beginning of a body, and whether more followed. Discards the rest, because many clients
-/// read no answer before they have sent everything.
+/// Returns the beginning of a body, and whether more followed. Reads and discards the rest, because
+/// many clients read no response until they have sent everything.
 async fn read_beginning(body: Body) -> Result<(Vec<u8>, bool), ToolError> {
     let (mut beginning, mut length) = (Vec::new(), 0);
     let mut chunks = body.into_data_stream();

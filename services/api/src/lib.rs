@@ -60,9 +60,10 @@ pub use slack::{
 };
 pub use surrogates::WholePairs;
 
-/// Size of the largest request with JSON, in bytes.
+/// Maximum size of a JSON request body, in bytes.
 pub const REQUEST_MAX: usize = 256 * 1024;
-/// How often the log mentions that a key reads a group. Applications poll.
+/// Minimum interval between log lines that say that an API key reads a group. It is needed because
+/// applications poll.
 const LOG_READS_EVERY: Duration = Duration::from_secs(60);
 
 /// What the key of an application allows.
@@ -72,7 +73,7 @@ pub enum Scope {
     Users,
     /// List, create and change groups, and decide about their members, webhooks and bots.
     Groups,
-    /// The next four scopes together.
+    /// `Read`, `Post`, `As` and `Direct` together.
     Messages,
     /// Read the messages and files of groups.
     Read,
@@ -173,8 +174,8 @@ pub struct Routes {
     pub webhooks: Router,
 }
 
-/// Creates the routes. Without `media`, those for files refuse all requests. `watch` can put a layer
-/// around the operations, which sees only the requests within the rate limit.
+/// Creates the routes. Without `media`, the routes for files refuse all requests. `watch` can wrap
+/// the operations in a layer, which sees only requests that have passed the rate limit.
 #[must_use]
 pub fn routes(
     cluster_port: Arc<dyn ClusterPort>,

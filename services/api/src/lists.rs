@@ -21,7 +21,7 @@ use crate::subs::user_text;
 use crate::users::User;
 use crate::{Api, Application, Failure, Scope};
 
-/// Most users or groups in a page.
+/// Maximum number of users or groups in a page.
 const PAGE_MAX: u32 = 100;
 /// Number of groups that are read at the same time.
 const AT_ONCE: usize = 16;
@@ -87,7 +87,7 @@ pub(crate) struct SearchQuery {
     search: Option<String>,
     /// `next` of the previous answer.
     page: Option<String>,
-    /// Most items in the page. Missing: 100.
+    /// Maximum number of items in the page. Missing: 100.
     #[param(minimum = 1, maximum = 100)]
     limit: Option<u32>,
 }
@@ -98,16 +98,16 @@ pub(crate) struct SearchQuery {
 pub(crate) struct PageQuery {
     /// `next` of the previous answer.
     page: Option<String>,
-    /// Most groups in the page. Missing: 100.
+    /// Maximum number of groups in the page. Missing: 100.
     #[param(minimum = 1, maximum = 100)]
     limit: Option<u32>,
 }
 
 /// List or search the users
 ///
-/// Without a certain order. A page can be short or empty although more follow. A search has no
-/// index: it walks through all shards, at most 32,000 groups and users for each page, and fails with
-/// 503 at a shard that it cannot reach.
+/// The list has no particular order. A page can be short or empty although more follow. A search
+/// uses no index: it scans all shards, at most 32,000 groups and users for each page, and fails
+/// with 503 at a shard that it cannot reach.
 #[utoipa::path(
     get, path = "/v1/users", params(SearchQuery),
     responses((status = 200, body = UserList, description = "A page of users")),
@@ -129,9 +129,9 @@ async fn list_users(
 
 /// List or search the groups
 ///
-/// Without direct chats, and without a certain order. A page can be short or empty although more
-/// follow. A group that changes its home region meanwhile can be missing or appear twice. A search
-/// works like that for users.
+/// The list has no particular order, and leaves out direct chats. A page can be short or empty
+/// although more follow. A group that changes its home region meanwhile can be missing or appear
+/// twice. A search works like the search for users.
 #[utoipa::path(
     get, path = "/v1/groups", params(SearchQuery),
     responses((status = 200, body = GroupList, description = "A page of groups")),
@@ -150,8 +150,8 @@ async fn list_groups(
 
 /// List the groups of a user
 ///
-/// With direct chats only if the key has the scope `direct`. A page can be short or empty although
-/// more follow. The list changes a moment after the user joins or leaves a group.
+/// Direct chats are included only if the key has the scope `direct`. A page can be short or empty
+/// although more follow. The list changes a moment after the user joins or leaves a group.
 #[utoipa::path(
     get, path = "/v1/users/{user}/groups",
     params(
@@ -176,7 +176,7 @@ async fn list_groups_of_user(
     Ok(api.group_list(groups, &next).await)
 }
 
-/// The group of a row in the list of a user, unless the user has left it.
+/// Returns the group that a row of a user's group list names, unless the user has left it.
 fn listed_group(row: Row) -> Option<GroupId> {
     match (RowKey::from_slice(&row.key), row.value) {
         (Ok(RowKey::Listed(group)), Some(row::Value::Listed(value))) if value.listed => Some(group),

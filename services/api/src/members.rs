@@ -22,7 +22,7 @@ use crate::attempt::{Attempt, with_body};
 use crate::groups::group_id;
 use crate::{Api, Application, Failure};
 
-/// Most users in one request.
+/// Maximum number of users in one request.
 const USERS_MAX: usize = 100;
 /// Number of users who are read at the same time.
 const AT_ONCE: usize = 16;
@@ -280,7 +280,8 @@ impl Api {
         stream::iter(users).buffered(AT_ONCE).try_collect().await
     }
 
-    /// Adds users to a group. An applicant who has asked to join it gets the default kind.
+    /// Adds users to a group. A user of the kind `applicant` who has asked to join this group gets
+    /// the default kind.
     pub(crate) async fn add(
         &self,
         attempt: &Attempt,
@@ -325,7 +326,8 @@ impl Api {
         Ok(())
     }
 
-    /// Decides something about a user in a group.
+    /// Appends an entry of this `kind` whose subject is `user`, such as a role change, a removal or
+    /// a ban.
     pub(crate) async fn decide(
         &self,
         attempt: &Attempt,

@@ -36,7 +36,7 @@ pub(crate) fn routes() -> OpenApiRouter<Arc<Api>> {
         .routes(routes!(add_reaction, remove_reaction))
 }
 
-/// The place of a new message.
+/// The number and the time of a new message.
 #[derive(Debug, Serialize, ToSchema)]
 pub(crate) struct Posted {
     /// The number of the message in the group.
@@ -67,7 +67,7 @@ pub(crate) struct Reactor {
 #[derive(Debug, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct NewMessage {
-    /// Only a message with files needs none.
+    /// The text. It may be empty only if the message has files.
     #[serde(default)]
     text: String,
     /// The ids of up to 10 files of this group, such as those that you have uploaded.
@@ -103,9 +103,9 @@ pub(crate) struct NewMessage {
 pub(crate) struct NewText {
     #[schema(min_length = 1)]
     text: String,
-    /// As in a new message. Missing: the message has none from now on.
+    /// The new `kind`, as in a new message. Missing: the kind is removed.
     kind: Option<String>,
-    /// As in a new message. Missing: the message has none from now on.
+    /// The new `data`, as in a new message. Missing: the data is removed.
     #[schema(value_type = Option<std::collections::BTreeMap<String, serde_json::Value>>)]
     data: Option<AppData>,
 }
@@ -254,7 +254,8 @@ async fn edit_text(
     }
 }
 
-/// Gives an append of the application the name of its bot.
+/// Sets `bot`, if given, as the sender name of the application's append. Fails if the append
+/// already has a sending user.
 pub(crate) fn with_bot(mut author: Append, bot: Option<&str>) -> Result<Append, Failure> {
     match bot.map(clean_name) {
         Some(_) if !author.sender.is_empty() => {
@@ -303,7 +304,8 @@ async fn recall_message(
         target: seq,
         ..api.author(&attempt.application, &author).await?
     };
-    // Nobody can read the message afterwards. If this fails, the hourly search finds its files.
+    // Read the message's files before the recall makes it unreadable. If the read fails, the hourly
+    // search finds them.
     let named = files_of_message(&*api.cluster_port, group, seq).await;
     api.act(&attempt, group, recall).await?;
     if let (Some(media), Some((seqs, files))) = (&api.media, named) {
@@ -419,7 +421,8 @@ fn with_content(append: Append, content: &Content) -> Append {
 }
 
 impl Api {
-    /// The group whose messages a request names, if the key may use them.
+    /// Parses the id of a group whose messages a request uses, and checks that the API key has the
+    /// scope `direct` if it is a direct chat.
     pub(crate) async fn chat(
         &self,
         application: &Application,
@@ -434,8 +437,8 @@ impl Api {
         Ok(group)
     }
 
-    /// The same for a request that brings a text or a file. The home would refuse it too, but only
-    /// after it has reached the disks.
+    /// Like `chat`, for a request that writes a text or a file: also refuses encrypted groups. The
+    /// home would refuse the content too, but only after it has been written to disk.
     pub(crate) async fn chat_to_write(
         &self,
         application: &Application,
@@ -450,7 +453,8 @@ impl Api {
         Ok(group)
     }
 
-    /// The user in whose name the application acts.
+    /// Resolves the user in whose name the application acts. Fails if the API key lacks the scope
+    /// `as`, or the user has no access.
     pub(crate) async fn enabled_user(
         &self,
         application: &Application,
@@ -468,7 +472,8 @@ impl Api {
         Ok((user, person))
     }
 
-    /// An append with the sender that the request asks for.
+    /// Starts an append whose sender is the user in the request's `as`. Without `as`, it has no
+    /// sender.
     pub(crate) async fn author(
         &self,
         application: &Application,

@@ -18,7 +18,8 @@ impl RateLimits<String> {
 }
 
 impl<Sender: Ord> RateLimits<Sender> {
-    /// A sender can make `at_once` requests, and one more after `each`.
+    /// Creates a limiter that allows each sender a burst of `at_once` requests, and one more per
+    /// interval `each`.
     pub(crate) fn new(each: Duration, at_once: u32) -> Self {
         let keys = Keys::ForgetBeyond(limits::RATE_LIMIT_KEYS);
         let limiter = RateLimiter::new(at_once.into(), each * at_once, keys);

@@ -17,25 +17,26 @@ use crate::arguments::{OnlyPage, Params, Place, invalid_page};
 use crate::entries::content_of;
 use crate::{Api, Application, Failure};
 
-/// Most users in a page.
+/// Maximum number of users in a page.
 const PAGE_MAX: usize = 100;
-/// Pages of rows that one request searches. Those of anonymous voters can fill any number.
+/// Maximum number of pages of rows that one request scans. The rows of anonymous voters, which are
+/// skipped, can fill any number of pages.
 const SEARCHED_PAGES: usize = 40;
 
 pub(crate) fn routes() -> OpenApiRouter<Arc<Api>> {
     OpenApiRouter::new().routes(routes!(list_reactions))
 }
 
-/// The totals of a message, and a page of the users behind them.
+/// The totals of a message's reactions and votes, and a page of the users behind them.
 #[derive(Debug, Default, Serialize, ToSchema)]
 pub(crate) struct ReactionList {
-    /// In the order of their first use.
+    /// The count for each emoji, in the order in which they were first used.
     reactions: Vec<ReactionTotal>,
     poll: Option<PollResult>,
     /// Up to 100 users who have reacted, or have voted in a poll that is not anonymous.
     users: Vec<ReactingUser>,
-    /// Further users may be missing, because the search ended after 20,000 without filling a page.
-    /// The totals are complete.
+    /// Further users may be missing, because the node stopped after examining 20,000 without
+    /// filling a page. The totals are complete.
     incomplete: bool,
     /// `page` for the next request. `null`: these were the last users.
     next: Option<String>,
@@ -100,7 +101,7 @@ async fn list_reactions(
     let row = api.cluster_port.row_at_home(group, RowKey::Reactions(seq));
     let totals = match row.await?.and_then(|row| row.value) {
         Some(row::Value::Reactions(totals)) if !totals.closed && !message.is_recalled() => totals,
-        // The rows of single users can outlast a recall.
+        // Stop here, because the rows of individual users can outlast a recall.
         _ => return Ok(Json(ReactionList::default())),
     };
     let poll = totals.poll.map(|value| {
@@ -112,7 +113,8 @@ async fn list_reactions(
         true => api.reacting_users(group, seq, after, with_votes).await?,
         false => (Vec::new(), false),
     };
-    // Always a listed user: the key of any row could name an anonymous voter.
+    // The cursor is always a listed user: the key of an arbitrary row could reveal an anonymous
+    // voter.
     let next = (users.len() > PAGE_MAX).then(|| users[PAGE_MAX - 1].0.to_string());
     users.truncate(PAGE_MAX);
     let ids = users.iter().map(|(user, _)| user.to_bytes()).collect();
@@ -161,8 +163,9 @@ fn poll_result(asked: Poll, value: PollValue, now_ms: u64) -> PollResult {
 }
 
 impl Api {
-    /// Reads until it has more users than fit into a page, or all. Their rows keep only the
-    /// reactions and votes that may be shown. Also returns whether it has given up before that.
+    /// Reads the users who reacted or voted, until it has more than one page or all of them. Their
+    /// rows keep only the reactions and votes that may be shown. Also returns whether it stopped
+    /// early, at `SEARCHED_PAGES`.
     async fn reacting_users(
         &self,
         group: GroupId,
@@ -172,7 +175,8 @@ impl Api {
     ) -> Result<(Vec<(UserId, ReactionValue)>, bool), Fault> {
         let mut after = match after {
             Some(user) => RowKey::Reaction(seq, user).to_bytes(),
-            // The key before the first reaction to this message has no user.
+            // Start at the message's key prefix, without a user, which sorts before its first
+            // reaction.
             None => Bytes::from([&[RowKind::Reaction as u8][..], &seq.to_be_bytes()].concat()),
         };
         let mut users = Vec::new();

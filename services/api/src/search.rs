@@ -48,8 +48,8 @@ pub(crate) struct Hit {
     /// The id of its group.
     group: String,
     message: Entry,
-    /// The message has a word that differs by a letter or two. Such hits follow the others, if there
-    /// are fewer than 10 of those.
+    /// The message has a word that differs from the query by a letter or two. Such hits follow the
+    /// exact hits, if there are fewer than 10 exact ones.
     similar: bool,
 }
 

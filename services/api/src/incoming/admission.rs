@@ -1,5 +1,5 @@
-//! Limits the requests to webhooks before the node asks the home of a group about them. Callers who
-//! guess URLs have limits of their own, and do not delay the webhooks that the node knows.
+//! Rate-limits requests to webhooks, before the node looks the webhook up at the group's home.
+//! Unknown URLs have separate limits, so that callers who guess URLs do not delay known webhooks.
 
 use std::collections::BTreeSet;
 use std::net::IpAddr;
@@ -16,7 +16,7 @@ use crate::rate_limit::RateLimits;
 /// Number of webhooks to remember. Beyond it, the node forgets all and learns them again.
 const KNOWN_MAX: usize = 100_000;
 
-/// A group, and the hash of a secret.
+/// Identifies the URL of a webhook: its group, and the hash of its secret.
 type Url = (GroupId, Bytes);
 
 pub(super) struct Admission {
@@ -53,7 +53,7 @@ impl Admission {
         self.by_url.take(url, now)
     }
 
-    /// The home of the group has said whether this webhook exists.
+    /// Remembers whether this webhook exists, as the group's home has reported.
     pub(super) fn learn(&self, group: GroupId, hash: &Bytes, exists: bool) {
         let (url, mut known) = ((group, hash.clone()), self.known.lock());
         if known.len() >= KNOWN_MAX {
