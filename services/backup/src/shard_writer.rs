@@ -25,51 +25,57 @@ use crate::repository::{Damaged, Repository};
 
 /// A piece of the log ends after this many bytes.
 const PIECE_BYTES: usize = 4 * 1024 * 1024;
-/// With so many unsaved entries, the next piece does not wait for its minute: the replica keeps
-/// only five times as many.
+/// With more unsaved entries than this, the next piece of the log is saved at once, not at its
+/// usual time each minute. The replica keeps only five times as many entries.
 const UNSAVED_MAX: u64 = 10_000;
-/// A restore applies at most about so many batches again. Then a new state is due. More states
-/// would cost much and save little: active groups lie all over the keys, so most pages change
-/// within a day.
+/// Approximate maximum number of batches that a restore replays. Beyond it, a new state is saved.
+/// More frequent states would cost much and save little: active groups are spread over all keys, so
+/// most pages change within a day.
 const REPLAY_MAX: u64 = 5_000_000;
-/// Pages of a state that travel at the same time.
+/// Maximum number of a state's pages that are uploaded concurrently.
 const PAGES_AT_ONCE: usize = 4;
 
-/// The backup has entries that the shard does not have. They must not mix with its future ones.
+/// The error that the backup has entries which the shard lacks. They must not mix with the shard's
+/// future entries.
 #[derive(Debug, thiserror::Error)]
 #[error(
     "the backup has newer entries of shard {0} than the shard itself, as after an old data folder was put back"
 )]
 pub struct Diverged(ShardId);
 
-/// How far the backup has a shard.
+/// How much of a shard the backup contains.
 struct Progress {
-    /// The last saved entry; `None`: this writer has not looked yet.
+    /// The index of the last saved entry. `None` until this writer has checked the backup.
     saved: Option<u64>,
     /// The saved log has no gap after this index.
     gapless_after: u64,
-    /// The index and the name of the last mark.
+    /// The log index and the object name of the last mark, which records where the log ended at a
+    /// given time.
     mark: Option<(u64, String)>,
     /// The time of the last mark.
     marked_ms: u64,
-    /// The index and the week of the last state that the saved log continues.
+    /// The log index and the week of the last saved state, if the saved log continues it without a
+    /// gap.
     state: Option<(u64, Week)>,
-    /// The last time that a restore reaches, or else when this writer began.
+    /// The latest time to which the shard can be restored or, if there is none yet, when this
+    /// writer started.
     safe_ms: u64,
-    /// A restore reaches every time from this one to `safe_ms`.
+    /// The shard can be restored to any time between this one and `safe_ms`.
     from_ms: u64,
-    /// Whether a list of the backup has shown `state` and the log after it.
+    /// Whether a listing of the backup has confirmed that it contains `state` and the log after it.
     is_verified: bool,
-    /// Whether saved objects have gone since the last [`ShardWriter::take_loss`].
+    /// Whether saved objects have disappeared from the backup since the last
+    /// [`ShardWriter::take_loss`].
     has_lost: bool,
 }
 
-/// The names of the pages in each week. The shards share them, so a round lists them once.
+/// Caches the names of each week's pages in the backup. All shards share these pages, so one round
+/// of checks lists them only once.
 #[derive(Default)]
 pub struct ListedPages(BTreeMap<Week, BTreeSet<String>>);
 
 impl ListedPages {
-    /// Whether the backup has the point with this name, and all its pages.
+    /// Whether the backup has the restore point called `name`, and all pages of its state.
     async fn has_state(
         &mut self,
         repository: &Repository,
@@ -124,20 +130,21 @@ impl ShardWriter {
         }
     }
 
-    /// The last time that a restore of the shard reaches, or else when this writer began.
+    /// The latest time to which the shard can be restored or, if there is none yet, when this
+    /// writer started.
     #[must_use]
     pub fn safe_ms(&self) -> u64 {
         self.progress.lock().safe_ms
     }
 
-    /// A restore reaches every time from this one to [`Self::safe_ms`]. After a new state, it is the
-    /// later of the two until the log is saved again.
+    /// The shard can be restored to any time between this one and [`Self::safe_ms`]. After a new
+    /// state, this time is later than `safe_ms` until the log is saved again.
     #[must_use]
     pub fn restorable_from_ms(&self) -> u64 {
         self.progress.lock().from_ms
     }
 
-    /// The last entry that the backup has; `None`: this writer has not looked yet.
+    /// The index of the last entry in the backup. `None` until this writer has checked the backup.
     #[must_use]
     pub fn saved_index(&self) -> Option<u64> {
         self.progress.lock().saved
@@ -149,8 +156,8 @@ impl ShardWriter {
         self.progress.lock().state.is_some()
     }
 
-    /// Whether entries that are not saved may soon be gone: the replica purges them, or gives way
-    /// to voters that begin with a snapshot.
+    /// Whether unsaved entries may soon be lost, because this replica will purge them, or will be
+    /// replaced by voters that begin with a snapshot.
     #[must_use]
     pub fn is_urgent(&self, placement: &Placement) -> bool {
         let shard = placement.shard(self.shard);
@@ -231,8 +238,8 @@ impl ShardWriter {
         Ok(())
     }
 
-    /// Saves the first of these entries that the journal has. Returns the index before them, and
-    /// the last one.
+    /// Saves one piece of the log: the first entries of the range `entries` that the journal still
+    /// has. Returns the index before the piece, and the piece's last index.
     async fn save_piece(
         &self,
         repository: &Repository,
@@ -251,7 +258,7 @@ impl ShardWriter {
         Ok((after, last))
     }
 
-    /// The points, pieces and marks of this week and of the one before.
+    /// Lists the shard's restore points, log pieces and marks of `week` and of the week before.
     async fn list(&self, repository: &Repository, week: Week) -> anyhow::Result<ShardObjects> {
         let mut listed = Vec::new();
         for week in [week.previous(), week] {
@@ -264,7 +271,7 @@ impl ShardWriter {
         Ok(objects.unwrap_or_default())
     }
 
-    /// Finds what earlier leaders have saved. Returns the last entry.
+    /// Finds what earlier leaders have saved. Returns the index of the last saved entry.
     async fn resume(&self, repository: &Repository, week: Week) -> anyhow::Result<Option<u64>> {
         let objects = self.list(repository, week).await?;
         let last = objects.last_index();
@@ -284,9 +291,9 @@ impl ShardWriter {
         self.progress.lock().is_verified = false;
     }
 
-    /// Checks that the backup still has the last state and the log after it, unless this is known.
-    /// If it has not, the shard [needs a state](Self::needs_state). Call it from the task that saves
-    /// the states.
+    /// Checks that the backup still has the last state and the log after it, unless that is already
+    /// verified. If something is missing, the shard [needs a state](Self::needs_state). Call it
+    /// from the task that saves the states.
     ///
     /// # Errors
     /// When the repository fails.
@@ -317,13 +324,15 @@ impl ShardWriter {
         Ok(())
     }
 
-    /// Whether saved objects have gone since the last call. Other objects may be gone too.
+    /// Whether saved objects have disappeared from the backup since the last call. If so, other
+    /// objects may be missing too.
     #[must_use]
     pub fn take_loss(&self) -> bool {
         std::mem::take(&mut self.progress.lock().has_lost)
     }
 
-    /// Nothing that was saved up to this entry counts any longer.
+    /// Records that the backup has lost objects: nothing that was saved up to the index `saved` can
+    /// be relied on.
     fn note_loss(&self, saved: u64) {
         tracing::warn!(
             shard = self.shard.0,
@@ -355,7 +364,8 @@ impl ShardWriter {
         }
     }
 
-    /// Notes where the log ended at this time. A quiet shard keeps only its newest mark.
+    /// Saves a mark, which records that the log ended at `index` at this time. An idle shard keeps
+    /// only its newest mark.
     async fn mark(
         &self,
         repository: &Repository,
@@ -365,7 +375,7 @@ impl ShardWriter {
     ) -> anyhow::Result<()> {
         let label = week.mark(self.shard, index, now_ms);
         let name = repository.put(&label, Vec::new()).await?;
-        // An older copy of the backup lacks the mark before this one.
+        // If the previous mark is missing, the backup may have been replaced by an older copy.
         let last = self.progress.lock().mark.clone();
         if let Some((_, last)) = last
             && repository.storage.get(&last).await?.is_none()
@@ -388,7 +398,8 @@ impl ShardWriter {
         }
     }
 
-    /// Saves the state as it is now. Only pages that the week does not have yet travel.
+    /// Saves the shard's current state. Uploads only the pages that this week's backup does not
+    /// have yet.
     ///
     /// # Errors
     /// When the store or the repository fails.
@@ -425,7 +436,7 @@ impl ShardWriter {
             if progress.state.replace((index, week)).is_none() {
                 progress.from_ms = taken_ms + CLOCKS_DIFFER_MS;
             }
-            // Its first pages may have gone while the others travelled.
+            // The state's first pages may have disappeared while the others were being uploaded.
             progress.is_verified = false;
             progress.safe_ms = progress.marked_ms.max(taken_ms);
         }
@@ -433,7 +444,7 @@ impl ShardWriter {
     }
 }
 
-/// The slots that a shard has in this view of the store, and the keys of its state.
+/// Returns the slots that a shard has in this view of the store, and the key ranges of its state.
 pub(crate) fn ranges_of(
     shard: &Shard,
     placement: &Placement,
@@ -449,7 +460,7 @@ pub(crate) fn ranges_of(
     Ok((slots, state_ranges(shard, slots, &directory)))
 }
 
-/// Returns the names of all pages.
+/// Uploads the pages that the week's backup lacks. Returns the object names of all pages.
 async fn save_pages(
     repository: &Repository,
     week: Week,
@@ -485,7 +496,7 @@ async fn save_pages(
     Ok(names)
 }
 
-/// Saves a page, unless it has a name already.
+/// Saves a page and returns its object name. If `name` is given, the page is already saved.
 async fn save_page(
     repository: &Repository,
     label: String,

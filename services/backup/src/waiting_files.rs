@@ -16,8 +16,8 @@ use crate::restored_folder::WAITING_FILES;
 /// The pause after a failure.
 const RETRY: Duration = Duration::from_secs(30);
 
-/// Ends when no file waits. `open_place` returns the store for finished files, and the folder for
-/// unfinished ones.
+/// Waits until the cluster is live, then moves the restored files, with retries until all are
+/// moved. `open_place` returns the store for finished files, and the folder for unfinished ones.
 pub async fn move_when_live(
     cluster: Arc<Cluster>,
     folder: Folder,
@@ -48,7 +48,7 @@ pub async fn move_when_live(
 
 async fn move_all(waiting: &Path, place: &Objects, scratch: &Path) -> anyhow::Result<()> {
     let mut objects: Vec<Listed> = Objects::in_folder(waiting)?.list("").try_collect().await?;
-    // A file goes before its record.
+    // In this order, each file is moved before its record.
     objects.sort_by(|a, b| a.name.cmp(&b.name));
     let scratch = scratch.join("restoring-waiting");
     for object in objects {
@@ -57,7 +57,7 @@ async fn move_all(waiting: &Path, place: &Objects, scratch: &Path) -> anyhow::Re
         place.put_file(&object.name, &scratch).await?;
         tokio::fs::remove_file(&file).await?;
     }
-    // A folder has taken the file itself.
+    // If the store is a folder, it has moved the scratch file away already.
     let _ = tokio::fs::remove_file(&scratch).await;
     Ok(tokio::fs::remove_dir_all(waiting).await?)
 }

@@ -1,4 +1,4 @@
-//! What the rest of the node says to the forwarder, and hears from it.
+//! The types that the rest of the node exchanges with the forwarder (SFU).
 
 use std::net::SocketAddr;
 
@@ -10,20 +10,20 @@ pub use folkmoot_wire::calls::{CallId, Roster};
 pub struct Options {
     /// Where clients reach the UDP port: the ICE candidates. At least one.
     pub addresses: Vec<SocketAddr>,
-    /// The most that all calls may send, in Mbit/s.
+    /// Maximum bandwidth that all calls together may send, in Mbit/s.
     pub mbit: u32,
-    /// Threads that forward; 0 counts as 1. A call stays on one.
+    /// Number of forwarding threads; 0 counts as 1. Each call stays on one thread.
     pub threads: usize,
 }
 
 /// What a seat may do.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Rights {
-    /// Otherwise it only listens.
+    /// Whether the seat may send audio and video. Otherwise it only listens.
     pub may_send: bool,
-    /// The member's `Role`. An admin acts only against a lower one.
+    /// The member's `Role` as a number. An admin can act only against seats of a lower rank.
     pub rank: i32,
-    /// It may mute and remove others, and end the call.
+    /// Whether the seat may mute and remove others, and end the call.
     pub is_admin: bool,
 }
 
@@ -36,9 +36,9 @@ pub struct Joining {
     pub user: UserId,
     /// The name that the others see.
     pub name: String,
-    /// The device's SDP.
+    /// The device's SDP offer.
     pub offer: String,
-    /// 0 for a new seat, or this user's seat whose connection broke.
+    /// 0 for a new seat. To reconnect, the number of this user's seat whose connection broke.
     pub seat: u64,
     /// What the seat may do.
     pub rights: Rights,
@@ -47,15 +47,15 @@ pub struct Joining {
 /// Numbers for the metrics.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct Stats {
-    /// Calls now, also empty ones.
+    /// Current number of calls, including empty ones.
     pub calls: u64,
     /// Seats at this node now.
     pub seats: u64,
     /// Packets sent to devices since the start.
     pub packets_out: u64,
-    /// Their bytes, without the headers of IP and UDP.
+    /// Bytes sent to devices since the start, without the IP and UDP headers.
     pub bytes_out: u64,
-    /// Bytes for other nodes, in addition.
+    /// Bytes sent to other nodes, which `bytes_out` does not include.
     pub bytes_to_nodes: u64,
     /// Packets since the start that belonged to no seat, exceeded a limit or met a full queue.
     pub packets_dropped: u64,

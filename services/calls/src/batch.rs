@@ -1,18 +1,21 @@
-//! Joins the packets of one connection, so that the system sends them in one call (GSO). That call
-//! is the largest cost of a packet.
+//! Batches the packets of one connection, so that they are sent in one system call (GSO). The
+//! system call is the largest cost of a packet.
 
 use std::cell::Cell;
 use std::net::SocketAddr;
 
-/// Packets in one batch. They have at most 1,500 bytes, and a batch may have 64 KiB.
+/// Maximum number of packets in one batch. A packet has at most 1,500 bytes, and a batch may have
+/// 64 KiB.
 pub const MOST_PACKETS: usize = 32;
 
 thread_local! {
-    /// The buffer of the last batch. Unlike a new one, it is in the processor's cache.
+    /// The buffer of the last batch, kept for reuse. Unlike a new one, it is in the processor's
+    /// cache.
     static SPARE: Cell<Vec<u8>> = const { Cell::new(Vec::new()) };
 }
 
-/// Packets between the same addresses. All but the last have `packet_bytes`, and it has no more.
+/// Packets between the same two addresses. Each is `packet_bytes` long, except that the last one
+/// may be shorter.
 #[derive(Debug, PartialEq, Eq)]
 pub struct Batch {
     pub ours: SocketAddr,
@@ -33,7 +36,7 @@ impl Batch {
         }
     }
 
-    /// False if the packet cannot follow the others.
+    /// Appends the packet. Returns false if it cannot be part of this batch.
     pub fn append(&mut self, ours: SocketAddr, theirs: SocketAddr, packet: &[u8]) -> bool {
         let fits = (ours, theirs) == (self.ours, self.theirs)
             && packet.len() <= self.packet_bytes

@@ -1,15 +1,16 @@
-//! Divides the bandwidth of a seat among the pictures that it wants.
+//! Divides the bandwidth of a seat among the video streams ("pictures") that it wants to receive.
 
 use crate::media::LAYERS;
 
-/// A picture that a seat wants.
+/// A video stream that a seat wants to receive.
 #[derive(Debug, Clone, Copy)]
 pub struct Wish {
-    /// Bits a second of the layers that arrive.
+    /// The bit rate of each simulcast layer, in bits a second. `None` for a layer that does not
+    /// arrive from the sender.
     pub bits: [Option<u64>; LAYERS],
-    /// The largest layer that is of use.
+    /// The largest layer that is useful to the seat.
     pub top: usize,
-    /// The layer that it has now.
+    /// The layer that the seat currently receives.
     pub present: Option<usize>,
 }
 
@@ -20,7 +21,8 @@ impl Wish {
             .find_map(|next| Some((next, self.cost(next)?)))
     }
 
-    /// A step upwards needs a reserve, or the picture would change with each wobble of the rates.
+    /// Returns the bandwidth to set aside for `layer`. A layer above the present one costs an extra
+    /// reserve, or the layer would change with each small fluctuation of the rates.
     fn cost(&self, layer: usize) -> Option<u64> {
         let bits = self.bits[layer]?;
         Some(if Some(layer) > self.present {
@@ -35,22 +37,23 @@ impl Wish {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Growth {
     Nothing,
-    /// New pictures, in their smallest layer.
+    /// Only new pictures, in their smallest layer.
     SmallPictures,
     Everything,
 }
 
-/// The result of a division.
+/// The result of [`divide`].
 #[derive(Debug, PartialEq, Eq)]
 pub struct Shares {
-    /// For each wish. `None`: the picture stops.
+    /// The chosen layer for each wish. `None` means that the picture is not sent.
     pub layers: Vec<Option<usize>>,
-    /// Bits a second that all wishes would take.
+    /// Bits a second that would satisfy all wishes in full.
     pub desired: u64,
 }
 
-/// Gives each wish its smallest layer, then the first one all that it can get, and then the others
-/// one step after the other. `wishes` has the most important first.
+/// Divides `bits` among `wishes`, which has the most important first. Each wish first gets its
+/// smallest layer. Then the first wish gets the largest layer that fits, and then the others go up
+/// in turn, one layer at a time.
 pub fn divide(bits: u64, wishes: &[Wish], growth: Growth) -> Shares {
     let mut given: Vec<Option<(usize, u64)>> = vec![None; wishes.len()];
     let step = |wish: &Wish, has: Option<(usize, u64)>| {

@@ -1,4 +1,4 @@
-//! One call: its seats, what they say, and the way of each packet.
+//! One call: its seats, their control messages, and the routing of each packet.
 
 mod nodes;
 mod plan;
@@ -25,22 +25,24 @@ use crate::seat::{Line, Seat};
 use crate::speakers::Speakers;
 use crate::users::Users;
 
-/// Time between two plans of who gets what...
+/// Interval between two plans. A plan decides which seat receives which streams.
 const PLAN_EVERY: Duration = Duration::from_millis(200);
-/// ...and after a change, such as a voice that begins, which must not lose its first word.
+/// The shorter interval between two plans after a change. For example, a person who begins to speak
+/// must not lose the first word.
 const PLAN_SOON: Duration = Duration::from_millis(40);
 
 #[derive(Debug)]
 pub struct Call {
-    /// Also those at other nodes, in the order of their arrival.
+    /// All seats, including those at other nodes, in the order of their arrival.
     seats: Vec<Seat>,
     /// The other nodes that have the call.
     links: BTreeMap<NodeId, Link>,
-    /// The loudest voices at this node.
+    /// The loudest voices at this node, which are sent to the other nodes.
     voices_to_nodes: Vec<Source>,
-    /// When the load was last too high for their large pictures.
+    /// When the load was last too high to send large video layers to other nodes.
     overloaded: Option<Instant>,
-    /// The receivers of each source: indexes of a seat and of its place.
+    /// The receivers of each source, each as the index of a seat and of the place (outgoing stream)
+    /// in that seat's connection.
     receivers: HashMap<Source, Vec<(usize, usize)>>,
     users: Users,
     speakers: Speakers,
@@ -51,9 +53,10 @@ pub struct Call {
     has_changed: bool,
     /// When [`Self::run`] has something to do.
     pub wake: Option<Instant>,
-    /// For the thread to take, since they outlast the call.
+    /// Connections of ended seats that still have to deliver the reason. The call's thread takes
+    /// them, since they can outlast the call.
     pub farewells: Vec<Farewell>,
-    /// For the thread to send.
+    /// Messages to other nodes, which the call's thread takes and sends.
     pub traffic: Vec<(NodeId, CallTraffic)>,
 }
 
@@ -78,7 +81,7 @@ impl Call {
         }
     }
 
-    /// Those at this node.
+    /// The number of seats at this node.
     pub fn seats(&self) -> usize {
         self.seats.iter().filter(|seat| seat.is_here()).count()
     }
@@ -107,7 +110,8 @@ impl Call {
         (self.has_changed, self.wake) = (true, Some(now));
     }
 
-    /// Returns the number of the seat. A node without room still takes back a seat that it has.
+    /// Connects a device, and returns the number of its seat. Even without room, the node lets a
+    /// device reconnect to a seat that it already has here.
     pub fn join(
         &mut self,
         joining: Joining,
@@ -190,7 +194,8 @@ impl Call {
         }
     }
 
-    /// Ends the chosen seats at once. Without a reason, their connections just close.
+    /// Ends the chosen seats at once, and tells their clients `why`. If it is `None`, their
+    /// connections just close.
     pub fn free(&mut self, is_chosen: impl Fn(&Seat) -> bool, why: Option<SeatEnd>, now: Instant) {
         let before = self.seats.len();
         for seat in self.seats.extract_if(.., |seat| is_chosen(seat)) {
@@ -226,7 +231,7 @@ impl Call {
         }
     }
 
-    /// False if the packet is for none of its seats.
+    /// Processes a packet from a client. Returns false if it belongs to none of this call's seats.
     pub fn receive(&mut self, arrival: &Arrival, now: Instant) -> bool {
         let is_its = |seat: &Seat| {
             seat.line
@@ -349,7 +354,8 @@ impl Call {
                 now,
             );
         }
-        // Asked for each packet, so that a mute or a lost right does not wait for the next plan.
+        // Checked for each packet, so that a mute or a lost right takes effect before the next
+        // plan.
         if !seat.sends(track, now) {
             return;
         }
@@ -379,7 +385,8 @@ impl Call {
         }
     }
 
-    /// A message in the data channel. One that this version does not know is ignored.
+    /// Handles a message from a seat's data channel. Ignores messages that this version does not
+    /// know.
     fn hear(&mut self, index: usize, bytes: &[u8], now: Instant) {
         let Ok(ToForwarder { what: Some(what) }) = ToForwarder::decode(bytes) else {
             return;

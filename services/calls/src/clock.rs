@@ -3,20 +3,22 @@
 
 use std::time::{Duration, Instant, SystemTime};
 
-/// A packet that seems to be later than this shows that the sender's clock has jumped.
+/// If a packet seems to be delayed by more than this, the sender's clock is assumed to have jumped.
 const JUMP: Duration = Duration::from_secs(1);
-/// Added for each packet, so that a slow clock or a longer way does not pile up.
+/// Added to our reference time for each packet, so that the error from a slow clock or a longer
+/// route does not accumulate.
 const CREEP: Duration = Duration::from_micros(20);
 
 /// The clock of one seat.
 #[derive(Debug, Default)]
 pub struct Clock {
-    /// Both times of the fastest packet.
+    /// When the fastest packet was recorded (by the sender's clock), and when it arrived (by ours).
     fastest: Option<(SystemTime, Instant)>,
 }
 
 impl Clock {
-    /// When a packet would have arrived without any delay. Never after `now`.
+    /// Returns when a packet would have arrived if it had been as fast as the fastest one. Never
+    /// after `now`.
     pub fn translate(&mut self, recorded: Option<SystemTime>, now: Instant) -> Instant {
         let Some(recorded) = recorded else { return now };
         if let Some((theirs, ours)) = &mut self.fastest {

@@ -1,4 +1,5 @@
-//! A peer with its door: the addresses to which it may send, and how much it may receive.
+//! One client's WebRTC connection: the peer, the addresses to which it may send, and the limits on
+//! what it receives.
 
 mod routes;
 mod streams;
@@ -20,21 +21,24 @@ use crate::shared::Shared;
 use routes::{Routes, Verdict};
 use streams::Streams;
 
-/// Bits a second of all that is not sound or picture. It has its own allowance, so that a sender
-/// beyond its limit still reports its losses.
+/// Limit for incoming packets other than audio and video, in bits a second. They have their own
+/// allowance, so that a sender beyond its media limit can still report its losses.
 const CONTROL_BITS: u64 = 1_000_000;
-/// How long a connection outlasts its seat, so that the reason arrives...
+/// How long a connection stays open after its seat has ended, so that the client receives the
+/// reason.
 const FAREWELL: Duration = Duration::from_secs(2);
-/// ...and at most, while a connected client has not confirmed it.
+/// Replaces [`FAREWELL`] while a connected client has not acknowledged the reason.
 const LONGEST_FAREWELL: Duration = Duration::from_secs(20);
 
 #[derive(Debug)]
 pub struct Connection {
     peer: Peer,
     pub egress: Egress,
-    /// Our address and the client's, for sound and pictures: those that the library uses...
+    /// Our address and the client's, as the WebRTC library uses them. Audio and video take this
+    /// path unless `clients_path` is set.
     library_path: Option<(SocketAddr, SocketAddr)>,
-    /// ...unless the client's reports have come by others since.
+    /// Our address and the client's, as the client's latest reports have used them. Takes
+    /// precedence over `library_path`, and is cleared when that changes.
     clients_path: Option<(SocketAddr, SocketAddr)>,
     door: Arc<Door>,
     shared: Arc<Shared>,
@@ -43,12 +47,13 @@ pub struct Connection {
     media: Allowance,
     control: Allowance,
     has_news: bool,
-    /// When the peer is due without news.
+    /// When the peer next has to run, unless `has_news` makes it due at once.
     wake: Option<Instant>,
 }
 
 impl Connection {
-    /// Opens the door, until the connection is dropped.
+    /// Creates the connection and opens `door`, so that the client's packets reach it until it is
+    /// dropped.
     pub fn new(
         peer: Peer,
         door: Arc<Door>,
@@ -82,7 +87,7 @@ impl Connection {
         &self.peer
     }
 
-    /// For a change, after which the connection is due.
+    /// Returns the peer for modification, and makes the connection due to run.
     pub fn change(&mut self) -> &mut Peer {
         self.has_news = true;
         &mut self.peer
@@ -96,7 +101,8 @@ impl Connection {
         Arc::ptr_eq(&self.door, door)
     }
 
-    /// When [`Self::run`] has something to do. Never before the first proven address.
+    /// When [`Self::run`] next has something to do. `None` until an address of the client is
+    /// proven.
     pub fn wake(&self, now: Instant) -> Option<Instant> {
         self.peer_wake(now)
             .into_iter()
@@ -108,7 +114,8 @@ impl Connection {
         if self.has_news { Some(now) } else { self.wake }.filter(|_| !self.routes.is_empty())
     }
 
-    /// False if the packet was dropped, or is a check that has to wait.
+    /// Processes a packet from the client. Returns false if it was dropped, or is an ICE check that
+    /// waits until its route is proven.
     pub fn receive(&mut self, arrival: &Arrival, now: Instant, events: &mut Vec<Event>) -> bool {
         if !self.admits(arrival, now) {
             self.shared.count_drop();
@@ -132,7 +139,8 @@ impl Connection {
         true
     }
 
-    /// False if the library needs the packet too.
+    /// Passes the feedback in an RTCP packet to `egress`. Returns false if the WebRTC library needs
+    /// the packet too.
     fn consume_reports(
         &mut self,
         arrival: &Arrival,
@@ -191,7 +199,8 @@ impl Connection {
             let earlier = events.len();
             self.has_news = false;
             self.wake = self.peer.run(now, events, |from, to, packet| {
-                // Checks are answered on all routes.
+                // ICE checks are answered on all routes, so STUN packets do not show the chosen
+                // path.
                 if !is_stun(&packet) && self.library_path != Some((from, to)) {
                     (self.library_path, self.clients_path) = (Some((from, to)), None);
                 }
@@ -209,7 +218,7 @@ impl Connection {
         self.routes.send(batch);
     }
 
-    /// False if the data channel cannot take it now.
+    /// Sends a message to the client. Returns false if the data channel cannot take it now.
     pub fn tell(&mut self, what: What) -> bool {
         self.change()
             .tell(&FromForwarder { what: Some(what) }.encode_to_vec())
@@ -233,7 +242,7 @@ pub struct Farewell {
     pub connection: Connection,
     unsaid: Option<SeatEnd>,
     until: Instant,
-    /// Holds instead while the client has not confirmed the reason.
+    /// The deadline that replaces `until` while the client has not acknowledged the reason.
     at_most_until: Instant,
 }
 
@@ -254,7 +263,8 @@ impl Farewell {
         })
     }
 
-    /// Returns when to call it again, or `None` when it is over.
+    /// Tries to deliver the reason. Returns when to call it again, or `None` when the connection
+    /// can be closed.
     pub fn run(&mut self, now: Instant) -> Option<Instant> {
         self.unsaid
             .take_if(|why| self.connection.tell(What::End(*why as i32)));

@@ -1,5 +1,5 @@
-//! The cryptography that `str0m` asks for, from `ring`, `aes` and `dimpl`. Each of its own
-//! providers would bring a second library of cryptography.
+//! The cryptography that `str0m` needs, built on `ring`, `aes` and `dimpl`. Each of the providers
+//! that come with `str0m` would add a second cryptography library.
 
 use std::cell::Cell;
 use std::fmt;
@@ -20,8 +20,8 @@ use str0m::crypto::{
 
 use crate::srtp::{Srtp, apply_key_stream};
 
-/// Building it tests all ciphers, so connections share one. ICE has checked the address already,
-/// which saves the round trip of a cookie.
+/// The DTLS configuration. All connections share it, because building one tests all ciphers. It
+/// uses no cookie, which saves a round trip: ICE has already checked the address.
 static DTLS: LazyLock<Result<Arc<dimpl::Config>, dimpl::Error>> = LazyLock::new(|| {
     dimpl::Config::builder()
         .use_server_cookie(false)
@@ -30,12 +30,14 @@ static DTLS: LazyLock<Result<Arc<dimpl::Config>, dimpl::Error>> = LazyLock::new(
 });
 
 thread_local! {
-    /// For the DTLS instance that [`export_keys`] is creating.
+    /// The channel through which the DTLS instance that [`export_keys`] is creating will send its
+    /// SRTP keys.
     static KEY_SENDER: Cell<Option<mpsc::SyncSender<Srtp>>> = const { Cell::new(None) };
 }
 
-/// The receiver gets the keys of the connection that `build` creates, once. `str0m` neither shows
-/// them nor passes anything of ours to the provider, so the way leads through the thread.
+/// Calls `build`, which creates a connection. The returned receiver gets that connection's SRTP
+/// keys, once. `str0m` neither exposes the keys nor passes any context of ours to the provider, so
+/// the sender is passed in a thread-local.
 pub fn export_keys<T>(build: impl FnOnce() -> T) -> (T, mpsc::Receiver<Srtp>) {
     let (sender, keys) = mpsc::sync_channel(1);
     KEY_SENDER.set(Some(sender));
@@ -150,7 +152,7 @@ struct Gcm(aead::LessSafeKey);
 
 impl Gcm {
     fn new(algorithm: &'static aead::Algorithm, key: &[u8]) -> Self {
-        // Both callers take an array of their algorithm's length, which is all that can fail.
+        // Only a wrong key length can fail, and both callers pass an array of the right length.
         let key = aead::UnboundKey::new(algorithm, key).expect("the key has the right length");
         Self(aead::LessSafeKey::new(key))
     }
@@ -199,7 +201,7 @@ impl Gcm {
     }
 }
 
-/// `str0m` has a pair of equal traits for each length of keys.
+/// Implements AES-GCM for one key length. `str0m` has an identical pair of traits for each.
 macro_rules! gcm {
     ($supported:ident, $cipher:ident, $algorithm:ident, $key_bytes:literal) => {
         impl $supported for Ring {

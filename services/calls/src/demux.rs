@@ -1,4 +1,4 @@
-//! Finds the connection to which a packet belongs, before the packet costs a place in a queue.
+//! Finds the connection to which a packet belongs, before the packet takes up room in a queue.
 
 use std::collections::HashMap;
 use std::net::{IpAddr, SocketAddr};
@@ -13,9 +13,9 @@ use tokio::sync::{Semaphore, mpsc, watch};
 use crate::api::CallId;
 use crate::stun;
 
-/// Packets of one connection that wait for its thread. Further ones are dropped.
+/// Maximum number of one connection's packets that wait for its thread. Further ones are dropped.
 const WAITING_PACKETS: usize = 256;
-/// TURN connections to one door: a browser opens one on each of its networks.
+/// Maximum number of TURN connections to one [`Door`]. A browser opens one on each of its networks.
 const RELAYS: usize = 8;
 /// Larger packets are dropped.
 pub const PACKET_BYTES: usize = 1_500;
@@ -23,7 +23,7 @@ pub const PACKET_BYTES: usize = 1_500;
 /// The secrets of one connection.
 #[derive(Debug, Clone)]
 pub struct Secrets {
-    /// Our name in ICE, and the user of TURN.
+    /// Our ICE username fragment, which is also the TURN username.
     pub name: String,
     pub ice_password: String,
     pub relay_password: String,
@@ -40,7 +40,8 @@ impl Secrets {
     }
 }
 
-/// The way into one connection of a seat.
+/// The entry point for the packets of one seat's connection. It names the call and its thread, and
+/// has the keys that authenticate the client.
 #[derive(Debug)]
 pub struct Door {
     pub call: CallId,
@@ -71,13 +72,15 @@ impl Door {
 /// How answers reach the sender of a packet.
 #[derive(Debug, Clone)]
 pub enum Way {
-    /// With the address at which the socket got the packet, if the system tells it.
+    /// Over UDP. Has the local address at which the socket got the packet, if the system reports
+    /// it.
     Udp(Option<IpAddr>),
-    /// Takes the packet, and the address of ours from which it seems to come.
+    /// Over a TURN connection. The channel takes each packet with the address of ours from which it
+    /// appears to come.
     Relay(mpsc::Sender<(SocketAddr, Vec<u8>)>),
 }
 
-/// The first byte tells STUN from DTLS and RTP (RFC 7983).
+/// Whether the packet is STUN. The first byte distinguishes it from DTLS and RTP (RFC 7983).
 pub fn is_stun(packet: &[u8]) -> bool {
     matches!(packet, [0..4, ..])
 }
@@ -87,17 +90,19 @@ pub fn is_stun(packet: &[u8]) -> bool {
 pub struct Arrival {
     pub door: Arc<Door>,
     pub from: SocketAddr,
-    /// One of our addresses.
+    /// The address of ours to which the packet was sent.
     pub to: SocketAddr,
     pub way: Way,
     pub bytes: Vec<u8>,
-    /// Its sender learns this time, and must not take the wait for the thread for a full line.
+    /// When the packet was received, before it waited for the thread. This time is reported to the
+    /// sender, which must not mistake that wait for congestion.
     pub at: Instant,
 }
 
 impl Arrival {
-    /// `None` if the packet is too large, too many wait, or it is STUN but neither a check
-    /// with the door's password nor an answer to one of ours.
+    /// Returns `None` if the packet is too large, if too many of the connection's packets are
+    /// queued, or if it is STUN but neither a check with the door's password nor an answer to a
+    /// check of ours.
     pub fn new(
         door: Arc<Door>,
         from: SocketAddr,
@@ -126,17 +131,18 @@ impl Arrival {
         })
     }
 
-    /// It is a check of ICE that bears the password, or claims to answer one of ours.
+    /// Whether the packet is STUN: an ICE check that is signed with the password, or what claims to
+    /// be an answer to a check of ours.
     pub fn is_stun(&self) -> bool {
         is_stun(&self.bytes)
     }
 
-    /// The second byte tells RTCP from RTP (RFC 5761).
+    /// Whether the packet is RTCP. The second byte distinguishes it from RTP (RFC 5761).
     pub fn is_rtcp(&self) -> bool {
         matches!(self.bytes[..], [128..192, 192..224, ..])
     }
 
-    /// `None` unless it is RTP.
+    /// Returns the packet's SSRC, or `None` if it is not RTP.
     pub fn rtp_ssrc(&self) -> Option<u32> {
         let ssrc = u32::from_be_bytes(*self.bytes.get(8..)?.first_chunk()?);
         (matches!(self.bytes[0], 128..192) && !self.is_rtcp()).then_some(ssrc)
@@ -171,8 +177,8 @@ impl Demux {
         self.by_name.read().get(name).cloned()
     }
 
-    /// The door of a datagram: a check names it, an answer names our check, and all else comes
-    /// from a proven address.
+    /// Finds the door of a datagram: for an ICE check by its username, for an answer to our check
+    /// by its transaction id, and otherwise by its proven source address.
     pub fn find(&self, from: SocketAddr, packet: &[u8]) -> Option<Arc<Door>> {
         if !is_stun(packet) {
             return self.by_address.read().get(&from).cloned();
@@ -205,7 +211,8 @@ impl Demux {
             .is_some_and(|known| Arc::ptr_eq(known, door))
     }
 
-    /// The last proof from an address decides: a router can give its port to another device.
+    /// Routes packets from `address` to `door`. The latest proof wins, because a router can give
+    /// its port to another device.
     pub fn admit(&self, address: SocketAddr, door: &Arc<Door>) {
         self.by_address.write().insert(address, door.clone());
     }

@@ -1,5 +1,5 @@
-//! Sends the sound and the pictures of one connection: voices at once, pictures at the pace of the
-//! line, and again what was lost. It does no I/O.
+//! Sends the audio and video of one connection: it sends voices at once, paces pictures (video) to
+//! the available bandwidth, and retransmits lost packets. It does no I/O.
 //!
 //! `str0m` could do this too, but it visits all parts of a connection for each packet.
 
@@ -19,28 +19,30 @@ use history::History;
 use rtp::{Content, Draft, SenderReport};
 pub use rtp::{ExtensionIds, Format, StreamId};
 
-/// The packets of a picture wait this long for its last one, so that all leave in one system call.
+/// The packets of a video frame wait at most this long for its last one, so that all leave in one
+/// system call.
 const GATHER: Duration = Duration::from_millis(10);
-/// Pictures may run ahead of the pace by this time...
+/// How far video packets may be sent ahead of the pace.
 const BURST: Duration = Duration::from_millis(40);
-/// ...and padding by this.
+/// How far padding may be sent ahead of the pace.
 const PADDING_BURST: Duration = Duration::from_millis(20);
-/// Once it has had to wait, it sends at least this much at a time.
+/// After the pacer has had to wait, it sends at least this time's worth of packets at once.
 const PACING_STEP: Duration = Duration::from_millis(10);
-/// Voices ignore the pace. They delay later pictures by at most this.
+/// Maximum time by which voices, which are not paced, delay later video packets.
 const MOST_DEBT: Duration = Duration::from_millis(250);
 /// The pace for a client that reports no arrivals, in bits a second.
 const DEFAULT_PACE: u64 = 20_000_000;
-/// A packet is dropped after this wait, which suffices for the key frame of a screen...
+/// A queued packet is dropped after this time, which suffices for the key frame of a shared screen.
 const LONGEST_WAIT: Duration = Duration::from_secs(3);
-/// ...or if so many wait in its queue.
+/// Maximum number of packets in a queue. Further ones are dropped.
 const QUEUED_PACKETS: usize = 2_048;
 const REPORT_EVERY: Duration = Duration::from_secs(1);
 
 /// What a client says about the packets that it gets.
 #[derive(Debug, PartialEq, Eq)]
 pub enum Feedback {
-    /// `micros` is the time by the client's clock, or `None` for a lost packet.
+    /// The arrival of one packet. `micros` is its time by the client's clock, or `None` if it was
+    /// lost.
     Arrival {
         transport_seq: u16,
         micros: Option<i64>,
@@ -52,18 +54,19 @@ pub enum Feedback {
     NeedsKeyFrame {
         ssrc: u32,
     },
-    /// Its own estimate, in bits a second.
+    /// The client's own estimate of the bandwidth, in bits a second.
     Bandwidth(u64),
 }
 
-/// The sending side of a place.
+/// The sending state of one place, which is an outgoing audio or video stream.
 #[derive(Debug, Default)]
 struct Outlet {
     format: Format,
     history: History,
     /// The sender's SSRC of the last packet.
     source: u32,
-    /// The RTP time of the last packet, its units in a second, and when it was recorded.
+    /// The RTP timestamp of the last packet. `clock_rate` is its units per second, and `recorded`
+    /// is when that packet was recorded.
     rtp_time: u32,
     clock_rate: u32,
     recorded: Option<Instant>,
@@ -84,11 +87,11 @@ struct Queued {
 /// What all places of a connection share.
 #[derive(Debug)]
 struct Transport {
-    /// `None` before the handshake, and after the end.
+    /// `None` before the handshake, and after [`Egress::stop`].
     srtp: Option<Srtp>,
     /// `None` if the client reports no arrivals.
     estimator: Option<Estimator>,
-    /// When all that was sent would have left at the pace.
+    /// When all packets sent so far would have left if they had kept exactly to the pace.
     busy_until: Instant,
     started: Instant,
     /// The last datagram. The next one reuses its memory.
@@ -105,7 +108,8 @@ impl Transport {
         let time = Duration::from_nanos(bits * 1_000_000_000 / pace);
         self.busy_until = (self.busy_until.max(now) + time).min(now + MOST_DEBT);
         let transport_seq = self.estimator.as_mut().and_then(|estimator| {
-            // Some browsers report no voices. Only pictures have RTX.
+            // Some browsers report no arrivals of audio packets. Only video has RTX, so that
+            // identifies it.
             let is_numbered = draft.format.extensions.transport_seq.is_some()
                 && estimator.wants_report(draft.format.rtx.is_some(), now);
             estimator.register(bits, is_numbered, now)
@@ -126,7 +130,7 @@ impl Transport {
 
 #[derive(Debug)]
 pub struct Egress {
-    /// Those for pictures first.
+    /// The outlets for pictures, followed by those for voices from the index `first_voice`.
     outlets: Vec<Outlet>,
     first_voice: usize,
     transport: Transport,
@@ -134,7 +138,7 @@ pub struct Egress {
     unix_start: Duration,
     voices: VecDeque<Queued>,
     pictures: VecDeque<Queued>,
-    /// When `pictures` have waited long enough for further packets.
+    /// Until this time, `pictures` are held back to wait for the rest of their frame.
     gathered_at: Instant,
     /// Outlets whose sender report is due.
     reports: Vec<usize>,
@@ -184,12 +188,13 @@ impl Egress {
         self.transport.srtp = Some(srtp);
     }
 
-    /// Nothing leaves any more: neither what waits, nor what the client asks for again.
+    /// Stops all sending, including queued packets and retransmissions.
     pub fn stop(&mut self) {
         self.transport.srtp = None;
     }
 
-    /// Bits a second that reach the client, if it reports anything.
+    /// The estimated bandwidth to the client, in bits a second. `None` if the client reports
+    /// nothing.
     pub fn estimate(&self) -> Option<u64> {
         let ours = self.transport.estimator.as_ref().map(Estimator::estimate);
         ours.or(self.clients_estimate)
@@ -200,7 +205,8 @@ impl Egress {
         self.voice_meter.rate(now, || self.voice_bits)
     }
 
-    /// Call it several times a second. While the estimate is below `bits`, it probes for more.
+    /// Sets the desired bandwidth. While the estimate is below `bits`, it probes for more. Call it
+    /// several times a second.
     pub fn aim_at(&mut self, bits: u64, now: Instant) {
         let voice_rate = self.voice_rate(now);
         if let Some(estimator) = &mut self.transport.estimator {
@@ -208,7 +214,8 @@ impl Egress {
         }
     }
 
-    /// Queues a packet for a place of its kind.
+    /// Queues a packet. `place` is an index among the places for pictures or among those for
+    /// voices, depending on the packet's track.
     pub fn write(
         &mut self,
         place: usize,
@@ -230,7 +237,8 @@ impl Egress {
         };
         let outlet = &mut self.outlets[index];
         if outlet.source != packet.ssrc {
-            // A smaller layer must not wait behind the one that was too much for the line.
+            // A smaller layer must not wait behind the packets of the layer that congested the
+            // connection.
             if packet.track.is_picture() && self.transport.busy_until > now + BURST - PACING_STEP {
                 queue.retain(|queued| queued.outlet != index);
                 outlet.history.clear();
@@ -254,18 +262,20 @@ impl Egress {
         }
     }
 
-    /// Forgets the pictures of a place that has become empty.
+    /// Discards the queued packets and the retransmission history of a video place that has become
+    /// empty.
     pub fn discard_pictures(&mut self, place: usize) {
         self.pictures.retain(|queued| queued.outlet != place);
         self.outlets[place].history.clear();
     }
 
-    /// `None` unless it is genuine and new.
+    /// Decrypts an RTCP packet. Returns `None` if it is not authentic, or is a replay.
     pub fn unprotect_rtcp(&mut self, packet: &[u8]) -> Option<Vec<u8>> {
         self.transport.srtp.as_mut()?.unprotect_rtcp(packet)
     }
 
-    /// Returns the place for pictures that needs a key frame, if the feedback names one.
+    /// Processes the client's feedback. If it requests a key frame, returns the video place that
+    /// needs one.
     pub fn receive(&mut self, feedback: Feedback, now: Instant) -> Option<usize> {
         let place_of = |ssrc| {
             let mut pictures = self.outlets[..self.first_voice].iter();
@@ -300,7 +310,7 @@ impl Egress {
         None
     }
 
-    /// When [`Self::poll`] has a packet.
+    /// When [`Self::poll`] will next have a packet.
     pub fn wake(&self, now: Instant) -> Option<Instant> {
         self.transport.srtp.as_ref()?;
         let has_room_for = |burst| now + (self.transport.busy_until - (now + burst - PACING_STEP));
@@ -330,7 +340,8 @@ impl Egress {
                 return Some(packet);
             }
         }
-        // As the shorter last packet, a report needs no system call of its own.
+        // Reports go last: a batch may end with a shorter packet, so they need no extra system
+        // call.
         self.next_report(now).or_else(|| self.next_padding(now))
     }
 
@@ -343,7 +354,8 @@ impl Egress {
         let outlet = &mut self.outlets[queued.outlet];
         let Numbers { seq, time, .. } = queued.content.numbers;
         let bytes = queued.content.payload.len();
-        // Browsers make the later packets of a picture a byte longer, and a batch needs one size.
+        // Browsers make the later packets of a frame one byte longer. A batch needs packets of one
+        // size, so the shorter ones are padded.
         let is_shorter = (self.pictures.iter().take(MOST_PACKETS))
             .take_while(|later| later.outlet == queued.outlet)
             .any(|later| later.content.payload.len() == bytes + 1);

@@ -17,7 +17,7 @@ use crate::traffic::{layer_from_wire, layer_to_wire, packet_from_wire};
 
 /// After the load was too high, other nodes are offered only the smallest layers for this long.
 const ONLY_SMALL_FOR: Duration = Duration::from_secs(10);
-/// Until its node has said more.
+/// The rights of a new seat at another node, until that node's report sets them.
 const NO_RIGHTS: Rights = Rights {
     may_send: false,
     rank: 0,
@@ -32,7 +32,8 @@ impl Call {
         }
     }
 
-    /// Ends all seats. The other nodes keep those that are on their way to them, or the call could end.
+    /// Ends all seats. If they are moving to other nodes, those nodes are not told and keep the
+    /// seats. Otherwise the call could end during the move.
     pub fn end(&mut self, why: SeatEnd, now: Instant) {
         let are_moving = why == SeatEnd::Moved && self.seats() > 0;
         self.free(|_| true, Some(why), now);
@@ -85,7 +86,7 @@ impl Call {
         self.wake = Some(now);
     }
 
-    /// Replaces the seats of a node.
+    /// Replaces the mirrored seats of `node` with those in `state`.
     fn mirror(&mut self, node: NodeId, state: NodeInCall, now: Instant) {
         for other in state.nodes {
             self.link(NodeId(other), now);
@@ -101,7 +102,7 @@ impl Call {
             let Some(person) = &seat.person else { continue };
             let user = UserId::from_slice(&person.user).ok();
             if user.is_some_and(|user| self.removed.contains(&user)) {
-                // Its node may have missed the decision.
+                // The seat's node may have missed that the user was removed.
                 let link = self.links.get_mut(&node).into_iter();
                 link.for_each(|link| link.voices.removed.push(person.user.clone()));
                 continue;
@@ -130,7 +131,7 @@ impl Call {
         if heard.len() == self.links.len() {
             return;
         }
-        // The people of a dead node return at another one, and must not be there twice.
+        // The people of a dead node reconnect at another one, and must not be in the call twice.
         let connected = self.seats.iter().filter(|seat| seat.is_up(now));
         let connected: HashSet<UserId> = connected.map(|seat| seat.user).collect();
         let is_former = |seat: &Seat| {
@@ -164,7 +165,8 @@ impl Call {
             if let Some(source) = place.source
                 && let Some(&node) = nodes.get(&source.seat)
             {
-                // The layer that it shows passes until the next one has a key frame.
+                // The current layer is still forwarded until the new one has a key frame, so both
+                // are needed.
                 let layers = place.stream.layer().into_iter().chain([place.layer]);
                 watched.extend(layers.map(|layer| (node, source, layer)));
             }
@@ -183,7 +185,7 @@ impl Call {
         }
     }
 
-    /// Hands the batches that are due to the thread. Returns when the next ones are.
+    /// Queues the due batches for other nodes in `traffic`. Returns when the next batch is due.
     pub(super) fn send_batches(&mut self, now: Instant) -> Option<Instant> {
         for (node, link) in &mut self.links {
             if link.due().is_some_and(|due| due <= now) {

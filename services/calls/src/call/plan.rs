@@ -14,13 +14,16 @@ use crate::places;
 use crate::seat::Line;
 use crate::speakers;
 
-/// After a picture has shrunk, none of that seat grows for this long.
+/// After one of the pictures that a seat receives has dropped to a smaller layer, none of them
+/// grows for this long.
 const RECOVERY: Duration = Duration::from_secs(3);
-/// The least that is kept free for each voice, in bits a second with all headers.
+/// Minimum bandwidth reserved for each voice, in bits a second, including all headers.
 const VOICE_BITS: u64 = 56_000;
-/// The most that a seat gets, and what one gets that reports nothing about its line.
+/// Maximum bits a second sent to one seat. It is also the assumed bandwidth of a seat that reports
+/// nothing about its connection.
 const MOST_BITS: u64 = 8_000_000;
-/// A screen needs this much for each new slide, however little it sends in between.
+/// The bits a second that a shared screen needs for each new slide, however little it sends in
+/// between.
 const SCREEN_BITS: u64 = 1_500_000;
 
 impl Call {
@@ -54,7 +57,7 @@ impl Call {
         let mut waiting = Vec::new();
         for seat in &mut self.seats {
             let Some(line) = &mut seat.line else { continue };
-            // Nothing piles up for a seat that is away.
+            // A disconnected seat is sent nothing, so that no packets pile up for it.
             let is_up = line.is_up(now);
             let is_for_it = |source: &Source| is_up && source.seat != seat.number;
             let heard: Vec<_> = voices
@@ -122,7 +125,7 @@ impl Call {
     }
 }
 
-/// The pictures for a seat with their heights, the most important first.
+/// Returns the pictures to send to a seat, each with its wanted height, the most important first.
 fn wanted_pictures<'a>(
     offered: impl Iterator<Item = &'a (Source, Choice)> + Clone,
     wanted: Option<&[WantedPicture]>,
@@ -163,7 +166,8 @@ fn wanted_pictures<'a>(
     found
 }
 
-/// Fills the places for pictures with what the line takes beside the voices.
+/// Assigns pictures to the places (outgoing streams) of `line`, within the bandwidth that the
+/// voices leave.
 fn show(
     line: &mut Line,
     wanted: &[(Source, Choice, u32)],
@@ -203,7 +207,7 @@ fn show(
     }
     let shares = budget::divide(bits, &wishes, growth);
 
-    // A layer that stopped, or is no longer wanted, says nothing about the line.
+    // A layer that stopped, or is no longer wanted, is no sign of too little bandwidth.
     let has_shrunk = |(wish, layer): (&Wish, &Option<usize>)| {
         wish.present
             .map(|present| present.min(wish.top))
@@ -227,7 +231,7 @@ fn show(
         }
     }
 
-    // Probes cost bandwidth, so they look only for what the load allows.
+    // Probes cost bandwidth, so they aim only at the rate that the node's load allows.
     let has_screen = wanted
         .iter()
         .any(|(source, ..)| source.track == Track::Screen);

@@ -1,4 +1,5 @@
-//! Tells each seat who is in the call, and who is in its places.
+//! Tells each seat who is in the call, and whose audio or video is in each of its places (the
+//! streams that it receives).
 
 use std::time::{Duration, Instant};
 
@@ -9,16 +10,17 @@ use super::Call;
 use crate::media::Track;
 use crate::seat::ToldView;
 
-/// The list waits so long for each seat before it changes again: a change costs a message to all,
-/// and in a large call somebody comes or goes all the time.
+/// The minimum interval between two changes of the list is this times the number of seats. Each
+/// change costs a message to every seat, and in a large call somebody comes or goes all the time.
 const PAUSE_PER_SEAT: Duration = Duration::from_millis(4);
-/// A client that only listens can be silent for so long that it would count as reconnecting. After
-/// this time it gets its places again, which it has to acknowledge.
+/// After this much silence, a client is sent its places again, which it has to acknowledge.
+/// Otherwise a client that only listens could be silent for so long that it would count as
+/// reconnecting.
 const PROD_AFTER: Duration = Duration::from_secs(1);
-/// Seats in `CallPlaces.speaking`.
+/// Maximum number of seats in `CallPlaces.speaking`.
 const SPEAKING: usize = 8;
 
-/// The people whom all seats see.
+/// The list of people that is shown to all seats.
 #[derive(Debug, Default)]
 pub(super) struct List {
     people: Vec<CallPerson>,
@@ -46,7 +48,7 @@ impl Call {
                     !seat.signals.is_some_and(|signals| signals.hand),
                 )
             });
-            // One is left for the seat itself.
+            // Leave room for the seat that receives the list.
             chosen.truncate(VIEWED - 1);
             chosen.sort_unstable();
         }
@@ -129,7 +131,8 @@ impl Call {
         }
     }
 
-    /// The shared list, with the seat itself as it is now.
+    /// Returns the view for the seat at `index`: the shared list, with that seat's own current
+    /// state.
     pub(super) fn view_of(&self, index: usize, state: ToldView, now: Instant) -> CallView {
         let own = self.seats[index].person(now);
         let mut people = self.list.people.clone();

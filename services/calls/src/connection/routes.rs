@@ -11,11 +11,14 @@ use crate::demux::{Arrival, Door, Way};
 use crate::shared::Shared;
 use crate::stun::{self, Draft, Message, Transaction};
 
-/// Routes of one connection. With further ones, the client has to join again.
+/// Maximum number of proven routes of one connection. To use further ones, the client has to join
+/// again.
 const ROUTES: usize = 32;
-/// Routes that have not answered yet. A further one replaces the oldest.
+/// Maximum number of routes that have not answered our check yet. A further one replaces the
+/// oldest.
 const CHALLENGES: usize = 16;
-/// ICE demands one in each check: that of an address which is known only from checks.
+/// The priority that ICE requires in each check. This is the value for a peer-reflexive address,
+/// which is known only from checks.
 const PRIORITY: u32 = (110 << 24) | 0xff_ffff;
 
 #[derive(Debug, Clone)]
@@ -36,15 +39,15 @@ impl Route {
 struct Challenge {
     transaction: Transaction,
     route: Route,
-    /// The client's last one. It is answered only after the proof, so neither side begins its
-    /// handshake on a route that would lose it.
+    /// The client's last check on this route. It is answered only once the route is proven, so
+    /// neither side begins its handshake on a route that would drop it.
     check: Vec<u8>,
 }
 
-/// What becomes of a message of STUN.
+/// What to do with an incoming STUN message.
 #[derive(Debug)]
 pub enum Verdict {
-    /// This check has come by a proven route.
+    /// The route is proven, so this check of the client can be processed.
     Passes(Vec<u8>),
     Waits,
     Dropped,
@@ -54,10 +57,10 @@ pub enum Verdict {
 pub struct Routes {
     door: Arc<Door>,
     shared: Arc<Shared>,
-    /// From the password in the offer.
+    /// The key that signs our checks, derived from the ICE password in the client's offer.
     client_key: hmac::Key,
     proven: Vec<Route>,
-    /// The oldest first.
+    /// Our unanswered checks, the oldest first.
     challenges: Vec<Challenge>,
 }
 
@@ -84,7 +87,7 @@ impl Routes {
         self.proven.iter().any(|route| route.joins(theirs, ours))
     }
 
-    /// Drops packets for which there is no proven route.
+    /// Sends the batch, or drops it if its route is not proven.
     pub fn send(&self, batch: Option<Batch>) {
         if let Some(batch) = batch
             && let Some(route) = self
@@ -117,14 +120,15 @@ impl Routes {
         verdict.unwrap_or(Verdict::Dropped)
     }
 
-    /// TCP is a proof by itself. An address that another connection has proven since is not ours.
+    /// Whether the client is known to receive on this route. A TCP connection is a proof by itself.
+    /// An address that another connection has proven since no longer counts.
     fn is_proven(&self, route: &Route) -> bool {
         matches!(route.way, Way::Relay(_))
             || (self.shared.demux.is_admitted(route.theirs, &self.door)
                 && self.joins(route.theirs, route.ours))
     }
 
-    /// False if there is no room.
+    /// Adds the route to the proven ones. Returns false if there is no room.
     fn keep(&mut self, route: Route) -> bool {
         self.proven
             .retain(|known| !known.joins(route.theirs, route.ours));
@@ -133,8 +137,9 @@ impl Routes {
         has_room
     }
 
-    /// Sends one check for each of the client's, and of about its size: a forger gains nothing,
-    /// and the client's repetitions make up for losses.
+    /// Sends a check of our own to prove the route. There is one for each check of the client, of
+    /// about the same size, so a forger gains no amplification, and the client's retries make up
+    /// for losses.
     fn challenge(&mut self, route: Route, check: Message, bytes: &[u8]) -> Option<Verdict> {
         let (our_name, their_name) = check.text(stun::USERNAME)?.split_once(':')?;
         let earlier = (self.challenges.iter())
@@ -171,7 +176,8 @@ impl Routes {
         Some(Verdict::Waits)
     }
 
-    /// Only a signed answer counts, since any server of STUN would give an unsigned one.
+    /// Accepts the route as proven if `answer` matches one of our checks. Only a signed answer
+    /// counts, since any STUN server would give an unsigned one.
     fn take_proof(&mut self, route: &Route, answer: Message) -> Option<Verdict> {
         let index = self.challenges.iter().position(|challenge| {
             challenge.transaction == answer.transaction()

@@ -2,22 +2,26 @@
 
 use std::time::{Duration, Instant};
 
-/// Six streams, their repairs and a reserve. The packets of further ones are dropped.
+/// Maximum number of RTP streams: six for media, their retransmission streams, and a reserve. The
+/// packets of further ones are dropped.
 pub const STREAMS: usize = 32;
-/// After this time, a stream without a genuine packet makes room for another...
+/// A stream that has had no authenticated packet within this time can be replaced by another.
 pub const TRIAL: Duration = Duration::from_secs(2);
-/// ...but the library forgets none, so after this many the client has to join again.
+/// Maximum number of replaced streams, after which the client has to join again. The limit exists
+/// because the library never forgets a stream.
 pub const REPLACEMENTS: usize = 256;
 
 #[derive(Debug, Default)]
 pub struct Streams {
-    /// Each SSRC, with the end of its trial until it has passed.
+    /// Each SSRC, with the end of its trial, or with `None` once it has had an authenticated
+    /// packet.
     known: Vec<(u32, Option<Instant>)>,
     replaced: usize,
 }
 
 impl Streams {
-    /// Asked before the seal is checked, so the packet can be forged.
+    /// Whether to accept a packet of this stream. It is called before the packet is authenticated,
+    /// so the SSRC can be forged.
     pub fn admits(&mut self, ssrc: u32, now: Instant) -> bool {
         if self.known.iter().any(|(known, _)| *known == ssrc) {
             return true;
@@ -34,7 +38,7 @@ impl Streams {
         true
     }
 
-    /// A packet of the stream had the right seal.
+    /// Ends the stream's trial, because one of its packets was authenticated.
     pub fn confirm(&mut self, ssrc: u32) {
         if let Some((_, trial)) = self.known.iter_mut().find(|(known, _)| *known == ssrc) {
             *trial = None;

@@ -1,7 +1,8 @@
 //! Estimates the bandwidth to a client from its reports of each packet's arrival (transport-cc).
 //!
-//! A forwarder cannot change its rate gradually, as an encoder does. So the estimate follows a
-//! share of a rate that the line has delivered: when it was congested, or during a probe.
+//! A forwarder cannot change its rate gradually, as an encoder does. So the estimate is set to a
+//! share of a rate that the network path (the "line") has actually delivered, either under
+//! congestion or during a probe.
 
 mod congestion;
 mod probe;
@@ -12,46 +13,47 @@ use std::time::{Duration, Instant};
 use congestion::{Congestion, Detector};
 use probe::Probe;
 
-/// What a line is assumed to take until it shows otherwise. All rates are bits a second.
+/// The initial estimate of the bandwidth. All rates are in bits a second.
 const FIRST_ESTIMATE: u64 = 1_000_000;
 const LEAST_ESTIMATE: u64 = 60_000;
-/// Percent of a delivered rate. The rest lets queues drain.
+/// The percentage of a measured delivery rate that is used. The rest lets queues drain.
 const USABLE: u64 = 85;
 /// The pace on a line whose capacity is unknown, in percent of the estimate.
 const FREE_PACE: u64 = 250;
-/// Percent of the estimate, and milliseconds. After congestion the probes begin with the first,
-/// which hardly delays a voice on a full line. Each success leads to the next.
+/// The steps of probing, each as a rate in percent of the estimate and a duration in milliseconds.
+/// After congestion, probing begins with the first step, which hardly delays a voice on a full
+/// line. Each success leads to the next step.
 const PROBES: [(u64, u64); 4] = [(130, 1_000), (130, 1_000), (160, 500), (200, 250)];
-/// The pause after congestion. It doubles with each probe that fails.
+/// The initial pause between congestion and the next probe. It doubles with each probe that fails.
 const SHORTEST_PAUSE: Duration = Duration::from_secs(2);
 const LONGEST_PAUSE: Duration = Duration::from_secs(8);
-/// The estimate halves if so many packets, sent over so many microseconds, have had no report for
-/// this time. One lost report covers less.
+/// The estimate is halved if this many packets, sent over at least `OVERDUE_SPAN` microseconds,
+/// have had no report for `OVERDUE`. A single lost report covers less than that.
 const OVERDUE_PACKETS: usize = 20;
 const OVERDUE_SPAN: i64 = 500_000;
 const OVERDUE: Duration = Duration::from_secs(2);
-/// Packets that wait for their report. A further one replaces the oldest.
+/// Maximum number of packets that wait for their report. A further one replaces the oldest.
 const UNREPORTED_PACKETS: usize = 8_192;
-/// On a calm line, only one burst of pictures in this time asks for a report, because a report costs
-/// the node as much as several packets...
+/// Without signs of congestion, only one burst of video packets per interval asks for a report,
+/// because a report costs the node as much as several packets.
 const SAMPLE_EVERY: Duration = Duration::from_millis(200);
-/// ...but all packets do for this long after a loss, a delay, or a report that is late.
+/// For this long after a loss, a delay or a late report, all packets ask for a report.
 const VIGILANCE: Duration = Duration::from_secs(3);
 const LATE_REPORT: i64 = 500_000;
-/// The usual loss is an average over about so many packets.
+/// `usual_loss` is a moving average over about this many packets.
 const LOSS_PACKETS: f64 = 200.0;
 
 /// What became of a packet.
 #[derive(Debug, Clone, Copy)]
 enum Fate {
-    /// Both in microseconds. `at` is by the client's clock, so `delay` includes the difference of
-    /// the two clocks, and only its changes have a meaning.
+    /// The packet arrived. Both fields are in microseconds. `at` is by the client's clock, so
+    /// `delay` includes the offset between the two clocks, and only its changes have a meaning.
     Arrived {
         at: i64,
         delay: i64,
     },
     Lost,
-    /// Its report was lost. It counts as delivered.
+    /// The packet's report was lost. The packet counts as delivered.
     Unknown,
 }
 
@@ -62,12 +64,15 @@ fn rate(bits: u64, micros: i64) -> u64 {
 #[derive(Debug)]
 pub struct Estimator {
     estimate: u64,
-    /// The line has shown its limit, and no bold probe has passed since.
+    /// Whether the line has been congested, and the last step of [`PROBES`] has not succeeded
+    /// since.
     is_limited: bool,
-    /// When each packet left, in microseconds since `started`, and its bits.
+    /// For each packet that awaits its report: when it left, in microseconds since `started`, and
+    /// its size in bits.
     unreported: VecDeque<(i64, u64)>,
     next_seq: u64,
-    /// Of the packets without a transport seq. They count with the next one that has one.
+    /// The bits of packets sent without a transport seq. They are added to the next packet that has
+    /// one.
     unnumbered_bits: u64,
     last_sample: Option<Instant>,
     vigilant_until: Instant,
@@ -76,7 +81,7 @@ pub struct Estimator {
     /// The share of the packets that are lost between probes.
     usual_loss: f64,
     probe: Option<Probe>,
-    /// An index of [`PROBES`].
+    /// The step that the next probe uses, as an index into [`PROBES`].
     boldness: usize,
     next_probe: Instant,
     pause: Duration,
@@ -106,7 +111,7 @@ impl Estimator {
         self.estimate
     }
 
-    /// How fast packets may leave. Never 0.
+    /// The rate at which packets may be sent, in bits a second. Never 0.
     pub fn pace(&self) -> u64 {
         match &self.probe {
             Some(probe) if probe.is_sending() => probe.rate,
@@ -115,7 +120,7 @@ impl Estimator {
         }
     }
 
-    /// Padding shall fill the line up to the pace.
+    /// Whether a probe is sending, so that padding has to fill the line up to the pace.
     pub fn is_probing(&self) -> bool {
         self.probe.as_ref().is_some_and(Probe::is_sending)
     }
@@ -175,18 +180,20 @@ impl Estimator {
         if let Some(probe) = self.probe.take_if(|probe| probe.until + OVERDUE < now) {
             self.judge(&probe, now);
         }
-        // Voices leave anyway. Below their rate, a probe would have no room for its padding.
+        // Voices are sent regardless of the estimate. With an estimate below their rate, a probe
+        // would have no room for its padding.
         self.estimate = self.estimate.max(voice_rate);
         if self.probe.is_none() && self.estimate < desired && self.next_probe <= now {
             let (percent, millis) = PROBES[self.boldness];
-            // Somewhat more than is desired, or each small rise would need another probe.
+            // Probe for somewhat more than is desired, or each small rise would need another probe.
             let rate = (self.estimate * percent / 100).min(desired * 110 / USABLE);
             let until = now + Duration::from_millis(millis);
             self.probe = Some(Probe::new(rate, self.next_seq, until, self.usual_loss));
         }
     }
 
-    /// `arrival` is in microseconds, or `None` for a lost packet. Only a packet's first report counts.
+    /// Processes the report about one packet. `arrival` is in microseconds, or `None` if the packet
+    /// was lost. Only a packet's first report counts.
     pub fn report(&mut self, seq: u16, arrival: Option<i64>, now: Instant) {
         let oldest = self.next_seq - self.unreported.len() as u64;
         let reported = oldest + u64::from(seq.wrapping_sub(oldest as u16));
@@ -219,7 +226,8 @@ impl Estimator {
                 is_severe,
             }) = self.detector.observe(bits, fate)
             {
-                // Others may fill the queue while we send little, so our rate can be far below our share.
+                // Other traffic may fill the queue while we send little, so the delivered rate can
+                // be far below our fair share.
                 let least = if is_severe { 0 } else { self.estimate / 2 };
                 self.back_off((delivered / 100 * USABLE).clamp(least, self.estimate), now);
             }
@@ -241,7 +249,8 @@ impl Estimator {
         // A line can fail the probe and still carry the estimate, and a stall makes it look too slow.
         let is_confirmed = delivered.is_some_and(|rate| rate >= self.estimate);
         let least = self.estimate / if is_confirmed { 1 } else { 2 };
-        // One that drops without a queue lets a burst pass first, and so looks too fast.
+        // A line that drops packets without queueing them first lets a burst pass, and so looks too
+        // fast.
         let most = if probe.has_queue() {
             u64::MAX
         } else {

@@ -1,5 +1,5 @@
-//! The recent packets of a place, for retransmissions. It accepts each seq only once, because a
-//! second use would break the encryption.
+//! The recent packets of a place (an outgoing stream), for retransmissions. It accepts each seq
+//! only once, because a second use would break the encryption.
 
 use std::collections::VecDeque;
 use std::time::{Duration, Instant};
@@ -9,7 +9,8 @@ use crate::media::HEADER_BYTES;
 
 const PACKETS: usize = 1_024;
 const KEPT_FOR: Duration = Duration::from_secs(2);
-/// Retransmissions may add a quarter to the bytes of a place, and this much at once.
+/// Maximum bytes retransmitted in one burst. In the long run, retransmissions may add a quarter to
+/// the bytes of a place.
 pub const RETRANSMISSION_BURST: usize = 100_000;
 /// The least time between two retransmissions of a packet.
 pub const RETRANSMISSION_PAUSE: Duration = Duration::from_millis(30);
@@ -25,9 +26,10 @@ struct Entry {
 pub struct History {
     /// In the order of their seqs.
     entries: VecDeque<Entry>,
-    /// Lower seqs may have been used and forgotten.
+    /// Seqs below this are refused, because they may have been used and forgotten.
     floor: u64,
-    /// Retransmitted bytes that later packets have not yet made up for.
+    /// Retransmitted bytes that are not yet paid off. Each new packet pays off a quarter of its
+    /// size.
     debt: usize,
 }
 
@@ -41,7 +43,8 @@ impl History {
         }
     }
 
-    /// `None` if the packet must not be sent.
+    /// Stores a packet that is about to be sent. Returns `None` if it must not be sent, because its
+    /// seq may have been used.
     pub fn insert(&mut self, content: Content, now: Instant) -> Option<&Content> {
         while let Some(oldest) = self.entries.front()
             && (self.entries.len() >= PACKETS || oldest.sent + KEPT_FOR < now)
@@ -65,7 +68,7 @@ impl History {
         Some(&self.entries[index].content)
     }
 
-    /// The seqs stay used.
+    /// Forgets all packets. Their seqs still count as used.
     pub fn clear(&mut self) {
         self.debt = 0;
         if let Some(last) = std::mem::take(&mut self.entries).back() {
@@ -73,7 +76,7 @@ impl History {
         }
     }
 
-    /// The packet that a client has missed, unless it asks too often or too late.
+    /// Returns the packet that a client has missed, unless the client asks too often or too late.
     pub fn request(&mut self, seq: u16, now: Instant) -> Option<Content> {
         let highest = self.entries.back()?.content.numbers.seq;
         let seq = highest.checked_sub((highest as u16).wrapping_sub(seq).into())?;

@@ -15,10 +15,10 @@ const FIRST_EXTENSION: usize = 16;
 const SENDER_REPORT: u8 = 200;
 const SOURCE_DESCRIPTION: u8 = 202;
 const CNAME: u8 = 1;
-/// From 1900 to 1970.
+/// Seconds from the NTP epoch (1900) to the Unix epoch (1970).
 const NTP_SECONDS_AT_UNIX_EPOCH: u64 = 2_208_988_800;
 
-/// What tells the packets of one stream from others.
+/// Identifies the packets of one RTP stream.
 #[derive(Debug, Clone, Copy, Default)]
 pub struct StreamId {
     pub ssrc: u32,
@@ -31,13 +31,13 @@ pub struct ExtensionIds {
     pub mid: Option<u8>,
     pub level: Option<u8>,
     pub rotation: Option<u8>,
-    /// For a client that reports when each packet arrived (transport-cc)...
+    /// The extension for a client that reports when each packet arrived (transport-cc).
     pub transport_seq: Option<u8>,
-    /// ...and for one that estimates the bandwidth itself (REMB).
+    /// The extension for a client that estimates the bandwidth itself (REMB).
     pub send_time: Option<u8>,
 }
 
-/// What offer and answer have agreed on for a place.
+/// What the SDP offer and answer have agreed on for a place (an outgoing stream).
 #[derive(Debug, Clone, Default)]
 pub struct Format {
     pub mid: String,
@@ -48,7 +48,7 @@ pub struct Format {
     pub extensions: ExtensionIds,
 }
 
-/// A sender's packet, with the numbers that it has in a place.
+/// A sender's packet, renumbered for the place in which it is forwarded.
 #[derive(Debug, Clone)]
 pub struct Content {
     pub numbers: Numbers,
@@ -58,25 +58,26 @@ pub struct Content {
     pub payload: Arc<[u8]>,
 }
 
-/// One packet as it leaves.
+/// An outgoing RTP packet before it is encoded.
 #[derive(Debug)]
 pub struct Draft<'a> {
     pub format: &'a Format,
     pub stream: StreamId,
     pub seq: u64,
     pub time: u32,
-    /// `None` for mere padding.
+    /// `None` for a packet that has only padding.
     pub content: Option<&'a Content>,
     pub padding: u8,
 }
 
 impl Draft<'_> {
-    /// Of payload and padding.
+    /// The size of the payload plus the padding.
     pub fn bytes(&self) -> usize {
         self.content.map_or(0, |content| content.payload.len()) + usize::from(self.padding)
     }
 
-    /// `send_time` can have any origin. `packet` is a buffer to reuse.
+    /// Encodes and encrypts the packet. `send_time` can count from any origin. `packet` is a buffer
+    /// to reuse.
     pub fn encode(
         &self,
         transport_seq: Option<u16>,
@@ -101,7 +102,7 @@ impl Draft<'_> {
             packet.extend_from_slice(&content.payload);
             renumber_vp8(&mut packet[start..], content.numbers)?;
         }
-        // Only its last byte has to be the count.
+        // Only the last byte of the padding has to be its length; the others can have any value.
         packet.resize(packet.len() + usize::from(self.padding), self.padding);
         srtp.protect_rtp(packet, header_bytes, self.stream.ssrc, self.seq)
     }
@@ -125,7 +126,7 @@ impl Draft<'_> {
         if let Some(seq) = transport_seq {
             write(ids.transport_seq, &seq.to_be_bytes());
         }
-        // 6 bits of seconds, and 18 of their fraction.
+        // The send time has 6 bits for the seconds, and 18 for their fraction.
         write(
             ids.send_time,
             &(fixed_point(send_time) >> 14).to_be_bytes()[5..],

@@ -1,32 +1,35 @@
-//! Notices that a line gets more than it can carry. Times are microseconds.
+//! Detects congestion of the network path (the "line") to a client. Times are in microseconds.
 //!
 //! It looks at the fastest packet of each interval. Jitter, a pause of the Wi-Fi and a busy device
-//! delay only some packets, and a longer route delays all, but only once. A queue grows again.
+//! delay only some packets. A longer route delays all of them, but only once. Only a queue makes
+//! the delay grow repeatedly.
 
 use super::{Fate, rate};
 
 const INTERVAL: i64 = 200_000;
-/// A shorter queue is harmless.
+/// The smallest queueing delay that counts as a queue. A shorter one is harmless.
 const QUEUE: i64 = 40_000;
-/// Up to this length, a queue that grows although our rate is a third lower belongs to others, such as a
-/// download. To give way again would only stop the picture.
+/// Up to this queueing delay, a queue that still grows after our rate has fallen by a third is
+/// attributed to other traffic, such as a download. Backing off again would only stop the video.
 const FOREIGN_QUEUE: i64 = 400_000;
-/// A queue has grown if it is longer by this, and by a quarter.
+/// A queue counts as grown if its delay has risen both by this much and by a quarter.
 const GROWTH: i64 = 10_000;
-/// The delay without a queue is the least within one to two times so many intervals: clocks drift,
-/// and routes change.
+/// The base delay (without a queue) is the minimum over the present and the previous period of this
+/// many intervals. Older values expire, because clocks drift and routes change.
 const BASE_INTERVALS: u32 = 50;
-/// So many losses within so many packets mean congestion, also without a queue. Radio loses fewer.
+/// This many losses within `LOSSES_WITHIN` packets mean congestion, even without a queue. Radio
+/// links lose fewer.
 const LOSSES: u32 = 15;
 const LOSSES_WITHIN: u32 = 100;
-/// After such a step between two arrivals, the line was idle or the client's clock has jumped.
+/// A gap of this length between two arrivals means that the line was idle or the client's clock has
+/// jumped. The detector then starts afresh.
 const GAP: i64 = 2_000_000;
 
 #[derive(Debug)]
 pub struct Congestion {
-    /// Bits a second.
+    /// The rate that the line has delivered, in bits a second.
     pub delivered: u64,
-    /// The line loses packets, or gets twice what it delivers.
+    /// Whether the line loses packets, or is sent twice as much as it delivers.
     pub is_severe: bool,
 }
 
@@ -44,20 +47,21 @@ pub struct Detector {
     intervals: u32,
     /// The least delay of the previous and of the present period.
     base: Option<[i64; 2]>,
-    /// The delay when the queue last grew, or the least since. `None` without a queue.
+    /// The delay when the queue last grew, or the lowest delay since then. `None` without a queue.
     level: Option<i64>,
     /// The rate at which the present queue first grew.
     first_rate: Option<u64>,
     packets: u32,
     lost: u32,
-    /// The present interval has seen too many losses...
+    /// Whether the present interval has had too many losses.
     is_lossy: bool,
-    /// ...and the one before has.
+    /// Whether the previous interval had too many losses.
     was_lossy: bool,
 }
 
 impl Detector {
-    /// Takes the packets in the order in which they left.
+    /// Records a packet's fate, and returns the congestion if it detects any. Pass the packets in
+    /// the order in which they were sent.
     pub fn observe(&mut self, bits: u64, fate: Fate) -> Option<Congestion> {
         let is_lost = matches!(fate, Fate::Lost);
         self.count(is_lost);
@@ -88,7 +92,8 @@ impl Detector {
             return None;
         }
         let interval = std::mem::replace(&mut self.interval, next)?;
-        // The interval after the losses gives the rate: a short outage is over by then.
+        // The rate is measured in the interval after the losses, since a short outage is over by
+        // then.
         let was_lossy = std::mem::replace(&mut self.was_lossy, std::mem::take(&mut self.is_lossy));
         let keeps_losing = was_lossy && interval.has_loss;
         let queue = interval.least_delay - self.update_base(interval.least_delay);
@@ -104,7 +109,7 @@ impl Detector {
         })
     }
 
-    /// The packet has arrived, and has met no queue.
+    /// Whether the packet has arrived without being delayed by a queue.
     pub fn is_calm(&self, fate: Fate) -> bool {
         let mut bases = self.base.into_iter().flatten();
         matches!(fate, Fate::Arrived { delay, .. } if bases.all(|base| delay - base < QUEUE))
@@ -119,7 +124,7 @@ impl Detector {
         }
     }
 
-    /// Returns the delay without a queue.
+    /// Updates the base delay, which is the delay without a queue, and returns it.
     fn update_base(&mut self, delay: i64) -> i64 {
         let [previous, present] = self.base.get_or_insert([delay; 2]);
         self.intervals = (self.intervals + 1) % BASE_INTERVALS;
@@ -130,7 +135,8 @@ impl Detector {
         (*previous).min(*present)
     }
 
-    /// `None` unless there was a queue before this interval, and it is clearly longer now.
+    /// Returns how much the queueing delay has grown. `None` unless there was a queue before this
+    /// interval, and it is clearly longer now.
     fn growth(&mut self, delay: i64, queue: i64) -> Option<i64> {
         if queue < QUEUE {
             (self.level, self.first_rate) = (None, None);

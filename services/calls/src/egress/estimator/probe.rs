@@ -4,12 +4,13 @@ use std::time::Instant;
 
 use super::{Fate, rate};
 
-/// It has failed if all packets that arrive within `QUEUE_LASTS` take this much longer than its fastest...
+/// A probe has failed if, for `QUEUE_LASTS`, all packets that arrive take this much longer than its
+/// fastest packet.
 const QUEUE: i64 = 40_000;
 const QUEUE_LASTS: i64 = 60_000;
-/// ...or if it loses so many packets more than twice what the line usually does.
+/// A probe has failed if its lost packets exceed twice the usual losses by this number.
 const EXTRA_LOSSES: f64 = 3.0;
-/// Fewer packets say nothing.
+/// Minimum number of arrived packets from which a rate is calculated.
 const LEAST_PACKETS: u32 = 5;
 
 #[derive(Debug)]
@@ -19,7 +20,8 @@ pub struct Probe {
     pub until: Instant,
     first_seq: u64,
     last_seq: Option<u64>,
-    /// The first and the last arrival, and the bits after the first.
+    /// The times of the first and the last arrival. `bits` counts what was delivered after the
+    /// first.
     span: Option<(i64, i64)>,
     bits: u64,
     arrived: u32,
@@ -57,7 +59,7 @@ impl Probe {
         }
     }
 
-    /// True if the probe is over.
+    /// Records a packet's fate. Returns true if the probe is over.
     pub fn observe(&mut self, seq: u64, bits: u64, fate: Fate) -> bool {
         if seq < self.first_seq {
             return false;
@@ -90,7 +92,8 @@ impl Probe {
         self.has_queue() || f64::from(self.lost) >= 2.0 * usual + EXTRA_LOSSES
     }
 
-    /// Bits a second. Never more than were sent, however closely they arrived.
+    /// The rate that the probe has delivered, in bits a second. Never more than the sending rate,
+    /// however close together the packets arrived.
     pub fn delivered(&self) -> Option<u64> {
         let (first, last) = self.span.filter(|_| self.arrived >= LEAST_PACKETS)?;
         Some(rate(self.bits, last - first).min(self.rate))
