@@ -104,8 +104,8 @@ async fn activate(session: &Arc<Session>, pending: PendingRequest, request: Acti
     outbound.uncork(frames);
 }
 
-/// Runs steps 1 to 3 of an activation for each group. The deadline keeps an unreachable group
-/// from delaying the others, or a `Welcome`.
+/// Runs steps 1 to 3 of an activation (see [`crate::fanout`]) for each group. The deadline keeps an
+/// unreachable group from delaying the other groups, or a `Welcome`.
 pub(crate) async fn prepare(session: &Arc<Session>, resumes: &[Resume]) -> Vec<Prepared> {
     let until = Instant::now() + limits::ACTIVATE_DEADLINE;
     let prepare = |resume: &Resume| {
@@ -142,8 +142,8 @@ pub(crate) async fn prepare(session: &Arc<Session>, resumes: &[Resume]) -> Vec<P
     stream::iter(work).buffered(AT_ONCE).collect().await
 }
 
-/// Runs step 4 of an activation for each group. The caller has corked the queue, so that no
-/// push overtakes the reply.
+/// Runs step 4 of an activation (see [`crate::fanout`]) for each group. The caller has corked the
+/// outbound queue, which holds pushes back, so that none overtakes the reply.
 pub(crate) fn go_live(session: &Session, prepared: Vec<Prepared>) -> Vec<Activated> {
     let go_live = |Prepared { mut reply, joined }| {
         let Some((group, info)) = joined else {
@@ -166,9 +166,9 @@ pub(crate) fn go_live(session: &Session, prepared: Vec<Prepared>) -> Vec<Activat
     prepared.into_iter().map(go_live).collect()
 }
 
-/// The tentative entries of groups that have just become active. Read after the groups are
-/// live: later entries arrive as pushes, and the client may get an entry twice, but misses
-/// none.
+/// Returns frames with the tentative entries of groups that have just become active. Call it after
+/// the groups are live: later entries then arrive as pushes, so the client may get an entry twice,
+/// but misses none.
 pub(crate) fn tentative(session: &Session, replies: &[Activated]) -> Vec<Bytes> {
     if !session.recipient.tentative {
         return Vec::new();
@@ -214,8 +214,9 @@ async fn join(
     Ok((group, reply, info))
 }
 
-/// The error for a watcher whom a copy has refused. Clients take `not_found` as final, and the
-/// copy may lack the group, or the setting that admits watchers.
+/// Returns the error for a watcher who was refused on the basis of a replica. Clients take
+/// `not_found` as final, so the refusal is confirmed first: the replica may not yet have the group,
+/// or the setting that admits watchers.
 async fn refuse_watcher(session: &Session, group: &[u8], until: Instant) -> Fault {
     let is_watchable = async { session.core.confirm_watchable(group_id(group)?).await };
     match timeout_at(until, is_watchable).await {
@@ -240,7 +241,7 @@ async fn subscribe(
     group: GroupId,
     wants_to_watch: bool,
 ) -> Result<(GroupSubscription, bool), Fault> {
-    // First, so that the node does not follow groups for outsiders.
+    // Check access first, so that the node does not follow groups for outsiders.
     let watched = match wants_to_watch || session.recipient.is_visitor {
         true => Box::pin(session.admit_watcher(group)).await?,
         false => session.member(group).await.map(|_| None)?,
@@ -307,7 +308,7 @@ async fn read_state(
         visible_from: info.visible_from,
         error: None,
         keep_ms: session.period(group, &value, &info.head).keep_ms(),
-        // The newest entry stays, as it does in a cut.
+        // The newest entry never counts as expired, just as retention never deletes it.
         expired_seq: (value.expired)
             .map_or(0, |mark| mark.seq.min(info.head.seq.saturating_sub(1))),
         opening: None,
@@ -350,8 +351,9 @@ async fn membership(
     }
 }
 
-/// The last seq of the log, if the home confirms that it is before `seq`: an operator has
-/// restored a backup. A copy that only lags, even that of a voter, proves nothing.
+/// Returns the last seq of the log if the home confirms that it is lower than `seq`, which means
+/// that an operator has restored a backup. A replica, even that of a voter, cannot prove this,
+/// because it may only lag.
 async fn end_before(session: &Session, group: GroupId, seq: u64) -> Option<u64> {
     if seq == 0 {
         return None;
@@ -402,8 +404,9 @@ async fn can_resume(
     if !head.is_archived(resume.seq) {
         return found.await;
     }
-    // A group opens without the bucket. A refusal would make the client drop its history, while
-    // it notices another history itself, by the chain of the next entry.
+    // Activation must work while the archive's bucket is unavailable, so assume a match then. A
+    // refusal would make the client drop its history. If the histories do differ, the client
+    // notices that from the chain of the next entry.
     match timeout(ARCHIVE_WAIT, found).await {
         Ok(Err(fault)) if fault.code.temporary() => Ok(true),
         found => found.unwrap_or(Ok(true)),
@@ -451,7 +454,7 @@ async fn deactivate(session: &Arc<Session>, pending: PendingRequest, request: De
         if !fanout.is_active(recipient, &group) {
             continue;
         }
-        // A watcher who has joined since has the group in its list.
+        // A watcher who has joined since the activation has the group among the passive groups.
         let is_listed = recipient.groups.lock().passive.contains(&group);
         let may_be_member = is_listed || fanout.is_active_member(recipient, &group);
         fanout.leave(recipient, &group);

@@ -8,10 +8,11 @@ use folkmoot_wire::proto::server_frame;
 
 use crate::session::{PendingRequest, Session};
 
-/// A handler that has not begun yet.
+/// The future of a request handler, not yet polled.
 pub(super) type Handler = Pin<Box<dyn Future<Output = Result<server_frame::Body, Fault>> + Send>>;
 
-/// The largest reply to a request. A session makes fewer large replies at the same time.
+/// How large the reply to a request can be. A session runs fewer handlers with large replies at the
+/// same time.
 pub(super) enum ReplySize {
     Small,
     /// The reply may be as large as a frame.

@@ -1,4 +1,5 @@
-//! An admin accepts a user who has asked to join: with an answer, by adding them, or by inviting them.
+//! Accepts an applicant, a user who has asked to join a group. An admin can do so by answering the
+//! request, by adding the user, or by inviting them.
 
 use folkmoot_actions::access::person_of;
 use folkmoot_actions::kinds::{self, UserRight};
@@ -15,8 +16,8 @@ pub(super) async fn is_admin(session: &Session, group: GroupId) -> Result<bool, 
     Ok(authority.role >= Role::Admin as i32)
 }
 
-/// Whether this session answers a request by adding the user. Without an answer it does not: the user
-/// then gets no further rights.
+/// Whether adding `user` accepts their request to join: they are an applicant, and the session's
+/// user is an admin. Returns false if a read fails, so that `user` gets no further rights.
 pub(super) async fn is_answer(session: &Session, group: GroupId, user: UserId) -> bool {
     let asked = session
         .core
@@ -26,13 +27,15 @@ pub(super) async fn is_answer(session: &Session, group: GroupId, user: UserId) -
         && is_admin(session, group).await == Ok(true)
 }
 
-/// Whether the user of this session becomes accepted by joining. Who may join anyway is no applicant.
+/// Whether the session's user is accepted through an invitation when they join. Always false for a
+/// user who has the right to join anyway, and so is no applicant.
 pub(super) async fn is_invited(session: &Session, group: GroupId) -> Result<bool, Fault> {
     Ok(!session.may(UserRight::Join).await?
         && is_accepted_by_invitation(&*session.core.cluster_port, group, session.user).await?)
 }
 
-/// Proposes the join of an applicant, and gives the default kind to an account that has waited for it.
+/// Proposes the join of an applicant. If their account still has the kind `APPLICANT`, gives it the
+/// default kind.
 pub(super) async fn accept(
     session: &Session,
     group: GroupId,
@@ -40,11 +43,13 @@ pub(super) async fn accept(
     join: command::Op,
 ) -> Result<server_frame::Body, Fault> {
     let (cluster_port, own) = (&*session.core.cluster_port, user.self_group());
-    // First, so that the request stays open while the user's home is unreachable.
+    // Read the kind before the join, so that the request to join stays open while the user's home
+    // is unreachable.
     let waits = kinds::are_in_use(cluster_port.placement().state())
         && person_of(cluster_port.row_at_home(own, RowKey::Person).await?).kind == kinds::APPLICANT;
     let sent = reply_to(cluster_port.propose(group, join).await?)?;
-    // Last: a user whom the group has refused must not become a colleague.
+    // Change the kind after the join: a user whom the group has refused must not become a
+    // colleague.
     if waits {
         let op = kinds::change(cluster_port, user, Some(String::new()), None)?;
         session.change(own, op).await?;

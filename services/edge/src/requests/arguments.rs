@@ -1,4 +1,4 @@
-//! Decodes the arguments of requests, and words the common refusals.
+//! Decodes the arguments of requests, and builds the common errors.
 
 use std::time::Duration;
 
@@ -8,7 +8,8 @@ pub(super) fn invalid(detail: impl Into<String>) -> Fault {
     Fault::new(Code::Invalid, detail)
 }
 
-/// The refusal of a request beyond a limit of the user.
+/// The error for a request that exceeds a rate limit of the user. The client may retry after
+/// `wait`.
 pub(super) fn too_many(what: &str, wait: Duration) -> Fault {
     Fault::new(Code::TooManyRequests, what).retry_after(wait.as_millis() as u64 + 1)
 }
@@ -34,12 +35,13 @@ pub(super) fn user_id(bytes: &[u8]) -> Result<UserId, Fault> {
     UserId::from_slice(bytes).map_err(|error| invalid(error.to_string()))
 }
 
-/// Checks that the application's data is empty or a JSON object. Check its size first.
+/// Checks that the application's data is empty or a JSON object. The caller must check its size
+/// first.
 pub(super) fn check_json(data: &str) -> Result<(), Fault> {
     if !data.is_empty()
         && let Err(error) = serde_json::from_str::<serde_json::Map<_, _>>(data)
     {
-        // The message of the parser can quote the whole text.
+        // Report only the position, because the parser's message can quote the whole text.
         let (line, column) = (error.line(), error.column());
         return Err(invalid(format!(
             "data: must be a JSON object (line {line}, column {column})"

@@ -25,7 +25,7 @@ pub(super) async fn get(session: &Session, request: &GetBan) -> Result<server_fr
         ..GetMessages::default()
     };
     let found = cluster_port.messages(group, wanted, 0).await?;
-    // An import bans without an entry, so this one may be any.
+    // An imported ban has no entry, so the entry at this seq may be unrelated.
     let entry = found.entries.into_iter().find(|entry| {
         let header = entry.decode_header().unwrap_or_default();
         header.kind() == Kind::Ban && header.subject == session.user.to_bytes()
@@ -38,7 +38,8 @@ pub(super) async fn get(session: &Session, request: &GetBan) -> Result<server_fr
     }))
 }
 
-/// The name in the user's own rows. Later names of the group are not for them.
+/// Returns the group's name as stored in the user's self group. A banned user must not learn later
+/// names of the group.
 async fn known_name(session: &Session, group: GroupId) -> Result<String, Fault> {
     let (cluster_port, own) = (&session.core.cluster_port, session.user.self_group());
     for key in [RowKey::Listed(group), RowKey::Departure(group)] {

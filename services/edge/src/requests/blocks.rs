@@ -1,5 +1,5 @@
-//! Hides the status and presence of a user from those whom they have blocked, and also if their home
-//! does not answer in time.
+//! Hides the status and presence of a user from those whom the user has blocked. Also hides them if
+//! the user's home does not answer in time.
 
 use std::time::Duration;
 
@@ -11,7 +11,7 @@ use crate::session::Session;
 
 const WAIT: Duration = Duration::from_secs(1);
 
-/// Whether `user` has blocked the user of the session, or nobody can tell in time.
+/// Whether `user` has blocked the session's user. Also true if the read fails or times out.
 pub(super) async fn may_be_blocked_by(session: &Session, user: UserId) -> bool {
     if user == session.user {
         return false;

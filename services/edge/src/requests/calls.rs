@@ -1,4 +1,4 @@
-//! Calls: starts them, and leads devices to their forwarder.
+//! Starts calls, and connects devices to the call's forwarder (media server).
 
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
@@ -32,13 +32,15 @@ use crate::calls::Calls;
 use crate::session::Session;
 use crate::session::send_queue::reply_to;
 
-/// What clients show that know no calls.
+/// The text that clients without support for calls show for a call's message.
 const FALLBACK_TEXT: &str = "📞 Call";
-/// In a larger group, only members who may be rung ask its home whether a call has just begun.
+/// Member count above which `GetCall` asks the group's home about a call that has just begun only
+/// for members whom the call may be ringing.
 const CROWD: u32 = 1_000;
-/// How long `LeaveCall` waits for the end of a direct call, which another device can keep going...
+/// Maximum time that `LeaveCall` waits for a direct call to end. Another device can keep the call
+/// going.
 const END_WAIT: Duration = Duration::from_secs(2);
-/// ...and how often it looks.
+/// Interval at which `LeaveCall` checks whether a direct call has ended.
 const END_LOOK: Duration = Duration::from_millis(150);
 
 fn calls_of(session: &Session) -> Result<Arc<Calls>, Fault> {
@@ -81,7 +83,8 @@ pub(super) async fn start(session: &Session, request: StartCall) -> Result<Body,
     Ok(reply)
 }
 
-/// The body of a call's message. In an encrypted conversation, only a member's device can write one.
+/// Builds the body, cipher and encrypted parts of a call's message. In an encrypted conversation,
+/// the body comes from the request, because only a member's device can encrypt it.
 fn message_of(
     group: GroupId,
     request: &StartCall,
@@ -100,14 +103,16 @@ fn message_of(
         return Err(invalid("body: only for calls in encrypted conversations"));
     }
     let content = Content {
-        // Without `fallback`: released clients hide such a text, and would show an empty message.
+        // Do not set `fallback`: released clients hide a fallback text, and would show an empty
+        // message.
         text: FALLBACK_TEXT.to_owned(),
         ..Content::default()
     };
     Ok((content.encode_to_vec().into(), Cipher::None, None))
 }
 
-/// A node cannot tell sealed frames from others. This keeps a client from sending plain ones by mistake.
+/// Refuses a call in an encrypted conversation unless the client says that it encrypts its media
+/// (`seals`). A node cannot tell encrypted frames from plain ones, so this only prevents mistakes.
 fn check_seals(group: GroupId, seals: bool) -> Result<(), Fault> {
     if group.is_encrypted() && !seals {
         let detail = "the conversation is encrypted, and this client does not encrypt calls";
@@ -136,7 +141,8 @@ async fn rung(session: &Session, group: GroupId, chosen: &[Bytes]) -> Result<Vec
     Ok(users.iter().map(|user| user.to_bytes()).collect())
 }
 
-/// The row of a group from the nearest copy, or from the home if that copy lacks what is expected.
+/// Reads the group's row from the nearest replica. If that row does not satisfy `is_expected`,
+/// reads it from the home.
 async fn newest_group(
     session: &Session,
     group: GroupId,
@@ -152,7 +158,7 @@ async fn newest_group(
     ))
 }
 
-/// The node that forwards a call, for a member of its group.
+/// Returns the node that forwards a call. Fails if the user is not a member of the call's group.
 async fn forwarder_of(session: &Session, call: CallId) -> Result<NodeId, Fault> {
     session.member(call.group).await?;
     let is_running = |value: &GroupValue| running_call(value, call.seq).is_ok();
@@ -206,7 +212,8 @@ pub(super) async fn join(session: &Session, request: JoinCall) -> Result<Body, F
     };
     check_seals(call.group, request.seals)?;
     match find_seat(session, call, &request).await {
-        // Clients take this as the end of the call, and a copy may only lack its start.
+        // Clients take `TargetNotFound` as the end of the call. Confirm it with the home, because a
+        // replica may just not have the call's start yet.
         Err(fault) if fault.code == Code::TargetNotFound => {
             let cluster_port = &session.core.cluster_port;
             let row = cluster_port.confirmed_row(call.group, RowKey::Group);
@@ -224,14 +231,15 @@ async fn find_seat(session: &Session, call: CallId, request: &JoinCall) -> Resul
     let former = forwarder_of(session, call).await?;
     let is_silent = |fault: &Fault| fault.code != Code::TargetNotFound;
     let mut described = locate(session, call, former, request.seat).await;
-    // Twice, because a move interrupts a direct call.
+    // Try once more before moving the call to another node, because a move interrupts a direct
+    // call.
     if described.as_ref().is_err_and(is_silent) {
         described = locate(session, call, former, request.seat).await;
     }
     if request.offer.is_empty() {
         let node = node_of_seat(session, &described);
         return match take_seat(session, call, node, "", request.seat).await {
-            // That node was only a guess.
+            // `locate` failed, so the node that was asked was only a guess.
             Err(fault) if fault.code == Code::NotFound && described.is_err() => {
                 Err(Code::Unavailable.into())
             }
@@ -239,7 +247,8 @@ async fn find_seat(session: &Session, call: CallId, request: &JoinCall) -> Resul
         };
     }
     let located = (described.as_ref()).map_or(cluster_port.node(), |reply| NodeId(reply.node));
-    // Without the home, so that a person can return while it is unreachable.
+    // Renew an existing seat without asking the home, so that a person can reconnect while the home
+    // is unreachable.
     if request.seat != 0 {
         match take_seat(session, call, located, &request.offer, request.seat).await {
             Err(fault) if fault.code == Code::NotFound || described.is_err() => {}
@@ -247,7 +256,7 @@ async fn find_seat(session: &Session, call: CallId, request: &JoinCall) -> Resul
             seat => return seat,
         }
     }
-    // Before the proposal, which counts the person as one of the call.
+    // Check the limit before the proposal, which records the person as a participant of the call.
     if described
         .as_ref()
         .is_ok_and(|call| call.seats as usize >= SEATS)
@@ -271,7 +280,7 @@ async fn find_seat(session: &Session, call: CallId, request: &JoinCall) -> Resul
     let is_unknown = described.is_err_and(|fault| !is_silent(&fault));
     if !is_direct && !is_unknown && located != forwarder {
         match take_seat(session, call, located, &request.offer, 0).await {
-            // That node is full, or stops.
+            // That node is full or is shutting down, so fall back to the call's forwarder.
             Err(fault) if fault.code.temporary() => {}
             seat => return seat,
         }
@@ -279,7 +288,8 @@ async fn find_seat(session: &Session, call: CallId, request: &JoinCall) -> Resul
     take_seat(session, call, forwarder, &request.offer, 0).await
 }
 
-/// Asks the node in the row of the group where this seat is, or where a new one belongs.
+/// Asks `forwarder`, the node that the group's row names, which node has this seat, or which should
+/// get a new one.
 async fn locate(
     session: &Session,
     call: CallId,
@@ -292,7 +302,8 @@ async fn locate(
     cluster_port.call(forwarder, request).await
 }
 
-/// Without an answer, a seat is most likely at this node.
+/// Returns the node that has the seat, given the result of `locate`. If `locate` failed, returns
+/// this node, which is the most likely one.
 fn node_of_seat(session: &Session, located: &Result<CallReply, Fault>) -> NodeId {
     match located {
         Ok(reply) if reply.seat_node != 0 => NodeId(reply.seat_node),
@@ -349,22 +360,23 @@ pub(super) async fn leave(session: &Session, request: &LeaveCall) -> Result<Body
         cluster_port.call(node, call.request(leave)).await
     };
     match left.await {
-        // The other one may have hung up first.
+        // The other participant may have hung up first.
         Err(fault) if fault.code == Code::TargetNotFound => Ok(Body::Ok(Done {})),
         Err(fault) => Err(fault),
         Ok(_) => {
-            // The seat is free, whatever becomes of this.
+            // The seat is already free, so the result of this wait does not matter.
             _ = timeout(END_WAIT, until_direct_call_ends(session, call)).await;
             Ok(Body::Ok(Done {}))
         }
     }
 }
 
-/// Waits for the commit of the end, so that the user's next `StartCall` does not meet this call.
+/// Waits until the end of a direct call is committed, so that the user's next `StartCall` does not
+/// find this call still running.
 async fn until_direct_call_ends(session: &Session, call: CallId) -> Result<(), Fault> {
     let cluster_port = &session.core.cluster_port;
     let mut value = group_of(cluster_port.row(call.group, RowKey::Group).await?);
-    // A copy that does not have the call yet cannot know of its end.
+    // A replica that does not have the call's start yet cannot know whether the call has ended.
     while value.kind() == GroupKind::Direct
         && (value.seq < call.seq || running_call(&value, call.seq).is_ok())
     {
@@ -374,7 +386,7 @@ async fn until_direct_call_ends(session: &Session, call: CallId) -> Result<(), F
     Ok(())
 }
 
-/// Whether an unread message names the user, as that of a call does when it rings them.
+/// Whether an unread message mentions the user. A call's message mentions the users whom it rings.
 async fn is_mentioned(session: &Session, group: GroupId) -> bool {
     let cluster_port = &session.core.cluster_port;
     let states = cluster_port.read_states(session.user, &[group]).await;

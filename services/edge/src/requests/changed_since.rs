@@ -14,9 +14,10 @@ use bytes::{Buf, BufMut, Bytes, BytesMut};
 use folkmoot_wire::{ShardId, UserId};
 
 const FORMAT: u8 = 1;
-/// The same with the encrypted conversations. A client that gains or loses them gets the whole list.
+/// Format byte of a token whose list includes encrypted conversations. A client that gains or loses
+/// support for them gets the whole list.
 const FORMAT_WITH_ENCRYPTED: u8 = 2;
-/// Most shards in a token. The groups of further shards count as changed.
+/// Maximum number of shards in a token. The groups of further shards count as changed.
 const SHARDS_MAX: usize = 4_096;
 
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -44,7 +45,7 @@ impl Token {
         out.freeze()
     }
 
-    /// Decodes a token of this user.
+    /// Decodes a token. Returns `None` if it is invalid or belongs to another user than `user`.
     pub(super) fn decode(mut bytes: &[u8], user: &UserId) -> Option<Self> {
         const HEAD: usize = 1 + UserId::LEN + 8;
         const EACH: usize = 12;
@@ -75,8 +76,8 @@ impl Token {
         })
     }
 
-    /// Forgets the shards whose highest version is lower `now`. After a restored backup, their
-    /// groups have changed although no version has grown.
+    /// Removes the shards whose current version in `now` is lower than the token's. This happens
+    /// after a backup is restored: their groups have changed although no version has grown.
     pub(super) fn forget_undone(&mut self, now: &BTreeMap<ShardId, u64>) {
         self.shards
             .retain(|shard, seen| now.get(shard).is_none_or(|version| *version >= *seen));

@@ -1,4 +1,4 @@
-//! Messages that begin with a slash and the name of a command: the bot gets them, and not the
+//! Slash commands: messages that begin with a slash and a command's name go to a bot instead of the
 //! group.
 
 use std::sync::Arc;
@@ -21,8 +21,8 @@ pub(super) struct Command {
     text: String,
 }
 
-/// Finds the bot for a line, which is a message without its slash. `None`: it is an ordinary
-/// message.
+/// Finds the command and its bot for `line`, a message without its leading slash. Returns `None`
+/// for an ordinary message.
 pub(super) async fn find(session: &Session, group: GroupId, line: &str) -> Option<Command> {
     session.core.options.commands.as_ref()?;
     let (name, text) = line.split_once(char::is_whitespace).unwrap_or((line, ""));
@@ -33,7 +33,7 @@ pub(super) async fn find(session: &Session, group: GroupId, line: &str) -> Optio
     };
     let cluster_port = &session.core.cluster_port;
     let placement = cluster_port.placement();
-    // Most messages with a slash end here, without a look at the group.
+    // Most messages with a slash return here, without a read of the group's rows.
     placement.state().bots.iter().find(knows)?;
     let row = cluster_port.row(group, RowKey::Bots).await.ok()?;
     let value = bots_of(row);
@@ -96,7 +96,8 @@ async fn start(
     service.run(Arc::clone(&session.core.cluster_port), call)
 }
 
-/// Checks the rules for messages, as the home of the group knows them. Returns the user's nick.
+/// Checks that the user may post in the group, with the rows at the group's home. Returns the
+/// user's nick.
 async fn may_write(session: &Session, group: GroupId, thread: u64) -> Result<String, Fault> {
     let cluster_port = &session.core.cluster_port;
     let (member, value) = futures_util::try_join!(
@@ -104,7 +105,7 @@ async fn may_write(session: &Session, group: GroupId, thread: u64) -> Result<Str
         cluster_port.row_at_home(group, RowKey::Group),
     )?;
     let Some(row::Value::Group(value)) = value.and_then(|row| row.value) else {
-        // The voter that answered lacks a group that has a member.
+        // The member row exists, so the voter that answered just lacks the group's row.
         return Err(Code::NotHere.into());
     };
     let authority = member.authority.unwrap_or_default();
@@ -128,7 +129,8 @@ async fn may_write(session: &Session, group: GroupId, thread: u64) -> Result<Str
     }
 }
 
-/// Whether a member who sees the entries from `visible_from` on can answer to the entry `root`.
+/// Whether a member who sees the entries from `visible_from` on can reply in a thread under the
+/// entry `root`.
 async fn has_thread(
     session: &Session,
     group: GroupId,

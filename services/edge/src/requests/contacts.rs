@@ -24,16 +24,18 @@ use crate::fanout::contact;
 use crate::session::Session;
 use crate::session::rights::no_such_user;
 
-/// Most contacts in one reply, and the bytes after which it ends, so that it fits into a frame.
+/// Maximum number of contacts in one reply. A reply also ends after `PAGE_BYTES`, so that it fits
+/// into a frame.
 const PAGE_CONTACTS: u32 = 300;
 const PAGE_BYTES: usize = limits::CLIENT_FRAME_MAX / 2;
-/// How often and how long to wait until this node follows the user's self group.
+/// Maximum number of checks whether this node follows the user's self group, and the interval
+/// between them.
 const FOLLOWED: (u32, Duration) = (100, Duration::from_millis(30));
-/// Time before `GetContacts.since` from which on changes are repeated: the clocks of two homes
-/// can differ, and contacts can change between two pages.
+/// Changes from this many milliseconds before `GetContacts.since` are sent again, because the
+/// clocks of two homes can differ, and contacts can change between two pages.
 const REPEATED_MS: u64 = 60_000;
 
-/// Changes what the user decided about another one.
+/// Changes the user's relation to another user: friendship, remark or block.
 pub(super) async fn update(
     session: &Arc<Session>,
     request: UpdateContact,
@@ -227,14 +229,15 @@ pub(super) async fn list(session: &Session, request: &GetContacts) -> Result<Con
     })
 }
 
-/// The time from which on changes are sent to a client that knows those until `since`.
+/// Returns the timestamp after which changes are sent to a client that knows those up to `since`.
+/// It is [`REPEATED_MS`] earlier.
 pub(super) fn since_before(since: u64) -> u64 {
     let since = Hlc::from_u64(since).millis();
     Hlc::from_parts(since.saturating_sub(REPEATED_MS), 0).as_u64()
 }
 
-/// Waits until this node follows the user's self group. If that takes long, the reply comes from
-/// the nearest copy.
+/// Waits until this node follows the user's self group. Gives up if that takes long, and the caller
+/// then reads from the nearest replica.
 pub(super) async fn followed(session: &Session) {
     for _ in 0..FOLLOWED.0 {
         if !session.recipient.bumps || session.own_list.get().is_some() {

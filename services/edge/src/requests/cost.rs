@@ -1,4 +1,4 @@
-//! What a request takes of the limits of its user, and of the memory of its session.
+//! What a request costs: against the rate limits of its user, and in the memory of its session.
 
 use folkmoot_wire::limits;
 use folkmoot_wire::proto::{Kind, Rekey, Send, Streaming, UpdateOwn};
@@ -7,30 +7,32 @@ use prost::Message;
 /// The cost of a request.
 #[derive(Debug, Clone, Copy, Default)]
 pub(crate) struct Cost {
-    /// The work of the voters, in small messages.
+    /// The work for the voters, as the equivalent number of small messages.
     pub(crate) sends: u32,
-    /// The bytes that stay on their disks.
+    /// The bytes that stay on the voters' disks.
     pub(crate) bytes: usize,
 }
 
-/// The request needs no commit of its own.
+/// The cost of a request that needs no commit of its own.
 pub(super) const FREE: Cost = replaces(0);
 
-/// The request replaces something that is already stored, or what it stores has a limit of its own.
+/// The cost of a request that replaces stored data, or whose stored data has a limit of its own.
 pub(super) const fn replaces(sends: u32) -> Cost {
     Cost { sends, bytes: 0 }
 }
 
-/// The request adds an entry or a row of about its own size.
+/// The cost of a request that adds an entry or a row of about the request's size.
 pub(super) fn adds(sends: u32, request: &impl Message) -> Cost {
     let bytes = limits::STORED_BYTES + request.encoded_len();
     Cost { sends, bytes }
 }
 
-/// The edit that stops a streamed message may have its longest text.
+/// The cost of `StopStream`, in small messages. The edit that stops a streamed message may contain
+/// the longest allowed text.
 pub(super) const STOP_SENDS: u32 = (limits::live::STREAM_TEXT_MAX / limits::SEND_BYTES) as u32;
 
-/// The pieces of a streamed message have paid for its text. The handler charges what they lacked.
+/// The cost of a `Send`. The bytes of a finished streamed message are left out, because they were
+/// charged with its pieces. The handler charges any remainder.
 pub(super) fn send_cost(send: &Send) -> Cost {
     let mut cost = adds(message_sends(send), send);
     if send.streaming() == Streaming::Finished {
@@ -39,8 +41,9 @@ pub(super) fn send_cost(send: &Send) -> Cost {
     cost
 }
 
-/// All voters receive the bytes of a message, and the home stores each mention. A change of the
-/// profile costs as much as with a request of its own.
+/// The cost of a message in `sends`. It grows with the bytes, which all voters receive, and with
+/// the mentions, which the home stores. A change of the profile costs as much as with a request of
+/// its own.
 fn message_sends(send: &Send) -> u32 {
     let mentions = send.mentions.len() + send.removed_mentions.len();
     let cost = 1 + send.body.len() / limits::SEND_BYTES + mentions;
@@ -57,12 +60,13 @@ pub(super) fn draft_sends(update: &UpdateOwn) -> u32 {
     1 + (bytes / limits::SEND_BYTES) as u32
 }
 
-/// As much as a message of the size of the request.
+/// The cost in `sends` of a message that is as large as `request`.
 pub(super) fn sends_by_size(request: &impl Message) -> u32 {
     1 + (request.encoded_len() / limits::SEND_BYTES) as u32
 }
 
-/// The entry and the copies stay. The tree replaces the one before.
+/// The cost of a `Rekey`. Its entry and key copies count as stored bytes. Its `info` and `tree` do
+/// not, because they replace the previous ones.
 pub(super) fn rekey_cost(rekey: &Rekey) -> Cost {
     let mut cost = adds(sends_by_size(rekey), rekey);
     cost.bytes -= rekey.info.len() + rekey.tree.len();

@@ -21,7 +21,7 @@ use crate::session::additions::unwanted;
 use crate::session::rights::no_such_user;
 use crate::session::{Session, refuse_rejected};
 
-/// Pauses before a missing user is looked up again.
+/// Pauses between look-ups of a missing user, who may have been created a moment ago.
 const NEW_USER: [Duration; 3] = [
     Duration::from_millis(50),
     Duration::from_millis(200),
@@ -67,8 +67,8 @@ pub(super) async fn create(
     created(group, propose(session, group, append).await?)
 }
 
-/// Proposes the first entry of a group, within the daily limit of the user. A group that the user
-/// already has does not count.
+/// Proposes the first entry of a group, within the user's daily limit of new groups. A group that
+/// the user is already a member of does not count.
 async fn propose(session: &Session, group: GroupId, append: Append) -> Result<Outcome, Fault> {
     let is_newcomer = session.is_new().await;
     let charged = charge(session, is_newcomer);
@@ -102,7 +102,7 @@ fn charge(session: &Session, is_newcomer: bool) -> Result<(), Fault> {
     Ok(())
 }
 
-/// The region with this name, or this node's region without one.
+/// Returns the id of the region with this name, or of this node's region if the name is empty.
 pub(super) fn home(session: &Session, region: &str) -> Result<RegionId, Fault> {
     let cluster_port = &session.core.cluster_port;
     let placement = cluster_port.placement();
@@ -130,7 +130,7 @@ fn new_group_id(
     group_id_from(home, hasher.finalize().as_bytes(), is_encrypted)
 }
 
-/// The id of a group that somebody may create later.
+/// Returns a random id for a group that somebody may create later.
 pub(super) fn random_group_id(session: &Session, home: RegionId) -> GroupId {
     let mut bytes = [0; 32];
     session.core.cluster_port.random(&mut bytes);
@@ -186,7 +186,7 @@ pub(super) async fn open_direct(
         true => GroupId::encrypted_direct(&session.user, &peer),
         false => GroupId::direct(&session.user, &peer),
     };
-    // Members of an existing group can still use it.
+    // A user who may no longer reach the peer can still open an existing direct group.
     let is_hidden = !session.reaches(peer).await? && session.member(group).await.is_err();
     if !exists(&**cluster_port, peer).await? || is_hidden {
         return Err(no_such_user());

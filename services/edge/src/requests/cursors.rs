@@ -1,4 +1,4 @@
-//! How far members have read, and what has reached them.
+//! Read cursors and delivery receipts of members.
 
 use std::time::Duration;
 
@@ -37,8 +37,9 @@ pub(super) async fn mark_read(
     })
 }
 
-/// Moves the cursor of a member, and tells their devices. `is_hidden`: others get no receipt.
-/// `reader`: the session that asks. Returns how long its next mark would wait.
+/// Moves the read cursor of a member, and notifies their devices. With `is_hidden`, others get no
+/// read receipt. `reader` is the requesting session. Returns how long that session's next read mark
+/// would be delayed.
 pub(crate) async fn move_cursor(
     core: &Core,
     group: GroupId,
@@ -58,7 +59,8 @@ pub(crate) async fn move_cursor(
         head = latest.ok_or(Code::NotFound)?;
     }
     if seq > head.seq {
-        // The voter that answered may lag too, and clients do not repeat a refused cursor.
+        // The voter that answered may lag too. Confirm the head, because clients do not retry a
+        // refused read mark.
         let latest = core.cluster_port.confirmed_head(group).await?;
         head = latest.ok_or(Code::NotFound)?;
     }
@@ -91,12 +93,13 @@ pub(crate) async fn move_cursor(
     Ok(Duration::ZERO)
 }
 
-/// Older messages get no mark, in milliseconds. Nobody waits for it any longer, and after an upgrade
-/// or an import, each list would otherwise write a row into every old chat.
+/// Maximum age of a message that is still marked as delivered, in milliseconds. Nobody waits for an
+/// older receipt, and after an upgrade or an import, listing the groups would otherwise write a row
+/// into every old chat.
 const DELIVERY_AGE_MS: u64 = 30 * 24 * 3_600_000;
 
-/// Notes that a message is in the answer to a request of this session. A request shows that
-/// the device is there, while a push may wait in the queue of a dead connection.
+/// Marks a message as delivered because it is in a response to this session. A request shows that
+/// the device is online, whereas a push may wait in the queue of a dead connection.
 pub(super) fn note_delivery(session: &Session, group: GroupId, members: u32, last: &LastMessage) {
     let now_ms = session.core.cluster_port.wall_ms();
     let is_recent = now_ms.saturating_sub(Hlc::from_u64(last.hlc).millis()) < DELIVERY_AGE_MS;
@@ -105,7 +108,7 @@ pub(super) fn note_delivery(session: &Session, group: GroupId, members: u32, las
             delivered: last.seq,
             ..Progress::default()
         };
-        // Without room, the message counts as sent until the user reads it.
+        // If the queue is full, the message shows as sent, not delivered, until the user reads it.
         let _ = session
             .core
             .cluster_port
@@ -113,7 +116,8 @@ pub(super) fn note_delivery(session: &Session, group: GroupId, members: u32, las
     }
 }
 
-/// A cursor with the running counts at a seq.
+/// Builds the cursor for `seq`, with the running counts at that entry. `None` if the entry is
+/// archived or cannot be read.
 async fn cursor_at(core: &Core, group: GroupId, head: &Head, seq: u64) -> Option<CursorValue> {
     let cursor = |count, at_all| CursorValue {
         seq,
@@ -124,7 +128,7 @@ async fn cursor_at(core: &Core, group: GroupId, head: &Head, seq: u64) -> Option
     if seq == head.seq {
         return Some(cursor(head.count, head.at_all));
     }
-    // A read mark does not wait for the bucket.
+    // A read mark must not wait for the archive's bucket.
     if head.is_archived(seq) {
         return None;
     }
@@ -173,7 +177,8 @@ fn cursor_for(viewer: UserId, has_receipts: bool, row: Row) -> Option<UserCursor
     };
     let cursor = match user == viewer {
         true => cursor,
-        // A cursor at 0 would tell that its member has read something.
+        // Leave out a cursor that shows as 0: its presence would reveal that the member has read
+        // something.
         false if has_receipts && cursor.shown_seq() > 0 => cursor.shown(),
         false => return None,
     };
@@ -202,7 +207,7 @@ async fn named(session: &Session, group: GroupId, users: &[Bytes]) -> Result<Vec
     Ok(rows.into_iter().flatten().collect())
 }
 
-/// The cursors of all members, and the marks of delivery.
+/// Returns the rows with the read cursors of all members, and those with their delivery receipts.
 async fn all(session: &Session, group: GroupId) -> Result<(Vec<Row>, Vec<Row>), Fault> {
     let members = session.group_value(group).await?.member_count;
     if members > limits::SMALL_GROUP {

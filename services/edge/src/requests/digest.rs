@@ -9,8 +9,8 @@ use super::arguments::group_id;
 use crate::session::Session;
 use folkmoot_actions::row_digests::RowDigests;
 
-/// Most rows for which the edge computes the digests by kind. For larger groups, the reply
-/// contains only the digest of all rows, which is part of the head.
+/// Maximum number of rows for which the edge computes a digest for each kind of row. For larger
+/// groups, the reply contains only the digest of all rows, which is part of the head.
 const ROWS_MAX: u64 = 50_000;
 
 pub(super) async fn digest_rows(

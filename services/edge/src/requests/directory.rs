@@ -21,7 +21,8 @@ use crate::session::Session;
 
 /// Longest topic in a list, in characters.
 const TOPIC_MAX: usize = 140;
-/// Number of topics that are read at the same time, and how long a page waits for each.
+/// Number of concurrent reads of topics or statuses for a page, and the timeout for reading one
+/// topic.
 const TOPICS: (usize, Duration) = (16, Duration::from_secs(1));
 /// Pauses before further attempts to add a colleague to the groups of the team.
 const JOIN_PAUSES: [Duration; 2] = [Duration::from_secs(2), Duration::from_secs(30)];
@@ -78,7 +79,8 @@ pub(super) async fn get(
     }))
 }
 
-/// The name and the id after which a page begins. It stays valid when the list changes.
+/// The search key (name) and the id of the item after which a page begins. A position stays valid
+/// when the list changes.
 type Position<'a> = (&'a [u8], &'a [u8]);
 
 fn position(page: &[u8]) -> Result<Option<Position<'_>>, Fault> {

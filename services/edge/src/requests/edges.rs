@@ -8,20 +8,20 @@ use folkmoot_wire::{Fault, NodeId};
 use crate::session::Session;
 use crate::state::Core;
 
-/// Most edges in an answer. Two of them are usually in other regions.
+/// Maximum number of edges in a response. Two of them are usually in other regions.
 const EDGES_MAX: usize = 4;
 /// One in this many clients measures the round trips even if they are known, because routes
 /// change.
 const MEASURE_AGAIN: u64 = 100;
 
-/// Takes the round trips that the client measured, and returns the best edges.
+/// Records the round-trip times that the client measured, and returns the best edges.
 pub(super) async fn find_edges(
     session: &Session,
     request: &FindEdges,
 ) -> Result<server_frame::Body, Fault> {
     let (core, client) = (&session.core, session.connection.remote().ip());
     for trip in request.round_trips.iter().take(EDGES_MAX) {
-        // Ignores impossible times, and edges that have left the cluster.
+        // `measured` ignores impossible times, and edges that have left the cluster.
         let node = NodeId(trip.node);
         core.options.steering.measured(client, node, trip.ms);
     }

@@ -10,11 +10,12 @@ use super::arguments::{check_count, invalid};
 use super::polls;
 use crate::withheld::is_encrypted;
 
-/// The shortest encrypted reaction: its authentication tag alone has so many bytes.
+/// Minimum length of an encrypted reaction, in bytes: the size of its authentication tag.
 const REACTION_MIN: usize = 16;
 
-/// Refuses the features whose texts nodes would read. The cluster does so too, but a word list or
-/// the application's check would have got the text by then.
+/// In an encrypted conversation, refuses requests for features whose text nodes could read. The
+/// cluster refuses them too, but by then a word list or the moderation webhook would have seen the
+/// text.
 pub(super) fn refuse_plain(request: &Request) -> Result<(), Fault> {
     let has_text =
         |change: &SettingsChange| !(change.topic().is_empty() && change.announcement().is_empty());
@@ -51,7 +52,8 @@ pub(super) fn is_message(group: GroupId, send: &Send) -> bool {
     group.is_encrypted() && matches!(send.kind(), Kind::Message | Kind::Action | Kind::Edit)
 }
 
-/// Checks the fields that stand for the content, which nodes cannot read.
+/// Checks the fields of a `Send` that concern encryption. They describe the content, which nodes
+/// cannot read.
 pub(super) fn check_send(group: GroupId, send: &Send) -> Result<(), Fault> {
     let is_plain = send.cipher() == Cipher::None;
     if !is_message(group, send) {
@@ -80,7 +82,8 @@ pub(super) fn check_send(group: GroupId, send: &Send) -> Result<(), Fault> {
     }
 }
 
-/// The bits for the header. A node cannot tell pictures from other files, and sees no links.
+/// Returns the header's `holds` bits for an encrypted message: whether it has files or a poll. A
+/// node cannot tell pictures from other files, and sees no links.
 pub(super) fn holds_of(send: &Send) -> u32 {
     let files = if send.files.is_empty() {
         0
@@ -104,7 +107,8 @@ pub(super) fn parts_of(send: &Send) -> Box<EncryptedParts> {
     })
 }
 
-/// An encrypted reaction is ASCII, so no emoji passes by mistake.
+/// Checks the length and characters of an encrypted reaction. It must be ASCII, so that no plain
+/// emoji passes by mistake.
 pub(super) fn check_reaction(text: &str) -> Result<(), Fault> {
     let most = limits::keys::REACTION_MAX;
     match (REACTION_MIN..=most).contains(&text.len())

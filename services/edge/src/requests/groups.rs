@@ -23,14 +23,15 @@ use super::last_messages::{add_last_messages, drop_entries_beyond_page};
 use super::private::hidden_in_groups;
 use crate::session::Session;
 
-/// Most groups in one reply, so that their heads and names fit into a frame.
+/// Maximum number of groups in one reply, so that their heads and names fit into a frame.
 const PAGE_GROUPS: usize = 100;
-/// Most groups that a client can name in one request for its list.
+/// Maximum number of groups that a client can request by id in one `ListGroups`.
 const NAMED_GROUPS: usize = 50;
-/// Most groups that are read when a session begins. The client requests further groups by
-/// page.
+/// Maximum number of groups that are read when a session begins. The client requests further groups
+/// by page.
 const GROUPS_MAX: usize = limits::PASSIVE_GROUPS_MAX;
-/// The same with the groups that the user has left lately, whose rows still exist.
+/// Maximum number of rows of the list that are read when a session begins. Unlike [`GROUPS_MAX`],
+/// it includes the rows of groups that the user has left recently.
 const ROWS_MAX: usize = 5 * GROUPS_MAX;
 /// The first and the longest pause between attempts to follow the user's list.
 const RETRY: (Duration, Duration) = (Duration::from_secs(1), Duration::from_secs(30));
@@ -79,7 +80,7 @@ async fn list_page(
     let page = cluster_port.rows(own, Some(RowKind::Listed), after, limit);
     let (rows, next) = match page.await {
         Ok(page) => page,
-        // The session group is created shortly after a new user.
+        // A new user's self group is created shortly after the user.
         Err(fault) if fault.code == Code::NotFound => return Ok((Vec::new(), Bytes::new())),
         Err(fault) => return Err(fault),
     };
@@ -126,7 +127,8 @@ async fn whole_list(session: &Session) -> Result<(Vec<(GroupId, ListedValue)>, b
     }
 }
 
-/// Adds the heads and cursors, as far as they are available.
+/// Adds to each group its head, the user's cursor and the number of deleted unread entries, as far
+/// as they are available.
 async fn with_standings(
     session: &Session,
     groups: Vec<(GroupId, ListedValue)>,
@@ -182,9 +184,9 @@ async fn with_standings(
     groups
 }
 
-/// Moves the cursor of a state to where this edge knows it to be. Another device may have
-/// read the group, and the home stores cursors a moment later: without this, a client
-/// that asks because of the new count would get the old one.
+/// Advances the cursor in `state` to the newest position that this edge knows. Another device may
+/// have read the group, and the home stores cursors a moment later: without this, a client that
+/// asks because of the new count would get the old one.
 pub(super) fn newest<H: HeadCounters>(
     session: &Session,
     group: &GroupId,
@@ -275,14 +277,14 @@ pub(crate) async fn changed_since(session: &Arc<Session>, since: &[u8]) -> Group
 
 async fn read_changed(session: &Arc<Session>, since: &[u8]) -> Result<Groups, Fault> {
     let own = session.user.self_group();
-    // Read before the list, so that the next token covers later changes of the list.
+    // Read the version before the list, so that the next token covers later changes of the list.
     let (list, collected) = match session.core.cluster_port.head(own).await {
         Ok(head) => head.map_or((0, 0), |head| (head.version, head.tombstones)),
         Err(fault) if fault.code == Code::NotFound => (0, 0),
         Err(fault) => return Err(fault),
     };
     let (mut groups, has_more) = whole_list(session).await?;
-    // Counted here, because the reply has only the groups that have changed.
+    // Count the withheld groups here, because the reply has only the groups that have changed.
     let outbound = &session.recipient.outbound;
     let withheld = groups
         .extract_if(.., |(group, _)| !outbound.shows(group))
@@ -368,12 +370,12 @@ pub(super) async fn list_version(session: &Session) -> Result<u64, Fault> {
     Ok(head.map_or(0, |head| head.version))
 }
 
-/// Removes passive groups that are no longer listed, if the list has changed since `version`.
-/// A user may lose access to a group just before the group becomes passive; the change of the
-/// list then finds nothing to remove.
+/// Removes passive groups that are no longer listed, if the list has changed since `version`. A
+/// user may lose access to a group just before the group becomes passive; the change of the list
+/// then finds nothing to remove.
 ///
-/// Returns `version`, or the lower one of a copy that lags and has begun to answer since. What the
-/// caller has read in between may lack the later changes.
+/// Returns `version`, or a lower one if a lagging replica has answered since. In that case, what
+/// the caller has read in between may lack the later changes.
 pub(super) async fn remove_unlisted(
     session: &Session,
     version: u64,
@@ -383,7 +385,7 @@ pub(super) async fn remove_unlisted(
         return Ok(0);
     }
     let now = list_version(session).await?;
-    // A copy that lags may lack a group that the user has just joined.
+    // A lagging replica may lack a group that the user has just joined.
     if now < version {
         tracing::debug!(user = %session.user, version, now, "the list of groups came from an older copy");
     }
@@ -402,18 +404,19 @@ pub(super) async fn remove_unlisted(
     Ok(version)
 }
 
-/// Makes the node follow the user's list during the session, so that the client learns at
-/// once when another user adds its user to a group, and the node when the application disables
-/// the user.
+/// Makes the node follow the user's self group during the session. The client then learns at once
+/// when its user is added to a group, and the node learns at once when the application disables the
+/// user.
 pub(crate) async fn follow_own_list(session: &Arc<Session>) {
     let own = session.user.self_group();
     let subscription = until_done(|| session.core.subscriptions.subscribe(own)).await;
     if session.recipient.bumps && add_listed(session).await.is_err() {
-        // The Welcome may have lacked the list too, and then the session has no passive group.
+        // Keep retrying: the `Welcome` may have lacked the list too, and then the session has no
+        // passive groups.
         let retrying = Arc::clone(session);
         session.spawn(async move { until_done(|| add_listed(&retrying)).await });
     }
-    // The session keeps the subscription, so that no task has to wait for its end.
+    // The session owns the subscription, so that no task has to hold it until the session ends.
     let _ = session.own_list.set(subscription);
 }
 
@@ -432,7 +435,7 @@ where
     }
 }
 
-/// Makes the listed groups passive that the session does not have yet.
+/// Registers as passive each listed group that the session does not know yet.
 async fn add_listed(session: &Session) -> Result<(), Fault> {
     let (fanout, recipient) = (&session.core.fanout, &session.recipient);
     for (group, listed) in whole_list(session).await?.0 {
@@ -454,7 +457,7 @@ fn deleted<H: HeadCounters>(
     hidden.map_or(0, |hidden| standing.unread_among(hidden))
 }
 
-/// The row key before the first group of a page.
+/// Converts a page token into the row key after which the page begins.
 fn page_after(page: &[u8]) -> Result<Bytes, Fault> {
     if page.is_empty() {
         return Ok(Bytes::new());
@@ -565,7 +568,8 @@ pub(super) async fn list_groups(
     if !request.groups.is_empty() {
         drop_entries_beyond_page(&mut groups);
     }
-    // Only a page of many groups with long names and much data is too large. Named groups are fewer.
+    // Shorten the page to fit into a frame. Only a page of many groups with long names and much
+    // data is too large. A request by id has fewer groups.
     let mut bytes = 0;
     let fitting = groups.iter().take_while(|summary| {
         bytes += prost::Message::encoded_len(*summary);

@@ -15,7 +15,7 @@ use super::people::faces::{has_faces, newest_senders, push_faces};
 use crate::session::{PendingRequest, Session};
 use crate::stats::Counters;
 
-/// How long the page of a watcher waits until this node has its entries too.
+/// Maximum time that a watcher's request waits for this node to receive the entries of the page.
 const CATCH_UP: Duration = Duration::from_secs(1);
 
 /// Replies in a task of its own, because a page has to wait for memory.
@@ -78,8 +78,9 @@ pub(super) async fn history(session: &Session, request: &History) -> Result<LogP
         None => empty(session.head(group).await?),
     };
     if viewer.is_watcher() {
-        // The copy that answers checks only members, and may be ahead of the rows here. One of its
-        // entries may end the watching.
+        // The replica that served the page checks access only for members, and may be ahead of this
+        // node. One of the page's entries may have ended access for watchers, so catch up and check
+        // again.
         let last = page.slice.covers.map_or(0, |covers| covers.to);
         let deadline = Instant::now() + CATCH_UP;
         session.head_at(group, last, deadline).await?;
@@ -97,8 +98,8 @@ fn empty(head: Head) -> LogPage {
     })
 }
 
-/// The empty page for a range after the last entry at the home. `None`: the entries may exist,
-/// and the client should ask again.
+/// Returns an empty page if the home confirms that `range` begins after its last entry. `None`: the
+/// entries may exist, and the client should retry.
 async fn past_the_end(session: &Session, group: GroupId, range: &LogRange) -> Option<LogPage> {
     let head = session
         .core

@@ -28,9 +28,9 @@ use crate::session::Session;
 use crate::session::rights::no_such_user;
 use crate::session::send_queue::reply_to;
 
-/// Most applicants in one reply, so that they fit into a frame.
+/// Maximum number of applicants in one reply, so that they fit into a frame.
 const PAGE_APPLICANTS: u32 = 200;
-/// How long a list of invitations waits for the homes of their creators.
+/// Timeout for asking the home of an invitation's creator whether the invitation is still valid.
 const CREATOR_WAIT: Duration = Duration::from_secs(1);
 
 pub(super) async fn preview(
@@ -81,8 +81,8 @@ pub(super) async fn join(session: &Session, request: JoinBy) -> Result<server_fr
     }))
 }
 
-/// Makes a user a member. Returns the seq of the entry, or 0 without one. A repeated request
-/// changes nothing, so it needs no id from the client.
+/// Makes the session's user a member. Returns the seq of the join entry, or 0 if none was appended.
+/// A repeated request changes nothing, so it needs no idempotency key from the client.
 async fn add(
     session: &Session,
     group: GroupId,
@@ -202,7 +202,7 @@ pub(super) async fn change(
     }))
 }
 
-/// Checks the kind and the end of the accounts that a link creates.
+/// Checks the user kind and the expiry time of the accounts that a link creates.
 fn check_for_guests(session: &Session, invite: &Invite) -> Result<(), Fault> {
     let cluster_port = &session.core.cluster_port;
     if !invite.accounts {
@@ -258,8 +258,8 @@ pub(super) async fn list(
     Ok(server_frame::Body::Invites(answer))
 }
 
-/// Leaves out the invitations that have ended with their creator, so that nobody passes them on. Those
-/// whose creator's home does not answer stay.
+/// Removes the invitations that are no longer valid because of their creator's state, so that
+/// nobody passes them on. Keeps an invitation if its creator's home does not answer.
 async fn without_ended(
     session: &Session,
     group: GroupId,
@@ -320,7 +320,7 @@ pub(super) async fn answer(
         .await?;
     if let Some(applicant) = asked.and_then(applicant_of) {
         let subject = request.user;
-        // The user wants to be added, whatever its settings say about invitations.
+        // The user has asked to join, so their settings about invitations do not apply.
         let join = join_of(session, applicant.name, |append| Append {
             subject,
             ..append

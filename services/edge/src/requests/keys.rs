@@ -24,12 +24,14 @@ use super::send::{check_id, new_append};
 use crate::session::send_queue::reply_to;
 use crate::session::{Session, not_yet};
 
-/// Users whose devices are read at the same time.
+/// Number of users whose devices are read at the same time.
 const AT_ONCE: usize = 16;
-/// How long a request for devices waits for one home. After this time, it also asks no further ones.
+/// Timeout for reading one user's devices from their home. After this time, a request also reads no
+/// further users.
 const HOME_WAIT: Duration = Duration::from_secs(4);
 
-/// The pauses while a change is on its way to a list or a copy, in milliseconds.
+/// Pauses between checks whether a change has reached a user's list of groups or a replica, in
+/// milliseconds.
 const PAUSES_MS: [u64; 9] = [5, 10, 20, 40, 80, 160, 320, 640, 1_280];
 
 async fn wait_until<F>(look: impl Fn() -> F) -> Result<(), Fault>
@@ -60,7 +62,8 @@ pub(super) async fn rekey(session: &Session, request: Rekey) -> Result<Body, Fau
         .body
         .ok_or_else(|| invalid("body: a rekey needs one"))?;
     check_count("bytes of the body", body.encoded_len(), limits::BODY_MAX)?;
-    // Empty copies are small in the frame, and would be large in the memory of all voters.
+    // Limit the number of key copies: empty ones are small in the frame, but would be large in the
+    // memory of all voters.
     check_count("copies", request.copies.len(), limits::keys::LEAVES)?;
     check_count("added", body.added.len(), limits::keys::LEAVES)?;
     wait_for_lists(session, group, &body).await?;
@@ -79,8 +82,9 @@ pub(super) async fn rekey(session: &Session, request: Rekey) -> Result<Body, Fau
     reply_to(session.core.cluster_port.propose(group, op).await?)
 }
 
-/// A user who ends a device rekeys the groups in their list. So nobody gets a first leaf before their
-/// list has the group, which follows a moment after the join.
+/// Waits until the group is in the list of each user who gets a first leaf in this rekey. A list is
+/// updated a moment after the join, and a user who removes a device rekeys only the groups in their
+/// list.
 async fn wait_for_lists(session: &Session, group: GroupId, body: &RekeyBody) -> Result<(), Fault> {
     if body.added.is_empty() {
         return Ok(());
@@ -141,8 +145,8 @@ pub(super) async fn get_copies(session: &Session, request: &GetKeyCopies) -> Res
     Ok(Body::KeyCopies(found.await?))
 }
 
-/// Like names, the public keys of a user are open to all who know the id: members of a group need them
-/// even if they cannot write to each other.
+/// Returns the devices and public keys of users. Like names, these are open to all who know the
+/// user's id: members of a group need them even if they cannot write to each other.
 pub(super) async fn get_devices(session: &Session, request: &GetDevices) -> Result<Body, Fault> {
     check_count("users", request.users.len(), limits::keys::DEVICES_USERS)?;
     let users: Vec<UserId> = request
@@ -177,7 +181,8 @@ pub(super) async fn get_devices(session: &Session, request: &GetDevices) -> Resu
     Ok(Body::Devices(answer))
 }
 
-/// `None`: the home of the user does not answer, which is not the same as having no devices.
+/// Reads the devices of a user. Returns `None` if the user's home does not answer, which is not the
+/// same as having no devices.
 async fn devices_of(session: &Session, user: UserId) -> Option<UserDevices> {
     let read = keys::devices(&*session.core.cluster_port, user);
     let value = timeout(HOME_WAIT, read).await.ok()?.ok()?;
@@ -193,7 +198,8 @@ pub(super) async fn get_own(session: &Session) -> Result<Body, Fault> {
     Ok(Body::OwnKeys(current_own_keys(session).await?))
 }
 
-/// A device that learns of an ended one reads the list of groups next, which must not be older.
+/// Reads the user's own keys, and waits until this node has that version of the devices. A device
+/// that learns of a removed device reads the list of groups next, and that list must not be older.
 pub(super) async fn current_own_keys(session: &Session) -> Result<OwnKeys, Fault> {
     let (port, user) = (&*session.core.cluster_port, session.user);
     let own = keys::own_keys(port, user).await?;
@@ -221,7 +227,8 @@ pub(super) async fn set_devices(session: &Session, request: SetDevices) -> Resul
     });
     session.change_own(op).await?;
     let stored = current_own_keys(session).await?;
-    // A voter that is behind has the earlier rows. The device would take them for a restored backup.
+    // A lagging voter returns the earlier rows, which the device would mistake for a restored
+    // backup.
     let is_current = stored.devices.as_ref().is_some_and(|value| {
         value.change > replaces || (value.signed == signed && stored.own_keys == own_keys)
     });
@@ -230,7 +237,8 @@ pub(super) async fn set_devices(session: &Session, request: SetDevices) -> Resul
         .ok_or_else(not_yet)
 }
 
-/// A reason that this node does not know counts as unspecified.
+/// Counts the messages that a client reports as unreadable, by reason. An unknown reason counts as
+/// unspecified.
 pub(super) fn count_unreadable(session: &Session, report: ReportUnreadable) -> Body {
     let counters = &session.core.counters.unreadable_messages;
     let counter = counters

@@ -26,9 +26,9 @@ use super::people::names;
 use super::private::hidden_in;
 use crate::session::Session;
 
-/// Longest text, in bytes. Lists show one line.
+/// Maximum length of the last message's text, in bytes. Lists show one line.
 const TEXT_MAX: usize = 200;
-/// Most groups that are read at the same time.
+/// Maximum number of groups that are read at the same time.
 const AT_ONCE: usize = 16;
 
 /// Adds the newest messages, current names and the user's settings, as far as they are
@@ -78,7 +78,8 @@ pub(super) async fn add_last_messages(session: &Session, groups: &mut [GroupSumm
     }
 }
 
-/// Makes groups that a client has named fit into one answer. It can fetch the entries by their seqs.
+/// Drops the full entries of last messages until the groups that a client has requested by id fit
+/// into one response. The client can fetch those entries by their seqs.
 pub(super) fn drop_entries_beyond_page(groups: &mut [GroupSummary]) {
     let mut bytes: usize = groups.iter().map(Message::encoded_len).sum();
     for last in groups
@@ -104,15 +105,16 @@ struct Details {
     last: Option<LastMessage>,
     own: MemberSelf,
     members: u32,
-    /// The current name of an ordinary group, its picture and its data.
+    /// The current name of the group. `None` for a direct group.
     name: Option<String>,
     picture: Bytes,
     data: String,
-    /// Users who wait for this user, an admin.
+    /// Number of users who have asked to join. 0 unless the user is an admin.
     applicants: u32,
     /// The other member of a direct group.
     peer: Option<UserId>,
-    /// Nobody has let the user into the encrypted conversation yet.
+    /// Whether the user still waits for a member to give them the keys of the encrypted
+    /// conversation.
     waits: bool,
 }
 
@@ -121,7 +123,7 @@ async fn read(session: &Session, group: Bytes) -> Details {
         return Details::default();
     };
     let is_direct = id.is_direct();
-    // Without the home, the client keeps what it has.
+    // Ignore errors: if the home is unreachable, the client keeps the details that it has.
     let (newest, hidden, member, name, value, peer) = tokio::join!(
         newest_entries(session, group),
         hidden_in(session, id),
@@ -177,7 +179,7 @@ async fn newest_entries(session: &Session, group: Bytes) -> Result<LogSlice, Fau
     };
     while let Some(limit) = pager.next_fetch() {
         wanted.limit = limit;
-        // This checks what the user can see.
+        // `history` checks what the user may see.
         let mut page = LogSlice::from(history(session, &wanted).await?);
         let headers = page
             .entries
@@ -193,7 +195,8 @@ async fn newest_entries(session: &Session, group: Bytes) -> Result<LogSlice, Fau
         if newest.gone || wanted.before <= 1 {
             break;
         }
-        // Each list of each member would read the bucket, and wait for it.
+        // Stop at the archive. Otherwise each member's list of groups would read the bucket, and
+        // wait for it.
         let head = newest.head.as_ref();
         if head.is_some_and(|head| head.is_archived(wanted.before - 1)) {
             break;
@@ -202,7 +205,8 @@ async fn newest_entries(session: &Session, group: Bytes) -> Result<LogSlice, Fau
     Ok(newest)
 }
 
-/// Whether an entry can be the last message. Where replies are unread in the group, they can too.
+/// Whether an entry can be shown as the last message. A reply can too, if it counts as unread in
+/// the group and not only in its thread.
 fn is_shown(header: &EntryHeader) -> bool {
     matches!(header.kind(), Kind::Message | Kind::Action | Kind::Notice) && !header.in_thread
 }
@@ -235,8 +239,8 @@ async fn peer(session: &Session, group: GroupId) -> Option<UserId> {
     users.find(|user| *user != session.user)
 }
 
-/// The newest message among entries that the user has not deleted and that have not expired, with
-/// its latest edit. The newest entry comes first.
+/// Finds the newest message that the user has not deleted and that has not expired, with its latest
+/// edit. `newest` yields the newest entry first.
 fn last_message<'a>(
     newest: impl Iterator<Item = &'a SealedEntry>,
     hidden: &[HiddenRange],
@@ -261,7 +265,8 @@ fn last_message<'a>(
             _ if is_shown(&header) => {
                 let recalled = entry.is_erased() || changed.get(&header.seq) == Some(&None);
                 let (edited, edit) = changed.remove(&header.seq).flatten().unzip();
-                // Both or none: without its edit, the message would show an earlier text.
+                // Include both the encrypted message and its edit, or neither: without its edit,
+                // the message would show an earlier text.
                 let fits =
                     |entry: &SealedEntry| entry.encoded_len() <= limits::keys::LAST_MESSAGE_MAX;
                 let has_entries =
@@ -286,8 +291,8 @@ fn last_message<'a>(
     None
 }
 
-/// Stands for the last message of a group if it has expired or was swept. Without it, a client would
-/// keep the text that it has, as it does while the home is unreachable.
+/// Returns a placeholder for a last message that has expired or was removed by a sweep. Without it,
+/// a client would keep the text that it has, as it does while the home is unreachable.
 fn expired_message(entries: &[&SealedEntry], is_cut: bool, period: &Period) -> Option<LastMessage> {
     let has_expired = |entry: &&&SealedEntry| {
         entry.is_erased() && (period.is_limited() || entry.erase_at_ms().is_some())
@@ -313,14 +318,16 @@ fn expired_message(entries: &[&SealedEntry], is_cut: bool, period: &Period) -> O
     })
 }
 
-/// Whether the search for a message has ended among the recalls of a sweep.
+/// Whether the search for a last message gave up among the recall entries of a sweep (the redaction
+/// of all messages of a person).
 fn is_swept(entries: &[&SealedEntry]) -> bool {
     let mut headers = entries.iter().filter_map(|one| one.decode_header().ok());
     entries.len() >= limits::PAGE_ENTRIES as usize
         && headers.any(|header| header.kind() == Kind::Recall && header.sender.is_empty())
 }
 
-/// The beginning of the text.
+/// Returns the first [`TEXT_MAX`] bytes of an entry's text. Empty if the entry is erased or
+/// encrypted.
 fn text(header: &EntryHeader, entry: &SealedEntry) -> String {
     if entry.is_erased() || header.cipher() != Cipher::None {
         return String::new();

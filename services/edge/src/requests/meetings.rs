@@ -20,14 +20,14 @@ use super::create::{create, home, random_group_id};
 use super::invites;
 use crate::session::{Session, not_yet};
 
-/// Pauses before a user tries again to join. The link is created a moment after the group.
+/// Pauses between attempts to join. The invitation link is created a moment after the group.
 const LINK: [Duration; 4] = [
     Duration::from_millis(50),
     Duration::from_millis(200),
     Duration::from_millis(750),
     Duration::from_secs(2),
 ];
-/// Most names in the name of a new group.
+/// Maximum number of people's names in the name of a new group.
 const NAMES: usize = 3;
 
 pub(super) async fn meet(session: &Session, request: &Meet) -> Result<server_frame::Body, Fault> {
@@ -82,7 +82,7 @@ pub(super) async fn enter(
     }))
 }
 
-/// The names of the first people.
+/// Builds the name of a new group from the names of the first people in the meeting.
 fn group_name(session: &Session, meeting: &Meeting) -> String {
     let own = session.recipient.name.lock().clone();
     let others = meeting.people.iter().map(|one| one.name.clone());
@@ -101,7 +101,8 @@ fn group_name(session: &Session, meeting: &Meeting) -> String {
 
 /// Creates the link for the others, unless it exists. Only the owner can do this.
 async fn open(session: &Session, door: &Door) -> Result<(), Fault> {
-    // Somebody who enters at the last moment joins a little later.
+    // The link outlasts the meeting, because somebody who enters at the last moment joins a little
+    // later.
     let valid = limits::MEETING_OPEN + limits::MEETING_PRESENCE;
     let link = ChangeInvite {
         group: door.group.clone(),
@@ -136,7 +137,8 @@ async fn visit(
     let place = check(digits, place)?;
     if kind != VisitKind::Leave {
         team::require_on(session.core.cluster_port.placement().state(), team::NEARBY)?;
-        // Nobody knows yet who will create the group with its link, and who will join.
+        // Require both rights, because it is not yet known who will create the group with its link,
+        // and who will join.
         session.require(UserRight::Invite).await?;
         session.require(UserRight::Join).await?;
         count_meeting(session, digits, place)?;
@@ -160,8 +162,8 @@ async fn visit(
     session.core.cluster_port.visit(visit).await
 }
 
-/// Counts other digits or another place as a new try. Otherwise a script could try all of
-/// them.
+/// Charges the user's quota for a new attempt if the digits or the place have changed. Otherwise a
+/// script could try all combinations.
 fn count_meeting(session: &Session, digits: &str, place: Place) -> Result<(), Fault> {
     let meeting = Some((digits.to_owned(), place));
     let mut last = session.meeting.lock();

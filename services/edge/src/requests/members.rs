@@ -15,7 +15,7 @@ use crate::fanout::seen_by_others;
 use crate::session::Session;
 use folkmoot_ports::{MembersWanted, is_member, member_in};
 
-/// Number of named members who are read at the same time.
+/// Number of concurrent reads when members are requested by id.
 const AT_ONCE: usize = 16;
 
 /// Returns a page of members. The token for the next page is opaque to clients. In the order
@@ -50,7 +50,8 @@ pub(super) async fn page(
             Some(sorted) => by_index(session, group, request, sorted).await,
         }
     };
-    // The node has the head of an active group, and so can tell whether a page is outdated.
+    // Pages are cached only for active groups: the node has their heads, and so can tell whether a
+    // page is outdated.
     let (core, viewer) = (&session.core, session.recipient.id);
     let is_common = request.prefix.is_empty() && request.users.is_empty() && !request.banned;
     let mut page = match core.fanout.members_if_active(viewer, &group) {
@@ -167,7 +168,7 @@ async fn by_user(
             break (members, Some(last));
         }
         (after, row_limit) = (more, limits::PAGE_ROWS);
-        // A local read does not wait for anything, and must let the messages of the node pass.
+        // A local read never suspends, so yield to let the node deliver messages in between.
         tokio::task::yield_now().await;
     };
     Ok(Members {

@@ -60,7 +60,7 @@ fn is_hidden(row: Option<&Row>, member: &MemberAuthority) -> bool {
     matches!(value, Some(row::Value::Note(note)) if !member.sees_changes(note))
 }
 
-/// Lets the home drop the history that the user may not see.
+/// Asks the home to drop the note's history that the user may not see.
 async fn restart(session: &Session, group: GroupId, id: u64) -> Result<(), Fault> {
     let user = session.user.to_bytes();
     let op = command::Op::RestartNote(RestartNote { user, id });
@@ -92,7 +92,7 @@ pub(super) async fn write(
 ) -> Result<server_frame::Body, Fault> {
     let group = group_id(&request.group)?;
     let max = limits::NOTE.write;
-    // An empty change has bytes in the log too.
+    // An empty change takes bytes in the log too, so it counts as 2.
     let sizes = request.changes.iter().map(|change| change.len().max(2));
     if sizes.sum::<usize>() > max || request.caret.len() > limits::NOTE_CARET_MAX {
         let detail = format!("a write can have {max} bytes: shorten the note");

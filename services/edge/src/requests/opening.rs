@@ -19,8 +19,9 @@ use super::arguments::group_id;
 use super::{contacts, groups, keys, members, people, private, responses, threads};
 use crate::session::Session;
 
-/// Adds the openings for which the client has asked. The groups have to be live already: the session
-/// would otherwise miss the changes between this read and its first push.
+/// Adds the openings (the data needed to show a group) that the client has requested. The groups
+/// must already be live: the session would otherwise miss the changes between this read and its
+/// first push.
 pub(crate) async fn add_openings(session: &Session, asked: &[Resume], replies: &mut [Activated]) {
     let mut reads = Vec::new();
     for (resume, reply) in asked.iter().zip(replies) {
@@ -130,7 +131,7 @@ pub(crate) struct OwnData {
     pub(crate) keys: Option<Box<OwnKeys>>,
 }
 
-/// Reads those for which `Hello` asks.
+/// Reads those fields of [`OwnData`] that `hello` requests.
 pub(crate) async fn own_data(session: &Session, hello: &Hello) -> OwnData {
     let (own, contacts, me, keys) = tokio::join!(
         biased;
@@ -162,7 +163,8 @@ pub(crate) async fn own_data(session: &Session, hello: &Hello) -> OwnData {
     }
 }
 
-/// Reads after the node follows the user's self group, so that each later change is pushed.
+/// Makes the node follow the user's self group and then runs `read`, so that each later change is
+/// pushed.
 async fn after_following<T>(
     session: &Session,
     read: impl Future<Output = Result<T, Fault>>,

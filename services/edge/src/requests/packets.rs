@@ -34,7 +34,8 @@ pub(super) async fn send(
     ledger.pay(&payment).await?;
     let outcome = session.post(group, append).await;
     let reply = outcome.and_then(reply_to);
-    // After other errors, the message may still be committed.
+    // Release the money only after a final refusal. After other errors, the message may still be
+    // committed.
     if reply
         .as_ref()
         .is_err_and(|fault| (fault.code as u32) < Code::Busy as u32)
@@ -43,7 +44,7 @@ pub(super) async fn send(
             step: PaymentStep::Release as i32,
             ..payment
         };
-        // Otherwise the reservation ends by itself.
+        // If the release fails, the reservation expires by itself.
         if let Err(fault) = ledger.pay(&release).await {
             tracing::debug!(%fault, "the money for a refused red packet returns later");
         }
@@ -74,8 +75,8 @@ fn check(request: &SendPacket) -> Result<(), Fault> {
     Ok(())
 }
 
-/// The first payment for a packet. A repeated request gets the same id, so that the user pays
-/// once.
+/// Builds the payment that reserves the money for a packet. A repeated request gets the same id, so
+/// that the user pays once.
 fn payment(session: &Session, request: &SendPacket) -> Payment {
     let mut hasher = blake3::Hasher::new_derive_key("folkmoot v1 red packet");
     hasher.update(session.user.as_bytes());

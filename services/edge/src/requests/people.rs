@@ -29,7 +29,7 @@ use crate::session::files::FileUse;
 
 /// Number of names that are read at the same time.
 const AT_ONCE: usize = 32;
-/// Attempts to store the name of a new user, and the pause between them.
+/// Maximum number of attempts to store the name of a new user, and the pause between them.
 const TRIES: (u32, Duration) = (5, Duration::from_secs(2));
 /// The pauses after attempts to store the `sub` of a user. The first ones are short, because the
 /// events of a new user wait for it.
@@ -105,7 +105,8 @@ async fn details(session: &Session, users: Vec<UserId>) -> Vec<Person> {
         let (kind, is_own) = (kinds::kind_of(state, &value), user == session.user);
         let is_reached = is_own || own.is_ok_and(|own| kinds::reaches(state, own, Some(kind)));
         let kind = kinds::are_in_use(state).then(|| kind.to_owned());
-        // Those who share a group see each other's names and pictures anyway.
+        // The name and picture are always returned, because users who share a group see them
+        // anyway.
         let face = Person {
             user: user.to_bytes(),
             name: value.name,
@@ -208,7 +209,7 @@ pub(super) async fn set_card(
         _ => person(&*session.core.cluster_port, session.user).await?,
     };
     let held = held.unwrap_or_default();
-    // Without a name, the card returns to that of the token.
+    // An empty name resets the name to the one in the token.
     let keeps_name = match name.is_empty() {
         true => !held.chosen,
         false => name == held.name,
@@ -234,7 +235,8 @@ pub(super) async fn update_details(
     request: UpdateDetails,
 ) -> Result<server_frame::Body, Fault> {
     let (cluster_port, self_group) = (&session.core.cluster_port, session.user.self_group());
-    // Before the picture is checked, which takes time: a later request must get a later timestamp.
+    // Take the timestamp before the slow check of the picture: a later request must get a later
+    // timestamp.
     let hlc = cluster_port.stamp()?.as_u64();
     text::check_length("status", request.status(), limits::STATUS_MAX)?;
     if let Some(quiet_time) = request.quiet_time {
@@ -267,7 +269,8 @@ pub(super) async fn update_details(
     });
     let answer = session.change_own(op).await?;
     if let Some(hides) = request.hides_receipts {
-        // The row can reach this node after the next request of the session.
+        // Update the session now, because the changed row may reach this node only after the
+        // session's next request.
         session
             .recipient
             .hides_receipts
@@ -323,8 +326,9 @@ pub(crate) async fn store_sub(session: &Session) {
             return;
         };
         match session.change(session.user.self_group(), op).await {
-            // The self group is created a moment after its user. A leader of the last release
-            // serves a new shard before it has raised the apply version.
+            // Retry on `NotFound`, because the self group is created a moment after its user. Retry
+            // on `UnknownRequest`, because a leader of the previous release serves a new shard
+            // before it has raised the apply version.
             Err(fault) if [Code::NotFound, Code::UnknownRequest].contains(&fault.code) => {}
             _ => return,
         }
@@ -332,8 +336,8 @@ pub(crate) async fn store_sub(session: &Session) {
     }
 }
 
-/// Learns the name of the user for the messages of this session. Stores the name in the token,
-/// unless the user has chosen another one.
+/// Reads the user's name for the messages of this session. Stores the token's name as the user's
+/// name, unless the user has chosen another one.
 pub(crate) async fn learn_name(session: &Arc<Session>) {
     for _ in 0..TRIES.0 {
         let held = person(&*session.core.cluster_port, session.user).await;
@@ -354,7 +358,8 @@ pub(crate) async fn learn_name(session: &Arc<Session>) {
                     name: session.token_nick.clone(),
                     ..held.unwrap_or_default()
                 };
-                // For the same reasons as in `store_sub`.
+                // Retry for the reasons given in `store_sub`: the self group may not exist yet, or
+                // its shard's apply version may still be too low.
                 match store_person(session, named, true).await {
                     Err(fault) if fault.code.temporary() || fault.code == Code::UnknownRequest => {}
                     _ => return,

@@ -40,7 +40,8 @@ fn check_text(what: &str, text: &str, most: usize) -> Result<(), Fault> {
     check_length(&format!("poll: the {what}"), text, most)
 }
 
-/// What the home of the group needs to count votes, because it does not open the message.
+/// Extracts the rules that the group's home needs to count votes, because the home does not decode
+/// the message's body.
 pub(super) fn rules(poll: &Poll) -> PollRules {
     PollRules {
         options: poll.options.len() as u32,

@@ -17,8 +17,8 @@ use crate::state::Core;
 /// Number of member rows that are read at the same time.
 const AT_ONCE: usize = 16;
 
-/// Decodes the id of a group that the session has active as a member. The fan-out ensures that the
-/// user still is one.
+/// Decodes a group id, and checks that the session has the group active as a member. The fan-out
+/// ensures that the user is still a member.
 fn active_group(session: &Session, group: &[u8]) -> Result<GroupId, Fault> {
     let group = group_id(group)?;
     match session
@@ -53,8 +53,9 @@ pub(super) async fn watch(
         let start = || session.spawn(check_watches(Arc::clone(session)));
         session.watch_checks.call_once(start);
     }
-    // The watch of a member ends when the member leaves, so only new ids need a check. No push
-    // ends that of a colleague whom the user may no longer reach.
+    // In a group, a watch ends when the watched member leaves, so only new ids need a check. In the
+    // self group, check all: no push ends the watch of a colleague whom the user may no longer
+    // reach.
     let presence = &session.core.presence;
     let shown = match group == own {
         true => Vec::new(),
@@ -83,8 +84,8 @@ pub(super) async fn watch(
     }))
 }
 
-/// Hides the users whom the session may no longer see. No push tells of a block or of
-/// a lost right, and the edge can miss the push about a member who leaves.
+/// Periodically hides the presence of users whom the session may no longer see. No push tells of a
+/// block or of a lost right, and the edge can miss the push about a member who leaves.
 async fn check_watches(session: Arc<Session>) {
     let mut pause = limits::room::WATCH_CHECK;
     loop {
@@ -93,14 +94,16 @@ async fn check_watches(session: Arc<Session>) {
         for (group, users) in session.core.presence.watches_of(session.recipient.id) {
             // Boxed, because this task sleeps nearly all the time.
             if Box::pin(check_group(&session, group, users)).await {
-                // The reason may be a home that did not answer.
+                // Check again sooner: the user may have been hidden only because a home did not
+                // answer.
                 pause = limits::PRESENCE_RENEW;
             }
         }
     }
 }
 
-/// Returns whether it has hidden a user. The watch stays, so that a later check can undo that.
+/// Checks again whose presence the session may see in one group. Returns whether it has hidden a
+/// user. The watch stays, so that a later check can show the user again.
 async fn check_group(session: &Session, group: GroupId, users: BTreeMap<UserId, bool>) -> bool {
     let (core, recipient) = (&session.core, &session.recipient);
     let mut members = BTreeMap::new();
@@ -119,7 +122,7 @@ async fn check_group(session: &Session, group: GroupId, users: BTreeMap<UserId, 
     has_hidden
 }
 
-/// The members among the users, each with whether it shows its presence in this group. A
+/// Returns the members among `users`, each with whether their presence is visible in this group. A
 /// client gets no presence of users who share no group with its user.
 async fn members_among(
     session: &Session,
@@ -132,7 +135,7 @@ async fn members_among(
             let is_reached = is_colleague && session.reaches(user).await == Ok(true);
             let colleague = is_reached.then_some(session.user);
             let shows = session.core.shows_presence(group, user, colleague).await?;
-            // For friends and colleagues, that answer includes the block.
+            // For friends and colleagues, `shows_presence` has already checked for a block.
             let is_blocked = shows == Some(true)
                 && group.self_user().is_none()
                 && may_be_blocked_by(session, user).await;
@@ -156,7 +159,8 @@ pub(super) async fn typing(
     Ok(server_frame::Body::Ok(Done {}))
 }
 
-/// `members`: the size of the group.
+/// Checks that the user may send typing notifications: the group is small, and the user is not
+/// muted. `members` is the size of the group.
 pub(crate) async fn check_may_type(
     core: &Core,
     group: GroupId,

@@ -1,5 +1,5 @@
-//! What users keep for themselves about a group: drafts, deleted messages, private notices, and a
-//! time without notifications. It is in the user's self group.
+//! A user's private data about a group: drafts, deleted messages, private notices, and the time
+//! until which notifications are muted. The user's self group stores this data.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -23,8 +23,8 @@ use super::history::history;
 use crate::fanout::own_state;
 use crate::session::Session;
 
-/// Most rows that are read for one reply, and the size from which on the others are on the next
-/// page.
+/// Maximum number of rows that are read for one reply, and the size in bytes after which the reply
+/// ends.
 const PAGE: (u32, usize) = (100, limits::CLIENT_FRAME_MAX / 2);
 /// Number of rows or entries that are read at the same time.
 const AT_ONCE: usize = 16;
@@ -126,7 +126,7 @@ async fn read_cleared(
     Ok(())
 }
 
-/// The range with only this entry, if the user can see it.
+/// Returns a range that contains only the entry `seq`. Fails if the user cannot see that entry.
 async fn entry(session: &Session, group: GroupId, seq: u64) -> Result<HiddenRange, Fault> {
     let missing = || Fault::new(Code::TargetNotFound, format!("there is no message {seq}"));
     let wanted = History {
@@ -253,7 +253,8 @@ pub(super) async fn hidden_in(session: &Session, group: GroupId) -> Vec<HiddenRa
     own.unwrap_or_default().hidden
 }
 
-/// The same for several groups. Groups without deleted entries can be missing.
+/// Like [`hidden_in`], but for several groups. Groups without deleted entries can be missing from
+/// the result.
 pub(super) async fn hidden_in_groups(
     session: &Session,
     groups: &[GroupId],

@@ -45,7 +45,7 @@ pub(super) async fn update_self(
         return Err(invalid("self: missing"));
     };
     if own.notify() == NotifyAbout::Default {
-        // Older clients do not know this setting.
+        // Keep the stored value, because older clients do not know this setting.
         own.notify = held.notify;
     }
     let cluster_port = &session.core.cluster_port;

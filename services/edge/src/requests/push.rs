@@ -25,7 +25,8 @@ pub(super) async fn set(session: &Session, request: SetPush) -> Result<server_fr
     if let Some(target) = &request.target {
         let service = service(session)?;
         service.check(target)?;
-        // The first device turns the notifications on in the whole cluster.
+        // Through `offer`, the first device that registers turns notifications on in the whole
+        // cluster.
         service.offer().await?;
         service.claim(session.user, target).await?;
     }

@@ -34,7 +34,8 @@ pub(super) async fn report(
     filed.map(|()| server_frame::Body::Ok(Done {}))
 }
 
-/// Each message that a moderator deletes in the app begins as a report.
+/// Whether the user is an owner or a moderator. Their reports have no daily limit, because each
+/// message that a moderator deletes in the app begins as a report.
 fn moderates(session: &Session) -> bool {
     let (placement, user) = (
         session.core.cluster_port.placement(),
@@ -48,7 +49,8 @@ fn moderates(session: &Session) -> bool {
     record.is_some_and(|record| ["owner", "moderator"].contains(&record.role.as_str()))
 }
 
-/// Returns the group of the case.
+/// Checks the form of a report. Returns the group of its case: for a report about a user, that
+/// user's self group.
 fn check_form(request: &SendReport) -> Result<GroupId, Fault> {
     if matches!(
         request.reason(),
@@ -108,7 +110,8 @@ async fn file(session: &Session, group: GroupId, request: SendReport) -> Result<
     check_kept(session, group, seq, &report).await
 }
 
-/// A case keeps only the first report of a person, who must not believe that it has another.
+/// Fails if the case has kept an earlier, different report of this user. A case keeps only the
+/// first report of each person, who must not believe that a second one was filed.
 async fn check_kept(
     session: &Session,
     group: GroupId,
@@ -130,14 +133,17 @@ async fn check_kept(
     Err(Fault::new(Code::AlreadyExists, detail))
 }
 
-/// The first entry that the user sees. `None`: the user sees only a name and a picture.
+/// Returns the seq of the first entry that the user may see. `None`: the user sees only the name
+/// and picture of the reported group or person.
 async fn visible_from(session: &Session, group: GroupId, seq: u64) -> Result<Option<u64>, Fault> {
-    // A guest can report a member of their group, whom they could not write to.
+    // A report about a user needs no check: a guest can report a member of their group whom they
+    // could not write to.
     if group.self_user().is_some() {
         return Ok(None);
     }
     match session.visible_from(group).await {
-        // An invitation can be the abuse.
+        // A non-member can report a group that has invited them, because the invitation itself can
+        // be the abuse.
         Err(fault) if seq == 0 && fault.code == Code::NotFound => {
             session.entrance(group, &[]).await?;
             Ok(None)
@@ -156,7 +162,7 @@ pub(super) async fn answer(
     let Some(notice) = find_notice(session, &request.id).await? else {
         return match answered {
             true => Err(Fault::new(Code::TargetNotFound, "there is no such notice")),
-            // A later decision may have replaced it.
+            // A later decision may have replaced the notice.
             false => Ok(server_frame::Body::Ok(Done {})),
         };
     };
@@ -189,7 +195,8 @@ async fn find_notice(session: &Session, id: &Bytes) -> Result<Option<CaseNotice>
     Ok(notice.and_then(|notice| notice.about))
 }
 
-/// Asks all regions. The notice does not name the record, which would tell where the reporter is.
+/// Finds the record that holds the case to which the user replies, by asking all regions. The
+/// notice does not name the record, because that would reveal the reporter's region.
 async fn record_for_answer(
     session: &Session,
     notice: &CaseNotice,

@@ -29,7 +29,8 @@ pub(super) async fn react(
 ) -> Result<server_frame::Body, Fault> {
     let group = group_id(&request.group)?;
     let emoji = request.emoji;
-    // Earlier releases have accepted any word, and members can still remove those.
+    // A removal needs no valid emoji: earlier releases accepted any word, and members can still
+    // remove such reactions.
     if group.is_encrypted() {
         session.require_support(group)?;
         encrypted::check_reaction(&emoji)?;
@@ -97,7 +98,7 @@ pub(super) async fn responses(
     Ok(answer)
 }
 
-/// The reactions to the messages `from` to `to`, and those of the user.
+/// Returns the reactions to the messages `from` to `to`: the totals, and the user's own.
 async fn reactions(
     session: &Session,
     group: GroupId,
@@ -139,7 +140,8 @@ pub(super) async fn get_reactors(
         return Err(invalid("seq: you cannot see this message"));
     }
     let Some(all) = totals(session, group, request.seq).await? else {
-        // Rows of members can outlast their message, and only the totals say if votes are secret.
+        // Return nobody: the rows with members' reactions can outlast their message, and only the
+        // totals say whether votes are secret.
         return Ok(server_frame::Body::Reactors(Reactors {
             group: group.to_bytes(),
             ..Reactors::default()
@@ -151,7 +153,8 @@ pub(super) async fn get_reactors(
     let mut after = vec![RowKind::Reaction as u8];
     after.extend_from_slice(&request.seq.to_be_bytes());
     if !request.page.is_empty() {
-        // Other tokens stay plain, so that they also work at nodes of earlier releases.
+        // Only the page tokens of anonymous polls are encrypted. The others stay plain, so that
+        // they also work at nodes of earlier releases.
         let user = match is_anonymous {
             true => page_token_key(session)?.open(group, request.seq, &request.page)?,
             false => user_id(&request.page)?,

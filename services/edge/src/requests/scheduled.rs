@@ -38,7 +38,8 @@ async fn stored(session: &Session, group: GroupId) -> Result<ScheduledValue, Fau
 pub(super) async fn add(session: &Session, request: Schedule) -> Result<server_frame::Body, Fault> {
     let (group, message) = prepare(session, request.group, request.message).await?;
     if let Err(fault) = review(session, group, &message).await {
-        // An earlier attempt may have passed older rules.
+        // This may be a retry of a request that passed under older rules. If the message is already
+        // stored, report success.
         session.member(group).await?;
         let held = stored(session, group).await?;
         let waiting = held.messages.iter().map(|held| held.id);
@@ -67,7 +68,8 @@ pub(super) async fn edit(
     session.change(group, op).await
 }
 
-/// Applies the word lists and the check now, because the home posts the message without an edge.
+/// Applies the word lists and the moderation webhook now, because the home later posts the message
+/// without an edge.
 async fn review(
     session: &Session,
     group: GroupId,
@@ -89,7 +91,7 @@ async fn review(
         .await
 }
 
-/// Checks a message and its files, and sets the fields of the edge.
+/// Checks a message and its files, and fills in the fields that the edge sets.
 async fn prepare(
     session: &Session,
     group: Bytes,

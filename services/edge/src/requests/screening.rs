@@ -1,4 +1,4 @@
-//! What the operator's rules say about a request before its handler runs.
+//! Checks a request against the operator's moderation rules before its handler runs.
 
 use folkmoot_ports::moderation::ModerationService;
 use folkmoot_wire::content_types::ContentType;
@@ -12,13 +12,15 @@ use crate::overload::newcomer::Newcomer;
 use crate::session::Session;
 use crate::withheld::is_encrypted;
 
-/// Applies the limit for new people, and the word lists to texts that make no entry.
+/// Applies the rate limit for new users. Also applies the word lists to texts that do not become an
+/// entry.
 pub(super) async fn admit(
     session: &Session,
     moderation: &dyn ModerationService,
     request: &Request,
 ) -> Result<(), Fault> {
-    // Few people send this much, so few wait for the home that knows their age.
+    // Check the rate first: few users exceed it, so few wait for their home to say whether they are
+    // new.
     if is_post(request)
         && moderation.new_user_ms() > 0
         && let Err(wait) = session.quota.newcomer(Newcomer::may_post)
@@ -30,7 +32,7 @@ pub(super) async fn admit(
     let Some((group, mut texts)) = texts(request) else {
         return Ok(());
     };
-    // Clients repeat the user's name when they join, or change another setting.
+    // Skip the user's current name, which clients repeat when they join or change another setting.
     texts.retain(|text| *text != session.recipient.name.lock().as_str());
     moderation
         .admit_texts(session.user, GroupId::from_slice(group).ok(), &texts)
@@ -50,18 +52,20 @@ fn is_post(request: &Request) -> bool {
     }
 }
 
-/// What word lists read of a new thing with this name, before its handler runs.
+/// Returns the group and the texts that the word lists check when an item of this type is created
+/// with this name. `None`: the item is checked elsewhere.
 fn name_of<'a>(
     content_type: ContentType,
     group: &'a [u8],
     name: &'a str,
 ) -> Option<(&'a [u8], Vec<&'a str>)> {
     match content_type {
-        // The posts of a webhook are judged again, as messages.
+        // The posts of a webhook are checked separately, as messages.
         ContentType::Sticker | ContentType::Emoji | ContentType::WebhookPost => {
             Some((group, vec![name]))
         }
-        // These are judged with their commands. Of a note, only its announcing message is.
+        // These types are checked with their commands. For a note, only the message that announces
+        // it is checked.
         ContentType::Message
         | ContentType::Scheduled
         | ContentType::GroupProfile
@@ -69,8 +73,8 @@ fn name_of<'a>(
     }
 }
 
-/// The texts of a request that other people see, and their group, which may be empty. There is no
-/// default arm, so the compiler asks about each new request.
+/// Returns the group of a request, which may be empty, and its texts that other people see. There
+/// is no default arm, so that the compiler forces a decision for each new request.
 #[allow(clippy::match_same_arms, reason = "each arm has its own reason")]
 fn texts(request: &Request) -> Option<(&[u8], Vec<&str>)> {
     match request {
@@ -88,7 +92,7 @@ fn texts(request: &Request) -> Option<(&[u8], Vec<&str>)> {
         Request::CreateWebhook(webhook) => {
             name_of(ContentType::WebhookPost, &webhook.group, &webhook.name)
         }
-        // These are judged with their commands, so that a repetition keeps its answer.
+        // These requests are checked with their commands, so that a retry gets the same response.
         Request::Send(_)
         | Request::CreateGroup(_)
         | Request::SendPacket(_)
@@ -96,16 +100,17 @@ fn texts(request: &Request) -> Option<(&[u8], Vec<&str>)> {
         | Request::EditScheduled(_)
         | Request::ChangeSettings(_)
         | Request::SetGroupData(_) => None,
-        // Its handler asks the word lists, after it has refused a flood.
+        // The handler applies the word lists itself, after its rate limit.
         Request::SendSignal(_) => None,
         // The edge screens the whole text so far, because a word can be split between two pieces.
         Request::AppendPiece(_) => None,
-        // Changes of documents have no whole words, and what goes to moderators may quote any.
+        // Changes to documents contain no whole words, and texts for moderators may quote blocked
+        // words.
         Request::UpdateProfile(_)
         | Request::WriteNote(_)
         | Request::SendReport(_)
         | Request::AnswerNotice(_) => None,
-        // Nobody else reads a text of these.
+        // These requests have no text that other people read.
         Request::OpenDirect(_)
         | Request::GetGroup(_)
         | Request::FindGroup(_)

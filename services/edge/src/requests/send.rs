@@ -39,7 +39,7 @@ struct RawContent {
     text: Bytes,
 }
 
-/// The same for `RenameBody`.
+/// `RenameBody` with unchecked texts, so that invalid UTF-8 gets the reply `not_utf8`.
 #[derive(Clone, PartialEq, Message)]
 struct RawRename {
     #[prost(bytes = "bytes", tag = "1")]
@@ -48,7 +48,7 @@ struct RawRename {
     to: Bytes,
 }
 
-/// The same for `JoinBody`.
+/// `JoinBody` with an unchecked nick, so that invalid UTF-8 gets the reply `not_utf8`.
 #[derive(Clone, PartialEq, Message)]
 struct RawJoin {
     #[prost(bytes = "bytes", tag = "1")]
@@ -142,8 +142,8 @@ pub(super) async fn send(session: &Arc<Session>, request: PendingRequest, mut se
     session.submit(group, command).await;
 }
 
-/// Checks what the kind of the user allows of a join or a new nick. Returns the applicant whom an admin
-/// accepts with this join.
+/// Checks that the user's kind allows this join or change of nick. Returns the applicant who is
+/// accepted by this join, if any.
 async fn check_rights(
     session: &Session,
     group: GroupId,
@@ -182,7 +182,8 @@ async fn check_rights(
     Ok(applicant)
 }
 
-/// The body of an entry with its names cleaned. `None`: it has no name that needs this.
+/// Returns the body of an entry with `clean_name` applied to its names, or `None` if that changes
+/// nothing.
 fn with_clean_names(send: &Send) -> Option<Vec<u8>> {
     let clean = |name: &mut String| {
         let cleaned = clean_name(name);
@@ -228,7 +229,7 @@ pub(super) async fn update_profile(
     change_profile(session, request, &update.group, id, kind, &body, files).await;
 }
 
-/// Queues a change of the profile. `kind`: that of the append.
+/// Queues a change of the profile. `kind` becomes `Append::kind`.
 pub(super) async fn change_profile(
     session: &Arc<Session>,
     request: PendingRequest,
@@ -264,7 +265,7 @@ pub(super) fn new_append(session: &Session) -> Result<Append, Fault> {
         hlc: cluster_port.stamp()?,
         node: cluster_port.node(),
     };
-    // One allocation for all three.
+    // One allocation holds the id, the sender and the salt.
     let mut fields = [0; MessageId::LEN + UserId::LEN + SALT_LEN];
     let mut rest = &mut fields[..];
     rest.put_slice(&id.to_array());
@@ -342,7 +343,8 @@ fn check_body(kind: Kind, cipher: Cipher, body: &Bytes) -> Result<Content, Fault
             if cipher == Cipher::None {
                 let content: RawContent = decode(body)?;
                 check_text(&content.text, "text")?;
-                // The field may occur twice. `RawContent` holds the last value, while this checks both.
+                // The text field may occur twice. `RawContent` holds only the last value, whereas
+                // decoding `Content` checks both.
                 let content = decode::<Content>(body)?;
                 // An edit can remove the text below a file.
                 if kind != Kind::Edit && is_blank(&content, body) {

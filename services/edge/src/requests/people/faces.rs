@@ -1,4 +1,5 @@
-//! Pushes the faces of the senders in a page of a large group, so that its client need not ask.
+//! Pushes the faces (names and pictures) of the senders in a page of a large group, so that the
+//! client need not request them.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -15,14 +16,14 @@ use crate::session::Session;
 
 type Reads = FuturesUnordered<BoxFuture<'static, Option<Face>>>;
 
-/// Whether the pages of this group come with faces in this session.
+/// Whether this session gets the senders' names and pictures with the pages of this group.
 pub(crate) async fn has_faces(session: &Session, group: GroupId) -> bool {
     if !session.recipient.faces || group.is_direct() {
         return false;
     }
     let fanout = &session.core.fanout;
     let members = match fanout.members_if_active(session.recipient.id, &group) {
-        // It is 0 while the first session of this edge activates the group.
+        // The count is 0 while the first session of this edge activates the group.
         Some(members) if members > 0 => members,
         _ => match timeout(PAGE_WAIT, session.group_value(group)).await {
             Ok(Ok(value)) => value.member_count,
@@ -32,7 +33,7 @@ pub(crate) async fn has_faces(session: &Session, group: GroupId) -> bool {
     members > limits::SMALL_GROUP
 }
 
-/// The senders of the last entries, each once.
+/// Returns the distinct senders of the entries, newest first, up to [`limits::PEOPLE`].
 pub(crate) fn newest_senders<'a>(entries: impl Iterator<Item = &'a SealedEntry>) -> Vec<UserId> {
     let (entries, mut seen) = (Vec::from_iter(entries), BTreeSet::new());
     let newest_first = entries.into_iter().rev();
@@ -41,7 +42,8 @@ pub(crate) fn newest_senders<'a>(entries: impl Iterator<Item = &'a SealedEntry>)
     senders.take(limits::PEOPLE).collect()
 }
 
-/// Queues the faces before the reply that the caller is about to send. Those that take long follow.
+/// Queues the senders' names and pictures before the reply that the caller is about to send. Those
+/// that load slowly are pushed later.
 pub(crate) async fn push_faces(session: &Arc<Session>, group: GroupId, senders: Vec<UserId>) {
     let (faces, mut found, mut reads) = (&session.core.faces, Vec::new(), Reads::new());
     for user in senders {
