@@ -61,6 +61,12 @@ export function unlessOtherHistory(error: FolkmootError): void {
 const cancelId = (clientMsgId: Uint8Array): string => `${CHANGE}cancel ${clientMsgIdText(clientMsgId)}`;
 const isWatch = (record: Waiting): record is Waiting & { kind: "cancel" } => record.kind === "cancel" && record.seq === 0;
 const makesEntry = ({ kind }: Waiting): boolean => ["message", "edit", "recall", "cancel", "join", "leave"].includes(kind);
+/**
+ * Only a first attempt shares a round: the home can put off an older id alone, if a wrong clock has dated it in the future.
+ * A command for a bot does not either, because the node runs it without waiting for the messages before it.
+ */
+const canShareRound = ({ record, state, clientMsgId }: Item): boolean =>
+  record.kind === "message" && state === "sending" && clientMsgId === undefined && !record.text.startsWith("/");
 
 export class Outbox extends OutboxItems {
   readonly #hooks: OutboxHooks;
@@ -277,11 +283,11 @@ export class Outbox extends OutboxItems {
 
   /** The messages that can leave in one round with this item. An encrypted one with a newer key could overtake a refused one. */
   #behind(session: Session, first: Item, most: number): Item[] {
-    const { group, kind } = first.record;
-    if (kind !== "message" || isEncrypted(group) || !session.welcome.features.includes("follows")) return [];
+    const { group } = first.record;
+    if (!canShareRound(first) || isEncrypted(group) || !session.welcome.features.includes("follows")) return [];
     const items = this.of(group);
     const later = items.slice(items.indexOf(first) + 1).filter((item) => item.record.kind !== "mark" && this.waits(item));
-    const end = later.findIndex(({ record, state }, at) => at === most || record.kind !== "message" || state !== "sending");
+    const end = later.findIndex((item, at) => at === most || !canShareRound(item));
     return end < 0 ? later : later.slice(0, end);
   }
 

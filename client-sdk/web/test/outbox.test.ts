@@ -161,3 +161,18 @@ test("a burst keeps its order and makes each entry once, whichever message is pu
     w.close();
   }
 });
+
+test("a command for a bot and a repeated message leave alone", async () => {
+  const rounds: string[][] = [];
+  let seq = 0;
+  const { send, connect } = bareOutbox(async (_, record, follows) => {
+    if (follows === undefined) rounds.push([]);
+    rounds.at(-1)?.push(record.kind === "message" ? record.text : "");
+    if (rounds.length === 2) throw FolkmootError.of(Code.ClockDrift);
+    return { seq: ++seq };
+  });
+  const sent = ["a", "b", "c", "d", "/sum", "e", "f"].map((text) => send(text).done);
+  connect(["follows"]);
+  assert.deepEqual(await Promise.all(sent), range(1, 7));
+  assert.deepEqual(rounds, [["a"], ["b", "c"], ["b"], ["c"], ["d"], ["/sum"], ["e", "f"]]);
+});
