@@ -1,5 +1,5 @@
 //! The checks of `folkmoot doctor`: the findings of the cluster, and probes of this node and its
-//! machine. Each says what follows from it, and what repairs it.
+//! machine. Each result states its consequence and how to fix it.
 
 mod machine;
 mod names;
@@ -69,12 +69,13 @@ pub(crate) fn of_finding(finding: &Finding, me: Option<u32>) -> Check {
     let mut text = finding.phrase();
     text.extend(finding.detail.iter().map(|detail| format!(": {detail}")));
     let check = match finding.severity {
-        // Scripts take a bad check for a fault of this node, or for an outage.
+        // Use `bad` only for a fault of this node or an outage, because that is how scripts
+        // interpret it.
         Severity::Critical if finding.area == Area::Outage || finding.node == me => {
             Check::bad(name, text)
         }
         Severity::Critical => Check::critical(name, text),
-        // This node is not ready.
+        // An outage finding about this node means that it is not ready.
         _ if finding.area == Area::Outage && finding.node == me => Check::bad(name, text),
         Severity::Warning => Check::warning(name, text),
         Severity::Advice | Severity::Good => Check::advice(name, text),

@@ -1,4 +1,5 @@
-//! Counts what some limits would delete now, so that the operator sees it before enforcing them.
+//! Counts what given retention limits would delete now, so that the operator sees it before
+//! enforcing them.
 
 use std::time::Duration;
 
@@ -15,14 +16,14 @@ use folkmoot_wire::{Code, Fault, ShardId, expiry};
 use futures_util::stream::{self, StreamExt};
 
 pub(crate) const TOPIC: &str = "expired";
-/// A voter reads all groups of its shard.
+/// Timeout for one shard's count. It is long because the voter reads all groups of the shard.
 const WAIT: Duration = Duration::from_mins(2);
-/// Shards that count at the same time.
+/// Maximum number of shards that count concurrently.
 const AT_ONCE: usize = 8;
-/// Heads that are read at once.
+/// Number of group heads that are read in one batch.
 const HEADS: usize = 1_000;
 
-/// Asks a voter of each shard.
+/// Counts the expired data of the whole cluster, by asking one voter of each shard.
 pub(crate) async fn of_cluster(cluster: &Cluster, limits: AgeLimits) -> ExpiredData {
     let ask = |shard: ShardId| async move {
         let voter = cluster.view.voter(shard)?;
@@ -49,7 +50,7 @@ pub(crate) async fn of_cluster(cluster: &Cluster, limits: AgeLimits) -> ExpiredD
     all
 }
 
-/// Answers for a shard of which this node is a voter. Waits for the disk.
+/// Counts the expired data of a shard of which this node is a voter. Blocks on disk reads.
 pub(crate) fn of_shard(
     cluster: &Cluster,
     (shard, limits): (u32, AgeLimits),

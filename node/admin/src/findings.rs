@@ -61,10 +61,11 @@ pub(crate) fn of_node(survey: &Survey, id: NodeId, record: &NodeRecord) -> Vec<F
     findings
 }
 
-/// The problems, the warnings and the advice of `status`. A cluster without problems is healthy.
+/// Returns the lines of `status`: problems, warnings and advice, in this order. A cluster without
+/// problems is healthy.
 pub(crate) fn status_lines(health: &Health, mut findings: Vec<Finding>) -> [Vec<String>; 3] {
     let (mut problems, mut warnings, mut advice) = (health.problems(), Vec::new(), Vec::new());
-    // The problems describe an outage already.
+    // Skip outage findings if `health` already describes the outage as a problem.
     findings.retain(|finding| finding.area != Area::Outage || problems.is_empty());
     for finding in findings {
         match finding.severity {
@@ -76,19 +77,20 @@ pub(crate) fn status_lines(health: &Health, mut findings: Vec<Finding>) -> [Vec<
     [problems, warnings, advice]
 }
 
-/// What this node knows without a question to another one.
+/// Returns the findings that this node can determine without asking other nodes.
 pub(crate) fn known_here(running: &Running) -> Vec<Finding> {
     of_cluster(&Survey::of_this_node(running))
 }
 
-/// What all nodes know.
+/// Returns the findings based on the reports of all nodes.
 pub(crate) async fn known_anywhere(running: &Running) -> Vec<Finding> {
     let placement = running.node.cluster.view.placement();
     of_cluster(&Survey::of_all(running, placement, Wanted::default()).await)
 }
 
-/// For the metric. Each node reports its own findings, and so asks the others only after a failed
-/// call: one of them may have made a later one that worked.
+/// Returns the findings for the metric `folkmoot_findings`. Each node reports its own. It asks the
+/// other nodes only if one of its requests to another system has failed, because they may have made
+/// a later request that succeeded.
 pub(crate) async fn for_alerts(running: &Running) -> Vec<Finding> {
     let mut survey = Survey::of_this_node(running);
     if survey.reports.values().any(|own| own.has_failed_call()) {

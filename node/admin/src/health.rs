@@ -1,9 +1,10 @@
-//! Whether this node is ready, on which load balancers rely, whether it reaches all others, and
-//! whether all shards take messages. All else that can be wrong is in `findings`.
+//! The basic health of this node: whether it is ready (load balancers rely on this), whether it
+//! reaches all other nodes, and whether all shards accept messages. All other problems are in
+//! `findings`.
 
 use folkmoot_node_core::boot::{AWAITS_OWNER, Running};
 
-/// What is wrong, in words.
+/// The health problems of this node, as texts for the operator.
 pub struct Health {
     /// Why this node should receive no new clients.
     pub unready: Vec<String>,
@@ -21,7 +22,8 @@ impl Health {
         unready.extend(node.unready());
         let mut outage = node.cluster.outage().problems();
         outage.extend(node.cluster.shards_without_space());
-        // The node is ready all the same: scripts wait for that before they run `folkmoot owner`.
+        // A node that awaits its first owner still counts as ready, because scripts wait for
+        // readiness before they run `folkmoot owner`.
         outage.extend(running.awaits_owner().then(|| AWAITS_OWNER.to_owned()));
         Self { unready, outage }
     }
@@ -32,7 +34,7 @@ impl Health {
         self.unready.is_empty()
     }
 
-    /// All of it, as lines of `status`.
+    /// Returns all reasons for not being ready and all outages, as lines of `status`.
     #[must_use]
     pub fn problems(&self) -> Vec<String> {
         let unready = self.unready.iter();

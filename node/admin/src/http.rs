@@ -1,7 +1,7 @@
-//! The HTTP servers for clients: HTTPS on the port number of QUIC, and HTTP without TLS for this
-//! machine. Browsers refuse many functions on pages whose certificate they do not trust.
-//! [`routes()`] says what both serve. Nodes of the same region connect to the HTTPS port too, and
-//! so do calls without UDP.
+//! The HTTP servers for clients: HTTPS on the same port number as QUIC, and HTTP without TLS for
+//! this machine, because browsers disable many features on pages whose certificate they do not
+//! trust. [`routes()`] says what both serve. Nodes of the same region connect to the HTTPS port
+//! too, and so do calls that cannot use UDP.
 
 mod api;
 mod api_audit;
@@ -44,8 +44,8 @@ pub use routes::routes;
 /// The running HTTP servers.
 pub struct Servers(Vec<(Handle<SocketAddr>, JoinHandle<io::Result<()>>)>);
 
-/// Serves clients on the socket for HTTPS, and on the one for HTTP if there is one. Both sockets
-/// must not block.
+/// Serves clients on the socket `https`, and without TLS on `local` if it is given. Both sockets
+/// must be non-blocking.
 ///
 /// # Errors
 /// When a socket or the certificate cannot be used.
@@ -97,8 +97,8 @@ where
     (handle, tokio::spawn(server.serve(service)))
 }
 
-/// Gives a server the node's limits for connections, which may be any [`Socket`]. Those that pass
-/// go to `acceptor`, and then to `calls` if they belong to a call.
+/// Applies the node's connection limits to a server, which may use any [`Socket`]. Connections
+/// within the limits go to `acceptor`, and then to `calls` if they belong to a call.
 pub fn with_limits<At: Address, A>(
     mut server: Server<At>,
     acceptor: A,
@@ -115,7 +115,8 @@ pub fn with_limits<At: Address, A>(
 }
 
 impl Servers {
-    /// Serves the routes for monitoring without TLS, also while clients have all their files.
+    /// Serves the monitoring routes without TLS. They have reserved file descriptors, so they work
+    /// even when clients have used up theirs.
     ///
     /// # Errors
     /// When the socket cannot be used.

@@ -247,7 +247,8 @@ pub(super) async fn signed_in(
     let token = sign_in.token(session)?;
     let unsent_key = sign_in.unsent_key(session).await;
     let role = role_of(cluster_port.placement().state(), session.user);
-    // The creator of the link could have used it, so the notice outlasts the first sign-in.
+    // Keep telling the person about a recent password link even after their first sign-in, because
+    // the link's creator could have been the one who used it.
     let is_recent = session.link_made_ms + limits::ACCOUNT_SESSION_MS > cluster_port.wall_ms();
     let mut answer = json!({
         "user": session.user.to_string(),

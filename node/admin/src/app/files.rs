@@ -18,15 +18,15 @@ const HASH: usize = 8;
 
 /// A file of a page.
 pub struct File {
-    /// Its path below that of the page.
+    /// The file's path, relative to the page's base path.
     pub name: &'static str,
-    /// Its content.
+    /// The uncompressed content.
     pub plain: &'static [u8],
-    /// Empty if compression does not help.
+    /// The content compressed with gzip; empty if compression does not help.
     pub gzip: &'static [u8],
 }
 
-/// The pages that the program contains.
+/// The web pages that are embedded in the binary.
 #[derive(Clone, Copy, Default)]
 pub struct Pages {
     /// The files of the chat app.
@@ -35,7 +35,8 @@ pub struct Pages {
     pub console: &'static [File],
 }
 
-/// The app at `/`. `folder`: the setting `web_files`.
+/// Returns the routes that serve the app at `/`. If `folder` (the setting `web_files`) is set, the
+/// files come from there instead of `pages`.
 pub(super) fn routes(folder: Option<&Path>, pages: Pages) -> Router {
     match folder {
         Some(folder) => from_folder("/", &folder.join("app")),
@@ -43,7 +44,8 @@ pub(super) fn routes(folder: Option<&Path>, pages: Pages) -> Router {
     }
 }
 
-/// The console at `/console/`. `folder`: the setting `web_files`.
+/// Returns the routes that serve the console at `/console/`. If `folder` (the setting `web_files`)
+/// is set, the files come from there instead of `pages`.
 pub fn console_routes(folder: Option<&Path>, pages: Pages) -> Router {
     let files = match folder {
         Some(folder) => from_folder("/console/", &folder.join("console")),
@@ -69,7 +71,8 @@ fn from_program(base: &str, files: &'static [File]) -> Router {
     router
 }
 
-/// Reads each file when it is requested, so that a new build of the page needs no new program.
+/// Serves the files in `folder`. Reads each file when it is requested, so that a new build of the
+/// page needs no new binary.
 fn from_folder(base: &'static str, folder: &Path) -> Router {
     let folder: Arc<Path> = folder.into();
     let answer = get(move |uri: Uri, headers: HeaderMap| {

@@ -18,7 +18,8 @@ use super::App;
 use super::accounts::{Body, NO_STORE, Refused, begin, check_origin, client_address, signed};
 use crate::routing::{get, post};
 
-/// Largest request, in bytes. Some devices send certificates although nobody asks for them.
+/// Maximum size of a request, in bytes. Some devices send certificates even though none are
+/// requested.
 const REQUEST_MAX: usize = 32 * 1024;
 
 type Answer = Result<Response, Refused>;
@@ -105,7 +106,8 @@ async fn remove(
     Ok(answer(json!({})))
 }
 
-/// Changes nothing, and so also serves a console with an origin of its own.
+/// Returns a challenge for signing in with a passkey. It changes nothing, so it skips the origin
+/// check and also serves a console on another origin.
 async fn challenge(State(app): State<Arc<App>>) -> Answer {
     let options = app.running.sign_in.options_for_passkey()?;
     Ok(answer(json!({ "publicKey": options })))

@@ -20,9 +20,11 @@ use serde_json::json;
 use super::accounts::{Body, NO_STORE, Refused, begin, check_origin, client_address, signed};
 use crate::routing::{get, post};
 
-/// Largest request, in bytes. Some providers have codes of several kilobytes.
+/// Maximum size of a request, in bytes. Some providers have authorisation codes of several
+/// kilobytes.
 const REQUEST_MAX: usize = 32 * 1024;
-/// Longest address in a redirect, in bytes. nginx takes 4 KiB for all headers of an answer.
+/// Maximum length of the URL in a redirect, in bytes. nginx accepts 4 KiB for all headers of a
+/// response.
 const LOCATION_MAX: usize = 3 * 1024;
 
 type Node = State<Arc<Running>>;
@@ -41,7 +43,8 @@ pub(super) fn routes(running: &Arc<Running>) -> Router {
         .with_state(Arc::clone(running))
 }
 
-/// The ways to sign in. `passwords`: whether they are for everybody.
+/// Lists the available sign-in methods. The field `passwords` says whether everybody may use a
+/// password.
 async fn methods(State(running): Node) -> impl IntoResponse {
     let placement = running.node.cluster.view.placement();
     let all = placement.state().providers.iter();
@@ -79,7 +82,8 @@ async fn start(
 ) -> Answer {
     let is_for_console = start.page == Page::Console;
     let origin = headers.get(header::ORIGIN);
-    // The person would return to a page that does not have the sign-in.
+    // Refuse other origins, because the provider would send the person back to a page that does not
+    // know the pending sign-in.
     if !(is_for_console && origin.is_some_and(|origin| *origin == running.console_origin)) {
         check_origin(&running, &headers)?;
     }
@@ -94,8 +98,8 @@ async fn start(
     Ok(([NO_STORE], Json(departure)).into_response())
 }
 
-/// Hands the provider's answer to the page that began the sign-in. Behind `#`, it reaches no
-/// other server.
+/// Redirects the browser, with the provider's response, to the page that began the sign-in. The
+/// response is in the URL's fragment, so it reaches no other server.
 async fn callback(
     State(running): Node,
     Path(name): Path<String>,
@@ -117,12 +121,13 @@ async fn callback(
     if onward.len() <= LOCATION_MAX {
         return Ok((headers, Redirect::to(&onward)).into_response());
     }
-    // An origin and Base64 need no escaping.
+    // `onward` needs no HTML escaping, because its variable parts are an origin and Base64.
     let page = format!(r#"<!doctype html><meta http-equiv="refresh" content="0;url={onward}">"#);
     Ok((headers, Html(page)).into_response())
 }
 
-/// The providers, and who the person is at each.
+/// Lists the providers, each with the name under which it knows the signed-in person, if it is
+/// attached.
 async fn attached(State(running): Node, headers: HeaderMap) -> Answer {
     check_origin(&running, &headers)?;
     let own = signed(&running, &headers).await?;
@@ -185,14 +190,16 @@ async fn finish(
         .store_groups(user, &provider.name, groups)
         .await
     {
-        // This sign-in would vouch for a role that the person has lost.
+        // Fail if the loss of a group could not be stored: this sign-in would otherwise confirm a
+        // role that the person has lost.
         Err(fault) if has_fewer => return Err(fault.into()),
         Err(fault) => {
             tracing::warn!(%fault, %user, "a person signs in without the role of their group")
         }
         Ok(()) => {}
     }
-    // Before the session, which would otherwise read the messages of these groups for a moment.
+    // Leave team groups before the session begins, which could otherwise read their messages for a
+    // moment.
     if let Some(groups) = vouched.person.groups.known() {
         running.providers.leave_team_groups(user, groups).await;
     }
@@ -231,8 +238,8 @@ async fn logout(
     let ended = match form {
         Ok(Form(form)) => {
             let name = name.clone();
-            // Providers wait only for seconds, and few repeat the request. The task ends the
-            // sessions also if the provider hangs up.
+            // End the sessions in a separate task, which finishes even if the provider disconnects.
+            // Providers wait only for seconds, and few retry.
             let ending =
                 tokio::spawn(
                     async move { running.providers.log_out(&name, &form.logout_token).await },

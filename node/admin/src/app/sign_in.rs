@@ -1,4 +1,5 @@
-//! Tells the app how users sign in, and signs them in by their name alone, which is for development.
+//! Tells the app how users sign in. Also signs users in by their name alone, which is meant for
+//! development.
 
 use std::env;
 use std::fmt::Write as _;
@@ -25,14 +26,15 @@ use crate::routing::{get, post};
 
 /// How long a token is valid. The app fetches a new one in time.
 const TOKEN_LIFE_MS: u64 = 24 * 3_600_000;
-/// Largest request, in bytes: a name, in which JSON may escape every character.
+/// Maximum size of a request, in bytes. It fits a name in which JSON escapes every character.
 const REQUEST_MAX: usize = 1_024;
 
 /// Where users may sign in by their name alone.
 pub(super) enum ByName {
     Off,
-    /// At `local_http`, with the key of the printed link. Only the key proves that a request comes from
-    /// this machine: a reverse proxy connects from loopback too, and need not add any header.
+    /// Only at the address `local_http`, and only with the key from the link that the node prints.
+    /// Only the key proves that a request comes from this machine: a reverse proxy connects from
+    /// loopback too, and need not add any header.
     Loopback {
         key: String,
     },
@@ -40,8 +42,8 @@ pub(super) enum ByName {
 }
 
 impl ByName {
-    /// Reads the key from the data folder, or creates it. It outlasts restarts, so that open pages
-    /// can renew their tokens.
+    /// Returns `Loopback` with the key from the data folder, which it creates if necessary. The key
+    /// survives restarts, so that open pages can renew their tokens.
     pub(super) fn with_key(running: &Running) -> anyhow::Result<Self> {
         let folder = Folder::new(running.data_folder());
         if let Some(key) = folder.read(APP_KEY).ok().filter(|key| !key.is_empty()) {
@@ -57,7 +59,7 @@ impl ByName {
     /// Whether a request with these headers gets a token.
     fn admits(&self, headers: &HeaderMap) -> bool {
         let text = |name| headers.get(name).map(|value| value.to_str().unwrap_or("?"));
-        // The page of another website has another origin.
+        // Refuse pages of other websites, whose `Origin` does not match `Host`.
         let is_own_page = text(header::ORIGIN).is_none_or(|origin| {
             let hosts = origin.split_once("://").zip(text(header::HOST));
             hosts.is_some_and(|((_, from), host)| from.eq_ignore_ascii_case(host))
@@ -100,7 +102,7 @@ pub(super) fn routes(app: &Arc<App>, reach: Reach) -> Router {
         .with_state((Arc::clone(app), reach))
 }
 
-/// What the app has to know before anybody signs in.
+/// Returns the settings that the app needs before anybody signs in.
 async fn settings(State((app, reach)): State<(Arc<App>, Reach)>) -> impl IntoResponse {
     let has_accounts = app.running.sign_in.url().is_some();
     let sign_in = match &app.login_url {
@@ -175,7 +177,8 @@ fn refuse(status: StatusCode, why: &str) -> Response {
     (status, Json(json!({ "error": { "message": why } }))).into_response()
 }
 
-/// Whether a character may be in a name: it is visible, and does not change the order of others.
+/// Whether a character may be in a name: it is not a control character or a line break, and does
+/// not change the text direction.
 fn is_allowed(c: char) -> bool {
     let turns = matches!(c, '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}');
     !(c.is_control() || turns || matches!(c, '\u{2028}' | '\u{2029}'))
@@ -197,7 +200,7 @@ fn check(name: &str) -> Result<(), String> {
     Ok(())
 }
 
-/// A name as a part of an address.
+/// Percent-encodes a name for use in a URL.
 fn escaped(name: &str) -> String {
     let mut escaped = String::new();
     for byte in name.bytes() {

@@ -12,13 +12,13 @@ use rustix::process::{Resource, getrlimit};
 
 use super::Check;
 
-/// The disk is nearly full below this share of free space.
+/// Percentage of free space below which the disk counts as nearly full.
 const FREE_PERCENT_MIN: u64 = 10;
-/// The median of this many synced writes counts.
+/// Number of synced test writes, whose median duration is reported.
 const WRITES: usize = 5;
-/// A synced write that takes longer is slow: each commit waits for one.
+/// Duration above which a synced write counts as slow. Each commit waits for one such write.
 const SLOW_WRITE: Duration = Duration::from_millis(20);
-/// Fewer open files are too few for a server.
+/// Minimum limit on open files that is enough for a server.
 const OPEN_FILES_MIN: u64 = 16_384;
 
 pub(super) async fn disk(running: &Running) -> [Check; 2] {
@@ -68,7 +68,7 @@ fn speed(write: io::Result<Duration>) -> Check {
 fn synced_write(data: &Path) -> io::Result<Duration> {
     let path = data.join("doctor.tmp");
     let mut file = File::create(&path)?;
-    // An open file needs no name, and so nothing stays behind.
+    // Unlink the file while it is open, so that nothing is left behind.
     let _ = fs::remove_file(&path);
     let mut times = [Duration::ZERO; WRITES];
     for time in &mut times {

@@ -15,7 +15,7 @@ use super::Check;
 const WAIT: Duration = Duration::from_secs(5);
 const DAY: Duration = Duration::from_secs(24 * 3_600);
 
-/// The host that people type, or else the one that the node advertises.
+/// Returns the host of the `url` setting, or else the host that the node advertises.
 fn public_host(running: &Running, config: &Config) -> String {
     let url = config.optional("url").and_then(|url| url.parse().ok());
     let host = url.and_then(|url: reqwest::Url| url.host_str().map(str::to_owned));
@@ -48,7 +48,8 @@ pub(super) async fn resolve(running: &Running, config: &Config) -> Vec<Check> {
     checks
 }
 
-/// The resolver of this machine finds nodes under the zone only if the zone is delegated to them.
+/// Checks that the DNS zone is delegated to the cluster: only then does this machine's resolver
+/// return addresses of nodes for it.
 async fn delegation(running: &Running, zone: &str) -> Check {
     let found = addresses_of(zone).await;
     let view = &running.node.cluster.view;
@@ -95,7 +96,8 @@ pub(super) async fn certificate(running: &Running, config: &Config) -> Check {
     Check::good(NAME, format!("valid for {host}, for {days} more days"))
 }
 
-/// Checks name, chain and validity with the roots of this machine, at the node's own socket.
+/// Connects to the node's own socket as a client of `host`, which checks the certificate's name,
+/// chain and validity against this machine's root certificates.
 async fn connect_as_client(host: &str, mut listen: SocketAddr) -> anyhow::Result<()> {
     if listen.ip().is_unspecified() {
         listen.set_ip(Ipv4Addr::LOCALHOST.into());

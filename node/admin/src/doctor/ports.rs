@@ -18,23 +18,23 @@ use tokio::time::timeout;
 use super::Check;
 
 const NAME: &str = "ports";
-/// The topic with which a node asks another one to call back.
+/// The topic of the request with which a node asks another one to probe its ports.
 const TOPIC: &str = "probe_ports";
 const PROBE_WAIT: Duration = Duration::from_secs(3);
 const ANSWER_WAIT: Duration = Duration::from_secs(5);
-/// A UDP probe is sent this often within [`PROBE_WAIT`], because packets get lost.
+/// Maximum number of UDP probes within [`PROBE_WAIT`]. There are several because packets get lost.
 const UDP_TRIES: u32 = 3;
-/// Most other nodes that one check probes.
+/// Maximum number of other nodes that one check probes.
 const NODES_MAX: usize = 100;
 
-/// Whether `listen` answers.
+/// Whether a node's `listen` port answers over UDP and over TCP.
 #[derive(Clone, Copy, Default, Serialize, Deserialize)]
 struct Open {
     udp: bool,
     tcp: bool,
 }
 
-/// From now on, probes the ports of a node that asks for it.
+/// Registers the handler that probes the ports of another node at that node's request.
 pub(crate) fn answer_probes(cluster: &Arc<Cluster>) {
     let weak = Arc::downgrade(cluster);
     questions::serve(cluster, TOPIC, move |node: u32| {
@@ -67,7 +67,7 @@ pub(super) async fn check(running: &Running) -> Vec<Check> {
     checks
 }
 
-/// Lets another node call back, from another region if there is one.
+/// Checks this node's ports by asking another node to probe them, from another region if possible.
 async fn check_own(running: &Running, others: &[&NodeRecord]) -> Vec<Check> {
     let (cluster, identity) = (&running.node.cluster, &running.identity);
     let living = others
@@ -137,7 +137,7 @@ fn port_of(addr: &str) -> u16 {
     addr.parse().map_or(0, |addr: SocketAddr| addr.port())
 }
 
-/// One check for each closed port.
+/// Returns a failed check for each closed port.
 fn closed(open: Open, node: &str, port: u16, caller: &str) -> Vec<Check> {
     let protocols = [
         (
@@ -181,8 +181,8 @@ async fn probe(addr: SocketAddr) -> Open {
     }
 }
 
-/// A QUIC server answers a version that it does not know with the list of its own (RFC 9000,
-/// section 6), and keeps no state for that.
+/// Whether a QUIC server answers at `addr`. The probe uses an unknown QUIC version, to which a
+/// server responds with its supported versions without keeping state (RFC 9000, section 6).
 async fn answers_quic(addr: SocketAddr) -> std::io::Result<bool> {
     let socket = match addr {
         SocketAddr::V4(_) => UdpSocket::bind((Ipv4Addr::UNSPECIFIED, 0)).await?,

@@ -1,4 +1,4 @@
-//! Finds settings that suit a laptop and endanger a server.
+//! Finds settings that are fine on a laptop but risky on a server.
 
 use std::net::SocketAddr;
 
@@ -34,7 +34,8 @@ pub(super) fn check(running: &Running, config: &Config, has_login: bool) -> Vec<
     checks
 }
 
-/// Whether people open the app from other machines, which the addresses of calls do not lead to.
+/// Whether people open the app from other machines while all addresses for calls are loopback
+/// addresses, which they cannot reach.
 fn has_only_local_calls(config: &Config, advertised: SocketAddr) -> bool {
     let mut addresses = config.calls_addresses().unwrap_or_default();
     if addresses.is_empty() {

@@ -5,9 +5,9 @@ use folkmoot_ports::restored::is_paused;
 use super::finding::{Area, Finding};
 use crate::survey::Survey;
 
-/// A backup that lacks more than this is critical.
+/// The backup is critically behind if it lags by more than this, in milliseconds.
 const BEHIND_MS: u64 = 15 * 60_000;
-/// A backup should be checked this often.
+/// Maximum time between two checks of the backup before a finding advises one, in milliseconds.
 const UNCHECKED_MS: u64 = 35 * 86_400_000;
 
 pub(super) fn of(survey: &Survey) -> Option<Finding> {

@@ -1,4 +1,4 @@
-//! The findings about the place for files.
+//! Findings about the bucket or folder that stores uploaded files.
 
 use super::finding::{Area, Finding};
 use crate::survey::Survey;

@@ -7,8 +7,8 @@ use crate::survey::Survey;
 use crate::words::{counted, listed};
 
 const DAY_MS: u64 = 86_400_000;
-/// An operator should renew a certificate in a file before this many days are left. The node
-/// renews all others before their last day.
+/// Number of days before expiry at which a certificate from a file becomes a finding, because an
+/// operator must renew it. The node renews all other certificates itself before their last day.
 const FILE_DAYS_MIN: u64 = 7;
 
 pub(super) fn of_node(survey: &Survey, id: NodeId) -> Option<Finding> {

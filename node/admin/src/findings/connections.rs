@@ -6,7 +6,8 @@ use folkmoot_replication::meta::creators::Credential;
 use super::finding::{Area, Finding};
 use crate::survey::Survey;
 
-/// An event that has failed this often is a finding, also while the hook takes other events.
+/// Number of failed attempts at which an event becomes a finding, even if the hook accepts other
+/// events.
 const STUCK_ATTEMPTS: u32 = 6;
 
 fn stuck_reason(survey: &Survey, hook: u32) -> Option<&'static str> {
@@ -52,7 +53,8 @@ pub(super) fn of(survey: &Survey) -> Vec<Finding> {
         let text = format!("Signing in through the provider {name} fails");
         let meaning = "Its people cannot sign in. Check the provider and its client secret. This ends with the next sign-in that works.";
         add("provider_failing", name, &text, meaning, calls.failure());
-        // A kind of its own, with a milder alert: outsiders and leavers can cause it too.
+        // This is a separate kind of finding with a milder alert, because outsiders and people who
+        // have left can cause it too.
         let last = survey
             .last_groups(name)
             .filter(|last| last.suggest_mistake());

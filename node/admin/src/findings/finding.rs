@@ -23,24 +23,24 @@ pub(crate) enum Area {
 
 #[derive(Debug, Clone)]
 pub(crate) struct Finding {
-    /// Alerts and translations rely on it.
+    /// The stable identifier of this kind of finding. Alerts and translations rely on it.
     pub kind: &'static str,
     pub severity: Severity,
     pub area: Area,
-    /// The name of the node, the region or the other system.
+    /// The name of the node, region or external system that the finding is about.
     pub subject: String,
-    /// The node that it is about.
+    /// The id of the node that the finding is about, if any.
     pub node: Option<u32>,
     pub text: String,
     /// The consequence, and what to do.
     pub meaning: String,
-    /// The reason or the error, as the node or the other system has given it. It may name a bucket
-    /// or an address, so only callers with a key get it.
+    /// The reason or the error, as the node or the external system has given it. It may name a
+    /// bucket or an address, so only authenticated callers see it.
     pub detail: Option<String>,
-    /// The command that comes next.
+    /// The command that the operator should run next.
     pub command: Option<String>,
     pub action: ProblemAction,
-    /// Its line in `/readyz`, if it has one.
+    /// The finding's line in `/readyz`, if it appears there.
     pub readyz: Option<String>,
 }
 
@@ -69,7 +69,7 @@ fn look_at(page: ConsolePage, id: &str, name: &str) -> ProblemAction {
 }
 
 impl Finding {
-    /// A warning.
+    /// Creates a finding with the severity `Warning`.
     pub(super) fn new(area: Area, kind: &'static str, text: &str, meaning: &str) -> Self {
         Self {
             kind,
@@ -86,7 +86,8 @@ impl Finding {
         }
     }
 
-    /// Puts the name of a node before the text, and leads to its page.
+    /// Makes this a finding about one node: puts the node's name before the text, and links to its
+    /// page in the console.
     pub(super) fn at_node(mut self, survey: &Survey, id: NodeId) -> Self {
         let name = survey.name(id);
         self.node = Some(id.0);
@@ -136,7 +137,7 @@ impl Finding {
         self
     }
 
-    /// The text as a part of a line.
+    /// Returns the text with a lower-case first letter, for use inside a line.
     pub(crate) fn phrase(&self) -> String {
         let mut phrase = self.text.clone();
         if let Some(first) = phrase.get_mut(..1) {
@@ -145,7 +146,8 @@ impl Finding {
         phrase
     }
 
-    /// One line without the detail, for `status`, which needs no key on the node's machine.
+    /// Returns the finding as one line for `status`. The line omits the detail, because `status`
+    /// needs no key on the node's machine.
     pub(crate) fn line(&self) -> String {
         match (&self.readyz, &self.command) {
             (Some(line), _) if self.area == Area::Clock => format!("{}: {line}", self.phrase()),

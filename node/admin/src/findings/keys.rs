@@ -1,4 +1,5 @@
-//! The credentials that are paused, and a backup or settings that a former owner may have set.
+//! Findings about paused credentials, and about a backup or settings that a former owner may have
+//! set.
 
 use folkmoot_backup::settings::Settings as BackupSettings;
 use folkmoot_moderation::settings::Settings;
@@ -13,7 +14,7 @@ use crate::survey::Survey;
 pub(super) fn of(survey: &Survey) -> Option<Finding> {
     let state = survey.placement.state();
     let mut paused = paused_credentials(state, survey.now_ms);
-    // Most clusters have none.
+    // Report old webhooks only if one has been refused, because most clusters have none.
     paused.old_webhooks &= has_refused_old_webhook(state, survey.now_ms);
     let text = "Keys, hooks, bots, settings, the check or the backup are paused until an owner adopts them";
     let meaning = "Their creators could no longer create them, so they do not work. The events of hooks wait, the check counts as down, and the backup saves nothing. A provider signs nobody in, a key verifies no client tokens, and a push service gets no notifications. Adopt those that you still need and trust, and remove the others.";
@@ -52,7 +53,8 @@ pub(crate) fn all_credentials(
     let check = has_check.then_some(Credential::Check(state.check_by.as_ref()));
     let has_backup = BackupSettings::of(state).is_some_and(|settings| settings.series.is_some());
     let backup = has_backup.then_some(Credential::Backup(state.backup_by.as_ref()));
-    // Only their groups know whether such webhooks exist.
+    // Assume that an upgraded cluster has old webhooks, because only their groups know whether any
+    // exist.
     let old_webhooks = Credential::OldWebhooks(state.old_webhooks_by.as_ref());
     let old_webhooks = began_before_18(state).then_some(old_webhooks);
     let others = [check, backup, old_webhooks].into_iter().flatten();

@@ -37,7 +37,7 @@ pub(super) fn of_files(survey: &Survey) -> Option<Finding> {
     (!losses.is_empty()).then(|| lost.because(&losses.join("; ")))
 }
 
-/// What the loss of files means, and the command to run next.
+/// Returns the explanation of lost files for the operator, and the command to run next.
 pub(super) fn advice_for_files(
     has_backup: bool,
     uploaders: &BTreeSet<u32>,

@@ -13,10 +13,11 @@ use crate::survey::Survey;
 use crate::words::{counted, size};
 
 const DAY_MS: u64 = 86_400_000;
-/// A disk that is full within this time is a finding.
+/// A disk that is forecast to be full within this time is a finding. In milliseconds.
 const FULL_SOON_MS: u64 = 7 * DAY_MS;
 
-/// The regions of several nodes of which none answers. Each is one finding.
+/// Returns the regions that have several nodes, none of which answers. Such a region gets one
+/// finding instead of one for each node.
 pub(super) fn silent_regions(survey: &Survey) -> BTreeSet<&str> {
     let nodes = || survey.placement.nodes();
     let is_silent = |region: &&str| {

@@ -1,4 +1,4 @@
-//! What a new server still lacks.
+//! Advice about what a new server still lacks.
 
 use super::finding::{Area, Finding};
 use crate::survey::Survey;

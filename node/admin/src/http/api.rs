@@ -115,7 +115,8 @@ pub(super) fn routes(running: &Running) -> Router {
         .fallback(folkmoot_api::unknown_path)
 }
 
-/// Reading stays possible, so that an operator can rescue the last messages.
+/// Refuses all but `GET` requests once a restored cluster has replaced this one. Reading stays
+/// possible, so that an operator can rescue the last messages.
 async fn refuse_changes_if_replaced(
     State(node): State<Arc<Node>>,
     request: Request,
@@ -130,7 +131,8 @@ async fn refuse_changes_if_replaced(
     next.run(request).await
 }
 
-/// A request can last for minutes, so it ends when its key does.
+/// Identifies the application by its API key. A request can last for minutes, so the key is checked
+/// again at intervals, and the request is aborted once the key is no longer valid.
 async fn identify(
     State(gate): State<Arc<Gate>>,
     request: Request,
@@ -153,7 +155,7 @@ async fn identify(
     }
 }
 
-/// A search names its group in the query.
+/// Returns the group that a search request names in its query.
 fn searched_group(request: &Parts) -> Option<String> {
     #[derive(Deserialize)]
     struct Searched {
@@ -164,7 +166,8 @@ fn searched_group(request: &Parts) -> Option<String> {
     Some(query.0.group)
 }
 
-/// Remembers how the last call with each key has ended. Answers such as 404 are no failure of a key.
+/// Records the outcome of the last request with each API key. Only the statuses 403, 429 and 5xx
+/// count as failures of the key.
 async fn note_call(
     State((node, calls)): State<(Arc<Node>, Arc<CallLog<String>>)>,
     Extension(application): Extension<Application>,
@@ -201,7 +204,8 @@ fn secret_of(request: &Parts) -> Result<&str, Failure> {
     Ok(secret.trim())
 }
 
-/// `group`: the group that the request names.
+/// Returns the application whose API key has this secret, if the key may be used for `group`, the
+/// group that the request names.
 fn application(
     (node, realm): &Gate,
     secret: &str,

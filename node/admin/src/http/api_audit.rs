@@ -21,8 +21,9 @@ use serde_json::Value;
 
 use crate::app::accounts::behind_proxies;
 
-/// The method and the path after `/v1/` of each change, and its action. Empty: it gets no entry. A
-/// change that is missing here gets an entry with its method and path.
+/// Maps each changing request, as its method and its path after `/v1/`, to its action in the audit
+/// log. An empty action means no entry. A change that is missing here is logged under its method
+/// and path.
 const ACTIONS: &[(&str, &str)] = &[
     ("POST users", "person.create"),
     ("GET users/{user}/export", "person.export"),
@@ -74,7 +75,8 @@ const READS: [&str; 5] = [
     "groups/{group}/messages/{seq}/reactions",
     "groups/{group}/files/{file}",
 ];
-/// The fields whose text stays in the log. Other texts may contain the names of people.
+/// The fields of a request whose text is kept in the audit log. Other texts are hidden, because
+/// they may contain the names of people.
 const KEPT: [&str; 4] = ["role", "region", "url", "id"];
 
 pub(super) struct Watcher {
@@ -115,7 +117,8 @@ pub(super) async fn watch(
     let address =
         peer.and_then(|peer| behind_proxies(&watcher.proxies, peer.0.ip(), &parts.headers));
     let mut target = Vec::new();
-    // A key may contain the name of a person. The id of its group takes its place.
+    // Skip the path parameter `key`: a group key may contain a person's name. The group's id from
+    // the response is logged instead.
     for (name, value) in variables.into_iter().filter(|(name, _)| name != "key") {
         target.push(match name == "user" && value.parse::<UserId>().is_err() {
             true => watcher.user(&application, &value).await,
@@ -129,7 +132,8 @@ pub(super) async fn watch(
     };
     let entry = entry.from(address).target(target.join(" "));
     let run = next.run(Request::from_parts(parts, body));
-    // A task of its own finishes the action and writes its result, also if the caller hangs up.
+    // Run the action in its own task, so that it finishes and its result is logged even if the
+    // caller disconnects.
     let action = tokio::spawn(async move { watcher.act(entry, run).await });
     action.await.map_err(|_| Code::Internal)?
 }
@@ -155,13 +159,13 @@ impl Watcher {
                 .await;
             return Ok(Response::from_parts(parts, body));
         }
-        // The other answers are small, and already in memory.
+        // Responses other than downloads are small, and already in memory.
         let body = to_bytes(body, usize::MAX).await.unwrap_or_default();
         let answer: Value = serde_json::from_slice(&body).unwrap_or_default();
         if let Some(id) = answer["id"].as_str().filter(|_| entry.target.is_empty()) {
             id.clone_into(&mut entry.target);
         }
-        // The message may contain the name of a person.
+        // Log only the error's name, because its message may contain the name of a person.
         let error = answer["error"]["name"].as_str().unwrap_or_default();
         let entry = entry.answered(parts.status, error.to_owned());
         self.audit.finish(entry).await;
@@ -169,7 +173,7 @@ impl Watcher {
     }
 }
 
-/// The variable parts of the path, with their names.
+/// Returns the path parameters as pairs of name and value.
 pub(super) async fn variables(parts: &mut Parts) -> Vec<(String, String)> {
     let Ok(variables) = RawPathParams::from_request_parts(parts, &()).await else {
         return Vec::new();
@@ -187,7 +191,8 @@ fn action(method: &Method, path: &str) -> Option<String> {
     }
 }
 
-/// The body again, and its JSON without texts.
+/// Reads a JSON body for the audit log. Returns an unread copy of the body, and its JSON with the
+/// texts hidden.
 async fn values(parts: &Parts, body: Body) -> Result<(Body, Value), Failure> {
     let kind = parts.headers.get(header::CONTENT_TYPE);
     let kind = kind.and_then(|kind| kind.to_str().ok()).unwrap_or_default();

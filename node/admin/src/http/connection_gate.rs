@@ -30,7 +30,7 @@ use folkmoot_edge::Admission;
 
 /// What the gate needs to know about a new connection.
 pub trait Socket: Send + 'static {
-    /// Whether it counts against the limit of open files.
+    /// Whether the socket counts against the limit of open files.
     const TAKES_FILE: bool = false;
 
     /// The address of the client.
@@ -51,7 +51,7 @@ impl Socket for TcpStream {
     }
 
     fn poll_first_byte(&mut self, cx: &mut Context<'_>) -> Poll<io::Result<()>> {
-        // A peek is reliable: `readable` can report data that is not there.
+        // Use a peek, because `readable` can report data that is not there.
         self.poll_peek(cx, &mut ReadBuf::new(&mut [0])).map_ok(drop)
     }
 }
@@ -63,16 +63,17 @@ pub struct ConnectionGate<A> {
     handshakes: Arc<Admission>,
     /// Permits for connections that have not sent a byte yet.
     silent: Arc<Semaphore>,
-    /// Addresses of these connections.
+    /// Counts the silent connections of each IP address.
     silent_origins: Arc<Origins>,
-    /// Addresses of connections that are in a TLS handshake or wait for one.
+    /// Counts, for each IP address, the connections that are in a TLS handshake or wait for one.
     handshake_origins: Arc<Origins>,
-    /// Connections after their handshake.
+    /// Connections that have finished their handshake, but are not sessions yet.
     idle: Arc<IdleConnections>,
     files: Arc<FilePermits>,
 }
 
-/// One address gets at most this fraction (an eighth) of the silent connections.
+/// One IP address may have at most `1 / SILENT_PART` of the connections that have not sent a byte
+/// yet.
 const SILENT_PART: usize = 8;
 
 impl<A> ConnectionGate<A> {
@@ -88,7 +89,7 @@ impl<A> ConnectionGate<A> {
         }
     }
 
-    /// Gives this gate a few files that no client can take.
+    /// Gives this gate its own small budget of file descriptors, which clients cannot use up.
     pub(super) fn use_reserved_files(&mut self) {
         self.files = FilePermits::new(FileBudget::MONITORING);
     }
@@ -119,7 +120,8 @@ where
         } = self.clone();
         async move {
             let from = stream.remote()?.ip();
-            // The link of a node ends in `inner`, and so returns its permit after the handshake.
+            // `inner` takes over connections from other nodes, so these hold this permit only
+            // during the handshake.
             let file = I::TAKES_FILE.then(|| files.take()).transpose()?;
             let most = files.for_one_address(limits::SILENT_SOCKETS / SILENT_PART);
             let (Ok(permit), Some(silent_origin)) =
@@ -127,13 +129,13 @@ where
             else {
                 return Err(refused("too many connections that send nothing"));
             };
-            // Wait for the first byte, so that a silent connection takes no handshake place.
+            // Wait for the first byte, so that a silent connection takes no handshake slot.
             let first_byte = poll_fn(|cx| stream.poll_first_byte(cx));
             timeout(limits::HANDSHAKE_WAIT, first_byte).await??;
             drop((permit, silent_origin));
-            // The limit of an address is a part of the running handshakes, not of the
-            // waiting ones too. Otherwise an address that stops in the middle of its
-            // handshakes could hold up all others.
+            // Derive an address's limit from the number of running handshakes, without the waiting
+            // ones. Otherwise an address that stalls in the middle of its handshakes could block
+            // all others.
             let most = handshake_origins.most(limits::HANDSHAKES_AT_ONCE, handshakes.waiting() > 0);
             let most = files.for_one_address(most);
             let Some(handshake_origin) = handshake_origins.enter(from, most) else {

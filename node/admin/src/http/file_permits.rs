@@ -11,7 +11,7 @@ use tokio::time::Instant;
 
 const WARN_EVERY: Duration = Duration::from_secs(60);
 
-/// The ports for clients share the limit of the process.
+/// The permits for all client ports together, which share the process's limit of open files.
 pub(super) static OF_CLIENTS: LazyLock<Arc<FilePermits>> =
     LazyLock::new(|| FilePermits::new(FileBudget::current()));
 
@@ -22,7 +22,7 @@ pub(super) struct FilePermits {
     warned: Mutex<Option<Instant>>,
 }
 
-/// Keep it as long as the connection is open.
+/// The permit for one connection's file descriptor. Hold it as long as the connection is open.
 pub(super) struct FilePermit {
     all: Arc<FilePermits>,
     _connection: OwnedSemaphorePermit,
@@ -52,8 +52,8 @@ impl FilePermits {
         self.connections.available_permits() < self.spare() / 2
     }
 
-    /// Lowers a limit for the new connections of one address while files are scarce, so that it
-    /// cannot take the last ones.
+    /// Returns the limit `most` on new connections from one IP address, lowered while file
+    /// descriptors are scarce, so that one address cannot take the last ones.
     pub(super) fn for_one_address(&self, most: usize) -> usize {
         match self.are_scarce() {
             true => most.min(self.spare().div_ceil(8)),
@@ -68,7 +68,8 @@ impl FilePermits {
     fn acquire(&self, from: &Arc<Semaphore>) -> io::Result<OwnedSemaphorePermit> {
         Arc::clone(from).try_acquire_owned().map_err(|_| {
             let mut warned = self.warned.lock();
-            // A higher limit gives the port of the metrics no more files.
+            // Do not warn for the metrics port, which would get no more file descriptors from a
+            // higher limit.
             let is_for_clients = self.budget.sessions > 0;
             if is_for_clients && warned.is_none_or(|at| at.elapsed() >= WARN_EVERY) {
                 *warned = Some(Instant::now());
@@ -83,7 +84,8 @@ impl FilePermits {
 }
 
 impl FilePermit {
-    /// Counts the connection as a WebSocket or a call, which never makes room for another.
+    /// Counts the connection as a session (a WebSocket or a call), which is never closed to make
+    /// room for another connection.
     pub(super) fn begin_session(&mut self) -> io::Result<()> {
         if self.session.is_none() {
             self.session = Some(self.all.acquire(&self.all.sessions)?);

@@ -13,8 +13,8 @@ use tokio::time::{Sleep, sleep};
 use super::file_permits::FilePermit;
 use super::idle_connections::IdleConnection;
 
-/// Line ends in a row that end the head of a request. After it, the time limits of the HTTP
-/// server apply.
+/// Number of consecutive line ends that end the head of a request. After the head, the timeouts of
+/// the HTTP server apply.
 const HEAD_END: usize = 2;
 
 /// First bytes of an HTTP/2 connection. This server does not offer HTTP/2, because the
@@ -26,21 +26,21 @@ const HTTP2: [u8; 4] = *b"PRI ";
 /// the edge counts it as a session.
 const WEBSOCKET: &[u8] = b"HTTP/1.1 101";
 
-/// Reading fails if the first head does not arrive in time. Reading and writing fail when
-/// a newer connection takes the place of this one among the idle connections.
+/// A stream whose reads fail if the head of the first request does not arrive in time. Reads and
+/// writes also fail once a newer connection has evicted this one from the idle connections.
 pub struct FirstByteTimeout<S> {
     inner: S,
     /// The first bytes that the client sent.
     first_bytes: [u8; HTTP2.len()],
     /// Number of bytes that the client sent.
     read: usize,
-    /// Number of line ends in a row at the end of these bytes, up to [`HEAD_END`].
+    /// Number of consecutive line ends at the end of the bytes read so far, up to [`HEAD_END`].
     line_ends: usize,
-    /// `None`: the client has sent enough.
+    /// The deadline for the head of the first request; `None` once that has arrived.
     deadline: Option<Pin<Box<Sleep>>>,
-    /// `None`: the connection is a WebSocket.
+    /// This connection's entry among the idle connections; `None` once it is a WebSocket.
     idle: Option<IdleConnection>,
-    /// `None`: the connection takes no file.
+    /// The permit for the connection's file descriptor; `None` if it uses none.
     file: Option<FilePermit>,
 }
 
@@ -62,7 +62,8 @@ impl<S> FirstByteTimeout<S> {
         self
     }
 
-    /// Fails if the sessions have all the files that they may have.
+    /// Counts this connection as a session instead of an idle one. Fails if sessions have used up
+    /// their file descriptors.
     fn begin_session(&mut self) -> io::Result<()> {
         if let Some(file) = &mut self.file {
             file.begin_session()?;
@@ -71,7 +72,8 @@ impl<S> FirstByteTimeout<S> {
         Ok(())
     }
 
-    /// The stream without these limits, for a protocol that has its own.
+    /// Counts the connection as a session, and returns the inner stream without these limits, for a
+    /// protocol that has its own.
     pub(super) fn into_inner(mut self) -> io::Result<(S, Option<FilePermit>)> {
         self.begin_session()?;
         Ok((self.inner, self.file))
@@ -85,8 +87,8 @@ impl<S> FirstByteTimeout<S> {
         Ok(())
     }
 
-    /// Fails if a newer connection took the place of this one. Writes check this too,
-    /// because the server does not read while a client accepts no response.
+    /// Fails if a newer connection has evicted this one. Writes check this too, because the server
+    /// stops reading while a client does not read its response.
     fn check_replaced(&mut self, cx: &mut Context<'_>) -> io::Result<()> {
         let replaced = |idle: &mut IdleConnection| idle.poll_replaced(cx).is_ready();
         if self.idle.as_mut().is_some_and(replaced) {

@@ -38,17 +38,19 @@ use parking_lot::Mutex;
 use tokio::sync::{Mutex as AsyncMutex, Semaphore, mpsc};
 use tokio::time::{Instant, sleep, timeout};
 
-/// Requests of a client that wait for the edge. Beyond it, the response waits.
+/// Capacity of the queue of a client's requests for the edge. While it is full, the response to a
+/// further request is delayed.
 const IN_QUEUE: usize = 1;
-/// Largest body of a request: the largest frame with its length.
+/// Maximum size of a request body, in bytes: the largest frame with its length prefix.
 const BODY_MAX: usize = limits::CLIENT_FRAME_MAX + 4;
 /// Time without data after which a response gets a ping, so that no proxy ends it.
 const PING_AFTER: Duration = Duration::from_secs(15);
 /// How long a poll waits for data.
 const POLL_WAIT: Duration = Duration::from_secs(25);
-/// Pause of a poll that may not wait at the node of its session.
+/// Delay before a poll is forwarded when there is no permit to let it wait at the node of its
+/// session.
 const POLL_PAUSE: Duration = Duration::from_secs(1);
-/// Hexadecimal digits of the node's number at the beginning of a key.
+/// Number of hexadecimal digits of the node id with which a session key begins.
 const NODE_DIGITS: usize = 8;
 
 type Key = String;
@@ -69,7 +71,7 @@ struct Session {
     polled: Mutex<Instant>,
 }
 
-/// Closes a session when its response ends.
+/// A guard that removes a session when its streamed response ends.
 struct Open {
     sessions: Arc<Sessions>,
     key: Key,
@@ -90,7 +92,7 @@ pub(super) fn routes(node: Arc<Node>) -> Router {
         forwarded_polls: Semaphore::new(limits::FORWARDED_POLLS),
     });
     let service = Arc::clone(&sessions) as Arc<dyn HttpSessions>;
-    // A node creates its routes once.
+    // This registration happens only once, because a node creates its routes once.
     node.cluster.serve_http_sessions(Arc::downgrade(&service));
     let shared: Shared = (node, sessions);
     Router::new()
@@ -138,7 +140,7 @@ async fn open(
     answer(Body::from_stream(all.map(Ok::<_, Infallible>)))
 }
 
-/// Takes frames of a client. Reads nothing for a key that cannot belong to a session.
+/// Receives frames from a client. Does not read the body if the key cannot belong to a session.
 async fn receive(
     State((node, sessions)): State<Shared>,
     Path(key): Path<Key>,
@@ -157,12 +159,13 @@ async fn receive(
     })
 }
 
-/// Returns the waiting frames, or the next one.
+/// Returns the queued frames, or waits for the next one.
 async fn poll(State((node, sessions)): State<Shared>, Path(key): Path<Key>) -> Response {
     let Some(owner) = other_node(&node, &key) else {
         return respond(sessions.poll(&key, POLL_WAIT).await);
     };
-    // A node answers only a limited number of calls at once, and polls must leave room for frames.
+    // A node handles only a limited number of requests from other nodes at once, so waiting polls
+    // must leave capacity for frames.
     let permit = sessions.forwarded_polls.try_acquire();
     let wait_ms = if permit.is_ok() {
         POLL_WAIT.as_millis() as u32
@@ -209,7 +212,7 @@ impl HttpSessions for Sessions {
                 }
             }
         };
-        // The other node waits no longer.
+        // Stop at the deadline of the node that has forwarded the request.
         let answered = timeout(POLL_WAIT + limits::RPC_DEADLINE, work).await;
         answered.unwrap_or_else(|_| Err(Code::Deadline.into()))
     }
@@ -227,7 +230,7 @@ impl Sessions {
         taken.map(|()| Bytes::new()).map_err(|_| Code::Gone.into())
     }
 
-    /// Returns the waiting frames, or the next one that comes within `wait`.
+    /// Returns the queued frames, or the next one that arrives within `wait`.
     async fn poll(&self, key: &str, wait: Duration) -> Result<Bytes, Fault> {
         let session = self.find(key)?;
         *session.polled.lock() = Instant::now();
@@ -249,7 +252,7 @@ impl Sessions {
         Ok(frames.freeze())
     }
 
-    /// Adds a session. Removes those whose clients no longer poll.
+    /// Adds a session, and removes the closed ones whose clients no longer poll.
     fn add(&self, key: Key, session: Session) {
         let is_polled = |session: &Session| session.polled.lock().elapsed() < limits::SESSION_IDLE;
         let mut open = self.open.lock();
@@ -258,18 +261,20 @@ impl Sessions {
     }
 }
 
-/// Every failure ends the session, because frames may be lost.
+/// Responds with the frames. Any error becomes 410 Gone, which ends the session, because frames may
+/// have been lost.
 fn respond(frames: Result<Bytes, Fault>) -> Response {
     frames.map_or_else(|_| gone(), |frames| answer(Body::from(frames)))
 }
 
-/// Web pages of every origin may use it: the token in `Hello` identifies the user.
+/// Builds a response that web pages of any origin may read. That is safe because the token in
+/// `Hello` identifies the user.
 fn answer(body: Body) -> Response {
     let headers = [
         (header::CONTENT_TYPE, "application/octet-stream"),
         (header::CACHE_CONTROL, "no-store, no-transform"),
         (header::ACCESS_CONTROL_ALLOW_ORIGIN, "*"),
-        // Asks proxies not to collect the response first.
+        // Asks proxies not to buffer the response.
         (header::HeaderName::from_static("x-accel-buffering"), "no"),
     ];
     (headers, body).into_response()

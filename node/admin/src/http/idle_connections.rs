@@ -19,7 +19,8 @@ pub(super) struct IdleConnections {
 #[derive(Default)]
 struct Open {
     next: u64,
-    /// The oldest connection first. Removing a sender informs its connection.
+    /// A sender for each connection, the oldest first. Dropping a sender tells its connection to
+    /// close.
     all: BTreeMap<u64, oneshot::Sender<()>>,
 }
 

@@ -1,5 +1,5 @@
 //! Identifies the users and visitors of the media service: by their client token, or by a key in
-//! the address of a file. Browsers load pictures and videos without a token.
+//! the URL of a file, because browsers load pictures and videos without a token.
 
 use std::sync::Arc;
 
@@ -22,15 +22,15 @@ use folkmoot_wire::{Code, Fault, GroupId, UserId, version};
 
 use super::own_export;
 
-/// Length of the proof in a key, in hexadecimal digits.
+/// Length of the signature in a URL key, in hexadecimal digits.
 const PROOF: usize = 32;
-/// The beginning of a visitor's key, by which SDKs know it. The ids of its groups follow, each after
-/// a `~`.
+/// The prefix of a visitor's key, by which SDKs recognise it. The ids of the visitor's groups
+/// follow, each after a `~`.
 const VISITOR: &str = "visitor";
 /// Separates the holder of a key from the creator of their token.
 const BEFORE_CREATOR: &str = "~~";
 
-/// The claim `folkmoot_creator` of the token of a request; empty: it has none.
+/// The claim `folkmoot_creator` of the request's token; empty if the token lacks it.
 #[derive(Clone)]
 struct Creator(String);
 
@@ -71,7 +71,7 @@ async fn identify(State(node): State<Arc<Node>>, request: Request, next: Next) -
     next.run(Request::from_parts(parts, body)).await
 }
 
-/// Whether the request asks for a file, or for the key to the addresses of files.
+/// Whether a visitor may make this request: it asks for a file, or for the key for file URLs.
 fn is_for_visitors(request: &Parts) -> bool {
     let path = request.uri.path();
     match request.method {
@@ -90,7 +90,8 @@ async fn holder_of(
 ) -> Result<(TokenHolder, Option<SessionClaim>, String), Fault> {
     let header = request.headers.get(header::AUTHORIZATION);
     if let Some(header) = header {
-        // Routes that refuse keys rely on this: with any such header, only the token counts.
+        // With any `Authorization` header, only the token counts and a key in the URL is ignored.
+        // Routes that refuse URL keys rely on this.
         let header = header.to_str().unwrap_or_default();
         let (scheme, token) = header.split_once(' ').unwrap_or_default();
         return match scheme.eq_ignore_ascii_case("bearer") {
@@ -130,8 +131,9 @@ fn proof(secret: &[u8; 32], user: &str, until: &str) -> String {
     hash.to_hex()[..PROOF].to_owned()
 }
 
-/// Makes a key with which browsers can read files as this user or visitor. That of a visitor ends
-/// with the token, and each key ends when the creator of the token leaves.
+/// Creates a key for file URLs, with which browsers can read files as this user or visitor. A
+/// visitor's key expires no later than their token. Every key becomes invalid when the creator of
+/// the token leaves.
 async fn new_key(
     State(node): State<Arc<Node>>,
     Extension(holder): Extension<TokenHolder>,
@@ -164,7 +166,7 @@ async fn new_key(
     Ok(format!("{holder}.{until}.{proof}"))
 }
 
-/// Reads the first part of a key: the user, and the session with which the key ends.
+/// Parses the first part of a key: the user, and the session whose end invalidates the key.
 fn parse_holder(holder: &str) -> Option<(UserId, Option<SessionClaim>)> {
     let Some((user, session)) = holder.split_once('~') else {
         return Some((holder.parse().ok()?, None));
@@ -174,7 +176,8 @@ fn parse_holder(holder: &str) -> Option<(UserId, Option<SessionClaim>)> {
     Some((user.parse().ok()?, Some(SessionClaim { id, seen })))
 }
 
-/// Returns the first part of a key, and when the key ends.
+/// Verifies a key's signature and expiry. Returns its first part, which names the holder, and its
+/// expiry time.
 fn check_key<'a>(node: &Node, key: &'a str) -> Result<(&'a str, u64), Fault> {
     let mut parts = key.split('.');
     let (Some(user), Some(until), Some(given), None) =

@@ -1,6 +1,7 @@
-//! Answers 503 to the users of a cluster that `start` has created in an empty folder. The node may only
-//! have started without its disk, and any other answer would tell apps that their sessions and groups
-//! are gone. A team's server waits for its operator; a development cluster serves only its own machine.
+//! Responds with 503 to the users of a cluster that `start` has created in an empty folder. The
+//! node may merely have started without its disk, and any other response would tell apps that their
+//! sessions and groups are gone. A team's server does this until its operator confirms the new
+//! cluster. A development cluster instead serves only its own machine.
 
 use std::sync::Arc;
 
@@ -14,7 +15,8 @@ use crate::admin::Admin;
 use crate::app::accounts::Refused;
 use crate::local_only;
 
-/// What the page behind the owner's link calls.
+/// The API paths that the page behind the owner link needs. They stay open while the cluster awaits
+/// its first owner.
 const FOR_THE_FIRST_OWNER: [&str; 4] = [
     "/v1/app",
     "/v1/sign-in/methods",
@@ -30,7 +32,8 @@ pub(super) fn guarded(routes: Router, admin: &Arc<Admin>) -> Router {
     }
 }
 
-/// Whether a path is closed until the confirmation. The files of the pages are not.
+/// Whether a path is refused until the operator confirms the new cluster. The static files of the
+/// pages are always served.
 fn waits(path: &str) -> bool {
     let is_api = path.starts_with("/v1/") || path.starts_with("/admin/") || path == "/readyz";
     is_api && !FOR_THE_FIRST_OWNER.contains(&path)
@@ -45,7 +48,8 @@ async fn wait_for_owner(State(admin): State<Arc<Admin>>, request: Request, next:
         return Refused::from(Fault::new(Code::Unavailable, detail)).into_response();
     }
     let response = next.run(request).await;
-    // Notices at once if this request has made the first owner, who may connect over QUIC next.
+    // Call this for its side effect: if this request has created the first owner, the node must
+    // notice at once, because that owner may connect over QUIC next.
     let _ = admin.running.awaits_owner();
     response
 }

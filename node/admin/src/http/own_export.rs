@@ -24,7 +24,8 @@ struct Exports {
     proxies: Networks,
 }
 
-/// Each request needs the user as an extension.
+/// Returns the route for the export. A layer around it must add the caller's `UserId` as a request
+/// extension.
 pub(super) fn routes(running: &Running) -> Router {
     let exports = Arc::new(Exports {
         packs: Arc::clone(&running.packs),
@@ -42,7 +43,8 @@ async fn export(
     ConnectInfo(peer): ConnectInfo<SocketAddr>,
     headers: HeaderMap,
 ) -> Result<Response, Refusal> {
-    // The key in the address of a file leaks easily, and must open nothing but files.
+    // Require a token: the key in a file's URL leaks easily, and must give access to nothing but
+    // files.
     if !headers.contains_key(header::AUTHORIZATION) {
         return Err(Fault::from(Code::TokenMissing).into());
     }

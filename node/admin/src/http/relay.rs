@@ -1,5 +1,5 @@
-//! Takes the connections of calls out of the HTTPS port. After the handshake, TURN begins with the
-//! byte 0, and HTTP with a letter.
+//! Separates the connections of calls from HTTP on the HTTPS port. After the TLS handshake, TURN
+//! begins with the byte 0, and HTTP with a letter.
 
 use std::io::{self, IoSlice};
 use std::pin::Pin;
@@ -14,7 +14,8 @@ use tokio::io::{AsyncRead, AsyncReadExt, AsyncWrite, ReadBuf};
 use super::connection_gate::Socket;
 use super::first_byte_timeout::FirstByteTimeout;
 
-/// An acceptor behind the gate, whose limits hold until the first byte has arrived.
+/// An acceptor that hands the connections of calls to the forwarder. It wraps the connection gate,
+/// whose limits apply until the first byte has arrived.
 #[derive(Clone)]
 pub struct RelayAcceptor<A> {
     pub(super) gate: A,
@@ -54,16 +55,16 @@ where
                 return Ok((PeekedStream { first, stream }, service));
             }
             let (stream, _file) = stream.into_inner()?;
-            // In a box, so that the task of each client does not have the size of this future.
+            // Box this future, so that it does not enlarge the task of every client.
             Box::pin(calls.forwarder.relay(PeekedStream { first, stream }, from)).await;
-            // After an error, the HTTP server leaves the connection alone.
+            // Return an error, so that the HTTP server does not try to serve this connection.
             Err(io::Error::other("the connection belonged to a call"))
         }
         .boxed()
     }
 }
 
-/// A stream whose first byte was read, and is read again.
+/// A stream that replays its first byte, which has already been read.
 pub struct PeekedStream<S> {
     first: Option<u8>,
     stream: S,

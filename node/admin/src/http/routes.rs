@@ -21,7 +21,7 @@ use serde_json::json;
 use super::{api, http_sessions, media};
 use crate::app::{Pages, console_routes};
 
-/// Most edges in an answer.
+/// Maximum number of edges in a response.
 const EDGES_MAX: usize = 100;
 
 /// The routes for clients. To serve more, merge another router here.
@@ -35,7 +35,7 @@ pub fn routes(running: &Running, pages: Pages) -> Router {
         .merge(api::routes(running))
 }
 
-/// Nothing without a `join_secret`.
+/// Returns the routes through which nodes join with the `join_secret`; none if it is not set.
 fn joining(running: &Running) -> Router {
     let folder = folkmoot_ops::Folder::new(running.data_folder());
     match running.join_secret.clone() {
@@ -80,7 +80,8 @@ fn websocket(
     })
 }
 
-/// For load balancers and container engines. Only the admin API gives the reasons.
+/// Reports whether the node is ready, for load balancers and container engines. Only the admin API
+/// gives the reasons.
 async fn readiness(State(node): State<Arc<Node>>) -> impl IntoResponse {
     match node.unready().is_empty() {
         true => (StatusCode::OK, "ready"),
