@@ -22,12 +22,13 @@ use crate::arguments::{Body, Params, Place};
 use crate::messages::Author;
 use crate::{Api, Application, Failure};
 
-/// How long a request waits until the home has stored a cursor, and how often it looks.
+/// How long a request waits for the home to store a read cursor. `CURSOR_CHECK` is the interval
+/// between checks.
 const CURSOR_WAIT: Duration = Duration::from_secs(8);
 const CURSOR_CHECK: Duration = Duration::from_millis(100);
 
-/// What only the edge of the node can do, because connected devices must learn of it. The futures
-/// fail as the same requests of a client do.
+/// Operations that the API delegates to the node's edge, because connected devices must be notified
+/// of them. The futures fail with the same errors as a client's equivalent requests.
 pub trait LiveSignals: Send + Sync + 'static {
     /// Shows for a few seconds that a member is typing. `members`: the size of the group.
     fn start_typing(
@@ -37,7 +38,7 @@ pub trait LiveSignals: Send + Sync + 'static {
         members: u32,
     ) -> BoxFuture<'_, Result<(), Fault>>;
 
-    /// Ends that early, if it began at this node.
+    /// Ends a user's typing indicator early, if it was started at this node.
     fn stop_typing(&self, group: GroupId, user: UserId);
 
     /// Sends a signal of a member, or of the application (`None`).
@@ -52,7 +53,7 @@ pub trait LiveSignals: Send + Sync + 'static {
     /// The number of sessions that have a group active.
     fn viewers(&self, group: GroupId) -> BoxFuture<'_, Result<u64, Fault>>;
 
-    /// What takes the pieces of streamed messages.
+    /// Returns the port that accepts the pieces of streamed messages.
     fn streams(&self) -> &dyn StreamPort;
 
     /// Moves a read cursor, which the home stores a moment later. `is_hidden`: others get no receipt.
@@ -79,10 +80,10 @@ pub(crate) fn read_routes() -> OpenApiRouter<Arc<Api>> {
 #[derive(Debug, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct NewSignal {
-    /// Such as `heart`. At most 64 bytes.
+    /// The name of the signal, such as `heart`. At most 64 bytes.
     #[schema(min_length = 1)]
     name: String,
-    /// Is added to the other counts of this name. With `as`, at most 100.
+    /// A number that is added to the other counts with this name. With `as`, at most 100.
     count: Option<u32>,
     /// In place of `count`: replaces the sender's earlier value of this name. At most 1,024 bytes.
     value: Option<String>,
@@ -114,9 +115,9 @@ pub(crate) struct ReadUpTo {
 
 /// Show that a member is typing
 ///
-/// For 6 seconds, or until you post as this user through the same node: repeat it every 4 seconds.
-/// A user types in one group at a time, and counts as online meanwhile. Only members type, in
-/// groups of up to 200.
+/// The indicator lasts 6 seconds, or until you post as this user through the same node: repeat the
+/// request every 4 seconds. A user types in one group at a time, and counts as online meanwhile.
+/// Only members can type, in groups of up to 200.
 #[utoipa::path(
     put, path = "/v1/groups/{group}/typing",
     params(("group" = String, Path, description = "The id of the group"), Typist),
@@ -197,9 +198,9 @@ async fn count_viewers(
 
 /// Mark messages as read by a member
 ///
-/// The mark never moves back. Others see a receipt, unless the user has turned receipts off. Threads
-/// that count apart stay unread. The answer comes once the mark is stored, after about a second.
-/// The key also needs the scope `as`.
+/// The mark never moves back. Others see a receipt, unless the user has turned receipts off.
+/// Threads that are counted separately stay unread. The response comes once the mark is stored,
+/// after about a second. The key also needs the scope `as`.
 #[utoipa::path(
     put, path = "/v1/groups/{group}/members/{user}/read",
     params(

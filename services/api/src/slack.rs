@@ -18,9 +18,11 @@ pub use escape::{escape as escape_markdown, finish_lines};
 use marks::Converter;
 pub use marks::with_emoji;
 
-/// Length of the longest text, in bytes. The rest of the body of an entry is for its encoding.
+/// Maximum length of the text, in bytes. The rest of an entry's body is reserved for the overhead
+/// of encoding it.
 const TEXT_MAX: usize = limits::BODY_MAX - 16;
-/// The end of a text that was too long. Nobody is there to send a shorter one.
+/// Appended to a text that was truncated. The node truncates rather than refuses, because an
+/// automated sender would not send a shorter text.
 const CUT: &str = "\n\n… (cut: the message was too long)";
 
 /// A message from another system.
@@ -28,12 +30,12 @@ const CUT: &str = "\n\n… (cut: the message was too long)";
 pub(crate) struct Posted {
     /// In Markdown.
     pub(crate) text: String,
-    /// Stands before the name of the webhook.
+    /// The sender's `username`, which is shown before the name of the webhook.
     pub(crate) name: Option<String>,
     pub(crate) mentions_all: bool,
 }
 
-/// Reads the body of a request. `is_partial`: this is only its beginning.
+/// Parses the body of a request. `is_partial` says that `body` is only its beginning.
 pub(crate) fn read(body: &[u8], is_partial: bool) -> Result<Posted, ToolError> {
     let payload = payload::read(body, is_partial)?;
     let mut converter = Converter::default();
@@ -52,7 +54,7 @@ pub(crate) fn read(body: &[u8], is_partial: bool) -> Result<Posted, ToolError> {
     })
 }
 
-/// The text, the blocks and the attachments of an exported message of Slack's, in Markdown.
+/// Converts the text, blocks and attachments of a message in a Slack export to Markdown.
 #[must_use]
 pub fn markdown(message: &Value) -> String {
     let mut converter = Converter {
@@ -63,7 +65,8 @@ pub fn markdown(message: &Value) -> String {
     finish_lines(&convert(&mut converter, message))
 }
 
-/// The same for the attachments of a chat that reads Markdown in them.
+/// Like `markdown`, but for the attachments of a chat that allows Markdown in them, so existing
+/// Markdown is not escaped.
 #[must_use]
 pub fn card_markdown(message: &Value) -> String {
     let mut converter = Converter {

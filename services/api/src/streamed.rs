@@ -93,7 +93,7 @@ async fn stream_message(
     };
     let committed = api.act(&attempt, group, placeholder).await?;
     let seq = committed.ok_or(Code::Internal)?.seq;
-    // A repeated request may bring another text, so only the message itself has the key.
+    // A retry may send a different text, so only the placeholder message uses the idempotency key.
     let attempt = attempt.without_key();
     let mut writing = Writing {
         streams: api.signals.streams(),
@@ -137,8 +137,8 @@ async fn stream_message(
     Ok((StatusCode::CREATED, Json(Streamed { seq, streaming })))
 }
 
-/// Waits until the user in whose name the application writes is disabled, or may be. The edge notices
-/// a ban.
+/// Returns once the user in whose name the application writes is disabled, or could not be checked
+/// for `UNJUDGED_TIME`. Bans are detected by the edge instead.
 async fn until_refused(api: &Api, application: &Application, author: &Author) -> Failure {
     let mut judged = Instant::now();
     loop {
@@ -184,8 +184,8 @@ enum End {
     Early(Streaming),
 }
 
-/// A message that a request writes. The server drops the request with its connection, and the message
-/// is then interrupted.
+/// A streamed message that a request is writing. If the connection closes, the server drops the
+/// request and this value, which marks the message as interrupted.
 struct Writing<'a> {
     streams: &'a dyn StreamPort,
     writer: Writer,
@@ -203,7 +203,8 @@ impl Writing<'_> {
         self.has_ended = true;
     }
 
-    /// Gives the edge what has arrived, a few times a second.
+    /// Forwards the received text to the edge a few times a second, until the body or the message
+    /// ends.
     async fn pass_on<E>(
         &self,
         mut chunks: impl Stream<Item = Result<Bytes, E>> + Unpin,
@@ -219,11 +220,13 @@ impl Writing<'_> {
             match self.streams.append_piece(self.writer, taken, rest).await {
                 Ok(appended) if appended.streaming().is_open() => taken = appended.length as usize,
                 Ok(appended) => return Ok(End::Early(appended.streaming())),
-                // Viewers miss the text for a moment, such as while the group gets a new leader.
+                // Ignore temporary errors, as during a leader change: viewers only miss the text
+                // for a moment.
                 Err(fault) if fault.code.temporary() && fault.code != Code::Muted => {}
                 Err(fault) => return Err(fault.into()),
             }
-            // Only now, so that the interrupted message has the text before the error.
+            // Return a read error only after forwarding, so that the interrupted message keeps the
+            // text that came before the error.
             is_complete?;
             is_complete = received.read(&mut chunks).await;
         }
@@ -247,13 +250,13 @@ impl Received {
         }
     }
 
-    /// Without a character whose rest is in the next chunk.
+    /// Returns the text received so far, without an incomplete UTF-8 character at its end.
     fn text(&self) -> &str {
         let first = self.bytes.utf8_chunks().next();
         first.map_or("", |first| first.valid())
     }
 
-    /// Reads for one interval. Returns whether the body is complete.
+    /// Reads chunks of the body for one `SIGNAL_INTERVAL`. Returns whether the body is complete.
     async fn read<E>(
         &mut self,
         chunks: &mut (impl Stream<Item = Result<Bytes, E>> + Unpin),

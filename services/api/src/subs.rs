@@ -1,4 +1,4 @@
-//! Finds the ids that users have in the application, so that answers can name them.
+//! Looks up each user's `sub`, their id in the application, so that responses can include it.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
@@ -12,16 +12,16 @@ use tokio::time::{Instant, sleep, timeout};
 
 use crate::Api;
 
-/// Number of users to remember. Beyond it, the node forgets all and learns them again.
+/// Maximum number of users in the cache. When it is full, the node clears it.
 const USERS_MAX: usize = 50_000;
 /// Number of users who are read at the same time.
 const AT_ONCE: usize = 64;
-/// How long an answer waits for the homes of its users.
+/// How long a response waits for the `sub`s from its users' home regions.
 const WAIT: Duration = Duration::from_secs(3);
-/// The same for a `sub` that the node remembers.
+/// How long to wait for the refresh of a cached `sub`, before using the cached value.
 const WAIT_AGAIN: Duration = Duration::from_millis(500);
 
-/// Only an erasure changes the `sub` of a user, so the node remembers it, with the time of the read.
+/// Caches each user's `sub`, with the time at which it was read. Only an erasure changes a `sub`.
 pub(crate) type SubCache = Mutex<BTreeMap<UserId, (String, Instant)>>;
 
 /// The `sub` of the users in one answer.
@@ -34,8 +34,8 @@ impl Subs {
 }
 
 impl Api {
-    /// Reads the `sub` of these users. An outage at the home of a user fails no request: the `sub`
-    /// is missing then.
+    /// Reads the `sub` of these users. If a user's home is unreachable, that `sub` is missing, and
+    /// the request does not fail.
     pub(crate) async fn subs(&self, users: BTreeSet<Bytes>) -> Subs {
         let users = users
             .iter()

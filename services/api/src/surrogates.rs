@@ -1,5 +1,6 @@
-//! JSON allows one half of a surrogate pair, which a program leaves when it cuts a text within an
-//! emoji. A Rust string cannot contain it, so the parser would refuse the whole request or file.
+//! Replaces unpaired UTF-16 surrogates in JSON. JSON allows them, and programs leave one when they
+//! truncate a text within an emoji. A Rust string cannot contain one, so the parser would refuse
+//! the whole request or file.
 
 use std::io::{self, Read};
 
@@ -8,7 +9,7 @@ const CHUNK: usize = 16 * 1024;
 /// Length of an escape such as `\ud83d`.
 const ESCAPE: usize = 6;
 
-/// This JSON with the replacement character for each half of a pair that stands alone.
+/// Returns the JSON with each unpaired surrogate replaced by U+FFFD.
 pub(crate) fn with_whole_pairs(mut json: &[u8]) -> Vec<u8> {
     let mut whole = Vec::with_capacity(json.len());
     // Reading from memory cannot fail.
@@ -16,11 +17,11 @@ pub(crate) fn with_whole_pairs(mut json: &[u8]) -> Vec<u8> {
     whole
 }
 
-/// Reads JSON, and gives the replacement character for each half of a pair that stands alone.
+/// A reader of JSON that replaces each unpaired surrogate with U+FFFD.
 pub struct WholePairs<'a> {
     file: &'a mut dyn Read,
     buffer: Vec<u8>,
-    /// The part of the buffer that is checked, and not read yet.
+    /// The part of the buffer that has been checked, but not yet returned to the caller.
     ready: std::ops::Range<usize>,
 }
 

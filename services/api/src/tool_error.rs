@@ -1,4 +1,4 @@
-//! The refusals of webhooks, in the form that tools for Slack know.
+//! The error responses of incoming webhooks, in the form that tools for Slack expect.
 
 use std::time::Duration;
 
@@ -6,7 +6,7 @@ use axum::http::{StatusCode, header};
 use axum::response::{IntoResponse, Response};
 use folkmoot_wire::{Code, Fault};
 
-/// A refusal, in the words of Slack.
+/// An error response of an incoming webhook, with Slack's error code in `reason`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) struct ToolError {
     status: StatusCode,

@@ -21,7 +21,7 @@ use crate::app_data::{self, AppData};
 use crate::arguments::{Body, DataChange, Place};
 use crate::{Api, Application, Failure};
 
-/// Pauses until the data of a new user exists.
+/// The pauses between checks whether a new user's self group exists.
 const NEW_USER: [Duration; 6] = [
     Duration::from_millis(20),
     Duration::from_millis(80),
@@ -47,12 +47,13 @@ pub(crate) struct User {
     name: String,
     /// The user cannot connect.
     disabled: bool,
-    /// The id of the user in your application. Missing for a user from before an upgrade, until it
-    /// connects or you create it again.
+    /// The id of the user in your application. Missing for a user who was created by an older
+    /// version, until the user connects or you create them again.
     #[serde(skip_serializing_if = "Option::is_none")]
     sub: Option<String>,
-    /// Only in the answer to the creation: put it into the user's tokens as the claim of the same
-    /// name. The user can then sign in at any node while the first region is unreachable.
+    /// A value to put into the user's tokens as the claim `folkmoot_user`. The user can then sign
+    /// in at any node while the first region is unreachable. Only the response that creates the
+    /// user contains it.
     #[serde(skip_serializing_if = "Option::is_none")]
     folkmoot_user: Option<String>,
     /// The id of the user's picture, which changes with the picture. Missing: the user has none.
@@ -100,13 +101,13 @@ pub(crate) struct NewUser {
     /// The name that others see, if the user has none yet. At most 64 characters.
     #[schema(max_length = 64)]
     name: Option<String>,
-    /// One of `folkmoot kind ls`, which replaces the one that the user has.
+    /// A kind from `folkmoot kind ls`. It replaces the user's current kind.
     kind: Option<String>,
     /// When the user loses all access, in milliseconds since 1970. 0: never.
     until_ms: Option<u64>,
 }
 
-/// Missing fields stay as they are.
+/// A change of a user. Missing fields stay as they are.
 #[derive(Debug, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct UserChange {
@@ -205,7 +206,7 @@ async fn change_user(
     };
     let user = api.user(&application, &user).await?;
     let set_kind = api.kind_change(user, change.kind, change.until_ms)?;
-    // First, so that a refusal changes nothing.
+    // Set the details first, so that nothing has changed if they are refused.
     if details != SetDetails::default() {
         api.set_details(user, details).await?;
     }
@@ -258,7 +259,8 @@ impl Api {
         Ok(Json(User::new(user, self.person(user).await?)))
     }
 
-    /// The command for a new kind or end. `None`: the request has neither.
+    /// Builds the command that changes the user's kind or the time at which their access ends.
+    /// Returns `None` if the request changes neither.
     fn kind_change(
         &self,
         user: UserId,

@@ -27,7 +27,8 @@ use tokio::sync::Notify;
 
 pub(super) const PARTS: &str = "parts";
 pub(super) const UNUSED: &str = "unused";
-/// How often to read an object whose bytes are wrong. They may have changed on their way.
+/// Maximum number of attempts to read an object whose bytes are wrong. They may have been corrupted
+/// in transit.
 const READS: usize = 3;
 
 type CurrentMarker = Box<dyn Fn() -> Option<u64> + Send + Sync>;
@@ -39,12 +40,14 @@ pub struct Bucket {
     marker: OnceLock<CurrentMarker>,
     pub(super) lost: Mutex<Missing>,
     pub(super) comparison_wanted: Notify,
-    /// Whether a check has said that this may be the wrong bucket. Another bucket needs a restart.
+    /// Whether a check has warned that this may be the wrong bucket. It is never reset, because
+    /// switching to another bucket needs a restart.
     was_doubted: AtomicBool,
 }
 
 impl Bucket {
-    /// `cluster` is the id of the cluster, in hex. The bucket takes no parts yet.
+    /// Creates the archive of the cluster whose id, in hex, is `cluster`. It refuses new parts
+    /// until `allow_writes` is called.
     pub fn new(objects: Objects, cluster: &str) -> Self {
         Self {
             objects,
@@ -56,13 +59,15 @@ impl Bucket {
         }
     }
 
-    /// What the bucket lacked at the last comparison, of the shards that this node leads.
+    /// Returns the objects that the last comparison found missing from the bucket, for the shards
+    /// that this node leads.
     #[must_use]
     pub fn lost(&self) -> Missing {
         self.lost.lock().clone()
     }
 
-    /// Takes parts from now on, whenever it has the marker that this function returns.
+    /// Allows writing parts from now on, but only while the bucket contains the marker that the
+    /// callback `marker` returns.
     pub fn allow_writes(&self, marker: impl Fn() -> Option<u64> + Send + Sync + 'static) {
         self.marker.get_or_init(|| Box::new(marker));
     }
@@ -82,7 +87,7 @@ impl Bucket {
         format!("{folder}/{}_{}_{object}", part.group, part.last)
     }
 
-    /// `None`: no node writes such a name.
+    /// Parses the name of an object. Returns `None` for a name that no node would write.
     pub(super) fn parse(&self, kind: &str, name: &str) -> Option<PartName> {
         let mut words = name.rsplit('/').next()?.split('_');
         let part = PartName {
@@ -121,8 +126,9 @@ impl Bucket {
         }
     }
 
-    /// Whether an operator may give up what this bucket lacks. A wrong bucket looks like an emptied
-    /// one, so without the marker a check must first have [said so](Self::note_doubt).
+    /// Whether an operator may accept the loss of the objects that this bucket lacks. A wrong
+    /// bucket looks like an emptied one, so if the marker is missing, a check must first have
+    /// [warned of that](Self::note_doubt).
     pub(super) async fn may_give_up(&self, marker: u64) -> Result<bool, Fault> {
         Ok(self.has_marker(marker).await? || self.was_doubted.load(Ordering::Relaxed))
     }
@@ -141,7 +147,7 @@ impl Bucket {
         Ok(parts)
     }
 
-    /// The bytes of an object; `None`: it is missing or damaged.
+    /// Reads a part's object and verifies its bytes. Returns `None` if it is missing or damaged.
     pub(crate) async fn verified(&self, part: &NamedPart) -> Result<Option<Bytes>, Fault> {
         let name = self.name(PARTS, &part.name);
         for _ in 0..READS {
@@ -167,7 +173,8 @@ impl Bucket {
             .map_err(|error| failed(&name, &error))
     }
 
-    /// Fails with `conflict` if the bucket lacks the marker, and `unavailable` without an answer.
+    /// Fails with `conflict` if the bucket lacks the marker, or with `unavailable` if it does not
+    /// respond.
     pub(crate) async fn check_marker(&self, marker: u64) -> Result<(), Fault> {
         let name = self.marker_name(marker);
         match self.objects.get(&name).await {
@@ -200,7 +207,7 @@ impl ArchiveBucket for Bucket {
 
     async fn get(&self, part: &PartName, size: u32) -> Result<Bytes, Fault> {
         let name = self.name(PARTS, part);
-        // The range keeps a larger object out of memory.
+        // Read only `size` bytes, so that an unexpectedly large object is not loaded into memory.
         let read = self.objects.read(&name, 0..u64::from(size)).await;
         read.map_err(|error| failed(&name, &error))
     }

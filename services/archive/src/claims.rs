@@ -1,5 +1,6 @@
-//! After a restore, several clusters with one id can use one bucket, and each knows only its own
-//! rows. So each has a claim there, which keeps the others from deleting what it may need.
+//! Claims on the archive's objects. After a restore, several clusters with the same id can share
+//! one bucket, and each knows only its own rows. So each writes a claim there, which keeps the
+//! others from deleting objects that it may need.
 
 use folkmoot_backup::calendar::DAY_MS;
 use folkmoot_backup::settings::live_since_ms;
@@ -13,9 +14,9 @@ use super::bucket::Bucket;
 /// Names the claim of one cluster.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Claim {
-    /// With the time at which the restore began.
+    /// A restored cluster that is not live yet, with the time at which the restore began.
     Paused(u64),
-    /// With the time of `--go-live`; 0: the cluster was never restored.
+    /// A live cluster, with the time of `--go-live`, or 0 if it was never restored.
     Live(u64),
 }
 
@@ -35,7 +36,8 @@ impl Claim {
     /// Claims the objects that were in use at `from_ms` or later.
     pub(crate) async fn write(self, bucket: &Bucket, from_ms: u64) -> Result<(), ObjectError> {
         let name = self.name(bucket);
-        // A cluster that may change nothing else still needs its objects.
+        // Bypass the fence: a cluster that may not change anything else must still protect its
+        // objects.
         let objects = bucket.objects.unfenced();
         objects.put(&name, from_ms.to_string()).await
     }
@@ -45,8 +47,8 @@ impl Claim {
         self.write(bucket, from_ms).await
     }
 
-    /// The claim of another cluster on an object that this one has not used since `marked_ms`.
-    /// Only claims that were renewed at `renewed_ms` or later count.
+    /// Finds another cluster's claim that covers an object which this cluster has not used since
+    /// `marked_ms`. Only claims that were renewed at `renewed_ms` or later count.
     pub(super) async fn find_other(
         self,
         bucket: &Bucket,
@@ -58,7 +60,8 @@ impl Claim {
             if claim.name == own || claim.changed_ms < renewed_ms {
                 continue;
             }
-            // A mark has the time at which the work on its slice began.
+            // Allow a day's margin, because a mark carries the time at which the work on its slice
+            // began.
             if claimed_from_ms(bucket, &claim.name).await? <= marked_ms.saturating_add(DAY_MS) {
                 return Ok(Some(claim));
             }
@@ -67,7 +70,8 @@ impl Claim {
     }
 }
 
-/// Without a readable time, the claim is for all objects.
+/// Reads the time from which a claim covers objects. Returns 0, which covers all objects, if the
+/// claim has no readable time.
 async fn claimed_from_ms(bucket: &Bucket, name: &str) -> Result<u64, ObjectError> {
     match bucket.objects.get(name).await {
         Err(ObjectError::NotFound) => Ok(0),

@@ -1,6 +1,6 @@
-//! Compares a slice of the bucket with the rows. An unused object gets a mark, and goes when no
-//! restore and no other cluster can need it, unless it has lost messages. Two nodes may do this at
-//! the same time.
+//! Garbage collection of the archive: compares a slice of the bucket with the rows. An unused
+//! object is first marked, and is deleted once no restore and no other cluster can need it, unless
+//! it holds messages that its group has lost. Two nodes may do this at the same time.
 
 #[cfg(test)]
 mod tests;
@@ -19,29 +19,31 @@ use super::bucket::{Bucket, PARTS, UNUSED};
 use super::claims::Claim;
 use super::usage::{LastEntry, Usage};
 
-/// Before each question, so a node asks about at most 100 objects a second.
+/// Pause before each query whether an object is in use, which limits a node to 100 objects a
+/// second.
 const PAUSE: Duration = Duration::from_millis(10);
 
-/// All in milliseconds since 1970.
+/// The times on which the collector bases its decisions, in milliseconds since 1970.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct Times {
     pub now_ms: u64,
     /// The earliest time that the backup can restore.
     pub restorable_ms: u64,
-    /// When the cluster went live after a restore, which may have used marked objects again.
+    /// When the cluster went live after a restore. Older marks are invalid, because the restore may
+    /// have brought their objects back into use.
     pub live_since_ms: u64,
 }
 
-/// Numbers of objects.
+/// Counts the objects of a collection by their outcome.
 #[derive(Debug, Default, PartialEq, Eq)]
 pub struct Collected {
     pub marked: u64,
     pub deleted: u64,
-    /// They stay as they are.
+    /// Objects that were left alone, because a query about them got no response.
     pub unanswered: u64,
-    /// They stay for another cluster.
+    /// Objects that were kept, because another cluster may need them.
     pub claimed: u64,
-    /// They stay, because their groups have lost these messages.
+    /// Objects that were kept, because they hold messages that their groups have lost.
     pub lost: u64,
 }
 
@@ -60,7 +62,7 @@ impl Collector<'_> {
     }
 
     async fn review_marks(&self, slice: u8, collected: &mut Collected) -> Result<(), ObjectError> {
-        // Removing a mark only keeps its object for longer.
+        // Bypassing the fence is safe: removing a mark only keeps its object for longer.
         let (bucket, objects) = (self.bucket, self.bucket.objects.unfenced());
         let due_ms = self.times.now_ms.saturating_sub(KEPT_MS);
         let due_ms = due_ms.min(self.times.restorable_ms);
@@ -82,7 +84,8 @@ impl Collector<'_> {
         Ok(())
     }
 
-    /// The unused objects of all slices, and the number of further ones whose rows may still come.
+    /// Lists the unused objects of all slices. Unused objects that are less than a day old are only
+    /// counted, because their rows may still be written.
     pub(super) async fn former(
         &self,
         collected: &mut Collected,
@@ -117,7 +120,8 @@ impl Collector<'_> {
             return Ok(());
         };
         let is_only_copy = self.is_only_copy(&object, entry).await?;
-        // Last, and for each object, because a restore can begin at any time.
+        // Check the claims last, and again for each object, because a restore can begin at any
+        // time.
         if self.is_claimed(marked_ms, KEPT_MS, collected).await? {
             return Ok(());
         }
@@ -132,8 +136,9 @@ impl Collector<'_> {
         Ok(())
     }
 
-    /// Whether another cluster, which ran within the last `within_ms`, may need an object that is
-    /// unused since `marked_ms`. Counts the object, and warns of the first one.
+    /// Whether another cluster, which ran within the last `within_ms`, may need an object that has
+    /// been unused since `marked_ms`. If so, counts the object as claimed, and logs a warning for
+    /// the first such object.
     async fn is_claimed(
         &self,
         marked_ms: u64,
@@ -156,8 +161,8 @@ impl Collector<'_> {
         Ok(true)
     }
 
-    /// A group that was rolled back uses the same seqs again, so only the chain shows that it has the
-    /// entries of the object.
+    /// Whether the object holds entries that its group has lost. A group that was rolled back
+    /// reuses the same seqs, so this compares the chain of the object's last entry.
     async fn is_only_copy(&self, object: &str, entry: LastEntry) -> Result<bool, ObjectError> {
         if entry == LastEntry::Deleted {
             return Ok(false);
@@ -193,7 +198,8 @@ impl Collector<'_> {
         Ok(())
     }
 
-    /// `None`: the mark is missing, damaged, or from another cluster, such as that before a restore.
+    /// Reads the time at which an object was marked as unused. Returns `None` if the mark is
+    /// missing, damaged, or from another cluster, such as the one before a restore.
     async fn marked_ms(&self, mark: &str) -> Result<Option<u64>, ObjectError> {
         let content = match self.bucket.objects.get(mark).await {
             Err(ObjectError::NotFound) => return Ok(None),

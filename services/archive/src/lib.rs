@@ -1,5 +1,6 @@
-//! What a node does for the archive outside the cluster: it has the bucket, checks it before an
-//! operator turns the archive on, watches it, and deletes the objects that nothing needs any longer.
+//! The node's side of the archive, outside the cluster logic: accesses the bucket, checks it before
+//! an operator turns the archive on, monitors it, and deletes the objects that are no longer
+//! needed.
 
 pub mod bucket;
 mod claims;

@@ -1,5 +1,5 @@
-//! Finds the objects that the bucket has lost, and gives them up: the part then gets a new object
-//! with blank entries, so that readers, exports and erasures get past it.
+//! Finds the objects that the bucket has lost, and lets an operator give them up. The part then
+//! gets a new object with blank entries, so that readers, exports and erasures can get past it.
 
 use std::collections::BTreeSet;
 use std::time::Duration;
@@ -30,13 +30,14 @@ const AT_ONCE: usize = 8;
 /// How long an export waits to learn whether an object is lost.
 const WAIT: Duration = Duration::from_secs(30);
 
-/// Reads every object that a row names. With `accepts_loss`, gives up the missing and damaged ones,
-/// but the first check that misses the marker only warns. Returns the number of objects, and those
-/// that it has given up.
+/// Reads every object that a row names. With `accepts_loss`, gives up the missing and damaged ones;
+/// but if the bucket lacks the marker, the first check only warns. Returns the number of objects
+/// read, and the objects that were given up.
 ///
 /// # Errors
-/// `conflict` names the loss. Others when the bucket or a shard does not answer, which is no loss.
-/// A repetition continues.
+///
+/// `conflict`, which describes the loss. Other errors when the bucket or a shard does not respond,
+/// which does not count as a loss. A retry continues the work.
 pub async fn check(
     cluster: &Cluster,
     bucket: Option<&Bucket>,
@@ -53,7 +54,8 @@ pub async fn check(
     }
     let gives_up = accepts_loss && bucket.may_give_up(setting.marker).await?;
     if gives_up {
-        // Also with the marker, which an outdated copy of the bucket has too.
+        // Do this even if the bucket has the marker, because an outdated copy of the bucket has it
+        // too.
         same_bucket::adopt(cluster, bucket, setting.marker).await?;
     }
     let (shards, mut groups) = (Vec::from_iter(placement.shards()), BTreeSet::new());
@@ -94,7 +96,8 @@ pub async fn check(
     Ok((objects, missing))
 }
 
-/// The first part that ends behind the seq `after`, if the bucket answers that it has lost its object.
+/// Returns the first part that ends after the seq `after`, but only if the bucket confirms that its
+/// object is missing or damaged.
 pub async fn lost_part(
     port: &dyn ClusterPort,
     bucket: &Bucket,
@@ -119,7 +122,8 @@ async fn part_at(cluster: &Cluster, group: GroupId, last: u64) -> Result<Option<
     Ok(row.await?.and_then(part_of))
 }
 
-/// Returns false if the part no longer has this object.
+/// Replaces the lost object of a part with one that has blank entries. Returns false if the part no
+/// longer refers to the lost object.
 async fn give_up(cluster: &Cluster, bucket: &Bucket, lost: &NamedPart) -> Result<bool, Fault> {
     let (port, group, last) = (&*cluster.cluster_port, lost.name.group, lost.name.last);
     let part = part_at(cluster, group, last).await?;
@@ -152,7 +156,8 @@ async fn give_up(cluster: &Cluster, bucket: &Bucket, lost: &NamedPart) -> Result
         object: name.object,
         hash: Bytes::copy_from_slice(blake3::hash(&bytes).as_bytes()),
         size,
-        // The object has nothing up to the end of the part, so the row forgets its files.
+        // The new object has no content up to the end of the part, so this makes the row forget the
+        // part's files.
         floor_chain: part.value.chain,
         ..ReplacePart::default()
     };
@@ -161,7 +166,8 @@ async fn give_up(cluster: &Cluster, bucket: &Bucket, lost: &NamedPart) -> Result
     Ok(true)
 }
 
-/// The chain after `seq`, with which a part begins. Clients compare it with the entry before.
+/// Returns the chain hash after the entry `seq`, from which the next part continues. Clients
+/// compare it with that of the preceding entry.
 async fn chain_at(cluster: &Cluster, group: GroupId, seq: u64) -> Result<Bytes, Fault> {
     if seq == 0 {
         let placement = cluster.view.placement();

@@ -13,22 +13,22 @@ use folkmoot_wire::row::{RowKey, RowKind};
 use folkmoot_wire::{Code, Fault, GroupId, ShardId, limits};
 use serde::{Deserialize, Serialize};
 
-/// A [`Wanted`], answered with a [`Page`].
+/// The topic of a request between nodes: it carries a [`Wanted`], and the response is a [`Page`].
 const TOPIC: &str = "archived groups";
-/// Heads that one answer reads.
+/// Maximum number of group heads that are read for one response.
 const HEADS: usize = 1_000;
 
 #[derive(Serialize, Deserialize)]
 struct Wanted {
     shard: u32,
-    /// The id of a group.
+    /// The cursor: the page starts after the group with this id.
     after: Option<String>,
 }
 
 #[derive(Serialize, Deserialize)]
 struct Page {
     groups: Vec<String>,
-    /// `None`: this is the last page.
+    /// The cursor for the next page, or `None` if this is the last one.
     next: Option<String>,
 }
 
@@ -36,7 +36,7 @@ fn group_id(text: &str) -> Result<GroupId, Fault> {
     text.parse().map_err(|_| Fault::from(Code::Invalid))
 }
 
-/// Answers the other nodes from now on.
+/// Registers the handler that lists a shard's archived groups for other nodes.
 pub fn serve(cluster: &Arc<Cluster>) {
     let weak = Arc::downgrade(cluster);
     questions::serve(cluster, TOPIC, move |wanted: Wanted| {
@@ -63,7 +63,7 @@ fn page(cluster: &Weak<Cluster>, wanted: &Wanted) -> Result<Page, Fault> {
     })
 }
 
-/// From the first voter that answers, beginning with this node.
+/// Fetches a page from the first voter of the shard that responds, trying this node first.
 async fn ask_voters(cluster: &Cluster, shard: &Shard, wanted: &Wanted) -> Result<Page, Fault> {
     let mut voters = shard.voters.clone();
     voters.sort_by_key(|node| *node != cluster.me());
@@ -80,7 +80,8 @@ async fn ask_voters(cluster: &Cluster, shard: &Shard, wanted: &Wanted) -> Result
     Err(Fault::new(Code::Unavailable, detail))
 }
 
-/// The groups of a shard that have an archive. One that is moving can be in two shards.
+/// Lists the groups of a shard that have archived messages. A group that is being moved can appear
+/// in two shards.
 pub(crate) async fn groups_of(cluster: &Cluster, shard: &Shard) -> Result<Vec<GroupId>, Fault> {
     let (mut groups, mut after) = (Vec::new(), None);
     loop {
@@ -96,7 +97,8 @@ pub(crate) async fn groups_of(cluster: &Cluster, shard: &Shard) -> Result<Vec<Gr
         if after.is_none() {
             return Ok(groups);
         }
-        // A local read waits for nothing, and must let the messages of the node pass.
+        // Yield, because a local read never suspends, and would otherwise hold up the node's other
+        // messages.
         tokio::task::yield_now().await;
     }
 }

@@ -1,4 +1,4 @@
-//! Deletes the former objects of the archive at once, when an operator cannot wait for the collector.
+//! Deletes the archive's unused objects at once, when an operator cannot wait for the collector.
 
 use std::collections::BTreeSet;
 
@@ -16,19 +16,20 @@ use super::bucket::Bucket;
 use super::collector::{Collected, Collector, Times};
 use super::same_bucket::no_bucket;
 
-/// Most groups that a refusal names.
+/// Maximum number of groups that the error message lists as examples.
 const NAMED_GROUPS: usize = 10;
 
 fn failed(error: ObjectError) -> Fault {
     Fault::new(Code::Unavailable, format!("`s3_bucket`: {error}"))
 }
 
-/// Deletes what the collector would delete after its 35 days, with the same proofs. Also returns
-/// the number of objects that stay because their rows may still come.
+/// Deletes now what the collector would delete after 35 days, with the same safety checks. Also
+/// returns the number of objects that are kept because their rows may still be written.
 ///
 /// # Errors
-/// `conflict` without `accepts_loss`, if there is something to delete. Others when the bucket fails.
-/// A repetition continues.
+///
+/// `conflict` if there is something to delete and `accepts_loss` is false. Other errors when the
+/// bucket fails. A retry continues the work.
 pub async fn purge(
     cluster: &Cluster,
     bucket: Option<&Bucket>,
@@ -64,7 +65,7 @@ pub async fn purge(
     Ok((collected, young))
 }
 
-/// A backup that cannot be listed counts as empty.
+/// Counts the parts that the backup lacks. A backup that cannot be listed counts as empty.
 async fn unsaved(state: &MetaState, parts: &[PartName]) -> usize {
     let mut copies = Copies::default();
     if let Some(settings) = Settings::of(state)

@@ -1,5 +1,6 @@
-//! The part of the archive in a restore: claims its objects, and brings them from the backup into a
-//! bucket. In each function, `open` opens the bucket of the node for the cluster with a given id.
+//! Handles the archive during a restore: claims its objects, and copies them from the backup into a
+//! bucket. In each function, the callback `open` opens the node's bucket for the cluster with a
+//! given id.
 
 use std::sync::Arc;
 
@@ -14,7 +15,7 @@ use folkmoot_storage::RocksStore;
 use super::bucket::Bucket;
 use super::claims::Claim;
 
-/// `None`: the node has no bucket.
+/// The result of the callback `open`. `None` means that the node has no bucket.
 type Opened = anyhow::Result<Option<Arc<Bucket>>>;
 
 /// Keeps a cluster that still runs from deleting the archived objects of the restored time.
@@ -34,7 +35,8 @@ pub async fn claim(
     Ok(Some(claim.name(&bucket)))
 }
 
-/// Checks that the successor of a last node reaches the archive, if the cluster has one.
+/// Checks that the node that replaces a cluster's last node can access the archive, if the cluster
+/// has one.
 pub async fn check(node: &LastNode, open: impl FnOnce(&str) -> Opened) -> anyhow::Result<()> {
     let Some(setting) = setting_of(node.meta()) else {
         return Ok(());
@@ -46,11 +48,13 @@ pub async fn check(node: &LastNode, open: impl FnOnce(&str) -> Opened) -> anyhow
     Ok(())
 }
 
-/// Gives a restore that has run its archive, if its bucket is a new or an emptied one. A bucket with the
-/// marker may still serve the original, so it is only compared.
+/// After a restore, copies the archive from the backup into the node's bucket, if that is new or
+/// was emptied. A bucket that has the marker may still serve the original cluster, so it is only
+/// checked for missing objects.
 ///
 /// # Errors
-/// When either side fails, or objects remain missing.
+///
+/// When the backup or the bucket fails, or objects remain missing.
 pub async fn fill(restore: &Restore<'_>, open: impl FnOnce(&str) -> Opened) -> anyhow::Result<()> {
     let (reader, folder) = (restore.reader, restore.folder);
     let Some(setting) = setting_of(&restore.plan.meta) else {
@@ -88,12 +92,13 @@ pub async fn fill(restore: &Restore<'_>, open: impl FnOnce(&str) -> Opened) -> a
     Ok(())
 }
 
-/// Writes the objects that were in use at `at_ms` or later, unless the bucket of this node has them
-/// undamaged. Returns their number.
+/// Copies the objects that were in use at `at_ms` or later from the backup into this node's bucket,
+/// unless it has them undamaged. Returns the number of objects written.
 ///
 /// # Errors
-/// When either side fails, or the archive may be that of the original of a restored cluster that is
-/// not live. A repetition continues.
+///
+/// When the backup or the bucket fails, or when this is a restored cluster that is not live and the
+/// archive may belong to its original. A retry continues the work.
 pub async fn bring_back(
     reader: &Reader,
     open: impl FnOnce(&str) -> Opened,

@@ -1,4 +1,5 @@
-//! Proves that the nodes see one bucket: this node writes a new marker, and the others read it.
+//! Verifies that the nodes use the same bucket: this node writes a new marker, and the others read
+//! it.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -13,7 +14,8 @@ use tokio::time::timeout;
 
 use super::bucket::Bucket;
 
-/// The number of a marker, answered with nothing if the node's bucket has it.
+/// The topic of a request between nodes: it carries the number of a marker, and gets an empty
+/// response if the receiver's bucket has that marker.
 const TOPIC: &str = "archive marker";
 /// How long one request to the bucket may take.
 const WAIT: Duration = Duration::from_secs(10);
@@ -29,7 +31,7 @@ async fn in_time(request: impl Future<Output = Result<(), Fault>>) -> Result<(),
     answer.map_err(|_| Fault::new(Code::Unavailable, "`s3_bucket` does not answer"))?
 }
 
-/// Answers the other nodes from now on.
+/// Registers the handler that checks a marker in this node's bucket for other nodes.
 pub fn serve(cluster: &Cluster, bucket: Option<Arc<Bucket>>) {
     questions::serve(cluster, TOPIC, move |marker: u64| {
         let bucket = bucket.clone();
@@ -40,19 +42,21 @@ pub fn serve(cluster: &Cluster, bucket: Option<Arc<Bucket>>) {
     });
 }
 
-/// Returns the marker for the setting. One that a failed attempt leaves behind is never in a
-/// setting, and so makes no bucket valid.
+/// Verifies that the nodes share one bucket, and returns the marker to store in the archive's
+/// setting. A marker that a failed attempt leaves behind is never stored there, so it makes no
+/// bucket valid.
 ///
 /// # Errors
-/// Unless this node and all living nodes with votes have one bucket, which is that of the archive
-/// if there is one already.
+///
+/// Unless this node and all live voting nodes use the same bucket, which must be the archive's if
+/// there is an archive already.
 pub async fn prove(cluster: &Cluster, bucket: Option<&Bucket>) -> Result<u64, Fault> {
     let bucket = bucket.ok_or_else(no_bucket)?;
     let former = setting_of(cluster.view.placement().state()).map(|setting| setting.marker);
     if let Some(marker) = former {
         in_time(bucket.check_marker(marker)).await?;
     }
-    // Always a new one, because a copy of the bucket has the former one too.
+    // Always write a new marker, because a copy of the bucket has the existing one too.
     let mut random = [0; 8];
     cluster.cluster_port.random(&mut random);
     let new = u64::from_be_bytes(random);

@@ -1,4 +1,5 @@
-//! Writes the addresses of an export so that they end where they did, and none gets lost.
+//! Writes the URLs of an exported message as Markdown, so that each link ends where it did in the
+//! original, and no URL is lost.
 
 use super::escape::escape;
 
@@ -9,7 +10,8 @@ pub fn enclosed(address: &str) -> String {
     format!("<{}>", address.replace('>', "%3E"))
 }
 
-/// Whether the app finds both ends of a bare address between these neighbours.
+/// Whether the app can tell where a bare URL starts and ends, given the character before it and the
+/// text after it.
 pub(super) fn stands_apart(previous: Option<char>, after: &str) -> bool {
     let next = after
         .strip_prefix(['.', ','])
@@ -22,7 +24,7 @@ pub(super) fn stands_apart(previous: Option<char>, after: &str) -> bool {
         .all(char::is_whitespace)
 }
 
-/// Whether the app takes all signs of a bare address for a part of it.
+/// Whether the app treats every character of this bare URL as part of the link.
 pub(super) fn is_plain(address: &str) -> bool {
     let is_usual = |c: char| c.is_ascii_alphanumeric() || "-._:/?#@&=%+".contains(c);
     address.chars().all(is_usual)
@@ -37,8 +39,9 @@ pub(super) fn scheme(address: &str) -> Option<(&str, &str)> {
     (is_scheme && rest.starts_with(|c: char| c != ':' && c != ' ')).then_some((scheme, rest))
 }
 
-/// A link that the app does not open, as text: the label, which is Markdown, and the address if it
-/// says more. A script or embedded data tells a reader nothing.
+/// Renders a link that the app would not open as text: the Markdown `label`, followed by the
+/// address if that adds information. A `javascript:` or `data:` address after a label is dropped,
+/// because it tells a reader nothing.
 #[must_use]
 pub fn with_address(label: &str, address: &str) -> String {
     let Some((scheme, rest)) = scheme(address) else {

@@ -33,7 +33,8 @@ fn string<'a>(parent: &'a Value, name: &str) -> &'a str {
     parent[name].as_str().unwrap_or_default()
 }
 
-/// Puts marks around a text. Markdown allows no space on their inner side.
+/// Wraps a text in a Markdown mark. Whitespace at its ends stays outside, because Markdown allows
+/// none on the inner side of a mark.
 fn between(mark: &str, text: &str) -> String {
     match text.trim() {
         "" => text.to_owned(),
@@ -65,7 +66,7 @@ impl Converter {
         };
         let author = linked("author_name", "author_link");
         let title = linked("title", "title_link");
-        // Beside blocks, the text is often a copy of one of them for notifications.
+        // If there are blocks, `text` often repeats one of them for notifications. Drop it then.
         let is_copy = blocks.lines().any(|line| line.trim_matches('*') == text);
         let text = if is_copy || blocks == text {
             String::new()
@@ -86,7 +87,8 @@ impl Converter {
         join(lines, "\n")
     }
 
-    /// A string with marks, a number, or a text object.
+    /// Converts a text field to Markdown. It can be a string with Slack's marks, a number, or a
+    /// text object.
     fn text(&mut self, text: &Value) -> String {
         match text {
             Value::String(text) => self.markdown(text),
@@ -98,14 +100,15 @@ impl Converter {
         }
     }
 
-    /// A block or one of its elements. An unknown one gives the texts that it has in the usual places.
+    /// Converts a block or one of its elements to Markdown. For an unknown type, uses the texts in
+    /// the usual fields.
     fn block(&mut self, block: &Value) -> String {
         match string(block, "type") {
             "mrkdwn" | "plain_text" => self.text(block),
             "header" => between("**", &self.text(&block["text"])),
             "markdown" => string(block, "text").to_owned(),
             "raw_text" => self.literal(string(block, "text")),
-            // Other buttons call an application of Slack's.
+            // A button without a URL calls a Slack application, so it is left out.
             "button" if !block["url"].is_string() => String::new(),
             "button" => {
                 let label = self.text(&block["text"]);
@@ -178,7 +181,8 @@ impl Converter {
         shown
     }
 
-    /// `is_apart`: nothing touches the part, so an address can stay bare.
+    /// Converts one element of a rich text to Markdown. `is_apart` says that no other text touches
+    /// it, so a URL needs no angle brackets.
     fn rich_part(&mut self, part: &Value, is_apart: bool) -> String {
         let has_style = |style: &str| part["style"][style] == true;
         let text = match has_style("code") {

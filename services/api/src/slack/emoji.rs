@@ -6,7 +6,7 @@ use std::sync::LazyLock;
 
 use emojis::{Emoji, SkinTone};
 
-/// Mattermost appends these to a name. The longer ones come first.
+/// The skin tone suffixes that Mattermost appends to an emoji's name. Longer ones come first.
 const TONES: [(&str, SkinTone); 5] = [
     ("_medium_light_skin_tone", SkinTone::MediumLight),
     ("_medium_dark_skin_tone", SkinTone::MediumDark),
@@ -15,8 +15,8 @@ const TONES: [(&str, SkinTone); 5] = [
     ("_dark_skin_tone", SkinTone::Dark),
 ];
 
-/// Lines of a name and its emoji: the names of Slack that no rule here finds. They are those of the
-/// list `iamcal` in the npm package `emoji-picker-element-data`.
+/// Slack's emoji names that no rule in this file finds, as lines of a name and its emoji. They come
+/// from the list `iamcal` in the npm package `emoji-picker-element-data`.
 const OTHER_NAMES: &str = include_str!("emoji_names.txt");
 
 /// Unicode's names, with `_` between the words, and [`OTHER_NAMES`].
@@ -91,7 +91,7 @@ fn find(name: &str) -> Option<&'static Emoji> {
         .or_else(by_shorter_name)
 }
 
-/// `flag_de` is the flag with these two letters.
+/// Finds a flag by a name with its two-letter code, such as `flag_de`.
 fn flag(name: &str) -> Option<&'static Emoji> {
     let letters = name.strip_prefix("flag_").filter(|code| code.len() == 2)?;
     let symbol = |letter: u8| ('🇦'..='🇿').nth(letter.checked_sub(b'a')?.into());

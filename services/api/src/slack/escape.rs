@@ -1,24 +1,25 @@
-//! Keeps what people wrote in another chat from being read as Markdown.
+//! Escapes text from another chat, so that it is not read as Markdown.
 //!
-//! The app drops a backslash only where it is sure that a mark follows, and shows all others. A
-//! character reference such as `&#42;` works everywhere, so this writes those, and only for signs
-//! that could begin a mark.
+//! The app treats a backslash as an escape only where it is sure that a mark follows, and displays
+//! it elsewhere. A character reference such as `&#42;` works everywhere, so this module writes
+//! references, and only for characters that could begin a mark.
 
 use std::ops::Range;
 
-/// What can stand before a mark that begins a word, beside white space.
+/// The characters, besides whitespace, after which a mark counts as being at the start of a word.
 const BEFORE_WORD: &str = "([{\"'«“‘„¿¡—*_~，。、；：！？（）「」『』【】《》";
 const PAIRED: [char; 4] = ['*', '_', '~', '`'];
-/// So many characters after a sign decide what it means.
+/// How many bytes after a special character are examined to decide what it means.
 const CONTEXT: usize = 64;
 
-/// Markdown that shows the text as it is.
+/// Escapes a text so that Markdown displays it literally.
 #[must_use]
 pub fn escape(text: &str) -> String {
     escape_around(text, &[])
 }
 
-/// `markup`: the parts of the text that are meant as Markdown, in order.
+/// Like `escape`, but leaves the ranges in `markup` unchanged, because they are meant as Markdown.
+/// The ranges must be sorted.
 pub(super) fn escape_around(text: &str, markup: &[Range<usize>]) -> String {
     let last = PAIRED.map(|mark| text.rfind(mark).unwrap_or(0));
     let mut markup = markup.iter().peekable();
@@ -37,7 +38,7 @@ pub(super) fn escape_around(text: &str, markup: &[Range<usize>]) -> String {
             let line = text[at..].split('\n').next().unwrap_or_default();
             let indent = &rest[..rest.len() - rest.trim_start_matches([' ', '\t']).len()];
             line_mark = block_mark(&line[indent.len()..]).map(|mark| at + indent.len() + mark);
-            // Such a line would be code.
+            // Markdown would show a line with this indent as code, so use no-break spaces.
             if indent.len() >= 4 || indent.contains('\t') {
                 shown.push_str(&indent.replace('\t', "    ").replace(' ', "\u{a0}"));
                 at += indent.len();
@@ -48,7 +49,8 @@ pub(super) fn escape_around(text: &str, markup: &[Range<usize>]) -> String {
         let paired = PAIRED.iter().position(|mark| *mark == first);
         let length = match paired {
             Some(_) => rest.len() - rest.trim_start_matches(first).len(),
-            // A link would have the references in its address.
+            // Leave a URL unescaped, because character references would become part of the link's
+            // address.
             None if rest.starts_with("https://") || rest.starts_with("http://") => {
                 let ends = |c: char| c.is_whitespace() || c == '<' || c == '>';
                 rest.find(ends).unwrap_or(rest.len())
@@ -76,7 +78,8 @@ fn reference(sign: char) -> String {
     format!("&#{};", u32::from(sign))
 }
 
-/// The position of the sign that could make the line a quote, a heading, a list, code or a table.
+/// Returns the position of the character that could make Markdown read the line as a quote,
+/// heading, list, code block or table.
 fn block_mark(line: &str) -> Option<usize> {
     let unnumbered = line.trim_start_matches(|c: char| c.is_ascii_digit());
     let digits = line.len() - unnumbered.len();
@@ -101,7 +104,7 @@ fn starts_word(previous: Option<char>) -> bool {
     previous.is_none_or(|c| c.is_whitespace() || BEFORE_WORD.contains(c))
 }
 
-/// Whether a run of one of the [`PAIRED`] signs could be the first of a pair.
+/// Whether a run of one of the [`PAIRED`] characters could be an opening mark.
 fn opens(run: &str, previous: Option<char>, after: &str) -> bool {
     let follows_word = previous.is_some_and(|c| c.is_ascii_alphanumeric());
     let is_name = |(name, _): (&str, &str)| {
@@ -117,7 +120,7 @@ fn opens(run: &str, previous: Option<char>, after: &str) -> bool {
     }
 }
 
-/// Whether a sign could begin a character reference, an escape, or the address of a link.
+/// Whether a character could begin a character reference, an escape, or the address of a link.
 fn begins_markup(sign: char, previous: Option<char>, after: &str) -> bool {
     match sign {
         '&' => after.split_once(';').is_some_and(|(name, _)| {
@@ -138,8 +141,9 @@ fn begins_markup(sign: char, previous: Option<char>, after: &str) -> bool {
     }
 }
 
-/// The last step for a whole message. It ends each quote, which Markdown would continue in the next
-/// line, and writes the usual marks at the start of a line with a backslash, which reads better.
+/// Post-processes a whole converted message. Ends each quote with an empty line, because Markdown
+/// would continue it on the next line. Escapes the usual marks at the start of a line with a
+/// backslash, which reads better than a character reference.
 #[must_use]
 pub fn finish_lines(markdown: &str) -> String {
     let (mut lines, mut is_code, mut is_quote) = (Vec::new(), false, false);

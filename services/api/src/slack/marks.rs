@@ -13,23 +13,26 @@ const FENCE: &str = "```";
 /// Converts the texts of one message.
 #[derive(Debug, Default)]
 pub(super) struct Converter {
-    /// A text has addressed the whole channel.
+    /// Whether one of the texts mentions the whole channel.
     pub(super) mentions_all: bool,
-    /// Slack has written the text, and has marked addresses and mentions in code too.
+    /// Whether the text comes from a Slack export. There, Slack has marked up addresses and
+    /// mentions even inside code.
     pub(super) is_export: bool,
-    /// What is no mark in Slack must be none here. Senders to webhooks may write Markdown.
+    /// Whether to escape characters that are plain text in Slack but markup in Markdown. Off for
+    /// webhooks, whose senders may write Markdown.
     pub(super) escapes: bool,
 }
 
-/// A text in Markdown, whose marks for bold and struck text are still single.
+/// Markdown under construction, in which the marks for bold and strikethrough are not yet doubled.
 #[derive(Default)]
 struct Draft {
     text: String,
-    /// The positions of `*`, `~` and `_` that wait for their partner in the current line.
+    /// The positions of the opening `*`, `~` and `_` in the current line that have no closing mark
+    /// yet.
     open: [Option<usize>; 3],
-    /// The positions of the marks that have a partner.
+    /// The positions of the marks that form an opening and closing pair.
     paired: Vec<usize>,
-    /// Code, links, and the marks of quotes, for [`Self::finish_escaped`].
+    /// The ranges of code, links and quote marks, which [`Self::finish_escaped`] must not escape.
     markup: Vec<Range<usize>>,
 }
 
@@ -55,7 +58,8 @@ impl Draft {
         self.markup.push(at..self.text.len());
     }
 
-    /// Like [`Self::finish`], but all other signs stay text.
+    /// Like [`Self::finish`], but also escapes all other characters that Markdown would read as
+    /// markup.
     fn finish_escaped(mut self) -> String {
         self.markup
             .extend(self.paired.iter().map(|at| *at..*at + 1));
@@ -80,7 +84,7 @@ impl Draft {
         self.paired.sort_unstable();
         let (mut markdown, mut from) = (String::new(), 0);
         for at in self.paired {
-            // Both this part and the next one contain the mark.
+            // Double the mark: both this slice and the next one include it.
             markdown.push_str(&self.text[from..=at]);
             from = at;
         }
@@ -89,7 +93,7 @@ impl Draft {
 }
 
 impl Converter {
-    /// A text with Slack's marks as Markdown.
+    /// Converts a text with Slack's marks to Markdown.
     pub(super) fn markdown(&mut self, text: &str) -> String {
         match self.escapes {
             true => self.convert(text),
@@ -97,12 +101,12 @@ impl Converter {
         }
     }
 
-    /// A text without marks as Markdown. Only its emoji codes and entities have a meaning.
+    /// Converts a plain text to Markdown. Only its emoji codes and HTML entities are interpreted.
     pub(super) fn plain(&self, text: &str) -> String {
         self.literal(&plain(text))
     }
 
-    /// A text in which no sign has a meaning as Markdown.
+    /// Converts a text to Markdown without interpreting any of its characters.
     pub(super) fn literal(&self, text: &str) -> String {
         match self.escapes {
             true => escape(text),
@@ -184,7 +188,7 @@ impl Converter {
                 true => address,
                 false => enclosed(&address),
             };
-            // The caller reads the entities of the whole link.
+            // Encode `&` again, because the caller decodes the entities of the whole link.
             return Some((shown.replace('&', "&amp;"), after));
         }
         if self.is_export && !is_address(target) && scheme(target).is_some() {
@@ -197,7 +201,7 @@ impl Converter {
         if is_address(target) {
             let mut label = self.convert(label);
             if self.escapes {
-                // The caller reads the entities of the whole link.
+                // Encode `&` again, because the caller decodes the entities of the whole link.
                 label = label.replace('&', "&amp;");
             }
             return Some((link(&label, target), after));
@@ -226,7 +230,7 @@ impl Converter {
         Some((shown, after))
     }
 
-    /// Like [`link`], but an export keeps other addresses as text.
+    /// Like [`link`], but in an export, an address that cannot become a link is kept as text.
     pub(super) fn link(&self, label: &str, address: &str) -> String {
         match self.is_export && !is_address(address) {
             true => with_address(label, address),
@@ -241,7 +245,7 @@ impl Converter {
     }
 }
 
-/// A text with the characters for its emoji codes and entities.
+/// Replaces the emoji codes and HTML entities in a text with their characters.
 fn plain(text: &str) -> String {
     let (mut shown, mut rest) = (String::new(), text);
     while let Some(first) = rest.chars().next() {
@@ -392,7 +396,8 @@ fn emoji_at(text: &str, previous: Option<char>) -> Option<(String, &str)> {
     let end = text.find(|c: char| !c.is_ascii_alphanumeric() && !"_+-".contains(c))?;
     let (name, after) = text.split_at(end);
     let after = after.strip_prefix(':')?;
-    // Such as `2001:db8:a::1` and `1:100:2`.
+    // A name between colons that is part of a longer word, as in `2001:db8:a::1` or `1:100:2`, is
+    // not an emoji code.
     let joins = |side: Option<char>| side.is_some_and(|c| c.is_ascii_alphanumeric() || c == ':');
     if joins(previous) && joins(after.chars().next()) {
         return None;
@@ -404,7 +409,8 @@ fn emoji_at(text: &str, previous: Option<char>) -> Option<(String, &str)> {
     Some((emoji(name)?, after))
 }
 
-/// A time in seconds since 1970. The node does not know the time zones of the readers.
+/// Formats a time, given in seconds since 1970, in UTC, because the node does not know the readers'
+/// time zones.
 pub(super) fn date(seconds: i64) -> Option<String> {
     DateTime::from_timestamp(seconds, 0).map(|time| time.to_string())
 }

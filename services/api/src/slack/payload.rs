@@ -12,7 +12,8 @@ use crate::tool_error::ToolError;
 /// The JSON object in a body, which is in UTF-8 unless a byte order mark says otherwise.
 /// `is_partial`: the node has read only the beginning of the body.
 pub(super) fn read(body: &[u8], is_partial: bool) -> Result<Value, ToolError> {
-    // Scripts cut logs in the middle of a character, which must not cost the whole alert.
+    // Decode lossily: scripts truncate logs in the middle of a character, and that must not lose
+    // the whole alert.
     let (text, _, _) = UTF_8.decode(body);
     let json = find_json(text.trim_start()).ok_or(ToolError::NO_JSON)?;
     let payload = parse(json.trim_start_matches('\u{feff}'), is_partial);
@@ -49,13 +50,14 @@ fn parse(json: &str, is_partial: bool) -> Option<Value> {
     whole.or_else(repaired).ok()
 }
 
-/// Escapes the line breaks that shell scripts leave in strings. Ends a partial text after its last
-/// complete part, and closes what is open there.
+/// Repairs invalid JSON. Escapes the raw line breaks that shell scripts leave in strings. If
+/// `is_partial`, also truncates the text after its last complete part, and closes the string and
+/// brackets that are open there.
 fn repair(json: &str, is_partial: bool) -> String {
     let mut repaired = String::with_capacity(json.len());
     let mut open_brackets = Vec::new();
     let (mut in_string, mut expects_key) = (false, false);
-    // Where the text can end, and whether a string is open there.
+    // The last position at which the text can be truncated, and whether a string is open there.
     let mut end = (0, false);
     let mut characters = json.chars();
     while let Some(character) = characters.next() {
@@ -112,7 +114,7 @@ fn repair(json: &str, is_partial: bool) -> String {
     repaired
 }
 
-/// Whether this escape is the first half of a character.
+/// Whether this `\u` escape is the first half of a UTF-16 surrogate pair.
 fn is_high_surrogate(escape: &str) -> bool {
     let digits = escape.strip_prefix("\\u").unwrap_or_default();
     matches!(u16::from_str_radix(digits, 16), Ok(0xd800..0xdc00))
