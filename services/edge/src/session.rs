@@ -46,10 +46,10 @@ use send_queue::SendQueues;
 /// Memory for the open requests of one session, in bytes. When it is used up, the session
 /// reads no further requests.
 const OPEN_BYTES: usize = 4 * 1024 * 1024;
-/// Number of requests that one session handles at the same time, without sends.
+/// Maximum number of requests that one session handles at the same time, not counting sends.
 const CONCURRENT: usize = 32;
-/// The same for requests whose reply may be as large as a frame. The session creates these
-/// replies before there is room for them in the queue.
+/// Maximum number of concurrent requests of one session whose reply may be as large as a frame. The
+/// session creates these replies before there is room for them in the queue.
 pub(crate) const CONCURRENT_LARGE: usize = 8;
 
 /// An accepted `Hello`.
@@ -61,23 +61,24 @@ pub(crate) struct Greeting {
     pub(crate) realm: String,
     /// The id of the user in the application.
     pub(crate) subject: String,
-    /// The nick in the token, or nothing.
+    /// The nick in the token. Empty if it has none.
     pub(crate) nick: String,
     pub(crate) version: u32,
     pub(crate) features: Vec<String>,
     pub(crate) stamp: Hlc,
     /// When the token expires, in milliseconds since 1970.
     pub(crate) token_ends_ms: u64,
-    /// As [`crate::Identity::creator`].
+    /// Who requested the token. See [`crate::Identity::creator`].
     pub(crate) token_creator: String,
     /// The fingerprint of the key that has verified the token.
     pub(crate) token_key: u64,
     pub(crate) access: Access,
-    /// As [`Recipient::account_session`].
+    /// The account's sign-in session that the token belongs to, if any. See
+    /// [`Recipient::account_session`].
     pub(crate) account_session: Option<SessionClaim>,
     pub(crate) visitor: Option<Visitor>,
     pub(crate) quota: Arc<SessionQuota>,
-    /// Kept until `Welcome` is sent.
+    /// The client's admission permit, which is held until `Welcome` is sent.
     pub(crate) _admitted: Admitted,
 }
 
@@ -104,32 +105,32 @@ pub(crate) struct Session {
     pub(crate) realm: String,
     /// The id of the user in the application.
     pub(crate) subject: String,
-    /// The nick in the token, or nothing.
+    /// The nick in the token. Empty if it has none.
     pub(crate) token_nick: String,
     /// When the token expires, in milliseconds since 1970.
     pub(crate) token_ends_ms: u64,
-    /// As [`crate::Identity::creator`].
+    /// Who requested the token. See [`crate::Identity::creator`].
     pub(crate) token_creator: String,
-    /// What the token lets a visitor watch. `None`: it names a user.
+    /// What the token lets a visitor watch. `None` if the token belongs to a user.
     pub(crate) visitor: Option<Box<Visitor>>,
-    /// Where and with which digits the user looks for people to meet.
+    /// The digits and the place of the face-to-face meeting that the user is currently in.
     pub(crate) meeting: parking_lot::Mutex<Option<(String, Place)>>,
     /// Whether the client accepts compressed answers.
     can_inflate: bool,
-    /// Whether it wants to know how long its read marks wait.
+    /// Whether the client wants to be told how long its read marks are delayed.
     pub(crate) pauses_marks: bool,
     pub(crate) open: OpenRequests,
     pub(crate) concurrent: Semaphore,
     pub(crate) concurrent_large: Semaphore,
     pub(crate) pages: SessionPages,
-    /// Pages whose faces are still to follow.
+    /// Limits the number of pages whose senders' names and pictures are still to be pushed.
     pub(crate) late_faces: Semaphore,
     pub(crate) sends: SendQueues,
     pub(crate) quota: Arc<SessionQuota>,
     pub(crate) activations: ActivationQueue,
     /// Keeps the node following the user's list of groups.
     pub(crate) own_list: OnceLock<GroupSubscription>,
-    /// Starts the task that checks the user's right to the watched presence.
+    /// Ensures that only one task is started to recheck whose presence the user may watch.
     pub(crate) watch_checks: Once,
     pub(crate) tasks: TaskTracker,
     pub(crate) cancel: CancellationToken,
@@ -241,7 +242,8 @@ impl Session {
         waited
     }
 
-    /// As [`Core::retry_within`].
+    /// An error that tells the client to retry at a random time within `spread`. See
+    /// [`Core::retry_within`].
     pub(crate) fn retry_within(&self, spread: Duration, code: Code) -> Fault {
         self.core.retry_within(spread, code)
     }
@@ -252,8 +254,8 @@ impl Session {
         refuse_rejected(outcome).map(|_| Body::Ok(Done {}))
     }
 
-    /// As [`Session::change`], in the self group. That is created a moment after its user, so the
-    /// client has to try again while it is missing.
+    /// Like [`Session::change`], for the user's self group. That group is created a moment after
+    /// its user, so the client is told to retry while it is missing.
     pub(crate) async fn change_own(&self, op: command::Op) -> Result<Body, Fault> {
         match self.change(self.user.self_group(), op).await {
             Err(fault) if fault.code == Code::NotFound => Err(not_yet()),

@@ -1,4 +1,5 @@
-//! Lets all sessions that ask the same at the same moment wait for one answer.
+//! Coalesces identical concurrent reads: all sessions that ask for the same data wait for one
+//! result.
 
 #[cfg(test)]
 mod tests;
@@ -12,7 +13,8 @@ use tokio::sync::OnceCell;
 
 type Answer<V> = Arc<OnceCell<Result<V, Fault>>>;
 
-/// The reads that are under way. Each belongs to an open request, and no answer outlasts them.
+/// The reads in progress, by key. Each belongs to an open request, and no result is cached after
+/// its read.
 pub(crate) struct SharedReads<K, V>(Mutex<BTreeMap<K, Answer<V>>>);
 
 impl<K, V> Default for SharedReads<K, V> {
@@ -21,7 +23,7 @@ impl<K, V> Default for SharedReads<K, V> {
     }
 }
 
-/// Removes a read when its caller has the answer, or gives up.
+/// A guard that removes a read from [`SharedReads`] when its caller has the result, or gives up.
 struct Waiting<'a, K: Ord, V> {
     reads: &'a SharedReads<K, V>,
     key: K,
@@ -39,7 +41,7 @@ impl<K: Ord, V> Drop for Waiting<'_, K, V> {
 }
 
 impl<K: Ord + Clone, V: Clone> SharedReads<K, V> {
-    /// The answer of the read with this key that is under way, or else that of `read`.
+    /// Returns the result of the read in progress with this key. If there is none, runs `read`.
     pub(crate) async fn get(
         &self,
         key: K,

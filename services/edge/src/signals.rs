@@ -1,5 +1,5 @@
-//! Takes the signals of senders, and runs this node's [`Exchange`] of signals and viewers.
-//! [`folkmoot_actions::signals`] describes their way.
+//! Accepts signals from senders, and runs this node's [`Exchange`] of signals and viewers.
+//! [`folkmoot_actions::signals`] describes how signals travel.
 
 use std::collections::BTreeSet;
 use std::pin::pin;
@@ -26,7 +26,8 @@ use tokio::time::{Instant, sleep_until, timeout_at};
 use crate::state::Core;
 use crate::stats::Counters;
 
-/// Checks a signal, and passes it on. `sender`: a member or a watcher; `None`: the application.
+/// Checks a signal, and passes it on. `sender` is a member or a watcher, or `None` for the
+/// application.
 ///
 /// # Errors
 /// `invalid` or `too_large` for its form; as [`may_signal`] and the word lists for its sender.
@@ -58,7 +59,8 @@ pub(crate) async fn send(
     Ok(())
 }
 
-/// The application may send the sum of what many people did.
+/// Checks the name and size of a signal. Only a user's count is limited, because the application
+/// may send the sum for many people.
 fn check_form(name: &str, signal: &Signal, is_of_user: bool) -> Result<(), Fault> {
     let too_large = |detail: String| Err(Fault::new(Code::TooLarge, detail));
     if name.len() > SIGNAL_NAME_MAX {
@@ -95,7 +97,8 @@ async fn check_sender(
     let is_value = matches!(signal, Signal::Value(_));
     let key = RowKey::Member(user);
     let mut authority = authority_in(cluster_port.row(group, key).await?);
-    // The user may have joined a moment ago. A crowd of watchers must not reach the home.
+    // Ask the home, because the user may have joined a moment ago. Skip this in a watchable group,
+    // so that a crowd of watchers does not load the home.
     if is_value && authority.status() != MemberStatus::Member && !settings.watchable {
         authority = authority_in(cluster_port.row_at_home(group, key).await?);
     }
@@ -130,8 +133,8 @@ pub(crate) fn publish_piece(core: &Core, group: GroupId, piece: StreamPiece) {
     change(core, |exchange, now| exchange.send(group, signals, now));
 }
 
-/// The text of a streamed message from its beginning, as the hub or else this node has it. The
-/// caller checks who may read it, and that the message is not recalled.
+/// Returns the text of a streamed message so far, from the hub or else from this node. The caller
+/// checks who may read it, and that the message is not recalled.
 pub(crate) async fn text_so_far(core: &Core, group: GroupId, seq: u64) -> Option<StreamPiece> {
     let wanted = GetStreamText {
         group: group.to_bytes(),
@@ -142,7 +145,7 @@ pub(crate) async fn text_so_far(core: &Core, group: GroupId, seq: u64) -> Option
     text.or_else(|| core.exchange.lock().text(group, seq))
 }
 
-/// The sessions that have a group active, at all nodes that reach its hub.
+/// Returns the number of sessions that have a group active, across all nodes that reach its hub.
 pub(crate) async fn viewers(core: &Core, group: GroupId) -> Result<u64, Fault> {
     let reply = ask_hub(core, group, What::ViewersOf(group.to_bytes())).await;
     let detail = "the node that counts the viewers did not answer: try again";
@@ -150,7 +153,7 @@ pub(crate) async fn viewers(core: &Core, group: GroupId) -> Result<u64, Fault> {
     Ok(reply.viewers.first().map_or(0, |sum| sum.viewers))
 }
 
-/// Answers a node, which may be this one.
+/// Handles a request about signals or viewers from the node `from`, which may be this one.
 pub(crate) fn answer(
     core: &Core,
     from: NodeId,
@@ -159,7 +162,7 @@ pub(crate) fn answer(
     change(core, |exchange, now| exchange.answer(from, request, now))
 }
 
-/// Uses the exchange, and asks for a tick if it needs one.
+/// Runs `work` on the locked exchange, and requests a tick if the exchange then has work to do.
 fn change<T>(core: &Core, work: impl FnOnce(&mut Exchange, Duration) -> T) -> T {
     let mut exchange = core.exchange.lock();
     let result = work(&mut exchange, core.started.elapsed());
@@ -188,8 +191,9 @@ async fn ask(core: &Core, node: NodeId, request: SignalRequest) -> Result<Signal
     }
 }
 
-/// Runs as long as the edge. Without signals, it wakes only for the rounds. The deadline of the
-/// calls limits how many are open.
+/// Runs the ticks of the exchange for as long as the edge runs. Without signals, it wakes only for
+/// the periodic rounds that count viewers. The deadline of calls to other nodes limits how many are
+/// open.
 pub(crate) async fn run(core: &Core) {
     let (mut requests, mut deliveries) = (FuturesUnordered::new(), FuturesUnordered::new());
     let mut ticks = Ticks::default();
@@ -242,7 +246,7 @@ async fn deliver(core: &Core, deliveries: Vec<SignalDelivery>) {
     }
 }
 
-/// What one tick leaves to the next.
+/// State that is carried from one tick to the next.
 #[derive(Default)]
 struct Ticks {
     routes_version: u64,
@@ -251,14 +255,16 @@ struct Ticks {
 }
 
 impl Ticks {
-    /// Serves the sessions of this node. Returns what remains to be sent to other nodes.
+    /// Runs one tick, and pushes signals to the sessions of this node. Returns what remains to be
+    /// sent to other nodes.
     fn tick(&mut self, core: &Core, is_round: bool) -> Due {
         let port = core.options.signals.as_ref();
         let version = port.map_or(0, |port| port.routes_version());
         let must_reroute =
             is_round && std::mem::replace(&mut self.routes_version, version) != version;
         let viewers = core.fanout.take_changed_viewers();
-        // A group that has begun to show its viewers may get no new sum from the hub.
+        // A group that has just begun to show its viewers may get no new total from the hub, so
+        // tell its sessions in the next round anyway.
         self.untold.extend(viewers.iter().map(|(group, ..)| *group));
         let find_hub = |group: &GroupId| hub_of(core, group);
         let mut due = change(core, |exchange, now| {

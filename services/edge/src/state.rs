@@ -43,7 +43,7 @@ const LOOKUPS_AT_ONCE: usize = 32;
 
 pub(crate) struct Core {
     pub(crate) cluster_port: Arc<dyn ClusterPort>,
-    /// Has the money for red packets.
+    /// Holds the money for red packets.
     pub(crate) ledger: Arc<dyn Ledger>,
     pub(crate) auth: watch::Sender<Arc<Auth>>,
     /// The names of the providers whose sessions wait for an adoption.
@@ -52,13 +52,14 @@ pub(crate) struct Core {
     pub(crate) fanout: Arc<Fanout>,
     pub(crate) subscriptions: Arc<GroupSubscriptions>,
     pub(crate) presence: Arc<Presence>,
-    /// Signals and viewers. Its times count from `started`.
+    /// The state of signals and viewers. Its times are relative to `started`.
     pub(crate) exchange: Mutex<Exchange>,
     pub(crate) started: Instant,
     pub(crate) counters: Counters,
     pub(crate) timings: Arc<Timings>,
     pub(crate) quotas: UserQuotas,
-    /// These two begin as in the options, and can change.
+    /// Whether users can look each other up. This and `link_previews` start with the values in
+    /// `options`, and can change at runtime.
     pub(crate) find_users: AtomicBool,
     pub(crate) link_previews: AtomicBool,
     pub(crate) report_quota: ReportQuota,
@@ -68,26 +69,28 @@ pub(crate) struct Core {
     pub(crate) streams: streams::Streams,
     pub(crate) history_budget: HistoryBudget,
     pub(crate) compression: CompressionBudget,
-    /// Clients between `Hello` and `Welcome`.
+    /// Limits the clients that are between `Hello` and `Welcome`.
     pub(crate) greetings: Admission,
-    /// Clients whose user id has to be looked up in the directory first.
+    /// Limits the clients whose user id has to be looked up in the directory first.
     pub(crate) user_lookups: Admission,
-    /// TCP connections before their TLS handshake.
+    /// Limits the TCP connections that have not completed their TLS handshake.
     pub(crate) handshakes: Arc<Admission>,
-    /// Clients to which the edge is sending a refusal because it is full.
+    /// Limits the clients to which the edge is sending a refusal because it is full.
     pub(crate) refusals: WaiterLimit,
-    /// The edge admits no new sessions, and each open one ends within `leave_ms`. A child of `draining`.
+    /// Once cancelled, the edge admits no new sessions, and each open one ends within `leave_ms`. A
+    /// child token of `draining`.
     pub(crate) leaving: CancellationToken,
     pub(crate) leave_ms: AtomicU64,
-    /// The edge admits no new sessions, and sends its clients to other edges.
+    /// Once cancelled, the edge admits no new sessions, and sends its clients to other edges.
     pub(crate) draining: CancellationToken,
-    /// While true, as `draining`: the clock of this node is wrong.
+    /// True while the clock of this node is wrong. The edge then behaves as if it were `draining`.
     pub(crate) away: watch::Sender<bool>,
-    /// From this time on, in milliseconds since 1970, the requests of clients wait.
+    /// When the edge's lease ends, in milliseconds since 1970. From then on, the requests of
+    /// clients wait.
     pub(crate) lease_ms: watch::Sender<u64>,
-    /// The edge has ended.
+    /// Cancelled when the edge has stopped.
     pub(crate) stopped: CancellationToken,
-    /// Data that is missing for bumps.
+    /// The heads and cursors that must be looked up before bumps can be sent.
     lookups: Mutex<Lookups>,
     lookup_requested: Notify,
     read_marks: Mutex<read_marks::ReadMarks>,
@@ -226,7 +229,7 @@ impl Core {
         if !self.draining.is_cancelled() {
             let wait = self.random() % self.leave_ms.load(Ordering::Acquire).max(1);
             let turn = tokio::time::timeout(Duration::from_millis(wait), self.draining.cancelled());
-            // In a box, so that sessions need no room for the timer until now.
+            // Boxed, so that a session's future needs no memory for the timer before this point.
             let _ = Box::pin(turn).await;
         }
     }
@@ -239,7 +242,8 @@ impl Core {
         }
     }
 
-    /// Waits until the edge has a lease. The time of day also counts a sleep of the machine.
+    /// Waits until the edge has a valid lease. Uses the wall clock, which also advances while the
+    /// machine is suspended.
     pub(crate) async fn leased(&self) {
         let holds = |end_ms: &u64| *end_ms == u64::MAX || self.cluster_port.wall_ms() < *end_ms;
         let end_ms = *self.lease_ms.borrow();
@@ -303,7 +307,8 @@ impl Core {
         }
     }
 
-    /// If the look-up fails, the next entry of the group causes another one.
+    /// Reads a head or cursors, and passes them to the fan-out. If the read fails, the next entry
+    /// of the group causes another look-up.
     async fn look_up(&self, lookup: Lookup) {
         match lookup {
             Lookup::Head(group) => {

@@ -8,7 +8,7 @@ use crate::timings::Durations;
 
 const UNREADABLE_REASONS: usize = 4;
 
-/// The figures of an edge. Each counts since the start unless its comment says "now".
+/// Statistics of an edge. Each is a total since the start, unless its comment says "now".
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct EdgeStats {
     /// Sessions over QUIC, now.

@@ -36,7 +36,8 @@ pub(super) async fn get_settings(
     }))
 }
 
-/// Queues a change. Like messages, it keeps its place among the commands of the session.
+/// Queues a change of a group's settings. Like a message, it keeps its place in the order of the
+/// session's commands.
 pub(super) async fn change(session: &Arc<Session>, request: PendingRequest, asked: ChangeSettings) {
     let mut change = asked.change.unwrap_or_default();
     change.name = change.name.as_deref().map(clean_name);

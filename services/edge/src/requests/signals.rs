@@ -14,8 +14,9 @@ use crate::session::Session;
 use crate::signals;
 use crate::stats::Counters;
 
-/// Handles a signal whose sender wants no answer. Never waits, so the session reads on: the signal
-/// is dropped if too many handlers run. `bytes` is the memory of its frame.
+/// Handles a signal whose sender wants no response. Never waits, so that the session keeps reading:
+/// the signal is dropped if too many handlers are running. `bytes` is the permit for the memory of
+/// its frame.
 pub(crate) async fn send_unanswered(
     session: &Arc<Session>,
     request: Request,
@@ -42,7 +43,8 @@ pub(super) async fn send(
     request: SendSignal,
 ) -> Result<server_frame::Body, Fault> {
     let core = &session.core;
-    // First, so that a flood reads no rows and takes no lock that other users need.
+    // Check the rate limit first, so that a flood reads no rows and takes no lock that other users
+    // need.
     if let Err(wait) = session.quota.may_signal(Instant::now()) {
         Counters::add(&core.counters.too_many_requests);
         return Err(too_many("signals", wait));

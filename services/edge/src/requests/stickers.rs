@@ -1,4 +1,4 @@
-//! The own emoji and stickers of a group.
+//! The custom emoji and stickers of a group.
 
 use folkmoot_wire::proto::{
     AddSticker, GetStickers, RemoveSticker, SetSticker, Sticker, command, server_frame,
@@ -64,7 +64,7 @@ async fn set(
     session.change(group, op).await
 }
 
-/// Whether a reaction is `:name:` of an emoji of the group.
+/// Whether a reaction has the form `:name:` and names a custom emoji of the group.
 pub(super) async fn is_emoji(session: &Session, group: GroupId, text: &str) -> Result<bool, Fault> {
     let Some(name) = stickers::name_in(text) else {
         return Ok(false);

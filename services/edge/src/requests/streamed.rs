@@ -15,7 +15,8 @@ use super::arguments::{group_id, invalid, too_many};
 use crate::session::Session;
 use crate::streamed::{self, Piece};
 
-/// Checks an entry that may begin or finish a streamed message, and charges the rest of its text.
+/// Checks an entry that may begin or finish a streamed message. For a finishing edit, charges the
+/// user's quota for the bytes that the pieces have not covered.
 pub(super) async fn admit(session: &Session, group: GroupId, send: &Send) -> Result<(), Fault> {
     match (send.kind(), Streaming::try_from(send.streaming)) {
         (_, Ok(Streaming::None)) | (Kind::Message, Ok(Streaming::Writing)) => Ok(()),

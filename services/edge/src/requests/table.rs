@@ -26,7 +26,8 @@ use crate::session::{PendingRequest, Session};
 
 /// Users of all kinds may send the request.
 const ALL: Option<UserRight> = None;
-/// The handler checks, because the right or the reach depends on what the request names.
+/// The handler checks the rights itself, because the required right, or whether the user may reach
+/// another user, depends on the request's content.
 const BY_CONTENT: Option<UserRight> = None;
 const CREATE: Option<UserRight> = Some(UserRight::Create);
 const INVITE: Option<UserRight> = Some(UserRight::Invite);
@@ -35,9 +36,9 @@ const DIRECTORY: Option<UserRight> = Some(UserRight::Directory);
 requests! {
     session, pending;
 
-    // These run at the same time and in any order. The handler is an `async fn` that returns the
-    // reply. Each line has: the right of the user's kind, the `Cost`, the memory of the lists, the
-    // `ReplySize`, the handler.
+    // These requests run concurrently and in any order. The handler is an `async fn` that returns
+    // the reply. Each line has: the right that the user's kind needs, the `Cost`, the memory of the
+    // request's decoded lists, the `ReplySize`, the handler.
     answered {
         // Groups
         CreateGroup(r): CREATE, adds(CREATE_SENDS, r), 0, Small, create::create_group(session, r);
@@ -58,7 +59,8 @@ requests! {
         Typing(r): ALL, FREE, 0, Small, presence::typing(session, &r);
         SendSignal(r): ALL, FREE, 0, Small, signals::send(session, r);
 
-        // Read cursors. `MarkRead` is free because the edge commits those of all users together.
+        // Read cursors. `MarkRead` is free because the edge commits the read marks of all users
+        // together.
         MarkRead(r): ALL, FREE, 0, Small, cursors::mark_read(session, &r);
         GetCursors(r): ALL, FREE, list(&r.users), Large, cursors::get_cursors(session, &r);
         GetReceipts(r): ALL, FREE, list(&r.seqs), Small, receipts::get_receipts(session, &r);
@@ -93,7 +95,7 @@ requests! {
             Small, scheduled::edit(session, r);
         Reschedule(r): ALL, replaces(NOTE_SENDS), 0, Small, scheduled::reschedule(session, &r);
 
-        // Streamed messages. A piece pays for its bytes in the handler.
+        // Streamed messages. The handler charges the quota for the bytes of a piece.
         AppendPiece(r): ALL, FREE, 0, Small, streamed::append(session, &r);
         GetStreamText(r): ALL, FREE, 0, Large, streamed::get_text(session, &r);
         StopStream(r): ALL, adds(STOP_SENDS, r), 0, Small, streamed::stop(session, &r);
@@ -194,7 +196,8 @@ pub(crate) struct Needs {
     pub(crate) list_bytes: usize,
 }
 
-/// Writes the two functions that the reader of a connection calls, each with one `match`.
+/// Generates `needs` and `start` from the table of requests. The reader of a connection calls both,
+/// and each is one `match`.
 macro_rules! requests {
     (
         $session:ident, $pending:ident;
@@ -252,5 +255,5 @@ macro_rules! requests {
         }
     };
 }
-// Lets the table stand above its macro.
+// This import allows the table to use the macro above its definition.
 use requests;

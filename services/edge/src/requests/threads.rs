@@ -27,7 +27,8 @@ pub(super) async fn mark(
         hlc: session.core.cluster_port.stamp()?.as_u64(),
     });
     let answer = session.change(group, op).await?;
-    // Edges that do not follow the group do not get the changed row.
+    // Notify the user's sessions, because edges that do not follow the group do not get the changed
+    // row.
     session.core.own_state_changed(session.user, group, None);
     Ok(answer)
 }
@@ -39,7 +40,8 @@ pub(super) async fn get_inbox(
     inbox(session, request).await.map(server_frame::Body::Inbox)
 }
 
-/// The copy that counts also checks that the user is a member: others have no inbox there.
+/// Reads the user's inbox for the requested groups. The replica that computes it also checks
+/// membership: a non-member has no inbox there.
 pub(super) async fn inbox(session: &Session, request: &GetInbox) -> Result<Inbox, Fault> {
     check_count("groups", request.groups.len(), INBOX_GROUPS)?;
     let groups = request.groups.iter().map(|group| group_id(group));

@@ -1,4 +1,5 @@
-//! The requests that visitors and tokens from the admin API may send, and the application's keys of groups.
+//! Restricts the requests of visitors and of tokens from the admin API, and finds groups by the
+//! keys that the application gave them.
 
 use folkmoot_actions::kinds::UserRight;
 use folkmoot_actions::watching::not_in_token;
@@ -10,8 +11,8 @@ use folkmoot_wire::{Code, Fault, GroupId};
 use crate::auth::may_hold_secrets;
 use crate::session::Session;
 
-/// Refuses each request of a visitor that is not listed here. The handlers check its group with
-/// [`Session::viewer`].
+/// Refuses a visitor's request unless it is listed here. The handlers check the request's group
+/// with [`Session::viewer`]. Also refuses new webhooks and links if the token may not hold secrets.
 pub(super) fn admit(session: &Session, request: &Request) -> Result<(), Fault> {
     let is_for_visitors = matches!(
         request,
@@ -36,7 +37,8 @@ pub(super) fn admit(session: &Session, request: &Request) -> Result<(), Fault> {
         let detail = "this token only lets a visitor watch groups: use the token of a user";
         return Err(Fault::new(Code::Forbidden, detail));
     }
-    // These would go on working as the user's after the creator of the token has left.
+    // Webhooks and links would keep working in the user's name after the creator of the token has
+    // left.
     let creates_secret = match request {
         Request::CreateWebhook(_) => true,
         Request::ChangeInvite(invite) => !invite.withdraw && !invite.secret.is_empty(),
@@ -49,7 +51,8 @@ pub(super) fn admit(session: &Session, request: &Request) -> Result<(), Fault> {
     Ok(())
 }
 
-/// The answer is the same for a key without a group, and for a group that the user may not know.
+/// Finds a group by the application's key. The response is the same for an unknown key as for a
+/// group that the user may not know of.
 pub(super) async fn find_group(
     session: &Session,
     request: &FindGroup,
@@ -72,12 +75,13 @@ pub(super) async fn find_group(
     }
 }
 
-/// A visitor may know a group that admits watchers, and a user one that they are in or could enter.
+/// Checks that the session may learn that the group exists. A visitor may if the group admits
+/// watchers. A user may if they are a member or could join.
 async fn check_may_know(session: &Session, group: GroupId) -> Result<(), Fault> {
     let core = &session.core;
     let value = core.shared_value(group, false).await?;
     if session.recipient.is_visitor {
-        // The nearest copy may be behind.
+        // The nearest replica may lag, so ask the home before refusing.
         return match value.admits_watchers()
             || core.shared_value(group, true).await?.admits_watchers()
         {

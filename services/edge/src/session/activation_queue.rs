@@ -23,7 +23,7 @@ pub(crate) struct ActivationQueue(Mutex<Queue>);
 struct Queue {
     waiting: VecDeque<ActivationRequest>,
     running: bool,
-    /// One of the requests since the task has started asks to watch a group.
+    /// Whether any request since the task started asks to watch a group.
     watches: bool,
 }
 
@@ -49,7 +49,7 @@ impl ActivationQueue {
         self.0.lock().watches
     }
 
-    /// The next request, or `None` if the task ends.
+    /// Takes the next request. After `None`, the task must end.
     pub(crate) fn pop(&self) -> Option<ActivationRequest> {
         let mut queue = self.0.lock();
         let next = queue.waiting.pop_front();

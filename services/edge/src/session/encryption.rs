@@ -7,6 +7,8 @@ use super::Session;
 use crate::withheld;
 
 impl Session {
+    /// Checks that the client can handle this group.
+    ///
     /// # Errors
     /// `forbidden` for an encrypted conversation, if the client does not support them.
     pub(crate) fn require_support(&self, group: GroupId) -> Result<(), Fault> {
@@ -16,14 +18,14 @@ impl Session {
         }
     }
 
-    /// Removes from a reply what the client must not get.
+    /// Removes encrypted conversations from a reply if the client does not support them.
     pub(crate) fn withhold(&self, reply: &mut server_frame::Body) {
         if !self.recipient.outbound.shows_encrypted() {
             withheld::filter(reply);
         }
     }
 
-    /// Checks that the user may create this encrypted conversation, or has it already.
+    /// Checks that the user may create this encrypted conversation, or is already a member of it.
     pub(crate) async fn require_encryption(&self, group: GroupId) -> Result<(), Fault> {
         self.require_support(group)?;
         if self.core.options.encryption != EncryptionMode::Off {

@@ -53,7 +53,7 @@ impl Session {
                 Code::Invalid,
                 "attachments: this node keeps no files",
             )),
-            // If this fails, the daily search finds the files.
+            // If this fails, the media service's daily scan finds the files.
             (FileUse::Recalls(seq), Some(_)) => {
                 let found = files_of_message(&*self.core.cluster_port, group, *seq).await;
                 Ok(found.map(|(seqs, files)| FileNews::Recalled(seqs, files)))
@@ -62,7 +62,7 @@ impl Session {
         }
     }
 
-    /// Tells the media service what the committed entry `seq` has done.
+    /// Tells the media service which files the committed entry `seq` has named or recalled.
     pub(crate) fn report_files(&self, seq: u64, news: FileNews) {
         match (&self.core.options.media, news) {
             (Some(media), FileNews::Named(files)) => media.named(seq, files),
@@ -72,7 +72,8 @@ impl Session {
     }
 }
 
-/// To a client, `not_found` would mean that it has lost the group.
+/// Turns `not_found` for a file into `invalid`. A client would take `not_found` to mean that it has
+/// lost access to the group.
 fn not_uploaded(fault: Fault) -> Fault {
     match fault.code {
         Code::NotFound => Fault::new(

@@ -10,7 +10,7 @@ use tokio::time::{Instant, sleep};
 
 use super::Session;
 
-/// How often to check for an entry that has not arrived here.
+/// Interval between checks for an entry that has not yet arrived at this node.
 const HEAD_CHECK: Duration = Duration::from_millis(50);
 
 impl Session {
@@ -43,8 +43,8 @@ impl Session {
         }
     }
 
-    /// The error for a group that the nearest copy lacks. If the user is a member, that copy is
-    /// behind, and `not_found` would make the client give the group up.
+    /// Returns the error for a group that the nearest replica lacks. If the user is a member, that
+    /// replica lags, and `not_found` would make the client give the group up.
     pub(crate) async fn missing_group(&self, group: GroupId) -> Fault {
         match self.member(group).await {
             Ok(_) => Fault::new(Code::NotHere, "the group has not arrived here yet"),

@@ -1,4 +1,5 @@
-//! The operator's rules for a session: word lists, the check, and whether its user is new.
+//! The operator's rules for a session: word lists, the moderation webhook, and the limits for new
+//! users.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -12,13 +13,13 @@ use tokio::time::timeout;
 
 use super::Session;
 
-/// How long a request waits for the age of its user.
+/// Timeout for reading when the user was created.
 const AGE_WAIT: Duration = Duration::from_secs(1);
-/// After no answer, the user counts as new for this time.
+/// Time before a failed read of the user's age is retried. Until then, the user counts as new.
 const AGE_RETRY: Duration = Duration::from_secs(10);
 
 impl Session {
-    /// `None` while the cluster has no rules.
+    /// Returns the moderation service, or `None` while the cluster has no moderation rules.
     pub(crate) fn moderation(&self) -> Option<&Arc<dyn ModerationService>> {
         self.core
             .options
@@ -27,7 +28,7 @@ impl Session {
             .filter(|service| service.is_on())
     }
 
-    /// Proposes an append that does not go through the queues of the session.
+    /// Proposes an append after moderation has reviewed it, bypassing the session's send queues.
     pub(crate) async fn propose_reviewed(
         &self,
         group: GroupId,
@@ -37,7 +38,8 @@ impl Session {
         moderation::propose(cluster_port, self.moderation(), group, &self.subject, op).await
     }
 
-    /// The same for a message, which moves the cursor of its sender.
+    /// Like [`Session::propose_reviewed`], for a message. A message moves its sender's cursor, so
+    /// this also notifies the sender's sessions.
     pub(crate) async fn post(&self, group: GroupId, message: Append) -> Result<Outcome, Fault> {
         let op = command::Op::Append(message);
         let outcome = self.propose_reviewed(group, op).await?;
@@ -50,7 +52,7 @@ impl Session {
         Ok(outcome)
     }
 
-    /// Whether the limits for new people hold. They do while the age of the user is unknown.
+    /// Whether the limits for new users apply. They also apply while the user's age is unknown.
     pub(crate) async fn is_new(&self) -> bool {
         let new_ms = self.moderation().map_or(0, |service| service.new_user_ms());
         if new_ms == 0 {
@@ -72,7 +74,8 @@ impl Session {
         created_ms.is_none_or(|ms| self.core.cluster_port.wall_ms() < ms + new_ms)
     }
 
-    /// The time of the first entry of the self group, which never expires.
+    /// Returns when the user was created: the time of the self group's first entry, which never
+    /// expires.
     async fn created_ms(&self) -> Result<u64, Fault> {
         let range = LogRange {
             after: 0,

@@ -145,7 +145,7 @@ impl PendingRequest {
         self.limited(encode(self.id, body))
     }
 
-    /// Replaces a reply that is too large with an error.
+    /// Releases the request's id and returns `frame`, or an error frame if `frame` is too large.
     fn limited(&self, frame: Bytes) -> Bytes {
         self.release_id();
         if frame.len() <= limits::CLIENT_FRAME_MAX {

@@ -1,5 +1,5 @@
-//! Checks what the kind of a session's user allows. The row of the user is read at each use, and
-//! without an answer the request fails.
+//! Checks what the kind of a session's user allows. Each check reads the user's row, and the
+//! request fails if that read fails.
 
 use folkmoot_actions::kinds::{self, UserRight};
 use folkmoot_actions::{Entrance, entrance, invite_holds, invites_of, team};
@@ -10,7 +10,7 @@ use folkmoot_wire::{Code, Fault, GroupId, UserId};
 
 use super::Session;
 
-/// The answer about a user who does not exist, or is out of reach.
+/// The error for a user who does not exist, or whom the session's user may not reach.
 pub(crate) fn no_such_user() -> Fault {
     Fault::new(Code::NotFound, "there is no such user")
 }
@@ -27,7 +27,8 @@ fn refusal(right: UserRight) -> Fault {
 }
 
 impl Session {
-    /// The row of the user, as far as rights depend on it.
+    /// Reads the user's row for a check of rights. Returns the default row if user kinds are not in
+    /// use.
     pub(crate) async fn own_person(&self) -> Result<PersonValue, Fault> {
         let cluster_port = &*self.core.cluster_port;
         match kinds::are_in_use(cluster_port.placement().state()) {
@@ -42,6 +43,8 @@ impl Session {
         Ok(kinds::may(placement.state(), &person, right))
     }
 
+    /// Checks that the user's kind has this right.
+    ///
     /// # Errors
     /// `forbidden` without the right.
     pub(crate) async fn require(&self, right: UserRight) -> Result<(), Fault> {
@@ -67,8 +70,10 @@ impl Session {
         ))
     }
 
+    /// Checks that the user may reach `other`.
+    ///
     /// # Errors
-    /// As for a missing user, if this one is out of reach.
+    /// The same error as for a missing user, if `other` is out of reach.
     pub(crate) async fn require_reach(&self, other: UserId) -> Result<(), Fault> {
         match self.reaches(other).await? {
             true => Ok(()),
@@ -81,8 +86,9 @@ impl Session {
         team::of(self.core.cluster_port.placement().state()).is_some()
     }
 
-    /// The nick with which the user enters a group. Without the right to choose one, it is their name:
-    /// clients must give a nick, so a refusal would keep them out.
+    /// Returns the nick with which the user enters a group: `wanted`, or the user's name if they
+    /// have no right to choose a nick. Clients must give a nick, so a refusal would keep such users
+    /// out.
     pub(crate) async fn allowed_nick(&self, wanted: String) -> Result<String, Fault> {
         Ok(match self.may(UserRight::Rename).await? {
             true => wanted,

@@ -13,9 +13,9 @@ use crate::group_subscriptions::GroupSubscription;
 
 /// Somebody who may read a group.
 pub(crate) struct Viewer {
-    /// `None`: a watcher.
+    /// The viewer's member row. `None` for a watcher.
     pub(crate) member: Option<MemberValue>,
-    /// The first seq that they may see.
+    /// The first seq that the viewer may see.
     pub(crate) visible_from: u64,
 }
 
@@ -24,7 +24,7 @@ impl Viewer {
         self.member.is_none()
     }
 
-    /// What they get of the row of the group.
+    /// Returns the part of the group's row that this viewer may see.
     pub(crate) fn shown(&self, value: GroupValue) -> GroupValue {
         match self.is_watcher() {
             true => value.for_watchers(),
@@ -34,14 +34,16 @@ impl Viewer {
 }
 
 impl Session {
-    /// Checks a read that watchers may make too. A user is a watcher only after asking for it, so
-    /// `not_found` still tells other clients that their user is no member.
+    /// Checks that the session may read the group, as a member or as a watcher. A user is a watcher
+    /// only after asking for it, so `not_found` still tells other clients that their user is no
+    /// member.
     ///
     /// # Errors
     /// As [`Session::member`]; for a visitor, as [`Session::watching`].
     pub(crate) async fn viewer(&self, group: GroupId) -> Result<Viewer, Fault> {
         let fanout = &self.core.fanout;
-        // In this order, because the activation may end in between.
+        // Read the activation queue before the fan-out, because the activation may finish in
+        // between.
         let is_about_to_watch = self.activations.is_about_to_watch()
             && !fanout.is_active_member(&self.recipient, &group);
         let watched_from = fanout.watched_from(&self.recipient, &group);
@@ -60,7 +62,7 @@ impl Session {
         })
     }
 
-    /// `None`: the user is a member.
+    /// Checks that the session may watch the group. Returns `None` if the user is a member.
     async fn watcher(
         &self,
         group: GroupId,
@@ -84,7 +86,8 @@ impl Session {
         }))
     }
 
-    /// The rows that let this session watch a group, which its token names if it is a visitor's.
+    /// Reads the rows that allow this session to watch a group. For a visitor, the caller must have
+    /// checked that the token names the group.
     ///
     /// # Errors
     /// As [`watching`].
@@ -92,6 +95,8 @@ impl Session {
         watching(&*self.core.cluster_port, group, self.recipient.known_user()).await
     }
 
+    /// Checks that a visitor's token names the group. Users always pass.
+    ///
     /// # Errors
     /// `forbidden` for a visitor whose token does not name the group.
     pub(crate) async fn require_in_token(&self, group: GroupId) -> Result<(), Fault> {
@@ -102,15 +107,16 @@ impl Session {
         visitor.require(group, find).await
     }
 
-    /// Checks the activation of a session that would watch the group. The result keeps the node
-    /// following it. `None`: the user is a member.
+    /// Checks that the session may activate the group as a watcher. Returns a subscription that
+    /// keeps the node following the group, or `None` if the user is a member.
     pub(crate) async fn admit_watcher(
         &self,
         group: GroupId,
     ) -> Result<Option<Arc<GroupSubscription>>, Fault> {
         self.require_in_token(group).await?;
         let core = &self.core;
-        // First, so that the node follows no other groups for outsiders.
+        // Check this first, so that outsiders can make the node follow only groups that admit
+        // watchers.
         let admits = core.shared_value(group, false).await?.admits_watchers();
         let is_user = !self.recipient.is_visitor;
         if is_user && !admits {
@@ -121,7 +127,7 @@ impl Session {
         } else if is_user && self.may_have_joined(group) && self.has_joined(group).await {
             return Ok(None);
         }
-        // The nearest copy may be behind.
+        // The nearest replica may lag, so ask the home before refusing.
         if !admits && !core.shared_value(group, true).await?.admits_watchers() {
             return Err(Code::NotFound.into());
         }
@@ -130,8 +136,8 @@ impl Session {
         Ok((!is_member).then_some(followed))
     }
 
-    /// Whether any copy knows the user as a member. Otherwise the user watches, which needs no
-    /// leader to confirm it.
+    /// Whether the nearest replica or the home knows the user as a member. If not, the user becomes
+    /// a watcher, so no leader has to confirm the answer.
     async fn has_joined(&self, group: GroupId) -> bool {
         let (port, key) = (&self.core.cluster_port, RowKey::Member(self.user));
         let is_member = |row| member_of(row).is_ok();
@@ -139,8 +145,9 @@ impl Session {
             || port.row_at_home(group, key).await.is_ok_and(is_member)
     }
 
-    /// Whether to ask the home: the row of a new member reaches this node later than the answer to
-    /// the join. A watcher activates its group again after joining it.
+    /// Whether the user may have just joined, so that the home has to be asked: a new member's row
+    /// reaches this node later than the response to the join. A watcher activates its group again
+    /// after joining it.
     fn may_have_joined(&self, group: GroupId) -> bool {
         let is_listed = self.recipient.groups.lock().passive.contains(&group);
         is_listed || self.core.fanout.is_active(&self.recipient, &group)

@@ -1,8 +1,10 @@
-//! Paces the read marks of large groups, because each travels to every node that has the group.
+//! Rate-limits the read marks of large groups, because each mark travels to every node that has the
+//! group.
 //!
-//! A reader's first mark goes to the home at once, and then only the furthest one after each pause.
-//! Marks wait only while the user's only session is in use and has the group active: this edge then
-//! answers all questions of the user, and the session holds push notifications back.
+//! A reader's first mark goes to the home at once. After that, only the furthest mark is sent after
+//! each pause. Marks are held back only while the user's only session is in use and has the group
+//! active: this edge then answers all requests of the user, and the session suppresses push
+//! notifications.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -15,14 +17,15 @@ use tokio::time::Instant;
 use super::Core;
 use crate::outbound::recipient::{Recipient, SessionId};
 
-/// The home and its followers have a mark this long after the cluster took it, unless they fail.
+/// Time after the cluster accepts a mark by which the home and its followers have it, unless they
+/// fail.
 const SETTLE: Duration = limits::CURSOR_FLUSH.saturating_mul(3);
 
 /// How far a user has read.
 #[derive(Clone, Copy)]
 pub(crate) struct Mark {
     pub(crate) cursor: CursorValue,
-    /// Others get no receipt.
+    /// Whether the mark is hidden from others, who then get no read receipt.
     pub(crate) is_hidden: bool,
 }
 
@@ -30,9 +33,9 @@ struct Reader {
     session: SessionId,
     /// The furthest mark.
     mark: Mark,
-    /// The cluster has not taken `mark` yet.
+    /// Whether `mark` is held back: the cluster has not accepted it yet.
     is_held: bool,
-    /// When the cluster last took a mark.
+    /// When the cluster last accepted a mark of this reader.
     sent: Instant,
 }
 
@@ -46,12 +49,13 @@ impl Reader {
 #[derive(Default)]
 pub(super) struct ReadMarks {
     readers: BTreeMap<(UserId, GroupId), Reader>,
-    /// Sessions that have turned away, and when presence learns it.
+    /// Sessions whose user has gone away, each with the time at which presence is told so.
     turning_away: BTreeMap<SessionId, Instant>,
 }
 
 impl Core {
-    /// The time between two marks of a session in a group. `None`: its marks do not wait.
+    /// Returns the interval at which a session's read marks in a group are sent, or `None` if they
+    /// are sent at once.
     pub(crate) fn mark_pause(
         &self,
         session: SessionId,
@@ -62,7 +66,8 @@ impl Core {
         self.presence.uses_only(&user, session).then_some(pause)
     }
 
-    /// Takes a mark that has a [pause](Self::mark_pause). Returns false if the caller has to send it.
+    /// Sends or holds back a mark that has a [pause](Self::mark_pause). Returns false if it did
+    /// neither, so that the caller has to send the mark.
     #[must_use]
     pub(crate) fn pace_mark(&self, recipient: &Recipient, group: GroupId, mark: Mark) -> bool {
         let (session, user) = (recipient.id, recipient.user);
@@ -105,8 +110,8 @@ impl Core {
         (cursor.seq > stored.seq).then_some(cursor)
     }
 
-    /// Sets whether the user has turned away from a session. Notifications leave when presence
-    /// learns it, so the home of a group gets the waiting marks first.
+    /// Sets whether the user is away from a session. Push notifications start when presence learns
+    /// this, so the marks that were held back go to the groups' homes first.
     pub(crate) fn set_away(&self, recipient: &Recipient, is_away: bool) {
         let now = Instant::now();
         let active: Vec<GroupId> = recipient.groups.lock().active.iter().copied().collect();
@@ -156,7 +161,8 @@ impl Core {
         });
     }
 
-    /// Sends all marks that wait. Call it after `draining` is set, so that no further ones wait.
+    /// Sends all marks that are held back. Call it after `draining` is set, so that no further ones
+    /// are held.
     pub(crate) fn send_all_marks(&self) {
         let now = Instant::now();
         for (&(user, group), reader) in &mut self.read_marks.lock().readers {
@@ -164,7 +170,8 @@ impl Core {
         }
     }
 
-    /// A mark for which the cluster has no room stays.
+    /// Sends the reader's mark if it is held back. If the cluster's queue is full, the mark stays
+    /// held.
     fn release(&self, user: UserId, group: GroupId, reader: &mut Reader, now: Instant) {
         if reader.is_held && self.send_mark(user, group, reader.mark) {
             (reader.is_held, reader.sent) = (false, now);

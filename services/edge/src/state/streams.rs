@@ -22,24 +22,25 @@ pub(crate) fn key_of(writer: Writer) -> StreamKey {
 /// One message that is being written.
 pub(crate) struct Stream {
     pub(crate) stored: StreamedMessage,
-    /// The session whose offsets count in `text`.
+    /// The writer's session, to whose pieces the offsets in `text` refer.
     pub(crate) session: u64,
     /// The id of the writer in the application.
     pub(crate) subject: String,
     pub(crate) text: String,
-    /// The bytes of `text` that the word lists have passed.
+    /// Number of bytes of `text` that have passed the word lists.
     pub(crate) passed: usize,
-    /// The bytes of `text` that viewers have got.
+    /// Number of bytes of `text` that have been sent to viewers.
     pub(crate) published: usize,
-    /// As in [`StreamPiece`].
+    /// The `revision` for each [`StreamPiece`] of this text.
     pub(crate) revision: u64,
-    /// The application's check must see a text first, so viewers get only the stored ones.
+    /// Whether the moderation webhook must see a text first. If so, viewers get only saved texts,
+    /// and no pieces.
     pub(crate) needs_check: bool,
-    /// Why the last save was refused, until the writer has heard it.
+    /// Why the last save was refused. Kept until the writer has been told.
     pub(crate) refusal: Option<Fault>,
-    /// The bytes of saves that the writer's next piece pays for.
+    /// Bytes of earlier saves that are charged to the quota with the writer's next piece.
     pub(crate) owed: usize,
-    /// `None`: no piece has arrived since the last save.
+    /// When the text is next saved to the log. `None`: no piece has arrived since the last save.
     pub(crate) save_at: Option<Instant>,
     /// When the writer's rights and the state of the message are read again.
     pub(crate) check_at: Instant,
@@ -67,15 +68,16 @@ impl Stream {
         }
     }
 
-    /// The interval begins with the first text that the log lacks. So the number of saves depends only
-    /// on how long the text grows, and not on a pause before it or on a change of edges.
+    /// Schedules a save, unless one is already scheduled. The interval begins with the first text
+    /// that the log lacks, so the number of saves depends only on how long the text keeps growing,
+    /// and not on an earlier pause or on a change of edges.
     pub(crate) fn schedule_save(&mut self) {
         if self.save_at.is_none() {
             self.save_at = Some(Instant::now() + STREAM_SAVE_INTERVAL);
         }
     }
 
-    /// What viewers may see from the byte `offset` on, if there is anything.
+    /// Returns the text that viewers may see from the byte `offset` on, or `None` if there is none.
     pub(crate) fn piece_from(&self, offset: usize) -> Option<StreamPiece> {
         (offset < self.passed && !self.needs_check).then(|| StreamPiece {
             seq: self.stored.header.seq,
@@ -97,7 +99,7 @@ impl Streams {
         self.0.lock().get(&key).cloned()
     }
 
-    /// Adds a stream. One with the same key ends.
+    /// Adds a stream. This replaces and ends an existing stream with the same key.
     ///
     /// # Errors
     /// When the user or the edge has too many.

@@ -1,5 +1,5 @@
-//! The reads that watchers share. They arrive in crowds, and the home of their group would otherwise
-//! get a request from each.
+//! Reads whose results watchers share. Watchers arrive in crowds, and the group's home would
+//! otherwise get a request from each.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -15,32 +15,35 @@ use super::Core;
 use crate::group_subscriptions::GroupSubscription;
 use crate::shared_reads::SharedReads;
 
-/// How long watchers wait for the rows of a new copy. Afterwards the home answers for them.
+/// How long watchers wait for the rows of a new replica on this node. After that, the home serves
+/// their reads.
 const COPY_WAIT: Duration = Duration::from_secs(1);
-/// How often to check for these rows.
+/// Interval between checks whether a new replica has the group's rows.
 const COPY_CHECK: Duration = Duration::from_millis(20);
 
 #[derive(Default)]
 pub(super) struct WatcherReads {
     keys: SharedReads<String, Option<GroupId>>,
-    /// By group, and whether its home answers.
+    /// Reads of a group's row, keyed by the group and by whether the read goes to its home.
     values: SharedReads<(GroupId, bool), GroupValue>,
     admissions: SharedReads<GroupId, bool>,
     copies: SharedReads<GroupId, Arc<GroupSubscription>>,
-    /// By group and range.
+    /// Reads of threads, keyed by the group and the range of seqs.
     threads: SharedReads<(GroupId, u64, u64), Threads>,
-    /// By the request, the first visible seq, and the last seq here.
+    /// Reads of messages, keyed by the encoded request, the first visible seq, and the last seq at
+    /// this node.
     messages: SharedReads<(Vec<u8>, u64, u64), Messages>,
 }
 
 impl Core {
-    /// The group with this key of the application.
+    /// Finds the group to which the application has given this key.
     pub(crate) async fn group_by_key(&self, key: &str) -> Result<Option<GroupId>, Fault> {
         let read = self.cluster_port.group_by_key(key);
         self.watcher_reads.keys.get(key.to_owned(), read).await
     }
 
-    /// The row of a group from the nearest copy, or from its home. Empty if there is no such group.
+    /// Reads a group's row from the nearest replica, or from its home if `at_home`. Returns the
+    /// default value if there is no such group.
     pub(crate) async fn shared_value(
         &self,
         group: GroupId,
@@ -68,7 +71,7 @@ impl Core {
         self.watcher_reads.admissions.get(group, read).await
     }
 
-    /// Makes this node follow a watchable group, and waits until its own copy admits watchers.
+    /// Makes this node follow a watchable group, and waits until its own replica admits watchers.
     pub(crate) async fn follow_for_watchers(
         &self,
         group: GroupId,
@@ -89,7 +92,8 @@ impl Core {
         self.watcher_reads.copies.get(group, follow).await
     }
 
-    /// Counts the replies in threads. A copy that starts late asks the home for that.
+    /// Counts the replies in threads, in a read that watchers share. A replica that lacks the start
+    /// of the log asks the home.
     pub(crate) async fn shared_threads(
         &self,
         group: GroupId,
@@ -103,7 +107,8 @@ impl Core {
             .await
     }
 
-    /// The same for single messages. A read from before a recall is not shared with those after it.
+    /// Fetches single messages, in a read that watchers share. A read that began before a recall is
+    /// not shared with requests after it.
     pub(crate) async fn shared_messages(
         &self,
         group: GroupId,
