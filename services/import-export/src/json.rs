@@ -12,7 +12,7 @@ use serde::{Deserializer, Serialize};
 use serde_json::{Map, Value};
 
 const BYTE_ORDER_MARK: &[u8] = b"\xef\xbb\xbf";
-/// Most fields beside the list in a document.
+/// Maximum number of top-level fields that [`each_item`] keeps.
 const FIELDS: usize = 32;
 
 fn too_large() -> String {
@@ -62,7 +62,7 @@ pub(crate) fn each_line<T: DeserializeOwned>(
     Ok(())
 }
 
-/// The records of such a file.
+/// Returns all records of a file with one record in each line.
 pub(crate) fn lines<T: DeserializeOwned>(file: &mut dyn Read) -> anyhow::Result<Vec<T>> {
     let mut records = Vec::new();
     each_line(file, |record| {
@@ -81,8 +81,8 @@ pub(crate) fn write_line(file: &mut dyn Write, record: &impl Serialize) -> anyho
     Ok(file.write_all(&line)?)
 }
 
-/// Reads a file with a list, or with an object that has a list in `messages`. Returns the other
-/// fields of that object.
+/// Calls `each` for each item of a JSON array, which is the whole file or the field `messages` of
+/// an object. Returns the other fields of that object.
 pub(crate) fn each_item(
     file: &mut dyn Read,
     mut each: impl FnMut(Value) -> anyhow::Result<()>,
@@ -107,7 +107,7 @@ pub(crate) fn each_item(
     }
 }
 
-/// Fails when the current record has used up its room.
+/// A reader that fails when the current record exceeds `room`, the bytes that it may still use.
 struct Bounded<'a, R> {
     file: R,
     room: &'a Cell<usize>,
@@ -126,7 +126,7 @@ impl<R: Read> Read for Bounded<'_, R> {
 struct Items<'a> {
     room: &'a Cell<usize>,
     each: &'a mut dyn FnMut(Value) -> anyhow::Result<()>,
-    /// The error of `each`, which the parser cannot carry.
+    /// Stores the error that `each` returned, because the parser's error type cannot carry it.
     failure: &'a mut Option<anyhow::Error>,
 }
 
@@ -180,12 +180,12 @@ pub(crate) fn text(value: &Value) -> &str {
     value.as_str().unwrap_or_default()
 }
 
-/// The items in a field; none if it is no list.
+/// The items of an array; empty if the value is not an array.
 pub(crate) fn list(value: &Value) -> &[Value] {
     value.as_array().map_or(&[], Vec::as_slice)
 }
 
-/// The first of these fields that has a text.
+/// The first of these values that is a string and not blank, trimmed.
 pub(crate) fn first_text<'a>(values: &[&'a Value]) -> &'a str {
     let mut texts = values.iter().map(|value| text(value).trim());
     texts.find(|text| !text.is_empty()).unwrap_or_default()

@@ -28,7 +28,7 @@ use crate::zip_output::ZipOutput;
 
 const TOO_MANY_EXPORTS: &str = "too many exports run: try again later";
 const HOUR_MS: u64 = 3_600_000;
-/// Size of the pieces of a download, in bytes.
+/// Size of the chunks in which a download is streamed, in bytes.
 const PIECE: usize = 64 * 1024;
 
 /// The imports and exports of a node.
@@ -39,11 +39,11 @@ pub struct Packs {
     exports: Arc<Semaphore>,
     /// The current hour since 1970, and how many exports each user has begun in it.
     own_exports: Mutex<(u64, BTreeMap<UserId, u32>)>,
-    /// The users who download their own data now.
+    /// The users who are currently downloading their own data.
     downloading: Arc<Mutex<BTreeSet<UserId>>>,
 }
 
-/// Keeps a user in [`Packs::downloading`].
+/// A guard that removes a user from [`Packs::downloading`] when it is dropped.
 struct Downloading(UserId, Arc<Mutex<BTreeSet<UserId>>>);
 
 impl Drop for Downloading {
@@ -52,16 +52,17 @@ impl Drop for Downloading {
     }
 }
 
-/// The limits of imports, and how far the running one is.
+/// The limits for imports, and the progress of the running one.
 #[derive(Debug, Serialize, Deserialize, ToSchema)]
 #[schema(as = ImportProgress)]
 pub struct ImportStatus {
-    /// Size of the largest file that the node takes, in bytes.
+    /// Maximum size of a file that the node accepts, in bytes.
     pub largest_file: u64,
-    /// Retention deletes what is older than this, in milliseconds since 1970; 0: nothing.
+    /// Retention deletes messages older than this time, in milliseconds since 1970. 0 means that it
+    /// deletes nothing.
     pub kept_since_ms: u64,
     pub is_running: bool,
-    /// The groups and the messages that the running import has read.
+    /// Number of groups that the running import has read. `messages` counts its messages.
     pub groups: u64,
     pub messages: u64,
 }
@@ -91,7 +92,8 @@ impl Packs {
         }
     }
 
-    /// Imports a pack. With `is_trial`, it only finds out who the people of the pack would be.
+    /// Imports a pack. With `is_trial`, it is a dry run that only maps the people of the pack to
+    /// users.
     ///
     /// # Errors
     /// `busy` while another import runs; when the pack is invalid, or a shard does not answer.
@@ -122,7 +124,7 @@ impl Packs {
         Ok(file.into_std().await)
     }
 
-    /// The pack of a group. The caller checks who may read it.
+    /// Exports a group as a pack. The caller checks who may read it.
     ///
     /// # Errors
     /// `not_found`, or `busy` while too many exports run. A later failure ends the stream with an error.
@@ -134,7 +136,7 @@ impl Packs {
         self.download(move |services, zip| export::group(services, zip, group))
     }
 
-    /// The pack of all that a hold covers. The caller checks who may read it.
+    /// Exports all that a legal hold covers as a pack. The caller checks who may read it.
     ///
     /// # Errors
     /// `busy` while too many exports run. A later failure ends the stream with an error.
@@ -142,7 +144,7 @@ impl Packs {
         self.download(move |services, zip| export::hold(services, zip, &hold))
     }
 
-    /// The data of a person. The caller checks that the user exists, and who may read it.
+    /// Exports the data of a person. The caller checks that the user exists, and who may read it.
     ///
     /// # Errors
     /// `busy` while too many exports run. A later failure ends the stream with an error.
@@ -150,8 +152,9 @@ impl Packs {
         self.download(move |services, zip| export::person(services, zip, user, options))
     }
 
-    /// The data of a user who asks for it. A slow download keeps its turn, so a user has only one,
-    /// and users leave one to operators and applications.
+    /// Exports a user's own data at their request. A slow download occupies one of the few export
+    /// permits, so each user may run only one, and one permit is reserved for operators and
+    /// applications.
     ///
     /// # Errors
     /// `busy` or `too_many_requests`. A later failure ends the stream with an error.
@@ -203,7 +206,8 @@ impl Packs {
             written.inspect_err(|error| tracing::warn!("an export has failed: {error:#}"))
         });
         let pieces = stream::poll_fn(move |context| receiver.poll_recv(context)).map(Ok);
-        // The error breaks the connection. Otherwise the reader would take a part for the whole.
+        // End with an error, which aborts the connection. Otherwise the client would take a
+        // truncated download for a complete one.
         let failure = stream::once(written).filter_map(|written| {
             let failed = !matches!(written, Ok(Ok(())));
             std::future::ready(failed.then(|| Err(Fault::from(Code::Unavailable))))
@@ -218,7 +222,7 @@ impl PersonExports for Packs {
     }
 }
 
-/// Passes bytes to the reader of a download. `None`: the reader is gone.
+/// Passes written bytes to the reader of a download. Holds `None` once the reader is gone.
 struct Pieces(Option<mpsc::Sender<Bytes>>);
 
 impl Write for Pieces {

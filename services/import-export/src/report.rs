@@ -6,21 +6,22 @@ use folkmoot_wire::text::{clean_name, cut};
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
-/// Examples that a report keeps for each reason.
+/// Maximum number of examples that a report keeps for each reason.
 const EXAMPLES: usize = 5;
-/// Most reasons. Some come from the archive, and further ones count as one.
+/// Maximum number of distinct reasons, some of which come from the archive. Further ones are
+/// counted together.
 const REASONS: usize = 200;
-/// Most characters of a reason or an example.
+/// Maximum length of a reason or an example, in characters.
 const TEXT_MAX: usize = 200;
-/// Most notes of an import.
+/// Maximum number of notes in a report, and of its lost rights.
 const NOTES: usize = 10_000;
 
-/// What was left out, by the reason.
+/// What an import has left out, grouped by reason.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize, ToSchema)]
 #[schema(as = ImportCasesByReason)]
 pub struct Skipped(BTreeMap<String, Cases>);
 
-/// How often an import has met a problem.
+/// The number of times that an import has met one problem, with examples.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize, ToSchema)]
 #[schema(as = ImportCases)]
 struct Cases {
@@ -41,7 +42,7 @@ impl Skipped {
         }
     }
 
-    /// Adds the cases of another step.
+    /// Adds the counts and examples of `other`.
     pub fn merge(&mut self, other: &Self) {
         for (reason, cases) in &other.0 {
             self.add_cases(reason, cases.count, &cases.examples);
@@ -86,7 +87,8 @@ pub struct Report {
     #[serde(default)]
     #[schema(required)]
     pub notes: Vec<String>,
-    /// Of a trial: what it would take to leave nobody more rights than the archive gives.
+    /// Only in a trial: the changes needed so that nobody keeps more rights than the archive gives
+    /// them.
     #[serde(default)]
     #[schema(required)]
     pub lost_rights: Vec<String>,
@@ -94,11 +96,11 @@ pub struct Report {
     #[serde(default)]
     #[schema(required)]
     pub held_back: Vec<String>,
-    /// The positions in the pack, from 0 on, of all groups that get no messages.
+    /// The zero-based positions in the pack of all groups that get no messages.
     #[serde(default)]
     #[schema(required)]
     pub left_out: Vec<usize>,
-    /// What is imported, and may be damaged.
+    /// Files that were imported but may be damaged, grouped by reason.
     #[serde(default)]
     #[schema(required)]
     pub doubtful: Skipped,
@@ -121,10 +123,10 @@ impl Report {
         }
     }
 
-    /// For an import without a decision about lost rights.
+    /// Checks that nobody would lose rights. For an import without `--lost-rights`.
     ///
     /// # Errors
-    /// If there are any. The error lists them.
+    /// If somebody would. The error lists the rights.
     pub fn require_no_lost_rights(&self) -> anyhow::Result<()> {
         anyhow::ensure!(
             self.lost_rights.is_empty(),
@@ -140,7 +142,7 @@ impl Report {
         Ok(())
     }
 
-    /// Adds a note about a person or a group. Beyond the limit, it only counts it.
+    /// Adds a note about a person or a group. Notes beyond the limit are only counted.
     pub(crate) fn note(&mut self, about: &str, what: &str) {
         match self.notes.len() < NOTES {
             true => self.notes.push(format!("{}: {what}", cut(about, TEXT_MAX))),
@@ -157,10 +159,11 @@ pub struct PersonReport {
     pub source: String,
     pub name: String,
     pub email: String,
-    /// Null: only a real import creates this user.
+    /// The id of the user. Null in a trial if the user does not exist yet.
     #[schema(required)]
     pub user: Option<String>,
-    /// `account:NAME`, `sub:SUB`, `provider:ISSUER:SUB` or `nobody`. Empty: as before the import.
+    /// How the person signs in: `account:NAME`, `sub:SUB`, `provider:ISSUER:SUB` or `nobody`. Empty
+    /// if this is the same as before the import.
     pub signs_in_as: String,
     pub is_new: bool,
     #[serde(default)]
@@ -171,8 +174,8 @@ pub struct PersonReport {
 }
 
 impl Report {
-    /// One person for each account that needs a password link. `--map` can make one account of
-    /// several people, and a second link would end the first.
+    /// Returns one person for each account that needs a password link. `--map` can map several
+    /// people to one account, and a second link would invalidate the first.
     #[must_use]
     pub fn without_password(&self) -> Vec<&PersonReport> {
         let mut users = std::collections::BTreeSet::new();
@@ -183,7 +186,7 @@ impl Report {
     }
 }
 
-/// What a group has received.
+/// What an import has added to one group.
 #[derive(Debug, Default, Serialize, Deserialize, ToSchema)]
 #[schema(as = ImportedGroup)]
 pub struct GroupReport {

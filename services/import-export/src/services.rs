@@ -1,4 +1,4 @@
-//! The parts of a node that imports and exports use, for code that blocks.
+//! Gives the blocking code of imports and exports access to the rest of the node.
 
 use std::fs::File;
 use std::io::BufWriter;
@@ -31,16 +31,17 @@ type LostPart = Box<dyn Fn(GroupId, u64) -> BoxFuture<'static, Option<Part>> + S
 pub struct Services {
     pub cluster_port: Arc<dyn ClusterPort>,
     pub media: Option<Arc<dyn MediaService>>,
-    /// The first archived part behind a seq, if the bucket has lost its object.
+    /// Returns the first archived part of a group after a seq, if its object is missing from the
+    /// bucket.
     pub lost_part: LostPart,
     pub sign_in: Arc<SignIn>,
     /// Downloads the files that an archive names.
     pub caller: Caller,
     /// The issuer of the application's tokens.
     pub realm: String,
-    /// The folder for temporary files, which have no name and end with the process.
+    /// The folder for temporary files, which have no name and vanish when the process exits.
     pub folder: PathBuf,
-    /// Size of the largest file that the node takes, in bytes.
+    /// Maximum size of a file that the node accepts, in bytes.
     pub largest_file: u64,
 }
 
@@ -51,16 +52,17 @@ pub(crate) enum Expired {
     Shown,
 }
 
-/// What a reader does at a lost object of the archive that no operator has given up.
+/// What a reader of a log does when an archived part is missing from the bucket, and no operator
+/// has accepted the loss.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Lost {
-    /// It gets [`Part::lost_entries`].
+    /// Continues with the placeholders of [`Part::lost_entries`].
     Replaced,
-    /// The object may come back, and an import must not have added its messages again.
+    /// Fails. The part may come back, and an import must not have added its messages a second time.
     Fails,
 }
 
-/// Repeats a call while it fails for a temporary reason.
+/// Retries a call while it fails with a temporary error, for at most `PATIENCE`.
 pub(crate) async fn patiently<T, F>(call: impl Fn() -> F) -> Result<T, Fault>
 where
     F: Future<Output = Result<T, Fault>>,
@@ -74,12 +76,12 @@ where
     }
 }
 
-/// Waits for a future on a thread of `spawn_blocking`.
+/// Blocks until a future completes. Call this only on a thread of `spawn_blocking`.
 pub(crate) fn wait<T>(future: impl Future<Output = T>) -> T {
     Handle::current().block_on(future)
 }
 
-/// The number by which a group recognises a message: see [`key_of`].
+/// Returns the key by which an import recognises this entry in a log: see [`key_of`].
 pub(crate) fn key_of_entry(header: &EntryHeader) -> u64 {
     match header.client_msg_id.last_chunk() {
         Some(key) if header.said_ms > 0 => u64::from_be_bytes(*key),
@@ -94,7 +96,8 @@ impl Services {
         patiently(|| access::change(cluster_port, user, Change::Disable, By::Application)).await
     }
 
-    /// The source in the packs of this cluster. A restored cluster has the same one.
+    /// The name of this cluster as the source of the packs that it exports. A restored cluster
+    /// keeps it.
     pub(crate) fn source(&self) -> String {
         format!("folkmoot:{}", self.cluster_port.cluster())
     }
@@ -169,8 +172,8 @@ impl Services {
         }
     }
 
-    /// Passes the entries behind `after` to `each`, without what has expired. Returns the seq of the
-    /// newest entry at the time of the call.
+    /// Calls `each` for the entries after the seq `after`, except expired ones. Returns the seq of
+    /// the newest entry at the time of the call.
     pub(crate) fn each_entry(
         &self,
         group: GroupId,
@@ -184,7 +187,7 @@ impl Services {
         })
     }
 
-    /// The same, page by page.
+    /// Like `each_entry`, but passes a page of entries at a time, and can include expired ones.
     pub(crate) fn each_page(
         &self,
         group: GroupId,
@@ -244,7 +247,7 @@ pub(crate) struct Rows<'a> {
     group: GroupId,
     kind: RowKind,
     page: std::vec::IntoIter<(RowKey, row::Value)>,
-    /// `None` after the last page.
+    /// The cursor for the next page; `None` after the last page.
     next: Option<Bytes>,
 }
 

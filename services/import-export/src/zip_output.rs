@@ -25,7 +25,7 @@ impl<'a> ZipOutput<'a> {
         }
     }
 
-    /// Begins a file with about `size` bytes.
+    /// Starts a new file in the archive, and returns its writer. `size` is an estimate, in bytes.
     pub(crate) fn begin(&mut self, path: &str, size: u64) -> anyhow::Result<&mut dyn Write> {
         let options = SimpleFileOptions::default()
             .compression_method(CompressionMethod::Deflated)
@@ -35,7 +35,7 @@ impl<'a> ZipOutput<'a> {
         Ok(&mut self.zip)
     }
 
-    /// A new path for an attachment with this name, which every system can unpack.
+    /// Returns a unique path for an attachment with this name, valid on every operating system.
     pub(crate) fn attachment_path(&mut self, name: &str) -> String {
         self.attachments += 1;
         let name = name.replace(|c: char| c.is_control() || r#"/\:*?"<>|"#.contains(c), "_");
@@ -57,7 +57,8 @@ impl<'a> ZipOutput<'a> {
         records.try_for_each(|record| json::write_line(file, &record))
     }
 
-    /// Adds what was written into a temporary file, while other files went into the archive.
+    /// Adds the content of `spool`, a temporary file that was filled while other files went into
+    /// the archive.
     pub(crate) fn add_spool(&mut self, path: &str, spool: BufWriter<File>) -> anyhow::Result<()> {
         let mut spool = spool.into_inner().map_err(io::IntoInnerError::into_error)?;
         let size = spool.stream_position()?;

@@ -1,5 +1,5 @@
-//! The ledger of an application, for real money. Each payment is a webhook with a signature by
-//! the rules of Standard Webhooks.
+//! Calls the ledger of an application, which handles real money. Each payment is a webhook, signed
+//! as Standard Webhooks specifies.
 
 use std::fmt::{self, Debug};
 use std::time::Duration;
@@ -12,9 +12,9 @@ use folkmoot_wire::proto::{Payment, PaymentStep};
 use folkmoot_wire::{Code, Fault, UserId};
 use serde_json::json;
 
-/// How long the ledger may take for an answer.
+/// Timeout for a request to the ledger.
 pub const ANSWER_WAIT: Duration = Duration::from_secs(10);
-/// The longest pause that the ledger can ask for: users wait for their money.
+/// Maximum retry delay that the ledger can ask for, because users are waiting for their money.
 const RETRY_MAX: Duration = Duration::from_mins(10);
 
 /// Why the settings of the ledger are invalid.
@@ -36,7 +36,7 @@ pub struct WebhookLedger {
 }
 
 impl WebhookLedger {
-    /// A ledger at `url`, which must answer within `wait`. It gets no calls yet.
+    /// Creates a client for the ledger at `url`, with the timeout `wait`. Sends no request yet.
     ///
     /// # Errors
     /// When the URL or the secret is invalid.

@@ -1,8 +1,8 @@
-//! The secrets that prove the keys in the addresses of files.
+//! The secrets that sign the access keys in the URLs of files.
 //!
-//! They follow from the gossip keys: all nodes have them, and an operator who replaces a leaked
-//! gossip key also replaces them. A node remembers a replaced secret in its data folder, until the
-//! last address with it has expired.
+//! They are derived from the gossip keys, so all nodes have them, and replacing a leaked gossip key
+//! replaces them too. A node keeps a replaced secret in its data folder until the last URL signed
+//! with it has expired.
 
 #[cfg(test)]
 mod tests;
@@ -12,7 +12,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::cdn::CdnSecrets;
 
-/// How long the key in an address is valid, in milliseconds.
+/// How long the access key in a file's URL is valid, in milliseconds.
 pub const KEY_MS: u64 = 3_600_000;
 const FILE: &str = "media.keys";
 
@@ -25,7 +25,7 @@ struct Secret {
     until_ms: Option<u64>,
 }
 
-/// The secrets with which a node makes and checks the keys in addresses.
+/// The secrets with which a node signs and verifies the access keys in the URLs of files.
 #[derive(Clone)]
 pub struct AddressSecrets {
     signing: Key,
@@ -51,7 +51,8 @@ impl CdnSecrets for AddressSecrets {
 }
 
 impl AddressSecrets {
-    /// Derives the secrets of a node that starts, and adds those that it had before.
+    /// Derives the secrets from the gossip keys at startup, and adds replaced ones that are still
+    /// valid.
     pub fn open(folder: &Folder, identity: &Identity, now_ms: u64) -> anyhow::Result<Self> {
         let gossip_keys = identity.gossip_keys()?;
         let current = gossip_keys.iter().map(|(_, gossip_key)| Secret {
@@ -59,7 +60,7 @@ impl AddressSecrets {
             until_ms: None,
         });
         let mut accepted: Vec<Secret> = current.collect();
-        // Without the file, browsers only have to ask for new addresses.
+        // Losing this file is harmless: browsers only have to ask for new URLs.
         let text = folder.read(FILE).unwrap_or_default();
         let stored: Vec<Secret> = serde_json::from_str(&text).unwrap_or_default();
         for &Secret { key, until_ms } in &stored {
@@ -81,12 +82,12 @@ impl AddressSecrets {
         Ok(Self { signing, accepted })
     }
 
-    /// The secret for new addresses.
+    /// The secret that signs new URLs.
     pub fn signing(&self) -> &Key {
         &self.signing
     }
 
-    /// The secrets that an address may have at this time.
+    /// The secrets whose signatures are accepted at this time.
     pub fn accepted(&self, now_ms: u64) -> impl Iterator<Item = &Key> {
         let is_valid = move |secret: &&Secret| secret.until_ms.is_none_or(|until| until > now_ms);
         self.accepted

@@ -1,4 +1,5 @@
-//! Errors as HTTP answers: a status for every client, and the protocol's error for the SDKs.
+//! Turns errors into HTTP responses: a status for any client, and the protocol's error as JSON for
+//! the SDKs.
 
 use axum::Json;
 use axum::http::{HeaderValue, StatusCode, header};
@@ -6,10 +7,10 @@ use axum::response::{IntoResponse, Response};
 use folkmoot_wire::{Code, Fault};
 use serde_json::json;
 
-/// Bytes that are read of an error text of the web framework.
+/// Maximum number of bytes to read from an error body that the web framework has made.
 const TEXT_MAX: usize = 1_024;
 
-/// A refusal of a request.
+/// A [`Fault`] that can be returned as an HTTP response.
 #[derive(Debug)]
 pub struct Refusal(pub Fault);
 
@@ -34,7 +35,7 @@ fn status(code: Code) -> StatusCode {
     }
 }
 
-/// The answer for an error with this status.
+/// Builds the JSON response for `fault`, with this status.
 pub(crate) fn refuse(status: StatusCode, fault: &Fault) -> Response {
     let error = json!({
         "code": fault.code as u32,
@@ -59,8 +60,8 @@ pub(crate) fn refuse(status: StatusCode, fault: &Fault) -> Response {
     response
 }
 
-/// Gives the refusals of the web framework, such as that of an unknown method, the form of all
-/// other errors.
+/// Converts the web framework's plain-text errors, such as for an unknown method, to the JSON
+/// format of all other errors.
 pub(crate) async fn with_json_error(response: Response) -> Response {
     let status = response.status();
     let kind = response.headers().get(header::CONTENT_TYPE);

@@ -1,5 +1,6 @@
-//! Keeps the hourly search out of the archive. The record of a file notes what the search has read
-//! there, and each note holds until the rows of its part change.
+//! Saves the hourly search for unused files from reading the archive each time. A file's record
+//! caches what the search has read there as *notes*. A note is valid until the rows of its archived
+//! part change.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -11,12 +12,12 @@ use folkmoot_wire::{Code, Fault, GroupId};
 use crate::Media;
 use crate::kept_by_rows::{Files, seqs_of};
 
-/// By seq.
+/// Cached states of archived entries, by seq.
 type Notes = BTreeMap<u64, ArchivedEntry>;
 
 impl Media {
-    /// As `ended_entries`, for all entries of these files. Takes those files out of the list about
-    /// which the archive does not answer.
+    /// Like `ended_entries`, for all entries that name these files, but uses the notes cached in
+    /// their records. Removes a file from `files` if one of its archived entries cannot be read.
     pub(crate) async fn ended_entries_by_notes(
         &self,
         group: GroupId,
@@ -49,7 +50,8 @@ impl Media {
         Ok((head, ended))
     }
 
-    /// A note for each of these sorted entries, unless its part cannot be read now.
+    /// Returns an up-to-date note for each of the sorted `seqs`, except those whose archived part
+    /// cannot be read now.
     async fn current_notes(
         &self,
         group: GroupId,
@@ -62,7 +64,8 @@ impl Media {
             earlier.insert((note.seq, note.part_changed), *note);
         }
         while let Some(&first) = seqs.first() {
-            // Before the entries, so that a recall in between makes the notes out of date.
+            // Read the part's timestamp before its entries, so that a recall in between invalidates
+            // the notes.
             let (last, part_changed) = self.part_of(group, first).await?;
             let (in_part, later) = seqs.split_at(seqs.partition_point(|seq| *seq <= last));
             seqs = later;

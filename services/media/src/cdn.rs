@@ -1,7 +1,7 @@
-//! Offers readers the address of a file at a CDN, and checks such addresses.
+//! Gives clients an *offer*, the signed URL of a file at a CDN, and verifies such URLs.
 //!
-//! An offer is not a redirect: some browsers take the token along when they follow one, and the
-//! reader needs hashes to check what the CDN sends.
+//! An offer is not a redirect: some browsers send the token along when they follow one, and the
+//! client needs hashes to check what the CDN sends.
 
 #[cfg(test)]
 mod tests;
@@ -23,26 +23,27 @@ use crate::Media;
 
 /// The content type of an offer. A reader asks for one by naming it in `Accept`.
 pub(crate) const OFFER_TYPE: &str = "application/vnd.folkmoot.cdn+json";
-/// All readers of a file get the same address for so many seconds. It is valid for as long again.
+/// All readers of a file get the same URL for this many seconds. It then stays valid for one more
+/// period.
 const PERIOD: u64 = 3_600;
-/// The longest time for which an address is valid.
+/// Maximum lifetime of a CDN URL, in milliseconds.
 pub(crate) const ADDRESS_MS: u64 = 2 * PERIOD * 1_000;
 const PART: u64 = limits::MEDIA_PART as u64;
 
-/// The secrets that prove addresses. All nodes have the same.
+/// The secrets that sign CDN URLs. They are the same on all nodes.
 pub trait CdnSecrets: Send + Sync {
-    /// The secret for new addresses.
+    /// The secret that signs new URLs.
     fn current(&self) -> [u8; 32];
-    /// The secrets that an address may have at this time, in milliseconds since 1970.
+    /// The secrets whose signatures are accepted at `now_ms`, in milliseconds since 1970.
     fn valid_at(&self, now_ms: u64) -> Vec<[u8; 32]>;
 }
 
-/// A CDN whose origin is the nodes.
+/// A CDN that uses the nodes as its origin servers.
 #[derive(Clone)]
 pub struct Cdn {
     url: String,
     secrets: Arc<dyn CdnSecrets>,
-    /// By file and number of the part.
+    /// Caches the SHA-256 hashes of parts, by file and part number.
     hashes: Cache<(ObjectId, u64), Digest>,
 }
 
@@ -56,7 +57,8 @@ fn key(secret: &[u8; 32]) -> hmac::Key {
     hmac::Key::new(hmac::HMAC_SHA256, secret)
 }
 
-/// Whether enough readers and bytes can be expected to pay for a second request.
+/// Whether a file is large enough, and can have enough readers, to justify the extra request to the
+/// CDN.
 fn is_worth_caching(group: GroupId, size: u64) -> bool {
     size >= limits::CDN_FILE_MIN && !group.is_direct() && group.self_user().is_none()
 }
@@ -74,7 +76,8 @@ impl Cdn {
 
     /// The path of a file: `/v1/cached/GROUP/FILE/UNTIL/PROOF`.
     fn path(&self, group: GroupId, file: ObjectId, now_ms: u64) -> String {
-        // Each file has its own beginning of the hour, so that the cache never expires as a whole.
+        // Each file's period starts at a different offset, so that the URLs never expire all at
+        // once.
         let shift = u64::from(crc32fast::hash(&file.to_bytes())) % PERIOD;
         let until = ((now_ms / 1_000 + shift) / PERIOD + 2) * PERIOD - shift;
         let signed = format!("/v1/cached/{group}/{file}/{until}");
@@ -148,7 +151,8 @@ impl Media {
         }))
     }
 
-    /// `None` if the part cannot be read. The download that follows reports why.
+    /// Returns the SHA-256 hash of a part, or `None` if it cannot be read. The direct download that
+    /// follows then reports why.
     async fn hash_part(&self, file: ObjectId, number: u64) -> Option<Digest> {
         let bytes = self.part(file, number).await.ok()?;
         let hash = tokio::task::spawn_blocking(move || digest(&SHA256, &bytes));

@@ -20,7 +20,7 @@ pub(crate) fn parts_of(record: &StoredObject) -> Range<u64> {
     0..size_of(record).div_ceil(PART)
 }
 
-/// Where a part is in its file.
+/// The byte range of the part `number` within its file.
 pub(crate) fn range(record: &StoredObject, number: u64) -> Result<Range<u64>, Fault> {
     if !parts_of(record).contains(&number) {
         return Err(Fault::new(Code::Invalid, "the file has no such part"));
@@ -29,7 +29,8 @@ pub(crate) fn range(record: &StoredObject, number: u64) -> Result<Range<u64>, Fa
     Ok(from..size_of(record).min(from.saturating_add(PART)))
 }
 
-/// Whether these bytes are that part of the file. Of an older file, only the size may be known.
+/// Whether `bytes` match the size and the checksum of the part `number`. Older files may have no
+/// checksums, and then only the size is checked.
 pub(crate) fn fits(record: &StoredObject, number: u64, bytes: &[u8]) -> bool {
     let sum = usize::try_from(number)
         .ok()

@@ -1,5 +1,5 @@
-//! Looks into uploaded files: finds their type, removes metadata and makes previews. These
-//! functions block, and decode what anybody may have sent.
+//! Inspects uploaded files: detects their type, removes metadata and makes previews. These
+//! functions block, and they decode untrusted input.
 
 mod boxes;
 mod exif;

@@ -9,8 +9,8 @@ use crate::Media;
 use crate::inventory::Condition;
 use crate::replicas::COMPARED_MAX;
 
-/// The files that a loss would take away, by the name of the region that is their home. The counts
-/// of all nodes add up.
+/// The numbers of files that the loss of a node or a region would destroy, by the name of their
+/// home region. Each file is counted by only one node, so the counts of all nodes can be summed.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct FilesAtRisk {
@@ -58,8 +58,9 @@ impl Media {
         at_risk
     }
 
-    /// How many files still depend on this node: fewer than two nodes that stay have them, or none if
-    /// their shard has one voter. `None` until the node has listed its folder.
+    /// Counts the files that still depend on this node. A file does until two other live nodes that
+    /// stay in the cluster have it, or one if its shard has one voter. `None` until the node has
+    /// scanned its folder.
     #[must_use]
     pub fn files_to_hand_over(&self) -> Option<usize> {
         self.scanned.get()?;

@@ -8,10 +8,11 @@ use parking_lot::Mutex;
 use tokio::time::Instant;
 
 const DAY: Duration = Duration::from_secs(24 * 3600);
-/// Each file counts at least as much, because small ones take space too.
+/// Each file counts as at least this many bytes, because small files take up space too.
 const LEAST: u64 = 64 * 1024;
 
-/// What users have uploaded. It sinks steadily, by the daily limit in a day.
+/// Tracks the bytes that each user has uploaded. The count drains steadily, at the rate of one
+/// daily limit per day.
 pub(crate) struct DailyQuota {
     limit: u64,
     used: Mutex<RateLimiter<UserId, Instant>>,
@@ -26,7 +27,7 @@ impl DailyQuota {
         }
     }
 
-    /// Counts a new file, or refuses it.
+    /// Charges a new file to the user's quota, or fails if the quota is used up.
     pub(crate) fn take(&self, user: UserId, size: u64, now: Instant) -> Result<(), Fault> {
         let taken = self.used.lock().take(user, size.max(LEAST), now);
         taken.map_err(|wait| {

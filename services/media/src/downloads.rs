@@ -24,23 +24,26 @@ use crate::history::visible_from;
 use crate::objects::missing;
 use crate::user_pictures::PICTURE_BYTES;
 
-/// A file that a browser opens as a page may do nothing.
+/// The Content Security Policy for downloads: a file that a browser opens as a page may do nothing.
 const POLICY: &str =
     "default-src 'none'; style-src 'unsafe-inline'; media-src 'self'; img-src 'self'; sandbox";
-/// A file never changes. Browsers ask again after a day, because it may be recalled.
+/// `Cache-Control` for files. A file never changes, but browsers ask again after a day, because it
+/// may have been recalled.
 const CACHING: &str = "private, max-age=86400, immutable";
-/// No client shows the picture of a user after it was replaced or removed, so none has to ask again.
+/// `Cache-Control` for the pictures of users. Clients stop showing a picture once it is replaced or
+/// removed, so they never have to ask again.
 const USER_PICTURE_CACHING: &str = "private, max-age=31536000, immutable";
-/// Lets a browser find a cached picture although the key in its address has changed.
+/// The value of `No-Vary-Search`. It lets a browser use a cached picture although the `key` in its
+/// URL has changed.
 const ANY_KEY: &str = r#"params=("key")"#;
 
-/// The wanted part of a file.
+/// The byte range of a file that a request asks for.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Part {
     All,
-    /// From the first to the last byte, which is included.
+    /// The offsets of the first and the last byte, both inclusive.
     Some(u64, u64),
-    /// The file has no such bytes.
+    /// The range cannot be satisfied: the file has no such bytes.
     None,
 }
 
@@ -87,7 +90,7 @@ fn disposition(is_shown: bool, name: &str) -> String {
 
 /// The content type of a file that browsers may show.
 fn shown_type(about: &Attachment) -> Option<&str> {
-    // A picture without a size is damaged or too large to show.
+    // A picture without a width is damaged or too large to show.
     let is_picture = about.r#type.starts_with("image/");
     let is_shown = kind::is_shown(&about.r#type) && (!is_picture || about.width > 0);
     is_shown.then_some(about.r#type.as_str())
@@ -117,7 +120,8 @@ fn headers_of(file: ObjectId, about: &Attachment) -> HeaderMap {
 
 #[derive(Deserialize)]
 pub(crate) struct Pass {
-    /// Secret of a link into the group, as text, with which users see its picture before they join.
+    /// The secret of an invitation link, as text. It lets users see the group's picture before they
+    /// join.
     #[serde(default)]
     invite: String,
 }
@@ -148,7 +152,7 @@ pub(crate) async fn download(
         },
         TokenHolder::Visitor(visitor) => {
             media.check_visitor(group, visitor).await?;
-            // Nothing ends an address at the CDN early.
+            // A CDN URL cannot be revoked, so it must not outlast the visitor's access.
             may_use_cdn = media.cluster_port.wall_ms() + ADDRESS_MS <= visitor.ends_ms;
         }
     }
@@ -175,7 +179,8 @@ pub(crate) async fn download(
     send(&media, file, &about, is_user_picture, method, &request).await
 }
 
-/// The first wanted byte, if the reader takes an offer in place of the bytes.
+/// Returns the offset of the first requested byte, if the client accepts a CDN offer in place of
+/// the content.
 fn start_of_offer(request: &HeaderMap, size: u64) -> Option<u64> {
     let accepted = request.get(header::ACCEPT)?.to_str().ok()?;
     let range = request.get(header::RANGE);
@@ -187,7 +192,7 @@ fn start_of_offer(request: &HeaderMap, size: u64) -> Option<u64> {
     accepted.contains(OFFER_TYPE).then_some(from)
 }
 
-/// Sends a file to the CDN. The address stands for the check of the reader.
+/// Sends a file to the CDN. The signed URL replaces the check of the reader's rights.
 pub(crate) async fn download_for_cdn(
     State(media): State<Arc<Media>>,
     uri: Uri,
@@ -209,7 +214,7 @@ pub(crate) async fn download_for_cdn(
     Ok(response)
 }
 
-/// Answers a request that may read the file, by its conditions and its range.
+/// Answers a request that is already authorized, honouring its conditional headers and `Range`.
 async fn send(
     media: &Arc<Media>,
     file: ObjectId,
@@ -323,8 +328,8 @@ impl Media {
         found.is_ok_and(|found| found.group.picture == file.to_bytes())
     }
 
-    /// Reads the bytes from `from` to `end`, which is not included. Waits for the first part only:
-    /// if the store does not answer, the user gets its error.
+    /// Streams the bytes `from..end` of a file. Waits for the first part before it returns, so that
+    /// a failing store gives the user a proper error.
     pub(crate) async fn read(
         self: &Arc<Self>,
         file: ObjectId,
@@ -344,7 +349,7 @@ impl Media {
                 Ok::<_, Fault>(bytes.slice(cut(from)..cut(end)))
             }
         });
-        // The first part comes alone, so that the others do not delay it.
+        // Fetch the first part alone, so that the others do not delay it.
         let first = match read.next().await {
             Some(first) => Some(first.await?),
             None => None,

@@ -10,7 +10,7 @@ use folkmoot_wire::{Code, Fault, GroupId, ObjectId, limits};
 
 use crate::Media;
 
-/// Whether an answer has the entries that have expired, but are not cut yet.
+/// Whether a read includes the entries that have expired, but that retention has not cut yet.
 #[derive(Clone, Copy)]
 pub(crate) enum Expired {
     Hidden,
@@ -29,7 +29,8 @@ fn incomplete() -> Fault {
 }
 
 impl Media {
-    /// The head of the nearest copy, and those of these sorted entries that it has cut or recalled.
+    /// Returns the head of the nearest replica, and those of the sorted `seqs` that are cut or
+    /// recalled there.
     pub(crate) async fn ended_entries(
         &self,
         group: GroupId,
@@ -40,7 +41,8 @@ impl Media {
         Ok((head, ended))
     }
 
-    /// The same for a caller that has the head.
+    /// Returns those of the sorted `seqs` that are cut or recalled, for a caller that has the
+    /// group's head.
     pub(crate) async fn ended_at(
         &self,
         group: GroupId,
@@ -50,7 +52,8 @@ impl Media {
         let (deleted, seqs) = seqs.split_at(seqs.partition_point(|seq| *seq <= head.floor_seq()));
         let mut ended: BTreeSet<u64> = deleted.iter().copied().collect();
         for seqs in seqs.chunks(limits::MESSAGES) {
-            // A message that has expired keeps its files until the cut, which a hold can stop.
+            // An expired message keeps its files until retention cuts it, which a legal hold can
+            // prevent.
             let found = self.messages(group, seqs, Expired::Included).await?;
             let answered: BTreeSet<u64> = found.entries.iter().filter_map(seq_of).collect();
             if (seqs.iter()).any(|seq| head.is_archived(*seq) && !answered.contains(seq)) {
@@ -118,7 +121,8 @@ impl Media {
         Ok(all)
     }
 
-    /// Reads up to `limits::MESSAGES` entries, in any order. Asks again for what a short answer lacks.
+    /// Reads up to `limits::MESSAGES` entries, in any order. If a response is truncated, requests
+    /// the rest.
     pub(crate) async fn messages(
         &self,
         group: GroupId,

@@ -1,5 +1,6 @@
-//! Deletes the files of erased people now. The hourly search would find them too, but it tells
-//! nobody when it fails, and it waits a day for a file that no message has named.
+//! Deletes the files of erased people at once. The hourly search for unused files would find them
+//! too, but it reports no failures, and it waits a day before it deletes a file that no message has
+//! named.
 
 use std::collections::BTreeSet;
 use std::fmt::Display;
@@ -74,13 +75,14 @@ impl Media {
         };
         self.search_group(group, vec![(file, record)], u64::MAX)
             .await?;
-        // An erasure waits for no message that would send the person's file again.
+        // Skip the grace period: an erasure does not wait for a message that might send the file
+        // again.
         let is_needed = |record: &mut StoredObject| record.unneeded_ms == 0;
         match self.records.change(&file, is_needed).await {
             Err(fault) if fault.code == Code::NotFound => return Ok(()),
             changed => changed?,
         }
-        // What a report awaits is evidence, which an erasure leaves.
+        // A file that a report still needs is evidence, which an erasure does not delete.
         let left = self.records.read(&file).await;
         if left.is_ok_and(|record| record.withdrawn_ms > 0) && !self.is_awaited(group, file).await?
         {

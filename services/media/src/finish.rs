@@ -18,12 +18,12 @@ use crate::content::picture::{self, Picture, Preview};
 use crate::objects::{disk, failed};
 use crate::uploads::{Open, has_room};
 
-/// The longest end of a name that counts as its extension, in bytes.
+/// Maximum length of a suffix that counts as a file name's extension, in bytes.
 const EXTENSION_MAX: usize = 32;
 
 /// A name that is safe to show and to store: without control characters and without folders.
 pub(crate) fn clean_name(name: &str) -> String {
-    // These characters reverse the text after them, and hide the end of a name.
+    // Bidirectional control characters, which can reverse text and so disguise a name's extension.
     let turns = |c: char| matches!(c, '\u{200e}' | '\u{200f}' | '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}');
     let last = name.rsplit(['/', '\\']).next().unwrap_or_default();
     let clean = last.replace(|c: char| c.is_control() || turns(c), "");
@@ -45,8 +45,8 @@ fn shorten(name: &str) -> String {
 }
 
 impl Media {
-    /// Takes a file of an application in one piece. Nobody can continue it, so nothing stays of an
-    /// upload that fails.
+    /// Stores a file that an application sends in a single request. Such an upload cannot be
+    /// resumed, so it is deleted if it fails.
     pub(crate) async fn store_whole(
         &self,
         group: GroupId,
@@ -80,7 +80,7 @@ impl Media {
         stored
     }
 
-    /// Finishes an upload. Finishing it again gives the same answer.
+    /// Finishes an upload. Idempotent: a second call returns the same record.
     pub(crate) async fn finish_upload(
         self: &Arc<Self>,
         file: ObjectId,
@@ -94,14 +94,15 @@ impl Media {
             }
         };
         let media = Arc::clone(self);
-        // A client that disconnects does not stop it half way.
+        // Run it in its own task, so that a client's disconnect does not cancel it halfway.
         let finished = tokio::spawn(async move { media.finish(file, open).await });
         finished
             .await
             .unwrap_or_else(|_| Err(Code::Internal.into()))
     }
 
-    /// The record of an upload that this user has finished before; otherwise `fault`.
+    /// Returns the file's record if this user has already finished the upload, and otherwise
+    /// `fault`.
     pub(crate) async fn finished_upload(
         &self,
         file: ObjectId,
@@ -135,7 +136,8 @@ impl Media {
     }
 
     async fn store_upload(&self, file: ObjectId, open: &Open) -> Result<StoredObject, Fault> {
-        // After a crash, an upload can outlast its end. A message may name the file by now.
+        // After a crash, an upload can still exist although it was finished. A message may name the
+        // file by now.
         match self.records.read(&file).await {
             Ok(record) => return Ok((*record).clone()),
             Err(fault) if fault.code == Code::Unavailable => return Err(fault),
@@ -163,7 +165,7 @@ impl Media {
         let name = object_name(&file);
         let stored = self.records.objects.put_file(&name, &ready).await;
         stored.map_err(|error| failed(&error))?;
-        // Last, because each attempt makes another one.
+        // Store the preview last, because each attempt creates a new one.
         if let Some(preview) = picture.preview {
             attachment.thumbnail = self.store_preview(file, upload, preview).await?.to_bytes();
         }
@@ -190,7 +192,7 @@ impl Media {
         }
     }
 
-    /// Reads a picture. `None`: the file is another one, damaged or too large.
+    /// Decodes a picture. `None` if the file is no picture, or is damaged or too large.
     async fn picture(&self, path: &Path, kind: &str) -> Result<Option<Picture>, Fault> {
         if !kind.starts_with("image/") {
             return Ok(None);
@@ -199,7 +201,7 @@ impl Media {
         let _turn = self.pictures.acquire().await;
         let (path, kind) = (path.to_owned(), kind.to_owned());
         let picture = spawn_blocking(move || picture::read(&path, &kind)).await;
-        // A decoder that panics has met a damaged file.
+        // A panic of the decoder counts as a damaged file.
         picture.unwrap_or(Ok(None)).map_err(disk)
     }
 
@@ -236,13 +238,14 @@ impl Media {
     }
 }
 
-/// Whether an upload is encrypted. Of an encrypted conversation, only the picture is not.
+/// Whether an upload is encrypted. In an encrypted conversation, all files are except its picture.
 pub(crate) fn is_encrypted(upload: &StoredUpload) -> bool {
     GroupId::from_slice(&upload.group).is_ok_and(|group| group.is_encrypted())
         && !upload.r#type.starts_with("image/")
 }
 
-/// The type of an upload, and the file that others may receive.
+/// Detects the type of an upload and removes its metadata. Returns the type, and the path of the
+/// file that others may receive.
 pub(crate) async fn prepare(open: &Open) -> Result<(String, PathBuf), Fault> {
     // Encrypted bytes can begin like a picture by chance, and any change would destroy them.
     if is_encrypted(&open.record) {

@@ -18,18 +18,19 @@ use tokio::time::Instant;
 /// The state of this node's replica.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub(crate) enum Condition {
-    /// A withdrawn file counts too, while a report may need it.
+    /// The replica is stored. This includes a withdrawn file, as long as a report may need it.
     #[default]
     Stored,
-    /// It only waits for its deletion, and gets no further replicas.
+    /// The file only waits for its deletion, and gets no further replicas.
     Unneeded,
-    /// It is missing or damaged, and another node may have the file.
+    /// The replica is missing or damaged, but another node may have the file.
     Broken,
     /// No node has had the file since this time, in milliseconds since 1970.
     Lost(u64),
 }
 
-/// The group and the uploader of a file. With them the log can tell whether a lost file is needed.
+/// The group and the uploader of a file. They suffice to ask the log whether a lost file is still
+/// needed.
 pub(crate) type Origin = (GroupId, UserId);
 
 pub(crate) fn origin_of(record: &StoredObject) -> Option<Origin> {
@@ -41,14 +42,14 @@ pub(crate) fn origin_of(record: &StoredObject) -> Option<Origin> {
 pub(crate) struct Entry {
     /// `None` until this node has seen the file's record.
     pub(crate) origin: Option<Origin>,
-    /// `None` until the first comparison with other nodes.
+    /// The file's group. `None` until the first comparison with other nodes.
     pub(crate) group: Option<GroupId>,
     pub(crate) condition: Condition,
     /// The other nodes that are known to have the file.
     pub(crate) holders: BTreeSet<NodeId>,
-    /// False if `holders` must be confirmed.
+    /// Whether `holders` is up to date. If false, the next repair asks the other nodes again.
     pub(crate) is_compared: bool,
-    /// The earliest time of the next attempt to repair it.
+    /// The earliest time for the next attempt to repair the file.
     pub(crate) retry_at: Option<Instant>,
 }
 
@@ -61,7 +62,7 @@ impl Entry {
         matches!(self.condition, Condition::Lost(_))
     }
 
-    /// Its line in the journal. The last line of a file counts.
+    /// Formats the entry as a line of the journal. A file's last line overrides its earlier ones.
     fn line(&self, file: &ObjectId) -> String {
         let condition = match self.condition {
             Condition::Lost(since_ms) => since_ms.to_string(),
@@ -74,7 +75,7 @@ impl Entry {
         }
     }
 
-    /// Reads the words of that line behind the file. `None`: the file is deleted.
+    /// Parses the part of a journal line that follows the file's id. `None` if the file is deleted.
     fn parse(text: &str) -> Option<Self> {
         let mut words = text.split(' ');
         let condition = match words.next()? {
@@ -94,7 +95,8 @@ impl Entry {
 
 pub(crate) struct Inventory {
     journal: PathBuf,
-    /// Each node walks it in another order, so that two seldom copy the same file at the same time.
+    /// The state of each file. The hash order differs between nodes, so two of them seldom copy the
+    /// same file at the same time.
     entries: Mutex<HashMap<ObjectId, Entry>>,
 }
 
@@ -209,7 +211,8 @@ impl Inventory {
         });
     }
 
-    /// Makes the next repair compare these files with the other nodes, and try all failed ones again.
+    /// Makes the next repair compare the files that match `is_doubted` with the other nodes. Also
+    /// clears the retry delay of all files.
     pub(crate) fn doubt(&self, is_doubted: impl Fn(&Entry) -> bool) {
         for entry in self.entries.lock().values_mut() {
             entry.is_compared = entry.is_compared && !is_doubted(entry);
@@ -217,7 +220,8 @@ impl Inventory {
         }
     }
 
-    /// Calls `pick` for each file, and collects what it returns. It must not use the inventory.
+    /// Calls `pick` for each file, and collects what it returns. `pick` runs under the lock, so it
+    /// must not use the inventory.
     pub(crate) fn select<T>(&self, mut pick: impl FnMut(ObjectId, &Entry) -> Option<T>) -> Vec<T> {
         let entries = self.entries.lock();
         entries

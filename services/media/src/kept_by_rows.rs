@@ -13,13 +13,13 @@ use crate::Media;
 
 pub(crate) type Files = Vec<(ObjectId, Arc<StoredObject>)>;
 
-/// The entries that the records of these files know, sorted.
+/// The sorted seqs of the entries that name these files, according to their records.
 pub(crate) fn seqs_of(files: &Files) -> Vec<u64> {
     let seqs = files.iter().flat_map(|(_, record)| &record.seqs).copied();
     Vec::from_iter(seqs.collect::<BTreeSet<u64>>())
 }
 
-/// The rows that can have the files of these records.
+/// The keys of the rows that can refer to the files with these records.
 fn rows_with_files<'a>(
     group: GroupId,
     records: impl IntoIterator<Item = &'a StoredObject>,
@@ -40,8 +40,8 @@ fn rows_with_files<'a>(
 }
 
 impl Media {
-    /// Those of the files that no row of the group has. Call this before a search of the log: a
-    /// scheduled message leaves its row when it enters the log.
+    /// Returns the files of `found` to which no row of the group refers. Call this before searching
+    /// the log, because a scheduled message leaves its row when it enters the log.
     pub(crate) async fn without_files_of_rows(
         &self,
         group: GroupId,
@@ -51,7 +51,8 @@ impl Media {
         if found.is_empty() {
             return Ok(found);
         }
-        // While the home is unreachable, an old copy of the rows would answer.
+        // Fail if the home is unreachable, because a stale replica would then answer the reads
+        // below.
         self.cluster_port.confirmed_head(group).await?;
         let mut kept = Vec::new();
         for key in rows_with_files(group, found.iter().map(|(_, record)| &**record)) {
@@ -63,7 +64,8 @@ impl Media {
         Ok(found)
     }
 
-    /// Whether a row of the nearest copy has the file. That copy may be behind the home.
+    /// Whether a row in the nearest replica of the group refers to the file. That replica may lag
+    /// behind the home.
     pub(crate) async fn is_in_nearest_rows(
         &self,
         group: GroupId,

@@ -1,11 +1,12 @@
 //! Files that users send: resumable uploads, previews, and downloads.
 //!
 //! Files are in a bucket, or in the folders of the voters of their group's shard. Each replica has
-//! its own record, and its node asks the log when the file ends. Other nodes read from any replica,
-//! and keep parts in a cache.
+//! its own *record* (its metadata), and its node asks the log whether the file is still needed.
+//! Other nodes read from any replica, and cache parts.
 //!
-//! The *owner* of a file is the node that took the upload, which its id names. It has the upload until
-//! it is finished. With a bucket it also changes the record, unless it is down or has left.
+//! The *owner* of a file is the node that received the upload; the file's id names it. The owner
+//! holds the upload until it is finished. With a bucket it also updates the record, unless it is
+//! down or has left.
 
 pub mod address_secrets;
 mod answer;
@@ -71,37 +72,38 @@ use user_pictures::UserPictures;
 
 /// The time between two searches for files that nobody needs any longer.
 const SEARCH_INTERVAL: Duration = Duration::from_secs(3600);
-/// Messages at the same time whose files learn of them.
+/// Maximum number of concurrent notifications that update the records of a message's files.
 const NEWS_MAX: usize = 1_000;
-/// Logs that are searched for files at the same time. Further searches wait.
+/// Maximum number of concurrent searches of logs for files. Further searches wait.
 const LOG_SEARCHES_MAX: usize = 4;
-/// Files that other nodes are asked to store at the same time. Further ones wait, so that these
-/// requests leave room for the reads that they cause.
+/// Maximum number of concurrent requests that ask other nodes to store a file. Further ones wait,
+/// to leave room for the reads that these requests cause.
 const SENDING_MAX: usize = 64;
-/// Files that this node fetches at the same time, each with a few parts in memory. Further ones wait.
+/// Maximum number of files that this node fetches concurrently, each with a few parts in memory.
+/// Further ones wait.
 const RECEIVING_MAX: usize = 32;
 
 /// Settings of the media service.
 #[derive(Debug, Clone)]
 pub struct MediaOptions {
-    /// Where finished uploads are.
+    /// The store for finished files: a bucket or a folder.
     pub objects: Objects,
-    /// A folder for unfinished uploads and for the cache. If the objects are in a folder, it must
-    /// be the same. Otherwise its finished files move into the bucket.
+    /// The folder for unfinished uploads and the cache. If `objects` is a folder, it must be this
+    /// one. If `objects` is a bucket, finished files in this folder move into it.
     pub folder: PathBuf,
     /// A file outside `folder`, in which the node lists what `folder` should have.
     pub inventory: PathBuf,
-    /// Another folder for the cache, if another node may use `folder`.
+    /// A separate folder for the cache, for the case that another node may also use `folder`.
     pub cache_in: Option<PathBuf>,
-    /// Where the node notes that a file is withdrawn, while `objects` takes no change.
+    /// A fallback store that records the withdrawal of a file while `objects` refuses writes.
     pub withdrawals: Objects,
-    /// Size of the largest file, in bytes.
+    /// Maximum size of a file, in bytes.
     pub largest: u64,
     /// Bytes that a user may upload in a day.
     pub daily: u64,
     /// Size of the cache, in bytes.
     pub cache: u64,
-    /// How long a withdrawn file stays for a message that is still on its way.
+    /// How long a withdrawn file is kept, in case a message that names it is still in flight.
     pub grace: Duration,
     /// The CDN from which readers can get files.
     pub cdn: Option<Cdn>,
@@ -109,7 +111,7 @@ pub struct MediaOptions {
 
 /// The media service of a node.
 pub struct Media {
-    /// For work that continues after a call.
+    /// A reference to this service, for background tasks that outlive a call.
     me: Weak<Media>,
     cluster_port: Arc<dyn ClusterPort>,
     /// The files in the bucket, or else those in `folder`.
@@ -132,12 +134,13 @@ pub struct Media {
     quota: DailyQuota,
     largest: u64,
     grace_ms: u64,
-    /// Lets one picture at a time take the memory that it needs.
+    /// Lets only one picture be decoded at a time, to limit memory use.
     pictures: Semaphore,
-    /// Limits the news about files that wait for a slow store or a distant node.
+    /// Limits the pending notifications about files, which may wait for a slow store or a distant
+    /// node.
     telling: Arc<Semaphore>,
     log_searches: Semaphore,
-    /// So that not each reader of a file searches the log.
+    /// Caches whether files are readable, so that not every download searches the log.
     log_answers: LogAnswers,
     histories: Histories,
     /// When a region last failed to say whether a file was reported.
@@ -167,7 +170,8 @@ impl Media {
             )?,
         );
         let inventory = Arc::new(Inventory::open(options.inventory)?);
-        // The reference is weak, because the cluster owns the archive, which shares this fence.
+        // The reference to the cluster is weak to avoid a cycle: the cluster owns the archive,
+        // which shares this fence.
         let (fence, port) = (
             Arc::clone(options.objects.fence()),
             Arc::downgrade(&cluster_port),
@@ -216,15 +220,16 @@ impl Media {
         }))
     }
 
-    /// Makes uploads leave so many more bytes free, because the store needs them on the same disk.
+    /// Makes uploads leave this many additional bytes free, which the node's database needs on the
+    /// same disk.
     pub fn leave_free(&self, bytes: u64) {
         let reserve = &self.uploads.reserve;
         reserve.store(bytes, std::sync::atomic::Ordering::Relaxed);
     }
 
-    /// Keeps the replicas of files right, and deletes files that nobody needs any longer, until the
-    /// handle is dropped. Searches for those every hour, or more often if `every` is shorter. Leaves
-    /// a bucket alone unless `owns_bucket`, because it may have the files of a restored cluster.
+    /// Repairs the replicas of files and deletes unused files, until the handle is dropped.
+    /// Searches for unused files hourly, or at the interval `every` if that is shorter. Leaves a
+    /// bucket alone unless `owns_bucket`, because it may hold the files of a restored cluster.
     pub fn keep_clean(
         self: &Arc<Self>,
         every: Duration,
@@ -267,7 +272,8 @@ impl Media {
         self.before_bucket.as_ref().unwrap_or(&self.records)
     }
 
-    /// All nodes that can have taken an upload. Each has a folder among the objects.
+    /// All nodes that may ever have received an upload. Each has its own folder in the object
+    /// store.
     fn all_uploaders(&self) -> BTreeSet<NodeId> {
         let admitted = (1..self.cluster_port.placement().state().next_node).map(NodeId);
         admitted.chain([self.cluster_port.node()]).collect()

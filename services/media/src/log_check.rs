@@ -1,5 +1,8 @@
-//! Asks the log whether a file may still be read. Its record can be out of date for an hour: its
-//! node was down during the recall, or the store did not take the change.
+//! Asks the log whether a file may still be read. The file's record can be out of date for an hour,
+//! if its node was down during the recall or the store refused the update.
+//!
+//! An entry has *ended* when it is recalled or cut. A file has ended when no entry, row or
+//! tentative message uses it any longer.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -20,9 +23,10 @@ use crate::Media;
 use crate::ended_entries::Expired;
 use crate::objects::{FRESH, RECORDS, missing};
 
-/// After the log could not tell, readers start no further search for this long.
+/// How long a failed check is cached. Until then, readers of the file start no new search of the
+/// log.
 const AFTER_FAILURE: Duration = Duration::from_secs(1);
-/// How long a new record waits for the newest entry of its group.
+/// Timeout for reading the head of a group when the record of a new file is created.
 const HEAD_WAIT: Duration = Duration::from_secs(2);
 
 /// Whether members may read the file.
@@ -47,9 +51,10 @@ fn generation_of(head: &Head) -> u32 {
 }
 
 impl Media {
-    /// What the record of a new file notes about its group. No entry names the file yet.
+    /// Returns the initial record of a new file, with the current state of its group. No entry
+    /// names the file yet.
     pub(crate) async fn new_record(&self, group: GroupId) -> StoredObject {
-        // First, because it finds a home that this node does not know yet.
+        // Read the head first, because that also discovers a home that this node does not know yet.
         let Ok(Ok(Some(head))) = timeout(HEAD_WAIT, self.cluster_port.head(group)).await else {
             return StoredObject::default();
         };
@@ -61,7 +66,7 @@ impl Media {
         }
     }
 
-    /// Whether members may read and send this file: it has not ended, and not all of its messages
+    /// Whether members may read and send this file: it is still in use, and not all of its messages
     /// have expired.
     ///
     /// # Errors
@@ -109,8 +114,8 @@ impl Media {
         Ok(!seqs.is_empty())
     }
 
-    /// The record with the entries that it has missed; `None` if the file has ended. A message that
-    /// has expired keeps its file until the cut.
+    /// Returns the file's record, completed with the entries that it has missed, or `None` if the
+    /// file is no longer in use. An expired message keeps its file until retention cuts it.
     pub(crate) async fn unless_ended(
         &self,
         group: GroupId,
@@ -127,8 +132,8 @@ impl Media {
             return Ok((!has_ended).then(|| Arc::clone(record)));
         }
         let head = self.cluster_port.head(group).await?.unwrap_or_default();
-        // An earlier release may have stored the file under rules without rows `SentFile`, or moved
-        // its group to a shard with such rules.
+        // The `SentFile` rows may be missing: an earlier release may have stored the file under
+        // rules that did not write them, or moved its group to a shard with such rules.
         let has_moved = generation_of(&head) != record.generation;
         if record.apply_version < version::APPLY_16 || has_moved {
             let checked = self.check_without_rows(group, file, record, head.seq);
@@ -149,7 +154,8 @@ impl Media {
         Ok(Some(record))
     }
 
-    /// For each day since an upload of the last day, the last entry that has named the file.
+    /// Returns the seq of the last entry that named the file on each day since its upload. Only for
+    /// files that are at most a day old.
     async fn missed_entries(
         &self,
         group: GroupId,
@@ -166,9 +172,9 @@ impl Media {
         Ok(Vec::from_iter(seqs.collect::<BTreeSet<u64>>()))
     }
 
-    /// Decides about a new file whose entries may have no rows `SentFile`. Any message that has
-    /// ended since the upload can have been its own. Then the file is refused, but not deleted,
-    /// because a message that is on its way may still name it.
+    /// Checks that a new file is readable when its entries may have no `SentFile` rows. Any message
+    /// that was recalled or cut since the upload may then have been the one with this file. In that
+    /// case the file is refused, but not deleted, because a message in flight may still name it.
     async fn check_without_rows(
         &self,
         group: GroupId,
@@ -183,7 +189,7 @@ impl Media {
                 self.search_log(group, record.searched, last, &wanted)
                     .await?
             }
-            // This copy is behind, or a backup was restored.
+            // The nearest replica lags behind, or a backup was restored.
             false => self.naming_entries(group, record.searched, &wanted).await?,
         };
         if let Some(&seq) = found.seqs.values().flatten().last() {
@@ -196,7 +202,8 @@ impl Media {
         is_readable.then_some(()).ok_or_else(missing)
     }
 
-    /// For a file whose newest message lives, this reads only that message and the head.
+    /// Returns whether the file is no longer in use. If its newest message still exists, this reads
+    /// only that message and the head.
     async fn ask_log(
         &self,
         group: GroupId,
@@ -217,7 +224,7 @@ impl Media {
         Ok(true)
     }
 
-    /// Whether all of these sorted entries have ended.
+    /// Whether all of these sorted entries are recalled or cut.
     async fn have_entries_ended(&self, group: GroupId, seqs: &[u64]) -> Result<bool, Fault> {
         let (earlier, newest) = seqs.split_at(seqs.len().saturating_sub(1));
         for seqs in [newest, earlier] {
@@ -243,7 +250,8 @@ impl Media {
             || self.is_in_nearest_rows(group, file, record).await?)
     }
 
-    /// Whether the home has a row with the file, or an entry that the record has missed.
+    /// Whether the group's home has a row that refers to the file, or such an entry that the file's
+    /// record lacks.
     async fn has_other_use(
         &self,
         group: GroupId,

@@ -21,7 +21,7 @@ pub(crate) type Reply = Result<media_reply::What, Fault>;
 #[derive(Clone)]
 pub(crate) struct Location {
     pub(crate) node: NodeId,
-    /// Without an attachment if that node has deleted the file.
+    /// The file's record on that node. It has no attachment if the node has deleted the file.
     pub(crate) record: Arc<StoredObject>,
     asked_at: Instant,
 }
@@ -71,7 +71,8 @@ impl Media {
         self.ask(self.owner(file), Some(file), what).await
     }
 
-    /// The record of a file, which may be out of date. With its `group`, fewer nodes are asked.
+    /// Returns the record of a file, which may be out of date. Passing `group` reduces the number
+    /// of nodes to ask.
     pub(crate) async fn record(
         &self,
         file: &ObjectId,
@@ -120,8 +121,8 @@ impl Media {
         }
     }
 
-    /// Finds another node that has a file. `not_found` means that all nodes where it should be have
-    /// denied it.
+    /// Finds another node that has a file. `not_found` means that all nodes that should have it
+    /// have answered that they do not.
     pub(crate) async fn locate(
         &self,
         file: &ObjectId,
@@ -188,7 +189,8 @@ impl Media {
         }
     }
 
-    /// Tries this node, then `source`, then all others. `not_found`: none has the part intact.
+    /// Reads a part of a file from this node, else from `source`, else from any other node.
+    /// `not_found` means that none has the part intact.
     pub(crate) async fn fetch_part(
         &self,
         file: &ObjectId,

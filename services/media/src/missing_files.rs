@@ -1,5 +1,5 @@
-//! Ends the files of which this node has lost its replica, once nobody needs them. The search for
-//! unused files cannot find them, and they would count as lost.
+//! Records the deletion of files whose replica this node has lost, once nobody needs them. The
+//! search for unused files cannot find them, so they would otherwise count as lost.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -13,7 +13,8 @@ use crate::kept_by_rows::Files;
 use crate::objects::Replica;
 
 impl Media {
-    /// Ends the missing files of erased people, unless an entry, a row or a report still names them.
+    /// Records the missing files of these erased users as deleted, unless an entry, a row or a
+    /// report still names them.
     pub(crate) async fn end_missing_uploads_of(&self, users: &BTreeSet<UserId>) {
         let files = self.inventory.select(|file, entry| {
             let (group, user) = entry.origin?;
@@ -22,7 +23,8 @@ impl Media {
         self.end_missing(files).await;
     }
 
-    /// The same for all files that have been lost for so long that no first message can come.
+    /// Records lost files as deleted, unless an entry, a row or a report still names them. Covers
+    /// only files that have been lost for so long that no first message can name them any more.
     pub(crate) async fn end_unneeded_losses(&self, now_ms: u64) {
         let before_ms = now_ms.saturating_sub(limits::MEDIA_UNUSED.as_millis() as u64);
         let files = self.inventory.select(|file, entry| match entry.condition {
@@ -62,7 +64,7 @@ impl Media {
             if found.seqs.contains_key(&file) || self.is_awaited(group, file).await? {
                 continue;
             }
-            // The note tells the backup and the other nodes that this is no loss.
+            // The deletion note tells the backup and the other nodes that the file was not lost.
             self.records.delete_with_note(&file).await?;
             if let Some(folder) = &self.before_bucket {
                 folder.discard(&file).await?;

@@ -1,5 +1,5 @@
-//! Lists in the meta shard the nodes that keep all their files in the bucket. A node that is down
-//! cannot be asked, and only the removal of a listed one is known to lose no file.
+//! Keeps a list, in the meta shard, of the nodes that have all their files in the bucket. A node
+//! that is down cannot be asked, so only this list can show that removing it loses no file.
 
 use std::collections::BTreeSet;
 
@@ -9,7 +9,7 @@ use folkmoot_wire::proto::{SetSetting, Setting, meta_command};
 
 use crate::Media;
 
-/// The setting with the numbers of those nodes, separated by commas.
+/// The key of the setting that holds the list: node numbers, separated by commas.
 const MOVED_NODES: &str = "nodes_with_files_in_bucket";
 
 impl Media {

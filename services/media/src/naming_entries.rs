@@ -11,26 +11,26 @@ use prost::Message;
 
 use crate::Media;
 
-/// Entries in one page of a log.
+/// Maximum number of entries in one page that a search reads.
 const PAGE: u32 = 500;
-/// Bytes in one page.
+/// Maximum size of one page that a search reads, in bytes.
 const PAGE_BYTES: usize = 512 * 1024;
-/// Entries in one step of a search. Other searches get their turn between two steps.
+/// Maximum number of entries in one step of a search. Other searches get their turn between steps.
 const ENTRIES: u32 = 100_000;
-/// How long a search waits for a copy of the log that is behind the home...
+/// Interval between attempts to read from a replica of the log that lags behind the home.
 const CATCH_UP_PAUSE: Duration = Duration::from_millis(250);
-/// ...and how often.
+/// Maximum number of retries while the replica of the log lags behind the home.
 const CATCH_UP_TRIES: usize = 20;
 
 /// The result of a search.
 #[derive(Debug, Default)]
 pub(crate) struct NamingEntries {
     pub(crate) seqs: BTreeMap<ObjectId, Vec<u64>>,
-    /// The last entry that the search has read.
+    /// The seq of the last entry that the search has read.
     pub(crate) searched: u64,
     /// Whether the search has reached the end of the log.
     pub(crate) is_complete: bool,
-    /// The search has met a cut or a recalled message.
+    /// Whether the search has passed cut or recalled messages, whose files it cannot see.
     pub(crate) lacks_bodies: bool,
 }
 
@@ -39,7 +39,7 @@ fn unreadable(detail: &str) -> Fault {
 }
 
 impl NamingEntries {
-    /// Looks into the next entry of the log.
+    /// Adds the `wanted` files that the next entry of the log names to the result.
     ///
     /// # Errors
     /// When this is not the next entry. The missing one may name a file.
@@ -55,7 +55,8 @@ impl NamingEntries {
         self.lacks_bodies |= entry.is_erased();
         let mut files = files_of(entry);
         if files.is_empty() && Content::decode(entry.body.clone()).is_err() {
-            // Another program may understand this body, so each id in it counts.
+            // Another program may understand this body, so any wanted id among its bytes counts as
+            // a reference.
             files.extend(wanted.iter().filter(|file| {
                 let id = file.to_bytes();
                 entry.body.windows(id.len()).any(|bytes| bytes == &id[..])
@@ -70,7 +71,7 @@ impl NamingEntries {
 }
 
 impl Media {
-    /// The seq after which an entry can name the file without its record knowing.
+    /// The seq after which to search for entries that name the file and that its record may lack.
     pub(crate) fn search_start(&self, record: &StoredObject) -> u64 {
         let placement = self.cluster_port.placement();
         match restored::is_restored_after(placement.state(), record.made_ms) {
@@ -79,7 +80,8 @@ impl Media {
         }
     }
 
-    /// Searches the entries behind `after`, up to the newest one at the home of the group.
+    /// Finds the entries that name the `wanted` files, from after the seq `after` to the newest
+    /// entry at the group's home.
     ///
     /// # Errors
     /// When a part of the log cannot be read.
@@ -100,7 +102,7 @@ impl Media {
         Ok(all)
     }
 
-    /// The first step of that search.
+    /// Runs one step of `all_naming_entries`, which reads at most [`ENTRIES`] entries.
     ///
     /// # Errors
     /// When a part of the log cannot be read.
@@ -119,8 +121,8 @@ impl Media {
         self.search_log(group, after, head.seq, wanted).await
     }
 
-    /// Searches the entries behind `after` in the nearest copy, at least up to `last`. The caller
-    /// holds a permit of `log_searches`.
+    /// Runs one step of a search in the nearest replica, from after the seq `after` until it has
+    /// reached `last`. The caller holds a permit of `log_searches`.
     ///
     /// # Errors
     /// When a part of the log cannot be read.

@@ -18,13 +18,15 @@ use tokio::time::Instant;
 use crate::checksums;
 use crate::inventory::{Condition, Entry, Inventory, origin_of};
 
-/// Records in memory. When full, the least recently used one is dropped.
+/// Maximum number of records in a cache. When it is full, the least recently used one is dropped.
 pub(crate) const RECORDS: u64 = 10_000;
-/// How long a node uses the record of another node's file.
+/// How long a cached record is used before it is read again.
 pub(crate) const FRESH: Duration = Duration::from_secs(30);
-/// The same while the store does not answer, so that messages can still name files.
+/// How long a cached record may be used while the store does not answer, so that messages can still
+/// name files.
 pub(crate) const STALE: Duration = Duration::from_secs(3600);
-/// The time of a withdrawal for which there was only room for an empty file. The next search dates it.
+/// Placeholder for the time of a withdrawal that was saved as an empty file, for lack of space. The
+/// next search for unused files sets a real time.
 pub(crate) const UNDATED: u64 = u64::MAX;
 
 /// The error for a file that does not exist, or that the user may not see.
@@ -32,7 +34,7 @@ pub(crate) fn missing() -> Fault {
     Fault::new(Code::NotFound, "there is no such file in this group")
 }
 
-/// As a user sees it. The log has the details.
+/// Converts an error of the object store to the one that a user sees. The details are only logged.
 pub(crate) fn failed(error: &ObjectError) -> Fault {
     match error {
         ObjectError::NotFound => missing(),
@@ -45,7 +47,7 @@ pub(crate) fn failed(error: &ObjectError) -> Fault {
     }
 }
 
-/// The same for an error of this node's disk.
+/// Converts an error of this node's disk to the one that a user sees.
 pub(crate) fn disk(error: std::io::Error) -> Fault {
     failed(&error.into())
 }
@@ -55,11 +57,11 @@ pub(crate) fn is_unneeded(record: &StoredObject) -> bool {
     record.attachment.is_none() || record.unneeded_ms > 0
 }
 
-/// What a folder or bucket has of a file.
+/// The state of a file in a folder or bucket.
 pub(crate) enum Replica {
-    /// Its record, and bytes of the right size in which no read has found damage.
+    /// The record exists, the content has the right size, and no read has found damage.
     Stored(Arc<StoredObject>),
-    /// It [`is_unneeded`], or was deleted recently.
+    /// The file [`is_unneeded`], or was deleted recently.
     Ended,
     Missing,
 }
@@ -67,8 +69,8 @@ pub(crate) enum Replica {
 pub(crate) struct Records {
     pub(crate) objects: Objects,
     known: Cache<ObjectId, (Arc<StoredObject>, Instant)>,
-    /// The records of withdrawn files that `objects` has refused or a copy of the cluster may need,
-    /// until their next change.
+    /// A second store for the records of withdrawn files, used if `objects` has refused the write
+    /// or a copy of the cluster may need the file. A record stays here until its next change.
     withdrawals: Objects,
     /// Lists the files of a folder; `None` for a bucket.
     inventory: Option<Arc<Inventory>>,
@@ -97,24 +99,25 @@ impl Records {
         Self { inventory, ..self }
     }
 
-    /// Asks the fence of `objects` early, before work that leads to a write.
+    /// Fails if the fence of `objects` forbids writes. Call this before work that leads to a write.
     pub(crate) fn check_writable(&self) -> Result<(), Fault> {
         let checked = self.objects.fence().check_write();
         checked.map_err(|error| failed(&error))
     }
 
-    /// Asks the fence of `objects` early, before work that leads to a deletion.
+    /// Fails if the fence of `objects` forbids deletions. Call this before work that leads to one.
     pub(crate) fn check_deletable(&self) -> Result<(), Fault> {
         let checked = self.objects.fence().check_delete();
         checked.map_err(|error| failed(&error))
     }
 
-    /// Whether a copy of the cluster may need any file. Recalled files then stay, unreadable.
+    /// Whether all files must be kept, because a copy of the cluster may need them. Recalled files
+    /// then stay in the store, but cannot be read.
     pub(crate) fn is_keeping_all(&self) -> bool {
         self.objects.fence().keeps_all()
     }
 
-    /// The file of an object with this name; `None` for records.
+    /// Parses a file's id from the name of its object. `None` for the name of a record.
     pub(crate) fn file_of(name: &str) -> Option<ObjectId> {
         name.rsplit('/').next()?.parse().ok()
     }
@@ -140,13 +143,14 @@ impl Records {
         std::mem::take(&mut *folders.unwrap_or_else(PoisonError::into_inner))
     }
 
-    /// A record in memory.
+    /// Returns the cached record of a file, if it is younger than [`FRESH`].
     pub(crate) async fn known(&self, file: &ObjectId) -> Option<Arc<StoredObject>> {
         let (record, since) = self.known.get(file).await?;
         (since.elapsed() < FRESH).then_some(record)
     }
 
-    /// The same, also if it may have changed since. For a store or an owner that does not answer.
+    /// Returns the cached record of a file even if it is stale, or else `fault`. The fallback for
+    /// when the store or the file's owner does not answer.
     pub(crate) async fn old(
         &self,
         file: &ObjectId,
@@ -243,18 +247,19 @@ impl Records {
         }
     }
 
-    /// Deletes a replica of a file that lives on elsewhere.
+    /// Deletes this replica of a file that other nodes or the bucket still have.
     pub(crate) async fn discard(&self, file: &ObjectId) -> Result<(), Fault> {
         let _turn = self.changing.lock().await;
         self.delete(file).await
     }
 
-    /// Whether there is a deletion note. It stays for at least a day.
+    /// Whether the file has a deletion note, a marker that stays for at least a day after its
+    /// deletion.
     pub(crate) async fn was_deleted(&self, file: &ObjectId) -> bool {
         self.objects.size(&Self::note_name(file)).await.is_ok()
     }
 
-    /// Looks at a file without reading its bytes.
+    /// Returns the state of a file in this store, without reading its content.
     pub(crate) async fn replica(&self, file: &ObjectId) -> Result<Replica, Fault> {
         let record = match self.read_from_store(file).await {
             Ok(record) if is_unneeded(&record) => return Ok(Replica::Ended),
@@ -315,13 +320,14 @@ impl Records {
                 record.checksums = sums;
                 true
             };
-            // A full disk must not keep the file from getting a replica.
+            // Ignore a failure: a full disk must not keep the file from being replicated.
             let _ = self.change(file, add).await;
         }
         Ok(record)
     }
 
-    /// Changes a record. `change` returns false if nobody needs the file any longer.
+    /// Updates a file's record with `change`. If `change` returns false, the file is deleted
+    /// instead.
     pub(crate) async fn change(
         &self,
         file: &ObjectId,
@@ -334,7 +340,8 @@ impl Records {
         if !change(&mut record) {
             return self.delete_with_note(file).await;
         }
-        // The other cluster has another log, so a shared record may only gain entries.
+        // A copy of the cluster shares this record but has a different log, so seqs may only be
+        // added.
         let is_kept = self.is_keeping_all();
         if is_kept {
             let seqs = BTreeSet::from_iter(record.seqs.iter().chain(&before.seqs).copied());
@@ -364,14 +371,14 @@ impl Records {
         let name = file.to_string();
         let mut kept = self.withdrawals.put(&name, bytes).await;
         if kept.is_err() && self.withdrawal(file).await?.is_none() {
-            // Both may be on the same disk. An empty file needs no block of it.
+            // Both stores may be on the same full disk. An empty file needs no data block.
             kept = self.withdrawals.put(&name, "").await;
         }
         kept.map_err(|error| failed(&error))
     }
 
-    /// Moves the withdrawals that this node has kept into `objects`, for files that no entry names.
-    /// About the others the log decides: a newer message may have brought one back.
+    /// Moves the records in `withdrawals` into `objects`, for files that no entry names. For the
+    /// other files the log decides, because a newer message may have put one back into use.
     pub(crate) async fn store_withdrawals(&self) -> Result<(), Fault> {
         let mut withdrawals = self.withdrawals.list("");
         while let Some(listed) = withdrawals.next().await {
@@ -390,7 +397,8 @@ impl Records {
         Ok(())
     }
 
-    /// Deletes the withdrawals of files that another node has deleted. They name the uploader.
+    /// Deletes the records in `withdrawals` whose files another node has deleted, because they name
+    /// the uploader.
     pub(crate) async fn drop_orphaned_withdrawals(&self) -> Result<(), Fault> {
         let mut withdrawals = self.withdrawals.list("");
         while let Some(listed) = withdrawals.next().await {
@@ -412,7 +420,7 @@ impl Records {
         let note = Self::note_name(file);
         let noted = self.objects.put(&note, "").await;
         self.delete(file).await?;
-        // A full store has room only now.
+        // If the store was full, the deletion has made room for the note.
         if noted.is_err() {
             let noted = self.objects.put(&note, "").await;
             noted.map_err(|error| failed(&error))?;

@@ -25,7 +25,7 @@ impl Drop for Kept {
 pub(crate) struct Parts {
     folder: PathBuf,
     kept: Cache<Part, (Arc<Kept>, u32)>,
-    /// Each file on disk has another number.
+    /// The number that names the next cache file. Each file gets a new one.
     next: AtomicU64,
 }
 
@@ -33,7 +33,7 @@ pub(crate) struct Parts {
 #[derive(Clone)]
 enum NotKept {
     Fetch(Fault),
-    /// The disk is full or fails. The part itself is here.
+    /// The part was fetched, but the disk is full or has failed. Holds the part's bytes.
     Disk(Bytes),
 }
 
@@ -54,7 +54,7 @@ impl Parts {
         })
     }
 
-    /// Deletes all parts now. The cache would take its time.
+    /// Deletes all cached parts at once. The cache by itself would delete them only later.
     pub(crate) async fn clear(&self) -> io::Result<()> {
         self.kept.invalidate_all();
         let end = self.next.load(Ordering::Relaxed);
@@ -71,7 +71,8 @@ impl Parts {
         Ok(())
     }
 
-    /// A part of a file, from the cache or from `fetch`. Several readers cause one fetch.
+    /// Returns a part of a file from the cache, or else from `fetch`. Concurrent readers share one
+    /// fetch.
     pub(crate) async fn get<F>(&self, part: Part, fetch: impl Fn() -> F) -> Result<Bytes, Fault>
     where
         F: Future<Output = Result<Bytes, Fault>> + Send,

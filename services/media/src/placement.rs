@@ -5,19 +5,19 @@ use folkmoot_wire::{GroupId, NodeId, ObjectId, version};
 
 use crate::Media;
 
-/// Nodes that are asked to stand in for voters that do not take a file.
+/// Maximum number of stand-ins: nodes that are asked to store a file if its voters do not take it.
 const STAND_INS_MAX: usize = 3;
 
 impl Media {
-    /// The nodes that store the files of a group without a bucket: the voters of its home. A user's
-    /// picture is in the user's own group. Empty if this node knows no home.
+    /// The nodes that store a group's files if there is no bucket: the voters of its home shard. A
+    /// user's picture belongs to the user's self group. Empty if this node does not know the home.
     pub(crate) fn storage_nodes(&self, group: GroupId) -> Vec<NodeId> {
         let home = self.cluster_port.home_of(&group);
         home.map(|home| home.voters).unwrap_or_default()
     }
 
     /// The live nodes that can keep the second replica of a file until its `storage_nodes` have it,
-    /// nearest first. None if the file belongs on this node alone.
+    /// nearest first. Empty if the file belongs on this node alone.
     pub(crate) fn stand_ins(&self, file: &ObjectId, storage_nodes: &[NodeId]) -> Vec<NodeId> {
         if storage_nodes
             .iter()
@@ -52,8 +52,8 @@ impl Media {
         nodes.partition(|node| likely.contains(node))
     }
 
-    /// These nodes without this one, those of its region first. Among equals the order depends on the
-    /// file, which spreads the load.
+    /// Sorts `nodes` with those of this node's region first, and removes this node. Otherwise the
+    /// order depends on the file, which spreads the load.
     pub(crate) fn nearest_first(&self, file: &ObjectId, mut nodes: Vec<NodeId>) -> Vec<NodeId> {
         let (placement, me) = (self.cluster_port.placement(), self.cluster_port.node());
         nodes.retain(|node| *node != me);
@@ -75,7 +75,8 @@ impl Media {
         self.owner(file) == self.cluster_port.node()
     }
 
-    /// Whether all nodes know replicas. An older one looks for a file only where it was uploaded.
+    /// Whether all nodes run a version that replicates files. An older node looks for a file only
+    /// where it was uploaded.
     #[must_use]
     pub fn is_upgrade_complete(&self) -> bool {
         self.cluster_port.placement().state().apply_version >= version::APPLY_18

@@ -20,34 +20,37 @@ use crate::lookup::group_of;
 use crate::objects::{Replica, failed, is_unneeded};
 use crate::replicas::COMPARED_MAX;
 
-/// The time between two looks for files that need a repair.
+/// Interval between checks for files that need a repair.
 const REPAIR_EVERY: Duration = Duration::from_secs(3);
-/// The same for groups that have moved.
+/// Interval between checks for groups that have moved to another home.
 const HOMES_EVERY: Duration = Duration::from_secs(60);
 const SCAN_EVERY: Duration = Duration::from_secs(3600);
-/// Each file is read once in so many hours, to find damage before its other replicas are gone.
+/// Each file is read once within this many hours, to find damage before its other replicas are
+/// gone.
 const SCRUB_HOURS: u64 = 30 * 24;
-/// Files that one round repairs. The others wait for the next one, so that new damage does not wait
-/// for all files of an upgrade.
+/// Maximum number of files that one round repairs. The others wait for the next round, so that new
+/// damage does not queue behind all the files that an upgrade has to replicate.
 pub(crate) const ROUND_MAX: usize = 1_024;
-/// Files that are repaired at the same time.
+/// Maximum number of files that are repaired concurrently.
 const REPAIRS_AT_ONCE: usize = 4;
-/// After each step a repair rests as long as the step has taken, but at most this long.
+/// Maximum pause after a step of a repair. Below this limit, the pause is as long as the step took.
 const REST_MAX: Duration = Duration::from_secs(1);
-/// How long a repair waits for a group's log.
+/// Timeout for reading the head of a group's log during a repair.
 const LOG_WAIT: Duration = Duration::from_secs(2);
-/// The pause before a file that is still wrong is tried again...
+/// Base delay before the next attempt for a file that still needs a repair.
 const RETRY: Duration = Duration::from_secs(10);
-/// ...grows by this much for each file that waits for a repair.
+/// Added to [`RETRY`] for each file that is waiting for a repair.
 const RETRY_PER_FILE: Duration = Duration::from_millis(5);
-/// A lost file is tried so many times less often.
+/// Multiplies the retry delay for a lost file.
 const LOST_RETRY_FACTOR: u32 = 30;
-/// A lost file is reported for so long, in milliseconds.
+/// How long a lost file is reported, in milliseconds.
 const LOST_FOR_MS: u64 = 30 * 24 * 3_600_000;
-/// A surplus replica stays until its file is so old, in milliseconds: its message is about to come.
+/// Minimum age of a file before a surplus replica is deleted, in milliseconds. Until then, the
+/// message that names it is probably about to arrive.
 const SURPLUS_AGE_MS: u64 = 60_000;
 
-/// What one repair has learnt, so that a failure costs time only once.
+/// What one round of repairs has already asked or found unreachable, so that each failure costs
+/// time only once.
 #[derive(Default)]
 struct Round {
     asked_groups: Mutex<BTreeSet<GroupId>>,
@@ -62,7 +65,7 @@ async fn paced(step: impl Future<Output = ()>) {
 }
 
 impl Media {
-    /// Keeps the replicas of this node's files right. Never ends.
+    /// Runs the loop that repairs the replicas of this node's files. Never returns.
     pub(crate) async fn repair_forever(&self, owns_bucket: &(impl Fn() -> bool + Sync)) {
         let port = &self.cluster_port;
         let other_nodes = || {
@@ -135,7 +138,8 @@ impl Media {
         Ok(())
     }
 
-    /// Reads the files whose turn is in this hour. The next repair replaces those that are damaged.
+    /// Verifies the files whose turn is in this hour. The next repair replaces those that are
+    /// damaged.
     pub(crate) async fn scrub(&self, hour: u64) {
         let files = self.inventory.select(|file, entry| {
             let turn = u64::from(crc32fast::hash(&file.to_bytes())) % SCRUB_HOURS;
@@ -173,7 +177,7 @@ impl Media {
         self.repair_up_to(ROUND_MAX).await;
     }
 
-    /// The same with a limit of so many files.
+    /// Runs one round of repairs for at most `most` files.
     pub(crate) async fn repair_up_to(&self, most: usize) {
         if self.records.check_writable().is_err() {
             return;
@@ -184,7 +188,8 @@ impl Media {
         let mut due = self.due_files();
         let retry = RETRY + RETRY_PER_FILE * u32::try_from(due.len()).unwrap_or(u32::MAX);
         due.truncate(most);
-        // Another node may have repaired the others since their last comparison.
+        // Compare the due files that were not compared above: another node may have repaired them
+        // since.
         let fresh: HashSet<ObjectId> = doubted.into_iter().collect();
         let stale = Vec::from_iter(due.iter().copied().filter(|file| !fresh.contains(file)));
         self.compare_all(&stale, &round).await;
@@ -205,8 +210,8 @@ impl Media {
         }
     }
 
-    /// The files that need a repair now: first those that have not been tried, the least safe ones
-    /// foremost, and then those that have waited longest.
+    /// The files that need a repair now. Untried ones come first, beginning with the least safe.
+    /// Then come those that have waited longest.
     pub(crate) fn due_files(&self) -> Vec<ObjectId> {
         let (now, mut storage_nodes) = (Instant::now(), HashMap::new());
         let mut due = self.inventory.select(|file, entry| {

@@ -194,7 +194,7 @@ impl<'a> Log<'a> {
         if self.departed.contains(&user) {
             return Ok(true);
         }
-        // Retention may have deleted the entry that says so.
+        // Retention may have deleted the entry that recorded the departure.
         let departure = RowKey::Departure(self.group);
         Ok(self.cut_ms > 0 && self.services.row(user.self_group(), departure)?.is_some())
     }
@@ -203,7 +203,8 @@ impl<'a> Log<'a> {
         self.seq(key_of_change(name))
     }
 
-    /// Whether the log has this message of this sender, and nobody has recalled it.
+    /// Whether the log has the message with this `key`, `sender` wrote it, and nobody has recalled
+    /// it.
     pub(super) fn may_edit(&self, key: u64, sender: &[u8]) -> bool {
         let known = self.by_key.get(&key);
         known.is_some_and(|known| {
@@ -211,7 +212,7 @@ impl<'a> Log<'a> {
         })
     }
 
-    /// Whether `version` is the newest one of the message.
+    /// Whether `version` is the newest version of `message`. Both are keys of entries.
     pub(super) fn is_newest(&self, message: u64, version: u64) -> bool {
         self.seq(message)
             .is_some_and(|seq| *self.changed.get(&seq).unwrap_or(&message) == version)
@@ -221,7 +222,7 @@ impl<'a> Log<'a> {
         self.by_key.get(&key).map(|known| known.print)
     }
 
-    /// The files that a message has now. `None`: it was recalled, or has expired.
+    /// Returns the current attachments of a message, or `None` if it was recalled or has expired.
     pub(super) fn files(&self, key: u64) -> Result<Option<Vec<Attachment>>, Fault> {
         let Some(seq) = self.seq(key) else {
             return Ok(None);
@@ -231,14 +232,14 @@ impl<'a> Log<'a> {
         let Some(message) = found.entries.first().filter(|entry| !entry.is_erased()) else {
             return Ok(None);
         };
-        // An edit without files keeps those of the message.
+        // An edit without attachments keeps the earlier ones.
         let versions = found.changes.iter().chain([message]);
         let mut contents = versions.filter_map(|entry| Content::decode(entry.body.clone()).ok());
         let newest = contents.find(|content| !content.attachments.is_empty());
         Ok(Some(newest.unwrap_or_default().attachments))
     }
 
-    /// For each of these times, the first entry behind all that were said until then.
+    /// Maps each of these times to the first seq that follows all entries written up to that time.
     pub(super) fn first_seqs_after(&self, times_ms: BTreeSet<u64>) -> BTreeMap<u64, u64> {
         let mut firsts: BTreeMap<u64, u64> = times_ms.into_iter().map(|ms| (ms, 1)).collect();
         for known in self.by_key.values() {
@@ -254,7 +255,7 @@ impl<'a> Log<'a> {
         firsts
     }
 
-    /// Adds those of the messages that the log lacks.
+    /// Appends those of the `entries` that are not in the log yet.
     pub(super) fn append(&mut self, entries: &[NewEntry]) -> anyhow::Result<()> {
         for entry in self.commit(entries)? {
             self.remember(
@@ -280,14 +281,16 @@ impl<'a> Log<'a> {
             append,
             ..NewEntry::default()
         };
-        // A change to the current value makes no entry, so only the log knows the outcome.
+        // Setting a value that is already set creates no entry, so read the log to learn the
+        // outcome.
         match self.commit(&[entry])?.is_empty() {
             true => Ok(()),
             false => self.catch_up(),
         }
     }
 
-    /// Returns the entries that follow the last known one now.
+    /// Commits the `entries` that the log lacks, and returns them. They directly follow
+    /// `self.last`.
     fn commit<'e>(&mut self, entries: &'e [NewEntry]) -> anyhow::Result<Vec<&'e NewEntry>> {
         for _ in 0..ATTEMPTS {
             let lacking = entries.iter().filter(|entry| self.seq(entry.key).is_none());
@@ -329,7 +332,8 @@ impl<'a> Log<'a> {
             };
             PastEntry {
                 append: Some(append),
-                // An entry without a time would count as new, and none is from the future.
+                // An entry with the time 0 would not count as imported, and none may be dated in
+                // the future.
                 said_ms: entry.said_ms.min(hlc.millis()).max(1),
                 poll_closed: entry.is_poll_closed,
             }
@@ -337,7 +341,7 @@ impl<'a> Log<'a> {
         Ok(entries.iter().map(place).collect())
     }
 
-    /// Changes a member now, with the rights of an owner.
+    /// Applies a moderation action to a member, with the current time and the rights of an owner.
     pub(super) fn moderate(&mut self, user: UserId, append: Append) -> anyhow::Result<()> {
         let port = &self.services.cluster_port;
         let (hlc, node) = (port.stamp()?, port.node());

@@ -15,11 +15,12 @@ use super::log::{Log, NewEntry};
 use super::people::nick;
 use crate::format::{Message, MessageKind, key_of};
 
-/// Entries in one command, and their bytes. Other groups of the shard wait while it is applied.
+/// Maximum number of entries in one command (`BATCH`), and of their bytes (`BATCH_BYTES`). Other
+/// groups of the shard wait while the command is applied.
 const BATCH: usize = 250;
 const BATCH_BYTES: usize = 256 * 1024;
 
-/// What the messages of a group have shown.
+/// What the import has counted and collected while it read the messages of a group.
 #[derive(Default)]
 pub(super) struct Summary {
     pub(super) added: u64,
@@ -34,7 +35,7 @@ pub(super) struct Messages<'a, 'l> {
     import: &'a Import<'a>,
     log: &'l mut Log<'a>,
     contents: Contents<'a>,
-    /// Retention would delete what is older, in milliseconds since 1970.
+    /// Retention would delete messages older than this time, in milliseconds since 1970.
     kept_since_ms: u64,
     waiting: Vec<NewEntry>,
     waiting_bytes: usize,
@@ -66,7 +67,8 @@ impl<'a, 'l> Messages<'a, 'l> {
         self.log.seq(key).is_some() || self.waiting.iter().any(|entry| entry.key == key)
     }
 
-    /// In Matrix everybody can send an edit of any message, and readers ignore those of others.
+    /// Whether `author` wrote the message with this `key`, and so may edit it. In Matrix anybody
+    /// can send an edit of any message, and readers ignore edits that are not the author's.
     fn may_edit(&self, key: u64, author: &str) -> bool {
         let sender = self.import.people.user(author).map(|user| user.to_bytes());
         let sender = sender.unwrap_or_default();
@@ -74,8 +76,9 @@ impl<'a, 'l> Messages<'a, 'l> {
         self.log.may_edit(key, &sender) || self.waiting.iter().any(is_it)
     }
 
-    /// Deleted messages do not return by accident, even if the period is longer now. They would go
-    /// to the end of the log, where members see them who joined later: only a direct chat has none.
+    /// Returns the reason to skip a message from the part of the log that retention has deleted,
+    /// even if the retention period is longer now. The message would go to the end of the log,
+    /// where members who joined later would see it. Only a direct chat has no such members.
     fn why_it_stays_deleted(&self, message: &Message) -> Option<&'static str> {
         match self.log.group.class() {
             _ if message.time_ms >= self.log.cut_ms => None,
@@ -87,7 +90,7 @@ impl<'a, 'l> Messages<'a, 'l> {
         }
     }
 
-    /// Adds a message. Files beyond the limit of an entry follow in messages of their own.
+    /// Adds a message. Attachments beyond the limit for one entry go into additional messages.
     pub(super) fn add(&mut self, mut message: Message) -> anyhow::Result<()> {
         self.import.progress.lock().messages += 1;
         if message.recalled || message.erase_at_ms > 0 {
@@ -100,7 +103,7 @@ impl<'a, 'l> Messages<'a, 'l> {
         if further.is_empty() {
             return Ok(());
         }
-        // An edit names the files of its message again.
+        // An edit repeats the attachments of its message, so it gets no additional messages.
         if !message.edits.is_empty() || !self.may_edit(key_of(&message.id), &message.author) {
             return Ok(());
         }
@@ -119,7 +122,7 @@ impl<'a, 'l> Messages<'a, 'l> {
         Ok(())
     }
 
-    /// `counts`: as how many messages of the archive the report counts it.
+    /// Adds one entry. `counts` is the number of source messages for which it counts in the report.
     fn add_part(&mut self, message: &Message, counts: u64) -> anyhow::Result<()> {
         let (key, target) = (key_of(&message.id), key_if_any(&message.edits));
         if message.id.is_empty() || message.time_ms == 0 {
@@ -172,12 +175,13 @@ impl<'a, 'l> Messages<'a, 'l> {
         Ok(())
     }
 
-    /// The first message of the thread of a message; `None`: it begins one, or is in none.
+    /// Returns the key of the root of the message's thread; `None` if it is the root, or in no
+    /// thread.
     fn thread_of(&mut self, message: &Message, key: u64) -> Option<u64> {
         if !message.edits.is_empty() {
             return None;
         }
-        // A beginning that arrives after its replies joins their thread.
+        // A root that arrives after its replies becomes a reply in their thread.
         let named = key_if_any(&message.thread).unwrap_or(key);
         let first = match self.log.stand_ins.get(&named) {
             Some(stand_in) => *stand_in,
@@ -210,7 +214,8 @@ impl<'a, 'l> Messages<'a, 'l> {
         if !own_versions.any(|own| self.log.is_newest(message, own)) {
             return Ok(());
         }
-        // With another text it can be another post. An edit brings its files itself.
+        // If the text differs, this may be a different post. If it is an edit, it brings its own
+        // files.
         if version.numbered.is_some() && print.text != Print::of(version).text {
             return Ok(());
         }
@@ -256,7 +261,8 @@ impl<'a, 'l> Messages<'a, 'l> {
                 .collect(),
             holds: content::holds(content),
             also_in_group: message.also_in_group,
-            // An import has no device, so this field names the beginning that a reply stands for.
+            // Imported entries have no device, so the field is reused: in a reply that replaces the
+            // missing root of its thread, it holds the key of that root.
             device: match (thread, target) {
                 (None, None) => key_if_any(&message.thread).unwrap_or(0),
                 _ => 0,

@@ -1,7 +1,7 @@
-//! Decides who the people of a pack are in this cluster, and creates those who are new.
+//! Maps the people of a pack to users of this cluster, and creates the users who are new.
 //!
-//! Nobody has verified the name or the e-mail address of an account. An import therefore never gives
-//! a history to an account that it has not created, unless the operator says so.
+//! Nobody has verified the name or the e-mail address of an account. An import therefore never
+//! assigns messages to an account that no import has created, unless the operator says so.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -20,14 +20,15 @@ use crate::format::Person;
 use crate::report::PersonReport;
 use crate::services::{Services, patiently};
 
-/// The realm of people who had left before the import. Nobody can sign in there.
+/// The realm (namespace of identities) for people who had left the source before the import. Nobody
+/// can sign in to it.
 const FORMER_REALM: &str = "folkmoot:imported";
-/// People whom the node looks up or creates at the same time.
+/// Maximum number of people that the node looks up or creates concurrently.
 const AT_ONCE: usize = 32;
-/// Most names that an error lists.
+/// Maximum number of people that an error message lists.
 const LISTED: usize = 20;
 
-/// A name that others can see.
+/// Cleans and shortens a name for use as a display name.
 pub(super) fn nick(name: &str) -> String {
     text::cut(&text::clean_name(name), limits::NICK_MAX)
         .trim_end()
@@ -36,7 +37,7 @@ pub(super) fn nick(name: &str) -> String {
 
 /// How a person signs in.
 enum Identity {
-    /// As this user always has.
+    /// The person is this existing user, whose way of signing in does not change.
     User(UserId),
     Account(String),
     Subject(String),
@@ -44,33 +45,33 @@ enum Identity {
         issuer: String,
         sub: String,
     },
-    /// Not at all.
+    /// The person has left the source, and cannot sign in.
     Former,
 }
 
-/// For whom the account with the name of a person was made.
+/// For whom the existing account with a person's name was created.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Holder {
     /// There is no such account.
     Nobody,
     ThisPerson,
     OtherImported,
-    /// No import has made it.
+    /// The account exists, but no import has created it.
     Unknown,
 }
 
-/// The names of the accounts that imports of one source have made.
+/// The names of the accounts that earlier imports from the same source have created.
 #[derive(Default)]
 struct Accounts {
-    /// By the marks of their people.
+    /// Account names by the person's mark, which is `SOURCE:ID`.
     by_mark: BTreeMap<String, Vec<String>>,
-    /// Those of people whom the pack lacks, by their e-mail addresses in lower case.
+    /// Account names of people who are not in this pack, by their e-mail address in lower case.
     unclaimed: BTreeMap<String, String>,
 }
 
 pub(super) struct Plan {
     person: Person,
-    /// Names the person among those of all imports.
+    /// `SOURCE:ID`, which identifies the person across all imports.
     mark: String,
     identity: Identity,
     user: Option<UserId>,
@@ -81,7 +82,7 @@ pub(super) struct Plan {
     has_left: bool,
 }
 
-/// Finds the people in the cluster, and changes nothing.
+/// Looks up the people in the cluster and returns a plan for each. Changes nothing.
 pub(super) async fn plan(
     services: &Services,
     source: &str,
@@ -105,7 +106,9 @@ fn mark_of(source: &str, person: &Person) -> String {
     format!("{source}:{}", person.id)
 }
 
-/// People change their names between two exports. No index has the marks, so this reads all users.
+/// Finds the accounts that earlier imports from `source` have created. It matches them by mark
+/// (`SOURCE:ID`), because names can change between exports. Marks are not indexed, so this reads
+/// all users.
 async fn imported_accounts(
     services: &Services,
     source: &str,
@@ -159,7 +162,7 @@ async fn imported_accounts(
     }
 }
 
-/// Refuses to give a person the user of somebody else, unless the operator has said so.
+/// Fails if a person would be mapped to somebody else's user, unless the operator has asked for it.
 fn check_distinct(plans: &[Plan]) -> anyhow::Result<()> {
     let mut counts: BTreeMap<String, usize> = BTreeMap::new();
     for plan in plans {
@@ -171,7 +174,8 @@ fn check_distinct(plans: &[Plan]) -> anyhow::Result<()> {
         let is_shared = counts.get(&plan.destination()) > Some(&1);
         let id = &plan.person.id;
         let target = match (plan.holder, is_shared) {
-            // The other one gets a line, or the operator has named this account for them.
+            // No conflict for this person. If somebody else wants the same account, that person
+            // gets a line, or the operator has mapped them to it.
             (Holder::ThisPerson, _) | (Holder::Nobody, false) => continue,
             (Holder::Unknown, false) => plan.signs_in_as(),
             (Holder::OtherImported, _) | (_, true) => match &plan.identity {
@@ -195,8 +199,9 @@ fn check_distinct(plans: &[Plan]) -> anyhow::Result<()> {
     Ok(())
 }
 
-/// Where the name is the id, as in Mattermost, only the address hints at a renamed person. It may
-/// also have gone to a successor, so the operator decides.
+/// Fails if a new person has the e-mail address of an imported person who is not in this pack.
+/// Where the name is the id, as in Mattermost, that is the only hint of a rename. But the address
+/// may also have passed to a successor, so the operator decides.
 fn check_renamed(plans: &[Plan], accounts: &Accounts) -> anyhow::Result<()> {
     let line = |plan: &Plan| {
         let person = &plan.person;
@@ -218,9 +223,10 @@ fn check_renamed(plans: &[Plan], accounts: &Accounts) -> anyhow::Result<()> {
     Ok(())
 }
 
-/// Without kinds, a guest of the source would have all rights here.
+/// Fails if a new person has a restricted kind, but this cluster does not use kinds. A guest of the
+/// source would then have all rights here.
 fn check_kinds(services: &Services, plans: &[Plan]) -> anyhow::Result<()> {
-    // For the guests of other products, the import has closed all groups.
+    // Guests from other chat products are exempt: the import has closed all groups because of them.
     let is_limited = |plan: &&Plan| {
         !plan.person.guest && !["", kinds::MEMBER].contains(&plan.person.kind.as_str())
     };
@@ -240,7 +246,8 @@ fn check_kinds(services: &Services, plans: &[Plan]) -> anyhow::Result<()> {
 pub(super) struct Leaver {
     pub(super) user: UserId,
     pub(super) title: String,
-    /// An import has made the account, and it has no role for which the cluster may need it.
+    /// Whether the import may disable the user: an import created the account, and it has no role
+    /// for which the cluster may need it.
     pub(super) may_disable: bool,
 }
 
@@ -273,7 +280,8 @@ pub(super) async fn leavers(services: &Services, plans: &[Plan]) -> Result<Vec<L
 }
 
 pub(super) async fn create(services: &Services, plans: &mut [Plan]) -> anyhow::Result<()> {
-    // People whom the operator has made one user must not both create its account.
+    // People whom the operator has mapped to one user are handled in turn, so that its account is
+    // created only once.
     let mut by_user: BTreeMap<String, Vec<&mut Plan>> = BTreeMap::new();
     for plan in plans {
         by_user.entry(plan.destination()).or_default().push(plan);
@@ -291,7 +299,7 @@ pub(super) async fn create(services: &Services, plans: &mut [Plan]) -> anyhow::R
     creations.buffer_unordered(AT_ONCE).try_collect().await
 }
 
-/// Reads what `--map` says about a person.
+/// Resolves the `target` that `--map` gives for a person to an identity.
 async fn named_identity(services: &Services, target: &str) -> anyhow::Result<Identity> {
     Ok(match PersonName::parse(target)? {
         PersonName::Sub(sub) if !sub.starts_with("account:") => Identity::Subject(sub.to_owned()),
@@ -315,7 +323,7 @@ async fn named_identity(services: &Services, target: &str) -> anyhow::Result<Ide
         PersonName::Plain(_) => bail!(
             "{target} must be account:NAME, sub:SUB, provider:NAME:SUB, mail:ADDRESS or the id of a user"
         ),
-        // These name only people who exist.
+        // These forms can only refer to existing users.
         PersonName::Mail(_) | PersonName::Sub(_) | PersonName::Account(_) => {
             let asker = Asker::Operator(&services.realm);
             Identity::User(patiently(|| find_person(&*services.cluster_port, asker, target)).await?)
@@ -377,7 +385,8 @@ impl Plan {
         {
             name.clone_from(first);
         }
-        // About its own users, the cluster knows more than a pack does.
+        // The person is one of this cluster's own users, about whom it knows more than the pack
+        // does.
         let is_own = !is_named && matches!(identity, Identity::User(_));
         let mut plan = Self {
             has_left: person.disabled && !person.outsider && !is_own,
@@ -409,7 +418,7 @@ impl Plan {
         Ok(former.await?.is_none())
     }
 
-    /// Equal for people who would become one user.
+    /// A key that is equal for all people who would become the same user.
     fn destination(&self) -> String {
         match (self.user, &self.identity) {
             (Some(user), _) => user.to_string(),
@@ -453,7 +462,7 @@ impl Plan {
         Ok(())
     }
 
-    /// Also completes a user whose creation was interrupted.
+    /// Creates the person's user, or completes one whose creation was interrupted.
     async fn create(&self, services: &Services) -> Result<UserId, Fault> {
         let (sign_in, person) = (&services.sign_in, &self.person);
         let nick = nick(&person.name);
@@ -490,7 +499,8 @@ impl Plan {
         Ok(user)
     }
 
-    /// A guest of the source is no colleague here, also if the team is turned on later.
+    /// Sets the kind and the end of access that the person has in the source. So a guest there does
+    /// not become a full member here, even if the team is turned on later.
     async fn give_kind(&self, services: &Services, user: UserId) -> Result<(), Fault> {
         let (cluster_port, person) = (&*services.cluster_port, &self.person);
         let kind = text::cut(&person.kind, limits::team::KIND_NAME_MAX);
@@ -499,7 +509,7 @@ impl Plan {
             return Ok(());
         }
         let set = SetKind {
-            // Each decision of an operator is later, and so stays.
+            // The lowest timestamp, so that any decision of an operator overrides this one.
             hlc: 1,
             kind: Some(kind.to_owned()),
             until_ms: Some(person.until_ms),
@@ -532,7 +542,7 @@ impl Plan {
     }
 }
 
-/// A person of the pack in the cluster.
+/// A person of the pack, with the user who represents them in the cluster.
 pub(super) struct Resident {
     pub(super) user: UserId,
     pub(super) nick: String,
@@ -571,7 +581,8 @@ impl People {
         Self { by_id, ids }
     }
 
-    /// Of several people who are this user, one who has not left.
+    /// Returns the person who is mapped to this user. If there are several, prefers one who has not
+    /// left.
     pub(super) fn of_user(&self, user: UserId) -> Option<&Resident> {
         self.get(self.ids.get(&user)?)
     }

@@ -18,7 +18,8 @@ struct Twin {
     is_edited: bool,
 }
 
-/// The ids in the log of those messages at `path` that have another one in the pack.
+/// Returns the twins in the file at `path` whose id in the log differs from their id in the pack,
+/// as a map from the id in the pack to the id in the log.
 pub(super) fn moved(
     import: &Import,
     log: &Log,
@@ -79,7 +80,8 @@ pub(super) fn moved(
     Ok(moved)
 }
 
-/// The ids that the twins have in the log, or get there. `in_log` gives the print of an id.
+/// Returns for each twin the id that it has in the log, or will get there. `in_log` returns the
+/// fingerprint of the logged message with a given id.
 fn place(stem: &str, twins: &[Twin], in_log: impl Fn(&str) -> Option<Print>) -> Vec<String> {
     let own: BTreeSet<&String> = twins.iter().map(|twin| &twin.id).collect();
     let numbered = || (1..).map(|number| numbered_id(stem, number));
@@ -96,14 +98,16 @@ fn place(stem: &str, twins: &[Twin], in_log: impl Fn(&str) -> Option<Print>) -> 
         |twin, print| twin.print.text == print.text,
     ];
     assign(by_text, twins, &mut free, &mut ids);
-    // Nobody knows the text of a recalled post. Each remaining twin can be it, so none may return.
+    // The text of a recalled post is unknown. Any unmatched twin could be that post, so none of
+    // them may be imported.
     let mut recalled = free.iter().filter(|(_, print)| **print == Print::default());
     if let Some((last, _)) = recalled.clone().next_back() {
         for id in ids.iter_mut().filter(|id| id.is_none()) {
             *id = Some(recalled.next().map_or(last, |(id, _)| id).clone());
         }
     }
-    // The post was edited in the source, or another version has converted its text.
+    // Guess the rest: the post was edited in the source, or another version of the importer
+    // converted its text differently.
     let by_guess: [Rule; 2] = [|twin, _| twin.is_edited, |_, _| true];
     assign(by_guess, twins, &mut free, &mut ids);
     let mut kept: BTreeSet<&String> = own.clone();
@@ -120,10 +124,10 @@ fn place(stem: &str, twins: &[Twin], in_log: impl Fn(&str) -> Option<Print>) -> 
         .collect()
 }
 
-/// Whether a twin can be the post with this print.
+/// Tests whether a twin can be the logged post with this fingerprint.
 type Rule = fn(&Twin, &Print) -> bool;
 
-/// Gives the twins without an id the free ones that fit, if possible their own.
+/// Gives each twin without an id one of the `free` ids that a rule accepts, preferably its own.
 fn assign(
     rules: [Rule; 2],
     twins: &[Twin],
@@ -149,7 +153,7 @@ fn assign(
     }
 }
 
-/// Gives a message its id in the log, and those of its thread and of what it edits.
+/// Replaces the ids in a message (its own, its thread's and its edit target's) by those in the log.
 pub(super) fn rename(message: &mut Message, ids: &BTreeMap<String, String>) {
     if let Some(target) = ids.get(&message.edits) {
         message.id = message.id.replacen(&message.edits, target, 1);

@@ -7,16 +7,16 @@ use std::io;
 use std::ops::Range;
 use std::os::unix::fs::FileExt;
 
-/// Reads and writes for one file. A video needs one for each fragment, and for each chunk of a
-/// track with metadata.
+/// Maximum number of reads and writes for one file. A video needs one for each fragment, and for
+/// each chunk of a metadata track.
 const STEPS_MAX: u64 = 2_000_000;
-/// How often the reads and writes may cover the whole file.
+/// Maximum total of the bytes read and written, as a multiple of the file's size.
 const PASSES_MAX: u64 = 8;
 /// The largest box that is read into memory, in bytes.
 const READ_MAX: u64 = 16 * 1024 * 1024;
-/// Zeros that are written at once.
+/// A buffer of zeros for overwriting data in blocks.
 static ZEROS: [u8; 64 * 1024] = [0; 64 * 1024];
-/// The size and the name of a box.
+/// Length of a box's header, which holds its size and its name.
 const HEADER_BYTES: u64 = 8;
 
 /// The error for a file whose metadata cannot be found reliably.
@@ -30,7 +30,7 @@ pub(super) struct Atom {
     pub(super) name: [u8; 4],
     start: u64,
     pub(super) content: Range<u64>,
-    /// The box claims to go on behind the end of its parent or of the file.
+    /// The box claims to extend past the end of its parent or of the file.
     pub(super) is_cut_off: bool,
 }
 
@@ -57,7 +57,7 @@ impl<'a> BoxFile<'a> {
         })
     }
 
-    /// Counts one step of work on so many bytes.
+    /// Counts one read or write of `bytes` bytes. Fails once the file's limit of work is exceeded.
     pub(super) fn count_step(&self, bytes: u64) -> io::Result<()> {
         self.steps.set(self.steps.get() + 1);
         self.bytes.set(self.bytes.get().saturating_add(bytes));
@@ -116,17 +116,18 @@ impl<'a> BoxFile<'a> {
         Ok(atoms)
     }
 
-    /// The boxes in a box, behind `fields` bytes of its own.
+    /// Lists the boxes inside `parent`, skipping the first `fields` bytes, which are its own
+    /// fields.
     pub(super) fn children(&self, parent: &Atom, fields: u64) -> io::Result<Vec<Atom>> {
         self.list(parent.content.start + fields..parent.content.end)
     }
 
-    /// The boxes in the first box with this name. Empty if there is none.
+    /// Lists the children of the first box with this name. Empty if there is no such box.
     pub(super) fn children_of(&self, atoms: &[Atom], name: &[u8; 4]) -> io::Result<Vec<Atom>> {
         find(atoms, name).map_or(Ok(Vec::new()), |parent| self.children(parent, 0))
     }
 
-    /// Overwrites bytes with zeros, as far as the file has them.
+    /// Overwrites `length` bytes from `start` with zeros, but not past the end of the file.
     pub(super) fn zero(&self, start: u64, length: u64) -> io::Result<()> {
         let end = start.saturating_add(length).min(self.size);
         self.count_step(end.saturating_sub(start))?;
@@ -137,7 +138,7 @@ impl<'a> BoxFile<'a> {
         Ok(())
     }
 
-    /// Replaces the name at this position by one that readers skip.
+    /// Overwrites the four-byte name at the offset `at` with `free`, which readers skip.
     pub(super) fn rename_to_free(&self, at: u64) -> io::Result<()> {
         self.file.write_all_at(b"free", at)
     }

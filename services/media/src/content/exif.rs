@@ -7,9 +7,9 @@ use image::metadata::Orientation;
 
 use super::{read_up_to, skip};
 
-/// Stands before the metadata in a JPEG. Some programs also write it in other formats.
+/// The prefix of EXIF metadata in a JPEG. Some programs also write it in other formats.
 pub(super) const PREFIX: &[u8] = b"Exif\0\0";
-/// Bytes of the metadata in which the orientation is looked for.
+/// Maximum number of bytes of the metadata that are searched for the orientation.
 const SEARCHED: u64 = 1024 * 1024;
 
 /// Consumes `length` bytes of EXIF metadata, and returns metadata with only their orientation.

@@ -10,7 +10,7 @@ const END: u8 = 0x3b;
 /// The extension with the delay and the transparent colour of a picture.
 const CONTROL: u8 = 0xf9;
 const APPLICATION: u8 = 0xff;
-/// The applications whose data has the number of loops or the colour profile.
+/// The application extensions that are kept: they hold the loop count or the colour profile.
 const KEPT: [&[u8]; 3] = [b"NETSCAPE", b"ANIMEXTS", b"ICCRGBG1"];
 
 /// Copies a GIF without metadata. Like browsers, it accepts a file that ends too early.
@@ -24,7 +24,7 @@ pub(super) fn copy(input: &mut impl Read, output: &mut impl Write) -> io::Result
                 let Some(header) = read_array::<9>(input)? else {
                     break;
                 };
-                // The colours, and the size of the codes.
+                // The local colour table, and one byte with the LZW code size.
                 let length = table_bytes(header[8]) + 1;
                 let colours = read_up_to(input, length)?;
                 if (colours.len() as u64) < length {
@@ -46,7 +46,7 @@ pub(super) fn copy(input: &mut impl Read, output: &mut impl Write) -> io::Result
                     copy_blocks(first, input, &mut io::sink())?;
                 }
             }
-            // Some programs end the data of a picture twice.
+            // Some programs write the terminator of a picture's data twice.
             Some([0]) => {}
             _ => break,
         }

@@ -1,5 +1,5 @@
-//! The items of HEIF, HEIC and AVIF pictures (ISO/IEC 23008-12). The box `meta` describes the
-//! pictures and their metadata alike, so it must stay.
+//! Handles the items of HEIF, HEIC and AVIF pictures (ISO/IEC 23008-12). The box `meta` describes
+//! both the pictures and their metadata, so it cannot be erased as a whole.
 
 use std::collections::BTreeSet;
 use std::fs::File;
@@ -18,7 +18,7 @@ pub(super) fn has_pictures(file: &BoxFile, meta: &Atom) -> io::Result<bool> {
     Ok(find(&atoms, b"pitm").or(find(&atoms, b"iinf")).is_some())
 }
 
-/// Overwrites the items with metadata with zeros, and gives them a type that readers skip.
+/// Zeroes the items that hold metadata, and changes their type to one that readers skip.
 pub(super) fn erase_metadata(file: &BoxFile, meta: &Atom) -> io::Result<()> {
     let atoms = file.children(meta, VERSION_BYTES)?;
     let Some(list) = find(&atoms, b"iinf") else {
@@ -112,7 +112,7 @@ pub(super) fn dimensions(file: &File) -> io::Result<(u32, u32)> {
                 fields.version_and_flags()?;
                 sides = Some((fields.number(4)? as u32, fields.number(4)? as u32));
             }
-            // In quarters of a turn.
+            // The rotation, in quarter turns.
             b"irot" => is_turned = fields.number(1)? % 2 == 1,
             _ => {}
         }

@@ -10,7 +10,7 @@ const SCAN: u8 = 0xda;
 const JFIF: u8 = 0xe0;
 const EXIF: u8 = 0xe1;
 const PROFILE: u8 = 0xe2;
-/// Says how the colours are stored.
+/// The marker of the Adobe segment, which says how the colours are stored.
 const ADOBE: u8 = 0xee;
 const COMMENT: u8 = 0xfe;
 
@@ -27,7 +27,7 @@ pub(super) fn copy(input: &mut impl BufRead, output: &mut impl Write) -> io::Res
         let marker = match marker {
             None => break,
             Some(START | END) if has_picture => break,
-            // A byte of the picture, or a restart.
+            // An escaped byte of picture data, or a restart marker: no segment follows.
             Some(marker @ (..0xc0 | 0xd0..=END)) => {
                 if is_in_scan {
                     output.write_all(&[0xff, marker])?;
@@ -51,7 +51,7 @@ pub(super) fn copy(input: &mut impl BufRead, output: &mut impl Write) -> io::Res
     output.write_all(&[0xff, END])
 }
 
-/// What remains of the content of a segment.
+/// Returns the part of a segment's content to keep, or `None` to drop the segment.
 fn kept_part(marker: u8, content: Vec<u8>) -> io::Result<Option<Vec<u8>>> {
     let is_kept = match marker {
         EXIF if content.starts_with(exif::PREFIX) => {
@@ -95,7 +95,8 @@ pub(super) fn has_one_scan(jpeg: &[u8]) -> bool {
     let mut components = None;
     while let [0xff, marker, high, low, content @ ..] = rest {
         match *marker {
-            // The frame of a sequential JPEG, and of the other kinds.
+            // Start-of-frame markers: 0xc0 and 0xc1 are sequential, 0xc2 is progressive, 0xc3 is
+            // lossless.
             0xc0 | 0xc1 => components = content.get(5),
             0xc2 | 0xc3 => return false,
             SCAN => return components.is_some() && components == content.first(),

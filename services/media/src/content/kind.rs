@@ -1,5 +1,5 @@
-//! Finds the type of a file by its content. What the client says only decides between types that
-//! look alike.
+//! Detects the MIME type of a file from its content. The type that the client claims only decides
+//! between types that look alike.
 
 use folkmoot_wire::limits;
 
@@ -31,10 +31,11 @@ const SHOWN: &[&str] = &[
     "audio/x-flac",
 ];
 
-/// Types whose files are a common container with other types inside.
+/// Generic container types, on which more specific formats are built.
 const CONTAINERS: &[&str] = &["application/zip", "application/x-ole-storage", "text/xml"];
 
-/// The type of a file that starts with `start`. The client says that it is `claimed`.
+/// Returns the MIME type of a file that begins with `start`. `claimed` is the type that the client
+/// gave.
 pub(crate) fn of(start: &[u8], claimed: &str) -> String {
     let claimed = claimed.split(';').next().unwrap_or_default().trim();
     let claimed = claimed.to_ascii_lowercase();
@@ -64,7 +65,8 @@ pub(crate) fn is_shown(kind: &str) -> bool {
     SHOWN.contains(&kind)
 }
 
-/// Sounds and videos share their containers, and only the sender knows which one it is.
+/// Whether `claimed` uses the same container as the detected type `found`. Audio and video share
+/// their containers, and only the sender knows which of the two a file is.
 fn is_sound_of(claimed: &str, found: &str) -> bool {
     let same = |video: &str, sound: &str| found == video && claimed == sound;
     same("video/webm", "audio/webm")

@@ -10,10 +10,11 @@ use std::path::Path;
 
 use super::{gif, jpeg, movie, png, read_up_to, webp};
 
-/// Which file is free of metadata.
+/// Where the result is after the metadata was removed: in the upload or in the copy.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Cleaned {
-    /// The upload itself, which has kept its size. Files of other formats stay as they are.
+    /// The upload was cleaned in place, and has kept its size. A file of an unsupported format is
+    /// unchanged.
     InPlace,
     Copy,
 }

@@ -1,4 +1,4 @@
-//! Erases the metadata in files of boxes: MP4, M4V, M4A, QuickTime, 3GP, HEIF and AVIF.
+//! Erases the metadata in the box-based formats: MP4, M4V, M4A, QuickTime, 3GP, HEIF and AVIF.
 
 use std::fs::File;
 use std::io;
@@ -6,7 +6,7 @@ use std::io;
 use super::boxes::{Atom, BoxFile, Fields, damaged, find};
 use super::heif;
 
-/// The boxes with which such a file begins. Old QuickTime files have no `ftyp`.
+/// The boxes with which a file of these formats can begin. Old QuickTime files have no `ftyp`.
 const FIRST: [&[u8; 4]; 7] = [
     b"ftyp", b"moov", b"mdat", b"wide", b"free", b"skip", b"pnot",
 ];
@@ -15,7 +15,7 @@ const FIRST: [&[u8; 4]; 7] = [
 const ERASED: [&[u8; 4]; 9] = [
     b"udta", b"meta", b"uuid", b"XMP_", b"xml ", b"free", b"skip", b"mpvd", b"sefd",
 ];
-/// The start of the `uuid` box that tells players that a video shows all directions.
+/// The start of the `uuid` box that marks a 360° video.
 const SPHERICAL: &[u8] = b"\xff\xcc\x82\x63\xf8\x55\x4a\x93";
 /// The brand of Canon's raw photos, which cannot be developed without their `uuid` boxes.
 const CANON_RAW: &[u8] = b"crx ";
@@ -102,7 +102,7 @@ fn erase_samples(file: &BoxFile, tables: &[Atom]) -> io::Result<()> {
     let (mut offsets, mut runs, mut sizes) = (Fields(&offsets), Fields(&runs), Fields(&sizes));
     let (common_size, mut samples_left) = (sizes.number(4)?, sizes.number(4)?);
     runs.number(4)?;
-    // A run of chunks with the same number of samples: its first chunk, and that number.
+    // Reads the next run of chunks with equal sample counts, as (first chunk, samples per chunk).
     let mut next_run = || {
         let run = (runs.number(4).ok()?, runs.number(4).ok()?);
         runs.number(4).ok().map(|_description| run)

@@ -17,7 +17,7 @@ use super::{heif, jpeg, read_up_to};
 
 /// The longest side of a preview, in pixels.
 const PREVIEW_SIDE: u32 = 640;
-/// A picture with at most these bytes needs no preview if it is not longer than one.
+/// A picture of at most this many bytes needs no preview, unless a side exceeds `PREVIEW_SIDE`.
 const SMALL: usize = 128 * 1024;
 /// Quality of a preview, from 1 to 100.
 const QUALITY: u8 = 78;
@@ -25,12 +25,12 @@ const QUALITY: u8 = 78;
 const GROUND: [u32; 3] = [0x9b, 0xa1, 0xa0];
 /// The longest side of the picture from which the placeholder is made.
 const PLACEHOLDER_SIDE: u32 = 100;
-/// The largest colour profile that a preview takes over, in bytes.
+/// Maximum size of a colour profile that is copied into a preview, in bytes.
 const PROFILE_MAX: usize = 1024 * 1024;
-/// Where a colour profile names its colour space.
+/// The byte range of a colour profile that names its colour space.
 const PROFILE_SPACE: std::ops::Range<usize> = 16..20;
 
-/// A smaller JPEG.
+/// A scaled-down JPEG version of a picture.
 pub(crate) struct Preview {
     pub(crate) bytes: Bytes,
     pub(crate) width: u32,
@@ -40,10 +40,10 @@ pub(crate) struct Preview {
 /// A picture that apps can show.
 #[derive(Default)]
 pub(crate) struct Picture {
-    /// Size in pixels, as it is shown.
+    /// Width in pixels, after the orientation is applied. `height` is measured in the same way.
     pub(crate) width: u32,
     pub(crate) height: u32,
-    /// Empty if the node does not decode the picture.
+    /// A blurred placeholder (ThumbHash). Empty if the node does not decode the picture.
     pub(crate) thumbhash: Vec<u8>,
     /// `None`: the picture itself is small, or the node does not decode it.
     pub(crate) preview: Option<Preview>,
@@ -61,8 +61,8 @@ impl Picture {
     }
 }
 
-/// Reads a picture without metadata. `None` if it has another type, is damaged or has too many
-/// pixels.
+/// Decodes a picture whose metadata is already removed. `None` if its type is unsupported, or it is
+/// damaged or has too many pixels.
 ///
 /// # Errors
 /// When the file cannot be read.
@@ -86,7 +86,8 @@ pub(crate) fn read(path: &Path, kind: &str) -> io::Result<Option<Picture>> {
     Ok(decode(&bytes, format, is_whole))
 }
 
-/// Of a picture that is too large to decode, this reads only the header.
+/// Measures a picture, and makes its placeholder and preview. If it is too large to decode, reads
+/// only its header.
 fn decode(bytes: &[u8], format: ImageFormat, is_whole: bool) -> Option<Picture> {
     let reader = ImageReader::with_format(Cursor::new(bytes), format);
     let mut decoder = reader.into_decoder().ok()?;
@@ -130,7 +131,7 @@ fn decode(bytes: &[u8], format: ImageFormat, is_whole: bool) -> Option<Picture> 
     Some(picture)
 }
 
-/// Encodes a picture as a JPEG, on [`GROUND`].
+/// Encodes a picture as a JPEG, with [`GROUND`] behind its transparent parts.
 fn encode(picture: &DynamicImage, profile: Option<Vec<u8>>) -> Option<Bytes> {
     let picture = picture.to_rgba8();
     let on_ground = |x, y| {
@@ -144,7 +145,7 @@ fn encode(picture: &DynamicImage, profile: Option<Vec<u8>>) -> Option<Bytes> {
     let flat = RgbImage::from_fn(picture.width(), picture.height(), on_ground);
     let mut bytes = Vec::new();
     let mut encoder = JpegEncoder::new_with_quality(&mut bytes, QUALITY);
-    // A profile for grey or for printing ink does not fit the colours of the preview.
+    // A greyscale or CMYK profile would not match the RGB colours of the preview.
     if let Some(profile) = profile
         && profile.len() <= PROFILE_MAX
         && profile.get(PROFILE_SPACE) == Some(&b"RGB "[..])

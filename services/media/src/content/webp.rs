@@ -9,9 +9,9 @@ const KEPT: [&[u8; 4]; 7] = [
     b"VP8X", b"VP8 ", b"VP8L", b"ALPH", b"ANIM", b"ANMF", b"ICCP",
 ];
 const HEADER_BYTES: u64 = 12;
-/// Where the header has the number of bytes that follow it.
+/// The offset of the header's size field, which counts the bytes that follow it.
 const SIZE_AT: u64 = 4;
-/// Where a file that begins with a `VP8X` chunk has its flags.
+/// The offset of the flags, in a file that begins with a `VP8X` chunk.
 const FLAGS_AT: u64 = 20;
 const HAS_XMP: u8 = 0b0100;
 const HAS_EXIF: u8 = 0b1000;
