@@ -4,21 +4,24 @@ use std::os::unix::process::CommandExt;
 use std::process::Command;
 use std::{env, io};
 
-/// A node makes and drops millions of small buffers a second. RocksDB keeps the system's allocator:
-/// with mimalloc's feature `override`, the program crashes under libfaketime, and is no faster.
+/// Uses mimalloc, because a node allocates and frees millions of small buffers a second. RocksDB
+/// keeps the system's allocator: with mimalloc's feature `override`, the program crashes under
+/// libfaketime, and is no faster.
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
-/// By default, mimalloc returns free memory to the system after a second, in pieces that split huge
-/// pages. A busy node needs that memory again for its next checkpoint, and pays a fault for each page.
+/// Environment variables that tune mimalloc. By default, it returns free memory to the system after
+/// a second, in pieces that split huge pages. A busy node needs that memory again for its next
+/// checkpoint, and pays a page fault for each page.
 const OPTIONS: [(&str, &str); 2] = [
     ("MIMALLOC_PURGE_DELAY", "10000"),
     ("MIMALLOC_ALLOW_THP", "2"),
 ];
 
-/// Runs this program again in the same process, with those options that the environment lacks:
+/// Re-executes this program in the same process, with those `OPTIONS` that the environment lacks.
 /// mimalloc reads them before `main`, and has no safe function to change them. Returns `None` if
-/// there is nothing to do. After an error, the process no longer ignores `SIGPIPE`.
+/// there is nothing to do, or the error of `exec`, after which the process no longer ignores
+/// `SIGPIPE`.
 pub(crate) fn restart_with_options() -> Option<io::Error> {
     let is_missing = |(name, _): &(&str, &str)| env::var_os(name).is_none();
     let mut args = env::args_os();

@@ -70,9 +70,9 @@ use signals::StopSignals;
 
 /// The default admin address.
 const AT_ADMIN: &str = "127.0.0.1:7445";
-/// How long to wait for each address of the admin API.
+/// Timeout for connecting to each address of the admin API.
 const CONNECT_WAIT: Duration = Duration::from_secs(2);
-/// How long the end of a command waits for threads that still work.
+/// How long an exiting command waits for threads that are still working.
 const RUNTIME_END: Duration = Duration::from_secs(2);
 
 /// The exit code of a node that an operator removed. The systemd unit does not restart it.
@@ -102,10 +102,12 @@ pub fn main() -> ExitCode {
         }
     };
     let ended = runtime.block_on(async {
-        // Before anything else: process 1 of a container misses earlier signals.
+        // Install the handlers first: process 1 of a container misses any signal that arrives
+        // earlier.
         let signals = StopSignals::of_first_process()?;
         if let Some(error) = failed_restart {
-            // The handler stays, so that a closed connection does not end the process.
+            // Install a `SIGPIPE` handler, which outlives the drop, so that a closed connection
+            // does not end the process.
             drop(signal(SignalKind::pipe())?);
             note!(
                 "folkmoot: cannot set the options of the allocator, which costs some speed: {error}"
@@ -113,11 +115,11 @@ pub fn main() -> ExitCode {
         }
         run(&command().get_matches(), signals).await
     });
-    // A name that does not resolve can occupy a thread for many seconds.
+    // Limit the wait, because a name that does not resolve can occupy a thread for many seconds.
     runtime.shutdown_timeout(RUNTIME_END);
     match ended {
         Ok(()) => ExitCode::SUCCESS,
-        // The reader wanted no more, as `head` does.
+        // The reader of the output has closed the pipe, as `head` does.
         Err(error) if error.is::<ReaderGone>() => ExitCode::SUCCESS,
         Err(error) if error.is::<status::Unhealthy>() => ExitCode::FAILURE,
         Err(error) => {
@@ -176,7 +178,7 @@ fn connection_flags() -> [Arg; 2] {
 fn sections() -> Vec<Section> {
     let start = Command::new("start")
         .about("Start the node in the data folder, a new node that joins a cluster, or a development cluster");
-    // A node asks no other one at its admin address.
+    // Hide the connection flags, because a node never calls another node's admin address.
     let start = configured(start).args(connection_flags().map(|flag| flag.hide_short_help(true)));
     let init = Command::new("init").about("Create a new cluster with its first region and this node; run this once");
     let logout = Command::new("logout").about("Revoke the key of `folkmoot login`, and forget it");
@@ -289,7 +291,8 @@ async fn admin_client(matches: &ArgMatches) -> anyhow::Result<AdminClient> {
     if addr.ip().is_unspecified() {
         addr.set_ip(Ipv4Addr::LOCALHOST.into());
     }
-    // Without FOLKMOOT_KEY: older scripts keep the key of their application in that variable.
+    // Ignore `FOLKMOOT_KEY` here, because older scripts keep their application's API key in that
+    // variable.
     AdminClient::at(addr, matches.get_flag("json"))
 }
 

@@ -14,7 +14,7 @@ use crate::node::Node;
 /// Time between two measurements.
 const EVERY: Duration = Duration::from_secs(1);
 const GB: u64 = 1_000_000_000;
-/// The key in gossip, and its values.
+/// `KEY` is the gossip key for the disk's state. `SHORT` and `ENOUGH` are its values.
 const KEY: &str = "disk";
 const SHORT: &str = "short";
 const ENOUGH: &str = "enough";
@@ -35,7 +35,7 @@ impl DiskReserve {
         }
     }
 
-    /// The reserve on the disk with this folder: 0 on another disk than that of the store.
+    /// The reserve for the disk that holds `folder`; 0 if that is not the store's disk.
     pub(crate) fn on_disk_of(&self, folder: &Path) -> u64 {
         // The folder may not exist yet.
         let device = |folder: &Path| {
@@ -84,8 +84,8 @@ impl DiskReserve {
         }
     }
 
-    /// The free bytes with which the node is not short. It needs a little more to recover, so that
-    /// temporary files do not change the answer every second.
+    /// The free bytes below which the node is short of space. A node that is already short needs 5%
+    /// more to recover, so that temporary files do not flip the state every second.
     fn needed(&self, is_short: bool) -> u64 {
         self.bytes + if is_short { self.bytes / 20 } else { 0 }
     }

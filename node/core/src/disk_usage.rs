@@ -1,4 +1,4 @@
-//! Measures what the disk of this node has left, and what shards and groups take of it.
+//! Measures the free space on this node's disk, and how much space shards and groups use.
 
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;
@@ -12,11 +12,11 @@ use folkmoot_storage::{
 use folkmoot_wire::GroupId;
 use rustix::fs::statvfs;
 
-/// The tables whose keys begin with a group, and which have nearly all data.
+/// The tables whose keys begin with a group. They hold nearly all data.
 const TABLES: [Table; 4] = [Table::Log, Table::Heads, Table::Rows, Table::Dedup];
-/// Most pairs that are added up for a range that is not on disk yet.
+/// Maximum number of key-value pairs that are summed to estimate a range that is not on disk yet.
 const PAIRS_MAX: usize = 1_000;
-/// Heads that are read at once.
+/// Number of group heads in one read.
 const HEADS_PAGE: usize = 1_000;
 
 /// The disk with the data folder. All methods may wait for the disk.
@@ -24,7 +24,7 @@ pub struct DiskUsage {
     pub data: PathBuf,
     /// The space that the node keeps free, in bytes.
     pub reserve: u64,
-    /// The files of `store`.
+    /// The RocksDB store beneath `store`, which knows the sizes on disk.
     pub files: Arc<RocksStore>,
     pub store: Arc<dyn Store>,
 }
@@ -67,8 +67,8 @@ impl DiskUsage {
         Ok(sum)
     }
 
-    /// The conversations of these shards with the most entries outside the archive, each with that
-    /// number. Reads the heads of all groups.
+    /// Returns the `count` conversations in `shards` with the most entries outside the archive,
+    /// each with that number. Reads the heads of all their groups.
     pub fn longest_logs(
         &self,
         shards: &[Shard],

@@ -18,12 +18,12 @@ use crate::node::Node;
 
 /// Time between two updates.
 const EVERY: Duration = Duration::from_secs(1);
-/// The node publishes a change of the load by this many percent of its capacity at once.
+/// A change of the load by this many percent of the node's capacity is published immediately.
 const NEWS_PERCENT: u32 = 5;
 /// Number of updates after which the node publishes smaller changes too.
 const PATIENCE: u32 = 15;
 
-/// The keys of the published values.
+/// The gossip keys of the published values.
 const LOAD: &str = "load";
 const VERSION: &str = "version";
 const LOCATION: &str = "location";
@@ -64,16 +64,16 @@ pub(crate) struct DirectoryKeeper {
     pub me: NodeId,
     pub node: Arc<Node>,
     pub steering: Arc<Steering>,
-    /// The folder on the disk whose free space counts.
+    /// The data folder. The free space on its disk is part of the published load.
     pub data: PathBuf,
     pub location: Option<Location>,
     pub(crate) serves_dns: bool,
-    /// The sessions that this node takes.
+    /// The maximum number of sessions on this node.
     pub sessions: usize,
 }
 
 impl DirectoryKeeper {
-    /// Runs until it is dropped.
+    /// Publishes this node's load and updates the list of edges, until the future is dropped.
     pub async fn run(self) {
         self.publish(VERSION, env!("CARGO_PKG_VERSION"));
         if let Some(location) = self.location {
@@ -114,13 +114,14 @@ impl DirectoryKeeper {
             sessions_max: u32::try_from(self.sessions).unwrap_or(u32::MAX),
             cpu_percent: processors.percent(),
             disk_free_percent: free_disk_percent(&self.data),
-            // A maximum of 0 alone would mean that it is unknown.
+            // A node that takes no sessions reports that it is draining, because `sessions_max: 0`
+            // alone means "unknown".
             is_draining: self.sessions == 0 || self.node.edge.is_leaving(),
         }
     }
 }
 
-/// The edges that run, as a node knows them. `own`: its own load.
+/// Lists the running edges, as the node `me` knows them. `own` is that node's own load.
 #[must_use]
 pub fn directory(node: &Node, me: NodeId, own: Load) -> Directory {
     let view = &node.cluster.view;
@@ -135,7 +136,7 @@ pub fn directory(node: &Node, me: NodeId, own: Load) -> Directory {
     let known: Vec<(NodeId, &NodeRecord, Published)> = alive
         .map(|(id, record)| (id, record, Published::of(node, id)))
         .collect();
-    // A node without a location is where the others of its region are.
+    // A node without a location gets that of another node in its region.
     let mut locations = BTreeMap::new();
     for (_, record, published) in &known {
         if let Some(location) = published.location {
@@ -151,8 +152,8 @@ pub fn directory(node: &Node, me: NodeId, own: Load) -> Directory {
         let location = location.or_else(|| locations.get(record.region.as_str()).copied());
         let load = if *id == me { Some(own) } else { published.load };
         let mut load = load.unwrap_or_default();
-        // After its start, this node assumes that one is alive if gossip has not reported it yet.
-        // Clients go there only if this node refuses them.
+        // After its start, this node assumes that nodes which gossip has not reported yet are
+        // alive. Mark them as draining, so that clients go there only if this node refuses them.
         load.is_draining |= record.draining || !(own.is_draining || node.cluster.reaches(*id));
         if *id == me {
             directory.here = location.map(|location| (*region, location));
@@ -170,7 +171,8 @@ pub fn directory(node: &Node, me: NodeId, own: Load) -> Directory {
     directory
 }
 
-/// Whether the other nodes should learn of a new load now.
+/// Whether the load should be published now. `age` is the number of updates since `last` was
+/// published.
 fn is_news(last: Load, now: Load, age: u32) -> bool {
     let percent = |load: Load| load.used_percent();
     last.is_draining != now.is_draining

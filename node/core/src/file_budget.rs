@@ -1,41 +1,44 @@
-//! Divides the limit of open files, so that clients cannot take those of the store.
+//! Divides the limit of open files, so that clients cannot use up the file descriptors that the
+//! store needs.
 
 use folkmoot_storage::RocksOptions;
 use rustix::process::{Resource, getrlimit};
 
-/// Files that no client gets: half for the store's tables, and half for the journal, search,
-/// uploads and links between nodes.
+/// Maximum number of file descriptors that are withheld from clients: half for the store's tables,
+/// and half for the journal, search, uploads and links between nodes.
 const RESERVED_MAX: usize = 2_000;
-/// Connections that no session gets: for handshakes, also those of nodes, and for HTTP requests.
+/// Maximum number of connections that are withheld from sessions. They serve HTTP requests and
+/// handshakes, including those of nodes.
 const SPARE_MAX: usize = 500;
-/// Stands for no limit.
+/// The number of open files to assume if the system sets no limit.
 const LIMIT_MAX: u64 = 1 << 28;
 
-/// The shares of the open files of a process.
+/// How the file descriptors of the process are divided.
 #[derive(Debug, Clone, Copy)]
 pub struct FileBudget {
-    /// Accepted TCP connections.
+    /// Maximum number of accepted TCP connections.
     pub connections: usize,
-    /// Those of them that may be WebSockets or calls.
+    /// Maximum number of `connections` that may be WebSockets or calls.
     pub sessions: usize,
     store: i32,
 }
 
 impl FileBudget {
-    /// For the port of the metrics, out of the files that no client gets.
+    /// The budget of the metrics port. It comes out of the descriptors that are withheld from
+    /// clients.
     pub const MONITORING: Self = Self {
         connections: 128,
         sessions: 0,
         store: 0,
     };
 
-    /// For the current limit of this process.
+    /// The budget for this process's current limit of open files.
     #[must_use]
     pub fn current() -> Self {
         Self::of(getrlimit(Resource::Nofile).current.unwrap_or(LIMIT_MAX))
     }
 
-    /// For a limit of so many open files.
+    /// The budget for a limit of `limit` open files.
     #[must_use]
     pub fn of(limit: u64) -> Self {
         let limit = limit.min(LIMIT_MAX) as usize;

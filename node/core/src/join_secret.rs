@@ -1,9 +1,9 @@
-//! Admits nodes that know the lasting `join_secret`, such as the pods of a `StatefulSet`.
+//! Admits nodes that know the permanent `join_secret`, such as the pods of a `StatefulSet`.
 //!
 //! The new node does not know the cluster's CA yet, so it cannot trust TLS. It proves that it knows
 //! the secret, and the cluster registers an ordinary join token, which both sides derive from the
-//! secret and from the request. The answer names the CA, with a proof of its own. Neither the
-//! secret nor the token travels, and a repeated request makes no second token.
+//! secret and the request. The response names the CA, with a proof of its own. Neither the secret
+//! nor the token is sent, and a repeated request creates no second token.
 
 use std::net::SocketAddr;
 use std::sync::Arc;
@@ -24,13 +24,16 @@ use crate::config::Config;
 use crate::node::Node;
 
 const PATH: &str = "/v1/join";
-/// Fewest characters of the secret. A false server at a `join` address can try guesses offline.
+/// Minimum length of the secret, because a fake server at a `join` address could try guesses
+/// offline.
 const SECRET_MIN: usize = 32;
-/// How far the time of a request may be from that of the cluster, and how long its token lasts.
+/// The maximum difference between a request's time and the cluster's, and also the lifetime of the
+/// token.
 const LIFE: Duration = Duration::from_secs(300);
 /// Largest request or answer, in bytes.
 const BODY_MAX: usize = 1_024;
-/// How often a new node asks: the first node of the cluster may still be starting.
+/// Maximum number of attempts by a new node. It retries because the cluster's first node may still
+/// be starting.
 const ATTEMPTS: u32 = 60;
 const PAUSE: Duration = Duration::from_secs(2);
 const ANSWER_WAIT: Duration = Duration::from_secs(10);
@@ -48,7 +51,7 @@ struct Answer {
     proof: String,
 }
 
-/// The key that the secret gives.
+/// The signing key that is derived from `join_secret`.
 #[derive(Clone)]
 pub struct JoinSecret([u8; 32]);
 
@@ -71,7 +74,7 @@ impl JoinSecret {
         blake3::keyed_hash(&self.0, serde_json::json!(signed).to_string().as_bytes())
     }
 
-    /// Hashes compare in constant time.
+    /// Checks a proof. `blake3::Hash` compares in constant time.
     fn verify(&self, purpose: &str, request: &Request, ca: &[u8], proof: &str) -> bool {
         blake3::Hash::from_hex(proof).is_ok_and(|proof| proof == self.sign(purpose, request, ca))
     }
@@ -99,7 +102,7 @@ impl JoinSecret {
                     match self.ask(&http, addr).await {
                         Ok(Some(token)) => return Ok(token),
                         Ok(None) => {}
-                        // Another node may have the secret already.
+                        // Try the other nodes too: one of them may already have the secret.
                         Err(error) => refusal = Some(error),
                     }
                 }
@@ -113,7 +116,8 @@ impl JoinSecret {
         )
     }
 
-    /// `None`: the node does not answer, or cannot make a token now.
+    /// Requests a join token from the node at `addr`. Returns `None` if it does not answer, or
+    /// cannot create a token now.
     async fn ask(
         &self,
         http: &reqwest::Client,
@@ -152,7 +156,7 @@ impl JoinSecret {
         Ok(Some(self.token(&request, Fingerprint(answer.ca))))
     }
 
-    /// The route at which new nodes ask.
+    /// The HTTP route at which new nodes request a token.
     pub fn routes(self, node: Arc<Node>, folder: Folder) -> Router {
         Router::new()
             .route(PATH, post(admit))

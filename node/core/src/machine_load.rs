@@ -7,7 +7,7 @@ use rustix::fs::statvfs;
 /// Measures the processor time that all programs of this machine use.
 #[derive(Debug, Default)]
 pub(crate) struct ProcessorLoad {
-    /// Busy time and total time until the last call.
+    /// The cumulative busy time and total time at the last call of `percent`.
     last: Option<(u64, u64)>,
 }
 

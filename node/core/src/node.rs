@@ -33,18 +33,18 @@ pub struct NodeParts {
     pub cluster: Parts,
     /// How this node answers requests to join.
     pub joining: Joining,
-    /// Accept connections of nodes and of native clients.
+    /// The listeners that accept connections from nodes and from native clients.
     pub listeners: Vec<Arc<dyn Listener>>,
     /// No operator has confirmed the new cluster yet, so the listeners refuse clients.
     pub is_unconfirmed: bool,
     /// Checks clients' tokens.
     pub auth: Auth,
     pub edge: EdgeOptions,
-    /// Keeps uploaded files: its settings, and the secrets of the keys in their addresses.
+    /// The settings for uploaded files, and the secrets for the keys in their URLs.
     pub media: Option<(MediaOptions, AddressSecrets)>,
-    /// Finds messages.
+    /// The settings of the message search.
     pub search: Option<SearchOptions>,
-    /// Sends push notifications.
+    /// The settings of push notifications.
     pub push: Option<PushOptions>,
 }
 
@@ -55,10 +55,11 @@ pub struct NodeParts {
 )]
 pub struct Removed;
 
-/// Why a node of a replaced cluster serves nobody.
+/// The message that explains why a node of a replaced cluster serves nobody.
 pub const REPLACED: &str = "a restored cluster has replaced this one, so no backup would have what is written here: `folkmoot doctor` says what to do";
 
-/// How long an answer of the backup proves that no restored cluster has replaced this one.
+/// How long a response from the backup storage counts as proof that no restored cluster has
+/// replaced this one.
 const PROOF_MS: u64 = 60_000;
 
 /// A running node.
@@ -67,13 +68,13 @@ pub struct Node {
     pub cluster: Opaque<Arc<Cluster>>,
     /// Serves the clients that are connected to this node.
     pub edge: Opaque<Arc<Edge>>,
-    /// Keeps uploaded files, and the secrets of the keys in their addresses.
+    /// The service for uploaded files, and the secrets for the keys in their URLs.
     pub media: Option<(Arc<Media>, AddressSecrets)>,
     /// Finds messages.
     pub search: Option<NodeSearch>,
     /// Sends push notifications.
     pub push: Option<Arc<Push>>,
-    /// Applies word lists and the check.
+    /// Applies the word lists, and calls the moderation webhook.
     pub moderation: Opaque<Arc<Moderation>>,
     clean_media: Option<AbortOnDropHandle<()>>,
     pushing: Option<AbortOnDropHandle<()>>,
@@ -210,9 +211,9 @@ impl Node {
         self.cluster.failed().await
     }
 
-    /// Stops the node: drains the edge, leaves the cluster, closes the store. `goodbye`:
-    /// tells the other nodes. Call [`Cluster::hand_over`] first, so that no group waits for the
-    /// clients to leave.
+    /// Stops the node: drains the edge, leaves the cluster, and closes the store. With `goodbye`,
+    /// it tells the other nodes that it leaves. Call [`Cluster::hand_over`] first, so that no group
+    /// waits for the clients to leave.
     ///
     /// # Errors
     /// When the store does not close.
@@ -316,7 +317,7 @@ async fn drain_when_removed(
 ) {
     let is_temporary = cluster.view.placement().is_temporary(me);
     cluster.view.wait_until_removed(me).await;
-    // A temporary node that stops has asked for its removal.
+    // Do not warn on a temporary node that is stopping, because it has requested its own removal.
     if !(is_temporary && edge.is_leaving()) {
         tracing::warn!("{Removed}");
     }

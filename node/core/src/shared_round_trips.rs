@@ -1,4 +1,4 @@
-//! Tells the other nodes which round trips the clients of this one measured.
+//! Shares the round-trip times that this node's clients have measured with the other nodes.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -14,10 +14,10 @@ use crate::node::Node;
 
 /// Time between two messages to the other nodes.
 const EVERY: Duration = Duration::from_secs(10);
-/// Most medians in a message. Further ones follow in the next message.
+/// Maximum number of medians in one message. The rest follow in the next message.
 const MEDIANS_MAX: usize = 1_000;
 
-/// Runs until it is dropped.
+/// Sends the changed medians to the other nodes at intervals, until the future is dropped.
 pub(crate) async fn share(node: Arc<Node>, steering: Arc<Steering>) {
     loop {
         sleep_until(node.cluster.view.next_beat(EVERY)).await;
@@ -29,7 +29,8 @@ pub(crate) async fn share(node: Arc<Node>, steering: Arc<Steering>) {
     }
 }
 
-/// A node that does not answer misses these medians. Its own clients measure them too.
+/// Sends the medians to all other live nodes, without retries. A node that misses them gets
+/// measurements from its own clients too.
 async fn tell(node: &Node, medians: NetworkMedians) {
     let cluster = &node.cluster;
     let me = cluster.me();

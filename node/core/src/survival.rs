@@ -2,7 +2,7 @@
 
 use folkmoot_wire::proto::SurvivalGoal;
 
-/// The valid names.
+/// The valid names, as a text for error messages.
 pub const EXPECTED: &str = "`topology`, `node` or `region`";
 
 const NAMES: [(SurvivalGoal, &str); 3] = [

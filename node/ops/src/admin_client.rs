@@ -18,16 +18,17 @@ use crate::admin_key;
 
 /// How long to wait for a connection to another machine.
 const CONNECT_WAIT: Duration = Duration::from_secs(10);
-/// The largest body that is sent before the node has demanded its key. A node that refuses a request
-/// closes the connection, so the sender of a larger body could get an error instead of the refusal.
+/// Maximum size of a body that is sent without first finding out whether the node demands its key.
+/// A node closes the connection when it refuses a request, so a larger body could cause a
+/// connection error instead of the refusal.
 const UNKEYED_BODY_MAX: usize = 4 * 1024;
 
 /// A client of a node's admin API.
 #[derive(Clone)]
 pub struct AdminClient {
-    /// What stands before `/v1`.
+    /// The part of each URL before `/v1`.
     base: String,
-    /// The admin port; `None`: the client uses the clients' port.
+    /// The address of the admin port; `None` if requests go to the port for chat clients.
     addr: Option<SocketAddr>,
     key: Option<String>,
     /// See [`AdminClient::sharing_files`].
@@ -39,9 +40,9 @@ pub struct AdminClient {
 
 /// An answer of a node.
 pub struct Reply<T> {
-    /// What commands read.
+    /// The parsed response.
     pub body: T,
-    /// What the node has sent, also the fields that this release does not know: `--json` prints it.
+    /// The raw response, including fields that this release does not know. `--json` prints it.
     pub json: Value,
 }
 
@@ -114,8 +115,8 @@ impl AdminClient {
         Self { key, ..self }
     }
 
-    /// Looks for the node's key on this machine whatever its address is: for a node that the caller
-    /// has started in another network namespace.
+    /// Makes the client look for the node's key on this machine, whatever the node's address is.
+    /// For a node that the caller has started in another network namespace.
     #[must_use]
     pub fn sharing_files(mut self) -> Self {
         self.shares_files = true;
@@ -164,7 +165,7 @@ impl AdminClient {
         self.get_with(path, &[]).await
     }
 
-    /// The same with further parameters in the query. Empty ones are left out.
+    /// Like [`AdminClient::get`], but adds parameters to the query. Empty ones are left out.
     ///
     /// # Errors
     /// As [`AdminClient::get`].
@@ -223,7 +224,8 @@ impl AdminClient {
         Ok(())
     }
 
-    /// This client with the key that the node demands, for requests that cannot be repeated.
+    /// Returns a clone of this client with the key that the node demands, for requests that cannot
+    /// be retried.
     async fn keyed(&self) -> anyhow::Result<Self> {
         if self.key.is_some() {
             return Ok(self.clone());
@@ -308,7 +310,8 @@ fn reason(refusal: &Value) -> &str {
     message.unwrap_or("the node refused the request without a reason")
 }
 
-/// Whether a key would stay on this machine. A program can bind only addresses of its own.
+/// Whether `addr` belongs to this machine, so that a key sent to it would not leave the machine.
+/// The test is a bind, which works only for local addresses.
 fn is_on_this_machine(addr: SocketAddr) -> bool {
     std::net::UdpSocket::bind((addr.ip(), 0)).is_ok()
 }

@@ -11,8 +11,9 @@ use serde_json::Value;
 /// The name of the file.
 pub const FILE: &str = "admin.key";
 
-/// Reads the key from the path that the program at `asking` has named. Any program can listen on a
-/// port and name a path, so the file must be the key of a node that listens there.
+/// Reads the key from `path`, which the server at `asking` has named. Any program can listen on a
+/// port and name a path, so this checks that the file is the key of a node that listens at that
+/// address.
 ///
 /// # Errors
 /// When this user may not read the file, or it is not the key of that node.
@@ -23,7 +24,7 @@ pub(crate) fn read(path: &Path, asking: SocketAddr) -> anyhow::Result<String> {
             path.display()
         )
     };
-    // Not a link to the key of another node.
+    // Resolve symbolic links, so that a link cannot lead to the key of another node.
     let real = path.canonicalize().with_context(advice)?;
     let running = fs::read(real.with_file_name("running.json")).with_context(advice)?;
     let running: Value = serde_json::from_slice(&running).unwrap_or_default();

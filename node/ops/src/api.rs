@@ -1,8 +1,9 @@
-//! The requests and answers of the admin API. The handlers, the commands, the OpenAPI document, the
-//! reference and the console's types all come from these.
+//! The requests and responses of the admin API. The handlers, the commands, the OpenAPI document,
+//! the reference and the console's types all come from these.
 //!
-//! Commands also talk to nodes of the last release, so a field that it lacks is an `Option`. The
-//! name of a type is its name in the document, and so must be unique among all these modules.
+//! Commands also talk to nodes of the last release, so a field which that release lacks is an
+//! `Option`. A type's name is also its name in the OpenAPI document, so it must be unique across
+//! these modules.
 
 pub mod backup;
 pub mod cases;

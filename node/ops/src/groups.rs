@@ -11,11 +11,11 @@ use icu_normalizer::ComposingNormalizerBorrowed;
 use crate::admin_client::{AdminClient, Reply};
 use crate::api::groups::{GroupPage, GroupSummary};
 
-/// Most groups with the same name that an error lists.
+/// Maximum number of groups with the same name that an error lists.
 const LISTED: usize = 5;
 
-/// Passes every group of which the node has a copy to `each`, as the admin API describes it.
-/// A `name` that is not empty lets the node leave out other groups.
+/// Calls `each` with every group of which the node has a replica, as the admin API describes it. If
+/// `name` is not empty, the node may leave out groups with other names.
 ///
 /// # Errors
 /// As [`AdminClient::read`], or if `each` fails.
@@ -49,7 +49,8 @@ pub async fn find_group(api: &AdminClient, text: &str) -> anyhow::Result<GroupId
         return Ok(id);
     }
     let mut named = Named::new(text);
-    // Only the whole list has the names of copies that lack their rows.
+    // Fall back to the unfiltered list, because only it has the names of replicas that lack their
+    // rows.
     for name in [text, ""] {
         let seen = each_group(api, name, |Reply { body, .. }| {
             if named.is(&body.name) {
@@ -103,7 +104,7 @@ pub fn find_group_offline(store: &dyn Read, text: &str) -> anyhow::Result<GroupI
     }
 }
 
-/// The groups with a name.
+/// Collects the groups that have a given name.
 struct Named {
     name: String,
     groups: Vec<GroupId>,
@@ -128,7 +129,7 @@ impl Named {
             true => &mut self.dissolved,
             false => &mut self.groups,
         };
-        // A group that has moved can have two copies.
+        // A group that has moved can be listed twice, once for each replica.
         if groups.len() <= LISTED && !groups.contains(&group) {
             groups.push(group);
         }
@@ -158,7 +159,7 @@ impl Named {
     }
 }
 
-/// Some systems write `å` as an `a` with a separate ring.
+/// Normalizes a name to NFC, because some systems write `å` as an `a` with a separate ring.
 fn composed(name: &str) -> String {
     let normalizer = ComposingNormalizerBorrowed::new_nfc();
     normalizer.normalize(name).into_owned()

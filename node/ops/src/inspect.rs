@@ -37,9 +37,9 @@ pub struct Found {
     pub rows: u64,
     /// Entries in the Raft log.
     pub raft_entries: u64,
-    /// The first problems.
+    /// The first `LISTED` problems.
     pub problems: Vec<String>,
-    /// Number of all problems.
+    /// The total number of problems, including those that are not listed.
     pub wrong: u64,
 }
 
@@ -124,7 +124,7 @@ impl Inspected<'_> {
             .collect();
         let slots = slots_here(shard, self.stored());
         for (table, from, to) in state_ranges(shard, slots, &directory) {
-            // `group` reads these tables, one group after the other.
+            // Skip these tables here: `Self::group` reads them, group by group.
             if !matches!(table, Table::Heads | Table::Log | Table::Rows) {
                 self.range((table, &from, &to), &mut found);
             }
@@ -185,8 +185,7 @@ impl Inspected<'_> {
         }
     }
 
-    /// Computes the chain again from the beginning of the copy. Returns the number of
-    /// entries.
+    /// Verifies the hash chain from the first entry of this replica. Returns the number of entries.
     fn chain(&self, read: &dyn Read, group: &GroupId, head: &Head) -> Result<u64, String> {
         let start = match head.before_first() {
             Some(at) => (
@@ -273,8 +272,8 @@ fn detail(error: &StoreError) -> String {
     }
 }
 
-/// The slots that a shard has in this store. A replica that has not applied a
-/// split yet still has the slots that the split took away.
+/// The slots that a shard has in this store. A replica that has not applied a split yet still has
+/// the slots that the split took away.
 pub(crate) fn slots_here(shard: &Shard, stored: Stored<'_>) -> (Slot, Slot) {
     match (
         has_replica(shard.id, stored),

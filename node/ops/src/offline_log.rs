@@ -22,8 +22,8 @@ pub fn open_offline(data: &Path) -> anyhow::Result<RocksStore> {
     RocksStore::open_read_only(folder.store()).with_context(|| data.display().to_string())
 }
 
-/// Passes the entries of a group's log after `after` to `each`. Returns the seq after
-/// which this copy of the log begins; 0 if the copy is complete.
+/// Passes the entries of a group's log after `after` to `each`. Returns the seq after which this
+/// replica of the log begins; 0 if the replica is complete.
 ///
 /// # Errors
 /// When the store has no copy of the log, or when `each` fails.
@@ -34,7 +34,7 @@ pub fn read_offline(
     each: &mut dyn FnMut(EntryLine) -> anyhow::Result<()>,
 ) -> anyhow::Result<u64> {
     let copies = log::copies_of(store, group)?.into_iter();
-    // A copy that remains from before a move is shorter.
+    // Take the longest replica, because one that remains from before a move is shorter.
     let (place, head) = copies
         .max_by_key(|(_, head)| head.seq)
         .with_context(|| format!("this folder has no copy of the group {group}"))?;

@@ -56,8 +56,8 @@ pub fn losses_of_journal(found: &[Found]) -> Vec<String> {
     )]
 }
 
-/// Describes the data that an empty store would lose, judged by the files next to a store
-/// that does not open.
+/// Describes the data that would be lost by replacing a store that does not open with an empty one.
+/// It relies only on the files beside the store.
 #[must_use]
 pub fn losses_of_all(identity: &Identity, first: Option<&MetaState>) -> Vec<String> {
     let mut losses = Vec::new();
@@ -126,7 +126,8 @@ pub struct Repair<'a> {
     pub old: &'a dyn Store,
     /// The journal of the old store, if it has one that opens.
     pub journal: Option<&'a Journal>,
-    /// Whether the journal does not open. All replicas then keep their state and lose their logs.
+    /// Whether the journal fails to open. All replicas then keep their state and lose their Raft
+    /// logs.
     pub is_journal_lost: bool,
     pub me: NodeId,
     pub placement: &'a Placement,
@@ -170,15 +171,15 @@ impl Repair<'_> {
             replace_lost_vote(shard.id, self.me, Stored { journal, state }, &mut batch)?;
         }
         new.write(batch)?;
-        // This moves the logs from the table to a new journal.
+        // Opening a journal moves the Raft logs from their table into it.
         new.open_journal()?.close()?;
         new.close()?;
         places.swap()
     }
 
-    /// Marks the new store as older than what this node had, so that the node asks the other
-    /// voters before it votes on damaged shards. Returns the marker, and whether the old store
-    /// had none. If it had one, the other shards may still need these answers too.
+    /// Marks the new store as older than the data that this node had, so that the node asks the
+    /// other voters before it votes on damaged shards. Returns the marker, and whether the old
+    /// store had no marker. If it had one, the intact shards may still need to ask too.
     fn mark_as_old(&self, new: &dyn Store) -> Result<(Bytes, bool), StoreError> {
         let read = |key: &[u8]| -> Result<u64, StoreError> {
             let value = new.get(Table::Node, key)?;
@@ -303,8 +304,8 @@ pub fn trust(store: &dyn Store, placement: &Placement) -> Result<bool, StoreErro
     Ok(true)
 }
 
-/// Lets a node start again that stopped because another process took over its number.
-/// Returns whether this was the case.
+/// Lets a node start again after it stopped because another process took over its node id. Returns
+/// whether it had stopped for that reason.
 ///
 /// # Errors
 /// When the store fails.

@@ -12,13 +12,12 @@ pub(super) enum Action {
     /// Read every object of the archive, and name the missing and damaged ones
     #[group(skip)]
     Check {
-        /// Give their messages up for ever, even if the backup has them, so that exports and
-        /// erasures go on
+        /// Give up the messages in those objects for ever, even if the backup has them, so that
+        /// exports and erasures can continue
         #[arg(long)]
         accept_loss: bool,
     },
-    /// Delete the former objects, which still have deleted messages, without waiting for 35
-    /// days
+    /// Delete the obsolete objects, which still contain deleted messages, without waiting 35 days
     #[group(skip)]
     Purge {
         /// Delete them, although restores to earlier times may need them

@@ -60,7 +60,7 @@ pub(super) struct Flags {
     /// Only actions that are older than this, such as 1d
     #[arg(long, value_name = None, value_parser = views::seconds)]
     until: Option<u64>,
-    /// Most actions to list
+    /// Maximum number of actions to list
     #[arg(long, value_name = None, default_value = "50", value_parser = clap::value_parser!(u32).range(1..))]
     limit: u32,
     #[command(subcommand)]
@@ -198,8 +198,8 @@ async fn export(api: &AdminClient, region: Option<String>) -> anyhow::Result<()>
     Ok(())
 }
 
-/// The URL of a hook or a bot without its path, if this entry has the path. The chain proves every
-/// byte of an entry, so an export cannot hide it.
+/// If this entry contains the full URL of a hook or a bot, returns that URL without its path. The
+/// hash chain covers every byte of an entry, so an export cannot hide the path.
 fn url_with_path(entry: &str) -> Option<String> {
     let entry: Value = serde_json::from_str(entry).ok()?;
     let is_called = entry["action"] == "hook.add" || entry["action"] == "bot.set";
@@ -207,7 +207,8 @@ fn url_with_path(entry: &str) -> Option<String> {
     Some(without_path(url)).filter(|hidden| hidden != url)
 }
 
-/// Reads the records of the regions, each from its beginning.
+/// Calls `each` with every line of the audit log of `region`, or of all regions, from the
+/// beginning.
 async fn each_line(
     api: &AdminClient,
     region: Option<String>,

@@ -156,7 +156,7 @@ async fn begin(api: &AdminClient, flags: &Flags) -> anyhow::Result<()> {
         // Only a node can tell whether this is another URL for the cluster's backup.
         if_known: new.is_some().then_some(if_known),
     };
-    // First, so that no backup begins whose key nobody has.
+    // Write the key file first, so that no backup begins whose key nobody has.
     if let Some(file) = file {
         let key = new.as_ref().context(
             "this backup has its recovery key already, which stays valid: leave out --new-key to change the access key or to continue the backup",
@@ -164,7 +164,7 @@ async fn begin(api: &AdminClient, flags: &Flags) -> anyhow::Result<()> {
         key.write(&expand_home(file), url)?;
     }
     let begun = api.submit::<BackupPlace>("/v1/backup", &request).await;
-    // The file stays: without an answer, the backup may have begun.
+    // Keep the key file after an error: if only the response was lost, the backup may have begun.
     if let (Err(_), Some(file)) = (&begun, file) {
         note!(
             "{file} has a new recovery key, which opens no earlier backup. Delete it, unless `folkmoot backup ls` shows that this backup has begun"
@@ -182,7 +182,7 @@ async fn begin(api: &AdminClient, flags: &Flags) -> anyhow::Result<()> {
             "Warning: {url} is inside the node's data folder, so the backup is lost together with the data. Choose a folder on another disk, or a bucket"
         );
     }
-    // Before the first backup, which can take hours.
+    // Show the key before waiting for the first backup, which can take hours.
     let shown = new.filter(|_| file.is_none() && !is_known);
     if api.json {
         json_lines(&json!({ "url": url, "recovery_key": shown.map(|key| key.reveal()) }))?;

@@ -33,13 +33,15 @@ use serde_json::json;
 use super::backup_round::save_now;
 use super::output::{end_progress, json_lines, note, out, progress};
 
-/// A file reaches the backup with the next round of its node: up to this long after its message.
+/// The maximum delay between a message and the backup of its file, which the node's next backup
+/// round saves.
 const FILES_FOLLOW_MS: u64 = 70_000;
 
-/// What `--deep` may change in the backup, and whom it can ask.
+/// What `--deep` may change in the backup, and which cluster it can ask.
 #[derive(Clone, Copy)]
 struct Deep<'a> {
-    /// `None`: the operator has named the backup, and no node may be running.
+    /// `None` if the operator has given the backup's URL, in which case there might be no running
+    /// node.
     cluster: Option<&'a AdminClient>,
     accepts_loss: bool,
     prunes: bool,
@@ -88,8 +90,8 @@ pub(super) struct Flags {
     /// them
     #[arg(long, requires = "deep")]
     accept_loss: bool,
-    /// Let the backup erase, after 35 days, the files that are older than a day and that
-    /// nothing names any longer, such as those of removed nodes
+    /// Let the backup erase, after 35 days, the files that are older than a day and that nothing
+    /// refers to any longer, such as those of removed nodes
     #[arg(long, requires = "deep")]
     prune: bool,
 }
@@ -99,7 +101,8 @@ pub(super) fn recovery_key(file: Option<&str>) -> anyhow::Result<Option<Recovery
         .transpose()
 }
 
-/// The place that an operator has typed, with the access key in the environment if it is a bucket.
+/// Parses the backup location that an operator has typed. For a bucket, takes the access key from
+/// the environment.
 pub(super) fn location(url: &str) -> anyhow::Result<Location> {
     let path = url.strip_prefix("file://").unwrap_or(url);
     if !path.contains("://") {
@@ -178,7 +181,7 @@ pub(super) async fn run(api: &AdminClient, flags: Flags) -> anyhow::Result<()> {
     Ok(())
 }
 
-/// The result in the form in which a node answers.
+/// Converts a local check's result to the form of a node's response.
 fn passed(report: Report, restored: Option<Restored>) -> anyhow::Result<Reply<Passed>> {
     let Report { objects, bytes, .. } = report.passed()?;
     let read = BackupCheck { objects, bytes };
@@ -226,7 +229,8 @@ async fn restore_and_verify(
     let mut plan = Plan::make(reader, wanted).await?;
     let with_archive = deep.cluster.filter(|_| setting_of(&plan.meta).is_some());
     if with_archive.is_some() {
-        // An earlier time may name objects that have been given up since.
+        // Save and plan again, because an earlier time may refer to archive objects that have been
+        // given up since.
         let_nodes_save(with_archive, plan.at_ms).await;
         plan = Plan::make(reader, wanted).await?;
     }
@@ -257,7 +261,8 @@ async fn restore_and_verify(
     }
     let parts = NamedPart::all_in(&store)?;
     drop(store);
-    // The files of a damaged entry look as if nothing named them.
+    // Stop here if anything is damaged, because the files of a damaged entry would look
+    // unreferenced.
     let mut report = report.passed()?;
     let (mut named, repository) = (restored.named_files, &reader.repository);
     if deep.prunes {
@@ -293,9 +298,10 @@ async fn restore_and_verify(
     passed(report, Some(restored))
 }
 
-/// Describes the files that the backup lacks. A running cluster may still be saving a file, or have
-/// deleted it before its turn, so only those count that a later restore names too. `named` keeps
-/// these. The later restore replaces the content of `folder`.
+/// Describes the files that the backup lacks. A running cluster may still be saving a file, or may
+/// have deleted it before it was saved. So a file counts only if a second, later restore refers to
+/// it too. That restore replaces the content of `folder`, and `named` is reduced to the files of
+/// both restores.
 async fn lacking_files(
     reader: &Reader,
     folder: &Path,
@@ -325,7 +331,8 @@ async fn lacking_files(
     files::compare(&reader.repository, named, at_ms).await
 }
 
-/// Counts the objects of the archive without a right copy. A running cluster may still be saving some.
+/// Counts the archive objects of which the backup has no correct copy. Checks twice, because a
+/// running cluster may still be saving some.
 async fn lacking_parts(
     reader: &Reader,
     named: Vec<NamedPart>,
@@ -343,7 +350,7 @@ async fn lacking_parts(
     Ok(missing)
 }
 
-/// Waits until the nodes have had a round after `at_ms`.
+/// Waits until the nodes have completed a backup round after `at_ms`.
 async fn let_nodes_save(cluster: Option<&AdminClient>, at_ms: u64) {
     match cluster {
         Some(api) => {

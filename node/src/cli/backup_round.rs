@@ -11,18 +11,21 @@ use tokio::time::sleep;
 use super::output::note;
 use super::table;
 
-/// Time between two questions about the progress.
+/// Interval between two requests for the progress.
 const POLL: Duration = Duration::from_millis(200);
-/// How often to ask for a round, while shards have no leader or the nodes report errors.
+/// The maximum number of requests for a round: in total, such as while shards have no leader, and
+/// of those that end with errors.
 const ATTEMPTS: (u32, u32) = (15, 2);
-/// How many further rounds may end with a time that the newest states do not serve yet.
+/// Maximum number of further rounds to wait until the saved time can be restored from the newest
+/// states.
 const ROUNDS_AFTER_STATE: u32 = 5;
 
-/// Returns the time up to which the backup can restore the cluster afterwards.
+/// Makes the nodes save what is new, and returns the time up to which the backup can then restore
+/// the cluster.
 pub(super) async fn save_now(api: &AdminClient, with_state: bool) -> anyhow::Result<u64> {
     save_once(api, with_state).await?;
     for _ in 0..ROUNDS_AFTER_STATE {
-        // A new state serves only for times that are a little later.
+        // Wait, because a new state can only restore times that are a little later than itself.
         sleep(Duration::from_millis(CLOCKS_DIFFER_MS)).await;
         let progress = save_once(api, false).await?;
         let saved_ms = progress.saved_ms.context("the response has no time")?;
@@ -42,7 +45,7 @@ pub(super) async fn save_now(api: &AdminClient, with_state: bool) -> anyhow::Res
     )
 }
 
-/// Asks all nodes for a round, until each shard has had one. Returns their progress.
+/// Requests backup rounds from all nodes, until each shard has been saved. Returns their progress.
 async fn save_once(api: &AdminClient, with_state: bool) -> anyhow::Result<BackupStatus> {
     let (mut attempts, mut failures) = (0, 0);
     loop {

@@ -9,13 +9,13 @@ use folkmoot_ops::api::nodes::{CaState, RotateCa};
 use super::output::{json_lines, note, out};
 use super::table::text;
 
-/// How often to ask how far the change is.
+/// Interval between two requests for the progress of the rotation.
 const POLL: Duration = Duration::from_millis(500);
 
 /// The certificate authority of the nodes
 #[derive(Subcommand)]
 pub(super) enum Action {
-    /// Show the CA, and the nodes for which its change waits
+    /// Show the CA, and the nodes for which its rotation waits
     Show,
     /// Change to a new CA while the cluster runs
     #[command(

@@ -22,9 +22,9 @@ use folkmoot_ops::api::status::{ClientTokenRequest, NewClientToken, NodeStatus};
 use folkmoot_ops::{AdminClient, find_group};
 use input::Input;
 
-/// Number of messages that can wait for their answer. Further input has to wait.
+/// Maximum number of unacknowledged messages. Further input has to wait.
 const UNANSWERED_MAX: usize = 64;
-/// After this time without an answer, the user learns that the command waits.
+/// After this time without a response, the command tells the user that it is waiting.
 const PATIENCE: Duration = Duration::from_secs(5);
 
 /// Chat in a group; /me ACTION describes an action, /nick NICK changes your nick, /quit
@@ -86,7 +86,7 @@ pub(super) async fn run(api: &AdminClient, flags: Flags) -> anyhow::Result<()> {
     }
 }
 
-/// Waits for the cluster, and says so if that takes long.
+/// Awaits `work`, and prints a note if it takes longer than `PATIENCE`.
 async fn noting_delay<T>(work: impl Future<Output = T>) -> T {
     let mut work = pin!(work);
     if let Ok(done) = timeout(PATIENCE, &mut work).await {
@@ -100,12 +100,12 @@ struct Chat {
     json: bool,
     group: Group,
     nick: String,
-    /// The messages that are neither sent nor refused.
+    /// The submitted messages that are neither confirmed nor refused yet.
     unanswered: FuturesUnordered<Receipt>,
     not_sent: usize,
     /// The seq of the last entry that was shown.
     shown: u64,
-    /// The entries up to this seq are shown, even if the input has ended.
+    /// The chat continues until the entries up to this seq are shown, even if the input has ended.
     to_show: u64,
 }
 
@@ -249,7 +249,8 @@ async fn token(api: &AdminClient, user: &str) -> anyhow::Result<String> {
     Ok(reply.await?.body.token)
 }
 
-/// The address for a client on this machine, if the node listens on all addresses.
+/// Replaces a wildcard listen address with loopback, so that a client on this machine can connect
+/// to it.
 fn reachable(listen: String) -> String {
     match listen.parse::<SocketAddr>() {
         Ok(addr) if addr.ip().is_unspecified() => format!("127.0.0.1:{}", addr.port()),

@@ -28,11 +28,11 @@ const OFF: &str = "The check is off.";
 /// Your server that judges each message before its delivery
 #[derive(Subcommand)]
 pub(super) enum Action {
-    /// Show the check, and how its last calls have ended
+    /// Show the check, and the results of its last calls
     Show,
     /// Turn the check on, or change it
     Set(CheckChange),
-    /// Send it a test message
+    /// Send a test message to the check
     Test,
     /// Turn the check off
     Off,

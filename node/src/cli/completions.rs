@@ -1,4 +1,5 @@
-//! `completions` and `man`, from the definitions that also give the help. The packages have both.
+//! The commands `completions` and `man`, generated from the same definitions as the help. The
+//! packages include the output of both.
 
 use std::path::PathBuf;
 
@@ -31,7 +32,7 @@ pub(super) fn print(program: Command, flags: &Flags) -> anyhow::Result<()> {
 }
 
 fn script(mut program: Command, shell: Shell) -> String {
-    // Not to standard output: the generator panics if it cannot write.
+    // Write to a buffer, because the generator panics if it cannot write to standard output.
     let mut script = Vec::new();
     clap_complete::generate(shell, &mut program, "folkmoot", &mut script);
     String::from_utf8_lossy(&script).into_owned()

@@ -68,7 +68,7 @@ pub fn is_public(name: &str) -> bool {
     key(name).is_ok_and(|key| !key.secret)
 }
 
-/// The key with this name.
+/// Looks up a key that can be shared, by its name.
 ///
 /// # Errors
 /// When there is none, or it cannot be shared.
@@ -88,12 +88,12 @@ pub fn key(name: &str) -> Result<&'static Key, ConfigError> {
 #[derive(Debug)]
 pub struct Combined {
     pub config: Config,
-    /// The other keys, each with the reason.
+    /// The shared keys that the node cannot use, each with the reason.
     pub unusable: Values,
 }
 
 impl Combined {
-    /// The configuration for a start.
+    /// Returns the configuration with which the node may start.
     ///
     /// # Errors
     /// When the node cannot use a value without which it must not run.
@@ -110,8 +110,8 @@ impl Combined {
 }
 
 impl Config {
-    /// Adds shared values to a node's own configuration. `check_services` makes the checks that only
-    /// the services know, such as the form of a key.
+    /// Adds shared values to a node's own configuration. `check_services` runs the checks that only
+    /// the services can make, such as of the format of a key.
     pub fn with_shared(
         &self,
         shared: &Values,

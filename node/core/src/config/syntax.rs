@@ -1,6 +1,7 @@
 //! Describes a syntax error in a configuration file.
 
-/// The error and its place. Leaves out the text of the line, which may be a secret.
+/// Describes the error and its position. Leaves out the text of the line, which may contain a
+/// secret.
 pub(super) fn describe(text: &str, error: &toml::de::Error) -> String {
     let before = error.span().and_then(|span| text.get(..span.start));
     let number = before.map_or(1, |before| before.matches('\n').count() + 1);
@@ -15,8 +16,9 @@ pub(super) fn describe(text: &str, error: &toml::de::Error) -> String {
     }
 }
 
-/// The first character outside of quotes and comments that is not ASCII and no letter, with its
-/// column. TOML allows none there, and editors hide them or show them like allowed ones.
+/// Finds the first character outside quotes and comments that is neither ASCII nor alphanumeric,
+/// with its column. TOML allows none there, and editors hide such characters or show them like
+/// allowed ones.
 fn lookalike(line: &str) -> Option<(usize, char)> {
     let mut quote = None;
     let mut characters = (1..).zip(line.trim_start_matches('\u{feff}').chars());

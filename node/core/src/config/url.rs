@@ -4,7 +4,7 @@ use folkmoot_sign_in::{InvalidUrl, PublicUrl};
 
 use super::{Config, ConfigError, Value};
 
-/// The origin of the values that follow from `url`.
+/// The origin label of the values that are derived from `url`.
 pub(super) const IMPLIED: &str = "`url`";
 
 impl Config {
@@ -22,7 +22,7 @@ impl Config {
         })
     }
 
-    /// The host name that the console has for itself, in lower case.
+    /// The console's own host name, in lower case, if it has one.
     #[must_use]
     pub fn console_host(&self) -> Option<String> {
         let host = self.optional("console");
@@ -30,13 +30,13 @@ impl Config {
         host.map(str::to_lowercase)
     }
 
-    /// Whether the operator has given this key a value, and not `url`.
+    /// Whether the operator has set this key explicitly. A value derived from `url` does not count.
     pub(crate) fn is_chosen(&self, name: &str) -> bool {
         let value = self.values.get(name).filter(|_| self.is_set(name));
         value.is_some_and(|value| value.origin != IMPLIED && !value.text.is_empty())
     }
 
-    /// Gives the addresses that the operator has not set the values that `url` implies.
+    /// Derives from `url` each address that the operator has not set.
     pub(super) fn apply_url(&mut self) -> Result<(), ConfigError> {
         let Some(url) = self.url()? else {
             return Ok(());
@@ -52,7 +52,7 @@ impl Config {
         let implied = if !url.is_https() {
             vec![("local_http", at)]
         } else if self.is_set("listen") {
-            // A proxy may have the address.
+            // Derive nothing, because `url` may be the address of a proxy.
             Vec::new()
         } else if url.is_loopback() {
             vec![("listen", at)]
@@ -73,7 +73,7 @@ impl Config {
         Ok(())
     }
 
-    /// Checks the other keys of accounts.
+    /// Checks the keys for accounts, other than `url`.
     pub(super) fn accounts(&self) -> Result<(), ConfigError> {
         self.networks("proxies")?;
         let (who, expected) = (["operators", "admins"], "`operators` or `admins`");
@@ -81,7 +81,7 @@ impl Config {
         if self.optional("url").is_none() {
             return Ok(());
         }
-        // Behind a proxy on this machine, everybody comes from loopback.
+        // Refuse even `loopback`: behind a proxy on this machine, every client comes from loopback.
         self.one_of(
             "sign_in_by_name",
             &["", "off"],

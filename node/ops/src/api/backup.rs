@@ -3,25 +3,26 @@
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
-/// The place and the keys of a backup.
+/// The destination and the keys of a new backup.
 // Not `Debug`, because of the secret.
 #[derive(Clone, Serialize, Deserialize, ToSchema)]
 pub struct NewBackup {
     /// An absolute path, or `s3://BUCKET/PREFIX`.
     pub url: String,
-    /// The access key of a bucket, with `secret`.
+    /// The id of the bucket's access key. Set `secret` too.
     #[serde(default)]
     pub key_id: String,
     #[serde(default)]
     pub secret: String,
-    /// Of the recovery key. By default the one that the cluster has.
+    /// The public part of the recovery key. Default: the one that the cluster already has.
     pub public_key: Option<String>,
-    /// Given if `public_key` was made only for the case that the place is a new one.
+    /// What to do if the destination already has this cluster's backup. Set it if `public_key` is
+    /// meant only for a new destination.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub if_known: Option<IfBackupKnown>,
 }
 
-/// What to do if the place has the cluster's backup, under whichever URL.
+/// What to do if the destination already has this cluster's backup, even under another URL.
 #[derive(Debug, Clone, Copy, Serialize, Deserialize, ToSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum IfBackupKnown {
@@ -29,13 +30,13 @@ pub enum IfBackupKnown {
     Refuse,
 }
 
-/// The place to which the backup goes from now on.
+/// The destination of the backup from now on.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct BackupPlace {
     pub url: String,
-    /// The bucket only hides deleted objects.
+    /// The bucket keeps versions, so it only hides deleted objects.
     pub keeps_versions: bool,
-    /// The place already had the cluster's backup.
+    /// The destination already had this cluster's backup.
     pub known: bool,
     pub in_data_folder: bool,
 }
@@ -47,24 +48,24 @@ pub struct StoppedBackup {
     pub on: bool,
 }
 
-/// Where the backup goes, and how far the nodes are.
+/// The destination of the backup, and the progress of the nodes.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct BackupStatus {
     #[schema(required)]
     pub url: Option<String>,
     pub on: bool,
-    /// The cluster is restored, and not live yet.
+    /// Backups are paused, because this restored cluster has not gone live yet.
     pub paused: bool,
     pub now_ms: u64,
     /// All shards are saved up to this time. Null: some are not saved.
     #[schema(required)]
     pub saved_ms: Option<u64>,
-    /// The newest states serve restores from this time on.
+    /// The earliest time that can be restored from the newest saved states.
     pub from_ms: u64,
-    /// The last successful check.
+    /// The time of the last successful check.
     #[schema(required)]
     pub checked_ms: Option<u64>,
-    /// A node has not finished the round that was asked for.
+    /// A node has not finished the requested backup round.
     pub busy: bool,
     pub unsaved_shards: Vec<u32>,
     pub silent_nodes: Vec<u32>,
@@ -74,7 +75,7 @@ pub struct BackupStatus {
 /// What a round of the backup saves.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct BackupRound {
-    /// Also the whole state.
+    /// Also saves the whole state, not only what is new.
     #[serde(default)]
     pub state: bool,
 }
@@ -82,12 +83,12 @@ pub struct BackupRound {
 /// What a backup can restore.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct BackupPeriods {
-    /// Pairs of the first and the last time, in milliseconds since 1970.
+    /// The start and end of each restorable period, in milliseconds since 1970.
     #[schema(value_type = Vec<Vec<u64>>)]
     pub periods: Vec<(u64, u64)>,
     /// The size without uploaded files.
     pub bytes: u64,
-    /// What is not usable.
+    /// Descriptions of the parts of the backup that are not usable.
     pub problems: Vec<String>,
 }
 
@@ -101,11 +102,11 @@ pub struct BackupCheck {
 /// A successful check with the recovery key, for the audit log.
 #[derive(Debug, Clone, Default, Serialize, Deserialize, ToSchema)]
 pub struct RecoveryKeyCheck {
-    /// It has also restored the backup.
+    /// The check has also restored the backup.
     pub deep: Option<bool>,
 }
 
-/// The cluster has noted a check of the backup.
+/// Confirms that the cluster has recorded a check of the backup.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct NotedBackupCheck {
     pub checked: bool,
@@ -131,7 +132,7 @@ pub struct LiveCluster {
     pub original_until: Option<String>,
 }
 
-/// The result of a check of the archive that has left no loss open.
+/// The result of an archive check after which no loss remains unresolved.
 #[derive(Debug, Clone, Default, Serialize, Deserialize, ToSchema)]
 pub struct ArchiveCheck {
     pub objects: u64,
@@ -139,7 +140,7 @@ pub struct ArchiveCheck {
     pub given_up_entries: u64,
 }
 
-/// How to delete the former objects of the archive.
+/// Options for deleting the archive's obsolete objects.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct ArchivePurge {
     /// Deletes them, although restores to earlier times may need them.
@@ -147,16 +148,17 @@ pub struct ArchivePurge {
     pub accept_loss: bool,
 }
 
-/// Numbers of former objects of the archive. All but the deleted ones stay.
+/// The numbers of obsolete archive objects that were deleted, and that were kept for each reason.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct PurgedObjects {
     pub deleted: u64,
-    /// Written within the last day, so their rows may still come.
+    /// Kept because they were written within the last day, so the rows that refer to them may still
+    /// arrive.
     pub young: u64,
-    /// Another cluster may need them.
+    /// Kept because another cluster may need them.
     pub claimed: u64,
-    /// Their groups have lost these messages.
+    /// Kept because their groups have lost these messages.
     pub lost: u64,
-    /// The homes of their groups do not answer.
+    /// Kept because the homes of their groups do not answer.
     pub unanswered: u64,
 }

@@ -14,12 +14,12 @@ pub struct CaseQuery {
     /// `next` of the previous answer.
     #[serde(default)]
     pub page: String,
-    /// Lists the cases of this person that have a decision, instead of the queue.
+    /// Lists this person's decided cases, instead of the queue.
     #[serde(default)]
     pub author: String,
 }
 
-/// A page of cases. With `author`, it lacks `open` and `records`.
+/// A page of cases. If the query has `author`, the fields `open` and `records` are missing.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct CaseList {
     pub cases: Vec<CaseSummary>,
@@ -35,7 +35,7 @@ pub struct CaseList {
     pub unreached: Unreached,
 }
 
-/// The record in which a region keeps its cases.
+/// The internal log in which a region keeps its cases.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct CaseRecord {
     pub region: String,
@@ -53,16 +53,16 @@ pub struct CaseSummary {
     pub author: CaseAuthor,
 }
 
-/// What a case is about, and how far it is.
+/// What a case is about, and its state.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct CaseFacts {
     /// `GROUP/SEQ`
     pub id: String,
     pub kind: CaseKind,
-    /// Null for a person.
+    /// Null if the case is about a person.
     #[schema(required)]
     pub group: Option<CaseGroup>,
-    /// 0 for a person or a group.
+    /// The seq of the reported message; 0 if the case is about a person or a group.
     pub seq: u64,
     pub open: bool,
     pub opened_ms: u64,
@@ -70,11 +70,11 @@ pub struct CaseFacts {
     /// The number of reports by their reason, such as `spam`.
     pub reasons: BTreeMap<String, u64>,
     pub answered: bool,
-    /// The last one.
+    /// The latest decision.
     #[schema(required)]
     pub decision: Option<Decision>,
     pub regions: Vec<String>,
-    /// Rises with each copy, answer and decision.
+    /// Increases with each copy of evidence, each answer of the author and each decision.
     pub version: u64,
 }
 
@@ -103,7 +103,7 @@ pub struct CaseAuthor {
     pub name: String,
 }
 
-/// An author as they are now. Null: unknown.
+/// An author with their current state. A null field is unknown.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct CurrentAuthor {
     #[serde(flatten)]
@@ -127,7 +127,7 @@ pub enum Decision {
     Freeze,
     Dissolve,
     Lift,
-    /// Only in answers: a decision that this release does not know.
+    /// Only in responses: a decision that this release does not know.
     Unspecified,
 }
 
@@ -141,7 +141,7 @@ pub struct CaseDetails {
     pub history: CaseHistory,
     #[serde(flatten)]
     pub evidence: CaseEvidence,
-    /// What the caller can decide.
+    /// The decisions that the caller may make.
     pub allowed: Vec<Decision>,
     pub unreached: Unreached,
 }
@@ -152,7 +152,7 @@ pub struct CaseHistory {
     pub comments: Vec<CaseComment>,
     #[schema(required)]
     pub answer: Option<AuthorAnswer>,
-    /// The oldest first.
+    /// The decisions so far, the oldest first.
     pub decisions: Vec<Verdict>,
     /// Other cases of the author.
     pub earlier: Vec<EarlierCase>,
@@ -163,7 +163,7 @@ pub struct CaseHistory {
 pub struct CaseComment {
     #[schema(required)]
     pub reporter: Option<PersonName>,
-    /// Such as `spam`.
+    /// The reason for the report, such as `spam`.
     pub reason: String,
     pub text: String,
     pub at_ms: u64,
@@ -181,7 +181,7 @@ pub struct AuthorAnswer {
 pub struct Verdict {
     pub decision: Decision,
     pub reason: String,
-    /// The id of a person, or the name of a key.
+    /// Who decided: the id of a person, or the name of a key.
     pub by: String,
     #[schema(required)]
     pub by_name: Option<String>,
@@ -195,7 +195,7 @@ pub struct Verdict {
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct EarlierCase {
     pub id: String,
-    /// Of its group.
+    /// The name of the case's group.
     pub name: String,
     #[serde(flatten)]
     pub verdict: Verdict,
@@ -204,13 +204,13 @@ pub struct EarlierCase {
 /// The copies of what was reported.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct CaseEvidence {
-    /// The message, then its edits.
+    /// The reported message, followed by its edits.
     pub versions: Vec<CaseMessage>,
     pub context: Vec<CaseMessage>,
     /// What reporters say that an encrypted message contains.
     #[schema(required)]
     pub quote: Option<String>,
-    /// In base64.
+    /// The proofs, in base64.
     pub proofs: Vec<String>,
     #[schema(required)]
     pub profile: Option<CaseProfile>,
@@ -229,7 +229,7 @@ pub struct CaseMessage {
     pub deleted: bool,
     pub encrypted: bool,
     pub files: Vec<CaseAttachment>,
-    /// Its other texts, such as those of a poll.
+    /// The message's other texts, such as those of a poll.
     pub extras: Vec<String>,
 }
 
@@ -242,7 +242,8 @@ pub struct CaseFile {
     pub size: u64,
     #[schema(required)]
     pub path: Option<String>,
-    /// Otherwise `path` leads to the original, which goes with its message.
+    /// Whether the case has its own copy of the file. If not, `path` leads to the original, which
+    /// is deleted with its message.
     pub copied: bool,
 }
 
@@ -251,12 +252,12 @@ pub struct CaseFile {
 pub struct CaseAttachment {
     #[serde(flatten)]
     pub file: CaseFile,
-    /// The path of the small picture. Its sender can make it show something else than the file.
+    /// The path of the thumbnail. The sender can make it show something other than the file.
     #[schema(required)]
     pub preview: Option<String>,
 }
 
-/// The copy of what a person or a group shows of itself.
+/// A copy of the profile of a person or a group.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct CaseProfile {
     pub name: String,
@@ -277,10 +278,10 @@ pub struct CaseItem {
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct NewDecision {
-    // A text, so that a refusal names only the decisions that this case allows.
+    // A string, not the enum, so that an error can list only the decisions that this case allows.
     #[schema(value_type = Decision)]
     pub decision: String,
-    /// For the author.
+    /// The reason, which is shown to the author.
     pub reason: Option<String>,
     /// How long a mute or a ban lasts, or how far `remove_all` goes back.
     pub seconds: Option<u64>,
@@ -293,7 +294,7 @@ pub struct NewDecision {
     /// With a decision that removes a message: also deletes the note, sticker and emoji that it shows.
     #[serde(default)]
     pub items: bool,
-    /// Of the case that the moderator has seen.
+    /// The `version` of the case that the moderator has seen.
     pub version: Option<u64>,
 }
 
@@ -302,7 +303,7 @@ pub struct NewDecision {
 pub struct DecidedCase {
     pub id: String,
     pub decision: Decision,
-    /// A newer answer or copy keeps it open.
+    /// Whether the case stays open, because it has a newer answer or newer evidence.
     pub open: bool,
     pub unreached: Unreached,
 }

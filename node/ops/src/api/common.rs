@@ -1,9 +1,9 @@
-//! Parts of several answers.
+//! Types that several responses share.
 
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
-/// What has not answered in time. The answer lacks what only these know.
+/// The regions and nodes that did not answer in time. The response lacks what only they know.
 #[derive(Debug, Clone, Default, Serialize, Deserialize, ToSchema)]
 pub struct Unreached {
     /// The names of the regions.
@@ -14,7 +14,7 @@ pub struct Unreached {
 /// Names a node.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct NodeName {
-    /// Its id.
+    /// The id of the node.
     pub node: u32,
     pub name: String,
     pub region: String,
@@ -24,7 +24,7 @@ pub struct NodeName {
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct GroupName {
     pub id: String,
-    /// Null also for a direct chat.
+    /// Null for a direct chat, or if the home does not answer.
     #[schema(required)]
     pub name: Option<String>,
     pub direct: bool,

@@ -6,7 +6,7 @@ use utoipa::ToSchema;
 use super::common::Unreached;
 use super::words::CheckSettings;
 
-/// How the last requests to or from another system have ended.
+/// The results of the last requests to or from another system.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct RecentRequests {
     #[schema(required)]
@@ -15,7 +15,7 @@ pub struct RecentRequests {
     pub last_error_ms: Option<u64>,
     #[schema(required)]
     pub last_error: Option<String>,
-    /// The last one has failed.
+    /// The last request failed.
     pub failing: bool,
 }
 
@@ -25,14 +25,14 @@ pub struct RecentRequests {
 pub struct NewHook {
     #[arg(value_name = None, help = "Address of the other system")]
     pub url: String,
-    /// Kinds of events. Empty: all.
+    /// Only events of these kinds. Empty: all kinds.
     #[serde(default)]
     #[arg(long = "kind", value_name = "KIND")]
     #[arg(
         help = "Only events of this kind, such as `message` or `joined`; can be repeated [default: all]"
     )]
     pub kinds: Vec<String>,
-    /// Ids. Empty: all.
+    /// Only events of the groups with these ids. Empty: all groups.
     #[serde(default)]
     #[arg(long = "group", value_name = "GROUP")]
     #[arg(help = "Only events of the group with this id; can be repeated [default: all]")]
@@ -48,7 +48,7 @@ pub struct NewHook {
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct AddedHook {
     pub hook: u32,
-    /// Signs its requests, and is shown only once. Null for NATS and Kafka.
+    /// The secret that signs the hook's requests. It is shown only once. Null for NATS and Kafka.
     #[schema(required)]
     pub secret: Option<String>,
     pub direct_chats: bool,
@@ -85,21 +85,21 @@ pub struct HookList {
     pub silent_nodes: usize,
 }
 
-/// A hook, and how far its deliveries are.
+/// A hook, and the progress of its deliveries.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct HookStatus {
     pub hook: u32,
-    /// Without secrets. Only those who may add hooks see the path.
+    /// The URL, without secrets. Only callers who may add hooks see its path.
     pub url: String,
-    /// Empty: all.
+    /// The kinds of events that the hook gets. Empty: all.
     pub kinds: Vec<String>,
-    /// The id of a person, or `key:NAME`.
+    /// The hook's creator: the id of a person, or `key:NAME`.
     #[schema(required)]
     pub made_by: Option<String>,
-    /// Empty: all.
+    /// The groups whose events the hook gets. Empty: all.
     pub groups: Vec<String>,
     pub direct_chats: bool,
-    /// `on`, or `off: ` or `paused: ` and the reason. The events of a paused hook wait.
+    /// `on`, `off: REASON` or `paused: REASON`. The events of a paused hook are queued.
     pub state: String,
     /// The number of undelivered events.
     pub waiting: u64,
@@ -107,7 +107,7 @@ pub struct HookStatus {
     #[schema(required)]
     pub error: Option<String>,
     pub stuck_groups: u64,
-    /// Those that have failed most often. Only owners see those of direct chats.
+    /// The stuck events that have failed most often. Only owners see those of direct chats.
     pub stuck: Vec<StuckDelivery>,
 }
 
@@ -117,7 +117,7 @@ pub struct StuckDelivery {
     pub group: String,
     pub seq: u64,
     pub attempts: u32,
-    /// Entries of the group, with this one.
+    /// The number of the group's entries that wait, including this one.
     pub waiting: u64,
     pub error: String,
 }
@@ -125,29 +125,30 @@ pub struct StuckDelivery {
 /// The other systems that the cluster calls, or that call it.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct Connections {
-    /// Null: it is off.
+    /// The moderation check. Null: it is off.
     #[schema(required)]
     pub check: Option<CheckConnection>,
     pub providers: Vec<ProviderConnection>,
-    /// The roles and settings that an owner who has left has, or may have, chosen. Missing: none.
+    /// The roles and settings that a former owner has set, or may have set. Missing if there are
+    /// none.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub unconfirmed_settings: Vec<String>,
     pub hooks: Vec<HookConnection>,
     pub push: Vec<PushConnection>,
-    /// The number of people for whom the nodes repeat a notification.
+    /// The number of people for whom the nodes will retry a notification.
     pub push_waiting: u64,
     pub bots: Vec<BotConnection>,
-    /// Only keys with scopes.
+    /// The API keys that have scopes.
     pub keys: Vec<KeyConnection>,
     pub unreached: Unreached,
 }
 
-/// The check, with its last requests.
+/// The moderation check, with its last requests.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct CheckConnection {
     #[serde(flatten)]
     pub settings: CheckSettings,
-    /// The number of messages for which it had no valid answer.
+    /// The number of messages for which the check gave no valid response.
     pub unanswered: u64,
     /// Why the check is paused, and how to adopt it. Null: it is not paused.
     #[schema(required)]
@@ -171,11 +172,12 @@ pub struct ProviderConnection {
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct LastSignInGroups {
     pub at_ms: u64,
-    /// Null: it sent no list.
+    /// Null: the provider sent no list.
     #[schema(required)]
     pub groups: Option<Vec<String>>,
     pub allowed: bool,
-    /// Sign-ins in a row, up to this one, that no group allowed.
+    /// The number of consecutive sign-ins, up to this one, that were refused because the person was
+    /// in no allowed group.
     pub turned_away: u32,
 }
 
@@ -191,10 +193,11 @@ pub struct HookConnection {
 /// A push service, with its last requests.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct PushConnection {
-    // A text, so that commands can read the answer of a node with further services.
+    // A string, not the enum, so that commands can read the response of a node that knows more
+    // services.
     #[schema(value_type = PushService)]
     pub service: String,
-    /// On all nodes that have answered.
+    /// Whether the service is set up on all nodes that have answered.
     pub set_up: bool,
     #[serde(flatten)]
     pub requests: RecentRequests,
@@ -241,7 +244,7 @@ pub struct KeyConnection {
     pub requests: RecentRequests,
 }
 
-/// How a test request to another system has ended.
+/// The result of a test request to another system.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct TestResult {
     pub ok: bool,

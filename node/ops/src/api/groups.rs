@@ -8,34 +8,34 @@ use crate::entry_line::EntryLine;
 /// Chooses a page of the groups of a node.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct GroupPageQuery {
-    /// A group, or `next` of the previous page.
+    /// Lists the groups after this one: a group's id, or `next` of the previous page.
     #[serde(default)]
     pub after: String,
-    /// 0: the usual size of a page.
+    /// The maximum number of groups. 0: the default page size.
     #[serde(default)]
     pub limit: u32,
-    /// Only the groups with this name, apart from case and accents. Empty: all.
+    /// Only the groups with this name, ignoring case and accents. Empty: all.
     #[serde(default)]
     pub name: String,
 }
 
-/// Groups of which a node has a copy.
+/// A page of the groups of which a node has a replica.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct GroupPage {
     pub groups: Vec<GroupSummary>,
-    /// Empty on the last page.
+    /// The value of `after` for the next page. Empty on the last page.
     pub next: String,
 }
 
-/// Chooses a copy of a group.
+/// Chooses which node's replica of a group to read.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct GroupCopyQuery {
-    /// The number or name of a node. Empty: the nearest copy.
+    /// The number or name of a node. Empty: the nearest replica.
     #[serde(default)]
     pub node: String,
 }
 
-/// A group, or with `node` the copy of that node.
+/// A group or, if the query has `node`, that node's replica of it.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 #[serde(untagged)]
 pub enum GroupOrCopy {
@@ -43,7 +43,7 @@ pub enum GroupOrCopy {
     Copy(GroupCopy),
 }
 
-/// A group with the end of its log.
+/// A group, with the head of its log.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct GroupSummary {
     pub group: String,
@@ -63,7 +63,7 @@ pub struct GroupSummary {
     pub head: GroupHead,
 }
 
-/// The copy of a group on one node, with digests that equal copies share.
+/// One node's replica of a group. Identical replicas have the same digests.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct GroupCopy {
     pub group: String,
@@ -76,7 +76,7 @@ pub struct GroupCopy {
     pub head: GroupHead,
 }
 
-/// How far a copy of a group is. Hashes are in hex.
+/// The head of a group's replica: its newest entry, and a digest of its rows. Hashes are in hex.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct GroupHead {
     pub seq: u64,
@@ -92,7 +92,7 @@ pub struct GroupHead {
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct GroupCreation {
     pub name: String,
-    /// Its home. Empty: the node's region.
+    /// The group's home region. Empty: the node's region.
     #[serde(default)]
     pub region: String,
     /// A name of the owner. Empty: the operator.
@@ -104,7 +104,7 @@ pub struct GroupCreation {
     /// Whether every user may join and read it. By default false.
     #[serde(default)]
     pub open: bool,
-    /// 0: the default.
+    /// The maximum number of members. 0: the default.
     #[serde(default, skip_serializing_if = "is_zero")]
     pub member_cap: u32,
 }
@@ -123,16 +123,16 @@ pub struct CreatedGroup {
 /// Chooses entries of a log.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct GroupLogQuery {
-    /// A seq.
+    /// Only entries after this seq.
     #[serde(default)]
     pub after: u64,
-    /// By default 1.
+    /// The maximum number of entries. Default: 1.
     #[serde(default)]
     pub limit: u32,
-    /// The number or name of the node whose copy to read. Empty: the nearest copy.
+    /// The number or name of the node whose replica to read. Empty: the nearest replica.
     #[serde(default)]
     pub node: String,
-    /// For the audit log. Needed except on the node's machine.
+    /// The reason, for the audit log. Required unless you call from the node's machine.
     #[serde(default)]
     pub reason: String,
 }
@@ -155,7 +155,7 @@ pub struct Rehome {
     pub region: String,
 }
 
-/// A move of a group between two regions that has begun.
+/// A started move of a group from one region to another.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct BegunMove {
     pub group: String,
@@ -177,7 +177,7 @@ pub struct GroupHome {
     pub state: MovePhase,
 }
 
-/// How far the move of a group is. `here`: none is under way.
+/// The phase of a group's move. `here`: no move is under way.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum MovePhase {
@@ -192,7 +192,7 @@ pub enum MovePhase {
 /// Why somebody exports messages.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct ExportReason {
-    /// For the audit log. Needed except on the node's machine.
+    /// The reason, for the audit log. Required unless you call from the node's machine.
     #[serde(default)]
     pub reason: String,
 }
@@ -200,13 +200,13 @@ pub struct ExportReason {
 /// What to add to the export of a person.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct PersonExportQuery {
-    /// What others wrote and the person can read.
+    /// Also exports what others wrote and the person can read.
     #[serde(default)]
     pub conversations: bool,
     /// Has no effect: the export always finds all groups of the person.
     #[serde(default)]
     pub all_groups: bool,
-    /// For the audit log.
+    /// The reason, for the audit log.
     #[serde(default)]
     pub reason: String,
 }

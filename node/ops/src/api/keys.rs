@@ -25,15 +25,16 @@ pub struct KeyDetails {
     pub user: Option<String>,
     /// The only groups that the scopes cover. Empty: all.
     pub groups: Vec<String>,
-    /// The id of a person, or `key:` and the name of a key. Null: the machine, or unknown.
+    /// The key's creator: the id of a person, or `key:NAME`. Null: it was created on a node's
+    /// machine, or the creator is unknown.
     #[schema(required)]
     pub made_by: Option<String>,
-    /// An HTTP date, as is `expires`.
+    /// The time of creation, as an HTTP date. `expires` has the same format.
     pub created: String,
     pub created_ms: u64,
     #[schema(required)]
     pub expires: Option<String>,
-    /// Null: never.
+    /// When the key expires. Null: never.
     #[schema(required)]
     pub expires_ms: Option<u64>,
     pub expired: bool,
@@ -77,31 +78,33 @@ pub struct KeyName {
 pub struct RevokedKey {
     pub name: String,
     pub revoked: bool,
-    /// What the key has created, and is now paused. Missing: nothing.
+    /// The credentials that this key created, which are now paused. Missing if there are none.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(nullable = false)]
     pub paused: Option<CredentialNames>,
 }
 
-/// Names credentials.
+/// A set of credentials, by name.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 pub struct CredentialNames {
     pub keys: Vec<String>,
     pub hooks: Vec<u32>,
     pub bots: Vec<String>,
-    /// Whether the moderation check is among them.
+    /// Whether the set includes the moderation check.
     pub check: bool,
-    /// Whether the backup is among them.
+    /// Whether the set includes the backup.
     pub backup: bool,
-    /// Whether they include the incoming webhooks that applications created before apply version 18.
+    /// Whether the set includes the incoming webhooks that applications created before apply
+    /// version 18.
     pub old_webhooks: bool,
-    /// Each is `provider:NAME`, `role:USER` or a key of the shared configuration. Missing: none.
+    /// The settings in the set. Each is `provider:NAME`, `role:USER` or a key of the shared
+    /// configuration. Missing if there are none.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub settings: Vec<String>,
 }
 
 impl CredentialNames {
-    /// Whether it names nothing.
+    /// Whether the set is empty.
     #[must_use]
     pub fn is_empty(&self) -> bool {
         *self == Self::default()
@@ -130,7 +133,7 @@ impl fmt::Display for CredentialNames {
     }
 }
 
-/// The credentials whose creator the caller becomes.
+/// The credentials to adopt. The caller becomes their creator.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema, clap::Args)]
 #[serde(deny_unknown_fields)]
 #[group(required = true)]
@@ -151,7 +154,8 @@ pub struct Adoption {
     #[serde(default)]
     #[arg(long = "bot", value_name = "NAME", help = "A bot; can be repeated")]
     pub bots: Vec<String>,
-    /// Each is `provider:NAME`, `role:USER` or a key of the shared configuration.
+    /// The settings to adopt. Each is `provider:NAME`, `role:USER` or a key of the shared
+    /// configuration.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[arg(
         long = "setting",

@@ -26,22 +26,23 @@ pub struct ListedNode {
     pub admin: String,
     pub state: GossipState,
     pub draining: bool,
-    /// False: it only serves clients.
+    /// Whether the node can vote in shards. If not, it only serves clients.
     pub votes: bool,
-    /// The cluster removes it when it is gone.
+    /// Whether the cluster removes the node once it is gone.
     pub temporary: bool,
-    /// It has the key of the CA.
+    /// Whether the node has the key of the CA.
     pub has_ca: bool,
-    /// Including that of the meta shard.
+    /// The number of the node's replicas, including that of the meta shard.
     pub replicas: usize,
     #[schema(required, nullable = false)]
     pub replicas_without_majority: Option<usize>,
-    /// Of a draining node that answers: the uploaded files that other nodes still have to copy.
+    /// The number of uploaded files that other nodes still have to copy. Only for a draining node
+    /// that answers.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub files_to_hand_over: Option<usize>,
-    /// Grows with each start; 0: unknown.
+    /// A number that increases with each start of the node; 0: unknown.
     pub incarnation: u64,
-    /// How long ago, in words.
+    /// How long ago the node started, in words.
     #[schema(required)]
     pub started: Option<String>,
     pub joined_ms: u64,
@@ -69,10 +70,10 @@ pub enum GossipState {
 /// Begins or cancels a drain.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct DrainRequest {
-    /// Gives the node its share of the shards again.
+    /// Cancels the drain, so that the node gets its share of the shards again.
     #[serde(default)]
     pub undo: bool,
-    /// Refuses a node whose removal would give up files.
+    /// Refuses the drain if removing the node afterwards would lose files.
     #[serde(default)]
     pub keep_files: bool,
 }
@@ -82,12 +83,12 @@ pub struct DrainRequest {
 pub struct NodeDrain {
     pub node: u32,
     pub draining: bool,
-    /// Those that the node still has.
+    /// The number of replicas that the node still has.
     pub replicas: usize,
-    /// The files that a removal would give up.
+    /// A warning about the files that removing the node would lose.
     #[schema(required)]
     pub removal_warning: Option<String>,
-    /// What to do if the node is silent and keeps the key of the CA.
+    /// What to do if the node does not answer and still has the key of the CA.
     #[schema(required)]
     pub ca_warning: Option<String>,
 }
@@ -100,21 +101,21 @@ pub struct RemovedNode {
     pub left: bool,
 }
 
-/// The CA, and how far its change is.
+/// The CA, and the progress of its rotation.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct CaState {
-    /// Of the CA whose certificate the answering node shows.
+    /// The fingerprint of the CA whose certificate the answering node presents.
     pub fingerprint: String,
-    /// The number of the latest change; 0: there was none.
+    /// The number of the latest rotation; 0: there was none.
     pub change: u32,
-    /// Null: no change is under way.
+    /// The current step. Null: no rotation is under way.
     #[schema(required)]
     pub step: Option<CaChangeStep>,
-    /// The nodes that have not taken this step.
+    /// The nodes that have not taken the current step yet.
     pub waits_for: Vec<u32>,
 }
 
-/// A step in the change of the CA.
+/// A step in a rotation of the CA.
 #[derive(Debug, Clone, Copy, Serialize, Deserialize, ToSchema)]
 #[serde(rename_all = "lowercase")]
 pub enum CaChangeStep {
@@ -124,11 +125,12 @@ pub enum CaChangeStep {
     Forget,
 }
 
-/// Begins a change of the CA, unless one is under way.
+/// Begins a rotation of the CA, unless one is under way.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct RotateCa {
-    /// `change` as the caller has read it, so that a repetition begins no second change.
+    /// The value of `change` that the caller last read, so that a retry does not begin a second
+    /// rotation.
     pub after: u32,
 }
 
@@ -141,7 +143,7 @@ pub struct RegionList {
 /// A region.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct ListedRegion {
-    /// Its name.
+    /// The name of the region.
     pub region: String,
     pub id: u32,
     pub state: RegionState,
@@ -149,10 +151,10 @@ pub struct ListedRegion {
     pub nodes_alive: usize,
     pub shards: u32,
     pub survival_goal: Goal,
-    /// Of each shard; 0: depending on the number of nodes.
+    /// The number of voters of each shard; 0: it depends on the number of nodes.
     pub voters: u32,
     pub survives: Survives,
-    /// Its shards were created.
+    /// Whether the region's shards have been created.
     pub made: bool,
 }
 
@@ -208,13 +210,14 @@ impl From<plan::Survives> for Survives {
 /// Sets the survival goal of a region.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct GoalRequest {
-    // A text, so that the handler can name the valid ones.
+    // A string, not the enum, so that the handler's error can list the valid goals.
     #[schema(value_type = Goal)]
     pub survival_goal: String,
-    /// Of each shard; by default depending on the number of nodes.
+    /// The number of voters of each shard. By default it depends on the number of nodes.
     #[serde(default)]
     pub voters: u32,
-    /// Refuses a goal with which the shards would survive less than with the present one.
+    /// Refuses a goal under which the shards would survive fewer failures than under the current
+    /// one.
     #[serde(default)]
     pub keep_survival: bool,
 }
@@ -231,11 +234,13 @@ pub struct RegionWithGoal {
     pub will_survive: Survives,
 }
 
-/// Removes a region. Without `yes` or `accept_loss`, the refusal says what that would do.
+/// Removes a region. Without `yes` or `accept_loss`, the request is refused, and the error
+/// describes what the removal would do.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema, clap::Args)]
 #[group(skip)]
 pub struct RegionRemovalRequest {
-    /// The region that takes the shards; by default that of an earlier request, or of the asked node.
+    /// The region that takes the shards. Default: the one named in an earlier request, or else that
+    /// of the answering node.
     #[arg(long, value_name = "REGION")]
     #[arg(help = "Region that takes the shards [default: that of the node that you ask]")]
     pub to: Option<String>,
@@ -243,7 +248,7 @@ pub struct RegionRemovalRequest {
     #[serde(default)]
     #[arg(long, help = "Remove the region if no data is lost")]
     pub yes: bool,
-    /// Removes it even if data is lost.
+    /// Removes the region even if data is lost.
     #[serde(default)]
     #[arg(
         long,
@@ -257,17 +262,17 @@ pub struct RegionRemovalRequest {
 pub struct RegionRemoval {
     /// The region that takes the shards.
     pub to: String,
-    /// The nodes that drain now. The caller removes each when it has no replica.
+    /// The nodes that are now draining. Remove each one once it has no replica.
     pub nodes: Vec<u32>,
-    /// What is given up, in words.
+    /// The data that is lost, in words.
     pub lost: Vec<String>,
-    /// What to do about each silent node that keeps the key of the CA.
+    /// What to do about each node that does not answer and still has the key of the CA.
     #[serde(default)]
     #[schema(required)]
     pub ca_warnings: Vec<String>,
 }
 
-/// The lost users of a region have access again.
+/// Confirms that the users whose home was lost with a region have access again.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct RegionAdmission {
     /// The name of the region.
@@ -280,22 +285,22 @@ pub struct ShardList {
     pub shards: Vec<ListedShard>,
 }
 
-/// A shard as the answering node sees it. What the node does not know is 0.
+/// A shard as the answering node sees it. Numbers that the node does not know are 0.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct ListedShard {
     pub shard: u32,
     pub region: String,
     pub state: ListedShardState,
-    /// The first and the last, with a hyphen between them.
+    /// The range of the shard's slots, as `FIRST-LAST`.
     pub slots: String,
-    /// Its part in a split, in words.
+    /// The shard's role in a split, in words.
     pub split: String,
-    /// It is about to be split off.
+    /// Whether the shard is still to be created by a split.
     pub unborn: bool,
     pub voters: Vec<u32>,
-    /// The future voters, while they change.
+    /// The future voters, during a change of the voters.
     pub next: Vec<u32>,
-    /// Commits need a majority of both the old and the new voters.
+    /// Whether commits need a majority of both the old and the new voters (joint consensus).
     pub joint: bool,
     pub learners: Vec<u32>,
     pub leader: u32,
@@ -331,7 +336,7 @@ pub struct ShardHolders {
     pub nodes: Vec<ShardHolder>,
 }
 
-/// A shard on one node. The figures are null if the node does not answer.
+/// A shard on one node. The numbers are null if the node does not answer.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct ShardHolder {
     #[serde(flatten)]
@@ -342,7 +347,7 @@ pub struct ShardHolder {
     pub upstream: Option<u32>,
     #[schema(required)]
     pub version: Option<u64>,
-    /// In versions. Null also without a leader.
+    /// How many versions the node is behind. Also null if the shard has no leader.
     #[schema(required)]
     pub behind: Option<u64>,
 }
@@ -371,10 +376,10 @@ pub struct SplitRequest {
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct ShardSplit {
     pub shard: u32,
-    /// The slots that stay.
+    /// The slots that the old shard keeps.
     pub keeps: String,
     pub new_shard: u32,
-    /// Those of the new shard.
+    /// The slots of the new shard.
     pub slots: String,
 }
 
@@ -384,7 +389,7 @@ pub struct IndexList {
     pub indexes: Vec<NodeIndex>,
 }
 
-/// The search index of a node. An unreachable one has no figures.
+/// The search index of a node. The numbers are missing if the node is unreachable.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct NodeIndex {
     pub node: u32,

@@ -8,13 +8,13 @@ use super::common::{GroupName, NodeName, Unreached};
 use super::nodes::{Goal, Survives};
 use super::status::{Problem, Severity};
 
-/// What needs an operator, and the figures of the last day.
+/// What needs an operator, and the statistics of the last day.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct ClusterNow {
     /// The node that answers.
     pub node: NodeName,
     pub problems: Vec<Problem>,
-    /// What is still to set up.
+    /// What still has to be set up.
     pub lacks: Vec<Problem>,
     pub figures: DayFigures,
     pub unreached: Unreached,
@@ -24,7 +24,7 @@ pub struct ClusterNow {
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct DayFigures {
     pub step_ms: u64,
-    /// A time within the last step.
+    /// A time within the last step of each series.
     pub end_ms: u64,
     pub online: Figure,
     pub messages_per_minute: Figure,
@@ -36,11 +36,11 @@ pub struct DayFigures {
 pub struct Figure {
     #[schema(required, value_type = Option<f64>)]
     pub now: Option<Number>,
-    /// One for each step, the oldest first.
+    /// One value for each step of the last day, the oldest first.
     pub day: Vec<Option<f64>>,
 }
 
-/// Confirms the note that the key of the CA has a copy.
+/// Confirms that the cluster has recorded that the CA's key has been copied.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct CaKeyCopied {
     pub ca_key_copied: bool,
@@ -75,7 +75,7 @@ pub struct MapLocation {
     pub longitude: f64,
 }
 
-/// A node on the map. Its figures are null if it does not answer.
+/// A node on the map. Its measurements are null if it does not answer.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct MapNode {
     pub node: u32,
@@ -105,7 +105,7 @@ pub struct MapNode {
     pub shards: Vec<u32>,
 }
 
-/// A drain shows also on a node that does not answer.
+/// The state of a node on the map. A drain is shown even if the node does not answer.
 #[derive(Debug, Clone, Copy, Serialize, Deserialize, ToSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum MapNodeState {
@@ -119,7 +119,7 @@ pub enum MapNodeState {
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct MapShard {
     pub shard: u32,
-    /// `FIRST-LAST`.
+    /// The range of the shard's slots, as `FIRST-LAST`.
     pub slots: String,
     pub state: MapShardState,
     pub voters: Vec<u32>,
@@ -170,7 +170,7 @@ pub struct BusyGroup {
 pub struct ClusterStorage {
     pub nodes: Vec<NodeStorage>,
     pub step_ms: u64,
-    /// A time within the last step.
+    /// A time within the last step of `free_day`.
     pub end_ms: u64,
     pub largest_groups: Vec<SizedGroup>,
     pub unreached: Unreached,

@@ -51,7 +51,7 @@ pub struct PersonName {
 pub struct Person {
     pub id: String,
     pub name: String,
-    /// The user name, or without an account the `sub`.
+    /// The user name or, for a person without an account, the `sub` of their token.
     #[schema(required)]
     pub sign_in_name: Option<String>,
     pub has_account: bool,
@@ -71,7 +71,7 @@ pub struct Person {
     pub region: String,
 }
 
-/// A person's identity at a provider. Texts that it has not sent are empty.
+/// A person's identity at a provider. Fields that the provider has not sent are empty.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct PersonIdentity {
     pub provider: String,
@@ -92,7 +92,8 @@ pub struct PersonDetails {
     pub presence: PersonPresence,
     pub devices: Vec<SignedInDevice>,
     pub push_devices: Vec<NotifiedDevice>,
-    /// Null without the right `manage_access`.
+    /// The credentials that the person has created. Null if the caller lacks the right
+    /// `manage_access`.
     #[schema(required)]
     pub leaves_behind: Option<LeftBehind>,
     pub notifications: NotificationReport,
@@ -125,7 +126,7 @@ pub struct NotifiedDevice {
     pub device: String,
     #[schema(value_type = super::connections::PushService)]
     pub service: String,
-    /// Of a browser's push service.
+    /// The host of the browser's push service.
     #[schema(required)]
     pub host: Option<String>,
     pub language: String,
@@ -134,12 +135,12 @@ pub struct NotifiedDevice {
     pub requests: RecentRequests,
 }
 
-/// What a person has made for the cluster, and what becomes of it when they are disabled.
+/// The credentials that a person has created, and what happens to them when the person is disabled.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct LeftBehind {
-    /// The keys of the person's laptops.
+    /// The keys of the person's laptops, which are revoked.
     pub revoked_keys: Vec<String>,
-    /// These pause until an owner adopts them, as do `hooks` and `bots`.
+    /// The keys that are paused until an owner adopts them. The `hooks` and `bots` are paused too.
     pub keys: Vec<String>,
     pub hooks: Vec<LeftHook>,
     #[schema(required, nullable = false)]
@@ -153,7 +154,7 @@ pub struct LeftBehind {
     /// Whether the incoming webhooks that applications created before apply version 18 pause.
     #[schema(required, nullable = false)]
     pub old_webhooks: Option<bool>,
-    /// The providers and shared keys that pause. Missing: none.
+    /// The providers and shared configuration keys that are paused. Missing if there are none.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub settings: Vec<String>,
     pub without_maker: WithoutMaker,
@@ -175,20 +176,20 @@ pub struct WithoutMaker {
     /// The URL of the backup, if its creator is unknown and may be an owner who has left.
     #[schema(required)]
     pub backup: Option<String>,
-    /// The roles and settings that stay in force, although the person or another former owner has, or
-    /// may have, set them. Missing: none.
+    /// The roles and settings that stay in force, although the person or another former owner has
+    /// set them, or may have. Missing if there are none.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub settings: Vec<String>,
     pub join_tokens: usize,
     pub owner_link: bool,
 }
 
-/// What keeps notifications from a person.
+/// What prevents a person from receiving notifications.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct NotificationReport {
     pub state: ArrivingNotifications,
     pub text: String,
-    /// The strongest first.
+    /// The reasons, the strongest first.
     pub reasons: Vec<NotificationReason>,
 }
 
@@ -223,13 +224,13 @@ pub enum BlockedNotifications {
     Some,
 }
 
-/// How a test notification has ended on each device.
+/// The result of a test notification on each device.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct PushTest {
     pub devices: Vec<TestedDevice>,
 }
 
-/// How a test notification has ended.
+/// The result of a test notification on one device.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct TestedDevice {
     pub device: String,
@@ -242,14 +243,14 @@ pub struct TestedDevice {
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct MembershipList {
     pub groups: Vec<Membership>,
-    /// How many this page leaves out.
+    /// The number of direct chats that this page leaves out.
     pub direct_chats: u32,
     #[schema(required)]
     pub next: Option<String>,
     pub unreached: Unreached,
 }
 
-/// A group of a person. `role` and `notify` are null if it does not answer.
+/// A group of a person. `role` and `notify` are null if the group's home does not answer.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct Membership {
     #[serde(flatten)]
@@ -299,11 +300,12 @@ pub struct DisabledChange {
 pub struct DisabledPerson {
     pub id: String,
     pub disabled: bool,
-    /// Only after disabling, and with the right `manage_access`.
+    /// The credentials that the person has created. Only after disabling, and if the caller has the
+    /// right `manage_access`.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(nullable = false)]
     pub leaves_behind: Option<LeftBehind>,
-    /// Only with `adopt`.
+    /// The credentials that the caller has adopted. Only with `adopt`.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(nullable = false)]
     pub adopted: Option<CredentialNames>,
@@ -315,7 +317,7 @@ pub struct DisabledPerson {
 pub struct PersonKindChange {
     /// Empty: the default kind.
     pub kind: String,
-    /// How long the person keeps their access from now on. Missing: without an end.
+    /// How long the person keeps their access from now on. Missing: indefinitely.
     pub seconds: Option<u64>,
 }
 
@@ -339,7 +341,7 @@ pub struct PasswordLink {
 /// The new e-mail address of an account.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct EmailChange {
-    /// Empty: removes it.
+    /// The new address. Empty: removes the address.
     pub email: String,
 }
 
@@ -352,7 +354,8 @@ pub struct ChangedPerson {
 /// Which messages to recall.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct NewSweep {
-    /// How far back; null: all. It must not be missing, so that no misspelling removes everything.
+    /// Recalls the messages of the last so many seconds; null: all. The field is required, so that
+    /// a misspelt name cannot remove everything.
     #[serde(deserialize_with = "Option::deserialize")]
     #[schema(required)]
     pub seconds: Option<u64>,
@@ -374,7 +377,7 @@ pub struct PersonSweep {
     pub sweep: Option<Sweep>,
 }
 
-/// How far the recall of a person's messages is.
+/// The progress of a sweep, which recalls a person's messages.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct Sweep {
     pub erases: bool,
@@ -410,18 +413,18 @@ pub enum SweepObstacle {
     Region,
 }
 
-/// How far the erasure of a person is.
+/// The progress of a person's erasure.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct Erasure {
     pub id: String,
     pub state: ErasureState,
-    /// Why it waits.
+    /// Why the erasure is waiting.
     pub detail: String,
     pub groups: u64,
     pub groups_done: u64,
-    /// While `purging`: by the id of the node.
+    /// The purge on each node, by node id. Only in the state `purging`.
     pub nodes: BTreeMap<String, NodePurge>,
-    /// Why the backup lacks the note of the erasure.
+    /// Why the erasure is not recorded in the backup.
     #[schema(required)]
     pub backup_error: Option<String>,
     #[schema(required)]
@@ -442,10 +445,10 @@ pub enum ErasureState {
 /// Whether an erased person is gone from the files of a node.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct NodePurge {
-    /// Null: not yet.
+    /// When the node purged its files. Null: not yet.
     #[schema(required)]
     pub purged_ms: Option<u64>,
-    /// Why not.
+    /// Why the node has not purged its files yet.
     pub detail: String,
 }
 
@@ -466,7 +469,8 @@ pub struct ErasureCertificate {
     pub stays: Vec<String>,
 }
 
-/// The times by the id of the node, or a text if there were too many for the audit log.
+/// The time of each node's purge, by node id, or a text if there were too many nodes for the audit
+/// log.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 #[serde(untagged)]
 pub enum PurgeTimes {

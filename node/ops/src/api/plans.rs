@@ -13,7 +13,7 @@ use super::nodes::{Goal, Survives};
 pub enum PlannedChange {
     Drain {
         node: String,
-        /// Also checks that a removal after the drain would give up no files.
+        /// Also checks that removing the node after the drain would lose no files.
         #[serde(default)]
         keep_files: bool,
     },
@@ -41,10 +41,10 @@ pub enum PlannedChange {
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct Preview {
     pub allowed: bool,
-    /// Null: the cluster would refuse the change.
+    /// The request that makes the change. Null: the cluster would refuse it.
     #[schema(required)]
     pub confirm: Option<PlanConfirmation>,
-    /// Why the cluster would refuse it.
+    /// Why the cluster would refuse the change.
     pub refusals: Vec<String>,
     pub summary: Vec<String>,
     pub warnings: Vec<String>,
@@ -54,7 +54,7 @@ pub struct Preview {
     pub unreached: Unreached,
 }
 
-/// The `POST` request that makes a change if its plan is still the same.
+/// The `POST` request that makes the change, provided that its plan is still the same.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct PlanConfirmation {
     pub path: String,
@@ -62,7 +62,7 @@ pub struct PlanConfirmation {
     pub body: Value,
 }
 
-/// A shard, or a group of it, leaves some nodes and is copied to others.
+/// A shard, or one of its groups, that leaves some nodes and is copied to others.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct PlannedMove {
     pub shard: u32,
@@ -72,7 +72,7 @@ pub struct PlannedMove {
     pub to: Vec<String>,
 }
 
-/// What a node has to store in addition.
+/// The additional data that a node would have to store.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct DiskGain {
     pub node: u32,
@@ -80,7 +80,7 @@ pub struct DiskGain {
     pub gains_bytes: u64,
     #[schema(required)]
     pub free_bytes: Option<u64>,
-    /// Null: a size is unknown.
+    /// Whether the node has room for the data. Null: a size is unknown.
     #[schema(required)]
     pub has_room: Option<bool>,
 }
@@ -100,12 +100,12 @@ pub struct Previewed {
     pub previewed: Option<String>,
 }
 
-/// Ties the removal of a node to its dry run, and says what it may cost.
+/// Ties the removal of a node to its dry run, and says whether data may be lost.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct PreviewedRemoval {
     /// From `confirm` of the dry run. The request fails if the plan has changed since.
     pub previewed: Option<String>,
-    /// Gives up the files and sign-outs that only this node has.
+    /// Accepts the loss of the files and sign-outs that only this node has.
     #[serde(default)]
     pub accept_loss: bool,
 }

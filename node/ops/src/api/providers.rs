@@ -9,12 +9,12 @@ use utoipa::ToSchema;
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct ProviderList {
     pub providers: Vec<ProviderSettings>,
-    /// The newest first.
+    /// The former providers, the newest first.
     pub former: Vec<FormerProvider>,
     pub passwords: PasswordUsers,
 }
 
-/// A provider without its secret, and the addresses to enter there.
+/// A provider without its secret, and the URLs to register at the provider.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct ProviderSettings {
     pub name: String,
@@ -23,13 +23,13 @@ pub struct ProviderSettings {
     pub client_id: String,
     pub has_secret: bool,
     pub client_auth: ClientAuth,
-    /// Names the set of its people, and outlasts a new issuer.
+    /// Identifies the provider's set of people. It outlasts a change of the issuer.
     pub realm: String,
     pub subject_claim: String,
-    /// 0: never.
+    /// The interval at which signed-in people are checked again with the provider. 0: never.
     pub recheck_seconds: u32,
-    /// Only at an upgraded provider for which nobody has set `recheck_seconds`: it is asked hourly,
-    /// and sessions without a refresh token last a week.
+    /// Set only for a provider from before an upgrade, for which nobody has set `recheck_seconds`.
+    /// It is asked hourly, and sessions without a refresh token last a week.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub recheck_by_default: bool,
     pub sign_out_url: String,
@@ -37,7 +37,7 @@ pub struct ProviderSettings {
     pub name_claim: String,
     pub picture_claim: String,
     pub roles_claim: String,
-    /// The role of each group.
+    /// The role that each of the provider's groups gives.
     pub roles: BTreeMap<String, String>,
     /// The groups that may sign in; `*`: everybody. Empty: people who have an account, an invitation
     /// or a group with a role.
@@ -56,7 +56,8 @@ pub struct FormerProvider {
     pub realm: String,
 }
 
-/// How the client's secret travels. `post` is `client_secret_post`, whatever the provider lists.
+/// How the client secret is sent. `post` forces `client_secret_post`, whichever methods the
+/// provider lists.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[serde(rename_all = "lowercase")]
 pub enum ClientAuth {
@@ -64,7 +65,7 @@ pub enum ClientAuth {
     Post,
 }
 
-/// Whether the ids from a changed provider name the people whom they named before.
+/// Whether the ids from a changed provider still identify the same people.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[serde(rename_all = "lowercase")]
 pub enum ProviderPeople {
@@ -91,9 +92,9 @@ pub struct ProviderChange {
     pub recheck_seconds: Option<u32>,
     pub sign_out_url: Option<String>,
     pub people: Option<ProviderPeople>,
-    /// In place of `people`: the realm of a present or former provider.
+    /// An alternative to `people`: the realm of a current or former provider.
     pub realm: Option<String>,
-    /// Agrees that the keys, hooks and bots of those who lose a role are paused.
+    /// Accepts that the keys, hooks and bots of people who lose a role are paused.
     #[serde(default)]
     pub accept_loss: bool,
 }
@@ -101,7 +102,7 @@ pub struct ProviderChange {
 /// How to remove a provider.
 #[derive(Debug, Clone, Default, Serialize, Deserialize, ToSchema)]
 pub struct ProviderRemoval {
-    /// Agrees that the keys, hooks and bots of those who lose a role are paused.
+    /// Accepts that the keys, hooks and bots of people who lose a role are paused.
     pub accept_loss: Option<bool>,
 }
 
@@ -112,17 +113,17 @@ pub struct RemovedProvider {
     pub removed: bool,
 }
 
-/// An account, and the person of a provider who may sign in to it.
+/// Links an account to the identity at a provider that may sign in to it.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct ProviderAttachment {
     pub user: String,
     pub sub: String,
-    /// Takes the `sub` from the account that has it.
+    /// If another account has this `sub`, takes it from that account.
     #[serde(default)]
     pub take: bool,
 }
 
-/// An account that has got a provider.
+/// An account that is now linked to a provider.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct AttachedProvider {
     pub id: String,
@@ -132,13 +133,13 @@ pub struct AttachedProvider {
     pub taken_from: Option<String>,
 }
 
-/// The account that loses a provider.
+/// The account to unlink from a provider.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct ProviderDetachment {
     pub user: String,
 }
 
-/// An account that has lost a provider.
+/// An account that is no longer linked to a provider.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct DetachedProvider {
     pub id: String,

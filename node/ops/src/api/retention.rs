@@ -36,7 +36,7 @@ impl From<AgeLimits> for RetentionLimits {
     }
 }
 
-/// New limits. Missing ones stay as they are proposed, or else as they are enforced.
+/// New limits to propose. A missing limit keeps its proposed value, or else its enforced one.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct AgeProposal {
@@ -57,11 +57,11 @@ pub struct ConfirmedLimits {
     pub dissolved_seconds: u64,
 }
 
-/// The age at which messages move into the bucket.
+/// The age at which messages move into the archive's bucket.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct ArchiveAge {
-    /// 0: no further ones move.
+    /// The age in seconds. 0: no further messages are archived.
     pub archive_seconds: u64,
 }
 
@@ -73,12 +73,14 @@ pub struct RetentionSettings {
     pub proposed: Option<AgeLimits>,
     /// The number of holds.
     pub holds: usize,
-    /// Null: there is no archive. 0: no further messages move into it.
+    /// The age at which messages are archived. Null: there is no archive. 0: no further messages
+    /// are archived.
     #[schema(required)]
     pub archive_seconds: Option<u64>,
 }
 
-/// The settings, and what has expired under the proposed limits, or else the enforced ones.
+/// The retention settings, and what has expired under the proposed limits or, if there are none,
+/// the enforced ones.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct RetentionReport {
     #[serde(flatten)]
@@ -87,21 +89,21 @@ pub struct RetentionReport {
 }
 
 /// The expired data that the nodes still store.
-// Nodes also send it to each other, and accept missing fields.
+// Nodes also send this type to each other, and accept missing fields.
 #[derive(Debug, Clone, Default, Serialize, Deserialize, ToSchema)]
 #[serde(default)]
 pub struct ExpiredData {
-    /// Groups without a hold that lose entries.
+    /// The number of groups without a hold that have expired entries.
     #[schema(required)]
     pub groups: u64,
     #[schema(required)]
     pub entries: u64,
     #[schema(required)]
     pub messages: u64,
-    /// Dissolved groups that go as a whole.
+    /// The number of dissolved groups that are deleted entirely.
     #[schema(required)]
     pub dissolved_groups: u64,
-    /// Groups in which only a hold keeps something.
+    /// The number of groups with expired data that only a hold preserves.
     #[schema(required)]
     pub held_groups: u64,
     /// The shards that did not answer. The numbers leave them out.
@@ -118,7 +120,7 @@ pub struct HoldList {
 /// A legal hold.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct Hold {
-    /// Its name.
+    /// The name of the hold.
     pub hold: String,
     pub groups: Vec<String>,
     pub users: Vec<String>,
@@ -134,7 +136,7 @@ pub struct NewHold {
     #[serde(default)]
     pub groups: Vec<String>,
     /// Ids or names.
-    // Older nodes refuse this field.
+    // Left out if empty, because nodes of older versions refuse this field.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub users: Vec<String>,
 }

@@ -3,7 +3,7 @@
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
-/// What a person or a key is for the cluster. The role with the most rights comes first.
+/// The administrative role of a person or a key. The role with the most rights comes first.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, ToSchema)]
 #[serde(rename_all = "lowercase")]
 pub enum Role {
@@ -13,7 +13,7 @@ pub enum Role {
     Operator,
     /// Looks after people and groups.
     Moderator,
-    /// Reads what the others did.
+    /// Reads the audit log of what others did.
     Auditor,
 }
 
@@ -46,7 +46,7 @@ pub enum Right {
 }
 
 impl Right {
-    /// The rights that some roles have.
+    /// All rights that come with a role, which is all except `Public`.
     pub const OF_ROLES: [Self; 10] = [
         Self::SignedIn,
         Self::SeeCluster,

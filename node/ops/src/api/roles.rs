@@ -10,7 +10,7 @@ use super::rights::Role;
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct RoleList {
     pub roles: Vec<RoleHolder>,
-    /// Only passkeys open the console.
+    /// Whether signing in to the console requires a passkey.
     pub needs_passkey: bool,
 }
 
@@ -18,7 +18,7 @@ pub struct RoleList {
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct RoleHolder {
     pub user: String,
-    /// Null also if their home does not answer.
+    /// The person's name. Null if they have none, or if their home does not answer.
     #[schema(required)]
     pub name: Option<String>,
     #[schema(value_type = Role)]
@@ -39,10 +39,11 @@ pub struct NewRole {
     pub user: String,
     /// `owner`, `operator`, `moderator`, `auditor` or `none`.
     pub role: String,
-    /// Agrees that the keys, hooks and bots which the new role could not create are paused.
+    /// Accepts that the person's keys, hooks and bots are paused if the new role could not create
+    /// them.
     #[serde(default)]
     pub accept_loss: bool,
-    /// The caller adopts them instead.
+    /// The caller adopts the keys, hooks and bots that would otherwise be paused.
     #[serde(default)]
     pub adopt: bool,
 }
@@ -55,7 +56,7 @@ pub struct ChangedRole {
     pub role: Option<Role>,
     #[schema(required)]
     pub old: Option<Role>,
-    /// The keys of the person's laptops.
+    /// The keys of the person's laptops that this change has revoked.
     #[schema(required, nullable = false)]
     pub revoked_keys: Option<Vec<String>>,
     /// The keys that this change has paused. They remain until an owner adopts or revokes them.
@@ -63,18 +64,19 @@ pub struct ChangedRole {
     /// Everything that this change has paused.
     #[schema(required, nullable = false)]
     pub paused: Option<CredentialNames>,
-    /// Only with `adopt`.
+    /// The credentials that the caller has adopted. Only with `adopt`.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(nullable = false)]
     pub adopted: Option<CredentialNames>,
-    /// The ids of others with the same name. Null: unknown.
+    /// The ids of other people with the same name. Null: unknown.
     #[schema(required)]
     pub namesakes: Option<Vec<String>>,
     #[schema(required)]
     pub returns: Option<ReturningRole>,
 }
 
-/// A higher role that a group at a provider gives back at the next sign-in or recheck.
+/// A higher role that the person regains at their next sign-in or recheck, through a group at a
+/// provider.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct ReturningRole {
     pub role: Role,
@@ -82,7 +84,7 @@ pub struct ReturningRole {
     pub group: String,
 }
 
-/// Whether only passkeys open the console.
+/// Whether signing in to the console requires a passkey.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct PasskeyRule {
     pub required: bool,
@@ -99,7 +101,7 @@ pub struct ChangedPasskeyRule {
 /// A link with which a person allows their first passkey for the console.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct PasskeyLink {
-    /// Of the person.
+    /// The id of the person.
     pub id: String,
     pub link: String,
     pub expires_ms: u64,

@@ -11,37 +11,37 @@ use super::rights::{Right, Role};
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct SignInMethods {
     pub needs_passkey: bool,
-    /// A link of `folkmoot console` opens the console.
+    /// Whether a link from `folkmoot console` opens the console.
     pub development: bool,
     /// The id of the person who is signed in to the app.
     #[schema(required)]
     pub user: Option<String>,
 }
 
-/// One of `password`, `passkey`, `provider` and `key`.
+/// The proof for a sign-in: one of `password`, `passkey`, `provider` and `key`.
 #[derive(Clone, Serialize, Deserialize, ToSchema)]
 pub struct SignInProof {
-    /// With `password`. Default: the person who is signed in to the app.
+    /// The sign-in name for `password`. Default: the person who is signed in to the app.
     #[serde(default)]
     pub name: String,
     pub password: Option<String>,
     /// A WebAuthn credential.
     pub passkey: Option<Value>,
-    /// With `passkey`: the link that vouches for it.
+    /// With `passkey`: the link that allows this passkey for the console.
     pub link: Option<String>,
     pub provider: Option<ProviderArrival>,
     /// The secret in the link of a development cluster.
     pub key: Option<String>,
 }
 
-/// What a page has when the person has returned from a provider.
+/// The data that the browser has when a person returns from a provider.
 #[derive(Clone, Serialize, Deserialize, ToSchema)]
 pub struct ProviderArrival {
-    /// What the page has kept since the person left.
+    /// The value that the browser stored when the person left for the provider.
     pub pending: String,
-    /// `provider_answer` in the page's address.
+    /// The value of `provider_answer` in the page's URL.
     pub answer: String,
-    /// The link into a group that the page has in its address.
+    /// The link into a group, if the page's URL has one.
     pub link: Option<String>,
 }
 
@@ -58,9 +58,9 @@ pub struct Session {
     pub way: AccessWay,
     pub role: Role,
     pub rights: Vec<Right>,
-    /// False while the person's home does not answer, which leaves them fewer rights.
+    /// False while the person's home does not answer. They then have fewer rights.
     pub checked: bool,
-    /// 0: never.
+    /// When the session expires. 0: never.
     pub expires_ms: u64,
     /// The node that answers.
     pub node: u32,
@@ -70,7 +70,8 @@ pub struct Session {
 /// Selects the console session that ends.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct SignOutQuery {
-    /// The id of a person who has signed in to the app. Only the console of another person closes.
+    /// The id of a person who has signed in to the app. The console session ends only if it belongs
+    /// to someone else.
     pub unless: Option<String>,
 }
 
@@ -78,7 +79,7 @@ pub struct SignOutQuery {
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct SignedOut {}
 
-/// A further passkey of the caller.
+/// An additional passkey of the caller.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct FurtherPasskey {
     /// A WebAuthn credential.
@@ -116,7 +117,7 @@ pub struct LoginCode {
     pub console: Option<String>,
 }
 
-/// A laptop that waits, and the role and the end of the key that it would get.
+/// A laptop that waits for a key, with the role and the expiry that the key would have.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct LoginRequest {
     pub code: String,
@@ -127,7 +128,7 @@ pub struct LoginRequest {
     pub expires_ms: u64,
 }
 
-/// The key that a laptop has got.
+/// The key that a laptop has received.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct LaptopKey {
     pub name: String,

@@ -12,34 +12,34 @@ pub struct SharedConfig {
     pub keys: Vec<SharedConfigKey>,
     /// The nodes that have not answered, and may have other values.
     pub unanswered: Vec<u32>,
-    /// Only after a change.
+    /// A warning about the change. Only in the response to a change.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(nullable = false)]
     pub warning: Option<String>,
 }
 
-/// A shared key, and the nodes on which its value does not hold.
+/// A shared key, and the nodes on which its value is not in effect.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct SharedConfigKey {
     pub key: String,
-    /// Without secrets. Null: removed, but a node still runs with it.
+    /// The value, with secrets hidden. Null: the key was removed, but a node still runs with it.
     #[schema(required)]
     pub value: Option<String>,
     pub overridden_on: Vec<u32>,
     pub needs_restart: Vec<u32>,
-    /// The reason, by the id of the node.
+    /// Why each node cannot use the value, by node id.
     pub unusable_on: BTreeMap<String, String>,
 }
 
 /// A change of the shared configuration.
 #[derive(Clone, Serialize, Deserialize, ToSchema)]
 pub struct SharedConfigChange {
-    /// Changes `issuer` also if the cluster has users.
+    /// Changes `issuer` even if the cluster has users.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub accept_loss: bool,
     /// A text or a number for each key, or null to remove it.
     pub values: BTreeMap<String, Value>,
-    /// Stores `s3_*` keys also if their bucket does not work.
+    /// Stores `s3_*` keys even if their bucket does not work.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub no_trial: bool,
 }

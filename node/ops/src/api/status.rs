@@ -5,7 +5,8 @@ use utoipa::ToSchema;
 
 use crate::Kind;
 
-/// How bad a finding is. `advice`: something is still to set up. `good`: there is no finding.
+/// How serious a finding is. `advice`: something still has to be set up. `good`: there is no
+/// finding.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, ToSchema)]
 #[serde(rename_all = "lowercase")]
 pub enum Severity {
@@ -40,21 +41,21 @@ pub struct Problem {
     pub text: String,
     /// The consequence, and what to do.
     pub meaning: String,
-    /// The error, as the node or the other system has given it.
+    /// The error, as the node or the other system reported it.
     #[schema(required)]
     pub detail: Option<String>,
-    /// The command that comes next.
+    /// The command to run next.
     #[schema(required)]
     pub command: Option<String>,
     pub action: ProblemAction,
 }
 
-/// Where an operator continues in the console.
+/// The console page on which an operator can deal with a problem.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct ProblemAction {
     pub label: String,
     pub page: ConsolePage,
-    /// Of the node or the region; else empty.
+    /// The id of the node or the region that the page shows; otherwise empty.
     pub id: String,
 }
 
@@ -70,7 +71,7 @@ pub enum ConsolePage {
     Connections,
 }
 
-/// Says whose findings the status has.
+/// Chooses whether the status includes the findings of other nodes.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct StatusQuery {
     /// Also asks the other nodes, which may take two seconds.
@@ -81,15 +82,15 @@ pub struct StatusQuery {
 /// The state of a node, and what it knows of the cluster.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct NodeStatus {
-    /// It has no problems.
+    /// Whether `problems` is empty.
     pub healthy: bool,
     /// The node can serve clients.
     pub ready: bool,
-    /// Why it is not healthy.
+    /// Why the node is not healthy.
     pub problems: Vec<String>,
-    /// What needs attention, but leaves it healthy.
+    /// What needs attention, but does not make the node unhealthy.
     pub warnings: Vec<String>,
-    /// What is still to set up.
+    /// What still has to be set up.
     pub advice: Vec<String>,
     /// The id of the cluster.
     pub cluster: String,
@@ -115,11 +116,11 @@ pub struct NodeStatus {
     #[schema(required)]
     pub clock_off_ms: Option<i64>,
     pub leader_changes: u64,
-    /// The messages that wait for their home.
+    /// The number of messages that wait for an unreachable home.
     pub tentative: usize,
-    /// The nodes that it reaches only through a third region, in words.
+    /// The nodes that this node reaches only through a third region, in words.
     pub reached_through: Vec<String>,
-    /// Why it does not vote yet.
+    /// Why this node does not vote yet.
     pub waits_to_vote: Vec<String>,
     /// Rises with each change of the nodes, shards or settings.
     pub meta_version: u64,
@@ -129,7 +130,7 @@ pub struct NodeStatus {
     pub not_survived: Vec<String>,
 }
 
-/// The open sessions of each carrier.
+/// The number of open sessions on each transport.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct SessionCounts {
     pub quic: u64,
@@ -142,8 +143,8 @@ pub struct DoctorReport {
     pub checks: Vec<DoctorCheck>,
 }
 
-/// `critical`: the cluster is at risk, but this node is in order. `bad`: this node is not, or there
-/// is an outage.
+/// The outcome of a check. `critical`: the cluster is at risk, but this node is fine. `bad`: this
+/// node has a problem, or there is an outage.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[serde(rename_all = "lowercase")]
 pub enum DoctorVerdict {
@@ -164,7 +165,7 @@ pub struct DoctorCheck {
     /// What users or operators will notice.
     #[schema(required)]
     pub consequence: Option<String>,
-    /// The command or the setting that comes next.
+    /// The command to run or the setting to change next.
     #[schema(required)]
     pub next: Option<String>,
 }
@@ -184,17 +185,17 @@ impl DoctorCheck {
         Self::new(name, DoctorVerdict::Good, finding)
     }
 
-    /// The node cannot find out.
+    /// A check whose result the node cannot determine.
     pub fn unknown(name: &str, finding: impl Into<String>) -> Self {
         Self::new(name, DoctorVerdict::Unknown, finding)
     }
 
-    /// Something is still to set up.
+    /// A check which found that something still has to be set up.
     pub fn advice(name: &str, finding: impl Into<String>) -> Self {
         Self::new(name, DoctorVerdict::Advice, finding)
     }
 
-    /// The node works, with a risk.
+    /// A check which found that the node works, but with a risk.
     pub fn warning(name: &str, finding: impl Into<String>) -> Self {
         Self::new(name, DoctorVerdict::Warning, finding)
     }
@@ -237,12 +238,12 @@ pub struct JoinTokenRequest {
     pub seconds: Option<u64>,
 }
 
-/// Lets a node join.
+/// A token that lets a node join.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct NewJoinToken {
     pub token: String,
     pub expires_in_seconds: u64,
-    /// Starts the new node.
+    /// The command that starts the new node.
     pub command: String,
     /// Why no node can join now.
     #[schema(required)]
@@ -254,7 +255,7 @@ pub struct NewJoinToken {
 pub struct ClientTokenRequest {
     /// The `sub` of a user.
     pub subject: Option<String>,
-    /// The groups of a visitor.
+    /// The groups that an anonymous visitor may watch.
     pub watch: Option<Vec<String>>,
     /// How long the token is valid; by default a day.
     #[serde(skip_serializing_if = "Option::is_none")]

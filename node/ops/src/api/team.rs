@@ -34,7 +34,7 @@ pub struct GroupDetails {
     pub unreached: Unreached,
 }
 
-/// How much a group is used. Null: its home does not answer.
+/// How much a group is used. The fields are null if its home does not answer.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct GroupTraffic {
     #[schema(required)]
@@ -83,7 +83,7 @@ pub struct GroupMember {
     pub id: String,
     pub name: String,
     pub role: GroupRole,
-    /// Also true if their access has ended. Null: their home does not answer.
+    /// Whether the member is disabled, or their access has ended. Null: their home does not answer.
     #[schema(required)]
     pub disabled: Option<bool>,
 }
@@ -115,19 +115,19 @@ pub struct GroupFreeze {
     pub frozen: bool,
 }
 
-/// The team, and the groups that colleagues join by themselves.
+/// The team, and the groups that colleagues join automatically.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct TeamDetails {
     /// Null: there is no team.
     #[schema(required)]
     pub name: Option<String>,
-    /// What nobody can use.
+    /// The features that are turned off for everybody.
     pub off: Vec<String>,
     pub groups: Vec<GroupOfTeam>,
     pub unreached: Unreached,
 }
 
-/// A group that colleagues join by themselves.
+/// A group that colleagues join automatically.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct GroupOfTeam {
     #[serde(flatten)]
@@ -142,7 +142,7 @@ pub struct GroupOfTeam {
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct TeamPreview {
     pub open_groups: Vec<GroupName>,
-    /// There may be further ones.
+    /// Whether there may be more groups than those listed.
     pub more: bool,
 }
 
@@ -151,11 +151,11 @@ pub struct TeamPreview {
 #[serde(deny_unknown_fields)]
 pub struct TeamChange {
     pub name: Option<String>,
-    /// What nobody can use: `packets`, `nearby`.
+    /// The features to turn off for everybody: `packets`, `nearby`.
     pub off: Option<Vec<String>>,
 }
 
-/// A group that colleagues shall join by themselves.
+/// A group that colleagues should join automatically.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct NewTeamGroup {
@@ -186,12 +186,12 @@ pub struct KindOfUsers {
     pub may: Vec<String>,
 }
 
-/// A change of a kind. Missing fields stay as they are, and a new kind has nothing.
+/// A change of a kind. Missing fields stay as they are, and are empty for a new kind.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct KindChange {
     /// The kinds that its users can find and write to; `*`: all.
     pub reach: Option<Vec<String>>,
-    /// Of `create`, `join`, `invite`, `rename` and `directory`.
+    /// What its users may do: any of `create`, `join`, `invite`, `rename` and `directory`.
     pub may: Option<Vec<String>>,
 }

@@ -1,15 +1,15 @@
-//! Requests and answers about word lists and the check.
+//! Requests and answers about word lists and the moderation check.
 
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
 use super::common::Unreached;
 
-/// The word lists, the check, and the time for which people count as new.
+/// The word lists, the moderation check, and how long people count as new.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct ModerationRules {
     pub lists: Vec<CountedWordList>,
-    /// Null: it is off.
+    /// The moderation check. Null: it is off.
     #[schema(required)]
     pub check: Option<CheckSettings>,
     pub new_user_hours: u32,
@@ -27,24 +27,24 @@ pub struct WordList {
     pub name: String,
     #[schema(required)]
     pub action: WordAction,
-    /// Whole words and phrases. With a star at one end, the word may go on there.
+    /// Whole words and phrases. A `*` at either end matches any continuation of the word there.
     #[schema(required)]
     pub words: Vec<String>,
-    /// These also match within words.
+    /// Texts that also match inside words.
     #[schema(required)]
     pub parts: Vec<String>,
     /// Words and phrases that always pass.
     #[schema(required)]
     pub exceptions: Vec<String>,
-    /// Ids. Empty: everywhere.
+    /// The ids of the groups in which the list applies. Empty: everywhere.
     #[schema(required)]
     pub groups: Vec<String>,
-    /// What a refused sender reads. Empty: a text that names the word.
+    /// The message that a refused sender sees. Empty: a default text that names the word.
     #[schema(required)]
     pub message: String,
 }
 
-/// A word list, with the number of texts in which it has found something.
+/// A word list, with the number of texts that have matched it.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct CountedWordList {
     #[serde(flatten)]
@@ -73,7 +73,7 @@ pub struct WordListChange {
     pub exceptions: Option<Vec<String>>,
     pub groups: Option<Vec<String>>,
     pub message: Option<String>,
-    /// Keeps the words, parts and exceptions that the list has.
+    /// Adds to the list's words, parts and exceptions, instead of replacing them.
     #[serde(default)]
     pub add: bool,
     /// The `WordList` as the caller has read it; `{}`: there was none.
@@ -85,12 +85,12 @@ pub struct WordListChange {
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct WordFile {
-    /// In base64.
+    /// The content of the file, in base64.
     pub file: String,
-    /// A title, a number from 1 on, or `all`.
+    /// The CSV column to read: its title, its number starting at 1, or `all`.
     #[serde(default)]
     pub column: String,
-    /// Of a file that is not Unicode, such as `windows-1252`.
+    /// The file's encoding if it is not Unicode, such as `windows-1252`.
     #[serde(default)]
     pub encoding: String,
 }
@@ -99,7 +99,7 @@ pub struct WordFile {
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct WordsOfFile {
     pub words: Vec<String>,
-    /// Titles and comments.
+    /// The titles and comments that were skipped.
     pub skipped: Vec<String>,
 }
 
@@ -108,7 +108,7 @@ pub struct WordsOfFile {
 #[serde(deny_unknown_fields)]
 pub struct SampleText {
     pub text: String,
-    /// Only the lists that hold in the group with this id. Default: all lists.
+    /// Tests only the lists that apply in the group with this id. Default: all lists.
     pub group: Option<String>,
 }
 
@@ -134,19 +134,19 @@ pub enum WordVerdict {
 pub struct WordMatch {
     pub list: String,
     pub action: WordAction,
-    /// As the list has it.
+    /// The word as it is written in the list.
     pub word: String,
 }
 
-/// Sets for how long new people have smaller limits.
+/// Sets how long new people have lower limits.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct NewPeopleChange {
-    /// 0: not at all.
+    /// The duration. 0: new people have no lower limits.
     pub hours: u32,
 }
 
-/// For how long new people have smaller limits.
+/// How long new people have lower limits.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct NewPeopleRule {
     pub new_user_hours: u32,
@@ -194,7 +194,7 @@ pub struct CheckChange {
 pub struct ChangedCheck {
     #[serde(flatten)]
     pub settings: CheckSettings,
-    /// Signs its requests. Null unless it is new.
+    /// The secret that signs the check's requests. Null unless it is new.
     #[schema(required)]
     pub secret: Option<String>,
 }

@@ -1,4 +1,4 @@
-//! Reads and understands the lines that the user types, or that a script writes.
+//! Reads and parses the lines that the user types, or that a script writes.
 
 use std::io::{BufRead, IsTerminal, Read, stdin};
 
@@ -29,8 +29,8 @@ pub(super) enum Input {
 }
 
 impl Input {
-    /// A line that begins with `//` is sent with a single slash. Scripts for released versions run
-    /// the commands of bots in this way.
+    /// Parses a line. One that begins with `//` is sent with a single slash, which is how scripts
+    /// for released versions run the commands of bots.
     fn of(line: &str) -> Self {
         let line = line.trim_end_matches(['\r', '\n']);
         let Some(command) = line.strip_prefix('/') else {
