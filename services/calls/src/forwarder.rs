@@ -1,4 +1,4 @@
-//! The forwarder as the node sees it.
+//! The interface of the forwarder (SFU) for the rest of the node.
 
 use std::collections::HashMap;
 use std::io;
@@ -31,12 +31,13 @@ pub struct Forwarder {
     shared: Arc<Shared>,
     inboxes: Vec<Arc<Inbox>>,
     threads: Vec<JoinHandle<()>>,
-    /// The thread of each call. Commands are queued under this lock, so none follows a call's end.
+    /// The index of each call's thread. Commands are queued under this lock, so no command follows
+    /// the end of its call.
     calls: Mutex<HashMap<CallId, usize>>,
     relay: Relay,
 }
 
-/// A socket for both families shows an IPv4 address as an IPv6 one.
+/// Converts an IPv4-mapped IPv6 address, as a dual-stack socket reports it, back to IPv4.
 fn plain(mut address: SocketAddr) -> SocketAddr {
     address.set_ip(address.ip().to_canonical());
     address
@@ -83,12 +84,14 @@ impl Forwarder {
         Ok(Arc::new(forwarder))
     }
 
-    /// Takes a datagram that is not QUIC. Never waits: it drops what belongs to no seat, and what
-    /// finds a full queue. Answers leave from `to`, the address at which the socket got it.
+    /// Handles a datagram that is not QUIC. Never blocks: it drops packets that belong to no seat,
+    /// or whose queue is full. Answers are sent from `to`, the address at which the socket got the
+    /// datagram.
     pub fn receive(&self, from: SocketAddr, to: Option<IpAddr>, packet: &[u8]) {
         let from = plain(from);
         self.deliver(self.shared.demux.find(from, packet).and_then(|door| {
-            // Behind a router, `to` is none of our candidates, and any of the family will do.
+            // Behind a router (NAT), `to` is none of our ICE candidates. Then any candidate of the
+            // same IP family will do.
             let ours = self.addresses.iter().min_by_key(|ours| {
                 (
                     Some(ours.ip()) != to.map(|to| to.to_canonical()),
@@ -105,8 +108,9 @@ impl Forwarder {
         }
     }
 
-    /// Serves one client of TURN over TCP, after TLS, until it ends. It leads only to the seat
-    /// whose password the client has; without one, it ends after 5 seconds.
+    /// Serves one TURN client on a TCP stream, after the TLS handshake, until the connection ends.
+    /// The client reaches only the seat whose password it has. Without a password, it is
+    /// disconnected after 5 seconds.
     pub async fn relay<S: AsyncRead + AsyncWrite + Unpin + Send>(
         &self,
         stream: S,
@@ -128,7 +132,8 @@ impl Forwarder {
         }
     }
 
-    /// Connects a device, and creates the call if needed. Fills all but `relay_url`.
+    /// Connects a device, and creates the call if needed. Sets all fields of the result except
+    /// `relay_url`.
     ///
     /// # Errors
     ///
@@ -137,7 +142,7 @@ impl Forwarder {
     /// `not_found` for an unknown seat; `target_not_found` after an admin ended the call.
     pub async fn join(&self, mut joining: Joining) -> Result<CallSeat, Fault> {
         let (text, addresses) = (std::mem::take(&mut joining.offer), self.addresses.clone());
-        // Reading an offer takes milliseconds, which neither the chat nor running calls can spare.
+        // Parsing an offer takes milliseconds, which must block neither the chat nor running calls.
         let accept = tokio::task::spawn_blocking(move || {
             let (offer, secrets) = (offer::clean(&text)?, Secrets::random());
             let (peer, answer) = Peer::accept(&offer, &secrets, &addresses, Instant::now())?;
@@ -181,7 +186,8 @@ impl Forwarder {
         })
     }
 
-    /// Gives a new call to the emptiest thread.
+    /// Returns the index of the call's thread. A new call is assigned to the thread with the fewest
+    /// seats.
     fn thread_of(&self, calls: &mut HashMap<CallId, usize>, call: CallId) -> usize {
         *calls.entry(call).or_insert_with(|| {
             let seats = |thread: &usize| self.shared.seats[*thread].load(Relaxed);
@@ -194,17 +200,19 @@ impl Forwarder {
         self.inboxes[self.thread_of(&mut calls, call)].command(call, command);
     }
 
-    /// Shares a call with another node, for as long as that one answers. Creates the call.
+    /// Shares a call with another node, for as long as that node answers. Creates the call if
+    /// needed.
     pub fn link(&self, call: CallId, node: NodeId) {
         self.create_and_command(call, Command::Link(node));
     }
 
-    /// Takes what another node sends, and links that node. Creates the call.
+    /// Handles traffic from another node, and links the call to that node. Creates the call if
+    /// needed.
     pub fn receive_traffic(&self, call: CallId, traffic: CallTraffic) {
         self.create_and_command(call, Command::Traffic(Box::new(traffic)));
     }
 
-    /// Waits for something to send to another node. The caller fills in `node`.
+    /// Waits for the next traffic to send to another node. The caller sets its field `node`.
     pub async fn next_traffic(&self) -> Option<(CallId, NodeId, CallTraffic)> {
         self.shared.traffic.lock().await.recv().await
     }
@@ -226,13 +234,14 @@ impl Forwarder {
         self.command(call, Command::SetRights(seat, rights));
     }
 
-    /// Ends a seat with `SEAT_END_REMOVED`. Unlike an admin's removal, it does not bar a return.
+    /// Ends a seat with `SEAT_END_REMOVED`. Unlike after a removal by an admin, the user may join
+    /// again.
     pub fn remove(&self, call: CallId, seat: u64) {
         self.command(call, Command::Remove(seat));
     }
 
-    /// Tells all seats, and forgets the call. Nothing else forgets one, even if it is empty or its
-    /// first join was refused.
+    /// Tells all seats that the call has ended, and removes it. Nothing else removes a call, even
+    /// if it is empty or its first join was refused.
     pub fn end(&self, call: CallId, why: SeatEnd) {
         let mut calls = self.calls.lock();
         if let Some(thread) = calls.remove(&call) {
@@ -240,7 +249,8 @@ impl Forwarder {
         }
     }
 
-    /// Lists the participants after all earlier commands. `None` if there is no such call.
+    /// Lists the participants, once all earlier commands have been processed. `None` if there is no
+    /// such call.
     pub async fn roster(&self, call: CallId) -> Option<Roster> {
         let (reply, roster) = oneshot::channel();
         self.command(call, Command::Roster(reply));

@@ -1,4 +1,4 @@
-//! What waits for a thread.
+//! The queue of commands and packets for one forwarding thread.
 
 use std::time::{Duration, Instant};
 
@@ -11,12 +11,12 @@ use crate::api::{CallId, Joining, Rights, Roster};
 use crate::demux::Arrival;
 use crate::seat::Line;
 
-/// Packets that wait for one thread. Further ones are dropped.
+/// Maximum number of packets that wait for one thread. Further ones are dropped.
 const PACKETS: usize = 8_192;
 /// While so many commands wait, traffic from other nodes is dropped.
 const COMMANDS: usize = 2_048;
-/// RTCP does not wake a thread that wakes within this time anyway. Each viewer reports up to 20
-/// times a second, and waking costs more than the report.
+/// An RTCP packet does not wake a thread that will wake within this time anyway. Each viewer
+/// reports up to 20 times a second, and waking costs more than the report.
 const REPORTS_WAIT: Duration = Duration::from_millis(20);
 
 /// Something to do with a call.
@@ -34,7 +34,8 @@ pub enum Command {
 
 #[derive(Debug, Default)]
 pub struct Work {
-    /// Only traffic is ever dropped. The node limits the requests that cause the others.
+    /// The queued commands. Only `Command::Traffic` is ever dropped; the node limits the requests
+    /// that cause the other commands.
     pub commands: Vec<(CallId, Command)>,
     pub packets: Vec<Arrival>,
     pub is_last: bool,
@@ -58,7 +59,7 @@ impl Inbox {
         self.has_work.notify_one();
     }
 
-    /// False if it is full.
+    /// Queues a packet. Returns false if the queue is full.
     pub fn deliver(&self, arrival: Arrival) -> bool {
         let mut work = self.work.lock();
         let has_room = work.packets.len() < PACKETS;
@@ -81,7 +82,8 @@ impl Inbox {
         self.has_work.notify_one();
     }
 
-    /// Sleeps until there is work, or until that time.
+    /// Takes all queued work. If there is none, first sleeps until some arrives, or at most until
+    /// `until`.
     pub fn take(&self, until: Option<Instant>) -> Work {
         let mut work = self.work.lock();
         let is_last = work.is_last;

@@ -1,4 +1,5 @@
-//! Which layers of a track arrive, what they cost, and when their sender is asked for a key frame.
+//! Tracks which simulcast layers of a track arrive, their bit rates, and when their sender is asked
+//! for a key frame.
 
 use std::time::{Duration, Instant};
 
@@ -8,12 +9,12 @@ use crate::media::{HEADER_BYTES, LAYERS, Track};
 
 /// A layer without a packet for this long has stopped: browsers drop layers without notice.
 const STOPPED: Duration = Duration::from_secs(1);
-/// A screen on which nothing moves sends seldom.
+/// Replaces [`STOPPED`] for a shared screen, which seldom sends while nothing moves on it.
 const SCREEN_STOPPED: Duration = Duration::from_secs(10);
-/// The least time between two requests for a key frame of a layer, however many watch it.
+/// Minimum interval between two requests for a key frame of a layer, however many seats watch it.
 const KEY_FRAMES_EVERY: Duration = Duration::from_millis(500);
 const MEASURED_OVER: Duration = Duration::from_secs(1);
-/// Assumed until they are known.
+/// The bit rate that is assumed for each layer until it has been measured.
 const USUAL_BITS: [u64; LAYERS] = [150_000, 500_000, 1_500_000];
 const USUAL_HEIGHTS: [u32; LAYERS] = [180, 360, 720];
 
@@ -28,25 +29,26 @@ struct Layer {
     asked: Option<Instant>,
 }
 
-/// What arrives of one track.
+/// The layers that arrive of one track.
 #[derive(Debug)]
 pub struct Layers {
     stopped_after: Duration,
-    /// The sender still shares the track, so a pause does not count as a stop.
+    /// Set while the sender says that it still shares the track. A pause then does not count as a
+    /// stop.
     pub is_held: bool,
     layers: [Layer; LAYERS],
 }
 
-/// The layers of a track at one moment.
+/// A snapshot of the layers of a track, from which one is chosen for each receiver.
 #[derive(Debug, Clone, Copy)]
 pub struct Choice {
-    /// Bits a second of those that arrive.
+    /// The bit rate of each layer, in bits a second. `None` for a layer that does not arrive.
     pub bits: [Option<u64>; LAYERS],
     heights: [u32; LAYERS],
 }
 
 impl Choice {
-    /// The state of a track, as another node reports it.
+    /// Reads the layers of a track as another node reports them.
     pub fn from_wire(layers: &[OfferedLayer]) -> Self {
         Self {
             bits: std::array::from_fn(|n| layers.get(n)?.bits),
@@ -83,7 +85,8 @@ impl Layers {
         }
     }
 
-    /// Notes a packet, with the height if it begins a key frame. True if the layer had stopped.
+    /// Records a packet. `height` is set if it begins a key frame. Returns true if the layer is new
+    /// or had stopped.
     pub fn count(&mut self, layer: usize, bytes: usize, height: Option<u32>, now: Instant) -> bool {
         let is_new = !self.has(layer, now);
         let known_bits = self.bits(layer, now);
@@ -94,7 +97,8 @@ impl Layers {
             time => {
                 if let Some(time) = time {
                     let bits = layer.bytes * 8_000 / time.as_millis() as u64;
-                    // One key frame must not look like a new rate.
+                    // Smooth the rate, so that a single key frame does not look like a lasting
+                    // rise.
                     layer.bits = Some(known_bits.map_or(bits, |before| (2 * before + bits) / 3));
                 }
                 (layer.counted_since, layer.bytes) = (Some(now), 0);
@@ -114,7 +118,8 @@ impl Layers {
             .is_some_and(|last| self.is_held || now - last < self.stopped_after)
     }
 
-    /// A held layer that has long been still must not keep the bandwidth of its last movement.
+    /// Returns the layer's bit rate. A held layer that has long sent nothing gets a low default, so
+    /// that it does not keep the bandwidth of its last movement.
     fn bits(&self, layer: usize, now: Instant) -> Option<u64> {
         let layer = &self.layers[layer];
         let is_still = self.is_held && now - layer.last_packet? >= self.stopped_after;
@@ -139,7 +144,8 @@ impl Layers {
         self.layers[layer].needs_key_frame = true;
     }
 
-    /// Whether to ask the sender now. A need that comes too early waits.
+    /// Whether to ask the sender for a key frame now. A request that comes too soon after the last
+    /// one is postponed.
     pub fn take_request(&mut self, layer: usize, now: Instant) -> bool {
         let layer = &mut self.layers[layer];
         let is_due = layer.needs_key_frame

@@ -1,4 +1,5 @@
-//! Another node with the same call: what it wants, and what waits for it.
+//! The link to another node that has the same call: the layers that this other node wants, and the
+//! traffic that is queued for it.
 
 use std::collections::HashSet;
 use std::mem::take;
@@ -10,7 +11,7 @@ use folkmoot_wire::proto::{CallTraffic, NodeInCall};
 use crate::media::{Packet, Source};
 use crate::traffic::{layer_from_wire, layer_to_wire, packet_to_wire};
 
-/// The least time between two batches, each of which costs a request.
+/// Minimum interval between two batches, each of which costs a request.
 const BATCH_EVERY: Duration = Duration::from_millis(5);
 /// The state is repeated after this time, as a sign of life and with the latest rates.
 const STATE_EVERY: Duration = Duration::from_secs(1);
@@ -18,14 +19,15 @@ const STATE_EVERY: Duration = Duration::from_secs(1);
 #[derive(Debug)]
 pub struct Link {
     since: Instant,
-    /// When its last state arrived.
+    /// When the other node's last state arrived.
     heard: Option<Instant>,
     has_seats: bool,
     wanted: HashSet<(Source, usize)>,
-    /// Without the rates of the layers, which change all the time.
+    /// The last state sent to the other node, and when. It omits the rates of the layers, which
+    /// change all the time.
     sent_state: Option<(Instant, NodeInCall)>,
     next_batch: Instant,
-    /// Voices, and everything else except pictures.
+    /// The pending batch with voices and everything else except pictures.
     pub voices: CallTraffic,
     pictures: CallTraffic,
 }
@@ -74,7 +76,8 @@ impl Link {
         self.voices.key_frames.push(layer_to_wire(source, layer));
     }
 
-    /// Sends a packet if it is of a loud voice, or of a layer that somebody there watches.
+    /// Queues a packet for the other node if it belongs to one of the loudest voices, or to a layer
+    /// that somebody there watches.
     pub fn offer(&mut self, source: Source, packet: &Packet, is_loud: bool, now: Instant) {
         let batch = match source.track.is_picture() {
             _ if !self.has_seats || !self.is_up(now) => return,

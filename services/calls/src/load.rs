@@ -1,11 +1,11 @@
-//! How full the node is, and how much one seat may send.
+//! Measures the load of the node, and limits the rate at which one seat may send.
 
 use std::time::{Duration, Instant};
 
-/// For an allowance, a smaller packet counts as this, since it is as much work.
+/// In an [`Allowance`], a smaller packet counts as this many bytes, since it causes as much work.
 pub const LEAST_BYTES: usize = 200;
 
-/// The share of the bandwidth for calls, or of a thread's core, that is in use.
+/// The level of load: how much is in use of the bandwidth for calls, or of a thread's CPU core.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Load {
     Light,
@@ -28,7 +28,7 @@ impl Load {
     }
 }
 
-/// How fast a counter grows.
+/// Measures how fast a counter grows.
 #[derive(Debug)]
 pub struct Meter {
     read_at: Instant,
@@ -49,7 +49,7 @@ impl Meter {
         }
     }
 
-    /// The growth in a second. Reads the counter at most once a second.
+    /// Returns the counter's growth per second. Calls `read` at most once a second.
     pub fn rate(&mut self, now: Instant, read: impl FnOnce() -> u64) -> u64 {
         let time = now.saturating_duration_since(self.read_at);
         if time >= Duration::from_secs(1) {
@@ -61,11 +61,11 @@ impl Meter {
     }
 }
 
-/// Lets so many bits pass in a second, and as many at once.
+/// A rate limiter: lets `bits` pass per second, with bursts of the same amount.
 #[derive(Debug)]
 pub struct Allowance {
     bits: u64,
-    /// When all that has passed is paid for.
+    /// When everything that has passed would have been sent at exactly the allowed rate.
     paid_at: Instant,
 }
 
@@ -83,7 +83,7 @@ impl Allowance {
         self.paid_at = self.paid_with(bytes, now);
     }
 
-    /// How long nothing more may pass.
+    /// How long to wait until more bytes may pass.
     pub fn debt(&self, now: Instant) -> Duration {
         self.paid_at
             .saturating_duration_since(now + Duration::from_secs(1))

@@ -1,13 +1,14 @@
-//! Sound and pictures, as the cores see them.
+//! Tracks and packets of audio and video, as the forwarding logic sees them.
 
 use std::sync::Arc;
 use std::time::SystemTime;
 
-/// The sizes in which a camera can arrive. A single stream is layer 0.
+/// Number of simulcast layers: the sizes in which a camera's video can arrive. A single stream is
+/// layer 0.
 pub const LAYERS: usize = 3;
-/// Their names in an offer, the smallest first.
+/// The names (RIDs) of the layers in an offer, the smallest first.
 pub const RIDS: [&str; LAYERS] = ["l", "m", "h"];
-/// What IP, UDP, RTP and its seal add to a payload.
+/// The bytes that IP, UDP, RTP and the authentication tag of SRTP add to a payload.
 pub const HEADER_BYTES: usize = 70;
 
 /// One of the four things that a seat can send.
@@ -52,10 +53,10 @@ pub struct Source {
     pub track: Track,
 }
 
-/// The numbers that make packets one stream.
+/// The counters in a packet that have to be continuous within a stream.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct Numbers {
-    /// With the rollovers of RTP's 16 bits.
+    /// The RTP sequence number, extended by the rollovers of its 16 bits.
     pub seq: u64,
     pub time: u32,
     /// VP8's number of the picture, of up to 15 bits.
@@ -72,15 +73,17 @@ pub struct Packet {
     pub ssrc: u32,
     pub numbers: Numbers,
     pub marker: bool,
-    /// A decoder can begin here: all sound, and the first packet of a key frame.
+    /// Whether a decoder can begin at this packet. True for all audio, and for the first packet of
+    /// a key frame.
     pub is_start: bool,
-    /// In pixels, at the start of a key frame.
+    /// The height of the picture in pixels. Set only in the first packet of a key frame.
     pub height: Option<u32>,
-    /// From -127 (silence) to 0 dB.
+    /// The audio level, from -127 (silence) to 0 dB.
     pub level: Option<i8>,
-    /// Quarter turns of a phone's camera, as RTP has them.
+    /// The rotation of a phone's camera in quarter turns, as RTP encodes it.
     pub rotation: Option<u8>,
-    /// When it was recorded, by the sender's clock. Unknown before its first report.
+    /// When the packet was recorded, by the sender's clock. `None` before the sender's first
+    /// report.
     pub recorded: Option<SystemTime>,
     /// Empty for padding.
     pub payload: Arc<[u8]>,
@@ -105,12 +108,12 @@ pub fn key_frame_height(payload: &[u8]) -> Option<u32> {
     }
 }
 
-/// Writes the numbers of a picture into VP8's descriptor. Sound has none, and stays as it is.
-/// `None` if the payload is too short for them.
+/// Writes the picture numbers into the VP8 payload descriptor. Audio has no such numbers, and is
+/// left unchanged. Returns `None` if the payload is too short for them.
 pub fn renumber_vp8(payload: &mut [u8], numbers: Numbers) -> Option<()> {
     let mut next = 2;
     if let Some([high, low]) = numbers.picture.map(u16::to_be_bytes) {
-        // Some senders have room for only 7 bits.
+        // Some senders use the short form of the picture id, which has only 7 bits.
         let bytes: &[u8] = match payload.get(next)? & 0x80 {
             0 => &[low & 0x7f],
             _ => &[high | 0x80, low],

@@ -3,25 +3,27 @@
 use folkmoot_wire::limits::calls::{OFFER_BYTES, TRACKS};
 use folkmoot_wire::{Code, Fault};
 
-/// Lines that name a stream or a layer, for each of which the library keeps buffers.
+/// Maximum number of SDP lines that name a stream or a layer, for each of which the library keeps
+/// buffers.
 const STREAM_LINES: usize = 256;
 const SIMULCAST_LINE_BYTES: usize = 64;
 
 /// An offer that is safe to read.
 #[derive(Debug)]
 pub struct Offer {
-    /// Without candidates, and with our names of the media streams.
+    /// The offer's SDP without ICE candidates, and with our own names for the media streams.
     pub sdp: String,
-    /// Of the tracks, in their order.
+    /// The media ids (`a=mid`) of the tracks, in their order.
     pub mids: Vec<String>,
-    /// The client's password of ICE.
+    /// The client's ICE password.
     pub password: String,
     pub has_channel: bool,
-    /// The places for which the client reports when each packet arrived.
+    /// The media ids of the client's receiving tracks for which it reports when each packet
+    /// arrived.
     pub reported_mids: Vec<String>,
 }
 
-/// Fails with `too_large`.
+/// Checks and cleans an SDP offer. Fails with `too_large` if it exceeds a limit.
 pub fn clean(text: &str) -> Result<Offer, Fault> {
     let too_large = |what: String| {
         Err(Fault::new(
@@ -32,7 +34,7 @@ pub fn clean(text: &str) -> Result<Offer, Fault> {
     if text.len() > OFFER_BYTES {
         return too_large(format!("{OFFER_BYTES} bytes: offer only Opus and VP8"));
     }
-    // Also a lone carriage return ends a line for the library.
+    // The library treats a lone carriage return as the end of a line too.
     let lines: Vec<&str> = text
         .split(['\r', '\n'])
         .filter(|line| !line.is_empty())
@@ -61,7 +63,8 @@ pub fn clean(text: &str) -> Result<Offer, Fault> {
     };
     let (mut voices, mut pictures) = (0, 0);
     for section in lines.chunk_by(|_, next| !next.starts_with("m=")) {
-        // The forwarder learns addresses only from checks that bear the seat's password.
+        // Drop the candidates: the forwarder learns addresses only from ICE checks that are signed
+        // with the seat's password.
         let dropped = ["a=candidate", "a=end-of-candidates", "a=msid:"];
         for line in section
             .iter()
@@ -80,7 +83,8 @@ pub fn clean(text: &str) -> Result<Offer, Fault> {
             .iter()
             .any(|line| matches!(*line, "a=sendonly" | "a=inactive"))
         {
-            // The answer repeats this, and a browser keeps the tracks of one stream in step.
+            // The answer repeats this stream id, and a browser keeps the tracks of one stream in
+            // sync.
             offer.sdp += &format!("a=msid:pair{places} {kind}{places}\r\n");
             *places += 1;
             let has = |word: &str| section.iter().any(|line| line.contains(word));

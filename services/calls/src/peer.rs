@@ -25,13 +25,15 @@ use crate::offer::Offer;
 use crate::srtp::Srtp;
 use feedback::Reports;
 
-/// Higher ids of RTP's header extensions need a longer form, which we do not write.
+/// The highest id of an RTP header extension that we use. Higher ids need a longer form, which we
+/// do not write.
 const LAST_EXTENSION_ID: u8 = 14;
 /// The largest message from a client.
 const MESSAGE_BYTES: u32 = 4_096;
-/// While so much waits in the data channel, news wait too: each replaces the earlier one.
+/// While this many bytes are buffered in the data channel, updates for the client are held back.
+/// Each update replaces the earlier one anyway.
 const UNSENT_BYTES: usize = 16 * 1024;
-/// Data channels that a client may open. One more breaks the connection.
+/// Maximum number of data channels that a client may open. One more ends the connection.
 const CHANNELS: usize = 4;
 
 /// What a connection reports.
@@ -39,11 +41,11 @@ const CHANNELS: usize = 4;
 pub enum Event {
     Packet(Packet),
     Message(Vec<u8>),
-    /// The index of a place for pictures.
+    /// The client needs a key frame for the video place (outgoing stream) with this index.
     NeedsKeyFrame(usize),
 }
 
-/// The tracks of one kind.
+/// The tracks of one kind: audio or video.
 #[derive(Debug, Default)]
 struct Tracks {
     /// `None` if the client lacks our codec.
@@ -52,7 +54,8 @@ struct Tracks {
     places: Vec<Format>,
 }
 
-/// Takes the stream of a place away from the library, since `Egress` sends it.
+/// Removes an outgoing stream (a place) from the library, since `Egress` sends it, and returns its
+/// format.
 fn detach_place(rtc: &mut Rtc, mid: Mid, payload_type: Pt, offer: &Offer) -> Option<Format> {
     let mut api = rtc.direct_api();
     let stream = api.stream_tx_by_mid(mid, None)?;
@@ -94,17 +97,17 @@ fn detach_place(rtc: &mut Rtc, mid: Mid, payload_type: Pt, offer: &Offer) -> Opt
 /// The forwarder's end of a connection.
 #[derive(Debug)]
 pub struct Peer {
-    /// `None` once it has ended or failed.
+    /// The library's state. `None` once the connection has ended or failed.
     rtc: Option<Box<Rtc>>,
     sound: Tracks,
     pictures: Tracks,
-    /// `None` once they are taken.
+    /// Receives the SRTP keys. `None` once [`Self::take_keys`] has taken them.
     keys: Option<mpsc::Receiver<Srtp>>,
     channel: Option<ChannelId>,
     opened_channels: usize,
 }
 
-/// What the forwarder and the simple client have in common.
+/// The WebRTC configuration that the forwarder and the simple client share.
 pub fn config() -> RtcConfig {
     RtcConfig::new()
         .set_crypto_provider(crypto::provider())
@@ -134,14 +137,14 @@ pub fn is_candidate(address: SocketAddr) -> bool {
 }
 
 impl Peer {
-    /// Returns the answer too. Fails with `invalid`.
+    /// Accepts an offer, and returns the peer with the SDP answer. Fails with `invalid`.
     pub fn accept(
         offer: &Offer,
         secrets: &Secrets,
         addresses: &[SocketAddr],
         now: Instant,
     ) -> Result<(Self, String), Fault> {
-        // The parser's own words would quote the offer.
+        // The parser's own error message would quote the offer.
         let parsed = SdpOffer::from_sdp_string(&offer.sdp).map_err(|_| {
             Fault::new(
                 Code::Invalid,
@@ -212,12 +215,12 @@ impl Peer {
         }
     }
 
-    /// The places for pictures or voices.
+    /// The formats of the outgoing streams (places) for video if `is_picture`, or else for audio.
     pub fn places(&self, is_picture: bool) -> &[Format] {
         &self.tracks(is_picture).places
     }
 
-    /// Returns the keys once, when the library has checked the client's certificate.
+    /// Returns the SRTP keys once, as soon as the library has checked the client's certificate.
     pub fn take_keys(&mut self) -> Option<Srtp> {
         let is_connected = self.is_connected();
         let keys = self.keys.take_if(|_| is_connected)?.try_recv().ok();
@@ -230,7 +233,7 @@ impl Peer {
         keys
     }
 
-    /// Reads unprotected RTCP.
+    /// Parses RTCP that is already decrypted.
     pub fn parse_reports(&mut self, datagram: &[u8], now: Instant) -> Option<Reports> {
         self.with(|_| Ok(Reports::parse(datagram, now)))
     }
@@ -247,7 +250,8 @@ impl Peer {
         self.rtc.as_ref().is_some_and(|rtc| rtc.is_connected())
     }
 
-    /// All use of the library passes here: an error or a panic ends only this connection.
+    /// Runs `work` on the library's state. All use of the library goes through here, so that an
+    /// error or a panic ends only this connection.
     fn with<T>(&mut self, work: impl FnOnce(&mut Rtc) -> Result<T, RtcError>) -> Option<T> {
         let rtc = self.rtc.as_mut()?;
         match catch_unwind(AssertUnwindSafe(|| work(rtc))) {
@@ -263,7 +267,7 @@ impl Peer {
         None
     }
 
-    /// [`Self::run`] must follow before the next packet.
+    /// Passes a packet to the library. Call [`Self::run`] before the next packet.
     pub fn receive(&mut self, from: SocketAddr, to: SocketAddr, packet: &[u8], now: Instant) {
         self.with(|rtc| {
             // Anybody can forge a packet that cannot be read, so it must not end the connection.
@@ -382,7 +386,8 @@ impl Peer {
             return;
         };
         self.with(|rtc| {
-            // Without a rid, it finds the single stream of a track that has no layers.
+            // The second attempt, without a rid, finds the single stream of a track that has no
+            // layers.
             for rid in [Some(RIDS[layer].into()), None] {
                 if let Some(stream) = rtc.direct_api().stream_rx_by_mid(mid, rid) {
                     stream.request_keyframe(KeyframeRequestKind::Pli);
@@ -393,7 +398,7 @@ impl Peer {
         });
     }
 
-    /// The data channel is open, and not much waits in it.
+    /// Whether the data channel is open, and has less than [`UNSENT_BYTES`] buffered.
     pub fn is_listening(&mut self) -> bool {
         let Some(id) = self.channel else { return false };
         self.with(|rtc| {
@@ -403,7 +408,7 @@ impl Peer {
         }) == Some(true)
     }
 
-    /// The client has not yet confirmed all that it was told.
+    /// Whether the data channel has messages that the client has not yet acknowledged.
     pub fn has_unconfirmed(&mut self) -> bool {
         let Some(id) = self.channel else { return false };
         self.with(|rtc| {
@@ -413,7 +418,7 @@ impl Peer {
         }) == Some(true)
     }
 
-    /// False if the data channel cannot take the message now.
+    /// Sends a message through the data channel. Returns false if the channel cannot take it now.
     pub fn tell(&mut self, message: &[u8]) -> bool {
         let Some(id) = self.channel else { return false };
         self.with(|rtc| {
@@ -422,13 +427,14 @@ impl Peer {
         }) == Some(true)
     }
 
-    /// The next [`Self::run`] says goodbye.
+    /// Closes the connection. The next [`Self::run`] notifies the client.
     pub fn close(&mut self) {
         self.with(Rtc::close);
     }
 }
 
-/// The sender's last report ties its RTP times to its clock.
+/// Returns when a packet was recorded, by the sender's clock. The sender's last report maps its RTP
+/// times to that clock.
 fn recorded(packet: &RtpPacket, track: Track) -> Option<SystemTime> {
     let report = packet.last_sender_info.as_ref()?;
     let ticks = packet

@@ -3,12 +3,12 @@
 use crate::media::Source;
 use crate::stream::Stream;
 
-/// A receiving track.
+/// A track on which the client receives. It carries one source at a time.
 #[derive(Debug)]
 pub struct Place {
     pub mid: String,
     pub source: Option<Source>,
-    /// The layer that it shall show. `stream` has the one that it does.
+    /// The layer that this place should show. `stream` has the layer that it actually shows.
     pub layer: usize,
     pub stream: Stream,
 }
@@ -27,8 +27,9 @@ impl Place {
 /// Puts the `wanted` sources with their layers into `places`. A source that has a place keeps it,
 /// since a move would cost a key frame.
 ///
-/// `partners` are the seat's places of the other kind. A browser keeps the nth voice in step with
-/// the nth picture, so a newcomer goes beside its other half if it can.
+/// `partners` are the seat's places of the other kind (audio or video). A browser keeps the nth
+/// voice in sync with the nth picture, so a new source gets the same index as its sender's matching
+/// track, if possible.
 pub fn fill(places: &mut [Place], wanted: &[(Source, usize)], partners: &[Place]) {
     for place in places.iter_mut() {
         match wanted

@@ -1,5 +1,5 @@
 //! TURN over TCP (RFC 8656), for networks without UDP. It has no socket of its own: what a client
-//! sends goes to the door whose password it has, and nowhere else.
+//! sends goes only to the seat's connection ([`Door`]) whose password the client has.
 
 use std::collections::HashMap;
 use std::io;
@@ -20,34 +20,35 @@ use crate::stun::{self, Draft, Message};
 
 /// The time in which a client has to show its password.
 const LOGIN: Duration = Duration::from_secs(5);
-/// Connections that have not shown one yet: in all, and from one address. A further one replaces
-/// the oldest, so that idle connections cannot keep out a client, which needs one round trip.
+/// Maximum number of unauthenticated connections; `STRANGERS_OF_ADDRESS` is the maximum from one
+/// address. A further one replaces the oldest, so that idle connections cannot keep out a client,
+/// which needs only one round trip.
 const STRANGERS: usize = 1_024;
 const STRANGERS_OF_ADDRESS: usize = 64;
-/// Requests that such a connection may make.
+/// Maximum number of requests that an unauthenticated connection may make.
 const ATTEMPTS: usize = 8;
-/// A client that takes nothing for this long is gone.
+/// Timeout for a write. A client that reads nothing for this long counts as gone.
 const STALLED: Duration = Duration::from_secs(10);
 /// A larger frame ends the connection.
 const FRAME_BYTES: usize = 2_048;
-/// Bits a second that are read from one connection: what its seat may send, with reports and the
-/// headers of TURN. Further frames wait in TCP, where they cost us nothing.
+/// Maximum bits a second that are read from one connection: what its seat may send, plus reports
+/// and TURN headers. Further frames wait in TCP, where they cost us nothing.
 const FRAME_BITS: u64 = SEAT_BITS * 3 / 2;
-/// Packets that wait for a slow client. Further ones are dropped.
+/// Maximum number of packets queued for a slow client. Further ones are dropped.
 const WAITING_PACKETS: usize = 256;
-/// What clients are told. An allocation really lasts as long as its door.
+/// The lifetime of an allocation that clients are told. It really lasts until its [`Door`] closes.
 const LIFETIME_SECONDS: u32 = 600;
 
 /// The TURN server of a forwarder.
 #[derive(Debug, Default)]
 pub struct Relay {
-    /// The oldest first.
+    /// The connections that have not yet authenticated, the oldest first.
     strangers: Mutex<Vec<Waiting>>,
     connections: AtomicU64,
     allocations: AtomicU16,
 }
 
-/// Dropping it ends a connection that has not shown a password.
+/// An unauthenticated connection's entry in [`Relay`]. Dropping it ends the connection.
 #[derive(Debug)]
 struct Waiting {
     number: u64,
@@ -55,7 +56,7 @@ struct Waiting {
     _eviction: oneshot::Sender<()>,
 }
 
-/// Counts a connection until it has shown a password.
+/// A guard that keeps a connection in `Relay::strangers` until it has authenticated.
 struct Stranger<'a> {
     relay: &'a Relay,
     number: u64,
@@ -73,7 +74,7 @@ impl Drop for Stranger<'_> {
 
 impl Relay {
     fn admit(&self, ip: IpAddr) -> Stranger<'_> {
-        // One subscriber has a whole /64.
+        // One customer of an internet provider has a whole /64, so it counts as one address.
         let ip = match ip {
             IpAddr::V6(ip) => Ipv6Addr::from_bits(ip.to_bits() >> 64 << 64).into(),
             ip => ip,
@@ -103,8 +104,9 @@ impl Relay {
         }
     }
 
-    /// Only a name for the client within its own connection, from the ranges for documentation.
-    /// Browsers pair it only with candidates of its family.
+    /// Makes up a relayed address from the ranges reserved for documentation. It only names the
+    /// client within its own connection. Browsers pair it only with candidates of the same IP
+    /// family.
     fn invent_address(&self, ours: &[SocketAddr]) -> SocketAddr {
         let port = 1_024 + self.allocations.fetch_add(1, Relaxed) % 64_000;
         if ours.iter().any(SocketAddr::is_ipv4) {
@@ -114,7 +116,8 @@ impl Relay {
         }
     }
 
-    /// Serves a client until it or its door closes. `ours` are the forwarder's addresses.
+    /// Serves a client until it disconnects or its [`Door`] closes. `ours` are the forwarder's
+    /// addresses.
     pub async fn serve<S: AsyncRead + AsyncWrite + Unpin>(
         &self,
         stream: S,
@@ -157,7 +160,8 @@ impl Relay {
                     Vec::new()
                 }
             };
-            // One write takes all that waits, also the goodbye of a closed door.
+            // Write all queued packets at once, including the closing packets of a connection that
+            // has ended.
             for _ in 0..packets.len() {
                 output.extend(
                     packets
@@ -185,7 +189,7 @@ impl<S: AsyncRead + AsyncWrite + Unpin> Frames<S> {
         }
     }
 
-    /// Waits for the allowance. Loses nothing when it is cancelled.
+    /// Reads the next frame, after waiting for the rate limit. Loses nothing when it is cancelled.
     async fn read(&mut self) -> io::Result<Vec<u8>> {
         let debt = self.allowance.debt(Instant::now());
         if !debt.is_zero() {
@@ -230,7 +234,7 @@ fn refusal(request: Message, code: u16, reason: &str) -> Draft {
     request.answer(stun::FAILURE).with(stun::ERROR_CODE, &value)
 }
 
-/// Waits for a request to allocate that bears the password of a door.
+/// Waits for an Allocate request that is signed with the password of a [`Door`].
 async fn log_in<S: AsyncRead + AsyncWrite + Unpin>(
     frames: &mut Frames<S>,
     demux: &Demux,
@@ -269,13 +273,13 @@ struct Allocation<'a> {
     relayed: SocketAddr,
     ours: &'a [SocketAddr],
     way: mpsc::Sender<(SocketAddr, Vec<u8>)>,
-    /// At most one for each of our addresses.
+    /// The number of the TURN channel that is bound to each of our addresses, if any.
     channels: HashMap<SocketAddr, u16>,
     is_over: bool,
 }
 
 impl Allocation<'_> {
-    /// Returns the answer, which is empty for data.
+    /// Handles a frame from the client. Returns the answer, which is empty for a data frame.
     fn handle(&mut self, frame: &[u8], deliver: &impl Fn(Option<Arrival>)) -> io::Result<Vec<u8>> {
         let (to, packet) = if let Some((channel, packet)) = stun::channel_data(frame) {
             (
@@ -328,7 +332,7 @@ impl Allocation<'_> {
                 )
             }
             stun::CREATE_PERMISSION => {
-                // A permission names no port.
+                // A permission applies to an IP address, regardless of the port.
                 let is_ours =
                     |peer: SocketAddr| self.ours.iter().any(|ours| ours.ip() == peer.ip());
                 let is_allowed = request

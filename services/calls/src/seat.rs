@@ -15,17 +15,17 @@ use crate::media::{HEADER_BYTES, Packet, Track};
 use crate::places::Place;
 use crate::users::Ticket;
 
-/// The most of a seat's sound that passes, in bits a second. Voices go to all seats at any load, so
-/// one sender could otherwise fill the node's line.
+/// Maximum bits a second of a seat's audio that are forwarded. Voices go to all seats at any load,
+/// so one sender could otherwise use up the node's bandwidth.
 const SOUND_BITS: u64 = 320_000;
-/// With our headers, a larger payload would not fit into a packet of Ethernet.
+/// Maximum size of a payload. With our headers, a larger one would not fit into an Ethernet frame.
 const PAYLOAD_BYTES: usize = 1_400;
 
 /// What has arrived from a seat.
 #[derive(Debug)]
 pub struct Received {
     pub clock: Clock,
-    /// In the order of [`Track::ALL`].
+    /// The layers of each track, in the order of [`Track::ALL`].
     pub tracks: [Layers; 4],
 }
 
@@ -45,17 +45,19 @@ struct Remote {
     is_reconnecting: bool,
     camera: Choice,
     screen: Choice,
-    /// Only its loudest voices, and the pictures that somebody here watches.
+    /// What arrives here from the seat: its audio while it is among its node's loudest voices, and
+    /// the pictures that somebody here watches.
     received: Received,
 }
 
-/// What belongs to one connection of a seat, and begins anew with the next.
+/// One connection of a seat, with the state that is reset when the seat reconnects.
 #[derive(Debug)]
 pub struct Line {
     pub connection: Connection,
-    /// The last packet since the handshake.
+    /// When the last packet arrived. `None` until the handshake is complete.
     pub heard: Option<Instant>,
-    /// The value of `heard` when the client was last made to answer.
+    /// The value of `heard` when the silent client was last sent a message that it has to
+    /// acknowledge.
     pub prodded: Option<Instant>,
     sound: Allowance,
     received: Received,
@@ -71,7 +73,7 @@ pub struct Line {
 /// All that a seat's `CallView` depends on.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct ToldView {
-    /// Of the list that all seats share.
+    /// The version of the list of people that all seats share.
     pub version: u64,
     pub own: [bool; 5],
     pub may_send: bool,
@@ -118,16 +120,17 @@ pub struct Seat {
     pub rights: Rights,
     pub line: Option<Line>,
     remote: Option<Remote>,
-    /// The last join or packet, or the last word of its node.
+    /// When the seat last joined or sent a packet or, if it is at another node, when that node last
+    /// reported it.
     pub seen: Instant,
     pub signals: Option<OwnSignals>,
     pub wanted: Option<Vec<WantedPicture>>,
-    /// It is one of the limited number that send.
+    /// Whether the seat is among the limited number of seats whose media is forwarded.
     pub is_sender: bool,
-    /// How often an admin has turned its microphone off.
+    /// Number of times that an admin has muted this seat.
     pub muted: u32,
-    /// An admin has, and the client has not yet confirmed it. Signals that were on their way must
-    /// not turn it on again.
+    /// Whether an admin has muted the seat, and the client has not yet confirmed it. Signals that
+    /// were already on their way must not unmute it.
     is_silenced: bool,
     _ticket: Option<Ticket>,
 }
@@ -157,7 +160,7 @@ impl Seat {
         }
     }
 
-    /// Its node, unless that is this one.
+    /// The node that has this seat, or `None` if it is this node.
     pub fn node(&self) -> Option<NodeId> {
         self.remote.as_ref().map(|remote| remote.node)
     }
@@ -166,7 +169,7 @@ impl Seat {
         self.remote.is_none()
     }
 
-    /// What other nodes learn about it.
+    /// Describes this seat for the other nodes.
     pub fn to_wire(&self, now: Instant) -> SeatAtNode {
         let layers = |track| self.offer(track, now).map(Choice::to_wire);
         SeatAtNode {
@@ -179,7 +182,7 @@ impl Seat {
         }
     }
 
-    /// Takes over what its node says about it.
+    /// Updates a remote seat with what its node reports.
     pub fn mirror(&mut self, node: NodeId, seat: SeatAtNode, now: Instant) {
         let person = seat.person.unwrap_or_default();
         let received = self.remote.take().map(|remote| remote.received);
@@ -207,7 +210,8 @@ impl Seat {
         }
     }
 
-    /// False for a packet that is too large, and for sound beyond its allowance.
+    /// Whether to accept a packet: false if it is too large, or is audio beyond the seat's rate
+    /// limit.
     pub fn admits(&mut self, packet: &Packet, now: Instant) -> bool {
         if packet.payload.len() > PAYLOAD_BYTES {
             return false;
@@ -257,7 +261,7 @@ impl Seat {
         choice.is_some_and(|choice| choice.bits.iter().any(Option::is_some))
     }
 
-    /// The person may send the track, and wants to.
+    /// Whether the person may send the track, and wants to.
     fn is_on(&self, track: Track, now: Instant) -> bool {
         let is_wanted = match (self.signals, track) {
             (None, _) => self.arrives(track, now),
@@ -272,23 +276,23 @@ impl Seat {
         self.is_up(now) && Track::ALL.iter().any(|track| self.is_on(*track, now))
     }
 
-    /// The others may get this track.
+    /// Whether this track may be forwarded to the others.
     pub fn sends(&self, track: Track, now: Instant) -> bool {
         self.is_sender && self.is_on(track, now)
     }
 
-    /// They may, and there is something to get.
+    /// Whether this track may be forwarded to the others, and its packets actually arrive.
     pub fn delivers(&self, track: Track, now: Instant) -> bool {
         self.sends(track, now) && self.arrives(track, now)
     }
 
-    /// The layers of a track that it delivers.
+    /// The layers of a track, or `None` unless the seat [delivers](Self::delivers) it.
     pub fn offer(&self, track: Track, now: Instant) -> Option<Choice> {
         self.choice(track, now)
             .filter(|_| self.delivers(track, now))
     }
 
-    /// Microphone, camera, screen, hand, reconnecting.
+    /// The seat's flags, in this order: microphone, camera, screen, raised hand, reconnecting.
     pub fn state(&self, now: Instant) -> [bool; 5] {
         let hand = self.signals.is_some_and(|signals| signals.hand);
         let sends = |track| self.sends(track, now);

@@ -1,4 +1,4 @@
-//! What all threads of a forwarder share: the socket, the doors and the counters.
+//! What all threads of a forwarder share: the socket, the demultiplexer and the counters.
 
 use std::net::{IpAddr, UdpSocket};
 use std::sync::atomic::{AtomicU64, AtomicUsize, Ordering::Relaxed};
@@ -17,19 +17,19 @@ use crate::demux::{Demux, Way};
 use crate::load::{Load, Meter};
 use crate::users::Users;
 
-/// Batches that wait until the node sends them. Further ones are dropped.
+/// Maximum number of batches queued for other nodes. Further ones are dropped.
 const BATCHES: usize = 4_096;
 
-/// A batch of a call, with the node that shall get it.
+/// A batch of a call's traffic, with its destination node.
 pub type Traffic = (CallId, NodeId, CallTraffic);
 
 #[derive(Debug)]
 pub struct Shared {
     pub demux: Demux,
-    /// The seats of each thread.
+    /// The number of seats on each thread.
     pub seats: Vec<AtomicUsize>,
     pub users: Users,
-    /// Nanoseconds that the calling thread has computed.
+    /// Returns the CPU time of the calling thread, in nanoseconds.
     pub cpu_time: fn() -> u64,
     pub traffic: tokio::sync::Mutex<mpsc::Receiver<Traffic>>,
     to_nodes: mpsc::Sender<Traffic>,
@@ -60,7 +60,7 @@ impl Shared {
                 .collect(),
             users: Users::default(),
             cpu_time,
-            // It sets the options that quinn has set with the same call.
+            // This sets the same socket options that quinn has already set with the same call.
             sender: UdpSocketState::new((&socket).into())?,
             is_ipv6: socket.local_addr()?.is_ipv6(),
             socket,
@@ -73,14 +73,14 @@ impl Shared {
         })
     }
 
-    /// Never waits: a full buffer drops the packets.
+    /// Sends a batch to a client. Never blocks: if the buffer is full, the packets are dropped.
     pub fn send(&self, way: &Way, batch: &Batch) {
         let (mut to, size) = (batch.theirs, batch.packet_bytes);
         if let (IpAddr::V4(ip), true) = (to.ip(), self.is_ipv6) {
             to.set_ip(ip.to_ipv6_mapped().into());
         }
         let at_once = match way {
-            // 1 after an error that suggests a network card without GSO.
+            // This becomes 1 after an error that suggests a network card without GSO.
             Way::Udp(_) => self.sender.max_gso_segments(),
             Way::Relay(_) => 1,
         };
@@ -110,7 +110,7 @@ impl Shared {
         }
     }
 
-    /// Never waits either.
+    /// Queues `batches` for other nodes. Never blocks: if the queue is full, they are dropped.
     pub fn send_traffic(&self, call: CallId, batches: &mut Vec<(NodeId, CallTraffic)>) {
         for (node, batch) in batches.drain(..) {
             let bytes = batch.encoded_len() as u64;
@@ -129,7 +129,7 @@ impl Shared {
         self.seats.iter().map(|seats| seats.load(Relaxed)).sum()
     }
 
-    /// Of the bandwidth.
+    /// The load on the bandwidth for calls.
     pub fn load(&self, now: Instant) -> Load {
         let sent = || self.bytes_out.load(Relaxed) + self.bytes_to_nodes.load(Relaxed);
         Load::of(self.sent.lock().rate(now, sent), self.most_bytes)

@@ -1,19 +1,22 @@
-//! Who has a turn to send, and the rank of the voices by the levels that their senders report.
+//! Decides which seats have a turn to send, and ranks the voices by the audio levels that their
+//! senders report.
 
 use std::cmp::Reverse;
 use std::time::{Duration, Instant};
 
 use crate::media::Source;
 
-/// Louder than this is speech, in dB.
+/// The audio level, in dB, from which a packet counts as speech.
 const SPEECH: i8 = -50;
-/// Speech goes on through a pause of this length.
+/// A voice still counts as speaking during a pause of up to this length.
 const PAUSE: Duration = Duration::from_millis(800);
-/// So many dB louder must a voice be to pass another, so that two do not swap all the time.
+/// A voice must be this many dB louder to overtake another in the ranking, so that two do not swap
+/// all the time.
 const LEAD: f32 = 4.0;
 
-/// Updates, for each seat, whether it has a turn, from whether it wants one. Who has one keeps it,
-/// and a free one goes to the first seat that waits.
+/// Distributes the `turns` to send. Each element of `seats` says whether the seat wants a turn, and
+/// whether it has one. A seat keeps its turn while it wants it, and a free turn goes to the first
+/// seat that waits.
 pub fn give_turns(seats: &mut [(bool, &mut bool)], turns: usize) {
     let mut free = turns;
     for (wants, has) in seats.iter_mut() {
@@ -32,7 +35,7 @@ pub fn give_turns(seats: &mut [(bool, &mut bool)], turns: usize) {
 #[derive(Debug)]
 struct Voice {
     source: Source,
-    /// The average of its speech, in dB.
+    /// The average level of this voice while it speaks, in dB.
     level: f32,
     spoke: Option<Instant>,
 }
@@ -43,7 +46,8 @@ impl Voice {
     }
 }
 
-/// The voices of a call: those who speak, the loudest first, and then who spoke last.
+/// The ranked voices of a call: first those that are speaking, the loudest first, and then the
+/// others, the most recent speaker first.
 #[derive(Debug, Default)]
 pub struct Speakers {
     voices: Vec<Voice>,
@@ -72,7 +76,7 @@ impl Speakers {
         begins
     }
 
-    /// Forgets the voices that no longer pass, and returns the others in their new order.
+    /// Removes the voices for which `passes` is false, and returns the others in their new order.
     pub fn rank(&mut self, passes: impl Fn(Source) -> bool, now: Instant) -> Vec<Source> {
         self.voices.retain(|voice| passes(voice.source));
         self.voices

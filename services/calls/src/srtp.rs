@@ -12,15 +12,17 @@ use subtle::ConstantTimeEq;
 
 const GCM_TAG_BYTES: usize = aead::MAX_TAG_LEN;
 const HMAC_BYTES: usize = 10;
-/// The start of an RTCP packet, which stays readable. It ends with the sender's SSRC.
+/// Length of the start of an RTCP packet, which is not encrypted. It ends with the sender's SSRC.
 const RTCP_HEADER_BYTES: usize = 8;
-/// The flag in front of an RTCP index.
+/// The bit in front of an RTCP index that marks the packet as encrypted.
 const ENCRYPTED: u32 = 1 << 31;
-/// `str0m` sends RTCP with the same key, and counts from 0. No nonce may occur twice.
+/// Our first RTCP index. `str0m` sends RTCP with the same key and counts from 0, and no nonce may
+/// occur twice.
 const FIRST_RTCP_INDEX: u32 = 1 << 30;
-/// SSRCs whose last RTCP index is remembered. A further one replaces the oldest.
+/// Maximum number of SSRCs whose last RTCP index is remembered. A further one replaces the oldest.
 const REPORTERS: usize = 128;
-/// The first of three labels each: for the key, the key of the HMAC, and the salt.
+/// The first of three key derivation labels for RTP: for the key, the HMAC key, and the salt.
+/// `RTCP_LABELS` is the first of those for RTCP.
 const RTP_LABELS: u8 = 0;
 const RTCP_LABELS: u8 = 3;
 
@@ -49,7 +51,7 @@ enum Cipher {
     Counter(Box<Aes128>, hmac::Key),
 }
 
-/// For RTP or RTCP, in one direction.
+/// The session key and salt for either RTP or RTCP, in one direction.
 struct SessionKey {
     cipher: Cipher,
     salt: u128,
@@ -138,7 +140,8 @@ impl Srtp {
         })
     }
 
-    /// `seq` includes the rollovers. The caller must never use one twice for an SSRC.
+    /// Encrypts and authenticates an RTP packet. `seq` includes the rollovers. The caller must
+    /// never use a `seq` twice for one SSRC.
     pub fn protect_rtp(
         &self,
         mut packet: Vec<u8>,
@@ -165,7 +168,8 @@ impl Srtp {
         Some(packet)
     }
 
-    /// `None` once the indexes are used up, which takes a year.
+    /// Encrypts and authenticates an RTCP packet. Returns `None` once the indexes are used up,
+    /// which takes a year.
     pub fn protect_rtcp(&mut self, mut packet: Vec<u8>) -> Option<Vec<u8>> {
         let index = Some(self.next_rtcp_index).filter(|index| *index < ENCRYPTED)?;
         self.next_rtcp_index += 1;
@@ -189,7 +193,8 @@ impl Srtp {
         Some(packet)
     }
 
-    /// `None` if the packet is forged or unencrypted, or is not the newest of its SSRC.
+    /// Verifies and decrypts an RTCP packet. Returns `None` if it is forged or unencrypted, or is
+    /// not the newest of its SSRC.
     pub fn unprotect_rtcp(&mut self, packet: &[u8]) -> Option<Vec<u8>> {
         let key = &self.rtcp_in;
         let packet = match &key.cipher {
@@ -219,7 +224,8 @@ impl Srtp {
         self.advance_index(ssrc, index).then_some(packet)
     }
 
-    /// False if the SSRC has had this index, or a higher one.
+    /// Records the RTCP index of an SSRC. Returns false if the SSRC has already had this index, or
+    /// a higher one.
     fn advance_index(&mut self, ssrc: u32, index: u32) -> bool {
         if let Some((_, highest)) = self.reporters.iter_mut().find(|(known, _)| *known == ssrc) {
             let is_new = index > *highest;

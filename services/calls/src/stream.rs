@@ -1,21 +1,23 @@
-//! Makes one continuous RTP stream of whatever passes through a place.
+//! Renumbers the packets forwarded to a place (a client's receiving track), so that they form one
+//! continuous RTP stream although their source changes.
 
 use std::time::{Duration, Instant};
 
 use crate::media::{Numbers, Packet, Source};
 
-/// A sender that skips more seqs within a second begins a new feed. Passed on, they could confuse the
-/// receiver's count of rollovers, and the place would stay silent also for later sources.
+/// Maximum number of seqs that a sender may skip within a second; beyond it, a new [`Feed`] begins.
+/// Larger gaps, if forwarded, could confuse the receiver's count of rollovers, and the place would
+/// stay silent even for later sources.
 const MOST_SKIPPED: u64 = 1_000;
 const PICTURE_MASK: u16 = 0x7fff;
 
-/// The packets that pass at present, and what is added to their numbers.
+/// The incoming stream that is currently forwarded, and the offsets that are added to its numbers.
 #[derive(Debug)]
 struct Feed {
     source: Source,
     layer: usize,
     ssrc: u32,
-    /// Earlier packets would get numbers that are taken.
+    /// Packets before this seq are dropped, because they would get numbers that are already used.
     first_seq: u64,
     highest_seq: u64,
     add_seq: u64,
@@ -36,18 +38,18 @@ pub struct Stream {
 }
 
 impl Stream {
-    /// The layer that passes at present.
+    /// The layer that is currently forwarded.
     pub fn layer(&self) -> Option<usize> {
         self.feed.as_ref().map(|feed| feed.layer)
     }
 
-    /// Lets nothing pass until the next packet at which a decoder can begin.
+    /// Stops forwarding until the next packet at which a decoder can begin.
     pub fn interrupt(&mut self) {
         self.feed = None;
     }
 
-    /// The numbers with which a packet goes out, if it does. The present layer passes until
-    /// `wanted_layer` has a key frame.
+    /// Returns the numbers with which to forward a packet, or `None` to drop it. The current layer
+    /// is forwarded until `wanted_layer` has a key frame.
     pub fn pass(
         &mut self,
         source: Source,
@@ -76,7 +78,7 @@ impl Stream {
         }
         let feed = self.feed.as_mut().filter(|feed| seq >= feed.first_seq)?;
         if packet.payload.is_empty() {
-            // Padding leaves no gap, for which the receiver would wait.
+            // Padding is dropped. Close the gap in the seqs, for which the receiver would wait.
             if seq == feed.highest_seq + 1 {
                 feed.add_seq = feed.add_seq.wrapping_sub(1);
                 (feed.first_seq, feed.highest_seq) = (seq + 1, seq);
@@ -122,7 +124,7 @@ impl Stream {
             .last_at
             .map(|last| at.saturating_duration_since(last))
             .unwrap_or_default();
-        // At least a frame of sound, which must not overlap the last one.
+        // For audio, advance by at least one frame, so that it does not overlap the last one.
         let least_ms = if source.track.is_picture() { 1 } else { 20 };
         let ticks = pause.as_millis().max(least_ms) * u128::from(source.track.clock_rate() / 1_000);
         Feed {

@@ -1,4 +1,4 @@
-//! The messages of STUN (RFC 8489) and TURN (RFC 8656), as far as the doors need them.
+//! The messages of STUN (RFC 8489) and TURN (RFC 8656), as far as the forwarder needs them.
 
 use std::net::{IpAddr, SocketAddr};
 
@@ -12,7 +12,8 @@ pub const SEND_INDICATION: u16 = 0x016;
 pub const DATA_INDICATION: u16 = 0x017;
 pub const CREATE_PERMISSION: u16 = 0x008;
 pub const CHANNEL_BIND: u16 = 0x009;
-/// Added to the kind of a request, they give that of its answer.
+/// The bits that turn the kind of a request into that of its success response. `FAILURE` does so
+/// for an error response.
 pub const SUCCESS: u16 = 0x100;
 pub const FAILURE: u16 = 0x110;
 
@@ -34,20 +35,20 @@ pub const ICE_CONTROLLED: u16 = 0x8029;
 pub const ICE_CONTROLLING: u16 = 0x802a;
 
 pub const OUR_REALM: &str = "folkmoot";
-/// The value of `REQUESTED_TRANSPORT`.
+/// The value of `REQUESTED_TRANSPORT` that means UDP.
 pub const UDP: [u8; 4] = [17, 0, 0, 0];
 const COOKIE: [u8; 4] = [0x21, 0x12, 0xa4, 0x42];
 const HEADER: usize = 20;
 
-/// The random name of a request, which its answer repeats.
+/// The random transaction id of a request, which its response repeats.
 pub type Transaction = [u8; 12];
 
-/// The key of ICE's checks.
+/// Returns the key that signs ICE checks.
 pub fn key(password: &[u8]) -> hmac::Key {
     hmac::Key::new(hmac::HMAC_SHA1_FOR_LEGACY_USE_ONLY, password)
 }
 
-/// The key of TURN's requests.
+/// Returns the key that signs TURN requests.
 pub fn relay_key(user: &str, password: &str) -> hmac::Key {
     key(&Md5::digest(format!("{user}:{OUR_REALM}:{password}")))
 }
@@ -56,7 +57,8 @@ fn number(bytes: &[u8], at: usize) -> Option<u16> {
     Some(u16::from_be_bytes(*bytes.get(at..)?.first_chunk()?))
 }
 
-/// The length of the frame with which a TCP stream goes on, once its first four bytes are there.
+/// Returns the length of the next frame in a TCP stream, or `None` until its first four bytes have
+/// arrived.
 pub fn frame_length(stream: &[u8]) -> Option<usize> {
     let length = usize::from(number(stream, 2)?);
     Some(if stream[0] < 0x40 {
@@ -66,7 +68,8 @@ pub fn frame_length(stream: &[u8]) -> Option<usize> {
     })
 }
 
-/// The channel and the data of a frame that is no message.
+/// Returns the channel number and the data of a TURN ChannelData frame, or `None` for any other
+/// frame.
 pub fn channel_data(frame: &[u8]) -> Option<(u16, &[u8])> {
     let channel = number(frame, 0).filter(|channel| (0x4000..0x8000).contains(channel))?;
     Some((channel, frame.get(4..4 + usize::from(number(frame, 2)?))?))
@@ -84,7 +87,8 @@ pub fn channel_frame(channel: u16, data: &[u8]) -> Vec<u8> {
     frame
 }
 
-/// Hides or reveals the port and the address in an attribute, with the header of its message.
+/// XORs the port and the address in an attribute with the message's header, which both encodes and
+/// decodes them.
 fn mask(value: &mut [u8], header: &[u8]) {
     let masks = header[4..6].iter().chain(&header[4..HEADER]);
     value
@@ -112,7 +116,8 @@ impl<'a> Message<'a> {
         std::array::from_fn(|index| self.0[8 + index])
     }
 
-    /// Offset, kind and value of each attribute up to the signature, which covers no later one.
+    /// Iterates over the offset, kind and value of each attribute. It stops after the signature,
+    /// which does not cover later attributes.
     fn attributes(self) -> impl Iterator<Item = (usize, u16, &'a [u8])> {
         let mut next = Some(HEADER);
         std::iter::from_fn(move || {
@@ -133,7 +138,8 @@ impl<'a> Message<'a> {
         str::from_utf8(self.get(wanted)?).ok()
     }
 
-    /// All addresses of that kind; `None` for a malformed one.
+    /// Iterates over the addresses in all attributes of the kind `wanted`. A malformed one gives
+    /// `None`.
     pub fn addresses(self, wanted: u16) -> impl Iterator<Item = Option<SocketAddr>> {
         self.attributes()
             .filter(move |(_, kind, _)| *kind == wanted)
@@ -180,14 +186,15 @@ impl Draft {
         Self([&kind.to_be_bytes()[..], &[0, 0], &COOKIE, &transaction].concat())
     }
 
-    /// Signature and checksum cover a length that counts them already.
+    /// Sets the length in the header, including `coming` bytes that are yet to be added. The
+    /// signature and the checksum each cover a length that already counts them.
     fn set_length(&mut self, coming: usize) {
         let length = (self.0.len() - HEADER + coming) as u16;
         self.0[2..4].copy_from_slice(&length.to_be_bytes());
     }
 
     pub fn with(mut self, kind: u16, value: &[u8]) -> Self {
-        // An attribute has the form of a channel's frame.
+        // An attribute has the same layout as a ChannelData frame.
         self.0.extend(channel_frame(kind, value));
         self
     }

@@ -25,8 +25,9 @@ pub fn start(
     shared: Arc<Shared>,
 ) -> std::io::Result<JoinHandle<()>> {
     std::thread::Builder::new().name(format!("calls-{index}")).spawn(move || {
-        // The chat comes first. Only on Linux does this concern one thread, and not the process.
-        // In the tests of this crate, the thread has to keep up with clients on a busy machine.
+        // Lower this thread's priority, so that the chat comes first. Only on Linux does `nice`
+        // affect one thread, and not the process. This crate's tests skip it, since there the
+        // thread has to keep up with clients on a busy machine.
         #[cfg(all(target_os = "linux", not(test)))]
         let _ = rustix::process::nice(5);
         let run = || {
@@ -39,9 +40,10 @@ pub fn start(
     })
 }
 
-/// Nanoseconds that this thread has computed. 0 where the system does not tell.
+/// Returns the CPU time of this thread, in nanoseconds, or 0 if the system does not report it.
 pub fn cpu_time() -> u64 {
-    // The second number is the time for which it has waited for a core, which is no load of ours.
+    // Only the first number counts. The second is the time spent waiting for a core, which is not
+    // our load.
     let text = std::fs::read_to_string("/proc/thread-self/schedstat").unwrap_or_default();
     text.split(' ')
         .next()
@@ -69,7 +71,7 @@ impl Worker<'_> {
                 self.receive(&arrival, Instant::now());
             }
             if work.is_last {
-                // The last commands can have left something to say.
+                // The last commands may have left messages to send.
                 self.do_what_is_due();
                 return;
             }
@@ -87,7 +89,7 @@ impl Worker<'_> {
         self.shared.seats[self.index].store(self.calls.values().map(Call::seats).sum(), Relaxed);
     }
 
-    /// Returns when the next thing is due.
+    /// Runs the calls and farewells that are due. Returns when the next one is due.
     fn do_what_is_due(&mut self) -> Option<Instant> {
         let now = Instant::now();
         let load = self.load(now);
@@ -139,7 +141,7 @@ impl Worker<'_> {
                 let is_new = joining.seat == 0;
                 let result = call.join(joining, line, has_room, now);
                 self.count_seats();
-                // Nobody knows of a new seat whose request has given up.
+                // If the request was cancelled, no client knows of the new seat, so remove it.
                 if let (Err(Ok(number)), true) = (answer.send(result), is_new) {
                     self.obey(id, Command::Remove(number), now);
                 }

@@ -45,7 +45,7 @@ pub fn packet_to_wire(source: Source, packet: &Packet) -> CallPacket {
     }
 }
 
-/// Returns its seat too.
+/// Decodes a packet from another node, and returns it with the number of its seat.
 pub fn packet_from_wire(packet: &CallPacket) -> Option<(u64, Packet)> {
     let (source, layer) = layer_from_wire(packet.source?)?;
     let recorded = packet.recorded_us.map(Duration::from_micros);

@@ -1,4 +1,4 @@
-//! Counts each user's seats in all calls of the node, so that nobody can fill it alone.
+//! Counts each user's seats in all calls of the node, so that no single user can fill the node.
 
 use std::collections::HashMap;
 use std::sync::Arc;
@@ -7,16 +7,17 @@ use folkmoot_wire::UserId;
 use folkmoot_wire::limits::calls::NODE_SEATS_OF_USER;
 use parking_lot::Mutex;
 
-/// All clones share the counts.
+/// The number of seats of each user. All clones share the counts.
 #[derive(Debug, Clone, Default)]
 pub struct Users(Arc<Mutex<HashMap<UserId, usize>>>);
 
-/// Counts one seat until it is dropped, also by a panic.
+/// A guard that counts one seat of a user until it is dropped, even in a panic.
 #[derive(Debug)]
 pub struct Ticket(Users, UserId);
 
 impl Users {
-    /// `None` beyond the limit, unless the seat replaces another.
+    /// Counts a new seat of `user`. Returns `None` if the user is at the limit, unless the seat
+    /// replaces another.
     pub fn ticket(&self, user: UserId, is_replacement: bool) -> Option<Ticket> {
         let mut users = self.0.lock();
         let seats = users.entry(user).or_default();

@@ -17,22 +17,23 @@ use super::ordered::Ordered;
 use super::plan::{self, Decision, Plan};
 use crate::options::Options;
 
-/// The longest time between two looks at the clock.
+/// Maximum interval between two checks of whether the renewal is due.
 const LOOK_EVERY: Duration = Duration::from_secs(3600);
-/// The longest time for an order, with the wait for other nodes.
+/// Timeout for an order, including the wait for other nodes.
 const ORDER_WAIT: Duration = Duration::from_secs(1800);
-/// Time between two questions when to renew, unless the authority names another.
+/// Interval for asking the authority when to renew, unless it names another interval.
 const ASK_EVERY: Duration = Duration::from_secs(6 * 3600);
 
 /// Why the node lacks the certificate that it wants.
 #[derive(Debug, Clone)]
 pub struct OrderProblem {
     pub why: String,
-    /// The wanted names that its certificate lacks, if it has one from an authority.
+    /// The wanted names that the node's certificate lacks, if that certificate is from an
+    /// authority.
     pub missing_names: Vec<String>,
 }
 
-/// The orders of this node.
+/// Orders and renews the certificate of this node.
 pub struct Acme {
     decision: Decision,
     authority: Authority,
@@ -61,7 +62,8 @@ impl Acme {
         })
     }
 
-    /// Why the node has no new certificate from the authority, or one that lacks a name.
+    /// Why the node could not get a new certificate from the authority, or got one that lacks a
+    /// name.
     pub fn problem(&self) -> Option<OrderProblem> {
         self.problem.lock().clone()
     }
@@ -104,7 +106,8 @@ impl Acme {
             let held = Ordered::kept(&self.folder, &plan.names[0], now());
             let fingerprint = |ordered: &Ordered| ordered.certificate.fingerprint();
             if held.as_ref().map(fingerprint) != kept.as_ref().map(fingerprint) {
-                // Not at once: an authority that always says "now" would get one order after the other.
+                // Do not ask about the new certificate at once: an authority that always says
+                // "renew now" would get one order after the other.
                 (suggested, ask_at) = (None, now() + ASK_EVERY);
             }
             if let Err(error) = result {
@@ -125,7 +128,8 @@ impl Acme {
         }
     }
 
-    /// Fails if a name is left out, also if the node then has a new certificate for the others.
+    /// Orders a certificate and serves it. Fails if a name had to be left out, even if the node
+    /// then has a new certificate for the other names.
     async fn order(
         &self,
         cluster: &Cluster,
@@ -139,7 +143,7 @@ impl Acme {
             directory = plan.directory,
             "ordering a certificate, under the terms of this authority"
         );
-        // The pause that an earlier answer has demanded is over.
+        // Discard the `Retry-After` of an earlier response: that pause is over.
         self.authority.take_retry_after();
         let account = self.authority.account().await?;
         let replaced = kept.filter(|kept| kept.is_from(plan)).and_then(Ordered::id);
@@ -149,7 +153,7 @@ impl Acme {
                 Ok(issued) => break issued,
                 Err(error) => error,
             };
-            // The first name is indispensable.
+            // A name whose check failed is left out, unless it is the first, which is required.
             let failed = error.downcast_ref::<CheckFailed>();
             let failed =
                 failed.and_then(|failed| names.iter().position(|name| *name == failed.name));
@@ -164,7 +168,8 @@ impl Acme {
         };
         let ordered = Ordered::keep(&self.folder, plan, issued)?;
         self.served.replace(&ordered.certificate);
-        // As a success, either would make the node order again at once, for ever.
+        // If either of these two cases counted as a success, the node would order again at once,
+        // for ever.
         let renewal = ordered.validity.renewal(None).saturating_sub(now());
         ensure!(
             !renewal.is_zero(),
@@ -182,7 +187,7 @@ impl Acme {
         left_out.map_or(Ok(()), Err)
     }
 
-    /// Says why the wanted certificate is missing, and what that means for people.
+    /// Logs and records why the wanted certificate is missing, and what that means for users.
     fn report(&self, why: String, missing_names: Vec<String>, advice: &str) {
         if super::is_self_signed(&self.served) {
             tracing::warn!(

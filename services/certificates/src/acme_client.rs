@@ -27,9 +27,9 @@ use crate::options::Options;
 
 /// The file in the data folder with the key by which authorities know this node.
 const ACCOUNT_KEY: &str = "acme-account.key";
-/// How long the authority may take for one answer.
+/// Timeout for one request to the authority.
 const ANSWER_WAIT: Duration = Duration::from_secs(20);
-/// The shortest and the longest time between two questions when to renew.
+/// Minimum and maximum interval for asking the authority when to renew.
 const ASK_WAIT: (Duration, Duration) = (Duration::from_secs(3600), Duration::from_secs(24 * 3600));
 const NO_ACCOUNT: &str = "urn:ietf:params:acme:error:accountDoesNotExist";
 
@@ -40,12 +40,13 @@ pub(super) struct Authority {
     /// Ties a new account to a customer of the authority (RFC 8555, 7.3.4).
     binding: Option<ExternalAccountKey>,
     folder: Folder,
-    /// The pause that the last refusal has demanded.
+    /// The `Retry-After` of the authority's last refusal.
     retry_after: Arc<Mutex<Option<Duration>>>,
 }
 
 impl Authority {
-    /// An unusable setting stops the start, while the operator is watching.
+    /// Creates the client from the settings. An unusable setting fails here, at the node's start,
+    /// while the operator is watching.
     pub(super) fn of(options: &Options, folder: &Folder) -> anyhow::Result<Self> {
         let ca = options.acme_ca.as_deref();
         if ca.is_some() {
@@ -54,7 +55,7 @@ impl Authority {
         let binding = match options.acme_eab_kid.as_deref() {
             Some(id) => {
                 let key = URL_SAFE_NO_PAD.decode(options.acme_eab_key.trim_end_matches('='));
-                // The error of the decoder names a character of the secret.
+                // Discard the decoder's error, which would reveal a character of the secret.
                 let key = key.ok().map(Zeroizing::new);
                 let key =
                     key.context("`acme_eab_key` must be in base64url, as the authority gives it")?;
@@ -72,7 +73,7 @@ impl Authority {
         })
     }
 
-    /// The pause that the authority has demanded since the last call.
+    /// Takes the pause (`Retry-After`) that the authority has demanded since the last call, if any.
     pub(super) fn take_retry_after(&self) -> Option<Duration> {
         self.retry_after.lock().take()
     }
@@ -89,7 +90,8 @@ impl Authority {
                 Key::from_pkcs8_der(der.clone_key())?,
                 PrivateKeyDer::Pkcs8(der),
             );
-            // The library gives a binding and a contact only to an account with a new key.
+            // The library sets a binding and a contact only when it creates an account with a new
+            // key. So with either, only look the account up.
             let found = match self.binding.is_some() || self.email.is_some() {
                 true => builder().from_key(key, directory()).await,
                 false => builder().create_from_key(key, directory()).await,
@@ -134,8 +136,8 @@ impl Authority {
         }
     }
 
-    /// When the authority wants the certificate renewed (ARI, RFC 9773), and how long this answer
-    /// holds. `None`: it does not say.
+    /// Returns when the authority wants the certificate renewed (ARI, RFC 9773), and how long this
+    /// answer is valid. `None` if the authority suggests no time.
     pub(super) async fn suggested_renewal(
         &self,
         ordered: &Ordered,

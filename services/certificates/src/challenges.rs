@@ -20,11 +20,12 @@ use rustls::server::{ClientHello, ResolvesServerCert};
 use rustls::sign::CertifiedKey;
 use tokio::time::timeout;
 
-/// How long a name stays with a node that stops during a check, in milliseconds.
+/// How long a challenge reserves its name, in milliseconds. It matters if a node stops during a
+/// check.
 const CHALLENGE_LIFE_MS: u64 = 120_000;
-/// How long a node may take to get a new meta state.
+/// Timeout for a node to receive a new meta state.
 const SPREAD_WAIT: Duration = Duration::from_secs(3);
-/// Nodes asked at once.
+/// Maximum number of nodes that are asked concurrently.
 const ASKED_AT_ONCE: usize = 16;
 
 /// Gives an authority the certificate that proves the challenge for a name.
@@ -46,8 +47,8 @@ impl ResolvesServerCert for Answers {
     }
 }
 
-/// The name that an authority asks for. For an address, that is its name in reverse DNS
-/// (RFC 8738).
+/// The TLS server name that an authority asks for when it checks `name`. For an IP address, that is
+/// its name in reverse DNS (RFC 8738).
 fn server_name(name: &str) -> String {
     let (mut labels, domain): (Vec<String>, _) = match name.parse() {
         Ok(IpAddr::V4(address)) => {
@@ -91,14 +92,16 @@ pub(super) async fn publish(cluster: &Cluster, name: &str, digest: Bytes) -> Res
     waits.try_collect().await
 }
 
-/// Leaves the name to other nodes. If that fails, the challenge expires.
+/// Withdraws this node's challenge for `name`, so that other nodes can publish theirs. If that
+/// fails, the challenge expires.
 pub(super) async fn withdraw(cluster: &Cluster, name: &str) {
     if let Err(fault) = set(cluster, name, Bytes::new()).await {
         tracing::debug!(%fault, name, "cannot withdraw a challenge: it expires by itself");
     }
 }
 
-/// Returns the version of the meta state that has the change.
+/// Stores the challenge for `name` in the meta state. Returns the version of the meta state that
+/// has the change.
 async fn set(cluster: &Cluster, name: &str, digest: Bytes) -> Result<u64, Fault> {
     let now_ms = cluster.wall_ms();
     let op = meta_command::Op::SetChallenge(AcmeChallenge {

@@ -35,7 +35,7 @@ const DAY: Duration = Duration::from_secs(24 * 3600);
 const LIFE: Duration = Duration::from_secs(12 * 24 * 3600);
 /// The node replaces a self-signed certificate this long before it expires.
 const RENEW: Duration = Duration::from_secs(3 * 24 * 3600);
-/// How often to check the files.
+/// Interval between two checks of the certificate files.
 const EVERY: Duration = Duration::from_secs(60);
 
 /// What operators want to know about the certificate for clients.
@@ -43,9 +43,10 @@ const EVERY: Duration = Duration::from_secs(60);
 pub struct CertificateState {
     /// Where it comes from: `file`, `acme` or `self-signed`.
     pub source: &'static str,
-    /// The end of its validity, as time since 1970.
+    /// When the certificate expires, as time since 1970.
     pub ends: Duration,
-    /// Why the node has no new certificate from the ACME authority, or one that lacks a name.
+    /// Why the node could not get a new certificate from the ACME authority, or got one that lacks
+    /// a name.
     pub problem: Option<OrderProblem>,
 }
 

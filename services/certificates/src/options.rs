@@ -1,11 +1,12 @@
 //! The settings of a node that decide which certificate it serves.
 
-/// Each field has the name of its configuration key. There is no `Debug`, because one is a secret.
+/// The settings for the certificate. Each field has the name of its configuration key. There is no
+/// `Debug`, because `acme_eab_key` is a secret.
 #[derive(Clone, Default)]
 pub struct Options {
     /// The path of the operator's certificate chain.
     pub certificate: Option<String>,
-    /// The path of its private key.
+    /// The path of the private key for `certificate`.
     pub certificate_key: Option<String>,
     /// The host and the port of `url`, if browsers use TLS there.
     pub url: Option<(String, u16)>,
@@ -19,6 +20,6 @@ pub struct Options {
     pub acme_email: Option<String>,
     /// The key id of the external account binding.
     pub acme_eab_kid: Option<String>,
-    /// Its secret key, in base64url.
+    /// The secret key of the external account binding, in base64url.
     pub acme_eab_key: String,
 }

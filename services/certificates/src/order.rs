@@ -17,13 +17,13 @@ use zeroize::Zeroizing;
 
 use super::challenges;
 
-/// How often and how long to ask whether the authority has finished a step.
+/// The backoff and the timeout for polling whether the authority has finished a step.
 const POLLING: RetryPolicy = RetryPolicy::new()
     .backoff(1.5)
     .timeout(Duration::from_secs(90));
-/// How long to wait for the orders of other nodes, or for a cluster that starts.
+/// Maximum wait for the orders of other nodes to finish, or for the cluster to start.
 const TURN_WAIT: Duration = Duration::from_secs(600);
-/// Let's Encrypt names IP addresses only in certificates of this profile.
+/// Let's Encrypt issues certificates for IP addresses only under this profile.
 const PROFILE_FOR_ADDRESSES: &str = "shortlived";
 
 /// The authority could not confirm that a name leads to this cluster.
@@ -41,7 +41,7 @@ pub(super) struct Issued {
 }
 
 /// Orders a certificate for these names, with a new key. An order that names the certificate which
-/// it `replaces` is free of the limits of Let's Encrypt.
+/// it `replaces` is exempt from the rate limits of Let's Encrypt.
 pub(super) async fn order(
     cluster: &Cluster,
     account: &Account,
@@ -70,12 +70,13 @@ pub(super) async fn order(
         Some(Err(Error::Api(busy))) if matches!(busy.status, Some(429 | 503)) => {
             return Err(busy.into());
         }
-        // The authority may lack ARI, or another order may have replaced the certificate.
+        // Order without `replaces`. The authority may not support it (ARI), or another order may
+        // have replaced the certificate already.
         _ => account.new_order(&new()).await?,
     };
 
     let mut open = open_challenges(&mut order).await?;
-    // All nodes take the names that they share in the same order, so no two block each other.
+    // All nodes reserve the names that they share in the same sequence, so no two of them deadlock.
     open.sort_by_key(|(open, _)| names.iter().position(|name| name == open));
     let checked = pass_checks(cluster, &mut order, &open).await;
     for (name, _) in &open {

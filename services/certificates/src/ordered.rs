@@ -12,7 +12,7 @@ use zeroize::Zeroizing;
 use super::order::Issued;
 use super::plan::{Plan, Validity};
 
-/// The file has the key too, so that a crash cannot separate them.
+/// The file with the certificate. It has the key too, so that a crash cannot separate the two.
 const FILE: &str = "acme-certificate.json";
 
 /// The content of [`FILE`].
@@ -70,25 +70,26 @@ impl Ordered {
         })
     }
 
-    /// Whether the authority of this plan has issued it.
+    /// Whether the authority of `plan` has issued this certificate.
     pub(super) fn is_from(&self, plan: &Plan) -> bool {
         self.plan.directory == plan.directory
     }
 
-    /// By this its authority knows it (RFC 9773).
+    /// The identifier by which the authority knows this certificate (RFC 9773).
     pub(super) fn id(&self) -> Option<CertificateIdentifier<'static>> {
         let der = self.certificate.certificate();
         let id = CertificateIdentifier::try_from(&der).ok()?;
         Some(id.into_owned())
     }
 
-    /// Those of the names for which it is not valid.
+    /// Returns those of `names` for which this certificate is not valid.
     pub(super) fn missing(&self, names: &[String]) -> Vec<String> {
         let is_missing = |name: &&String| !super::is_valid_for(&self.certificate, name);
         names.iter().filter(is_missing).cloned().collect()
     }
 
-    /// Whether to replace it by one that has only these `names` of the plan.
+    /// Whether to replace this certificate by one that has only `names`, a subset of the plan's
+    /// names.
     pub(super) fn gives_way_to(
         &self,
         names: &[String],

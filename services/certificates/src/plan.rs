@@ -33,7 +33,7 @@ const NOT_PUBLIC: [&str; 19] = [
     "svc",
     "test",
 ];
-/// A certificate that is valid for less than this is renewed after half of its time.
+/// A certificate whose lifetime is shorter than this is renewed after half of that lifetime.
 const SHORT_LIFE: Duration = Duration::from_secs(10 * 24 * 3600);
 const HOUR: Duration = Duration::from_secs(3600);
 const DAY: Duration = Duration::from_secs(24 * 3600);
@@ -56,7 +56,8 @@ pub(super) enum Decision {
 pub(super) struct Plan {
     /// The address of the authority's ACME directory.
     pub(super) directory: String,
-    /// The host of `url`, and then those of the console and of this node, if they differ.
+    /// The host of `url`, followed by the hosts of the console and of this node, if they are
+    /// different.
     pub(super) names: Vec<String>,
 }
 
@@ -66,12 +67,13 @@ pub(super) fn url_host(options: &Options) -> Option<(String, u16)> {
     Some((plain_host(host), *port))
 }
 
-/// A host as certificates name it.
+/// Normalizes a host to the form in which certificates name it.
 fn plain_host(host: &str) -> String {
     host.trim_matches(['[', ']', '.']).to_ascii_lowercase()
 }
 
-/// Decides for a node that advertises `own_host` and `own_port`.
+/// Decides which certificate, if any, to order for a node that advertises `own_host` and
+/// `own_port`.
 pub(super) fn decide(options: &Options, own_host: &str, own_port: u16) -> Decision {
     let directory = options.acme.as_str();
     let is_wanted = directory != "off" && options.certificate.is_none();
@@ -131,37 +133,39 @@ pub(super) struct Validity {
 }
 
 impl Validity {
-    /// The time that is left at the usual renewal.
+    /// How long before its expiry the certificate is usually renewed.
     fn margin(self) -> Duration {
         let life = self.ends.saturating_sub(self.begins);
         life / if life < SHORT_LIFE { 2 } else { 3 }
     }
 
-    /// When to renew, if the authority has `suggested` this time.
+    /// When to renew: at the time that the authority has `suggested`, or else at the usual one, but
+    /// no later than [`Self::last_days`].
     pub(super) fn renewal(self, suggested: Option<Duration>) -> Duration {
         let usual = self.ends.saturating_sub(self.margin());
         suggested.unwrap_or(usual).min(self.last_days())
     }
 
-    /// From this time on, a certificate with fewer names is better than this one.
+    /// The time from which this certificate is so close to expiry that a new one is better, even
+    /// with fewer names.
     pub(super) fn last_days(self) -> Duration {
         self.ends.saturating_sub(self.margin() / 3)
     }
 }
 
-/// A time in the window that an authority suggests; `None` if the window is empty. `share` spreads
-/// certificates over it, and must stay the same for one: a new draw at each look would favour
-/// early times.
+/// Picks a time in the renewal window that an authority suggests; `None` if the window is empty.
+/// `share` spreads certificates over the window. It must be constant for one certificate: a new
+/// random value at each check would favour early times.
 pub(super) fn time_in(window: Range<Duration>, share: u8) -> Option<Duration> {
     (!window.is_empty())
         .then(|| window.start + (window.end - window.start) / 256 * u32::from(share))
 }
 
-/// The pause after this many failed orders in a row. `left`: the time of the certificate that the
-/// node has. `demanded`: the authority's `Retry-After`.
+/// The pause after `failures` failed orders in a row. `left` is the remaining lifetime of the
+/// node's current certificate, and `demanded` is the authority's `Retry-After`.
 pub(super) fn pause(failures: u32, left: Option<Duration>, demanded: Option<Duration>) -> Duration {
     let grown = FIRST_PAUSE.saturating_mul(2_u32.saturating_pow(failures.saturating_sub(1)));
-    // Several tries fit before the certificate ends.
+    // Leave time for several attempts before the certificate expires.
     let longest = left.map_or(DAY, |left| (left / 4).clamp(HOUR, DAY));
     let demanded = demanded.unwrap_or_default().min(7 * DAY);
     grown.min(longest).max(demanded)

@@ -19,14 +19,14 @@ const UDP_MAX: u16 = 1_232;
 const UDP_MAX_WITHOUT_EDNS: u16 = 512;
 /// Length of the header of a DNS message.
 const HEADER: usize = 12;
-/// Seconds for which resolvers may keep the addresses of edges. A dead region leaves the answers
-/// soon after gossip notices it.
+/// Seconds for which resolvers may cache the addresses of edges. It is short, so that clients stop
+/// using a dead region soon after gossip notices the failure.
 const EDGES_TTL: u32 = 10;
-/// Seconds for which resolvers may keep everything else.
+/// Seconds for which resolvers may cache all records other than the addresses of edges.
 const ZONE_TTL: u32 = 300;
-/// Edges in one answer.
+/// Maximum number of edges in one answer.
 const EDGES_MAX: usize = 4;
-/// Name servers of the zone.
+/// Maximum number of name servers listed for the zone.
 const SERVERS_MAX: usize = 4;
 /// The label below a name at which a certificate authority looks for a proof (RFC 8555, 8.4).
 const ACME_LABEL: &[u8] = b"_acme-challenge";
@@ -38,11 +38,12 @@ pub enum Transport {
     Tcp,
 }
 
-/// The name that clients use for the cluster.
+/// The DNS zone, whose name is the one that clients use for the cluster.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Zone {
     name: Name,
-    /// Where the operator publishes the proofs for certificates.
+    /// The name, outside this zone, at which the operator publishes the ACME proofs for
+    /// certificates.
     acme_alias: Option<Name>,
     /// The console's own host name, which leads to the same nodes as the name of the zone.
     console: Option<Name>,
@@ -66,7 +67,7 @@ impl std::str::FromStr for Zone {
 }
 
 impl Zone {
-    /// Leads certificate authorities to `alias`, for the zone and for every host name in it.
+    /// Makes the `_acme-challenge` names of the zone and of every host in it a CNAME for `alias`.
     ///
     /// # Errors
     /// When the text is no domain name, or one in this zone, which has no TXT records.
@@ -137,7 +138,8 @@ pub fn answer(
     encode(&reply, most)
 }
 
-/// The answer to a sender that has to repeat its query over TCP; `None`: the packet is not a query.
+/// Returns a truncated answer, which makes the sender repeat its query over TCP. `None` if the
+/// packet is not a query.
 #[must_use]
 pub fn use_tcp(packet: &[u8]) -> Option<Vec<u8>> {
     let query = Message::from_vec(packet).ok()?;
@@ -147,7 +149,8 @@ pub fn use_tcp(packet: &[u8]) -> Option<Vec<u8>> {
     let mut reply = Message::response(query.metadata.id, query.metadata.op_code);
     reply.metadata.truncation = true;
     reply.metadata.recursion_desired = query.metadata.recursion_desired;
-    // Without it, a resolver concludes that this server does not know EDNS (RFC 6891, 7).
+    // Without an EDNS record, a resolver concludes that this server does not know EDNS (RFC 6891,
+    // 7).
     if query.edns.is_some() {
         reply.set_edns(own_edns());
     }
@@ -169,7 +172,8 @@ fn encode(reply: &Message, most: u16) -> Option<Vec<u8>> {
     Some(bytes)
 }
 
-/// A damaged query still has an id, so that the sender learns of the error.
+/// Returns a format error for a damaged query, whose id can still be read. `None` if the packet is
+/// a response or has no whole header.
 fn unreadable(packet: &[u8]) -> Option<Vec<u8>> {
     let header = packet.get(..HEADER)?;
     let is_response = header[2] & 0x80 != 0;
@@ -278,7 +282,8 @@ impl Responder<'_> {
                     self.reply.add_answers(records);
                 }
             }
-            // NXDOMAIN would also deny every name below this one (RFC 8020).
+            // A name also exists if a known name lies below it, because NXDOMAIN would deny those
+            // names too (RFC 8020).
             let advertised = directory.hosts.iter().filter_map(advertised_name);
             let mut known = advertised.chain(self.console.cloned());
             let exists = !hosts.is_empty() || known.any(|known| name.zone_of(&known));
@@ -304,7 +309,8 @@ impl Responder<'_> {
         ResponseCode::NoError
     }
 
-    /// Where a name leads, if it is that of the proof for the zone, the console or a node.
+    /// Returns the CNAME target for `name`, if it is the `_acme-challenge` name of the zone, the
+    /// console or a node.
     fn acme_alias_of(&self, name: &Name, directory: &Directory) -> Option<Name> {
         let alias = self.acme_alias?;
         if !name.iter().next()?.eq_ignore_ascii_case(ACME_LABEL) {

@@ -132,7 +132,7 @@ impl Draft<'_> {
             &(fixed_point(send_time) >> 14).to_be_bytes()[5..],
         );
         if let Some(level) = self.content.and_then(|content| content.level) {
-            // The first bit says that it is a voice.
+            // The highest bit is the flag for voice activity.
             write(ids.level, &[0x80 | level.unsigned_abs()]);
         }
         if let Some(rotation) = self.content.and_then(|content| content.rotation) {
@@ -143,12 +143,13 @@ impl Draft<'_> {
     }
 }
 
-/// 32 bits of seconds, and 32 of their fraction.
+/// Converts a time to NTP's fixed-point format: 32 bits for the seconds, and 32 for their fraction.
 fn fixed_point(time: Duration) -> u64 {
     (time.as_secs() << 32) | ((u64::from(time.subsec_nanos()) << 32) / 1_000_000_000)
 }
 
-/// Ties the RTP time of a place to the clock, so that a client keeps sound and picture in step.
+/// An RTCP sender report. It maps the RTP time of a stream to wall-clock time, so that a client
+/// keeps audio and video in sync.
 #[derive(Debug)]
 pub struct SenderReport {
     pub unix_time: Duration,
@@ -158,7 +159,7 @@ pub struct SenderReport {
 }
 
 impl SenderReport {
-    /// With the source description that must follow it.
+    /// Encodes the report, and the source description (SDES) that must follow it.
     pub fn encode(&self, format: &Format) -> Vec<u8> {
         let ssrc = format.media.ssrc.to_be_bytes();
         let ntp_time = self.unix_time + Duration::from_secs(NTP_SECONDS_AT_UNIX_EPOCH);
@@ -172,7 +173,7 @@ impl SenderReport {
         );
 
         let cname = &format.cname.as_bytes()[..format.cname.len().min(255)];
-        // Type, length, text, and at least one zero.
+        // The CNAME item has a type, a length, the text, and at least one zero byte.
         let item_words = (cname.len() + 3).div_ceil(4);
         packet.extend([VERSION | 1, SOURCE_DESCRIPTION, 0, 1 + item_words as u8]);
         packet.extend(ssrc);

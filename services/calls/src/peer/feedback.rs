@@ -6,21 +6,24 @@ use str0m::rtp::rtcp::Rtcp;
 
 use crate::egress::Feedback;
 
-/// Of one datagram, in which a few bytes can name thousands of packets. The rest is ignored.
+/// Maximum number of feedback items read from one datagram, in which a few bytes can name thousands
+/// of packets. The rest is ignored.
 const ITEMS: usize = 2_048;
-/// Arrivals can lie before the reference time of their report, and so before the client's zero.
+/// An offset that keeps arrival times positive. An arrival can lie before the reference time of its
+/// report, and so before the zero of the client's clock.
 const BEFORE_ZERO: Duration = Duration::from_secs(86_400);
 
-/// The content of a datagram.
+/// The content of an RTCP datagram.
 #[derive(Debug, Default, PartialEq, Eq)]
 pub struct Reports {
     pub feedback: Vec<Feedback>,
-    /// It also describes what the client sends, which the library has to know.
+    /// Whether the datagram also describes what the client sends, which the WebRTC library has to
+    /// know.
     pub is_from_sender: bool,
 }
 
 impl Reports {
-    /// Skips the packets that it cannot read.
+    /// Parses a datagram, and skips the RTCP packets in it that cannot be read.
     pub fn parse(mut datagram: &[u8], now: Instant) -> Self {
         let mut reports = Self::default();
         while let [first, _, high, low, ..] = *datagram
