@@ -115,19 +115,21 @@ pub(crate) struct Failure {
     pub missed: Option<Instant>,
 }
 
-/// What a user has not seen.
+/// The messages that one user has not seen, and the state of the notifications about them.
 #[derive(Debug, Clone, Default, PartialEq)]
 pub(crate) struct Unseen {
     pub conversations: BTreeMap<GroupId, Conversation>,
-    /// The devices that still need the last notification.
+    /// The failures of the devices that have not yet received the last notification, by device.
     pub failures: BTreeMap<u64, Failure>,
-    /// Since when a session of the user holds the next notification back.
+    /// The time since which an open session of the user has been delaying the next notification.
     pub held_since: Option<Instant>,
-    /// The time of the oldest message that a device may still lack, in milliseconds since 1970.
+    /// The time of the oldest message about which some device may not have been notified yet, in
+    /// milliseconds since 1970.
     pub waiting_since_ms: Option<u64>,
-    /// The home has stored that time since the last news.
+    /// Whether the user's home has stored `waiting_since_ms` since the last messages arrived.
     pub is_stored: bool,
-    /// While one exists, the home of a group repeats its news to the next leader.
+    /// One ticket for each batch of new messages that is still being handled. As long as a ticket
+    /// exists, the group's home repeats that batch to the next leader.
     pub tickets: Vec<Arc<()>>,
 }
 
@@ -149,17 +151,18 @@ impl Unseen {
         unseen
     }
 
-    /// Whether a device still lacks a notification.
+    /// Whether some device still has to be notified.
     pub fn is_waiting(&self) -> bool {
         !self.failures.is_empty() || self.conversations.values().any(Conversation::has_news)
     }
 
-    /// Whether a wait that is stored with this time includes messages that this leader lacks.
+    /// Whether the messages in memory begin after `stored_ms`, the stored `waiting_since_ms`. If
+    /// so, this leader lacks some messages that still need a notification.
     pub fn begins_after(&self, stored_ms: u64) -> bool {
         self.waiting_since_ms.is_none_or(|ms| ms > stored_ms)
     }
 
-    /// Whether messages of this group replace no other conversation.
+    /// Whether messages of this group can be added without evicting another conversation.
     pub fn has_room_for(&self, group: &GroupId) -> bool {
         self.conversations.len() < CONVERSATIONS || self.conversations.contains_key(group)
     }
@@ -175,7 +178,8 @@ impl Unseen {
         conversations.retain(|_, conversation| !conversation.messages.is_empty());
     }
 
-    /// Notes that the user has a session. Returns whether the notification still waits for it.
+    /// Notes that the user has an open session. Returns whether the notification is still delayed
+    /// for that reason, which lasts at most `UNATTENDED`.
     pub fn waits_for_session(&mut self, now: Instant) -> bool {
         now < *self.held_since.get_or_insert(now) + UNATTENDED
     }
@@ -212,13 +216,13 @@ impl Unseen {
     }
 }
 
-/// What all users have not seen, and when to look after each of them.
+/// The unseen messages of all users, and a queue of the times at which each user is next processed.
 #[derive(Debug)]
 pub(crate) struct Inbox {
-    /// Users whose messages are in memory. A further one replaces the one whose next step is the
-    /// latest: usually a user who has been notified already.
+    /// Maximum number of users in memory. A further user evicts the one who is due last, who has
+    /// usually been notified already.
     most: usize,
-    /// Number of replaced users who still lacked a notification.
+    /// Number of users who were evicted while they still needed a notification.
     pub dropped: u64,
     people: BTreeMap<UserId, (Instant, Unseen)>,
     due: BTreeSet<(Instant, UserId)>,
@@ -242,12 +246,13 @@ impl Inbox {
             .count()
     }
 
-    /// Takes news for one user.
+    /// Adds new messages of a group for one user, and makes the user due within `GATHER`.
     pub fn tell(&mut self, user: UserId, group: GroupId, news: &AbsentNews, now: Instant) {
         self.put(user, Unseen::of(group, news, now), now + GATHER);
     }
 
-    /// Keeps the ticket of a user's news until they are sent, or their wait is stored.
+    /// Holds the ticket of a user's new messages until the notification is sent, or the user's home
+    /// has stored that one is pending.
     pub fn keep_ticket(&mut self, user: &UserId, ticket: Option<Arc<()>>) {
         if let Some((_, unseen)) = self.people.get_mut(user) {
             unseen.tickets.extend(ticket);
@@ -264,7 +269,7 @@ impl Inbox {
         }
     }
 
-    /// Removes and returns a user after whom it is time to look.
+    /// Removes and returns the next user who is due, if there is one.
     pub fn take(&mut self, now: Instant) -> Option<(UserId, Unseen)> {
         let &(due, user) = self.due.first().filter(|(due, _)| *due <= now)?;
         self.due.remove(&(due, user));
@@ -272,7 +277,8 @@ impl Inbox {
         Some((user, unseen))
     }
 
-    /// Puts a user back, to look after them again at `at`, or earlier if there are news.
+    /// Queues a user for the time `at`. If the user is queued already, merges the messages and
+    /// keeps the earlier time.
     pub fn put(&mut self, user: UserId, unseen: Unseen, at: Instant) {
         let (at, unseen) = match self.people.remove(&user) {
             Some((due, known)) => {

@@ -1,5 +1,5 @@
-//! Notifications for browsers: RFC 8291 seals them for the browser, and RFC 8292 (VAPID) tells the
-//! push service who sends them.
+//! Notifications for browsers (Web Push). They are encrypted for the browser as in RFC 8291, and
+//! identify their sender to the push service as in RFC 8292 (VAPID).
 
 use std::collections::HashMap;
 use std::time::Duration;
@@ -18,23 +18,23 @@ use serde_json::json;
 
 use crate::token::signed;
 
-/// Length of a public key, and of the secret of a browser.
+/// Length of a public key, in bytes. `SECRET` is the length of a browser's authentication secret.
 pub(crate) const PUBLIC_KEY: usize = 65;
 pub(crate) const SECRET: usize = 16;
-/// Size of a record. A notification is a single one.
+/// The record size of the content encoding, in bytes. A notification is a single record.
 const RECORD: u32 = 4_096;
 /// How long a token is valid. Push services refuse tokens for more than a day.
 const TOKEN_LIFE: Duration = Duration::from_hours(12);
-/// Push services whose tokens are in memory.
+/// Maximum number of push services whose tokens are cached.
 const SERVICES: usize = 100;
 
-/// What the sender and the browser both know.
+/// The inputs of the key derivation, which the sender and the browser both know.
 pub(crate) struct Agreed<'a> {
     /// The result of the key agreement.
     pub shared: &'a [u8],
     /// The secret of the subscription.
     pub secret: &'a [u8],
-    /// The public keys of the browser and of the sender.
+    /// The public key of the browser. `sender` is the public key of the sender.
     pub browser: &'a [u8],
     pub sender: &'a [u8],
 }
@@ -103,7 +103,8 @@ pub(crate) fn seal_for(browser: &WebPush, text: &[u8]) -> Result<Vec<u8>, Unspec
 /// The key with which the cluster identifies itself at push services.
 pub(crate) struct ClusterKey {
     pair: EcdsaKeyPair,
-    /// For each push service a token, and when it has to be replaced, in seconds since 1970.
+    /// For each push service, the cached header with its token, and the time at which to replace
+    /// it, in seconds since 1970.
     tokens: Mutex<HashMap<String, (String, u64)>>,
 }
 
@@ -115,7 +116,7 @@ impl ClusterKey {
         Ok(BASE64_URL_SAFE_NO_PAD.encode(key))
     }
 
-    /// Reads the text of a key.
+    /// Parses a key that `create` has made.
     pub fn read(text: &str) -> Option<Self> {
         let key = BASE64_URL_SAFE_NO_PAD.decode(text).ok()?;
         let random = SystemRandom::new();
@@ -131,8 +132,9 @@ impl ClusterKey {
         self.pair.public_key().as_ref()
     }
 
-    /// The header `Authorization` for a push service. `service`: the origin of its URL. `contact`:
-    /// where its operator reaches that of this cluster. `now`: in seconds since 1970.
+    /// Returns the `Authorization` header for a push service. `service` is the origin of the
+    /// service's URL, `contact` an address at which the service's operator can reach this cluster's
+    /// operator, and `now` the time in seconds since 1970.
     pub fn authorization(
         &self,
         service: &str,

@@ -23,8 +23,8 @@ use crate::nodes::Nodes;
 use crate::position::Position;
 use crate::query::Query;
 
-/// The node takes this many times as many candidates as a page has hits. Some may be no hits in the
-/// log, such as those that have just expired.
+/// Number of candidates that the node takes from the index for each hit of a page. Some candidates
+/// turn out not to be hits in the log, such as messages that have just expired.
 const CANDIDATES_PER_HIT: usize = 4;
 
 /// The number of hits that a request wants in a page.
@@ -35,7 +35,7 @@ pub(crate) fn page_size(search: &Search) -> usize {
     }
 }
 
-/// Answers questions from the index of this node.
+/// Answers search requests from the index of this node.
 pub struct LocalSearch {
     indexer: Arc<Indexer>,
     cluster_port: Arc<dyn ClusterPort>,
@@ -44,7 +44,7 @@ pub struct LocalSearch {
     turns: Arc<Semaphore>,
 }
 
-/// A question without its groups.
+/// A parsed search request, without the groups to search.
 struct Wanted {
     query: Query,
     user: Option<UserId>,
@@ -54,7 +54,7 @@ struct Wanted {
 }
 
 impl LocalSearch {
-    /// Combines the parts.
+    /// Creates the service that searches the index of `indexer`.
     #[must_use]
     pub fn new(
         indexer: Arc<Indexer>,
@@ -108,7 +108,8 @@ impl LocalSearch {
         Fault::new(Code::Unavailable, "the search index is unreadable")
     }
 
-    /// The positions that the index finds, and an answer that names the groups that it lacks.
+    /// Returns the positions of the candidates that the index finds, and an answer without hits
+    /// that lists the groups that this node cannot search completely.
     fn candidates(
         &self,
         wanted: &Wanted,
@@ -139,8 +140,9 @@ impl LocalSearch {
         }
     }
 
-    /// The groups for which this node can answer. A user may have thousands, so this reads the
-    /// store only for those of which `answer` may have to say something.
+    /// Returns the groups that this node can search, and notes in `answer` which are incomplete,
+    /// moved or archived. A user may have thousands of groups, so the store is read only for those
+    /// that `answer` may have to mention.
     fn searched_groups(
         &self,
         wanted: &Wanted,
@@ -152,7 +154,8 @@ impl LocalSearch {
         // The setting stays when an operator turns the archive off.
         let retention = placement.state().retention.as_ref();
         let has_archive = retention.is_some_and(|all| all.archive.is_some());
-        // Anybody can name a group, and must not learn from the duration what it contains.
+        // Anybody can name a group in a search, and the response time must not reveal what the
+        // group contains.
         let names_groups = groups.len() == 1 || !wanted.query.groups.is_empty();
         let (mut shards, mut found) = (BTreeMap::new(), Vec::new());
         for searched in groups.into_iter().take(limits::search::GROUPS_MAX) {
@@ -191,13 +194,13 @@ impl LocalSearch {
         Ok(found.into_iter().collect())
     }
 
-    /// Whether an entry from this seq on is archived.
+    /// Whether any entry with a seq of at least `from` is archived.
     fn has_archive_from(&self, place: &Place, from: u64) -> Result<bool, StoreError> {
         let head = log::read_head(&place.keyspace(&*self.store), &place.group)?;
         Ok(head.is_some_and(|head| head.has_archive() && from <= head.seq_before_stored()))
     }
 
-    /// Whether a follower has all entries of a group, and its rows.
+    /// Whether this node, as a follower, has all entries and rows of the group.
     fn has_whole_copy(&self, place: &Place) -> Result<bool, StoreError> {
         let head = log::read_head(&place.keyspace(&*self.store), &place.group)?;
         Ok(head.is_some_and(|head| head.version > 0 && head.start.is_none()))
@@ -228,8 +231,9 @@ impl LocalSearch {
         })
     }
 
-    /// Reads candidates as history reads them, until the page is full. So an index that is behind
-    /// shows nothing that was recalled or edited, or that has expired.
+    /// Loads the candidates the way a history request does, and adds the hits to `answer` until the
+    /// page is full. So even an outdated index shows nothing that was recalled, edited or has
+    /// expired.
     async fn read_hits(&self, wanted: &Wanted, candidates: &[Position], answer: &mut IndexHits) {
         let (mut bytes, mut checked) = (0, 0);
         'page: for chunk in candidates.chunks(wanted.limit) {

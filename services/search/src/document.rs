@@ -5,19 +5,21 @@ use folkmoot_wire::proto::{Cipher, Content, EntryHeader, Kind, Messages, SealedE
 use folkmoot_wire::words::search_form;
 use prost::Message;
 
-/// A message as users see it now.
+/// The searchable content of a message, with its latest edit applied.
 #[derive(Debug)]
 pub(crate) struct Document {
     pub(crate) header: EntryHeader,
     /// The search form of its text, the names of its files, its poll and its greeting.
     pub(crate) text: String,
-    /// The bits of [`folkmoot_wire::entry::holds`]. Those of the header miss edits.
+    /// What the message contains, as bits of [`folkmoot_wire::entry::holds`]. Unlike the bits in
+    /// `header`, these reflect edits.
     pub(crate) holds: u32,
 }
 
 impl Document {
-    /// `change`: the latest edit of the message, or its recall. `None` if the entry is no message,
-    /// is still being written, or has no text that a node can read.
+    /// Builds the document of a message. `change` is the message's latest edit, or its recall.
+    /// Returns `None` if the entry is not a message, is still being written, or has no text that a
+    /// node can read.
     pub(crate) fn of(entry: &SealedEntry, change: Option<&SealedEntry>) -> Option<Self> {
         let (header, mut content) = read(entry)?;
         if !matches!(header.kind(), Kind::Message | Kind::Action | Kind::Notice) {
@@ -37,7 +39,7 @@ impl Document {
             return None;
         }
         let mut parts = Vec::new();
-        // Nobody has written the text of a call.
+        // The text of a call is not indexed, because no person wrote it.
         if !content.fallback && header.holds & folkmoot_wire::entry::holds::CALL == 0 {
             parts.push(content.text.as_str());
         }

@@ -15,19 +15,22 @@ use folkmoot_wire::{GroupId, RegionId};
 use crate::document::{Document, find_in};
 use crate::index::{Index, Progress, Writer};
 
-/// Entries of a group that one step reads, and their size in bytes.
+/// Maximum number of entries of a group that one step reads, and their maximum total size in bytes.
 const STEP: (usize, usize) = (500, 1_000_000);
-/// Heads that one step of a sweep reads.
+/// Maximum number of group heads that one step of a sweep reads. A sweep here is a scan of all
+/// groups of an area.
 const HEADS: usize = 256;
-/// A shorter log without messages needs no progress: it is cheaper to read it again than to commit.
+/// No progress is stored for a log that has fewer entries than this and no messages: reading it
+/// again is cheaper than a commit.
 const SHORT_LOG: u64 = 64;
 
-/// The groups of one shard. A split gives a shard another id, but its groups keep their keys.
+/// The groups of one shard, identified by region and slots. A split gives a shard another id, but
+/// its groups keep their keys.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Area {
     /// The region of the shard.
     pub region: RegionId,
-    /// Its slots.
+    /// The range of slots that the shard covers.
     pub slots: Slots,
 }
 
@@ -47,7 +50,7 @@ impl Area {
     }
 }
 
-/// An index, and which groups it has completely.
+/// An index, and which groups are completely indexed in it.
 pub(crate) struct Coverage {
     pub(crate) index: Arc<Index>,
     complete: Vec<Area>,
@@ -70,22 +73,24 @@ enum StepError {
     Index(#[from] tantivy::TantivyError),
 }
 
-/// Whether people write in this group, unlike in a self group or a record.
+/// Whether this is a group in which people write, and not a self group or a record.
 pub(crate) fn is_conversation(group: &GroupId) -> bool {
     group.self_user().is_none() && !group.is_record()
 }
 
-/// Feeds one index.
+/// Keeps one index up to date with the logs in the store.
 pub(crate) struct Feed {
     pub(crate) writer: Writer,
     store: Arc<dyn Store>,
-    /// The areas that the index should have.
+    /// The areas to index.
     areas: Vec<Area>,
-    /// Areas whose heads the feed has not all compared yet, each with the next key.
+    /// The areas whose heads have not all been compared with the index yet, each with the key at
+    /// which the scan continues.
     sweeps: BTreeMap<Area, Bytes>,
-    /// Groups that need further steps.
+    /// Groups whose index is still behind their log.
     behind: BTreeSet<GroupId>,
-    /// Groups whose log was unreadable. Their next change tries again, and so does a purge.
+    /// Groups whose log was unreadable. They are retried at their next change, and at the next
+    /// purge.
     stalled: BTreeSet<GroupId>,
 }
 
@@ -112,7 +117,7 @@ impl Feed {
         self.areas = areas.to_vec();
     }
 
-    /// Compares all heads again, because nobody knows which ones have changed.
+    /// Restarts the scan of all heads. For use when it is unknown which groups have changed.
     pub(crate) fn sweep_again(&mut self) {
         let starts = self.areas.iter().map(|area| (*area, area.keys().0));
         self.sweeps = starts.collect();
@@ -134,7 +139,7 @@ impl Feed {
         !self.has_work() && self.stalled.is_empty()
     }
 
-    /// What the last pass has reached.
+    /// Returns the index, and which groups were completely indexed after the last pass.
     pub(crate) fn coverage(&self) -> Coverage {
         Coverage {
             index: Arc::clone(&self.writer.index),
@@ -143,7 +148,8 @@ impl Feed {
         }
     }
 
-    /// Indexes the groups that have changed, then older work until `end`, and commits.
+    /// Indexes the groups in `changed`, then works on the backlog until the deadline `end`, and
+    /// commits.
     pub(crate) fn pass(
         &mut self,
         changed: &BTreeSet<GroupId>,
@@ -221,7 +227,8 @@ impl Feed {
         Ok(())
     }
 
-    /// The copy of a group in the areas. During a move there may be two, and the longer one counts.
+    /// Finds the place and head of a group in the indexed areas. During a move there may be two
+    /// replicas; the one with the longer log is returned.
     fn copy_of(&self, group: GroupId) -> Result<Option<(Place, Head)>, StoreError> {
         let mut copies = Vec::new();
         for area in (self.areas.iter()).filter(|area| has_slot(area.slots, &group)) {
@@ -232,11 +239,13 @@ impl Feed {
         Ok(copies.into_iter().max_by_key(|(_, head)| head.seq))
     }
 
-    /// Takes one step towards the head of a group. Returns whether it has arrived.
+    /// Indexes the next batch of a group's entries. Returns whether the index has reached the
+    /// group's head.
     fn catch_up(&mut self, group: GroupId) -> Result<bool, StepError> {
         let known = self.writer.progress(group)?;
         let Some((place, head)) = self.copy_of(group)? else {
-            // A copy outside the areas may return to them in a moment. A purge deletes it otherwise.
+            // A replica outside the indexed areas may be back inside in a moment, so its documents
+            // stay. If not, a purge deletes them.
             if known.is_some() && log::copies_of(&*self.store, &group)?.is_empty() {
                 self.writer.delete_group(group)?;
             }
@@ -247,7 +256,8 @@ impl Feed {
         let (after, before) = (progress.seq, head.seq + 1);
         let entries = log::read_entries(&keyspace, &group, after, before, STEP.0, STEP.1);
         let mut has_messages = false;
-        // The progress must also cover the entries before a failure.
+        // If indexing fails midway, the progress of the entries before the failure must still be
+        // stored.
         let indexed = entries.map_err(StepError::from).and_then(|entries| {
             for (seq, entry) in entries {
                 if seq != progress.seq + 1 {
@@ -269,7 +279,8 @@ impl Feed {
         Ok(progress.seq >= head.seq)
     }
 
-    /// Deletes the messages that the log no longer has. Returns the progress that is left.
+    /// Deletes from the index the messages that the log no longer has. Returns the group's progress
+    /// after that.
     fn drop_lost_entries(
         &mut self,
         place: &Place,
@@ -305,7 +316,8 @@ impl Feed {
         Ok(progress)
     }
 
-    /// Returns whether the index has a new document.
+    /// Adds a message to the index, or applies an edit or a recall. Returns whether a document was
+    /// added.
     fn index_entry(&mut self, place: &Place, entry: &SealedEntry) -> Result<bool, StepError> {
         let header = entry.decode_header().unwrap_or_default();
         let document = match header.kind() {

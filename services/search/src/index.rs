@@ -1,5 +1,5 @@
-//! The files of an index. It has one document for each message, and one for each group that says
-//! how far the index has the group's log. A commit writes both together, so a crash loses nothing
+//! The tantivy index on disk. It has one document for each message, and one for each group that
+//! says how far the group's log is indexed. A commit writes both together, so a crash loses nothing
 //! and repeats nothing.
 
 mod find;
@@ -35,23 +35,24 @@ const SEQ: &str = "seq";
 const TIME: &str = "time";
 /// The tag of the documents that have the progress of a group.
 const PROGRESS_TAG: &str = "progress";
-/// No entry has this seq, so its key belongs to the progress of the group.
+/// The seq in the key of a group's progress document. No entry has this seq.
 const PROGRESS_SEQ: u64 = 0;
 
-/// How far an index has the log of a group.
+/// How far the log of a group is indexed.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) struct Progress {
-    /// The index has nothing up to this entry...
+    /// The index has no entry with this seq or a lower one.
     pub(crate) floor: u64,
-    /// ...and everything from there up to this one.
+    /// The index covers every entry after `floor`, up to and including this seq.
     pub(crate) seq: u64,
-    /// The beginning of the chain at `seq`. It shows whether the log still has the same history.
+    /// The first eight bytes of the chain hash at `seq`. They show whether the log still has the
+    /// same history.
     pub(crate) chain: u64,
 }
 
 #[derive(Debug, Clone, Copy)]
 struct Fields {
-    /// Group and seq.
+    /// The unique key of a document: its group and its seq.
     key: Field,
     group: Field,
     seq: Field,
@@ -59,7 +60,7 @@ struct Fields {
     words: Field,
     /// The words of the name under which the sender wrote.
     name: Field,
-    /// The sender, the mentioned users, and what the message holds.
+    /// Tags for the sender, the mentioned users, and the kinds of content in the message.
     tags: Field,
     /// The three numbers of a [`Progress`].
     progress: Field,
@@ -67,7 +68,7 @@ struct Fields {
 
 impl Fields {
     fn with_schema() -> (Self, Schema) {
-        // Without positions and frequencies, nobody can put a text together again.
+        // The index stores no positions or frequencies, so nobody can reconstruct a text from it.
         let terms = TextFieldIndexing::default()
             .set_tokenizer("whitespace")
             .set_index_option(IndexRecordOption::Basic)
@@ -118,9 +119,11 @@ fn term_query(term: Term) -> TermQuery {
     TermQuery::new(term, IndexRecordOption::Basic)
 }
 
-/// Whether an error says that the files are bad, and not that the system lacks something at present.
+/// Whether an error means that the files are damaged, and not that a resource such as memory or
+/// disk space is short at present.
 pub(crate) fn is_damage(error: &TantivyError) -> bool {
-    /// "Too many open files", of the system and of the process. They have no `ErrorKind`.
+    /// The error codes for "Too many open files" in the system and in the process. They have no
+    /// `ErrorKind`.
     const TOO_MANY_FILES: [Option<i32>; 2] = [Some(23), Some(24)];
     let cause = match error {
         TantivyError::LockFailure(LockError::LockBusy, _) => return false,
@@ -152,7 +155,7 @@ pub(crate) struct Index {
 }
 
 impl Index {
-    /// Opens the index in a folder, or creates both.
+    /// Opens the index in a folder. If the folder does not exist, creates it with an empty index.
     pub(crate) fn open(path: &Path) -> tantivy::Result<Self> {
         let (fields, schema) = Fields::with_schema();
         let exists = path.try_exists()?;
@@ -222,7 +225,8 @@ impl Index {
         Ok(searcher.num_docs().saturating_sub(groups))
     }
 
-    /// All groups that the index has, and some that it has had.
+    /// Returns all indexed groups. The result may also include groups that were deleted from the
+    /// index.
     pub(crate) fn groups(&self) -> tantivy::Result<BTreeSet<GroupId>> {
         let mut groups = BTreeSet::new();
         for segment in self.reader.searcher().segment_readers() {

@@ -1,4 +1,4 @@
-//! Keeps the index of this node, on a thread of its own. The thread sleeps while nothing changes.
+//! Maintains the index of this node on a dedicated thread, which sleeps while nothing changes.
 
 mod changes;
 #[cfg(test)]
@@ -19,15 +19,15 @@ use worker::Worker;
 
 /// The settings of the index of a node.
 pub struct IndexOptions {
-    /// Only the index uses this folder.
+    /// The folder for the index. Nothing else may use it.
     pub folder: PathBuf,
-    /// Time between two removals of deleted words from the files.
+    /// Interval between purges, which remove the words of deleted messages from the files.
     pub purge_every: Duration,
     /// Shortest time between two commits.
     pub commit_every: Duration,
-    /// Watches the store.
+    /// Reports which groups have changed in the store.
     pub changes: Arc<Changes>,
-    /// Measures the free bytes on the disk with a folder.
+    /// Returns the free bytes on the disk that holds the given folder.
     pub free_bytes: fn(&Path) -> u64,
 }
 
@@ -62,16 +62,16 @@ pub struct IndexStatus {
     pub bytes: u64,
 }
 
-/// What the thread shows to searches and to operators.
+/// The state that the index thread shares with searches and with operators.
 #[derive(Clone)]
 struct Published {
     state: IndexState,
     shards: usize,
-    /// `None`: no index can answer.
+    /// The index and what it covers; `None` if no index is available for searches.
     coverage: Option<Arc<Coverage>>,
 }
 
-/// The handle of the thread. Dropping it stops the thread.
+/// The handle of the index thread. Dropping it stops the thread.
 pub struct Indexer {
     changes: Arc<Changes>,
     published: Arc<Mutex<Published>>,
@@ -81,7 +81,7 @@ impl Indexer {
     /// Starts the thread, which waits for [`Indexer::set_areas`].
     ///
     /// # Errors
-    /// When the system has no further thread.
+    /// When the system cannot create a thread.
     pub fn start(options: IndexOptions, store: Arc<dyn Store>) -> std::io::Result<Self> {
         let published = Arc::new(Mutex::new(Published {
             state: IndexState::Building,
@@ -95,7 +95,7 @@ impl Indexer {
         Ok(Self { changes, published })
     }
 
-    /// Sets what this node indexes. While `is_paused`, the index takes nothing new.
+    /// Sets the areas that this node indexes. While `is_paused` is set, nothing new is indexed.
     pub fn set_areas(&self, areas: Vec<Area>, is_paused: bool) {
         self.changes.set_areas(areas, is_paused);
     }
@@ -109,10 +109,12 @@ impl Indexer {
         self.changes.request(|work| work.rebuilds = true);
     }
 
-    /// Removes the words of all messages that the store has lost by now from the files. Returns false
-    /// if some may be left: the index is behind or busy, or its disk is too full.
+    /// Removes from the index files the words of all messages that have been deleted from the store
+    /// so far. Returns false if some may be left: the index is behind or busy, or its disk is too
+    /// full.
     pub async fn purge(&self) -> bool {
-        // A merge that was running during the first purge may have copied such words.
+        // Purges twice, because a merge that ran during the first purge may have copied deleted
+        // words.
         for _ in 0..2 {
             let (request, purged) = tokio::sync::oneshot::channel();
             (self.changes).request(|work| work.purge_request = Some(request));
@@ -128,7 +130,7 @@ impl Indexer {
         self.changes.request(|work| work.stops = true);
     }
 
-    /// Reads the disk.
+    /// Returns the state and the size of the index. Blocks while it reads the disk.
     #[must_use]
     pub fn status(&self) -> IndexStatus {
         let published = self.published.lock().clone();
@@ -145,7 +147,7 @@ impl Indexer {
         self.published.lock().coverage.clone()
     }
 
-    /// A search could not read the index: the thread checks its files.
+    /// Asks the index thread to check its files. Called when a search could not read the index.
     pub(crate) fn suspect_damage(&self) {
         self.changes.request(|work| work.suspects_damage = true);
     }

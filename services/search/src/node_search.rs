@@ -1,5 +1,5 @@
-//! Connects the search to the cluster: decides which shards this node indexes, and carries the
-//! questions of searches between the nodes.
+//! Connects the search to the cluster: decides which shards this node indexes, and carries search
+//! requests between the nodes.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -24,15 +24,16 @@ use crate::indexer::{IndexOptions, IndexStatus, Indexer};
 use crate::nodes::{Nodes, indexing_nodes};
 use crate::service::ClusterSearch;
 
-/// The topic of searches.
+/// The topic under which nodes send search requests to each other.
 const SEARCH: &str = "search";
 /// The topic of [`IndexRequest`], which a node answers with its [`IndexStatus`].
 pub const INDEX: &str = "search.index";
-/// The key in gossip, and its values.
+/// The gossip key under which a node announces whether it indexes messages. The value is `ON` or
+/// `OFF`.
 const KEY: &str = "search";
 const ON: &str = "on";
 const OFF: &str = "off";
-/// Time between two looks at gossip and at the copies of this node. Neither reports its changes.
+/// Interval at which gossip and this node's replicas are polled. Neither reports its changes.
 const EVERY: Duration = Duration::from_secs(2);
 
 /// What an operator wants of the index of a node.
@@ -44,7 +45,8 @@ pub struct IndexRequest {
 
 /// The settings of the search on a node.
 pub struct SearchOptions {
-    /// `None`: the node indexes nothing, and asks other nodes for its clients.
+    /// The settings of the index. `None`: the node indexes nothing, and sends its clients' searches
+    /// to other nodes.
     pub index: Option<IndexOptions>,
 }
 
@@ -151,7 +153,7 @@ impl ClusterNodes {
             && follower.is_some_and(|follower| follower.status().watermark > 0)
     }
 
-    /// Keeps the areas of the indexer up to date, until it is dropped.
+    /// Keeps the areas of the indexer up to date. Runs until the future is dropped.
     async fn assign_shards(self: Arc<Self>, indexer: Option<Arc<Indexer>>) {
         let (view, me) = (&self.cluster.view, self.cluster.me());
         if indexer.is_none() {
@@ -172,7 +174,8 @@ impl ClusterNodes {
         }
     }
 
-    /// Gossip forgets a dead node. This one does not, so that an outage moves no index.
+    /// Updates `off` from gossip. Gossip forgets a dead node, but `off` keeps it, so that an outage
+    /// does not move an index to another node.
     fn read_gossip(&self) {
         let Some(gossip) = &self.cluster.gossip else {
             return;
@@ -207,7 +210,7 @@ impl Nodes for ClusterNodes {
         let region = placement.region_of_node(me);
         let mut nodes = self.indexing(shard);
         nodes.retain(|node| *node == me || view.alive(*node));
-        // The edges of a region do not all begin with the same node.
+        // Spreads the load: the edges of a region do not all ask the same node first.
         let turn = me.0 as usize % nodes.len().max(1);
         nodes.rotate_left(turn);
         nodes.sort_by_key(|node| (*node != me, placement.region_of_node(*node) != region));

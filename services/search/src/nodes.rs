@@ -13,7 +13,8 @@ pub trait Nodes: Send + Sync + 'static {
     /// The living nodes that index a shard, the nearest one first.
     fn nearest_indexing(&self, shard: &Shard) -> Vec<NodeId>;
 
-    /// Whether this node has a copy of the shard that may answer for its members.
+    /// Whether this node has a replica of the shard, and may serve the members of its groups from
+    /// it.
     fn may_answer(&self, shard: &Shard) -> bool;
 
     /// Whether this node knows that the shard is not the home of the group.
@@ -22,7 +23,8 @@ pub trait Nodes: Send + Sync + 'static {
     /// When the store fails.
     fn has_moved(&self, shard: &Shard, group: &GroupId) -> Result<bool, Fault>;
 
-    /// Gives a question to the [`LocalSearch`](crate::LocalSearch) of a node, which may be this one.
+    /// Sends an encoded request to the [`LocalSearch`](crate::LocalSearch) of a node, which may be
+    /// this one.
     ///
     /// # Errors
     /// When the node does not answer, or has no index.

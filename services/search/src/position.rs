@@ -4,7 +4,7 @@ use bytes::{Buf, Bytes};
 use folkmoot_wire::proto::SearchHit;
 use folkmoot_wire::{Code, Fault, GroupId};
 
-/// The place of a message among those of all groups. Hits begin with the highest position.
+/// The sort key of a message across all groups. Hits are listed from the highest position down.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct Position {
     pub(crate) time_ms: u64,
@@ -22,7 +22,7 @@ impl Position {
         })
     }
 
-    /// Empty for `None`.
+    /// Encodes a position as a page cursor. `None` becomes empty bytes.
     pub(crate) fn encode(position: Option<Self>) -> Bytes {
         let Some(position) = position else {
             return Bytes::new();

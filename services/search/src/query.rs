@@ -1,4 +1,4 @@
-//! Reads what a user searches for, and decides whether a message has it.
+//! Parses a search query, and decides whether a message matches it.
 
 #[cfg(test)]
 mod tests;
@@ -12,9 +12,10 @@ use folkmoot_wire::{Code, Fault, GroupId, UserId, limits, text};
 use crate::document::Document;
 use crate::words::{Piece, pieces};
 
-/// An unfinished word needs this many letters. A shorter beginning would read much of the index.
+/// Minimum number of letters for an unfinished word to be searched as a prefix. A shorter prefix
+/// would read much of the index.
 const PREFIX_MIN: usize = 3;
-/// Only a query with at most this many words finds similar ones.
+/// Maximum number of words in a query for which similar words are searched too (fuzzy search).
 const SIMILAR_WORDS_MAX: usize = 6;
 const DAY_MS: i64 = 86_400_000;
 
@@ -42,7 +43,8 @@ impl Part {
         }
     }
 
-    /// How many letters of a similar word may be wrong. A number with a wrong digit is another one.
+    /// Maximum edit distance between this part and a similar word. It is 0 for a part with digits,
+    /// because a number with one wrong digit is a different number.
     pub(crate) fn wrong_letters(&self) -> u8 {
         if matches!(self, Self::Run(_)) || self.text().chars().any(char::is_numeric) {
             return 0;
@@ -76,24 +78,27 @@ impl Part {
 #[derive(Debug, Default, PartialEq, Eq)]
 pub(crate) struct Query {
     pub(crate) parts: Vec<Part>,
-    /// Parts of the name under which the sender wrote.
+    /// The parts that must occur in the name under which the sender wrote.
     pub(crate) name: Vec<Part>,
-    /// Two different ones find nothing.
+    /// The sender must equal each of these users, so two different ones match nothing.
     pub(crate) senders: Vec<UserId>,
-    /// The search forms of parts of the group's name, or its id.
+    /// The values of the `in:` filters, in search form. Each must be a part of the group's name, or
+    /// the group's id.
     pub(crate) groups: Vec<String>,
-    /// A message needs one bit of each of these sets.
+    /// Bit masks of kinds of content, such as files or links. A message must have at least one bit
+    /// of each mask.
     pub(crate) holds: Vec<u32>,
     pub(crate) mentioned: Option<UserId>,
-    /// Both are exclusive, in milliseconds since 1970.
+    /// A message must be older than `before_ms` and newer than `after_ms`. Both are exclusive, in
+    /// milliseconds since 1970.
     pub(crate) before_ms: Option<u64>,
     pub(crate) after_ms: Option<u64>,
-    /// The query has only punctuation, or no condition at all.
+    /// Whether the query matches nothing, because it has only punctuation or no condition at all.
     pub(crate) finds_nothing: bool,
 }
 
 impl Query {
-    /// `me`: the user who searches.
+    /// Parses a search request. `me` is the user who searches.
     pub(crate) fn parse(search: &Search, me: Option<UserId>) -> Result<Self, Fault> {
         text::check_length("query", &search.query, limits::search::QUERY_MAX)?;
         let mut query = Self {
@@ -134,7 +139,7 @@ impl Query {
         Ok(query)
     }
 
-    /// `None`: this is no filter.
+    /// Adds the filter `name:value` to the query. Returns `None` if that is not a valid filter.
     fn add_filter(
         &mut self,
         name: &str,
@@ -183,8 +188,9 @@ impl Query {
         self.groups.iter().all(is_named)
     }
 
-    /// The matches in a message; `None` if the message is no hit. It checks only what an edit can
-    /// change. With `is_similar`, a hit needs a similar word in the place of a part.
+    /// Returns the words of a message that match the query, or `None` if the message is not a hit.
+    /// Checks only the conditions that an edit can affect. With `is_similar`, at least one part
+    /// must match through a similar word instead of exactly.
     pub(crate) fn words_in(&self, document: &Document, is_similar: bool) -> Option<Vec<String>> {
         if self.holds.iter().any(|bits| bits & document.holds == 0) {
             return None;
@@ -210,7 +216,8 @@ fn parts_of(text: &str) -> Vec<Part> {
     pieces(&search_form(text)).map(Part::of).collect()
 }
 
-/// Phones replace straight quotes while people type.
+/// Whether a character is a double quote. Curly ones count too, because phones substitute them
+/// while people type.
 fn is_quote(c: char) -> bool {
     matches!(c, '"' | '“' | '”' | '„')
 }

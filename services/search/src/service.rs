@@ -23,14 +23,16 @@ use crate::nodes::Nodes;
 use crate::position::{Position, invalid_page};
 use crate::query::Query;
 
-/// How often the edge asks about a group: its first node may be silent, or name another home.
+/// Maximum number of attempts to search a group. The first node may not respond, or may report that
+/// the group has another home.
 const ROUNDS: usize = 3;
 /// Number of moved groups whose home the edge looks up at the same time.
 const LOOKUPS_AT_ONCE: usize = 32;
-/// Most deleted ranges in one search, so that a question fits into a frame. Beyond it: `too_large`.
+/// Maximum number of ranges of messages that the user has deleted, in one search, so that a request
+/// fits into a frame. With more, the search fails with `too_large`.
 const HIDDEN_MAX: usize = 200_000;
 
-/// The groups of a search, each with what the user has deleted in it.
+/// The groups to search, each with the ranges of messages that the user has deleted in it.
 type Groups = BTreeMap<GroupId, Vec<HiddenRange>>;
 
 /// Finds messages in all regions.
@@ -72,7 +74,7 @@ impl PageStart {
     }
 }
 
-/// One request of a reader.
+/// The state of one search request while it runs.
 struct Run<'a> {
     service: &'a ClusterSearch,
     request: Search,
@@ -82,11 +84,11 @@ struct Run<'a> {
     silent: BTreeSet<NodeId>,
     /// Groups that no node has searched completely.
     incomplete: BTreeSet<GroupId>,
-    /// The reader can read archived messages, which no index has.
+    /// Whether the reader can read archived messages in these groups. No index covers those.
     has_archive: bool,
 }
 
-/// The hits of several nodes, the newest one first, and where further ones begin.
+/// The merged hits of several nodes, newest first, and the start of the next page.
 struct Gathered {
     hits: Vec<SearchHit>,
     next: Option<PageStart>,
@@ -144,7 +146,7 @@ impl SearchService for ClusterSearch {
 }
 
 impl ClusterSearch {
-    /// Combines the parts.
+    /// Creates the search service of this node.
     #[must_use]
     pub fn new(cluster_port: Arc<dyn ClusterPort>, nodes: Arc<dyn Nodes>) -> Self {
         Self {
@@ -153,8 +155,8 @@ impl ClusterSearch {
         }
     }
 
-    /// The group that the request names, or those in the user's list. The indexing nodes check
-    /// whether the user is a member.
+    /// Returns the groups to search: the one that the request names, or else those in the user's
+    /// list. The indexing nodes check whether the user is a member.
     async fn groups(&self, user: Option<UserId>, named: &[u8]) -> Result<Groups, Fault> {
         let hidden_of = |row: Row| match row.value {
             Some(row::Value::Own(own)) => own.hidden,
@@ -250,7 +252,8 @@ impl ClusterSearch {
     }
 }
 
-/// The self group is created a moment after its user.
+/// Turns `not_found` into an empty result, because a user's self group is created a moment after
+/// the user.
 fn or_nothing<T: Default>(read: Result<T, Fault>) -> Result<T, Fault> {
     match read {
         Err(fault) if fault.code == Code::NotFound => Ok(T::default()),
@@ -260,7 +263,8 @@ fn or_nothing<T: Default>(read: Result<T, Fault>) -> Result<T, Fault> {
 
 impl Run<'_> {
     async fn gather(&mut self, start: PageStart) -> Gathered {
-        // The groups that need an answer, each with the nodes that had only a part of it.
+        // The groups that still need an answer, each with the nodes that could search it only in
+        // part.
         let mut open: BTreeMap<GroupId, Vec<NodeId>> =
             (self.groups.keys().map(|group| (*group, Vec::new()))).collect();
         let (mut hits, mut until) = (BTreeMap::new(), None);
@@ -310,7 +314,8 @@ impl Run<'_> {
         }
     }
 
-    /// Assigns each open group to the nearest node that may still have it.
+    /// Assigns each group in `open` to the nearest indexing node that has not yet failed to search
+    /// it.
     fn questions(
         &self,
         open: &BTreeMap<GroupId, Vec<NodeId>>,

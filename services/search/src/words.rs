@@ -2,7 +2,7 @@
 
 use folkmoot_wire::words::is_written_without_spaces;
 
-/// Only this many bytes of a word count.
+/// Maximum length of a word in the index, in bytes. Longer words are truncated.
 const WORD_MAX: usize = 64;
 
 /// A part of a text that is in its [search form](folkmoot_wire::words::search_form).
@@ -19,7 +19,7 @@ enum Class {
     Letter,
     Unspaced,
     Emoji,
-    /// Two of these are a flag.
+    /// A regional indicator symbol. Two of them form a flag emoji.
     FlagHalf,
     Separator,
 }
@@ -29,7 +29,7 @@ fn class_of(c: char) -> Class {
         _ if c.is_ascii_alphanumeric() => Class::Letter,
         _ if c.is_ascii() => Class::Separator,
         '\u{1f1e6}'..='\u{1f1ff}' => Class::FlagHalf,
-        // Skin tones make no difference.
+        // Skin tone modifiers are ignored.
         '\u{1f3fb}'..='\u{1f3ff}' => Class::Separator,
         '\u{2300}'..='\u{23ff}'
         | '\u{2600}'..='\u{27bf}'
@@ -71,8 +71,8 @@ pub(crate) fn pieces(text: &str) -> impl Iterator<Item = Piece<'_>> {
     })
 }
 
-/// Each character of a run with the next one, and the last one alone. So each character begins a
-/// term, and a search finds every part of the run without a dictionary.
+/// Returns the bigrams of a run: each character with the next one, and the last one alone. So each
+/// character begins a term, and a search finds every part of the run without a dictionary.
 pub(crate) fn pairs(run: &str) -> impl Iterator<Item = &str> {
     run.char_indices().map(move |(start, _)| {
         let rest = &run[start..];

@@ -22,20 +22,23 @@ use crate::state::{Account, SignIn};
 /// Length of the longest e-mail address, in bytes (RFC 5321).
 const EMAIL_MAX: usize = 254;
 
-/// What this node has checked about a person. The home checks that it still holds.
+/// The credential that this node has verified for a person. The account's home checks that it is
+/// still valid.
 #[derive(Clone)]
 pub enum Proof {
-    /// The hash that the password has.
+    /// The stored hash that the password matched.
     Password(String),
     /// The id of a passkey.
     Passkey(Bytes),
-    /// The name of an OpenID Connect provider, its `sid`, and what asking it again needs.
+    /// A sign-in at an OpenID Connect provider: the provider's name, its session id (`sid`), and
+    /// the grant for later rechecks.
     Provider {
         name: String,
         session: String,
         grant: Option<ProviderGrant>,
     },
-    /// A session at a provider, beside which the person has used a password or a passkey.
+    /// A password or a passkey that counts only together with this existing session from a
+    /// provider.
     Beside(Box<AccountSession>),
 }
 
@@ -77,7 +80,8 @@ fn checked_email(email: &str) -> Result<String, Fault> {
 }
 
 impl SignIn {
-    /// Changes the address of an account; an empty one removes it. Those from providers stay.
+    /// Changes the e-mail address of an account; an empty one removes it. Addresses from providers
+    /// stay.
     ///
     /// # Errors
     /// `invalid` for a malformed address or a user without an account, or when the home of the
@@ -87,7 +91,8 @@ impl SignIn {
         self.change(user, Change::SetEmail(email)).await
     }
 
-    /// The user with this sign-in name, in any case. Its account may be unfinished.
+    /// Finds the user with this sign-in name, ignoring case. The user's account may not be
+    /// completely created.
     ///
     /// # Errors
     /// When this node does not know the name, and the directory is unreachable.
@@ -122,8 +127,8 @@ impl SignIn {
         Ok((user, Proof::Password(hash)))
     }
 
-    /// Checks the password of a user who is signed in. Strangers who guess by the name do not use
-    /// up these attempts.
+    /// Checks the password of a user who is signed in. These attempts have their own rate limit,
+    /// which strangers who guess under the account's name cannot use up.
     ///
     /// # Errors
     /// As [`SignIn::prove_by_password`].
@@ -143,13 +148,14 @@ impl SignIn {
         password: &str,
         client: Option<IpAddr>,
     ) -> Result<String, Refusal> {
-        // No sign-in name begins with this control character.
+        // No sign-in name begins with NUL, so this key never shares a counter with one.
         let attempt = Attempt::for_account(format!("\0{user}").as_bytes(), client);
         let found = std::future::ready(Ok(Some(user)));
         Ok(self.guess(&attempt, found, password).await?.1)
     }
 
-    /// Checks a password within the limits. Returns the user and the hash of the password.
+    /// Checks a password, subject to the rate limits for guesses. Returns the user and the hash of
+    /// the password.
     async fn guess(
         &self,
         attempt: &Attempt,
@@ -188,7 +194,7 @@ impl SignIn {
         Ok((user, hash))
     }
 
-    /// Gives a user the account. `hash`: of its password.
+    /// Creates the account of a user. `hash` is the hash of its password.
     pub(crate) async fn create(
         &self,
         user: UserId,

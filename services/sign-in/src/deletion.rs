@@ -11,7 +11,8 @@ use crate::sessions::Signed;
 use crate::state::SignIn;
 
 impl SignIn {
-    /// Demands the password, or a recent sign-in of a person who has none or may no longer use it.
+    /// Checks that a person may delete their account. Requires the password, or a recent sign-in if
+    /// the person has no password or may no longer use it.
     ///
     /// # Errors
     /// [`Refusal::LastOwner`], [`Refusal::SignInAgain`], or as [`SignIn::prove_by_password`].

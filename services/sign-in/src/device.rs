@@ -1,10 +1,10 @@
 //! Names a device for the list of sessions.
 
-/// The device of the sessions of the console. No browser gets this name.
+/// The device name of the console's sessions. No browser gets this name.
 pub const CONSOLE_DEVICE: &str = "Console";
 
-/// Marks in `User-Agent`, and their names. Browsers also name those that they descend from, so the
-/// order matters.
+/// Substrings of `User-Agent`, each with the browser that it indicates. Browsers also list those
+/// that they descend from, so the order matters.
 const BROWSERS: [(&str, &str); 8] = [
     ("Edg", "Edge"),
     ("OPR/", "Opera"),
@@ -25,8 +25,8 @@ const SYSTEMS: [(&str, &str); 7] = [
     ("Linux", "Linux"),
 ];
 
-/// A name such as "Firefox on Linux"; empty for an unknown program. It contains no text of the
-/// client, which could pose as a message of the app.
+/// Returns a name such as "Firefox on Linux", or an empty one for an unknown program. The name
+/// never contains text from the client, which could pose as a message of the app.
 #[must_use]
 pub fn device_name(user_agent: &str) -> String {
     let first = |known: &[(&str, &'static str)]| {

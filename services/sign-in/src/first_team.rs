@@ -1,4 +1,4 @@
-//! Whether the first owner of a cluster turns the team on.
+//! Decides whether the team is turned on when a cluster gets its first owner.
 
 use folkmoot_ports::GroupsWanted;
 use folkmoot_wire::proto::{Team, TeamGroup};
@@ -7,8 +7,9 @@ use folkmoot_wire::{Fault, GroupId, UserId};
 use crate::state::SignIn;
 
 impl SignIn {
-    /// The team to turn on, with its `first` group. `None`: the cluster is in use and keeps its
-    /// settings, because its users and its open groups must not become visible without a question.
+    /// Returns the team to turn on, with the group `first`. Returns `None` if the cluster is
+    /// already in use: it then keeps its settings, because its users and open groups must not
+    /// become visible without anybody being asked.
     ///
     /// # Errors
     /// When a shard is unreachable.
@@ -32,7 +33,8 @@ impl SignIn {
         Ok(Some(Team { name, groups, off }))
     }
 
-    /// Whether the cluster has other users, or other groups, than this one.
+    /// If `only` is a self group, whether the cluster has another user. Otherwise, whether it has
+    /// another group.
     async fn has_others(&self, only: GroupId) -> Result<bool, Fault> {
         let mut wanted = GroupsWanted {
             users: only.self_user().is_some(),

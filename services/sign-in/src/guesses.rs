@@ -1,7 +1,7 @@
 //! Limits how fast passwords can be guessed at one node.
 //!
-//! An attempt counts before its password is checked, so that many at once gain nothing, and no
-//! longer counts once it turns out to be no wrong guess. Unknown names count like known ones.
+//! An attempt is counted before its password is checked, so that parallel attempts gain nothing. It
+//! is taken back if it turns out not to be a wrong guess. Unknown names count like known ones.
 
 use std::net::IpAddr;
 use std::time::Duration;
@@ -11,14 +11,15 @@ use folkmoot_wire::{Code, Fault, limits};
 use parking_lot::Mutex;
 use tokio::time::Instant;
 
-/// What a counter counts.
+/// The key of a rate limit for attempts.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Counter {
-    /// Strict: it stops one guesser, and leaves the person's own address alone.
+    /// Attempts for one account from one address. This strict limit stops a single guesser without
+    /// locking out the person's own address.
     AccountFromAddress([u8; blake3::OUT_LEN], Option<IpAddr>),
-    /// Stops guessers with many addresses.
+    /// Attempts for one account from anywhere. Stops a guesser who has many addresses.
     Account([u8; blake3::OUT_LEN]),
-    /// Stops one password for many names.
+    /// Attempts from one address. Stops a guesser who tries one password with many names.
     Address(IpAddr),
 }
 
@@ -30,8 +31,8 @@ pub(crate) struct Attempt {
 }
 
 impl Attempt {
-    /// An attempt for an account. Without an address, all clients may share one, such as that of a
-    /// proxy: a limit for it would let one guesser lock everybody out.
+    /// An attempt for an account. If the address is unknown, the limit per address does not apply:
+    /// all clients may then share one, such as a proxy's, and one guesser could lock everybody out.
     pub(crate) fn for_account(account: &[u8], client: Option<IpAddr>) -> Self {
         let (account, mut attempt) = (*blake3::hash(account).as_bytes(), Self::by(client));
         attempt.counters.extend([
@@ -98,7 +99,7 @@ impl Guesses {
     /// Counts an attempt, or refuses it with `too_many_requests`.
     pub(crate) fn count(&self, attempt: &Attempt, now: Instant) -> Result<(), Fault> {
         let mut counters = self.0.lock();
-        // A refused attempt counts nowhere.
+        // Checks all counters first, so that a refused attempt increases none.
         let wait_of = |counter: &Counter| counters.of(counter).wait(counter, 1, now);
         let wait = attempt
             .counters
@@ -116,7 +117,7 @@ impl Guesses {
         Ok(())
     }
 
-    /// Takes back an attempt that was no wrong guess.
+    /// Takes back a counted attempt that turned out not to be a wrong guess.
     pub(crate) fn forgive(&self, attempt: &Attempt) {
         let mut counters = self.0.lock();
         for counter in &attempt.counters {

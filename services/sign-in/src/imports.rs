@@ -1,4 +1,4 @@
-//! Accounts for people whom an import brings. They set their first password with a link.
+//! Accounts for imported people, who set their first password with a link.
 
 use folkmoot_edge::auth::accounts::ACCOUNT_REALM;
 use folkmoot_wire::proto::CredentialsValue;

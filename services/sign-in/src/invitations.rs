@@ -1,4 +1,5 @@
-//! Links into groups with which people create accounts, and the first group of a team.
+//! Invitation links with which people create an account and join a group, and the creation of a
+//! team's first group.
 
 use std::net::IpAddr;
 
@@ -25,17 +26,18 @@ pub struct Invitation {
     pub group: GroupId,
     pub name: String,
     pub members: u32,
-    /// An admin decides who joins.
+    /// Whether an admin must approve the join.
     pub approval: bool,
-    /// The kind of the account; empty: the default one.
+    /// The kind of user that the new account gets; empty: the default kind.
     pub kind: String,
-    /// When the account ends, in milliseconds since 1970; 0: never.
+    /// When the new account expires, in milliseconds since 1970; 0: never.
     pub until_ms: u64,
     secret: Bytes,
     is_used_up: bool,
 }
 
-/// A new account, which is in the group or has asked its admins.
+/// An account that was created with an invitation. The user has joined the group or, if `asked` is
+/// set, waits for an admin's approval.
 pub struct Entered {
     pub user: UserId,
     pub proof: Proof,
@@ -50,7 +52,8 @@ fn parse(link: &str) -> Option<(GroupId, [u8; limits::SECRET_LEN])> {
 }
 
 impl SignIn {
-    /// The group of a link that can create an account. Does not use the link.
+    /// Returns the invitation of a link that can create an account. Does not consume a use of the
+    /// link.
     ///
     /// # Errors
     /// [`Refusal::LinkEnded`], or when the home of the group is unreachable.
@@ -62,7 +65,7 @@ impl SignIn {
         }
     }
 
-    /// The same, also for a link that is used up.
+    /// Like `check_invitation`, but also accepts a link whose uses are exhausted.
     pub(crate) async fn invitation(&self, link: &str) -> Result<Invitation, Refusal> {
         let (group, secret) = parse(link).ok_or(Refusal::LinkEnded)?;
         let read = tokio::try_join!(
@@ -108,8 +111,8 @@ impl SignIn {
         })
     }
 
-    /// Creates an account with a link, and joins its group. `admit` gets the user before anybody can
-    /// see them.
+    /// Creates an account with a link, and joins the link's group. The callback `admit` is called
+    /// with the user before anybody can see them.
     ///
     /// # Errors
     /// [`Refusal::LinkEnded`], [`Refusal::NameTaken`], `too_many_requests`, the refusal of the group
@@ -163,8 +166,9 @@ impl SignIn {
         })
     }
 
-    /// Uses a link for a future account. The join comes before the account, because it counts the use.
-    /// Returns whether the user has to wait for an admin.
+    /// Joins the link's group for a user whose account is about to be created. The join comes
+    /// first, because it counts the use of the link. Returns whether the user has to wait for an
+    /// admin.
     pub(crate) async fn follow(
         &self,
         invitation: &Invitation,
@@ -179,13 +183,15 @@ impl SignIn {
         joined.map_err(Refusal::LinkEnded.instead_of(Code::NotFound))
     }
 
-    /// Gives the future account its kind and its end, so that it never has more rights than these.
+    /// Gives the future account the invitation's kind and expiry time, so that it never has more
+    /// rights than these allow.
     async fn give_kind(&self, invitation: &Invitation, user: UserId) -> Result<(), Fault> {
         let cluster_port = &*self.cluster_port;
         if !kinds::are_in_use(cluster_port.placement().state()) {
             return Ok(());
         }
-        // A colleague would enter the groups of the team without waiting for the admin.
+        // With the default kind, the user would enter the team's groups without waiting for the
+        // admin's approval.
         let kind = match invitation.kind.as_str() {
             "" if invitation.approval => kinds::APPLICANT,
             kind => kind,
@@ -199,7 +205,8 @@ impl SignIn {
         cluster_port.propose(user.self_group(), op).await.map(drop)
     }
 
-    /// Returns whether the user has to wait for an admin.
+    /// Joins the invitation's group, or asks to join it. Returns whether the user has to wait for
+    /// an admin.
     async fn join(&self, invitation: &Invitation, user: UserId, nick: &str) -> Result<bool, Fault> {
         let (group, pass) = (invitation.group, invitation.secret.clone());
         let found = entrance(&*self.cluster_port, group, user, &pass).await?;
@@ -233,7 +240,7 @@ impl SignIn {
         Ok(found.approval)
     }
 
-    /// Checks the name of a team, and cleans it. `None`: it is empty.
+    /// Checks and cleans the name of a team. Returns `None` if the name is empty.
     ///
     /// # Errors
     /// If it is too long.
@@ -280,7 +287,7 @@ impl SignIn {
         Ok((group, format!("{group}.{}", id_text::encode(&secret))))
     }
 
-    /// An entry of a user who has no connection yet.
+    /// Fills in the sender and the ids of an entry, for a user who has no connection yet.
     fn append(&self, sender: UserId, nick: &str, entry: Append) -> Result<Append, Fault> {
         let (hlc, node) = (self.cluster_port.stamp()?, self.cluster_port.node());
         Ok(Append {

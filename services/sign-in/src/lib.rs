@@ -1,8 +1,8 @@
 //! Accounts of people who sign in at Folkmoot itself.
 //!
-//! The directory maps a sign-in name to a user. Two rows in the user's self group hold the rest: the
-//! credentials and the sessions. A browser keeps the secret of its session in a cookie, and fetches
-//! tokens with it. This crate knows no HTTP: the node has the routes.
+//! The directory maps a sign-in name to a user. Two rows in the user's self group hold the rest:
+//! the credentials and the sessions. A browser keeps the secret of its session in a cookie, and
+//! fetches tokens with it. The HTTP routes are in the node, not in this crate.
 
 mod accounts;
 mod deletion;

@@ -1,5 +1,5 @@
-//! The owner's link and password links. The secret follows the `#`, so that no server logs it, and
-//! only a form uses it, so that a mail scanner does not.
+//! One-time links that make somebody an owner or set a password. The secret follows the `#`, so
+//! that no server logs it. Only submitting a form uses the link up, so that a mail scanner cannot.
 
 use std::net::IpAddr;
 
@@ -24,7 +24,7 @@ const LINK_MS: u64 = 24 * 3_600_000;
 /// A link that works once.
 pub struct Link {
     pub url: String,
-    /// In milliseconds since 1970.
+    /// When the link expires, in milliseconds since 1970.
     pub expires_ms: u64,
 }
 
@@ -40,8 +40,8 @@ impl SignIn {
         })
     }
 
-    /// Makes the link with which somebody becomes an owner. The former one ends. Call this only when
-    /// all nodes know accounts.
+    /// Creates the link with which somebody becomes an owner, and invalidates the previous one.
+    /// Call this only when all nodes support accounts.
     ///
     /// # Errors
     /// Without `url`, or when the meta shard is unreachable.
@@ -59,7 +59,7 @@ impl SignIn {
         Ok(link)
     }
 
-    /// Checks the secret of the owner's link, and does not use it.
+    /// Checks the secret of the owner's link without using the link up.
     ///
     /// # Errors
     /// [`Refusal::LinkEnded`], or when the home of its creator is unreachable.
@@ -109,13 +109,14 @@ impl SignIn {
         } else {
             let (cluster_port, hash) = (&*self.cluster_port, self.hash(&new.password).await?);
             if kinds::are_in_use(cluster_port.placement().state()) {
-                // A guest may have tried this name, and not have got in.
+                // A guest may have tried this name and failed to get in, so the user's kind and
+                // expiry are reset.
                 let reset = kinds::change(cluster_port, user, Some(String::new()), Some(0))?;
                 cluster_port.propose(user.self_group(), reset).await?;
             }
             self.create(user, new, hash).await?
         };
-        // Last, so that the link still works after a failure before.
+        // The link is used up last, so that it still works if an earlier step fails.
         let take = meta_command::Op::UseOwnerLink(OwnerLink {
             user: user.to_bytes(),
             ..link
@@ -134,8 +135,8 @@ impl SignIn {
         Ok(())
     }
 
-    /// Makes a link with which a person sets a new password. The old password, the passkeys and all
-    /// sessions end.
+    /// Creates a link with which a person sets a new password. Invalidates the old password, the
+    /// passkeys and all sessions.
     ///
     /// # Errors
     /// Without `url`; if the user has no account with a name; or when its home is unreachable.
@@ -153,7 +154,8 @@ impl SignIn {
         Ok(link)
     }
 
-    /// The sign-in name of the account of a password link. Does not use the link.
+    /// Returns the sign-in name of the account that a password link belongs to, without using the
+    /// link up.
     ///
     /// # Errors
     /// [`Refusal::LinkEnded`], or when the home of the account or of the creator is unreachable.
@@ -169,7 +171,8 @@ impl SignIn {
         let fits = |held: &PasswordLink| secret.has_hash(&held.hash) && held.until_ms > now_ms;
         let held = credentials.link.filter(fits).ok_or(Refusal::LinkEnded)?;
         let person = with_mark(self.cluster_port.placement().state(), user, account.person);
-        // Disabling has removed the link from before.
+        // A link from before the account was disabled needs no check here: disabling has removed
+        // it.
         judge(Credential::Standing, &person, now_ms).map_err(Fault::from)?;
         self.check_creator(held.by.as_ref(), IssuedLink::PasswordLink(user))
             .await?;

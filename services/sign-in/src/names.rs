@@ -1,4 +1,5 @@
-//! The name that a person types: others see it as it is, and its plain form is the sign-in name.
+//! The name that a person types. Others see it as typed, and its normalized form is the sign-in
+//! name.
 
 pub use folkmoot_actions::people::sign_in_name;
 use folkmoot_wire::{limits, text};

@@ -41,21 +41,24 @@ pub use token::Logout;
 pub(crate) use token::is_subject;
 pub use unconfirmed::Unconfirmed;
 
-/// With this in place of an address, signing out leaves the session at the provider alone.
+/// As a provider's `sign_out_url`, this value means that signing out does not end the session at
+/// the provider.
 pub const NO_SIGN_OUT: &str = "off";
 /// How long a person may take at the provider, in milliseconds.
 const PENDING_LIFE_MS: u64 = 30 * 60_000;
-/// How long before a sign-in to the console the provider may have checked the person, in seconds.
-/// With 0, GitLab asks for the password again whenever its own redirect takes a second.
+/// The `max_age` of a sign-in to the console: how long ago the provider may have authenticated the
+/// person, in seconds. With 0, GitLab asks for the password again whenever its own redirect takes a
+/// second.
 const CONSOLE_MAX_AGE: &str = "60";
-/// Length of the longest ID token that goes into the address for signing out, in bytes. Servers
-/// refuse long addresses.
+/// Maximum length of an ID token that is added to the sign-out URL as `id_token_hint`, in bytes.
+/// Servers refuse long URLs.
 const HINT_MAX: usize = 6_000;
 /// Size of the largest picture of a person, in bytes.
 const PICTURE_MAX: usize = 2 * 1024 * 1024;
-/// Most issuers whose documents a node remembers: those in use, and some earlier ones.
+/// Maximum number of issuers whose discovery documents a node caches: those in use, and some
+/// earlier ones.
 const ISSUERS_MAX: usize = 32;
-/// Length of the longest text of a provider in an error, in characters.
+/// Maximum length of a provider's text that is quoted in an error, in characters.
 const QUOTED_MAX: usize = 200;
 
 /// Why a sign-in at a provider failed. The texts contain no secret.
@@ -69,13 +72,14 @@ pub enum OidcError {
     /// The provider refused, or its token is wrong.
     #[error("{0}")]
     Refused(String),
-    /// The provider does not take a code or a refresh token, or turns the person down.
+    /// The provider rejects a code or a refresh token, or denies the person access.
     #[error("{0}")]
     Ended(String),
-    /// The person is in none of the groups that may sign in, or the provider does not name them.
+    /// The person is in none of the groups that may sign in, or the provider does not list the
+    /// person's groups.
     #[error("{}", .0.why)]
     Outside(Box<Outsider>),
-    /// The account does not take this provider now.
+    /// The account does not accept sign-ins through this provider at present.
     #[error("{0}")]
     NotAllowed(String),
     /// The provider is slow or down, or its answers make no sense.
@@ -88,9 +92,11 @@ pub enum OidcError {
 pub struct Pending {
     /// The name of the provider.
     pub provider: String,
-    /// The provider must check the person again, even if it knows the browser.
+    /// Whether this is a sign-in to the console. The provider must then authenticate the person
+    /// again, even if the browser has a session there.
     pub is_for_console: bool,
-    /// The provider should ask who this is: somebody else may have signed in there.
+    /// Whether the sign-in attaches the provider to an account. The provider should then ask who
+    /// the person is, because somebody else may be signed in there.
     #[serde(default)]
     pub is_to_attach: bool,
     state: String,
@@ -100,8 +106,8 @@ pub struct Pending {
 }
 
 impl Pending {
-    /// The beginning of the `state` of a sign-in to the console. It tells the node to which page
-    /// the provider's answer belongs.
+    /// The prefix of the `state` of a sign-in to the console. It tells the node to which page the
+    /// provider's answer belongs.
     pub const CONSOLE_STATE: &str = "console.";
 
     #[must_use]
@@ -128,8 +134,8 @@ impl Pending {
 #[derive(Clone, Default, Serialize, Deserialize)]
 #[serde(default)]
 pub struct Callback {
-    /// The name in the address to which the provider sent this. Each provider has an address of
-    /// its own, so that none can pass off its answer as that of another.
+    /// The provider's name in the callback URL. Each provider has its own URL, so that none can
+    /// pass off its answer as that of another.
     pub provider: String,
     pub state: String,
     code: String,
@@ -138,7 +144,7 @@ pub struct Callback {
     error_description: Option<String>,
 }
 
-/// The addresses that an operator enters at a provider.
+/// The URLs that an operator registers at a provider.
 #[derive(Debug, Clone, Serialize)]
 pub struct Addresses {
     pub redirect_uri: String,
@@ -162,29 +168,31 @@ impl Addresses {
 /// A finished sign-in.
 pub struct Finished {
     pub person: Person,
-    /// The page that ends the session at the provider, if it has one.
+    /// The URL that ends the session at the provider, if there is one.
     pub sign_out_url: Option<String>,
-    /// What asking the provider again needs, if the settings want that.
+    /// The refresh token for later rechecks of the person, if the settings ask for rechecks.
     pub grant: Option<ProviderGrant>,
 }
 
 /// Talks to the providers.
 pub struct Oidc {
-    /// How the last calls have ended.
+    /// The outcomes of the most recent calls to the providers.
     pub log: ProviderLog,
-    /// The people about whom the last rechecks of this node have failed.
+    /// The people whose most recent recheck by this node has failed.
     pub unconfirmed: Unconfirmed,
-    /// How often the last rechecks of this node have removed somebody for a missing claim.
+    /// Counts the people whom this node's recent rechecks have removed from the team's groups
+    /// because the claim with their groups was missing.
     pub omissions: Omissions,
     caller: Caller,
-    /// For addresses that a person can choose.
+    /// The HTTP client for URLs that a person can choose. It reaches only public addresses.
     public_caller: Caller,
     issuers: Mutex<HashMap<String, Arc<Issuer>>>,
 }
 
 impl Oidc {
-    /// Providers may be in `networks`, or have public addresses. They have `wait` for each answer.
-    /// `public` names no networks, only the node's own sockets.
+    /// Creates the client for all providers. A provider may have a public address or one in
+    /// `networks`. `wait` is the timeout of each request. `public` applies to URLs that people can
+    /// choose: it lists no networks, only the node's own sockets.
     ///
     /// # Errors
     /// When TLS cannot be set up.
@@ -208,7 +216,8 @@ impl Oidc {
         Arc::clone(issuer.or_insert_with(|| Arc::new(Issuer::new(&provider.issuer))))
     }
 
-    /// Tells operators of a failure of the provider or of its settings.
+    /// Returns `result` unchanged. If it is a failure of the provider or of its settings, logs it
+    /// for operators.
     fn noted<T>(
         &self,
         provider: &Provider,
@@ -226,7 +235,8 @@ impl Oidc {
         self.log.failed(&provider.name, now_ms, why);
     }
 
-    /// Checks the groups of a person, and shows operators which ones arrived.
+    /// Checks that a person's groups allow the sign-in, and logs for operators which groups the
+    /// provider sent.
     fn admit(&self, provider: &Provider, person: &Person, now_ms: u64) -> Result<(), OidcError> {
         let allowed = person.check_allowed(provider);
         let groups = match &person.groups {
@@ -245,7 +255,7 @@ impl Oidc {
         discovery::discover(&self.caller, issuer).await.map(drop)
     }
 
-    /// The page of the provider at which the person signs in.
+    /// Returns the URL of the provider's page at which the person signs in.
     ///
     /// # Errors
     /// [`OidcError::Unavailable`].
@@ -264,8 +274,8 @@ impl Oidc {
         if pending.is_for_console || pending.is_to_attach {
             prompts.push("login");
         }
-        // A provider may refuse a scope that no owner has allowed there. Entra ID grants this one
-        // with any other.
+        // Whether to ask for a refresh token. A provider may refuse the scope `offline_access`
+        // unless an owner has allowed it there, but Entra ID grants it with any other scope.
         let asks =
             provider.recheck_seconds > 0 || (provider.recheck_by_default && discovered.is_entra);
         if asks {
@@ -274,7 +284,7 @@ impl Oidc {
             } else if !scopes.iter().any(|scope| scope == "offline_access") {
                 scopes.push("offline_access".to_owned());
             }
-            // OpenID Connect Core, 11.
+            // Offline access requires `prompt=consent` (OpenID Connect Core, 11).
             prompts.extend((!discovered.is_entra).then_some("consent"));
         }
         let challenge = URL_SAFE_NO_PAD.encode(digest(&SHA256, pending.verifier.as_bytes()));
@@ -395,7 +405,8 @@ impl Oidc {
         Ok(Person::of(claims, provider))
     }
 
-    /// `None`: the provider has no such endpoint, or gave no token for it.
+    /// Fetches the claims from the provider's `userinfo_endpoint`. Returns `None` if the provider
+    /// has no such endpoint, or gave no access token for it.
     async fn userinfo(
         &self,
         discovered: &Discovered,
@@ -426,7 +437,8 @@ impl Oidc {
         ask(&self.caller, request).await
     }
 
-    /// Tells the provider that a refresh token is no longer needed (RFC 7009), if it takes such news.
+    /// Tells the provider that a refresh token is no longer needed (RFC 7009), if it has a
+    /// revocation endpoint.
     pub(crate) async fn revoke(&self, provider: &Provider, token: &str) -> Result<(), OidcError> {
         let discovered = self.issuer(provider).current(&self.caller).await?;
         let Some(url) = discovered.revocation.clone() else {
@@ -514,7 +526,7 @@ impl From<folkmoot_outgoing::CallError> for OidcError {
     }
 }
 
-/// Checks the replacement for a provider's page for signing out.
+/// Checks the URL that the settings give in place of a provider's own sign-out page.
 ///
 /// # Errors
 /// What is wrong with it.
@@ -580,7 +592,7 @@ fn check_callback(
     }
 }
 
-/// An error of OAuth 2.0.
+/// Converts an OAuth 2.0 error response into an [`OidcError`], with advice for the person.
 fn refusal(error: &str, description: Option<&str>) -> OidcError {
     let description = description.map_or_else(String::new, |text| format!(" ({})", quoted(text)));
     let advice = match error {
@@ -609,12 +621,13 @@ fn refusal(error: &str, description: Option<&str>) -> OidcError {
     }
 }
 
-/// The text of a [`refusal`] up to the provider's description, in which some quote the token.
+/// Cuts the text of a [`refusal`] before the provider's description, because some providers quote
+/// the token there.
 fn without_description(why: &str) -> &str {
     why.split(" (").next().unwrap_or_default()
 }
 
-/// The beginning of a text of a provider, on one line.
+/// Makes a provider's text fit for an error: removes control characters, and truncates it.
 fn quoted(text: &str) -> String {
     let visible = text.chars().filter(|c| !c.is_control());
     visible.take(QUOTED_MAX).collect()

@@ -1,5 +1,5 @@
-//! Adds passkeys to accounts, and signs people in with them. A challenge is a sealed value, so any
-//! node can check it.
+//! Adds passkeys to accounts, and signs people in with them. A challenge is made with
+//! `SignIn::seal`, so any node can check it.
 
 use std::net::IpAddr;
 
@@ -20,7 +20,8 @@ const FOR_SIGN_IN: &str = "passkey";
 /// must not get a lasting key, which also opens the console.
 pub(crate) const RECENT_MS: u64 = 10 * 60_000;
 
-/// The purpose of a challenge for a new passkey.
+/// The purpose with which the challenge for a new passkey is sealed. It binds the challenge to the
+/// user and the session.
 fn for_new_passkey(signed: &Signed) -> String {
     format!("new passkey {} {}", signed.user, signed.session.id)
 }
@@ -43,7 +44,8 @@ impl SignIn {
         self.seal(purpose, &[&now[..], &self.random::<16>()].concat())
     }
 
-    /// When a node made a challenge that is still valid, in milliseconds since 1970.
+    /// Checks that a challenge is genuine and has not expired. Returns when it was made, in
+    /// milliseconds since 1970.
     fn check_challenge(&self, purpose: &str, challenge: &[u8]) -> Result<u64, PasskeyError> {
         let sealed = str::from_utf8(challenge).ok();
         let payload = sealed.and_then(|sealed| self.unseal(purpose, sealed));
@@ -60,8 +62,9 @@ impl SignIn {
         Ok(self.credentials(user).await?.unwrap_or_default().passkeys)
     }
 
-    /// A script in the page can sign in at a provider again without the person. So such a session
-    /// adds only passkeys that need an owner's link before they open anything.
+    /// Checks that this session may add a passkey. A script in the page can sign in at a provider
+    /// again without the person, so a session from a provider may add only passkeys that need an
+    /// owner's link before they open anything.
     fn check_may_add_passkey(&self, signed: &Signed) -> Result<(), Refusal> {
         if signed.session.provider.is_empty() {
             return Ok(());
@@ -92,7 +95,7 @@ impl SignIn {
             return Err(Refusal::SignInAgain);
         }
         let held = self.passkeys(signed.user).await?;
-        // Before the device stores a passkey that the account would refuse.
+        // Checks the limit now, before the device stores a passkey that the account would refuse.
         if held.len() >= limits::PASSKEYS {
             let most = limits::PASSKEYS;
             let detail = format!("an account can have {most} passkeys: remove one first");
@@ -123,7 +126,7 @@ impl SignIn {
         let domain = self.required_domain()?;
         let created = Created::parse(credential, Site { domain, origin })?;
         self.check_challenge(&for_new_passkey(signed), &created.challenge)?;
-        // Passwords may have been opened since the challenge.
+        // Checks again, because sign-in with passwords may have been enabled since the challenge.
         self.check_may_add_passkey(signed)?;
         let passkey = Passkey {
             id: created.id.into(),
@@ -166,10 +169,12 @@ impl SignIn {
         Ok((user, passkey.id))
     }
 
-    /// As [`SignIn::prove_by_passkey`], and returns the whole passkey.
+    /// Verifies a passkey's signature and uses up its challenge. Unlike
+    /// [`SignIn::prove_by_passkey`], it returns the whole passkey, and also accepts one that opens
+    /// only the console.
     ///
     /// # Errors
-    /// The same.
+    /// [`Refusal::Passkey`], or when the home of the account is unreachable.
     pub async fn use_passkey(
         &self,
         origin: &str,

@@ -21,7 +21,8 @@ use public_key::{ALGORITHMS, PublicKey};
 /// How long a challenge is valid, in milliseconds.
 pub const CHALLENGE_LIFE_MS: u64 = 5 * 60_000;
 
-/// Length of the longest id, in bytes. Devices that keep their passkeys make much shorter ones.
+/// Maximum length of a passkey's id, in bytes. Devices that store their passkeys make much shorter
+/// ones.
 const ID_MAX: usize = 512;
 /// Length of the longest public key, in bytes: RSA with 4,096 bits fits.
 const KEY_MAX: usize = 600;
@@ -51,7 +52,7 @@ pub enum PasskeyError {
 /// The site that passkeys belong to.
 #[derive(Debug, Clone, Copy)]
 pub struct Site<'a> {
-    /// The host of `url`.
+    /// The host of the node's configured `url`.
     pub domain: &'a str,
     /// The origin of the page that asks.
     pub origin: &'a str,
@@ -62,7 +63,8 @@ pub struct Site<'a> {
 pub struct Holder<'a> {
     pub user: UserId,
     pub name: &'a str,
-    /// The ids of its passkeys. A device that has one of them makes no other.
+    /// The ids of the account's existing passkeys. A device that has one of them does not create
+    /// another.
     pub passkeys: &'a [&'a [u8]],
 }
 
@@ -108,7 +110,7 @@ pub fn request_options(domain: &str, challenge: &[u8]) -> Value {
 pub struct Created {
     pub challenge: Vec<u8>,
     pub id: Vec<u8>,
-    /// In the COSE format.
+    /// The public key, in the COSE format.
     pub public_key: Vec<u8>,
 }
 
@@ -147,7 +149,8 @@ fn credential_in(data: &[u8]) -> Option<(&[u8], &[u8])> {
     ((1..=ID_MAX).contains(&id.len()) && key.len() <= KEY_MAX).then_some((id, key))
 }
 
-/// The use of a passkey. The caller checks the challenge, and calls [`Assertion::verify`].
+/// A browser's signed response to a sign-in with a passkey. The caller checks the challenge, and
+/// calls [`Assertion::verify`].
 #[derive(Debug)]
 pub struct Assertion {
     pub challenge: Vec<u8>,
@@ -196,7 +199,7 @@ fn binary(value: &Value) -> Result<Vec<u8>, PasskeyError> {
     bytes.map_err(|_| PasskeyError::Malformed)
 }
 
-/// Checks what the browser says about the request.
+/// Checks the type and the origin in the browser's client data, and returns the challenge from it.
 fn challenge_in(client_data: &[u8], kind: &str, site: Site<'_>) -> Result<Vec<u8>, PasskeyError> {
     let data: Value = serde_json::from_slice(client_data).unwrap_or_default();
     if data["type"] != kind {

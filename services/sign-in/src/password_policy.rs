@@ -10,11 +10,13 @@ use crate::provider_recheck::checked_ms;
 use crate::refusal::Refusal;
 use crate::state::{SignIn, Source};
 
-/// How old the word of a provider may be when a person opens the console without it, in milliseconds.
+/// Maximum age of a provider's last confirmation of a person who opens the console with a password
+/// or a passkey, in milliseconds.
 const VOUCHED_MS: u64 = 12 * 3_600_000;
 
-/// Whether a passkey of an account signs in without a provider. One from a time of closed passwords
-/// may come from a provider's session, and so proves no knowledge of the password.
+/// Whether a passkey is enough to sign in, without a provider. A passkey that was added while
+/// passwords were disabled may come from a provider's session, and so proves no knowledge of the
+/// password.
 pub(crate) fn stands_alone(
     state: &MetaState,
     user: UserId,
@@ -32,7 +34,8 @@ pub(crate) fn stands_alone(
 }
 
 impl SignIn {
-    /// Refuses new accounts with a password while only owners and guests have one.
+    /// Refuses to create an account with a password while passwords are restricted to owners and
+    /// guests.
     pub(crate) fn check_passwords_are_open(&self) -> Result<(), Refusal> {
         let is_open = providers::passwords_are_open(self.cluster_port.placement().state());
         is_open.then_some(()).ok_or(Refusal::PasswordsClosed)
@@ -72,8 +75,8 @@ impl SignIn {
         }
     }
 
-    /// Refuses all but owners while passwords are closed. The exception for guests never opens the
-    /// console.
+    /// Refuses everybody but owners while passwords are disabled. Guests are refused too, because
+    /// their exception never applies to the console.
     pub(crate) fn check_admits_password(&self, user: UserId) -> Result<(), Refusal> {
         let placement = self.cluster_port.placement();
         let admits = providers::admits_password(placement.state(), user, u64::MAX);
@@ -85,7 +88,8 @@ impl SignIn {
         (placement.state().roles.iter()).any(|record| record.user == user.to_bytes())
     }
 
-    /// The name of the provider from whose group the user has their role.
+    /// The name of the provider whose group gives the user their role, if the role comes from a
+    /// provider.
     fn source_of_role(&self, user: UserId) -> Option<String> {
         let placement = self.cluster_port.placement();
         let mut records = placement.state().roles.iter();
@@ -116,8 +120,9 @@ impl SignIn {
         ))
     }
 
-    /// What a session of the console begins with. Where a provider decides, a password or a passkey
-    /// counts only beside a recent sign-in there, and the session ends with that one.
+    /// Returns the proof with which a session of the console begins. If the user's access depends
+    /// on a provider, a password or a passkey counts only together with a recent session from that
+    /// provider, and the console's session ends when that one does.
     ///
     /// # Errors
     /// `forbidden` without such a sign-in, or when no copy of the account answers.
@@ -138,7 +143,8 @@ impl SignIn {
         let account = self.account(user, Source::Home).await?;
         let (person, sessions) = (account.person, account.sessions.sessions);
         let (placement, now_ms) = (self.cluster_port.placement(), self.cluster_port.wall_ms());
-        // Only sessions of the app have no fixed end. One of the console would renew itself for ever.
+        // Accepts only sessions of the app, which alone have no fixed end. A session of the console
+        // could otherwise renew itself for ever.
         let vouches = |held: &AccountSession| {
             let is_there = source.as_ref().is_none_or(|name| *name == held.provider);
             (!held.provider.is_empty() && is_there && held.until_ms == 0)

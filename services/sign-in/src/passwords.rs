@@ -16,18 +16,18 @@ use tokio::time::timeout;
 use crate::names::sign_in_name;
 use crate::refusal::Refusal;
 
-/// The memory of one hash, in KiB, and the number of passes over it.
+/// The memory cost of one hash, in KiB. `PASSES` is the number of passes over that memory.
 const MEMORY_KIB: u32 = 19 * 1024;
 const PASSES: u32 = 2;
-/// The most memory, in KiB, and the most passes that a stored hash may ask for.
+/// The maximum memory, in KiB, and the maximum number of passes that a stored hash may ask for.
 const COST_MAX: (u32, u32) = (256 * 1024, 16);
 /// The beginning of every hash. Its parameters follow, so that a later build can choose others.
 const PREFIX: &str = "$argon2id$v=19$";
 pub(crate) const SALT_LEN: usize = 16;
 const HASH_LEN: usize = 32;
-/// Hashes that a node computes at the same time.
+/// Maximum number of hashes that a node computes at the same time.
 const AT_ONCE: usize = 4;
-/// How long a password waits for its turn. Beyond it: `busy`.
+/// How long a request waits for a permit to compute a hash before it fails with `busy`.
 const TURN_WAIT: Duration = Duration::from_secs(5);
 
 /// Computes the hashes of one node.
@@ -57,7 +57,7 @@ impl Hasher {
         let normalizer = ComposingNormalizerBorrowed::new_nfkc();
         let password = normalizer.normalize(password).into_owned();
         let work = tokio::task::spawn_blocking(move || {
-            // The work continues when the client has gone, so it keeps the turn itself.
+            // The task continues even if the client disconnects, so it holds the permit itself.
             let _turn = turn;
             recipe.compute(&password)
         });
@@ -65,8 +65,8 @@ impl Hasher {
         work.await.ok().flatten().ok_or_else(failed)
     }
 
-    /// Whether the password has this hash. It takes as long without a hash, so that the time does
-    /// not tell which names exist.
+    /// Whether the password matches this hash. An empty hash takes just as long, so that the timing
+    /// does not reveal which names exist.
     pub(crate) async fn verify(&self, password: &str, hash: &str) -> Result<bool, Fault> {
         let (recipe, expected) = match hash {
             "" => (Recipe::today([0; SALT_LEN]), Vec::new()),
@@ -81,7 +81,7 @@ impl Hasher {
     }
 }
 
-/// How a hash is computed.
+/// The Argon2 parameters and the salt of a hash.
 struct Recipe {
     memory_kib: u32,
     passes: u32,

@@ -1,5 +1,5 @@
-//! The laptops that wait until a person confirms their code. A laptop repeats its request, so any
-//! node may know it, and a restart loses nothing.
+//! The computers ("laptops") on which `folkmoot login` waits for a person to confirm its code. A
+//! laptop repeats its request, so any node may know it, and a restart loses nothing.
 
 use std::collections::BTreeMap;
 use std::net::IpAddr;
@@ -16,17 +16,18 @@ const TOPIC: &str = "laptop";
 const SILENCE_MS: u64 = 60_000;
 /// How long a code is valid, in milliseconds.
 const CODE_MS: u64 = 600_000;
-/// Most laptops that wait at a node, and most of one address. The node refuses further ones.
+/// Maximum number of laptops that wait at a node. `OF_ADDRESS_MAX` is the maximum for one IP
+/// address. The node refuses further ones.
 const PENDING_MAX: usize = 10_000;
 const OF_ADDRESS_MAX: usize = 10;
 const CODE_LEN: usize = 10;
 
-/// A laptop that asks for a key.
+/// A computer that asks for an API key with `folkmoot login`.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Laptop {
     /// The hash of the secret that the laptop has made itself.
     pub hash: [u8; 32],
-    /// What it calls itself.
+    /// The name that the laptop gives itself.
     pub device: String,
     pub address: Option<IpAddr>,
     pub asked_ms: u64,
@@ -36,13 +37,15 @@ pub struct Laptop {
 #[derive(Debug, Default)]
 pub struct PendingLogins(Mutex<BTreeMap<String, (Laptop, u64)>>);
 
-/// The code follows from the hash, so nobody can ask with the code of another laptop.
+/// Derives the confirmation code from the hash of a laptop's secret, so that nobody can ask with
+/// the code of another laptop.
 pub fn code_of(hash: &[u8; 32]) -> String {
     let derived = blake3::derive_key("folkmoot v1 login code", hash);
     id_text::encode(&derived).chars().take(CODE_LEN).collect()
 }
 
-/// A code as a person typed it.
+/// Normalises a code that a person has typed: drops separators, lowers the case, and replaces
+/// letters that look like digits.
 pub fn normalised(typed: &str) -> String {
     let characters = typed.chars().filter(char::is_ascii_alphanumeric);
     let character = |c: char| match c.to_ascii_lowercase() {
@@ -53,14 +56,14 @@ pub fn normalised(typed: &str) -> String {
     characters.take(2 * CODE_LEN).map(character).collect()
 }
 
-/// A code as a person reads it.
+/// Formats a code for display: in upper case, with a hyphen in the middle.
 pub fn shown(code: &str) -> String {
     let (first, second) = code.split_at(code.len() / 2);
     format!("{first}-{second}").to_uppercase()
 }
 
 impl PendingLogins {
-    /// Answers the other nodes from now on.
+    /// Creates an empty list, and from now on answers other nodes' lookups in it.
     pub fn served(cluster: &Cluster) -> Arc<Self> {
         let pending = Arc::new(Self::default());
         let shared = Arc::clone(&pending);
@@ -70,7 +73,7 @@ impl PendingLogins {
         pending
     }
 
-    /// Remembers a laptop, or that it still waits.
+    /// Adds a laptop, or notes that a known one is still waiting.
     pub fn add(&self, laptop: Laptop) -> Result<(), Fault> {
         let (code, now_ms) = (code_of(&laptop.hash), laptop.asked_ms);
         let mut pending = self.0.lock();

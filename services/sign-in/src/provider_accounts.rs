@@ -1,5 +1,5 @@
-//! The accounts of the people of providers. Only the id from the provider names a person, never an
-//! address: people can choose theirs at many providers.
+//! The accounts of people who sign in at a provider. Only the id from the provider identifies a
+//! person, never an e-mail address, which people can choose at many providers.
 
 use folkmoot_actions::access::{Credential, judge, with_mark};
 use folkmoot_actions::provider_people::{self, holder};
@@ -48,7 +48,8 @@ fn check_not_paused(held: &ProviderIdentity) -> Result<(), OidcError> {
 }
 
 impl SignIn {
-    /// The realm that an archive means by an issuer. An export of this cluster names the realm itself.
+    /// Returns the realm for an issuer that an imported archive names. An export of this cluster
+    /// names the realm itself.
     fn realm_of_issuer(&self, issuer: &str) -> String {
         let placement = self.cluster_port.placement();
         let state = placement.state();
@@ -71,11 +72,11 @@ impl SignIn {
         provider_people::find(&*self.cluster_port, &self.realm_of_issuer(issuer), sub).await
     }
 
-    /// Finds or creates that account. `nick` becomes the name that others see, unless the person has
-    /// chosen one.
+    /// Finds or creates the account of the person whom the provider `issuer` calls `sub`. `nick`
+    /// becomes the name that others see, unless the person has chosen one.
     ///
     /// # Errors
-    /// The same.
+    /// When the directory or the home of the account is unreachable.
     pub async fn provider_account(
         &self,
         issuer: &str,
@@ -96,8 +97,9 @@ impl SignIn {
         Ok(user)
     }
 
-    /// The account of a person who signs in, with what the provider says about them now. Also returns
-    /// whether it is new, and the group that it has joined with `link`.
+    /// Finds or creates the account of a person who signs in, and updates it with what the provider
+    /// says about them. Also returns whether the account is new, and the group that it has joined
+    /// with `link`.
     pub(crate) async fn account_for(
         &self,
         provider: &Provider,

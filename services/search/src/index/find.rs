@@ -20,30 +20,30 @@ use crate::position::Position;
 use crate::query::{Part, Query};
 use crate::words::pairs;
 
-/// Number of terms with which the index looks for a text. The node checks the rest of a longer
-/// query in the messages themselves.
+/// Maximum number of terms that are looked up in the index for one text. The node checks the rest
+/// of a longer query in the messages themselves.
 const TERMS_MAX: usize = 32;
-/// Number of matches that a search holds in memory, to visit them from the last one back.
+/// Maximum number of matches that a search buffers in order to visit them in reverse.
 const MATCHES_AT_ONCE: usize = 65_536;
 /// Finding the group of a match costs about as much as finding the messages of this many groups.
 const GROUPS_PER_MATCH: usize = 8;
 
 type Condition = Box<dyn IndexQuery>;
 
-/// A group of a search.
+/// One of the groups to search.
 #[derive(Debug)]
 pub(crate) struct Searched {
     pub(crate) place: Place,
-    /// What the reader has deleted.
+    /// The ranges of messages that the reader has deleted for themselves.
     pub(crate) hidden: Vec<HiddenRange>,
 }
 
 pub(crate) type SearchedGroups = BTreeMap<GroupId, Searched>;
 
 impl Index {
-    /// The highest `count` positions below `below`, the highest one first. Rights count during the
-    /// search, so that what the reader cannot read takes no place in the result: `may_read` is asked
-    /// about each seq that would enter it.
+    /// Returns the `count` highest matching positions below `below`, highest first. `may_read` is
+    /// called for each seq before it enters the result, so that messages that the reader cannot
+    /// read take up no place there.
     pub(crate) fn find(
         &self,
         (query, is_similar): (&Query, bool),
@@ -90,7 +90,8 @@ impl Index {
                 documents = intersect_scorers(both, segment.max_doc());
                 in_groups = Some(weight);
             }
-            // A segment has its own numbers for groups.
+            // Caches the group for each ordinal, because every segment numbers its groups
+            // differently.
             let mut numbered: BTreeMap<u64, Option<&Searched>> = BTreeMap::new();
             for doc in latest_first(&mut *documents) {
                 let Some(time_ms) = times.first(doc).filter(|_| !segment.is_deleted(doc)) else {
@@ -167,8 +168,8 @@ impl Index {
     }
 }
 
-/// The documents in portions, each from its end. Later documents are mostly newer, so the result
-/// fills at once, and the time alone rules out the rest of the portion.
+/// Iterates over the documents in batches, each batch in reverse. Later documents are mostly newer,
+/// so the result fills at once, and their time alone rules out the rest of the batch.
 fn latest_first(documents: &mut (impl DocSet + ?Sized)) -> impl Iterator<Item = DocId> {
     let portions = std::iter::from_fn(move || {
         let mut portion = Vec::new();

@@ -1,7 +1,6 @@
-//! How tantivy reads the files of an index. By itself it maps them, and the system reports an
-//! unreadable page of a mapped file by a signal that ends the process. So files are read into memory
-//! as far as a limit allows. Further ones are mapped, after plain reads have shown that they are
-//! readable.
+//! How tantivy reads the files of an index. By default it memory-maps them, but an unreadable page
+//! of a mapped file raises a signal that kills the process. So files are read into memory, up to a
+//! limit. Further files are mapped only after plain reads have shown that they are readable.
 
 use std::collections::BTreeMap;
 use std::fs::{self, File};
@@ -16,7 +15,8 @@ use tantivy::directory::{
     WatchHandle, WritePtr,
 };
 
-/// Bytes of an index that are in memory. The remaining files are mapped.
+/// Maximum number of bytes of an index that are read into memory. The remaining files are
+/// memory-mapped.
 pub(super) const IN_MEMORY: u64 = 64_000_000;
 
 /// The folder of one index. Tantivy never changes a file that it has begun to read.
@@ -30,7 +30,7 @@ pub(super) struct Folder {
 
 struct OpenFile {
     handle: Arc<dyn FileHandle>,
-    /// `None`: the file is mapped.
+    /// The size of the file if it was read into memory; `None` if it is memory-mapped.
     bytes_in_memory: Option<u64>,
 }
 
@@ -42,7 +42,7 @@ impl std::fmt::Debug for OpenFile {
 }
 
 impl Folder {
-    /// Keeps at most `in_memory` bytes in memory.
+    /// Opens the folder at `path`. At most `in_memory` bytes of its files are read into memory.
     pub(super) fn open(path: &Path, in_memory: u64) -> tantivy::Result<Self> {
         Ok(Self {
             disk: MmapDirectory::open(path)?,
@@ -90,7 +90,7 @@ impl Folder {
     }
 }
 
-/// Returns the length of the file.
+/// Reads a whole file to check that it is readable, and returns its length.
 fn read_through(path: &Path) -> io::Result<u64> {
     let mut file = io::BufReader::with_capacity(1 << 20, File::open(path)?);
     io::copy(&mut file, &mut io::sink())

@@ -19,7 +19,8 @@ use crate::words::terms;
 
 /// Memory for the segment that is being written, in bytes.
 const SEGMENT_MEMORY: usize = 32_000_000;
-/// Bytes of terms that may wait for a commit. Tantivy's queue counts only documents.
+/// Number of bytes of uncommitted terms beyond which a commit is due. Tantivy's own queue limits
+/// only the number of documents.
 const PENDING_BYTES: usize = 16_000_000;
 
 /// A rewrite of a segment that runs in the background.
@@ -29,11 +30,11 @@ pub(crate) type Rewrite = FutureResult<Option<SegmentMeta>>;
 pub(crate) struct Writer {
     pub(crate) index: Arc<Index>,
     writer: Option<IndexWriter>,
-    /// The progress of groups since the last commit. `None`: the group was deleted.
+    /// The changes of groups' progress that are not yet committed. `None`: the group was deleted.
     progress: BTreeMap<GroupId, Option<Progress>>,
     pending_bytes: usize,
     has_changes: bool,
-    /// The disk is short, so tantivy begins no merges of its own.
+    /// Whether tantivy's automatic merges are off because disk space is short.
     is_paused: bool,
 }
 
@@ -55,7 +56,8 @@ impl Writer {
             None => {
                 let options = IndexWriterOptions::builder()
                     .memory_budget_per_thread(SEGMENT_MEMORY)
-                    // The second one merges small segments while the first one has a large merge.
+                    // The second thread merges small segments while the first is busy with a large
+                    // merge.
                     .num_merge_threads(2);
                 let writer: IndexWriter = self.index.files.writer_with_options(options.build())?;
                 writer.set_merge_policy(self.merge_policy());
@@ -126,7 +128,7 @@ impl Writer {
         Ok(())
     }
 
-    /// Deletes the messages with these seqs, which begin at 1.
+    /// Deletes a group's messages with these seqs. The range must begin at 1 or later.
     pub(crate) fn delete_range(
         &mut self,
         group: GroupId,
@@ -145,7 +147,7 @@ impl Writer {
         Ok(())
     }
 
-    /// Whether so much waits that a commit must come first.
+    /// Whether the uncommitted changes are so large that a commit must come before further ones.
     pub(crate) fn is_full(&self) -> bool {
         self.pending_bytes > PENDING_BYTES
     }
@@ -186,8 +188,8 @@ impl Writer {
         Ok(self.open()?.merge(&[segment]))
     }
 
-    /// The segments that still have the words of deleted messages. Tantivy's own merges may never
-    /// reach an old segment.
+    /// Returns the segments that still contain words of deleted messages. They need a rewrite,
+    /// because tantivy's own merges may never reach an old segment.
     pub(crate) fn segments_to_rewrite(&self) -> tantivy::Result<Vec<SegmentId>> {
         self.index.reload()?;
         let searcher = self.index.reader.searcher();
@@ -199,7 +201,8 @@ impl Writer {
             let Some(seqs) = segment.fast_fields().column_opt::<u64>(SEQ)? else {
                 continue;
             };
-            // Replaced progress has no words, and nearly every segment has some.
+            // Ignores deleted progress documents: they contain no words, and nearly every segment
+            // has some.
             let is_deleted_message = |doc| segment.is_deleted(doc) && seqs.first(doc).is_some();
             if (0..segment.max_doc()).any(is_deleted_message) {
                 segments.push(segment.segment_id());

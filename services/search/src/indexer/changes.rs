@@ -11,24 +11,26 @@ use tokio::sync::oneshot;
 
 use crate::feed::{Area, is_conversation};
 
-/// Most changed groups that wait. Beyond it, the thread compares all heads instead.
+/// Maximum number of changed groups in the queue. Beyond it, the thread compares all heads instead.
 const GROUPS_MAX: usize = 100_000;
 
 #[derive(Default)]
 pub(super) struct Work {
     pub(super) groups: BTreeSet<GroupId>,
-    /// Further groups have changed.
+    /// Whether groups have changed that are not in `groups`, so that all heads must be compared.
     pub(super) sweeps: bool,
     pub(super) rebuilds: bool,
     pub(super) suspects_damage: bool,
-    /// A purge has replaced segments, whose files can go now.
+    /// Whether to delete the files of the segments that a purge has replaced.
     pub(super) frees_files: bool,
     /// The purge can take its next segment.
     pub(super) continues_purge: bool,
-    /// Asks for a purge now, and hears if it has left nothing.
+    /// A request for an immediate purge. The channel gets a message only if the purge has left no
+    /// deleted words.
     pub(super) purge_request: Option<oneshot::Sender<()>>,
     pub(super) stops: bool,
-    /// This and the next field stay when the thread takes the work.
+    /// The areas to index. Unlike the other fields, this and `is_paused` are not reset when the
+    /// thread takes the work.
     pub(super) areas: Option<Vec<Area>>,
     pub(super) is_paused: bool,
     is_waiting: bool,
@@ -42,7 +44,8 @@ pub struct Changes {
 }
 
 impl Changes {
-    /// Wraps a store. All writers must use the result.
+    /// Wraps a store so that changes of group heads are noted here. All writers must use the
+    /// returned store.
     #[must_use]
     pub fn watch(self: &Arc<Self>, store: Arc<dyn Store>) -> Arc<dyn Store> {
         let changes = Arc::clone(self);
@@ -50,7 +53,8 @@ impl Changes {
         Arc::new(WriteHook::new(store, Table::Heads, Box::new(on_write)))
     }
 
-    /// Runs on the path of every message, so it does little.
+    /// Queues the groups whose heads were written. It runs for every message, so it must stay
+    /// cheap.
     fn note(&self, written: &[Change]) {
         let mut work = self.work.lock();
         for change in written {

@@ -20,14 +20,16 @@ use super::{IndexOptions, IndexState, Published};
 use crate::feed::{Area, Feed};
 use crate::index::{Index, is_damage};
 
-/// A start verifies the checksums of an index of up to this size, in bytes. A larger one waits for
-/// the first purge.
+/// Maximum size of an index whose checksums are verified at startup, in bytes. A larger index is
+/// verified at the first purge.
 const CHECKED_AT_START: u64 = 1_000_000_000;
 /// Pause after the second failure in a row, such as on a full disk.
 const RETRY: Duration = Duration::from_secs(30);
-/// A node that restarts often must purge too, so the first purge comes after this part of the interval.
+/// The purge interval is divided by this to get the delay of the first purge, so that a node that
+/// restarts often purges too.
 const FIRST_PURGE: u32 = 24;
-/// The copy of a segment may take this part of the free space. The store needs the rest.
+/// The free disk space is divided by this to get the maximum size of a segment that a purge
+/// rewrites. The store needs the rest.
 const COPY_SHARE: u64 = 4;
 
 pub(super) struct Worker {
@@ -39,14 +41,15 @@ pub(super) struct Worker {
     current: Option<Feed>,
     /// The index that a rebuild writes.
     next: Option<Feed>,
-    /// Failed passes in a row.
+    /// Number of consecutive failed passes.
     failures: u32,
     purge_at: Instant,
     /// The segments that the running purge has still to rewrite.
     to_rewrite: Option<Vec<SegmentId>>,
-    /// Waits for a rewrite of the purge, or verifies the checksums.
+    /// The helper thread of a purge, which waits for a segment's rewrite or verifies the checksums.
     purging: Option<JoinHandle<()>>,
-    /// Who has asked for the running purge, and the segments that must go.
+    /// For a purge that was requested: the channel for the response, and the segments whose files
+    /// must be gone by then.
     requested: Option<(oneshot::Sender<()>, Vec<SegmentId>)>,
 }
 
@@ -85,7 +88,8 @@ impl Worker {
             }
             let end = Instant::now() + self.options.commit_every;
             let Some(areas) = &work.areas else {
-                // The first pass compares all heads, so it needs none of this work.
+                // The work can be dropped until the areas are known, because the first pass
+                // compares all heads.
                 has_work = true;
                 thread::sleep(Duration::from_millis(100));
                 continue;
@@ -167,7 +171,8 @@ impl Worker {
         Ok(())
     }
 
-    /// Drops the request unless the index has all changes and does nothing else.
+    /// Starts a purge on request. Drops the request if the index is behind, or if a rebuild or
+    /// another purge is running.
     fn begin_requested_purge(&mut self, request: oneshot::Sender<()>) -> tantivy::Result<()> {
         let is_free = self.next.is_none() && self.to_rewrite.is_none();
         let Some(feed) = (self.current.as_mut()).filter(|feed| is_free && feed.is_current()) else {
@@ -180,8 +185,8 @@ impl Worker {
         self.continue_purge()
     }
 
-    /// Opens the oldest index, or replaces it with an empty one if it is damaged. Deletes newer ones:
-    /// their rebuild did not end.
+    /// Opens the oldest index, or replaces it with an empty one if it is damaged. Deletes newer
+    /// indexes, which are left over from unfinished rebuilds.
     fn open(&mut self, is_suspected: bool) -> tantivy::Result<Index> {
         let folders = match fs::read_dir(&self.options.folder) {
             Err(error) if error.kind() == ErrorKind::NotFound => Vec::new(),
@@ -247,7 +252,7 @@ impl Worker {
         let changes = Arc::clone(&self.options.changes);
         let finish = move || {
             let is_last = rewrite.is_none();
-            // It fails if a merge has taken the segment, which removes the words too.
+            // The rewrite fails if a merge has taken the segment. That merge removes the words too.
             if let Some(Err(error)) = rewrite.map(|rewrite| rewrite.wait()) {
                 tracing::debug!(%error, "a segment of the search index was not rewritten");
             }
@@ -288,7 +293,7 @@ impl Worker {
     }
 }
 
-/// Tantivy may panic on a damaged file.
+/// Runs `work`, and turns a panic into an error. Tantivy may panic on a damaged file.
 fn without_panic<T>(work: impl FnOnce() -> tantivy::Result<T>) -> tantivy::Result<T> {
     let panicked = |_| Err(TantivyError::InternalError("a file is unreadable".into()));
     catch_unwind(AssertUnwindSafe(work)).unwrap_or_else(panicked)

@@ -14,23 +14,25 @@ const OTHER_NAMES: [&str; 3] = ["name", "nickname", "given_name"];
 const USER_NAMES: [&str; 4] = ["preferred_username", "cognito:username", "upn", "nickname"];
 /// In the list of allowed groups, this admits everybody whom the provider knows.
 pub const EVERYBODY: &str = "*";
-/// Length of the longest user name and address that an account keeps, in bytes.
+/// Maximum length of the user name and of the e-mail address that an account keeps, in bytes.
 const NAME_BYTES_MAX: usize = 254;
 
 /// A person, as a provider describes them.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Person {
-    /// With the realm, this identifies the person. Empty: the claim for it is missing.
+    /// The person's id at the provider, which identifies them together with the realm. Empty if its
+    /// claim is missing.
     pub subject: String,
     /// The claim `sub`, which is also `subject` unless the settings name another claim.
     pub sub: String,
     pub name: Option<String>,
-    /// These two are only for operators, and may be empty.
+    /// The person's user name at the provider. Like `email`, it is only shown to operators, and may
+    /// be empty.
     pub user_name: String,
     pub email: String,
-    /// The address of a picture.
+    /// The URL of the person's picture.
     pub picture: Option<String>,
-    /// Names the session at the provider; empty: the provider does not.
+    /// Identifies the person's session at the provider; empty if the provider sends no session id.
     pub session: String,
     pub groups: Groups,
 }
@@ -59,7 +61,8 @@ impl Groups {
     }
 }
 
-/// A person whom a provider has checked, and whom its settings do not let in.
+/// A person whom a provider has authenticated, but whom the settings for that provider do not
+/// admit.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Outsider {
     /// The name of the provider.
@@ -69,8 +72,8 @@ pub struct Outsider {
 }
 
 impl Outsider {
-    /// Whether the provider has listed the groups of the person. Without a list, its settings may be
-    /// wrong.
+    /// Whether the person is known to be outside the allowed groups, because the provider has
+    /// listed their groups. Without a list, the cause may be wrong settings.
     #[must_use]
     pub fn has_left(&self) -> bool {
         matches!(self.person.groups, Groups::Listed(_))
@@ -111,7 +114,7 @@ impl Person {
         matches!(&self.groups, Groups::Listed(groups) if groups.iter().any(|own| own == group))
     }
 
-    /// The roles that the groups of this person have.
+    /// The roles that the provider's settings give to this person's groups.
     pub fn roles<'a>(&'a self, provider: &'a Provider) -> impl Iterator<Item = &'a str> {
         let held = provider.roles.iter().filter(|role| self.is_in(&role.group));
         held.map(|role| role.role.as_str())
@@ -124,7 +127,8 @@ impl Person {
         held.map(|role| role.group.clone()).collect()
     }
 
-    /// Why the node does not know the groups of this person, if so.
+    /// Explains why the node does not know this person's groups. Returns `None` if the provider has
+    /// listed them.
     #[must_use]
     pub fn unknown_groups(&self, provider: &Provider) -> Option<String> {
         match self.groups {
@@ -142,8 +146,8 @@ impl Person {
         }
     }
 
-    /// Whether this person gets a new account only with an invitation, because no owner has said
-    /// who of the provider's people is welcome. A group with a role says so too.
+    /// Whether this person needs an invitation to get an account. That is so if no owner has listed
+    /// who may sign in through the provider, and none of the person's groups has a role.
     #[must_use]
     pub fn needs_invitation(&self, provider: &Provider) -> bool {
         provider.allow.is_empty() && self.roles(provider).next().is_none()
@@ -162,7 +166,8 @@ impl Person {
     }
 }
 
-/// Providers that read a directory may send each attribute as a list.
+/// Returns a claim's string, or the first string if the claim is a list. Providers that read a
+/// directory may send each attribute as a list.
 fn first_text(claim: &Value) -> Option<&str> {
     match claim {
         Value::Array(all) => all.iter().find_map(Value::as_str),
@@ -194,12 +199,14 @@ pub(super) fn needs_groups(provider: &Provider) -> bool {
     !provider.roles.is_empty() || restricts_by_group(provider)
 }
 
-/// Whether the claims lack the groups, which the groups of the team may follow.
+/// Whether the claim with the person's groups is missing. Membership in the team's groups may
+/// depend on it.
 pub(super) fn lacks_groups(claims: &Value, provider: &Provider) -> bool {
     groups(claims, &provider.roles_claim) == Groups::Missing
 }
 
-/// Whether to ask the provider for more. Some put only `sub` into the ID token.
+/// Whether a wanted claim is missing, so that the node should ask the `userinfo_endpoint`. Some
+/// providers put only `sub` into the ID token.
 pub(super) fn is_incomplete(claims: &Value, provider: &Provider) -> bool {
     let lacks = |name: &str| !name.is_empty() && find(claims, name).is_none();
     let lacks_address = provider.scopes.iter().any(|scope| scope == "email") && lacks("email");

@@ -17,14 +17,15 @@ use super::{OidcError, quoted, refusal};
 
 /// Size of the largest answer, in bytes. Two tokens with a thousand groups each fit.
 const ANSWER_MAX: usize = 512 * 1024;
-/// How long a node uses what it has read before it reads again.
+/// How long a node caches a provider's discovery document and keys.
 const FRESH: Duration = Duration::from_secs(300);
-/// The shortest time between two readings, after a failure or for tokens that no key fits.
+/// Minimum interval between two fetches of the discovery document, after a failure or for a token
+/// that matches no key.
 const PAUSE: Duration = Duration::from_secs(2);
-/// Most sign-ins that wait for one provider, and most logouts. A slow provider holds up nothing
-/// else, and made-up logout tokens hold up no sign-in.
+/// Maximum number of sign-ins that wait for one provider. Logouts have a separate limit of the same
+/// size. So a slow provider blocks nothing else, and forged logout tokens block no sign-in.
 const WAITING_MAX: usize = 64;
-/// Most pictures that a node fetches at once for one provider.
+/// Maximum number of pictures that a node fetches at once for one provider.
 const PICTURES_MAX: usize = 4;
 
 /// The discovery document of a provider, and its keys.
@@ -36,19 +37,23 @@ pub(super) struct Discovered {
     pub(super) revocation: Option<Url>,
     /// Whether the client's secret may go into the header `Authorization`.
     pub(super) takes_basic: bool,
-    /// Whether it knows the scope `offline_access`. Google refuses it, and has a parameter instead.
+    /// Whether the provider supports the scope `offline_access`. Google refuses it, and has a
+    /// parameter instead.
     pub(super) has_offline_scope: bool,
-    /// Entra ID gives refresh tokens without `prompt=consent`, and with it asks for an administrator.
+    /// Whether the provider is Entra ID, which issues refresh tokens without `prompt=consent`, and
+    /// with it asks for an administrator.
     pub(super) is_entra: bool,
     keys: Vec<Key>,
 }
 
 type Reading = Result<Arc<Discovered>, OidcError>;
 
-/// One provider, as this node knows it.
+/// This node's state for one provider: the cached discovery document, and the limits on concurrent
+/// requests.
 pub(super) struct Issuer {
     url: String,
-    /// The last reading, and when it ended. The lock lets one request read for all.
+    /// The result of the last discovery, and when it finished. The lock lets one request fetch on
+    /// behalf of all.
     last: Mutex<Option<(Reading, Instant)>>,
     waiting: Semaphore,
     logouts: Semaphore,
@@ -66,17 +71,17 @@ impl Issuer {
         }
     }
 
-    /// Hold the result while a sign-in waits for the provider.
+    /// Takes a permit for a sign-in. Hold it while the sign-in waits for the provider.
     pub(super) fn turn(&self) -> Result<SemaphorePermit<'_>, OidcError> {
         take(&self.waiting)
     }
 
-    /// Hold the result while a logout waits for the provider's keys.
+    /// Takes a permit for a logout. Hold it while the logout waits for the provider's keys.
     pub(super) fn logout_turn(&self) -> Result<SemaphorePermit<'_>, OidcError> {
         take(&self.logouts)
     }
 
-    /// Hold the result while a picture arrives.
+    /// Takes a permit for fetching a picture. Hold it during the download.
     pub(super) fn picture_turn(&self) -> Result<SemaphorePermit<'_>, OidcError> {
         take(&self.pictures)
     }
@@ -93,8 +98,9 @@ impl Issuer {
         reading
     }
 
-    /// Reads again unless another request has done so since `asked`. Keeps the earlier reading if
-    /// that fails: anybody can send a token that no key fits.
+    /// Fetches the discovery document and keys again, unless another request has done so since
+    /// `asked`. If that fails, the earlier result stays cached, because anybody can trigger this
+    /// with a token that matches no key.
     async fn newer_than(&self, caller: &Caller, asked: Instant) -> Reading {
         let ended = self.last.lock().await.as_ref().map(|(_, ended)| *ended);
         if let Some(ended) = ended.filter(|ended| *ended < asked) {
@@ -115,8 +121,8 @@ impl Issuer {
         reading
     }
 
-    /// The claims of a token that this provider has signed. The provider may have changed its key
-    /// a moment ago.
+    /// Verifies that this provider has signed a token, and returns its claims. If no cached key
+    /// matches, fetches the keys again, because the provider may have just changed them.
     pub(super) async fn signed_claims(
         &self,
         caller: &Caller,
@@ -183,7 +189,8 @@ pub(super) async fn discover(caller: &Caller, issuer: &str) -> Result<Discovered
     })
 }
 
-/// Reads an address. Browsers open some of them, and others get secrets.
+/// Parses a provider's URL, and requires HTTPS unless the host is local. Browsers open some of
+/// these URLs, and secrets are sent to others.
 pub(super) fn secure(name: &str, url: &str) -> Result<Url, OidcError> {
     let is_secure = |url: &Url| {
         let host = url.host_str().unwrap_or_default();

@@ -11,8 +11,8 @@ use super::Callback;
 /// Only Keycloak's authorization endpoint ends like this.
 const ENDPOINT: &str = "/protocol/openid-connect/auth";
 
-/// Splits the address of a sign-in into the first step, which still needs a `state`, and the second.
-/// `None`: one step is enough.
+/// Splits a sign-in URL into the URL of the first step, which still needs a `state`, and that of
+/// the second. Returns `None` if one step is enough.
 pub(crate) fn steps(url: &str) -> Option<(Url, Url)> {
     let url: Url = url.parse().ok()?;
     let is_offline = |scope: &str| scope == "offline_access";

@@ -1,8 +1,9 @@
-//! Keeps a provider that has stopped sending groups from emptying the groups of the team.
+//! Prevents a provider that has stopped sending groups from emptying the groups of the team.
 //!
-//! Most providers omit the claim for a person without groups, so an omission must count. But a deleted
-//! mapper looks the same, and so does a provider that sends groups only at a sign-in. Only then does
-//! one person after another lose their last group, and no recheck lists any.
+//! Most providers omit the claim for a person without groups, so a missing claim must count as "no
+//! groups". But a deleted mapper looks the same, and so does a provider that sends groups only at a
+//! sign-in. These faults differ from real removals in that one person after another loses their
+//! last group, and no recheck lists any group.
 
 use std::collections::BTreeMap;
 
@@ -10,7 +11,8 @@ use parking_lot::Mutex;
 
 use super::Groups;
 
-/// How many people in a row the rechecks of one node remove because the claim is missing.
+/// Maximum number of people in a row whom the rechecks of one node remove because the claim is
+/// missing.
 const REMOVALS_MAX: u32 = 3;
 
 /// For each provider, the number of people whom this node has removed for a missing claim since a

@@ -14,24 +14,26 @@ use super::{Oidc, OidcError, refresh_token_of, refusal, token, without_descripti
 pub enum Standing {
     /// The person may stay, and has these groups.
     Confirmed(Groups),
-    /// The token has ended, with the person or only with this session.
+    /// The refresh token is no longer valid: either the person is gone, or only this session has
+    /// ended.
     TokenEnded,
-    /// The provider does not take the token, which may only have been replaced: Dex keeps one for
-    /// each person, so a sign-in on another device deletes it.
+    /// The provider rejects the token, which may only have been replaced: Dex keeps one for each
+    /// person, so a sign-in on another device deletes it.
     TokenRefused,
     /// None of the person's groups may sign in.
     NotAllowed(Groups),
 }
 
-/// The end of one use of a refresh token.
+/// The result of one use of a refresh token.
 pub struct Rechecked {
-    /// Replaces the token that was used, also if `standing` is an error.
+    /// The new refresh token, if any. It replaces the used one even if `standing` is an error.
     pub refresh_token: Option<String>,
-    /// An error says nothing about the person.
+    /// What the provider says about the person. An error allows no conclusion about the person.
     pub standing: Result<Standing, OidcError>,
 }
 
-/// Names the only issuer and client that may get the refresh tokens of this provider.
+/// Returns a hash of the provider's issuer and client id. A refresh token may be sent only to the
+/// issuer and client with this hash.
 #[must_use]
 pub fn client_of(provider: &Provider) -> Bytes {
     let both = format!("{}\0{}", provider.issuer, provider.client_id);
@@ -39,7 +41,7 @@ pub fn client_of(provider: &Provider) -> Bytes {
 }
 
 impl Oidc {
-    /// Uses a refresh token once.
+    /// Uses a refresh token once, to ask the provider whether the person may stay.
     pub async fn recheck(&self, provider: &Provider, token: &str, now_ms: u64) -> Rechecked {
         let (issuer, mut refresh_token) = (self.issuer(provider), None);
         let asked = async {

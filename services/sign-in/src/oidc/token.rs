@@ -30,7 +30,7 @@ fn date_ms(claims: &Value, name: &str) -> Option<u64> {
         .map(|seconds| (seconds * 1000.0) as u64)
 }
 
-/// The checks that both kinds of tokens need.
+/// The checks that ID tokens and logout tokens share: issuer, audience and period of validity.
 fn check_common(
     claims: &Value,
     provider: &Provider,
@@ -86,7 +86,8 @@ pub(super) fn check_id_token(
     Ok(())
 }
 
-/// A script in the page could remove the request to check the person again from the address.
+/// For a sign-in to the console, checks that the provider has just authenticated the person. Asking
+/// for that in the URL is not enough, because a script in the page could remove the parameter.
 pub(super) fn check_fresh(claims: &Value, pending: &Pending) -> Result<(), OidcError> {
     let checked_ms = date_ms(claims, "auth_time").unwrap_or_default();
     if pending.is_for_console && checked_ms.saturating_add(LEEWAY_MS) < pending.began_ms {
@@ -107,9 +108,9 @@ pub(super) fn subject_of(claims: &Value, provider: &Provider) -> Option<String> 
     is_subject(&id).then_some(id)
 }
 
-/// What a node keeps of the id that the provider has for its own session; empty: it has none.
+/// Returns a hash of the provider's session id (`sid`), or an empty string if the claims have none.
 pub(super) fn session_of(claims: &Value) -> String {
-    // The id can have any length.
+    // The id is hashed because it can have any length.
     let hash = |id: &str| URL_SAFE_NO_PAD.encode(&digest(&SHA256, id.as_bytes()).as_ref()[..16]);
     claims["sid"].as_str().map(hash).unwrap_or_default()
 }
@@ -129,7 +130,7 @@ impl Logout {
         let issued_ms = date_ms(claims, "iat").ok_or_else(|| wrong("has no `iat`"))?;
         let ends_ms = date_ms(claims, "exp").unwrap_or(issued_ms.saturating_add(LOGOUT_LIFE_MS));
         check_common(claims, provider, Some(ends_ms), now_ms)?;
-        // An ID token must not pass for one.
+        // An ID token must not be accepted as a logout token.
         if !claims["events"][LOGOUT_EVENT].is_object() || claims.get("nonce").is_some() {
             return Err(wrong("is not a logout token"));
         }
@@ -145,8 +146,9 @@ impl Logout {
         })
     }
 
-    /// Whether it ends a session that began at `created_ms`, with this
-    /// [`Person::session`](super::Person::session). A repeated request spares later sessions.
+    /// Whether this logout ends the session that began at `created_ms` and has this
+    /// [`Person::session`](super::Person::session). Sessions that began after the token was issued
+    /// survive a replay.
     #[must_use]
     pub fn ends(&self, session: &str, created_ms: u64) -> bool {
         let names_all = self.subject.is_some() && (self.session.is_empty() || session.is_empty());

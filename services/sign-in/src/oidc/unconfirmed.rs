@@ -1,15 +1,16 @@
-//! Tells a person whom a provider no longer knows from an outage of that provider.
+//! Distinguishes a person whom a provider no longer knows from an outage of that provider.
 //!
-//! Some providers answer alike in both cases: Dex with 500 when LDAP lacks the person, and GitLab with
-//! 401 at its `userinfo_endpoint` when they are blocked. Only in an outage does everybody fail.
+//! Some providers answer alike in both cases: Dex with 500 when LDAP lacks the person, and GitLab
+//! with 401 at its `userinfo_endpoint` when they are blocked. Only in an outage does everybody
+//! fail.
 
 use std::collections::BTreeMap;
 
 use folkmoot_wire::UserId;
 use parking_lot::Mutex;
 
-/// How often a person may fail again although the provider has confirmed somebody else in between.
-/// A provider that has just come back often fails once more.
+/// Maximum number of tolerated failures of a person's recheck that follow a successful recheck of
+/// somebody else. A provider that has just come back often fails once more.
 const FAILURES_TOLERATED: u32 = 1;
 
 /// The people whose last recheck at this node has failed, by provider. There is at most one entry for
@@ -17,18 +18,18 @@ const FAILURES_TOLERATED: u32 = 1;
 #[derive(Default)]
 pub struct Unconfirmed(Mutex<BTreeMap<(String, UserId), Failures>>);
 
-/// Times are in milliseconds since 1970.
+/// The failed rechecks of one person. Times are in milliseconds since 1970.
 struct Failures {
     /// The time of the first failure, or of the last confirmation that has been counted.
     counted_ms: u64,
-    /// The failures that followed a confirmation of somebody else.
+    /// Number of failures that followed a confirmation of somebody else.
     count: u32,
     expires_ms: u64,
 }
 
 impl Unconfirmed {
-    /// Notes a failed recheck until `expires_ms`, and returns whether the person counts as refused.
-    /// `confirmed_ms`: when the provider last confirmed anybody.
+    /// Records a failed recheck, which is remembered until `expires_ms`. Returns whether the person
+    /// now counts as refused. `confirmed_ms` is when the provider last confirmed anybody.
     pub(crate) fn note_failure(
         &self,
         (provider, user): (&str, UserId),
@@ -54,7 +55,8 @@ impl Unconfirmed {
         self.0.lock().remove(&(provider.to_owned(), user));
     }
 
-    /// The people by the name of their provider. Forgets those about whom this node no longer asks.
+    /// Returns the unconfirmed people by the name of their provider. First drops the expired
+    /// entries, about which this node no longer asks.
     #[must_use]
     pub fn people(&self, now_ms: u64) -> BTreeMap<String, Vec<UserId>> {
         let mut all = self.0.lock();

@@ -1,6 +1,6 @@
 //! Reads the part of CBOR (RFC 8949) that authenticators write.
 
-/// Most containers within each other.
+/// Maximum nesting depth of containers.
 const DEPTH_MAX: usize = 8;
 
 #[derive(Debug, PartialEq, Eq)]

@@ -14,7 +14,8 @@ const RS256: i64 = -257;
 /// The supported algorithms, the preferred one first.
 pub(super) const ALGORITHMS: [i64; 3] = [ES256, EDDSA, RS256];
 
-/// The label of the algorithm. The meaning of the negative labels depends on it.
+/// The COSE label of the key's algorithm. The meaning of the negative labels depends on the
+/// algorithm.
 const ALGORITHM: i64 = 3;
 
 pub(super) enum PublicKey<'a> {

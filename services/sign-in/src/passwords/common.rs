@@ -1,10 +1,12 @@
 //! Recognises the passwords that guessers try first. They consist of a few obvious pieces, such as a
 //! row of keys, a repetition, a year, the name, or one of the usual words.
 
-/// A password of so many pieces, or fewer, is refused. Any other character is a piece of its own.
+/// A password that consists of at most this many pieces is refused. A character that belongs to no
+/// obvious pattern is a piece of its own.
 const PIECES_MAX: usize = 4;
 
-/// Every part of these is a piece, also backwards.
+/// Rows of keys and other obvious sequences. Every substring of one, forwards or backwards, counts
+/// as one piece.
 const ROWS: [&str; 12] = [
     "01234567890",
     "abcdefghijklmnopqrstuvwxyz",
@@ -67,12 +69,12 @@ pub(super) fn is_common(password: &str, name: &str) -> bool {
     at == password.len()
 }
 
-/// The length of the beginning that both have.
+/// The length of the common prefix of two texts.
 fn shared(one: &[char], other: &[char]) -> usize {
     one.iter().zip(other).take_while(|(a, b)| a == b).count()
 }
 
-/// Also with digits and signs in place of the letters that they resemble.
+/// Whether `text` begins with `word`. Digits and signs also match the letters that they resemble.
 fn begins_with(text: &[char], word: &[char]) -> bool {
     let fits = |(typed, letter): (&char, &char)| {
         typed == letter
@@ -84,7 +86,7 @@ fn begins_with(text: &[char], word: &[char]) -> bool {
     text.len() >= word.len() && text.iter().zip(word).all(fits)
 }
 
-/// The length of the longest beginning that is a part of a row.
+/// The length of the longest prefix of `text` that occurs in one of `ROWS`, forwards or backwards.
 fn row(text: &[char]) -> usize {
     let rows = ROWS
         .iter()
@@ -93,7 +95,7 @@ fn row(text: &[char]) -> usize {
     rows.filter_map(longest).max().unwrap_or_default()
 }
 
-/// The length of the year at the beginning; 0: there is none.
+/// Returns 4 if `text` begins with a year from 1900 to 2099, and otherwise 0.
 fn year(text: &[char]) -> usize {
     match text {
         ['1', '9', '0'..='9', '0'..='9', ..] | ['2', '0', '0'..='9', '0'..='9', ..] => 4,
