@@ -21,13 +21,14 @@ use super::bucket::Bucket;
 use super::claims::Claim;
 use super::collector::{Collected, Collector, Times};
 
-/// Has [`Progress`]. It is not in the bucket, where the nodes from before a restore could claim the
-/// slices, so that nobody would remove their wrong marks.
+/// The file in the data folder that stores [`Progress`]. It is not kept in the bucket, because
+/// nodes from before a restore could then report slices as done, and nobody would remove their
+/// wrong marks.
 const FILE: &str = "archive-collected.json";
-/// How often a node looks for slices that are due, and repeats those that have failed.
+/// Interval between checks for slices that are due, which also retry the failed ones.
 const LOOK_EVERY: Duration = Duration::from_mins(30);
 
-/// The slices that this node has finished in a week, which is counted from 1970.
+/// The slices that this node has finished in one week. `week` counts the weeks since 1970.
 #[derive(Default, Serialize, Deserialize)]
 struct Progress {
     week: u64,
@@ -57,7 +58,8 @@ impl Progress {
     }
 }
 
-/// Runs until it is dropped.
+/// Periodically renews the cluster's claim and collects the slices that are due, until the future
+/// is dropped.
 pub async fn run(cluster: Arc<Cluster>, bucket: Arc<Bucket>, folder: Folder) {
     loop {
         renew_claim(&cluster, &bucket).await;
@@ -78,7 +80,8 @@ async fn renew_claim(cluster: &Cluster, bucket: &Bucket) {
     }
 }
 
-/// A cluster that was restored to a time before its archive has objects, but no setting.
+/// Whether the collector should run. A cluster that was restored to a time before it had an archive
+/// has no archive setting, but may still have objects.
 fn has_work(state: &MetaState) -> bool {
     !is_paused(state) && (setting_of(state).is_some() || live_since_ms(state) > 0)
 }
@@ -104,7 +107,7 @@ async fn collect_due(cluster: &Cluster, bucket: &Bucket, folder: &Folder) -> any
         tracing::warn!("cannot list the backup, so unused objects stay in the archive: {error:#}");
         0
     });
-    // One slice that fails does not keep the others.
+    // A failure in one slice does not stop the others.
     let mut result = Ok(());
     for slice in due {
         let times = Times {
@@ -130,14 +133,16 @@ async fn collect_due(cluster: &Cluster, bucket: &Bucket, folder: &Folder) -> any
     result
 }
 
-/// A backup keeps its old weeks while it can restore no newer one.
+/// Returns the earliest time that the backup can restore, or `u64::MAX` if backups are off. It is
+/// read from the backup, which keeps old weeks as long as it can restore no newer one.
 async fn restorable_ms(state: &MetaState) -> anyhow::Result<u64> {
     let Some(settings) = Settings::of(state).filter(|settings| settings.series.is_some()) else {
         return Ok(u64::MAX);
     };
     let repository = settings.open().await?;
     let periods = Catalog::read(&repository.storage).await?.periods();
-    // Without a period, `--accept-loss` may still restore some shards, at any age.
+    // Without a restorable period, keep everything: `--accept-loss` may still restore some shards,
+    // however old they are.
     Ok(periods.first().map_or(0, |(from, _)| *from))
 }
 

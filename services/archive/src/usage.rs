@@ -13,10 +13,10 @@ use folkmoot_wire::limits;
 use folkmoot_wire::proto::{Head, Row, row};
 use folkmoot_wire::row::{RowKey, RowKind};
 
-/// What a group has at the seq with which an object ends.
+/// What a group's log has at the last seq of an archived object.
 #[derive(Debug, PartialEq, Eq)]
 pub enum LastEntry {
-    /// The group has deleted it, and all earlier ones.
+    /// The group has deleted this entry and all earlier ones.
     Deleted,
     /// The group is unknown, or its log ends earlier.
     Lost,
@@ -24,13 +24,13 @@ pub enum LastEntry {
     Present(Bytes),
 }
 
-/// What the collector asks before it marks or deletes an object.
+/// The queries that the collector makes before it marks or deletes an object.
 #[async_trait]
 pub trait Usage: Sync {
-    /// Whether the row of its part names this object; `None`: there is no sure answer.
+    /// Whether the row of the part names this object. Returns `None` if that cannot be determined.
     async fn is_used(&self, name: &PartName) -> Option<bool>;
 
-    /// `None`: there is no sure answer.
+    /// Returns what the group has at the object's last seq, or `None` if that cannot be determined.
     async fn last_entry(&self, name: &PartName) -> Option<LastEntry>;
 }
 
@@ -38,7 +38,8 @@ pub trait Usage: Sync {
 impl Usage for Cluster {
     async fn is_used(&self, name: &PartName) -> Option<bool> {
         let (port, group, last) = (&*self.cluster_port, name.group, name.last);
-        // Nearly all objects are used, and this answer needs no round among the voters.
+        // Try the cheap read first: nearly all objects are in use, and this needs no round trip
+        // among the voters.
         let row = port.row_at_home(group, RowKey::Part(last)).await.ok()?;
         if row
             .and_then(part_of)
@@ -50,7 +51,8 @@ impl Usage for Cluster {
         if !head.is_some_and(|head| head.is_archived(last)) {
             return Some(false);
         }
-        // The entry is in the archive, so a missing row proves nothing: another object must have it.
+        // The entry is archived, so a missing row proves nothing: the object is unused only if
+        // another object covers the entry.
         let mut row = port.row_at_home(group, RowKey::Part(last)).await.ok()?;
         if row.is_none() {
             let next = port.rows(group, Some(RowKind::Part), RowKey::Part(last).to_bytes(), 1);
@@ -83,7 +85,8 @@ impl Usage for Cluster {
     }
 }
 
-/// `None`: the log has this seq. A removed group keeps its head for ever, so one without a head is lost.
+/// Returns why the log lacks `seq`, or `None` if it has that entry. A removed group keeps its head
+/// forever, so a group without a head is lost.
 fn why_absent(head: Option<&Head>, is_dissolved: bool, seq: u64) -> Option<LastEntry> {
     let Some(head) = head else {
         return Some(LastEntry::Lost);

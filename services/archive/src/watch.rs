@@ -19,15 +19,16 @@ use super::bucket::{Bucket, PARTS};
 use super::parts::{groups_of, parts_of};
 use super::usage::Usage;
 
-/// Asks a node to compare now.
+/// The topic of a request that makes a node compare its rows with the bucket now.
 const TOPIC: &str = "archive compare";
-/// Time between two looks for shards that this node has taken over.
+/// Interval between checks whether the shards that this node leads have changed.
 const LOOK_EVERY: Duration = Duration::from_secs(60);
-/// Time between two comparisons, and after one that has failed or found a loss.
+/// Interval between comparisons. After one that has failed or found a loss, `RETRY` applies
+/// instead.
 const COMPARE_EVERY: Duration = Duration::from_mins(60);
 const RETRY: Duration = Duration::from_mins(5);
 
-/// Answers the other nodes from now on.
+/// Registers the handler with which other nodes trigger a comparison.
 pub fn serve(cluster: &Cluster, bucket: Arc<Bucket>) {
     questions::serve(cluster, TOPIC, move |(): ()| {
         bucket.comparison_wanted.notify_one();
@@ -35,12 +36,13 @@ pub fn serve(cluster: &Cluster, bucket: Arc<Bucket>) {
     });
 }
 
-/// Lets the findings of all nodes follow a check. A node that misses this compares later.
+/// Asks all nodes to compare now, so that their findings reflect a check that has just run. A node
+/// that misses the request compares later.
 pub(super) async fn compare_everywhere(cluster: &Cluster) {
     questions::ask_all::<()>(cluster, TOPIC, &()).await;
 }
 
-/// Runs until it is dropped.
+/// Compares the rows with the bucket periodically and on request, until the future is dropped.
 pub async fn run(cluster: &Cluster, bucket: &Bucket) {
     let (mut compared, mut due) = (Vec::new(), Instant::now());
     loop {
@@ -68,7 +70,7 @@ pub async fn run(cluster: &Cluster, bucket: &Bucket) {
     }
 }
 
-/// None, if the archive was never on.
+/// Returns the shards that this node leads, or an empty list if the archive was never turned on.
 fn led_shards(cluster: &Cluster) -> Vec<Shard> {
     let placement = cluster.view.placement();
     if setting_of(placement.state()).is_none() {
@@ -82,7 +84,8 @@ fn led_shards(cluster: &Cluster) -> Vec<Shard> {
 }
 
 async fn compare(cluster: &Cluster, bucket: &Bucket, shards: &[Shard]) -> anyhow::Result<Missing> {
-    // The rows come first, because each is younger than its object.
+    // Read the rows before listing the bucket: an object is written before its row, so a new one
+    // cannot seem missing.
     let (mut named, mut missing) = (BTreeMap::new(), Missing::default());
     for shard in shards {
         for group in groups_of(cluster, shard).await? {

@@ -47,7 +47,8 @@ pub enum AuditOutcome {
 /// An entry of the audit log. The log fills in `id`, `time_ms`, `region` and `node`.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, ToSchema)]
 pub struct AuditEntry {
-    /// Identifies the action: the entries before and after it have the same id.
+    /// Identifies the action. The entry written before the action and the one written after it have
+    /// the same id.
     pub id: String,
     /// When the action began, in milliseconds since 1970.
     pub time_ms: u64,
@@ -55,33 +56,33 @@ pub struct AuditEntry {
     pub region: String,
     /// The node that acted.
     pub node: u32,
-    /// The id of the person.
+    /// The id of the person who acted.
     #[schema(required)]
     pub person: Option<String>,
-    /// The name of the key.
+    /// The name of the key that was used.
     #[schema(required)]
     pub key: Option<String>,
     pub way: AccessWay,
-    /// Where it came from. Null: from the node's machine.
+    /// The IP address of the caller. Null: the action came from the node's machine.
     #[schema(required, value_type = Option<String>)]
     pub address: Option<IpAddr>,
-    /// Such as `node.drain`.
+    /// The name of the action, such as `node.drain`.
     pub action: String,
-    /// What it concerns: a node, a group, a person.
+    /// What the action concerns: a node, a group, a person.
     pub target: String,
-    /// The values that it replaced.
+    /// The values that the action replaced.
     pub old: Value,
-    /// The values that it asked for.
+    /// The values that the action asked for.
     pub new: Value,
-    /// Why, in the words of the caller.
+    /// The reason that the caller gave.
     pub reason: String,
     pub result: AuditOutcome,
-    /// Why it was refused or failed.
+    /// Why the action was refused or failed.
     pub error: String,
 }
 
 impl AuditEntry {
-    /// An action of nobody in particular.
+    /// Creates an entry for an action, without a person or a key.
     #[must_use]
     pub fn new(way: AccessWay, action: &str) -> Self {
         Self {
@@ -155,16 +156,16 @@ pub struct AuditFilter {
     pub target: String,
     pub since_ms: u64,
     pub until_ms: u64,
-    /// 0 means 50.
+    /// Maximum number of actions in the page. 0 means 50.
     pub limit: usize,
     /// `next` of the previous page.
     pub from: String,
 }
 
-/// An action, with its place in the record of its region.
+/// An action, with its `seq` in the record of its region.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct AuditAction {
-    /// Null: the entry waits on this node's disk.
+    /// The number of the entry in the record. Null: the entry is still queued on this node's disk.
     #[schema(required)]
     pub seq: Option<u64>,
     #[serde(flatten)]
@@ -179,7 +180,8 @@ pub struct AuditPage {
     pub names: BTreeMap<String, String>,
     /// Where the next page begins. Empty: this is the last one.
     pub next: String,
-    /// The regions whose actions are missing from here on.
+    /// The regions that did not respond. Their actions are missing from this page and the following
+    /// ones.
     pub unreachable: Vec<String>,
 }
 
@@ -199,6 +201,6 @@ pub struct AuditExport {
     pub lines: Vec<Line>,
     /// `seq` of the record's last entry.
     pub head: u64,
-    /// How many entries still wait on this node's disk.
+    /// How many entries are still queued on this node's disk.
     pub waiting: usize,
 }

@@ -1,5 +1,6 @@
-//! The entries that wait on this node's disk until the record of its region takes them: one file for
-//! each, named by a rising number. The functions that are not `async` block.
+//! A queue on this node's disk for the audit entries that the record of its region has not accepted
+//! yet. Each entry is a file, named by an increasing number. The functions that are not `async` do
+//! blocking I/O.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -17,9 +18,9 @@ use tokio::task::spawn_blocking;
 
 use super::Entry;
 
-/// Most entries that wait. Beyond it, the node refuses actions that need an entry.
+/// Maximum number of queued entries. Beyond it, the node refuses actions that need an entry.
 const WAITING_MAX: usize = 100_000;
-/// Most entries that are handed over at once.
+/// Maximum number of entries that are committed in one batch.
 const AT_ONCE: usize = 128;
 
 pub(super) struct Backlog {
@@ -28,7 +29,7 @@ pub(super) struct Backlog {
     numbers: Mutex<BTreeSet<u64>>,
     /// The number of the last file. Its lock lets one thread write at a time.
     last: Mutex<u64>,
-    /// Whether the record has taken the last entries that it was offered.
+    /// Whether the record accepted the last entries that were sent to it.
     is_moving: watch::Sender<bool>,
 }
 
@@ -73,13 +74,13 @@ impl Backlog {
         Ok(())
     }
 
-    /// Notes that the record has not taken an entry.
+    /// Notes that the record has failed to accept an entry.
     pub(super) fn stall(&self) {
         self.is_moving.send_replace(false);
     }
 
-    /// Waits while entries are being handed over. If new ones joined them instead, the backlog would
-    /// last as long as the load.
+    /// Waits until the backlog is empty or stalls. If new entries joined a draining backlog instead
+    /// of waiting, it would never empty under steady load.
     pub(super) async fn let_drain(&self) {
         let mut is_moving = self.is_moving.subscribe();
         let has_ended = |is_moving: &bool| !is_moving || self.count() == 0;
@@ -87,14 +88,14 @@ impl Backlog {
         let _ = is_moving.wait_for(has_ended).await;
     }
 
-    /// Commits the oldest entries at the same time, and forgets those that the record has taken.
-    /// Returns whether there were any.
+    /// Commits the oldest entries concurrently, and removes those that the record has accepted.
+    /// Returns whether there were any entries to commit.
     pub(super) async fn hand_over<F: Future<Output = Result<(), Fault>>>(
         self: &Arc<Self>,
         commit: impl Fn(Entry) -> F,
     ) -> Result<bool, Fault> {
         let backlog = Arc::clone(self);
-        // These tasks fail only while the runtime ends.
+        // The blocking tasks fail only while the runtime shuts down.
         let oldest = spawn_blocking(move || backlog.oldest()).await;
         let (numbers, entries): (Vec<_>, Vec<_>) = oldest.unwrap_or_default().into_iter().unzip();
         if entries.is_empty() {
@@ -119,8 +120,9 @@ impl Backlog {
         outcome
     }
 
-    /// The oldest entries, with their numbers. They end before the second entry of an action, which
-    /// must not overtake the first. A damaged file stays for the operator, and is skipped.
+    /// Reads the oldest entries, with their numbers. The batch stops before it would contain both
+    /// entries of an action, because the second must not overtake the first. A damaged file is
+    /// skipped, and left for the operator.
     fn oldest(&self) -> Vec<(u64, Entry)> {
         let mut oldest: Vec<(u64, Entry)> = Vec::new();
         while oldest.len() < AT_ONCE {
@@ -150,7 +152,7 @@ impl Backlog {
             let numbers = self.numbers.lock();
             numbers.range(..before).rev().take(limit).copied().collect()
         };
-        // The record may have taken an entry in the meantime.
+        // Skip unreadable files: an entry may have been committed and removed in the meantime.
         let read = |number| Some((number, self.read(number).ok()?));
         numbers.into_iter().filter_map(read).collect()
     }
@@ -158,7 +160,8 @@ impl Backlog {
     /// Forgets an entry that the record has taken.
     fn remove(&self, number: u64) {
         self.numbers.lock().remove(&number);
-        // If the file stays, the record recognises the entry after the next start.
+        // A file that cannot be removed is sent again after the next start, and the record
+        // recognizes the duplicate.
         let _ = fs::remove_file(self.folder.path().join(number.to_string()));
     }
 

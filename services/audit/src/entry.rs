@@ -1,4 +1,5 @@
-//! What an entry of the audit log may keep, and what a handler adds to it.
+//! Removes secrets and oversized values from audit entries, and collects the details that a handler
+//! adds to an entry.
 
 use std::sync::Arc;
 
@@ -10,14 +11,16 @@ use super::Entry;
 
 /// What stands in place of a value that the log must not keep.
 pub const HIDDEN: &str = "...";
-/// Most characters of a target, a reason or an error.
+/// Maximum number of characters in a target, a reason or an error.
 const TEXT_MAX: usize = 500;
-/// Most bytes of the old and of the new values, as JSON.
+/// Maximum size of `old` and of `new`, each as JSON, in bytes.
 const VALUES_MAX: usize = 8 * 1024;
-/// Most bytes of one field, if the values are too long together.
+/// Maximum size of one field of `old` or `new`, in bytes. It applies only if the whole exceeds
+/// `VALUES_MAX`.
 const FIELD_MAX: usize = 2_500;
 
-/// Hides the path in the URL of a hook or a bot. Entries of earlier releases still have it.
+/// Hides the path in the URL of a hook or a bot. Entries that earlier releases wrote still contain
+/// the path.
 pub fn redact_webhook_path(entry: &mut Entry) {
     if matches!(entry.action.as_str(), "hook.add" | "bot.set" | "check.set")
         && let Some(Value::String(url)) = entry.new.get_mut("url")
@@ -115,8 +118,8 @@ pub fn without_secrets(url: &str) -> String {
     url.to_string()
 }
 
-/// As [`without_secrets`], and without the path of a web address, where services such as Slack keep
-/// the secret. The path of a broker is its topic.
+/// Like [`without_secrets`], but also hides the path of an HTTP URL, where services such as Slack
+/// keep the secret. A message broker's URL keeps its path, which is the topic.
 #[must_use]
 pub fn without_path(url: &str) -> String {
     let Ok(mut url) = url.parse::<Url>() else {
@@ -129,7 +132,8 @@ pub fn without_path(url: &str) -> String {
     without_secrets(url.as_str())
 }
 
-/// What a handler adds to the entry after its action.
+/// Details that a handler adds to the entry that is written after its action: the old values and
+/// the target.
 #[derive(Debug, Clone, Default)]
 pub struct Notes(Arc<Mutex<(Value, Option<String>)>>);
 

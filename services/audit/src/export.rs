@@ -9,7 +9,7 @@ use prost::Message;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
-/// The kind of content that hooks see.
+/// The content kind of audit entries, as hooks see it.
 const KIND: &str = "folkmoot.audit";
 
 /// The body of a record's entry that contains this JSON.
@@ -39,13 +39,13 @@ pub struct Line {
     pub cluster: String,
     /// The id of the region's record.
     pub record: String,
-    /// The place in the record, from 1 on.
+    /// The number of the entry in the record, starting at 1.
     pub seq: u64,
-    /// The entry. It is JSON within a text, so that no program changes its bytes.
+    /// The entry as JSON, wrapped in a string so that no program changes its bytes.
     pub entry: String,
     /// The header of the stored entry, in hex.
     pub header: String,
-    /// Its salt, in hex.
+    /// The salt of the stored entry, in hex.
     pub salt: String,
     /// The hash that proves the record up to this entry, in hex.
     pub hash: String,
@@ -67,7 +67,7 @@ impl Line {
     }
 }
 
-/// The last entry of a record whose whole chain is right.
+/// Summary of a record whose chain has been verified up to its last entry.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 pub struct Proven {
     /// The id of the cluster, in hex.
@@ -82,7 +82,8 @@ pub struct Proven {
     pub hash: String,
 }
 
-/// Checks an export line by line. The lines of each record follow each other, from its first entry on.
+/// Checks an export line by line. The lines of each record must be consecutive, and start with its
+/// first entry.
 #[derive(Debug, Default)]
 pub struct Verifier {
     /// The records so far.
@@ -136,7 +137,7 @@ fn genesis(line: &Line) -> anyhow::Result<Chain> {
     Ok(entry::genesis(&cluster, &line.record.parse()?))
 }
 
-/// Reads hex in lower case, so that no two texts mean the same.
+/// Decodes hex. Accepts only lower case, so that each value has exactly one encoding.
 fn bytes(text: &str) -> anyhow::Result<Bytes> {
     match hex::decode(text) {
         Ok(bytes) if hex::encode(&bytes) == text => Ok(bytes.into()),

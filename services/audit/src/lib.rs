@@ -33,16 +33,19 @@ use backlog::Backlog;
 use entry::cleaned;
 pub use entry::{HIDDEN, Notes, redact_webhook_path, without_path, without_secrets};
 
-/// How long an action waits for the record, before its entry goes to the disk.
+/// How long an action waits for its entry to be committed, before the entry is queued on disk
+/// instead.
 const COMMIT_WAIT: Duration = Duration::from_secs(2);
-/// How long an action waits for earlier entries to leave the disk, before its entry joins them.
+/// How long an action waits for the backlog to drain, before its entry is queued behind the earlier
+/// ones.
 const DRAIN_WAIT: Duration = Duration::from_millis(500);
 /// The mean pause after a failed attempt to hand over a waiting entry.
 const RETRY_MS: u64 = 1_000;
 const HOUR: Duration = Duration::from_secs(3600);
-/// Most pairs of key and group whose reads a node counts in an hour. It adds further reads to `others`.
+/// Maximum number of pairs of API key and group whose reads a node counts separately in an hour.
+/// Further reads are counted under `others`.
 const COUNTED_MAX: usize = 10_000;
-/// Most groups in one entry about reads.
+/// Maximum number of groups in one entry about reads.
 const GROUPS_IN_ENTRY: usize = 150;
 /// A person who continues to read the same group gets a new entry after this time.
 const SAME_READ: Duration = Duration::from_secs(600);
@@ -56,7 +59,7 @@ pub struct AuditLog {
     has_backlog: Notify,
     /// The reads of applications in this hour, by key and group.
     reads: Mutex<BTreeMap<(String, String), u64>>,
-    /// When each recent read of a person got its entry.
+    /// When each recent read by a person was logged, by `read_id`.
     recent_reads: Mutex<BTreeMap<[u8; 32], Instant>>,
 }
 
@@ -78,7 +81,8 @@ impl AuditLog {
         }
     }
 
-    /// Leaves an entry in the data folder of a node that does not run. It hands it over when it starts.
+    /// Queues an entry in the data folder of a node that is not running. The node commits the entry
+    /// when it starts.
     pub fn leave(data: &Path, entry: Entry) -> anyhow::Result<()> {
         Backlog::open(data).push(&cleaned(entry, |_| false))
     }
@@ -97,7 +101,8 @@ impl AuditLog {
         self.write(self.identified(entry)).await
     }
 
-    /// Writes an entry into the record of a region, whole and never to the disk. Returns its seq.
+    /// Commits an entry to the record of a region, and returns its seq. Unlike `record`, it neither
+    /// shortens nor redacts the entry, and never queues it on disk.
     pub async fn certify(&self, region: RegionId, entry: Entry) -> Result<u64, Fault> {
         let placement = self.cluster_port.placement();
         let mut regions = placement.state().regions.iter();
@@ -116,8 +121,9 @@ impl AuditLog {
         }
     }
 
-    /// Stands for a name without an id, such as `sub:ann`: the log keeps everything for ever. The hash
-    /// has a secret key, so that the readers of an export cannot try names.
+    /// Returns the pseudonym to log in place of a name that has no id, such as `sub:ann`, because
+    /// the log keeps everything forever. The hash has a secret key, so that readers of an export
+    /// cannot test guessed names.
     #[must_use]
     pub fn pseudonym(&self, name: &str) -> String {
         let placement = self.cluster_port.placement();
@@ -141,7 +147,8 @@ impl AuditLog {
             ..self.identified(entry)
         };
         match self.write(entry.clone()).await {
-            // Somebody must be able to repair a node with a full disk. Its log has the entry.
+            // Commands on the node's machine proceed anyway, so that a node with a full disk can be
+            // repaired. The node's own log has the entry.
             Err(fault) if entry.way != Way::Machine => Err(fault),
             _ => Ok(entry),
         }
@@ -149,12 +156,12 @@ impl AuditLog {
 
     /// Writes the entry after an action.
     pub async fn finish(&self, entry: Entry) {
-        // The node's log then has the result, and the audit log says that it is unknown.
+        // If this fails, the node's own log has the result, and the audit log shows it as unknown.
         let _ = self.write(entry).await;
     }
 
-    /// Whether an equal read has got an entry in the last minutes. Commands that follow a group ask
-    /// several times a second.
+    /// Whether an identical read was logged within `SAME_READ`. This avoids duplicates, because
+    /// commands that follow a group poll several times a second.
     pub fn is_recent_read(&self, entry: &Entry) -> bool {
         let recent = self.recent_reads.lock();
         let written = recent.get(&read_id(entry));
@@ -199,7 +206,7 @@ impl AuditLog {
             }
         }
         for entry in entries {
-            // The node's log has an entry that nothing else takes.
+            // If this fails, the entry still appears in the node's own log.
             let _ = self.record(entry).await;
         }
     }
@@ -300,7 +307,8 @@ impl AuditLog {
         let json = serde_json::to_string(entry);
         let json = json.map_err(|error| Fault::new(Code::Internal, error.to_string()))?;
         let (hlc, node) = (self.cluster_port.stamp()?, self.cluster_port.node());
-        // Every attempt has the same id, unless the record would refuse its time.
+        // Every retry uses the same id, unless the entry's time is so far off that the record would
+        // refuse it.
         let earliest = hlc.millis().saturating_sub(limits::DEDUP_WINDOW_MS / 2);
         let time_ms = entry
             .time_ms

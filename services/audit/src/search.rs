@@ -17,11 +17,12 @@ use crate::export;
 
 /// How long a page waits for a region.
 const REGION_WAIT: Duration = Duration::from_secs(3);
-/// The number that stands for this node's waiting entries among those of the regions.
+/// The source number of this node's backlog. The other sources are numbered by their region ids.
 const BACKLOG: u16 = 0;
 const LIMIT: usize = 50;
 
-/// `pseudonym`: what stands in the log if the filter's target is a name.
+/// Whether the entry matches the filter. `pseudonym` is what the log contains in place of the
+/// filter's target, if that is a name.
 fn selects(filter: &AuditFilter, pseudonym: &str, entry: &Entry) -> bool {
     let is = |wanted: &str, value: Option<&str>| wanted.is_empty() || value == Some(wanted);
     let is_part = |part: &str| part == filter.target || part == pseudonym;
@@ -42,14 +43,15 @@ fn selects(filter: &AuditFilter, pseudonym: &str, entry: &Entry) -> bool {
 struct Source {
     /// The newest entry first.
     entries: VecDeque<(u64, Entry)>,
-    /// The place of the oldest entry that was read, if earlier ones matter.
+    /// The position of the oldest entry that was read, if there are earlier ones to search.
     earlier: Option<u64>,
-    /// The actions whose result comes after this part.
+    /// The ids of the actions whose result entry is newer than this part.
     finished: BTreeSet<String>,
 }
 
 impl AuditLog {
-    /// Reads a page, without `names`. It is short if few of the entries that it has looked at match.
+    /// Reads a page of matching actions, and leaves `names` empty. The page is short if few of the
+    /// examined entries match.
     pub async fn search(&self, filter: &AuditFilter) -> Result<AuditPage, Fault> {
         let placement = self.cluster_port.placement();
         let regions = placement.state().regions.iter();
@@ -90,7 +92,8 @@ impl AuditLog {
             Ok(page) => Ok(page.into()),
             // Nothing has happened in the region yet.
             Err(fault) if fault.code == Code::NotFound => Ok(LogSlice::default()),
-            // A node without a copy gets the same refusal for a record that has not begun.
+            // A node without a replica gets this error for a record that does not exist yet too, so
+            // ask the home.
             Err(fault) if fault.code == Code::NotHere => {
                 match self.cluster_port.home_head(record).await? {
                     None => Ok(LogSlice::default()),
@@ -138,7 +141,7 @@ impl AuditLog {
             ),
         };
         let oldest = slice.entries.first().and_then(|e| e.decode_header().ok());
-        // An action begins before its entry is committed.
+        // Stop once entries were committed before `since_ms`: their actions began even earlier.
         let oldest = oldest.filter(|header| Hlc::from_u64(header.hlc).millis() >= since_ms);
         Ok(Source {
             earlier: oldest.map(|header| header.seq).filter(|seq| *seq > 1),
@@ -162,8 +165,8 @@ fn finished(entries: Vec<(u64, Entry)>) -> BTreeSet<String> {
     results.map(|entry| entry.id).collect()
 }
 
-/// Takes the newest entry of all sources, until the page is full or a source needs to be read again.
-/// An action appears once: with its result, if it has one.
+/// Merges the sources into a page, newest entry first, until the page is full or a source has to be
+/// read further. Each action appears once, with its result if it has one.
 fn merge(mut sources: BTreeMap<u16, Source>, filter: &AuditFilter, pseudonym: &str) -> AuditPage {
     let limit = match filter.limit {
         0 => LIMIT,
@@ -176,7 +179,8 @@ fn merge(mut sources: BTreeMap<u16, Source>, filter: &AuditFilter, pseudonym: &s
     let mut entries = Vec::new();
     let is_used_up = |source: &Source| source.entries.is_empty() && source.earlier.is_some();
     while entries.len() < limit && !sources.values().any(is_used_up) {
-        // The result of an action can wait in the backlog while the record has its beginning.
+        // On equal times, prefer the backlog: it can hold an action's result while the record has
+        // only its beginning.
         let newest = sources.iter_mut().max_by_key(|(number, source)| {
             let front = source.entries.front();
             front.map(|(_, entry)| (entry.time_ms, **number == BACKLOG))
@@ -203,7 +207,8 @@ fn merge(mut sources: BTreeMap<u16, Source>, filter: &AuditFilter, pseudonym: &s
     }
 }
 
-/// The sources that have more entries, and the place before which each continues.
+/// Parses the cursor of a page: the sources that have more entries, each with the position before
+/// which it continues.
 fn parse_places(text: &str) -> Result<BTreeMap<u16, u64>, Fault> {
     let place = |part: &str| {
         let (source, before) = part.split_once('-')?;

@@ -28,7 +28,7 @@ use crate::repository::{Damaged, Reader, Repository};
 /// What an operator can do about objects that the bucket lacks.
 pub const WAYS_BACK: &str = "Check `s3_bucket`, or bring them back with `folkmoot restore URL --key FILE --config FILE --archive`. To give them up for ever, run `folkmoot archive check --accept-loss`";
 
-/// An object that a row names.
+/// An object of the archive, as the row of its part describes it.
 #[derive(Debug, Clone)]
 pub struct NamedPart {
     pub name: PartName,
@@ -37,7 +37,7 @@ pub struct NamedPart {
 }
 
 impl NamedPart {
-    /// `None`: this is no row of a part.
+    /// Reads the object that a row names. Returns `None` if this is not the row of a part.
     #[must_use]
     pub fn of(group: GroupId, key: &RowKey, row: Row) -> Option<Self> {
         let (RowKey::Part(last), Some(row::Value::Part(value))) = (key, row.value) else {
@@ -47,7 +47,7 @@ impl NamedPart {
             name: PartName {
                 group,
                 last: *last,
-                // Copies, so that a long list does not keep the whole rows in memory.
+                // Copy the bytes, so that a long list does not keep the whole rows in memory.
                 object: Bytes::copy_from_slice(&value.object),
             },
             entries: value.steps.len() as u64,
@@ -55,7 +55,7 @@ impl NamedPart {
         })
     }
 
-    /// Those of a whole store.
+    /// Lists all objects that the rows in a store name.
     ///
     /// # Errors
     /// When the store fails.
@@ -77,7 +77,8 @@ impl NamedPart {
     }
 }
 
-/// Counts objects that are missing somewhere.
+/// Counts objects of the archive that are missing from a bucket or a backup, and keeps a few
+/// examples.
 #[derive(Debug, Clone, Default)]
 pub struct Missing {
     pub objects: u64,
@@ -110,11 +111,12 @@ impl std::fmt::Display for Missing {
     }
 }
 
-/// What the backup has of one object. Two leaders may have written the same.
+/// The copies of one archived object in the backup, and its "unused" marks. There can be several,
+/// because two leaders may each have written one.
 #[derive(Default)]
 pub struct PartCopy {
     saved: Vec<String>,
-    /// Each mark with its time.
+    /// The marks that say that the object is unused, each as its time and its name.
     unused: Vec<(u64, String)>,
 }
 
@@ -130,14 +132,15 @@ impl PartCopy {
         self.unused.iter().map(|(ms, _)| *ms).min()
     }
 
-    /// The copy goes with the last week that can need it, so its texts stay no longer than others.
+    /// Whether the copy may be erased. It expires with the last week of the backup that can need
+    /// it, so its texts stay no longer than others.
     #[must_use]
     pub fn is_due(&self, now_ms: u64) -> bool {
         let since_ms = self.unused_since_ms();
         since_ms.is_some_and(|ms| monday_of(ms) + KEPT_MS <= now_ms)
     }
 
-    /// Removes the marks: a restored cluster uses the object again.
+    /// Removes the "unused" marks, as when a restored cluster uses the object again.
     ///
     /// # Errors
     /// When the repository fails.
@@ -164,12 +167,13 @@ impl PartCopy {
 #[derive(Default)]
 pub struct Copies {
     pub parts: BTreeMap<PartName, PartCopy>,
-    /// Several, if the archive was begun again after a restore.
+    /// The markers of the archive's bucket. There are several if the archive was started again
+    /// after a restore.
     pub markers: Vec<u64>,
 }
 
 impl Copies {
-    /// Lists them.
+    /// Lists what the backup has of the archive.
     ///
     /// # Errors
     /// When the repository fails.
@@ -181,7 +185,8 @@ impl Copies {
         Ok(copies)
     }
 
-    /// `None`: no node writes such a name.
+    /// Adds the backup's object with this name to the list. Returns `None` for a name that no node
+    /// would write.
     fn add(&mut self, name: &str) -> Option<()> {
         let label = label_of(name)?.strip_prefix(ARCHIVED)?.strip_prefix('/')?;
         let words: Vec<&str> = label.split('_').collect();
@@ -263,8 +268,8 @@ pub async fn save_marker(repository: &Repository, marker: u64) -> anyhow::Result
     repository.put(&label, Vec::new()).await.map(drop)
 }
 
-/// Opens the copy of each of these objects, and compares it with its row. Returns those without a
-/// right copy.
+/// Opens the backup's copy of each of these objects, and compares it with its row. Returns the
+/// objects that have no correct copy.
 ///
 /// # Errors
 /// When the repository fails.

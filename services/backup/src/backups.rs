@@ -50,20 +50,20 @@ pub const PROGRESS: &str = "backup_progress";
 /// The topic that asks a node to write and read an object with these [`Settings`].
 pub const TRY_OUT: &str = "backup_try_out";
 
-/// Time between two rounds, and after one that has failed.
+/// Interval between backup rounds. After a round that has failed, `RETRY` applies instead.
 const ROUND_EVERY: Duration = Duration::from_secs(60);
 const RETRY: Duration = Duration::from_secs(10);
-/// Time between two looks for shards that cannot wait for the next round.
+/// Interval between checks for shards that cannot wait for the next round.
 const LOOK_EVERY: Duration = Duration::from_secs(2);
 /// Logs that a node saves at the same time.
 const LOGS_AT_ONCE: usize = 16;
-/// How long deletion notes wait for a backup that is off. Beyond it: should the same backup
-/// continue, it keeps these files and reports them as lost.
+/// How long the notes about deleted files are kept while the backup is turned off. If the same
+/// backup is resumed later than that, it keeps these files and reports them as lost.
 const NOTES_WAIT_MS: u64 = 365 * DAY_MS;
 /// Time between two removals of old deletion notes while there is no backup.
 const NOTES_EVERY: Duration = Duration::from_secs(3_600);
 
-/// Asks for a round now.
+/// A request to run a backup round now.
 #[derive(Clone, Copy, Serialize, Deserialize)]
 pub struct Request {
     /// The version of the meta state that has the settings.
@@ -75,18 +75,18 @@ pub struct Request {
     pub accepts_loss: bool,
 }
 
-/// How far a node is.
+/// The progress of a node's backup.
 #[derive(Serialize, Deserialize)]
 pub struct Progress {
-    /// It has not finished the last [`Request`].
+    /// Whether the node is still working on the last [`Request`].
     pub is_busy: bool,
     pub error: Option<String>,
-    /// Up to which time the backup can restore the shards that the node leads.
+    /// For each shard that the node leads, the time up to which the backup can restore it.
     pub shards: BTreeMap<u32, u64>,
-    /// From which time on it can restore all of them.
+    /// The earliest time at which the backup can restore all shards that the node leads.
     #[serde(default)]
     pub from_ms: u64,
-    /// The last saved entry of each shard that the node leads.
+    /// The index of the last saved entry of each shard that the node leads.
     #[serde(default)]
     pub saved: BTreeMap<u32, u64>,
 }
@@ -103,21 +103,22 @@ pub struct Figures {
     pub uploaders_of_lost_files: BTreeSet<u32>,
 }
 
-/// Counts the requests.
+/// Counts the requests for a backup round, in total and by what they ask for.
 #[derive(Clone, Copy, Default)]
 struct Requests {
     all: u64,
-    /// Those that look whether the backup still has everything: of an operator, or after a loss.
+    /// Requests to verify that the backup still has everything. They come from an operator, or
+    /// follow a loss.
     comparing: u64,
     with_state: u64,
     accepting_loss: u64,
 }
 
-/// What the other tasks learn when the logs are saved.
+/// What the task that saves the logs passes to the other tasks after each round.
 #[derive(Clone, Default)]
 struct Round {
     requests: Requests,
-    /// `None`: it did not open.
+    /// The opened backup, or `None` if it could not be opened.
     repository: Option<Repository>,
 }
 
@@ -133,7 +134,7 @@ enum Task {
 /// How the last round of a task has ended.
 #[derive(Default)]
 struct Outcome {
-    /// The number of requests before the round.
+    /// The value of `Requests::all` when the round began.
     requests: u64,
     /// Why the rounds fail, and since when.
     failure: Option<(String, u64)>,
@@ -157,7 +158,8 @@ pub struct Backups {
 }
 
 impl Backups {
-    /// Answers the questions of other nodes from now on. The node must also [`run`](Self::run) it.
+    /// Creates the service, and registers its handlers for requests from other nodes. The node must
+    /// also [`run`](Self::run) it.
     pub fn new(
         node: Host,
         folder: Folder,
@@ -212,28 +214,29 @@ impl Backups {
         Ok(repository)
     }
 
-    /// Refuses while the backup is paused: its place may belong to an owner who has left. The rounds
-    /// then fail, which the findings and the metrics show as for any other failure.
+    /// Fails while the backup is paused, because its location may belong to an owner who has left.
+    /// The rounds then fail, which the findings and the metrics show like any other failure.
     fn check_creator(&self) -> Result<(), Fault> {
         let placement = self.node.cluster.view.placement();
         let state = placement.state();
         Credential::Backup(state.backup_by.as_ref()).check(state, self.now_ms())
     }
 
-    /// As [`Self::open`], to write the data of users.
+    /// Like [`Self::open`], but for writing users' data, so it fails while the backup is paused.
     async fn open_for_data(&self, settings: &Settings) -> anyhow::Result<Repository> {
         self.check_creator()?;
         self.open(settings).await
     }
 
-    /// Notes an erasure, so that a restore repeats it. Returns whether a backup has the note. One that
-    /// is turned off gets it if possible: it can still be restored, but its place may be gone.
+    /// Records an erasure in the backup, so that a restore repeats it. Returns whether a backup has
+    /// the note. For a backup that is turned off, a failure is ignored: it can still be restored,
+    /// but its location may be gone.
     pub async fn note_erasure(&self, user: UserId, wait: Duration) -> anyhow::Result<bool> {
         let placement = self.node.cluster.view.placement();
         let Some(settings) = Settings::of(placement.state()) else {
             return Ok(false);
         };
-        // A trial must not erase people from the real cluster.
+        // A trial restore must not erase people from the real cluster.
         folkmoot_ports::restored::check_live(placement.state())?;
         let note = async {
             let repository = self.open(&settings).await?;
@@ -321,7 +324,8 @@ impl Backups {
         (has_new, ended)
     }
 
-    /// A failure here is no failure of the backup: the next leader has the entries or saves a state.
+    /// Saves the remaining log entries of the shards that this node has stopped leading. A failure
+    /// is only logged: the next leader has the entries, or saves a state.
     async fn save_rests(&self, settings: &Settings, ended: &[Arc<ShardWriter>]) {
         let saved = async {
             let (repository, journal) = (
@@ -398,7 +402,8 @@ impl Backups {
                         let settings = settings.clone().with_new_series(cluster);
                         return Ok(settings.store(cluster).await?);
                     }
-                    // Otherwise the next leader continues.
+                    // Report an error only if this node still leads the shard. Otherwise the next
+                    // leader continues.
                     Err(error) if writer.raft.status().is_leader => {
                         let error = error.context(format!("the log of shard {}", writer.shard));
                         result = result.and(Err(error));
@@ -410,15 +415,15 @@ impl Backups {
         result
     }
 
-    /// Saves the folders of the media service that have changed; all of them once a day, when
-    /// an operator asks, and when this node takes them over.
+    /// Saves the media service's folders that have changed. Saves all folders once a day, when an
+    /// operator asks, and when this node takes them over.
     async fn save_files(&self, mut rounds: watch::Receiver<Round>) {
         let (mut waiting, mut compared_ms, mut answered) = (BTreeSet::new(), 0, 0);
         let mut accepted = self.requests.borrow().accepting_loss;
         let mut compared = BTreeSet::new();
         while rounds.changed().await.is_ok() {
             let round = rounds.borrow_and_update().clone();
-            // Only in this round: the operator has not seen later losses.
+            // Accept losses only in this round, because the operator has not seen later ones.
             let accepts_loss = round.requests.accepting_loss > accepted;
             accepted = round.requests.accepting_loss;
             let mut result = Ok(());
@@ -457,7 +462,7 @@ impl Backups {
         Ok(())
     }
 
-    /// The folders that fail or have lost files keep `waiting`.
+    /// Saves the folders in `waiting`. Those that fail or have lost files stay in `waiting`.
     async fn save_folders(
         &self,
         repository: &Repository,
@@ -478,7 +483,8 @@ impl Backups {
             }
             let others = Replicas::new(media, own.contains(owner));
             match files::save(repository, media.objects(), &others, folder, self.now_ms()).await {
-                // The node that should save a new file may die first.
+                // Keep the folder waiting: the other node that should save a new file may die
+                // first.
                 Ok(0) if others.has_left_work() && owner != folder => {}
                 Ok(0) => continue,
                 Ok(count) => {
@@ -521,7 +527,8 @@ impl Backups {
         }
     }
 
-    /// The nodes whose uploads this node saves. Without a bucket, it can have replicas from all.
+    /// The nodes whose uploads this node saves. Without a shared bucket, that is all nodes, because
+    /// this one can hold replicas of any node's uploads.
     fn folders_of_files(&self, media: &Media) -> Vec<NodeId> {
         if media.objects().is_shared() {
             return self.owners_of_files();
@@ -530,8 +537,8 @@ impl Backups {
         (FOUNDER.0..next_node).map(NodeId).collect()
     }
 
-    /// The nodes among whose uploads this node looks for lost ones. With a bucket, the first live
-    /// node does so for removed nodes, and for dead temporary ones.
+    /// The nodes whose uploads this node checks for lost files. With a shared bucket, the first
+    /// live node also checks those of removed nodes and of dead temporary ones.
     fn owners_of_files(&self) -> Vec<NodeId> {
         let (placement, me) = (self.node.cluster.view.placement(), self.node.cluster.me());
         let nodes = (FOUNDER.0..placement.state().next_node).map(NodeId);
@@ -550,7 +557,7 @@ impl Backups {
         nodes.filter(is_mine).collect()
     }
 
-    /// Notes the end of a round, and logs when the task begins or ends to fail.
+    /// Records the outcome of a task's round, and logs when the task starts or stops failing.
     fn finish(&self, task: Task, requests: Requests, result: anyhow::Result<()>) {
         let mut outcomes = self.outcomes.lock();
         let outcome = outcomes.entry(task).or_default();
@@ -575,7 +582,8 @@ impl Backups {
         }
     }
 
-    /// The failures that last, and the time of the oldest. Lost files must not hide a failing log.
+    /// Returns the current failures of all tasks as one text, and the time at which the oldest
+    /// began. All are included, so that lost files do not hide a failure to save a log.
     pub fn failure(&self) -> Option<(String, u64)> {
         let outcomes = self.outcomes.lock();
         let failures = outcomes
@@ -665,7 +673,7 @@ async fn answer(backups: Weak<Backups>, request: Option<Request>) -> Result<Prog
         let has_settings = backups.node.cluster.view.wait_for_version(request.version);
         let waited = timeout(questions::WAIT / 2, has_settings).await;
         waited.map_err(|_| Code::Unavailable)?;
-        // Without a backup, no round follows.
+        // While backups are off, no round follows, so accept the losses here.
         if request.accepts_loss
             && backups.active_settings().is_none()
             && let Some(media) = &backups.node.media
@@ -682,7 +690,7 @@ async fn answer(backups: Weak<Backups>, request: Option<Request>) -> Result<Prog
     Ok(backups.progress())
 }
 
-/// Returns what keeps this node from using the backup.
+/// Tests whether this node can use the backup, and returns the error text if it cannot.
 async fn try_out(settings: Settings, me: NodeId) -> Result<Option<String>, Fault> {
     let tried = async { settings.open().await?.try_out(me.0).await };
     Ok(tried.await.err().map(|error| format!("{error:#}")))

@@ -4,7 +4,7 @@ use chrono::{DateTime, NaiveDate, NaiveDateTime, NaiveTime, SecondsFormat, Utc};
 
 pub const DAY_MS: u64 = 86_400_000;
 pub const WEEK_MS: u64 = 7 * DAY_MS;
-/// 1970 began on a Thursday.
+/// The start of the first Monday of 1970, a year that began on a Thursday.
 const FIRST_MONDAY_MS: u64 = 4 * DAY_MS;
 
 /// The beginning of the Monday in the week of this time.
@@ -42,10 +42,11 @@ pub(crate) fn parse_day(text: &str) -> Option<u64> {
     unix_ms(date.and_time(NaiveTime::MIN).and_utc())
 }
 
-/// Reads a time with seconds and an optional zone, or `@` and the seconds since 1970.
+/// Parses a time with seconds and an optional zone, or `@` and the seconds since 1970.
 ///
 /// # Errors
-/// With the forms that it understands.
+///
+/// A message that lists the accepted forms.
 pub fn parse_time(text: &str) -> Result<u64, String> {
     let parsed = match text.strip_prefix('@') {
         Some(seconds) => NaiveDateTime::parse_from_str(seconds, "%s%.f")

@@ -1,4 +1,5 @@
-//! Copies the archive of the shards that this node leads, and erases the copies that no week needs.
+//! Backs up the archived objects of the shards that this node leads, and erases the copies that no
+//! week of the backup needs.
 
 use std::collections::BTreeSet;
 
@@ -12,13 +13,14 @@ use super::{Backups, Round, Task};
 use crate::archive::{self, Copies, Missing, PartCopy, WAYS_BACK};
 use crate::repository::Repository;
 
-/// Time between two comparisons with the rows, and after one that has failed, in milliseconds.
+/// Interval between comparisons of the backup with the rows, in milliseconds. After one that has
+/// failed, `RETRY_MS` applies instead.
 const COMPARE_EVERY_MS: u64 = 3_600_000;
 const RETRY_MS: u64 = 5 * 60_000;
 
 impl Backups {
-    /// Also compares when an operator asks, and after this node has written objects or taken over a
-    /// shard.
+    /// Keeps the backup's copy of the archive up to date. Compares it with the rows periodically,
+    /// when an operator asks, and after this node has written objects or taken over a shard.
     pub(super) async fn save_archive(&self, mut rounds: watch::Receiver<Round>) {
         let cluster: &Cluster = &self.node.cluster;
         let (mut due_ms, mut compared) = (0, None);
@@ -34,7 +36,8 @@ impl Backups {
             {
                 let result = self.compare_archive(repository, &led).await;
                 failure = result.err().map(|error| format!("the archive: {error:#}"));
-                // The row of an object comes after its upload, so one more round follows a change.
+                // An object's row is written after its upload, so compare once more in the round
+                // after a change.
                 due_ms = match (&failure, is_changed) {
                     (Some(_), _) => self.now_ms() + RETRY_MS,
                     (None, true) => 0,
@@ -56,7 +59,8 @@ impl Backups {
             return Ok(());
         }
         let placement = self.node.cluster.view.placement();
-        // Also without a setting: the cluster may have been restored to a time before its archive.
+        // List the copies even without an archive setting: the cluster may have been restored to a
+        // time before it had an archive.
         let mut copies = Copies::list(repository).await?;
         let (mut result, mut missing) = (Ok(()), Missing::default());
         if let Some(setting) = setting_of(placement.state()) {
@@ -82,7 +86,8 @@ impl Backups {
         Ok(())
     }
 
-    /// Takes the objects that are in use out of `copies`.
+    /// Saves the shard's objects that the backup lacks. Removes the objects that are in use from
+    /// `copies`, and adds those that can be neither found there nor read to `missing`.
     async fn save_parts(
         &self,
         repository: &Repository,
@@ -121,7 +126,8 @@ impl Backups {
         let home = cluster.view.home_of(&name.group).map(|home| home.id);
         let is_due = copy.is_due(self.now_ms());
         let is_waiting = copy.unused_since_ms().is_some() && !is_due;
-        // Nodes can disagree about the home of a group that has moved, but not about its first one.
+        // Nodes can disagree about the home of a group that has moved, but not about the shard in
+        // which it was created.
         let placement = cluster.view.placement();
         let first = placement.birth_shard(&name.group).map(|shard| shard.id);
         let is_mine = led.contains(&first.unwrap_or(ShardId::META))

@@ -1,5 +1,6 @@
-//! Deletes what the backup no longer needs, and checks that no series hides the one that the cluster
-//! writes. The leader of the meta shard does it after each change of the settings, and once a day.
+//! Deletes what the backup no longer needs, and checks that no later series hides the one that the
+//! cluster is writing. The leader of the meta shard does this after each change of the settings,
+//! and once a day.
 
 use anyhow::Context;
 use folkmoot_replication::placement::FOUNDER;
@@ -13,16 +14,19 @@ use crate::cleanup::delete_old;
 use crate::files::losses::erase_deleted;
 use crate::repository::Repository;
 
-/// Time after a cleanup that has failed, in milliseconds. Each begins with a list of all weeks.
+/// Delay before a failed cleanup is retried, in milliseconds. Each cleanup begins by listing all
+/// weeks.
 const RETRY_MS: u64 = 5 * 60_000;
 
 impl Backups {
-    /// A failure stays until a cleanup succeeds, or another node has the duty.
+    /// Runs the cleanup whenever it is due. A failure remains reported until a cleanup succeeds, or
+    /// another node takes over the task.
     pub(super) async fn clean_up(&self, mut rounds: watch::Receiver<Round>) {
         let mut due_ms = 0;
-        // Until then, other nodes may still write the series of the former settings.
+        // Until this time, other nodes may still write the series of the former settings.
         let settled_ms = self.now_ms() + RETRY_MS;
-        // After a failure: the number of requests before it. The next one tries again at once.
+        // After a failure, the number of requests at that time. A further request triggers a retry
+        // at once.
         let mut failed_at = None;
         while rounds.changed().await.is_ok() {
             let round = rounds.borrow_and_update().clone();
@@ -45,8 +49,9 @@ impl Backups {
         }
     }
 
-    /// Two nodes that each begin a series can store them in reverse order. A restore would then take
-    /// the abandoned one, and lose all that follows it.
+    /// Starts a new series if the backup has a later one than the current. Two nodes that each
+    /// begin a series can store them in reverse order; a restore would then take the abandoned one,
+    /// and lose all that follows it.
     async fn keep_series_last(&self, repository: &Repository) -> anyhow::Result<()> {
         let catalog = Catalog::read(&repository.storage).await?;
         let Some((settings, own)) = self.active_settings() else {

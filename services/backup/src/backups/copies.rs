@@ -1,5 +1,6 @@
-//! Keeps the logs of two clusters from [copied folders](crate::folder_copies) out of one series, in
-//! which a restore would mix them. Nobody can tell which is the real one, so neither writes.
+//! Keeps two clusters that run from [copied data folders](crate::folder_copies) from writing their
+//! logs into one series, where a restore would mix them. Nobody can tell which is the real one, so
+//! neither writes.
 
 use std::time::Duration;
 
@@ -14,8 +15,9 @@ use crate::repository::Repository;
 use crate::settings::Settings;
 
 impl Backups {
-    /// Fails while a copy runs. After one that has stopped, begins a new series. Only then deletes
-    /// its object, so that a node which dies in between does not forget it.
+    /// Fails while a node from a copied data folder is using the backup. After such a node has
+    /// stopped, begins a new series. Deletes the copy's object only after that, so that a crash in
+    /// between does not lose track of the copy.
     pub(super) async fn check_copies(
         &self,
         settings: &Settings,
@@ -46,7 +48,8 @@ impl Backups {
         };
         for copy in copies.stopped {
             if may_have_written(series.began_ms, copy.changed_ms, place.now_ms) {
-                // Another node may have the settings of an old folder.
+                // Only the leader of the meta shard begins the series: another node may have
+                // outdated settings from an old folder.
                 let cluster = &self.node.cluster;
                 if cluster.leads(ShardId::META) {
                     tracing::warn!(
@@ -57,15 +60,16 @@ impl Backups {
                 }
                 bail!("the backup begins again, because a copy of a data folder has used it");
             }
-            // The cleanup reports a place that allows no deletion.
+            // Ignore the error: the cleanup reports a location that allows no deletion.
             let _ = objects.delete(&copy.name).await;
         }
         Ok(())
     }
 }
 
-/// Whether a copy that has been silent for [`SILENCE`] can know a series. A younger series is new
-/// whatever the clock of the place says, so one that is ahead starts no series after series.
+/// Whether a copy that has been silent for [`SILENCE`] may have written to a series. A series
+/// younger than that counts as untouched whatever the storage's clock says, so that a clock that is
+/// ahead does not start one new series after another.
 fn may_have_written(series_began_ms: u64, renewed_ms: u64, now_ms: u64) -> bool {
     let age = Duration::from_millis(now_ms.saturating_sub(series_began_ms));
     age >= SILENCE && series_began_ms <= renewed_ms

@@ -8,10 +8,11 @@ use folkmoot_wire::ObjectId;
 
 use crate::files::OtherNodes;
 
-/// The other nodes, while this one saves one folder of files.
+/// Tells what the other nodes that hold replicas will save or keep, while this node saves one
+/// folder of files.
 pub(super) struct Replicas<'a> {
     media: &'a Media,
-    /// Only one node reports the lost files of a folder.
+    /// Whether this node reports the folder's lost files. Only one node does.
     reports_losses: bool,
     has_left_work: AtomicBool,
 }

@@ -14,10 +14,11 @@ use tokio::time::{Instant, sleep, sleep_until};
 use super::last_round::{SAVE_LOGS, WAIT};
 use super::{Backups, LOOK_EVERY, Progress, RETRY};
 
-/// How long purges wait for a backup that fails. Beyond it, the backup's log gets a gap: recalled
-/// texts must leave the disk.
+/// How long a purge of the Raft log waits for a failing backup. After that, the purge proceeds and
+/// leaves a gap in the backup's log, because recalled texts must leave the disk.
 const PATIENCE: Duration = Duration::from_secs(3_600);
-/// The first entry has no command, and a change of voters may have to purge it.
+/// The index of the first Raft entry, which need not wait for the backup: it has no command, and a
+/// change of voters may have to purge it.
 const FIRST_ENTRY: u64 = 1;
 
 impl Backups {
@@ -53,7 +54,8 @@ impl Backups {
             let mut waiting = replicas.clone();
             waiting.retain(|(_, raft)| raft.is_purge_waiting());
             let (saved, mut has_failed) = (self.save_at_leaders(&waiting).await, false);
-            // A leader saves all its shards, whose purges often come one after the other.
+            // Update all replicas, not only the waiting ones: a leader saves all its shards, and
+            // their purges often follow each other.
             for (id, raft) in &replicas {
                 if let Some(index) = saved.get(&id.0) {
                     raft.keep_log_after(Some(*index));
@@ -77,7 +79,8 @@ impl Backups {
         }
     }
 
-    /// Makes the leaders of these replicas save their logs. Returns the last saved entries.
+    /// Asks the leaders of these replicas to save their logs. Returns the index of the last saved
+    /// entry, by shard.
     async fn save_at_leaders(&self, replicas: &[(ShardId, Arc<RaftShard>)]) -> BTreeMap<u32, u64> {
         let leaders: BTreeSet<_> = (replicas.iter())
             .filter_map(|(_, raft)| raft.status().leader)
@@ -92,7 +95,8 @@ impl Backups {
         }
         let mut saved = BTreeMap::new();
         for progress in join_all(calls).await.into_iter().flatten() {
-            // An earlier release names no entries, but has saved all that it had when it was asked.
+            // A node of an earlier release reports no indexes, but has saved all that it had when
+            // it was asked.
             if progress.saved.is_empty() && progress.error.is_none() {
                 let shards = progress.shards.keys();
                 saved.extend(shards.filter_map(|id| Some((*id, *applied.get(id)?))));

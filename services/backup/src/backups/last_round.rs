@@ -1,4 +1,5 @@
-//! The round with which a node stops. Without it, a planned move would lose the last minute.
+//! The final backup round before a node stops. Without it, a planned move would lose the last
+//! minute.
 
 use std::collections::BTreeMap;
 use std::sync::Weak;
@@ -16,7 +17,8 @@ use crate::catalog::CLOCKS_DIFFER_MS;
 /// The topic that asks a node to save what is new. It answers when its logs are saved.
 pub(super) const SAVE_LOGS: &str = "backup_save_logs";
 
-/// With the drain and both hand-overs, a stop stays within 45 s beyond `leave_seconds`.
+/// Timeout of the final round. It is chosen so that a stop, including the drain and both
+/// hand-overs, takes at most 45 s more than `leave_seconds`.
 pub(super) const WAIT: Duration = Duration::from_secs(8);
 /// The pause before the second attempt: a successor may not lead yet.
 const NEW_LEADER: Duration = Duration::from_millis(500);
@@ -50,7 +52,8 @@ impl Backups {
         self.ask_leaders(deadline).await
     }
 
-    /// Asks all nodes: this one may be the voter without which their shards have no majority.
+    /// Asks all nodes to save their logs, because this node may be the voter without which their
+    /// shards lose their majority.
     async fn ask_leaders(&self, deadline: Instant) -> anyhow::Result<()> {
         let (cluster, began_ms) = (&self.node.cluster, self.now_ms());
         let placement = cluster.view.placement();
@@ -72,7 +75,8 @@ impl Backups {
         }
     }
 
-    /// Asks for a round that saves only changes, and waits for one task. Returns why it has failed.
+    /// Requests a round that saves only changes, and waits until `task` has finished it. Returns
+    /// the task's error, if any.
     async fn next_round_of(&self, task: Task) -> Option<String> {
         self.requests.send_modify(|requests| requests.all += 1);
         let asked = self.requests.borrow().all;
@@ -107,7 +111,7 @@ fn require_saved(
         errors.extend(progress.error);
     }
     let unsaved: Vec<u32> = shards.filter(|id| !saved.contains_key(id)).collect();
-    // A round can fail right after a good one, whose time is then still new enough.
+    // Check for errors even if all times are recent: a round can fail right after a successful one.
     if !errors.is_empty() {
         bail!(errors.join("; "));
     }

@@ -1,5 +1,6 @@
-//! A node serves clients only for a short time after each look at the claim on its backup. A restored
-//! cluster writes its claim, and waits longer than that before it goes live.
+//! The lease for serving clients. A node serves only for a short time after each check of the claim
+//! on its backup. A restored cluster writes its claim, and waits longer than that before it goes
+//! live.
 
 use std::pin::pin;
 use std::time::Duration;
@@ -14,13 +15,16 @@ use crate::live::{HANDOVER, LEASE_MS, claimed_ms};
 use crate::repository::Repository;
 use crate::settings::{Settings, live_since_ms};
 
-/// Time between two looks, of one request each. With [`LOOK_WAIT`], it is shorter than the lease.
+/// Interval between checks of the claim, which take one request each. Together with [`LOOK_WAIT`],
+/// it is shorter than the lease.
 const LOOK_EVERY: Duration = Duration::from_secs(5);
-/// After this time without an answer, the node serves anyway: a broken bucket must not stop the chat.
+/// After this time without a response from the backup, the node serves anyway: a broken bucket must
+/// not stop the chat.
 const LOOK_WAIT: Duration = Duration::from_secs(3);
 /// Time for a node to learn that its cluster has moved the backup or gone live itself.
 const CATCH_UP: Duration = Duration::from_secs(2);
-/// A node that finds an older claim saves nothing: no restore would reach what it has taken since.
+/// Maximum age of a restored cluster's claim at which a replaced node still saves its last
+/// messages. With an older claim, no restore would reach what the node has accepted since.
 const FRESH_CLAIM_MS: u64 = 60_000;
 
 impl Backups {
@@ -33,11 +37,12 @@ impl Backups {
             let (began_ms, was_replaced) = (now_ms(), self.served.lock().is_replaced);
             let read = async {
                 let repository = opened.get_or_try_init(|| settings.open()).await.ok()?;
-                // The rounds report failures.
+                // Ignore errors here: the backup rounds report them.
                 claimed_ms(repository).await.ok()
             };
             let found_ms = match was_replaced {
-                // Only an answer of the backup undoes a replacement from before the restart.
+                // A node that was replaced before its restart stays replaced, unless the backup
+                // responds and shows otherwise.
                 true => (timeout(LOOK_WAIT, read).await.ok().flatten()).unwrap_or(u64::MAX),
                 false => read.await?,
             };
@@ -57,7 +62,8 @@ impl Backups {
                 node.serving.set_lease(end_ms);
             };
             let found_ms = renew_until_claimed(look, now_ms, set_lease).await;
-            // The settings of this node may be outdated, and only a restart undoes what follows.
+            // Wait and compare again: this node's settings may be outdated, and only a restart
+            // undoes what follows.
             sleep(CATCH_UP).await;
             if found_ms > own_ms() {
                 break found_ms;
@@ -73,7 +79,7 @@ impl Backups {
             && now_ms().saturating_sub(found_ms) < FRESH_CLAIM_MS
             && let Some(repository) = opened.get()
         {
-            // By then, the leases of the other nodes have ended too.
+            // Wait until the leases of the other nodes have ended too.
             sleep(HANDOVER).await;
             self.save_last_messages(repository).await;
         }
@@ -99,7 +105,8 @@ impl Backups {
     }
 }
 
-/// Renews the lease until `look` returns the time of a newer claim. Ends it then, and returns that time.
+/// Renews the lease until `look` returns the time of a newer claim. Then ends the lease, and
+/// returns that time.
 async fn renew_until_claimed<F: Future<Output = Option<u64>>>(
     look: impl Fn() -> F,
     now_ms: impl Fn() -> u64,
@@ -107,10 +114,12 @@ async fn renew_until_claimed<F: Future<Output = Option<u64>>>(
 ) -> u64 {
     set_lease(0);
     loop {
-        // A lease counts from before its wait, so a node that was paused in between gets none.
+        // A lease counts from the start of the check, so a node that was suspended during the check
+        // gets an expired one.
         let (began, mut waits_since_ms) = (Instant::now(), now_ms());
         let mut end_ms = waits_since_ms + LEASE_MS;
-        // One look at a time: each one at a folder that hangs would take another thread.
+        // Run only one check at a time: on a folder that hangs, each further one would block
+        // another thread.
         let mut answer = pin!(look());
         let found = loop {
             if let Ok(found) = timeout(LOOK_WAIT, &mut answer).await {

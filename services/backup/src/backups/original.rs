@@ -11,15 +11,17 @@ use crate::live::{Unclaimed, claimed_ms, compete, last_write_ms};
 use crate::repository::Repository;
 use crate::settings::Settings;
 
-/// A running cluster writes its backup at least this often: a round, and time for it to finish.
+/// Maximum time between two writes of a running cluster to its backup: the interval of the rounds,
+/// plus time for one to finish.
 pub(super) const SILENCE: Duration = super::ROUND_EVERY.saturating_add(Duration::from_secs(15));
 
 /// Checks that nobody has written the backup since the restore began. If the last write is recent,
 /// waits until the next one would have come.
 ///
 /// # Errors
-/// When somebody has, or the backup cannot be read. A backup that is gone is no error
-/// unless the cluster `shares_files`: going live can then take nothing from the original.
+///
+/// When somebody has written it, or it cannot be read. A backup that is gone is an error only if
+/// the cluster `shares_files`: otherwise, going live can take nothing from the original.
 pub async fn check_stopped(
     settings: &Settings,
     shares_files: bool,
@@ -37,8 +39,9 @@ pub async fn check_stopped(
     }
 }
 
-/// Takes the backup before the cluster goes live at `since_ms`, and waits until its original has
-/// noticed. Returns the time of the claim; `None`: the cluster may go live without one.
+/// Claims the backup before the cluster goes live at `since_ms`, and waits until the original
+/// cluster has noticed. Returns the time of the claim, or `None` if the cluster may go live without
+/// one.
 ///
 /// # Errors
 /// As [`compete`].
@@ -62,7 +65,8 @@ pub async fn take_over(
     }
 }
 
-/// A cluster that can write neither the backup nor the files of another one destroys nothing.
+/// Whether the cluster may go live although claiming the backup failed with `error`. A cluster that
+/// can write neither the backup nor another cluster's files destroys nothing.
 fn needs_no_claim(error: &anyhow::Error, shares_files: bool, accepts_loss: bool) -> bool {
     let read_only = [
         "Read-only file system",
@@ -74,23 +78,25 @@ fn needs_no_claim(error: &anyhow::Error, shares_files: bool, accepts_loss: bool)
         Some(Unclaimed::Unwritten(why)) => {
             read_only.iter().any(|answer| why.contains(answer)) && (accepts_loss || !shares_files)
         }
-        // The server of the place may be lost for ever.
+        // The backup's server may be lost forever.
         None => accepts_loss || is_gone(error),
     }
 }
 
-/// Whether the place has answered that the backup or its access key is gone. Other failures may pass.
+/// Whether the storage has responded that the backup or its access key is gone. Other failures may
+/// be temporary.
 fn is_gone(error: &anyhow::Error) -> bool {
     let text = format!("{error:#}");
     let answers = ["there is no folder", "has no backup", "403 Forbidden"];
     answers.iter().any(|answer| text.contains(answer))
 }
 
-/// Checks that a cluster which went live at `since_ms` can begin to write this backup, and that
-/// neither it nor another one must stop serving then.
+/// Checks that a cluster which went live at `since_ms` can begin to write this backup, without
+/// forcing itself or another cluster to stop serving.
 ///
 /// # Errors
-/// When one must, or the repository fails.
+///
+/// When one of them would have to stop, or the repository fails.
 pub async fn check_unclaimed(
     repository: &Repository,
     since_ms: u64,

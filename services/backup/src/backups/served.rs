@@ -11,10 +11,10 @@ use tokio::time::sleep_until;
 use super::Backups;
 use crate::calendar::format_rfc3339;
 
-/// The file in the data folder that has both facts.
+/// The file in the data folder that stores `Served`.
 pub const FILE: &str = "served.json";
 
-/// How far the time in the file may be behind.
+/// Maximum time by which the file's `last_ms` may lag behind.
 const SAVE_EVERY_MS: u64 = 60_000;
 const CHECK_EVERY: Duration = Duration::from_secs(2);
 
@@ -23,7 +23,7 @@ const CHECK_EVERY: Duration = Duration::from_secs(2);
 pub(super) struct Served {
     /// When the last lease began. `None`: the node has not served with this backup.
     last_ms: Option<u64>,
-    /// The last answer of the backup named a restored cluster.
+    /// Whether the last check of the backup found the claim of a restored cluster.
     pub is_replaced: bool,
 }
 
@@ -45,7 +45,8 @@ impl Served {
         !self.is_replaced
     }
 
-    /// Tells the operator if the cluster has served after the claim of a restored one.
+    /// Returns a warning for the operator if this cluster served clients after a restored one
+    /// claimed the backup at `claimed_ms`.
     pub(super) fn warning(self, claimed_ms: u64) -> Option<String> {
         let last_ms = self.last_ms.filter(|last_ms| *last_ms > claimed_ms)?;
         Some(format!(
@@ -72,7 +73,7 @@ impl Backups {
             let served = *self.served.lock();
             if served.is_worth_saving(saved) {
                 let folder = self.folder.clone();
-                // A disk that fails has its own finding.
+                // Ignore errors: a failing disk has its own finding.
                 if let Ok(Ok(())) = spawn_blocking(move || served.write(&folder)).await {
                     saved = served;
                 }

@@ -15,7 +15,8 @@ use crate::names::Series;
 use crate::repository::Repository;
 use crate::shard_writer::ListedPages;
 
-/// Time between two lists of what a restore needs, in milliseconds. A list costs as much as a write.
+/// Interval between checks that the backup lists all that a restore needs, in milliseconds. A list
+/// request costs as much as a write.
 const VERIFY_EVERY_MS: u64 = 3_600_000;
 
 impl Backups {
@@ -60,7 +61,8 @@ impl Backups {
         }
     }
 
-    /// The leader of the meta shard notes each once a week. `noted_weeks` has the last one for each.
+    /// On the leader of the meta shard, records each given-up shard in the backup once a week.
+    /// `noted_weeks` has the last week in which each shard was recorded.
     async fn note_lost_shards(
         &self,
         repository: &Repository,
@@ -101,7 +103,8 @@ impl Backups {
         result
     }
 
-    /// Returns false if this is the duty of another node, which reports its own failures.
+    /// Saves the kit. Returns false if that is the task of another node, which reports its own
+    /// failures.
     async fn save_kit(&self, repository: &Repository) -> anyhow::Result<bool> {
         let cluster = &self.node.cluster;
         let (placement, me) = (cluster.view.placement(), cluster.me());
@@ -116,14 +119,15 @@ impl Backups {
             return Ok(false);
         };
         let is_before = |node: &NodeId| *node < me;
-        // An outage must not change the region and the configuration that a restore gives.
+        // Do not replace an existing kit just because an earlier node is down: that would change
+        // the region and the configuration that a restore gives.
         if others.iter().any(is_before)
             || (holders.iter().any(is_before) && Kit::exists(repository).await?)
         {
             return Ok(false);
         }
         let mut identity = self.folder.identity()?;
-        // Only the founder has it in its file.
+        // Only the founder has the secret in its identity file.
         if identity.jwt_secret.is_empty() {
             identity.jwt_secret = setting(placement.state(), "jwt_secret").to_owned();
         }

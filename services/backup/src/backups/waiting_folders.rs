@@ -4,8 +4,9 @@ use std::collections::BTreeSet;
 
 use folkmoot_wire::NodeId;
 
-/// Adds the folders of the `owners` that are not `compared` yet, and drops those that another node
-/// saves now. A subfolder stays: this node has changed it, and no other one knows that.
+/// Updates `waiting` for a new set of `owners`: adds the folders of those that are not `compared`
+/// yet, and drops the folders that another node saves now. Subfolders stay, because only this node
+/// knows that it has changed them.
 pub(super) fn follow_owners(
     waiting: &mut BTreeSet<String>,
     compared: &BTreeSet<NodeId>,
