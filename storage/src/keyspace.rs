@@ -1,5 +1,5 @@
-//! The store as one shard sees it: all keys begin with the group, also those of groups that
-//! migrated and are stored under other keys ([`keys::migrated`]).
+//! The store as one shard sees it: every key of a group begins with the group's id, even if the
+//! group has migrated and is stored under a prefix ([`keys::migrated`]).
 
 use std::borrow::Cow;
 use std::ops::Deref;

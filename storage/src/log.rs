@@ -11,7 +11,8 @@ use crate::store::Pair;
 use crate::value::decode_value;
 use crate::{Direction, Keyspace, Place, Read, StoreError, Table, keys};
 
-/// Entries read from the store at once; limits how much is read beyond `max_bytes`.
+/// Maximum number of entries in one read from the store. It limits how much is read beyond
+/// `max_bytes`.
 const CHUNK: usize = 64;
 
 /// The first entries with `after < seq < before`, in order of seq; `before` 0 means no
@@ -128,8 +129,8 @@ pub fn read_head(read: &(impl Read + ?Sized), group: &GroupId) -> Result<Option<
         .transpose()
 }
 
-/// All groups on this node: their places and heads, in the order of the keys, after `after`
-/// (`None`: from the first one), at most `limit`.
+/// Returns the place and head of at most `limit` groups on this node, in key order, starting after
+/// `after` (`None`: from the first group).
 ///
 /// # Errors
 /// When the store fails or a head cannot be read.
@@ -154,7 +155,7 @@ pub fn read_heads(
     pairs.into_iter().map(head).collect()
 }
 
-/// All copies of a group on this node, in the shards of every region.
+/// Returns the place and head of each replica of a group on this node, in the shards of any region.
 ///
 /// # Errors
 /// When the store fails or a head cannot be read.
@@ -206,7 +207,7 @@ pub fn heads_in(
         .collect()
 }
 
-/// One row. Its `key` is always that under which it is stored.
+/// Reads one row. Its `key` field is always set to the row key under which it is stored.
 ///
 /// # Errors
 /// When the store fails or the row cannot be read.

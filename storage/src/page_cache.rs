@@ -1,7 +1,7 @@
-//! Keeps logs out of the page cache.
+//! Keeps log files out of the page cache.
 //!
-//! Their pages would displace those of the tables, and each write would need new ones, which are
-//! dear in a virtual machine that returns free memory to its host.
+//! Their pages would displace those of the tables. Each write would also need new pages, which are
+//! expensive in a virtual machine that returns free memory to its host.
 
 use std::fs::File;
 use std::io;
@@ -46,7 +46,8 @@ pub(crate) mod testing {
         total() - before
     }
 
-    /// Not on tmpfs, for example.
+    /// Whether evictions from the page cache can be observed in `folder`. On tmpfs, for example,
+    /// they cannot.
     pub(crate) fn shows_evictions(folder: &Path) -> bool {
         let path = folder.join("probe");
         fs::write(&path, vec![1; PROBE_BYTES]).unwrap();

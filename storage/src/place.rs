@@ -36,7 +36,8 @@ impl Place {
             .into()
     }
 
-    /// Reads the prefix of a key of those tables, and returns the rest of the key.
+    /// Splits a stored key of a table of [`crate::keys::slots`] into the place and the rest of the
+    /// key.
     ///
     /// # Errors
     /// If it is no such key.

@@ -6,7 +6,7 @@ use bytes::Bytes;
 
 use crate::{Batch, Layer, Op, Read, Store, StoreError, Table};
 
-/// A change of one write.
+/// One change that a write has made.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Change {
     /// The value of this key was set or deleted.

@@ -26,25 +26,27 @@ const PURGED_ERASURE: &[u8] = b"erasure/purged/";
 
 /// The number of this node's last start: u64.
 pub const INCARNATION: &[u8] = b"incarnation";
-/// The number of the start at which this node found that its data folder is older than it
-/// should be, or incomplete: u64.
+/// The start number at which this node found that its data folder is outdated or incomplete: u64.
 pub const OLDER: &[u8] = b"older";
 
 /// The node's identity, a `StoredIdentity`.
 pub const IDENTITY: &[u8] = b"identity";
-/// The format of the values, in case it changes without the format of the store.
+/// The format version of the values, in case it changes while the format of the store does not.
 pub const FORMAT: &[u8] = b"format";
-/// Exists if the tables Index and Mentions are complete: their version.
+/// The version of the tables Index and Mentions. The key exists only if they are complete.
 pub const INDEXED: &[u8] = b"indexed";
-/// Where the check of all logs for damage continues: the seq as u64, then the key of a head.
+/// The position at which the scrub (the check of all logs for damage) continues: the seq as u64,
+/// then the key of a head.
 pub const SCRUBBED: &[u8] = b"scrubbed";
-/// Where the update of the copies that no client has open continues, in the form of [`SCRUBBED`].
+/// The position at which the background update of groups that no client has open continues, encoded
+/// like [`SCRUBBED`].
 pub const UPDATED: &[u8] = b"updated";
 /// Exists if another process has started with this node's number, from a copy of this data
 /// folder.
 pub const REPLACED: &[u8] = b"replaced";
 
-/// Reads the name at the beginning of a key.
+/// Checks that `key` begins with `name`, and returns a reader for the rest. `not` is the error text
+/// for another name.
 fn after_name<'a, const N: usize>(
     key: &'a [u8],
     name: &[u8; N],
@@ -57,7 +59,7 @@ fn after_name<'a, const N: usize>(
     Ok(reader)
 }
 
-/// How far this node follows a shard: a `StoredFollow`.
+/// The key of this node's progress as a follower of a shard: a `StoredFollow`.
 #[must_use]
 pub fn follow(shard: ShardId) -> Bytes {
     let mut key = FOLLOW.to_vec();
@@ -65,7 +67,7 @@ pub fn follow(shard: ShardId) -> Bytes {
     Bytes::from(key)
 }
 
-/// The number of changes to the placement when this node got its replica of a shard: u64.
+/// The key of the number of the placement change that gave this node its replica of a shard: u64.
 #[must_use]
 pub fn replica(shard: ShardId) -> Bytes {
     let mut key = REPLICA.to_vec();
@@ -82,8 +84,8 @@ pub fn lease(shard: ShardId) -> Bytes {
     Bytes::from(key)
 }
 
-/// Exists if the group at a place has a name with this checksum. Without a place, it is the prefix
-/// of all such keys.
+/// The key that exists if the group at `place` has a name with this checksum. With an empty
+/// `place`, the prefix of all such keys.
 #[must_use]
 pub fn named(checksum: [u8; 2], place: &[u8]) -> Bytes {
     Bytes::from([NAMED, &checksum[..], place].concat())
@@ -112,7 +114,8 @@ pub fn parse_lease(key: &[u8]) -> Result<ShardId, StoreError> {
     Ok(shard)
 }
 
-/// An end of access that waits for an outage, as JSON. `hash`: of the value.
+/// The key of a revocation of access that is queued during an outage. The value is JSON, and `hash`
+/// is its hash.
 #[must_use]
 pub fn ending(queue: u8, hash: &[u8]) -> Bytes {
     Bytes::from([ENDING, &[queue], hash].concat())
@@ -130,7 +133,7 @@ pub fn endings(queue: u8) -> (Bytes, Bytes) {
     super::prefix_range(&ending(queue, &[]))
 }
 
-/// The highest start number that another node has reported: u64.
+/// The key of the highest start number that `node` has reported: u64.
 #[must_use]
 pub fn start_of(node: NodeId) -> Bytes {
     Bytes::from([START, &node.0.to_be_bytes()].concat())
@@ -153,7 +156,7 @@ pub fn parse_start(key: &[u8]) -> Result<NodeId, StoreError> {
     Ok(node)
 }
 
-/// The last state of a shard that another node reported to have on disk: term and index,
+/// The key of the last Raft term and index of `shard` that another node reported to have on disk:
 /// two u64.
 #[must_use]
 pub fn mark(shard: ShardId, node: NodeId) -> Bytes {
@@ -177,15 +180,15 @@ pub fn parse_mark(key: &[u8]) -> Result<(ShardId, NodeId), StoreError> {
     Ok((shard, node))
 }
 
-/// The value of [`OLDER`] up to which the replica of a shard has learned from the other
-/// voters what it may have forgotten: u64.
+/// The key that records that this node's replica of `shard` has relearned from the other voters
+/// what it may have lost. The value is the [`OLDER`] value of the latest such loss: u64.
 #[must_use]
 pub fn remembered(shard: ShardId) -> Bytes {
     Bytes::from([REMEMBERED, &shard.0.to_be_bytes()].concat())
 }
 
-/// The first shard that is younger than the loss which the value `older` of [`OLDER`] marks: u64.
-/// This node cannot have forgotten anything about this shard and later ones.
+/// The key of the id of the first shard that was created after a data loss: u64. `older` is the
+/// [`OLDER`] value of that loss. This node cannot have lost anything of that shard or later ones.
 #[must_use]
 pub fn horizon(older: u64) -> Bytes {
     Bytes::from([HORIZON, &older.to_be_bytes()].concat())
@@ -199,7 +202,7 @@ pub fn copies_of(region: RegionId, first: Slot, last: Slot) -> (Bytes, Bytes) {
     (key(from), key(to))
 }
 
-/// How far this node, as a follower, has a copy of a group: a `StoredCopy`.
+/// The key of this node's progress in replicating a group as a follower: a `StoredCopy`.
 #[must_use]
 pub fn copy(group: &GroupId) -> Bytes {
     let mut key = COPY.to_vec();
@@ -230,27 +233,27 @@ pub fn erased(entry: &[u8]) -> Bytes {
     Bytes::from([ERASED, entry].concat())
 }
 
-/// The keys of all records of [`erased`]. The first one is the common prefix.
+/// The key range of all records of [`erased`]. The start of the range is their common prefix.
 #[must_use]
 pub fn all_erased() -> (Bytes, Bytes) {
     super::prefix_range(ERASED)
 }
 
-/// Exists while files of the store may contain deleted entries from this key of table Log on. The
-/// value is the key after them.
+/// The key that exists while files of the store may contain a range of deleted entries. `from` is
+/// the first key of the range in table Log, and the value is the key after its end.
 #[must_use]
 pub fn cut(from: &[u8]) -> Bytes {
     Bytes::from([CUT, from].concat())
 }
 
-/// The keys of all records of [`cut`]. The first one is the common prefix.
+/// The key range of all records of [`cut`]. The start of the range is their common prefix.
 #[must_use]
 pub fn all_cut() -> (Bytes, Bytes) {
     super::prefix_range(CUT)
 }
 
-/// The last command in the Raft log of a shard that may contain a text that was erased since:
-/// u64.
+/// The key of the index of the last command in a shard's Raft log that may still contain erased
+/// text: u64.
 #[must_use]
 pub fn purge(shard: ShardId) -> Bytes {
     Bytes::from([PURGE, &shard.0.to_be_bytes()].concat())
@@ -269,7 +272,8 @@ pub fn waiting_erasures() -> (Bytes, Bytes) {
     super::prefix_range(WAITING_ERASURE)
 }
 
-/// When that purge ended, in milliseconds since 1970: u64.
+/// The key of the time when this node finished purging its files after `erasure`, in milliseconds
+/// since 1970: u64.
 #[must_use]
 pub fn purged_erasure(erasure: &[u8]) -> Bytes {
     Bytes::from([PURGED_ERASURE, erasure].concat())

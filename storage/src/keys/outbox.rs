@@ -40,7 +40,8 @@ pub fn due(shard: ShardId, ms: u64, payment: &[u8]) -> Bytes {
     Bytes::from([&key(shard, u64::MAX), &ms.to_be_bytes()[..], payment].concat())
 }
 
-/// The key of the position of a consumer of events. No task of the ledger is due so late.
+/// The key of the position of a consumer of events. It is a [`due`] key with the highest time,
+/// which no task of the ledger has.
 #[must_use]
 pub fn position(shard: ShardId, consumer: u32) -> Bytes {
     due(shard, u64::MAX, &consumer.to_be_bytes())

@@ -73,13 +73,13 @@ pub fn vote(shard: ShardId) -> Bytes {
     key(shard, Kind::Vote, 0)
 }
 
-/// The key of the commit mark.
+/// The key of the last log id known to be committed.
 #[must_use]
 pub fn committed(shard: ShardId) -> Bytes {
     key(shard, Kind::Committed, 0)
 }
 
-/// The key of the purge mark.
+/// The key of the last log id purged from the log.
 #[must_use]
 pub fn purged(shard: ShardId) -> Bytes {
     key(shard, Kind::Purged, 0)
@@ -121,8 +121,8 @@ pub fn shard_range(shard: ShardId) -> (Bytes, Bytes) {
     super::prefix_range(&shard.0.to_be_bytes())
 }
 
-/// The keys of a shard's records that belong to its state: the applied position and a received
-/// snapshot. All other records belong to the journal.
+/// The key range of a shard's records that are kept in the state store: the applied position and a
+/// received snapshot. All its other records are in the journal.
 #[must_use]
 pub fn state_range(shard: ShardId) -> (Bytes, Bytes) {
     (snapshot(shard), retired(shard))

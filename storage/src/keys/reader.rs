@@ -4,7 +4,7 @@ use folkmoot_wire::{GroupId, NodeId, ShardId};
 
 use crate::{StoreError, Table};
 
-/// The rest of a key.
+/// Reads a key field by field, and holds the part that is still unread.
 pub(super) struct Reader<'a> {
     table: Table,
     rest: &'a [u8],

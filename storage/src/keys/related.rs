@@ -30,7 +30,7 @@ pub enum Related {
 }
 
 impl Related {
-    /// The key in a group.
+    /// The key of this record. `place` is the group's key prefix.
     #[must_use]
     pub fn key(&self, place: &[u8]) -> Bytes {
         let mut key = place.to_vec();
@@ -85,7 +85,7 @@ fn range(place: &[u8], kind: u8, rest: &[u8]) -> (Bytes, Bytes) {
     super::prefix_range(&[place, &[kind], rest].concat())
 }
 
-/// The keys of the threads that begin with the messages `from` to `to`.
+/// The keys of the threads whose first message has a seq in `from..=to`.
 #[must_use]
 pub fn threads(place: &[u8], from: u64, to: u64) -> (Bytes, Bytes) {
     (

@@ -15,9 +15,9 @@ pub fn key(slot: u16, hash: &[u8; 16]) -> Bytes {
     Bytes::from(key)
 }
 
-/// The key with the time of the latest erasure near a user. It keeps only 24 bits of the slot and the
-/// hash. More would single out a phone number; with fewer, many new users would share the key of an
-/// erased one.
+/// The key that stores the time of the latest erasure among all users whose keys begin like this
+/// user's. It keeps only 24 bits of the slot and the hash. More would single out a phone number;
+/// with fewer, many new users would share the key of an erased one.
 #[must_use]
 pub fn erasure(slot: u16, hash: &[u8; 16]) -> Bytes {
     let mut part = [0; 16];

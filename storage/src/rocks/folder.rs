@@ -85,7 +85,7 @@ impl Folder {
                 locked(path, file.try_lock_shared())?;
                 Some(file)
             }
-            // For example a copy without the lock file.
+            // The lock file can be missing, for example in a copy of the folder.
             Err(error) if error.kind() == ErrorKind::NotFound => None,
             Err(error) => {
                 return Err(StoreError::io(
@@ -105,12 +105,13 @@ impl Folder {
         &self.path
     }
 
-    /// The folder of RocksDB in it.
+    /// The subfolder that belongs to RocksDB.
     pub(super) fn data(&self) -> PathBuf {
         self.path.join(DATA)
     }
 
-    /// Whether RocksDB has created its database. It names the current manifest in this file.
+    /// Whether RocksDB has created its database, and with it the file `CURRENT`, which names the
+    /// current manifest.
     pub(super) fn has_database(&self) -> bool {
         self.data().join("CURRENT").exists()
     }

@@ -25,7 +25,7 @@ use crate::{Batch, Direction, Read, Store, StoreError, Table, keys};
 
 const JOURNAL: &str = "journal";
 const JOURNAL_NEW: &str = "journal.new";
-/// The records that are copied at once. Each can have 2 MiB.
+/// Maximum number of records that are copied at once. Each can be 2 MiB large.
 const PAGE: usize = 32;
 
 impl RocksStore {
@@ -127,7 +127,7 @@ impl RocksStore {
         Ok((shards, journal.synced().load(Ordering::Acquire)))
     }
 
-    /// Deletes the copied records from table Raft. From here on the journal counts.
+    /// Deletes the copied records from table Raft. From then on, the journal is authoritative.
     pub(super) fn delete_logs(
         &self,
         shards: &BTreeSet<ShardId>,

@@ -18,8 +18,9 @@ const MIB: usize = 1024 * KIB;
 /// The part of a memtable that its Bloom filter takes: about ten bits for each key.
 const MEMTABLE_BLOOM: f64 = 0.02;
 
-/// The levels of LZ4 for new files, and for those that a compaction writes into the last level,
-/// which has most of the data. A file that only moves there keeps the first.
+/// The LZ4 levels: `LZ4_FAST` for new files, `LZ4_DEFAULT` for files that a compaction writes into
+/// RocksDB's last level, which has most of the data. A file that is only moved there keeps
+/// `LZ4_FAST`.
 const LZ4_FAST: i32 = -8;
 const LZ4_DEFAULT: i32 = -1;
 
@@ -28,12 +29,12 @@ const LZ4_DEFAULT: i32 = -1;
 /// option, but accepts it by name.
 const NEIGHBOURS: &str = "memtable_batch_lookup_optimization=true";
 
-/// The manifest has the first and the last key of each file, also of deleted files, and some keys
-/// contain nicks. With these options, each change of the files begins a new manifest.
+/// Options that make RocksDB begin a new manifest whenever its set of files changes. Otherwise the
+/// manifest keeps the first and last key of deleted files, and some keys contain nicks.
 ///
-/// Each flush and compaction then writes and syncs the list of all files, also on a node that
-/// never erases anybody: by estimate 200 bytes for each file, or 3 MB for a terabyte. The Rust
-/// binding cannot change these options while the store is open.
+/// Each flush and compaction then writes and syncs the list of all files, even on a node that never
+/// erases anybody: about 200 bytes for each file, or 3 MB for a terabyte. The Rust binding cannot
+/// change these options while the store is open.
 const SHORT_MANIFEST: &str =
     "max_manifest_file_size=1;max_manifest_space_amp_pct=0;manifest_preallocation_size=0";
 
@@ -62,11 +63,11 @@ pub struct RocksOptions {
     /// Size of the block cache of all tables, in bytes. Includes memtables, indexes and
     /// filters.
     pub cache_bytes: usize,
-    /// Size of the memtables of all tables, in bytes. Beyond it the largest one is
-    /// written to disk.
+    /// Maximum size of the memtables of all tables, in bytes. Above it, the largest memtable is
+    /// flushed to disk.
     pub write_buffer_bytes: usize,
-    /// Size of all WAL files, in bytes. Beyond it the tables that need the oldest file are
-    /// written to disk.
+    /// Maximum size of all WAL files, in bytes. Above it, the tables that need the oldest file are
+    /// flushed to disk.
     pub wal_bytes: u64,
     /// Number of concurrent flushes and compactions. By default, one for each two cores, from 2 to 16.
     pub background_jobs: i32,
@@ -104,7 +105,7 @@ struct Spec {
     /// Numbers of files on the first level at which compaction begins, at which writers are
     /// slowed down, and at which writers wait. `None` keeps RocksDB's defaults.
     first_level: Option<[i32; 3]>,
-    /// Writes come in ascending order for each prefix of this length, in bytes.
+    /// The length in bytes of a key prefix within which keys are written in ascending order.
     in_order: Option<usize>,
 }
 
@@ -151,7 +152,8 @@ const fn spec(table: Table, write_buffer: usize, block: usize, bloom_bits: Optio
 }
 
 impl Spec {
-    /// For data that is deleted too soon to be worth compressing or compacting.
+    /// Turns off compression and delays compaction, for data that is deleted too soon to be worth
+    /// either.
     const fn short_lived(self) -> Self {
         Self {
             compression: DBCompressionType::None,
@@ -159,7 +161,8 @@ impl Spec {
         }
     }
 
-    /// More files on the first level mean fewer compactions, but a read may look into each.
+    /// Starts a compaction at this number of files on the first level. More files mean fewer
+    /// compactions, but a read may have to search each file.
     const fn compacted_at(self, files: i32) -> Self {
         Self {
             first_level: Some([files, files + 24, files + 44]),
@@ -207,7 +210,7 @@ pub(super) fn families(cache: &Cache) -> Vec<ColumnFamilyDescriptor> {
     families_of(cache, |_| true)
 }
 
-/// The column families of some tables.
+/// The column families of the tables for which `has` returns true.
 pub(super) fn families_of(
     cache: &Cache,
     has: impl Fn(Table) -> bool,
@@ -219,8 +222,8 @@ pub(super) fn families_of(
         .collect()
 }
 
-/// Adds an option by its name. A RocksDB version without it stores the same data, a little
-/// slower.
+/// Adds an option given as text. A RocksDB version that lacks the option stores the same data, a
+/// little more slowly.
 fn with(mut options: Options, name: &str) -> Options {
     options.get_options_from_string(name).unwrap_or(options)
 }

@@ -11,13 +11,13 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use super::synced::wal_files;
 use crate::page_cache::evict;
 
-/// The bytes to write between two evictions. Each one lists the folder of the tables.
+/// Number of bytes written between two evictions. Each eviction has to list RocksDB's folder.
 pub(super) const EVICT_AFTER: usize = 4 * 1024 * 1024;
-/// The most that Linux usually caches in one piece. The last piece of a file stays, or the next
-/// write would have to read it.
+/// The largest unit (folio) in which Linux usually caches a file. The last unit of a file is not
+/// evicted, because the next write would have to read it again.
 const FOLIO_BYTES: u64 = 2 * 1024 * 1024;
 
-/// The part of the WAL that is in the page cache.
+/// Counts the bytes of the WAL that are in the page cache.
 #[derive(Default)]
 pub(super) struct CachedWal {
     bytes: AtomicUsize,
@@ -28,8 +28,9 @@ impl CachedWal {
         self.bytes.fetch_add(bytes, Ordering::Relaxed);
     }
 
-    /// Call this after a sync: the system keeps the pages that are not on the disk yet. A failure
-    /// only costs memory.
+    /// Evicts the WAL from the page cache once [`EVICT_AFTER`] bytes were written. Call this after
+    /// a sync, because the system keeps pages that are not on disk yet. A failure only costs
+    /// memory.
     pub(super) fn evict_if_large(&self, data: &Path) {
         if self.bytes.load(Ordering::Relaxed) < EVICT_AFTER {
             return;

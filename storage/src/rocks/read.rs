@@ -8,7 +8,7 @@ use super::options;
 use crate::store::Pair;
 use crate::{Direction, StoreError, Table};
 
-/// Column families are opened once and never change, so they need no lock.
+/// The database handle. Its column families are opened once and never change, so they need no lock.
 pub(super) type Db = DBWithThreadMode<SingleThreaded>;
 pub(super) type Snapshot<'a> = rocksdb::SnapshotWithThreadMode<'a, Db>;
 
@@ -43,7 +43,8 @@ pub(super) fn get_many(
         return Ok(Vec::new());
     }
     let options = options::reads();
-    // Otherwise RocksDB sorts the keys, which costs more than this check.
+    // RocksDB sorts the keys unless it is told that they are sorted, and sorting costs more than
+    // this check.
     let sorted = keys.is_sorted();
     let values = db.batched_multi_get_cf_opt(family(db, table)?, keys, sorted, &options);
     let values = values.into_iter().map(|value| {

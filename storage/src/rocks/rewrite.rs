@@ -60,8 +60,8 @@ pub(super) fn by_file(
 
 /// Rewrites the files with keys in a range.
 ///
-/// RocksDB's C interface drops the result, so two signs must show a failure: the count of errors
-/// rises if the work breaks off, and the former files remain if it never begins.
+/// RocksDB's C interface does not return the result, so a failure is detected in two ways: the
+/// error count rises if the compaction aborts, and the old files remain if it never starts.
 pub(super) fn rewrite(
     db: &Db,
     table: Table,
@@ -70,7 +70,8 @@ pub(super) fn rewrite(
     let mut options = CompactOptions::default();
     // Files on the last level may contain former values too.
     options.set_bottommost_level_compaction(BottommostLevelCompaction::Force);
-    // A file that only surrounds the range may have no key in it, and then rightly remains.
+    // Only files that begin inside the range must disappear. A file that spans the range may have
+    // no key in it, and may then remain.
     let begins_inside = |file: &LiveFile| {
         let first = file.start_key.as_deref();
         first.is_some_and(|first| &from[..] <= first && first < &to[..])

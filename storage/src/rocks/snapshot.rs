@@ -22,8 +22,9 @@ self_cell!(
     }
 );
 
-/// How often a rewrite looks whether the snapshots have ended, and the pause in between. While a
-/// voter is down, its leader nearly always has one: each attempt to reach it takes seconds.
+/// `LOOKS` is the maximum number of times that a rewrite checks whether the snapshots have ended;
+/// `LOOK_AGAIN` is the interval. While a voter is down, its leader nearly always holds a snapshot,
+/// because each attempt to reach the voter takes seconds.
 const LOOKS: u32 = 6_000;
 const LOOK_AGAIN: Duration = Duration::from_millis(10);
 
@@ -61,7 +62,8 @@ impl Snapshots {
         })
     }
 
-    /// Waits a minute for the end of the snapshots that exist now. Returns whether they have ended.
+    /// Waits up to a minute for the snapshots that exist now to end. Returns whether they have
+    /// ended.
     pub(super) fn outlast(&self) -> bool {
         let next = self.0.lock().next;
         for _ in 0..LOOKS {

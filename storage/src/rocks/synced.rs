@@ -1,11 +1,10 @@
-//! Marks in the write-ahead log (WAL) that name what was synced.
+//! Marks in the write-ahead log (WAL) that record how far it was synced.
 //!
-//! After a power failure, any part of the unsynced end of the WAL can be missing or full of
-//! zeros. RocksDB's point-in-time recovery then keeps everything before the first gap. But a
-//! gap in the synced part looks the same to RocksDB, and there it means that the disk has
-//! lost committed data. Therefore a mark follows each sync: it says up to which sequence
-//! number the WAL is synced. If a mark names more than what recovery would keep, the store
-//! is damaged.
+//! After a power failure, any part of the unsynced end of the WAL can be missing or full of zeros.
+//! RocksDB's point-in-time recovery then keeps everything before the first gap. But a gap in the
+//! synced part looks the same to RocksDB, and there it means that the disk has lost committed data.
+//! Therefore a mark follows each sync, with the sequence number up to which the WAL is synced. If a
+//! mark's number is beyond what recovery would keep, the store is damaged.
 //!
 //! Only the last sync can lack its mark, namely when the same failure destroys both.
 
@@ -29,7 +28,8 @@ pub(super) const HAS_MARKS: &[u8] = b"wal has sync marks";
 /// The key in RocksDB's default table of the position up to which the journal was synced: u64.
 pub(super) const JOURNAL_SYNCED: &[u8] = b"journal synced";
 
-/// The number of a mark, and its complement, which shows whether the mark is intact.
+/// Size in bytes of a mark's sequence number plus its bitwise complement, which shows whether the
+/// mark is intact.
 const NUMBERS: usize = 16;
 
 /// How much of a WAL file to read at once, in bytes.
@@ -37,10 +37,12 @@ const PIECE: u64 = 1024 * 1024;
 
 /// Syncs the WAL and marks what was synced.
 pub(super) struct Syncs {
-    /// Begins each mark. Random and secret, so that no stored message can look like a mark.
+    /// The prefix of each mark. It is random and secret, so that no stored message can look like a
+    /// mark.
     identity: Vec<u8>,
     marked: AtomicU64,
-    /// How far the journal is synced, and the last such position that was stored.
+    /// The position up to which the journal is synced. `journal_stored` is the last such position
+    /// that was stored.
     journal: OnceLock<Arc<AtomicU64>>,
     journal_stored: AtomicU64,
 }
@@ -79,7 +81,7 @@ impl Syncs {
         }
         let numbers = [synced.to_be_bytes(), (!synced).to_be_bytes()].concat();
         let mut mark = WriteBatch::default();
-        // Only the WAL contains log data, no table.
+        // `put_log_data` writes only to the WAL, not to any table.
         mark.put_log_data([&self.identity[..], &numbers].concat());
         let mut options = WriteOptions::default();
         options.set_sync(false);
@@ -142,8 +144,8 @@ fn last_mark_in(file: &mut impl Read, identity: &[u8]) -> io::Result<u64> {
     let mut piece = Vec::new();
     while file.by_ref().take(PIECE).read_to_end(&mut piece)? > 0 {
         for at in memmem::find_iter(&piece, identity) {
-            // RocksDB splits few records, at the ends of its blocks. Such a mark counts as
-            // missing, and the one before it still holds.
+            // Rarely, RocksDB splits a record at the end of a block. A split mark counts as
+            // missing, and the previous mark still applies.
             last = last.max(number(&piece[at + identity.len()..]).unwrap_or(0));
         }
         // A mark can begin in one piece and end in the next.

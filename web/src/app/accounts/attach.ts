@@ -1,4 +1,7 @@
-/** The return from a provider while a user is signed in: they attach it, or it signs somebody in. */
+/**
+ * Handles the redirect back from an identity provider: `finishAttaching` links the provider to the signed-in user's
+ * account, and `finishSignIn` signs somebody in.
+ */
 import { tell } from "../parts/popover.tsx";
 import { t } from "../preferences.ts";
 import { call, type SignedIn } from "./api.ts";

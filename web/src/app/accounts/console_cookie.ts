@@ -1,7 +1,13 @@
-/** Whoever leaves the app leaves the browser to others, so its console closes too. The console uses this as well. */
+/**
+ * Signs the browser out of the console when the user signs out of the app, because others may use the browser next. The
+ * console uses this module too.
+ */
 
 const DEADLINE_MS = 5_000;
-/** The node has not answered, so the cookie of the console may still be valid. */
+/**
+ * The `localStorage` key that is set while the node has not confirmed a sign-out, so the console's cookie may still be
+ * valid.
+ */
 const UNFINISHED = "folkmoot unfinished console sign-out";
 
 function note(isUnfinished: boolean): void {
@@ -9,7 +15,7 @@ function note(isUnfinished: boolean): void {
     if (isUnfinished) localStorage.setItem(UNFINISHED, "true");
     else localStorage.removeItem(UNFINISHED);
   } catch {
-    // The browser keeps nothing: only the call can close the console.
+    // The browser has no storage, so the sign-out depends on the request alone.
   }
 }
 
@@ -21,10 +27,10 @@ export function isConsoleLeft(): boolean {
   }
 }
 
-/** The console has a new cookie, or none. */
+/** Clears the record of an unfinished sign-out. Call it when the console's cookie has been replaced or removed. */
 export const consoleIsSettled = (): void => note(false);
 
-/** Ends the console of this browser, unless it is that of the user who `stays`. */
+/** Signs this browser out of the console, unless the console's session belongs to the user `stays`. */
 export async function leaveConsole(stays?: string): Promise<void> {
   const wasLeft = isConsoleLeft();
   const query = stays === undefined || wasLeft ? "" : `?unless=${stays}`;

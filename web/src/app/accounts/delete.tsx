@@ -1,4 +1,4 @@
-/** "Delete my account": what goes, what stays, and the password. */
+/** The dialog "Delete my account", which lists what is deleted and what stays, and asks for the password. */
 import { useState } from "react";
 import { DownloadData } from "../own/download.tsx";
 import { Icon } from "../parts/icon.tsx";

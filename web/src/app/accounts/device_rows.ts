@@ -1,7 +1,7 @@
 /** Joins the sessions of an account with the devices that have the user's keys. */
 import type { KeyDevice } from "../sdk.ts";
 
-/** As the node lists it. */
+/** A session of the account, as the node lists it. */
 export interface SignedInDevice {
   readonly id: string;
   readonly device: string;
@@ -9,7 +9,7 @@ export interface SignedInDevice {
   readonly current: boolean;
 }
 
-/** It has at least a session or keys. */
+/** A row in the list of devices. It has a session, encryption keys, or both. */
 export interface DeviceRow {
   readonly key: string;
   readonly name: string;
@@ -18,7 +18,10 @@ export interface DeviceRow {
   readonly keys: KeyDevice | undefined;
 }
 
-/** Each device with keys has a row of its own, whatever sessions the node names for them. */
+/**
+ * Pairs sessions with the devices that have keys. Each such device gets a row of its own, whatever session the node
+ * reports for it.
+ */
 export function deviceRows(sessions: readonly SignedInDevice[], devices: readonly KeyDevice[]): DeviceRow[] {
   const belongs = ({ isThis, session }: KeyDevice, { id, current }: SignedInDevice): boolean =>
     isThis || current ? isThis && current : session === BigInt(`0x${id}`);

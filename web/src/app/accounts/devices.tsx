@@ -14,7 +14,7 @@ import { type DeviceRow, deviceRows } from "./device_rows.ts";
 import { ago, Item, readDevices, useList } from "./list.tsx";
 import { words } from "./texts.ts";
 
-/** Names of conversations that still need new keys. */
+/** Maximum number of listed conversations that still need new keys. */
 const UNFINISHED_SHOWN = 5;
 
 export function Devices({ onClose }: { onClose: () => void }) {
@@ -34,11 +34,11 @@ export function Devices({ onClose }: { onClose: () => void }) {
     const loaded = await client.encryption().catch(notEnded);
     if ((await loaded.refresh().catch(notEnded)) !== "ready") return;
     for (const { id } of loaded.devices.filter((device) => !device.isThis && which(device))) {
-      // The SDK goes on with these, and the dialog lists them.
+      // "unfinished" is no failure: the SDK keeps working on the remaining conversations, and the dialog lists them.
       await loaded.endDevice(id).catch((error: Error) => error.name === "unfinished" || Promise.reject(error));
     }
   };
-  // The session first: if the keys then fail, their row stays.
+  // Ends the session before the keys. If removing the keys then fails, the device stays in the list.
   const end = ({ session, keys }: DeviceRow): void =>
     change(async () => {
       if (session !== undefined) await call("sign-in/sessions/end", { id: session.id });
@@ -107,7 +107,7 @@ export function Devices({ onClose }: { onClose: () => void }) {
   );
 }
 
-/** The conversation itself says what it waits for. */
+/** A link to a conversation that still needs new keys. The conversation itself explains what it waits for. */
 function Unfinished({ group, onOpen }: { group: string; onOpen: () => void }) {
   const title = useTitle(useConversation(group));
   const open = (): void => {

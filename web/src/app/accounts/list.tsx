@@ -9,13 +9,13 @@ import { problemOf, useWork } from "./form.tsx";
 import { words } from "./texts.ts";
 
 const MINUTE_MS = 60_000;
-/** Nodes note the use of a session only this exactly. */
+/** A more recent use is shown as "lately", because nodes record the use of a session only with this precision. */
 const LATELY_MS = 15 * MINUTE_MS;
 
 export const readDevices = async (): Promise<readonly SignedInDevice[]> =>
   (await call<{ sessions: SignedInDevice[] }>("sign-in/sessions")).sessions;
 
-/** Such as "3 days ago". */
+/** Formats a past time, such as "3 days ago". */
 export function ago(time: number): string {
   const age = Date.now() - time;
   if (age < LATELY_MS) return words().lately;
@@ -29,7 +29,7 @@ export function ago(time: number): string {
   return new Intl.RelativeTimeFormat(t.language).format(-Math.floor(count), unit);
 }
 
-/** A list that the node keeps. `change` reads it again afterwards. */
+/** Loads a list from the node. The returned `change` runs an update, and then reloads the list. */
 export function useList<T>(read: () => Promise<readonly T[]>, explain = problemOf) {
   const [turn, readAgain] = useReducer((turn: number) => turn + 1, 0);
   const { value: items, error } = useLoaded(read, turn);

@@ -4,14 +4,20 @@ import { problemOf, useWork } from "./form.tsx";
 import { goToProvider } from "./providers.ts";
 import { words } from "./texts.ts";
 
-/** Only the node's own words say what went wrong at a provider. */
+/**
+ * Returns the text for a failed sign-in at an identity provider. Except for well-known errors it quotes the node's
+ * message, which alone says what went wrong.
+ */
 export function providerProblem(error: unknown): string {
   const known = ["no_answer", "user_disabled", "too_many_requests", "link_ended"];
   const isKnown = !(error instanceof Refusal) || known.includes(error.name);
   return isKnown ? problemOf(error) : words().providerFailed(error.message);
 }
 
-/** Finishes a sign-in. A new account gets the kind and the end of the link in the address. */
+/**
+ * Finishes a sign-in at an identity provider. If the URL contains an invitation link, a new account gets that link's
+ * kind of user and its expiry.
+ */
 export function finishAtProvider(proof: object): Promise<SignedIn> {
   const link = /^#(?:\/|join=)?([^/=]*\.[^/=]*)(?:\/|$)/.exec(location.hash)?.[1];
   return call("sign-in/providers/finish", { ...proof, link });

@@ -1,11 +1,14 @@
-/** The answer of a provider that this tab has not asked for, as after Back, signs nobody in. */
+/**
+ * Tells the user who is still signed in after a provider's response that this tab did not request, as after the Back
+ * button. Such a response signs nobody in.
+ */
 import { useEffect } from "react";
 import { useChat } from "../chat.ts";
 import { useMe, useName } from "../names.ts";
 import { tell } from "../parts/popover.tsx";
 import { t } from "../preferences.ts";
 
-/** A person may have no name. */
+/** Maximum time to wait for the user's name, because a user may have none. */
 const NAME_WAIT_MS = 3_000;
 
 /** Says whose account is open, as soon as the name is known. */

@@ -1,23 +1,29 @@
 /**
- * Encrypts a user's unsent messages, files and drafts when a new password has ended their session. The node gives the key
- * only to a browser that is signed in, so their next sign-in brings it back. Each record is replaced where it is.
+ * Encrypts a user's unsent messages, files and drafts when a password change has ended their session. The node gives
+ * the key only to a signed-in browser, so the next sign-in restores them. Each record is encrypted in place.
  */
 import { decode, encode } from "../../../../client-sdk/web/src/outbox_records.ts";
 import { UNSENT_VALUES } from "../../../../client-sdk/web/src/store/store.ts";
 import { read, write } from "../account.ts";
 
-/** The key, while the user is signed in. The name of their store follows. */
+/**
+ * Prefix of the `localStorage` item that holds the encryption key while the user is signed in. The store's name is
+ * appended.
+ */
 const KEY = "folkmoot unsent key of ";
-/** Set while records may be encrypted. The name of the store follows. */
+/** Prefix of the `localStorage` item that exists while records may be encrypted. The store's name is appended. */
 const ENCRYPTED = "folkmoot encrypted unsent in ";
 const IV_BYTES = 12;
 
 /** The value under `ENCRYPTED`. It has the key until all records are encrypted, because the page may be closed meanwhile. */
 type Progress = { key?: string };
 type Bytes = Uint8Array<ArrayBuffer>;
-/** The first part is the record as JSON, and the others are its files. Some tables take their keys from `id`. */
+/**
+ * An encrypted record. The first part is the record as JSON, and the others are its files. `id` stays readable, because
+ * some tables use it as their key.
+ */
 type Encrypted = { id?: unknown; encrypted: Bytes[] };
-/** Stands for a file in that JSON. */
+/** The placeholder for a file in the JSON of an encrypted record. */
 type FilePart = { filePart: number; type: string; name?: string; lastModified: number };
 /** Returns the record that replaces this one, or undefined to delete it. */
 type Change = (record: unknown) => Promise<unknown>;
@@ -96,7 +102,7 @@ async function changeTables(database: string, tables: readonly string[], change:
   }
 }
 
-/** Changes the app's own drafts, the SDK's outbox and drafts, and the messages that wait for an upload. */
+/** Applies `change` to the app's own drafts, the SDK's outbox and drafts, and the messages that wait for an upload. */
 async function changeUnsent(store: string, change: Change): Promise<void> {
   const place = `drafts in ${store}`;
   const drafts = decode<[string, unknown][]>(localStorage.getItem(place) ?? "[]");
@@ -106,13 +112,16 @@ async function changeUnsent(store: string, change: Change): Promise<void> {
   await changeTables(`${store} files`, ["messages", "files"], change);
 }
 
-/** Keeps the key that a node has just sent, if any, for a session that ends at a later visit. Returns the latest key. */
+/**
+ * Stores the key that a node has just sent, if any, in case the session turns out to have ended at a later visit.
+ * Returns the latest key.
+ */
 export function keepUnsentKey(store: string, key: string | undefined): string | undefined {
   if (key !== undefined) write(KEY + store, key);
   return key ?? read(KEY + store);
 }
 
-/** Deletes the key at the end of a session. With `keyInUse`, that one stays until `encryptUnsent` has finished. */
+/** Deletes the stored key at the end of a session. `keyInUse`, if given, is kept until `encryptUnsent` has finished. */
 export function forgetUnsentKey(store: string, keyInUse: string | undefined): void {
   write(ENCRYPTED + store, keyInUse && ({ key: keyInUse } satisfies Progress));
   write(KEY + store, undefined);
@@ -120,7 +129,10 @@ export function forgetUnsentKey(store: string, keyInUse: string | undefined): vo
 
 export const hasEncryptedUnsent = (store: string): boolean => read(ENCRYPTED + store) !== undefined;
 
-/** Each tab calls it after its last write. If it fails, the next start of the app tries again. */
+/**
+ * Encrypts the unsent records of a store. Each tab calls it after its last write. If it fails, the next start of the
+ * app retries.
+ */
 export async function encryptUnsent(store: string, key: string): Promise<void> {
   await navigator.locks.request(ENCRYPTED + store, async () => {
     if (read(KEY + store) !== undefined) return; // the user has signed in again
@@ -135,7 +147,7 @@ export async function encryptUnsent(store: string, key: string): Promise<void> {
   });
 }
 
-/** Finishes what a page that was closed too early has begun. */
+/** Finishes any encryption that was interrupted because its page was closed. */
 export async function resumeEncryption(): Promise<void> {
   for (const name of Object.keys(localStorage).filter((name) => name.startsWith(ENCRYPTED))) {
     const { key } = read<Progress>(name) ?? {};
@@ -144,8 +156,8 @@ export async function resumeEncryption(): Promise<void> {
 }
 
 /**
- * Call it before a session opens the store. Returns false if it has deleted records, because the account has another key
- * now. If it rejects, the records wait for another attempt, and the store must stay closed.
+ * Decrypts the unsent records; call it before a session opens the store. Returns false if it deleted records because
+ * the account has another key now. If it rejects, the records wait for another attempt, and the store must stay closed.
  */
 export async function decryptUnsent(store: string, key: string | undefined): Promise<boolean> {
   if (!hasEncryptedUnsent(store)) return true;

@@ -34,11 +34,17 @@ import { UnfinishedAlerts } from "./unfinished.ts";
 import { useUpdates } from "./updates.ts";
 
 const BANNER_MS = 5_000;
-/** A tab in the background waits so long: the user may be reading the message in another one. */
+/** Delay before a background tab alerts, because the user may be reading the message in another tab. */
 const READ_ELSEWHERE_MS = 1_500;
-/** After a connection begins, the list catches up for this time. What it brings about threads is not new. */
+/**
+ * Time after connecting during which the list of conversations catches up. Thread replies that it reports meanwhile
+ * cause no alert.
+ */
 const CATCH_UP_MS = 3_000;
-/** An open group can count a reply so long before the list has its entry. It must not alert twice. */
+/**
+ * Maximum time by which an open group counts a reply before the list of conversations has its entry. The reply must not
+ * alert twice.
+ */
 const SAME_REPLY_MS = 2_000;
 
 async function isRinging(client: Chat["client"], group: string): Promise<boolean> {
@@ -46,11 +52,14 @@ async function isRinging(client: Chat["client"], group: string): Promise<boolean
   return call !== undefined && call.ringMs > 0 && "RTCPeerConnection" in globalThis;
 }
 
-/** Whether the user's settings for the conversation want a notification. `sizes` keeps the numbers of members, by group. */
+/**
+ * Whether the user's settings for the conversation ask for a notification. `sizes` caches the number of members of each
+ * group.
+ */
 async function isWanted({ client, me, openGroups }: Chat, news: News, sizes: Map<string, number>): Promise<boolean> {
   const { conversation, message, after, isMention, isInThread, unsureAfter } = news;
   const { group, peer, notify, muted } = conversation;
-  // A ring has its own card and notification.
+  // A ringing call has its own card and notification.
   if (message?.text === CALL_TEXT && (muted || (await isRinging(client, group)))) return false;
   const isBlocked = client.people.contacts.get(message?.sender ?? "").blocked;
   // An unread message among the saved ones is a reminder.
@@ -73,13 +82,13 @@ async function isWanted({ client, me, openGroups }: Chat, news: News, sizes: Map
   return wants(members, mentionsAll ? "all" : "nobody");
 }
 
-/** Calls `onNews` for each conversation in which something arrives. Returns the function that ends this. */
+/** Calls `onNews` for each conversation in which a message arrives. Returns a function that unsubscribes. */
 function watchNews({ client }: Chat, onNews: (news: News) => void): () => void {
   const byId = (list: readonly Conversation[]) => new Map(list.map((one) => [one.group, one]));
   let known = byId(client.conversations.list);
   let since = client.welcome && hlcMillis(client.welcome.stamp);
   let connectedAt = Date.now();
-  /** When an open group last counted a reply that the list did not have. */
+  /** For each open group, when it last counted a reply that the list of conversations did not have yet. */
   const countedAt = new Map<string, number>();
   const ends = [
     client.on("welcome", ({ stamp }) => {
@@ -110,7 +119,9 @@ function useAlerts(onBanner: (news: Alert) => void): void {
   const chat = useChat();
   useEffect(() => {
     const { client } = chat;
-    /** The groups about which the server is being asked. A lively one must not cause a question for each message. */
+    /**
+     * The groups for which a request to the server is pending. A busy group must not cause a request for each message.
+     */
     const asking = new Set<string>();
     const sizes = new Map<string, number>();
     const isOnScreen = (group: string): boolean => !isElsewhere(client) && routeNow().group === group;
@@ -122,7 +133,7 @@ function useAlerts(onBanner: (news: Alert) => void): void {
       const { group, name, peer } = first.conversation;
       const { notifications, isPushRefused, sound, banners } = preferencesNow();
       const notifiesInstead = client.away && notifications;
-      // With a subscription, the push service brings the same messages.
+      // With a push subscription, the push service already notifies about these messages.
       const hasWork = notifiesInstead ? isPushRefused || first.isAwaited : (sound || banners) && !isOnScreen(group);
       if (!hasWork || !(await isWanted(chat, first, sizes))) return;
       await chat.names.renewOwn();
@@ -173,7 +184,10 @@ function useAlerts(onBanner: (news: Alert) => void): void {
   }, [chat, onBanner]);
 }
 
-/** The quiet hours travel with the user. Each page says its zone only once, so that two devices do not take turns. */
+/**
+ * Moves the user's quiet hours to this device's time zone. Each page does so only once, so that two devices do not keep
+ * overwriting each other.
+ */
 function useOwnTimeZone(): void {
   const { client } = useChat();
   const { quietTime } = useNames();
@@ -215,7 +229,7 @@ function Banner({ news, onClose }: { news: Alert; onClose: () => void }) {
   const { group, peer, picture } = conversation;
   const chat = useChat();
   const { names } = chat;
-  // A banner does not outlast the text that it shows.
+  // Closes the banner when its message is edited or recalled.
   useEffect(() => {
     if (message === undefined) return;
     let isShown = true;

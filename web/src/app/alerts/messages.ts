@@ -1,13 +1,16 @@
-/** The messages behind alerts: those whose text the list lacks, those that edits make news, and their later changes. */
+/**
+ * Loads the messages that alerts are about: those whose text the list of conversations lacks, those to which an edit
+ * added a mention, and their later versions.
+ */
 import { readCurrent, readEditMentions, readNewestUnread } from "../../../../client-sdk/web/src/notify_messages.ts";
 import type { Chat } from "../chat.ts";
 import { inWords } from "../media/files.ts";
 import { hlcMillis, type LastLine, type Message } from "../sdk.ts";
 import type { News } from "./news.ts";
 
-/** Nobody reads more of a notification. */
+/** Maximum number of characters in a notification. Nobody reads more. */
 const TEXT_MOST = 500;
-/** The page remembers so many messages about whose edits it has alerted. */
+/** Maximum number of messages that the page remembers, so that their edits do not alert twice. */
 const EDITS_MOST = 1_000;
 
 export interface Line extends LastLine {
@@ -21,9 +24,12 @@ export interface Alert extends News {
   readonly message: Line | undefined;
   /** An edit has added the mention, so the user may have read the message. */
   readonly isEdit?: boolean;
-  /** The message is known not to be in the middle of being written. */
+  /** The message is known not to be streaming any more, or never to have been. */
   readonly isComplete?: boolean;
-  /** The user has seen the message while it was written. So it counts as read, and no push tells of its end. */
+  /**
+   * The user saw the message while it was streaming. It therefore counts as read, and no push notification announces
+   * its end.
+   */
   readonly isAwaited?: boolean;
 }
 
@@ -43,7 +49,10 @@ function toLine(message: Message): Line {
   };
 }
 
-/** Adds the message where the list does not have it. If that fails, the alert says only what kind of news there is. */
+/**
+ * Fetches the alert's message if the list of conversations did not have it. If that fails, the alert says only what
+ * kind of message arrived.
+ */
 export async function withMessage({ client, me }: Chat, news: Alert): Promise<Alert> {
   if (news.message !== undefined) return news;
   const message = await readNewestUnread(client, news.conversation.group, news).catch(() => undefined);
@@ -51,7 +60,7 @@ export async function withMessage({ client, me }: Chat, news: Alert): Promise<Al
   return { ...news, message: toLine(message) };
 }
 
-/** Undefined if the message no longer exists for the user. */
+/** Fetches the current version of a message. Returns undefined if it no longer exists for the user. */
 export async function currentLine({ client }: Chat, group: string, seq: number): Promise<Line | undefined> {
   if (!client.conversations.list.some((one) => one.group === group)) return undefined;
   const message = await readCurrent(client, group, seq);
@@ -65,7 +74,10 @@ export async function knownLine(chat: Chat, group: string, seq: number): Promise
   return message.recalled ? undefined : toLine(message);
 }
 
-/** Calls `onAlert` each time that a message for the user begins or grows on the screen. Returns the function that ends this. */
+/**
+ * Calls `onAlert` whenever a streamed message for the user begins or grows on the screen. Returns a function that
+ * unsubscribes.
+ */
 export function watchAwaited(
   chat: Chat,
   isOnScreen: (group: string) => boolean,
@@ -81,7 +93,9 @@ export function watchAwaited(
   });
 }
 
-/** Calls `listener` when a message of the group may have been edited or recalled. Returns the function that ends this. */
+/**
+ * Calls `listener` when a message in some group may have been edited or recalled. Returns a function that unsubscribes.
+ */
 export function onPossibleChange(chat: Chat, listener: (group: string) => void): () => void {
   const ends = [
     chat.client.on("bump", ({ group }) => listener(group)),
@@ -93,8 +107,8 @@ export function onPossibleChange(chat: Chat, listener: (group: string) => void):
 }
 
 /**
- * Calls `onAlert` when an edit mentions the user, and `onOwnEdit` when one of this device mentions somebody for the first
- * time. Returns the function that ends this.
+ * Calls `onAlert` when an edit mentions the user, and `onOwnEdit` when an edit from this device adds a mention. Returns
+ * a function that unsubscribes.
  */
 export function watchEditMentions(chat: Chat, onAlert: (alert: Alert) => void, onOwnEdit: () => void): () => void {
   const { client } = chat;

@@ -1,4 +1,4 @@
-/** Finds out from two states of the list of conversations what has just arrived. */
+/** Detects newly arrived messages (`News`) by comparing two states of the list of conversations. */
 import type { Conversation, LastLine } from "../sdk.ts";
 
 export interface News {
@@ -12,11 +12,17 @@ export interface News {
   readonly isForAll?: true;
   /** A thread that the user follows has a reply. */
   readonly isInThread: boolean;
-  /** Set if no count has grown: only the server knows whether an entry after this seq is a reply in an unread thread. */
+  /**
+   * Set if no unread count has grown. Only the server then knows whether an entry after this seq is a reply in an
+   * unread thread.
+   */
   readonly unsureAfter?: number;
 }
 
-/** `since`: the server's time from which on messages are new. The list arrives in parts, so only the time can tell. */
+/**
+ * Returns what has arrived in a conversation between two states. Messages count as new from the server time `since` on:
+ * the list arrives in parts, so only the time can tell.
+ */
 export function newsIn(now: Conversation, before: Conversation | undefined, since: number): News[] {
   const { last, unread, mentions, muted, threads = 0, threadMentions = 0 } = now;
   const about = { conversation: now, after: before?.last?.seq ?? 0 };
@@ -33,7 +39,7 @@ export function newsIn(now: Conversation, before: Conversation | undefined, sinc
   }
   if (last !== undefined && last.seq > about.after && last.time >= since && !last.recalled && unread > 0) {
     const isMention = mentions > (before?.mentions ?? 0);
-    // If several messages have arrived together, the last one need not be the one that passes the mute.
+    // If several messages have arrived together, the last one may not be the mention that overrides the mute.
     const onlyMentions = muted || now.notify === "mentions";
     const isUnsure = isMention && onlyMentions && unread - (before?.unread ?? 0) > mentions - (before?.mentions ?? 0);
     const forAll = (now.mentionsAll ?? 0) > (before?.mentionsAll ?? 0) && { isForAll: true as const };

@@ -1,4 +1,4 @@
-/** Shows above the list that the app is silent now. */
+/** An icon above the list of conversations that shows while "Do not disturb" is on. */
 import { useEffect, useState } from "react";
 import { useNames } from "../names.ts";
 import { IconButton } from "../parts/button.tsx";

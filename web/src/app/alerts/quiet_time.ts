@@ -3,7 +3,9 @@ import type { QuietTime } from "../sdk.ts";
 
 export const hasQuietHours = (quiet: QuietTime | undefined): boolean => quiet !== undefined && quiet.from !== quiet.to;
 
-/** Goes by the clock of this device. The hours may go past midnight. */
+/**
+ * Whether the user does not want to be disturbed at `now`, by this device's clock. The quiet hours may span midnight.
+ */
 export function isQuiet(quiet: QuietTime | undefined, now = new Date()): boolean {
   if (quiet === undefined) return false;
   const { from, to, until } = quiet;

@@ -1,4 +1,4 @@
-/** Makes notifications, also pushed ones, follow the edits, the end and the reading of their messages. */
+/** Updates or closes notifications, including pushed ones, when their messages are edited, removed or read. */
 import type { Conversation } from "../sdk.ts";
 
 /** The `data` of a notification. The service worker opens the group and the thread. */
@@ -17,7 +17,10 @@ type ReadText = (group: string, seq: number) => Promise<{ text: string; isEdited
 
 const subjectOf = ({ data }: Notification): Subject => ({ group: null, ...data });
 
-/** Revises the notification of a group, or all. One whose message cannot be read now stays for the next attempt. */
+/**
+ * Updates the notifications of `onlyGroup`, or of all groups. If a message cannot be read now, its notification stays
+ * until the next attempt.
+ */
 export async function reviseNotifications(
   notifier: Notifier,
   list: readonly Conversation[],

@@ -63,7 +63,7 @@ function QuietSettings() {
       names.setOwn({ quietTime });
     });
   const setEnd = (end: "from" | "to", minute: number): void => {
-    // While the user types, the field is empty for a moment, or has the time of the other one.
+    // While the user types, the field can briefly be empty, or equal the other field.
     if (!Number.isNaN(minute) && minute !== quiet.from && minute !== quiet.to) set({ [end]: minute });
   };
   const isPaused = quiet.until > Date.now();

@@ -11,7 +11,7 @@ const TONE_SECONDS = 0.35;
 
 let audio: AudioContext | undefined;
 
-/** Browsers allow sounds only if the page has prepared them during a tap or a key. */
+/** Creates the audio context. Browsers allow sound only if a page does this during a tap or a key press. */
 export function prepareSound(): void {
   if (audio !== undefined || !("AudioContext" in globalThis)) return;
   const prepared = new AudioContext();
@@ -24,7 +24,7 @@ export function prepareSound(): void {
 
 let users = 0;
 
-/** Lets the output run during this work. Does nothing on a page that the user has not touched. */
+/** Keeps the audio context running while `work` runs. Does nothing if the user has not interacted with the page yet. */
 export async function withOutput(work: (output: AudioContext) => Promise<unknown>): Promise<void> {
   const output = audio;
   if (output === undefined) return;

@@ -1,7 +1,10 @@
-/** Holds the alert about a streamed message back until the message has ended. The list of conversations does not say that. */
+/**
+ * Holds back the alert about a streamed message until the message is complete, which the list of conversations does not
+ * show.
+ */
 import type { Alert, Line } from "./messages.ts";
 
-/** Beyond this number, the oldest alert is dropped. */
+/** Maximum number of held alerts. Beyond it, the oldest is dropped. */
 const HELD_MOST = 100;
 
 export class UnfinishedAlerts {
@@ -27,7 +30,7 @@ export class UnfinishedAlerts {
   async complete(alert: Alert): Promise<Alert | undefined> {
     const { conversation, message } = alert;
     if (message === undefined || alert.isComplete) return alert;
-    // Already now, because the end can overtake the answer.
+    // Holds the alert before the request, because the message can end before the response arrives.
     const key = this.hold(alert);
     const now = await this.#read(conversation.group, message.seq).catch(() => message);
     const held = this.#held.get(key);
@@ -42,7 +45,7 @@ export class UnfinishedAlerts {
     return { ...held, message: now?.streaming === undefined && !message.streaming ? message : now, isComplete: true };
   }
 
-  /** A message of this group may have ended. Without a group, any may have. */
+  /** Releases the held alerts whose messages have ended, in `group` or, without it, in all groups. */
   check(group?: string): void {
     for (const alert of [...this.#held.values()]) {
       if (alert.conversation.group !== (group ?? alert.conversation.group)) continue;

@@ -23,7 +23,7 @@ function watchUpdates(chat: Chat, registration: ServiceWorkerRegistration, signa
   const { serviceWorker } = navigator;
   let hasWorker = serviceWorker.controller !== null;
   let isChosen = false;
-  /** Another tab has taken the new version. The worker keeps the files that this one still needs. */
+  /** Another tab has activated the new version. The service worker keeps the files that this tab still needs. */
   let isOutdated = false;
   let offered: ServiceWorker | null = null;
   const update = (): void => {
@@ -52,7 +52,7 @@ function watchUpdates(chat: Chat, registration: ServiceWorkerRegistration, signa
     }
     hasWorker = true;
   };
-  // Without a connection, the next one asks again.
+  // If the check fails while offline, it runs again after the next connect.
   const look = (): void => void registration.update().catch(() => {});
   offerWaiting();
   followInstalling();

@@ -1,4 +1,7 @@
-/** The ways from a conversation into a call: the buttons in its head, its banner, and the link in the line of a call. */
+/**
+ * The controls that start or join a call from a conversation: the buttons in its header, its banner, and the link in a
+ * call's message.
+ */
 import { useState } from "react";
 import { useConversation } from "../chat.ts";
 import { useMessage } from "../group/messages.ts";
@@ -33,7 +36,7 @@ export function CallButtons({ group }: { group: Group }) {
       </>
     );
   }
-  // The head of a phone has room for one button. In a group, the preview has the choice of the camera.
+  // On a phone, the header has room for only one button. In a group, the user chooses the camera in the preview.
   return (
     <>
       <CallButton
@@ -59,7 +62,7 @@ export function CallBanner({ group }: { group: Group }) {
   const phone = usePhone();
   const running = useCallIn(group);
   const isShown = useHasCalls() && group.lost === undefined && phone.current?.group.id !== group.id;
-  // Not all viewers of a large group shall ask who is in its call: the preview shows that.
+  // In a large group, only the preview asks who is in the call, so that not every viewer sends that request.
   const seq = isShown ? running?.seq : undefined;
   const whoIsIn = useWhoIsIn(group, useRunningCall(group, isLarge(group) ? undefined : seq));
   const start = useMessage(group, isLarge(group) ? seq : undefined);
@@ -82,7 +85,7 @@ export function CallAction({ group, camera, isRunning }: { group: Group; camera:
   const [hasCalls, mayCall] = [useHasCalls(), useMayCall(group)];
   const isOffered = isRunning ? hasCalls && group.lost === undefined && !group.watching : mayCall;
   if (!isOffered || phone.current?.group.id === group.id) return null;
-  // The other person has chosen the camera, so the user sees their picture first.
+  // It was the other person who chose video, so the user first sees their own picture in the preview.
   const open = (): void =>
     camera || isRunning ? phone.setPreview({ group: group.id, camera }) : attempt(() => phone.open(group, false));
   return (

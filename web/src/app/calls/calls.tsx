@@ -1,4 +1,7 @@
-/** Waits for calls, and has the bar of a voice message. The rest loads at the first ring or click. */
+/**
+ * Shows incoming and current calls, and the playback bar of a voice message. The screens of calls load at the first
+ * ring or click.
+ */
 import { Component, type ReactNode, Suspense } from "react";
 import { VoiceBar } from "../media/voice.tsx";
 import { lazyPart } from "../parts/lazy.ts";
@@ -11,7 +14,10 @@ const Incoming = lazyPart(() => import("./incoming.tsx"), "Incoming");
 const Preview = lazyPart(() => import("./preview.tsx"), "Preview");
 const CallScreen = lazyPart(() => import("./screen.tsx"), "CallScreen");
 
-/** A part that fails ends what it shows: no microphone may stay on without its buttons. */
+/**
+ * An error boundary that calls `onFailed` to end what the failed part showed: no microphone may stay on without its
+ * buttons.
+ */
 class Part extends Component<{ onFailed: () => void; children: ReactNode }, { hasFailed: boolean }> {
   override state = { hasFailed: false };
 

@@ -9,7 +9,7 @@ export type Problem = "refused" | "missing" | "busy";
 const KINDS = { microphone: "audioinput", camera: "videoinput", speaker: "audiooutput" } as const;
 const VOICE = { echoCancellation: true, noiseSuppression: true, autoGainControl: true };
 const PICTURE = { width: { ideal: 1280 }, height: { ideal: 720 }, frameRate: { ideal: 24 }, facingMode: "user" };
-/** The sound of the whole system would contain the voices of the call. */
+/** Constraints for screen sharing. System audio is excluded, because it would contain the voices of the call. */
 const SCREEN = { video: { height: { max: 1440 }, frameRate: { max: 15 } }, audio: true, systemAudio: "exclude" };
 
 export const canShareScreen = (): boolean => navigator.mediaDevices?.getDisplayMedia !== undefined;
@@ -22,7 +22,7 @@ function problemOf(error: unknown): Problem {
   return name === "NotReadableError" || name === "AbortError" ? "busy" : "refused";
 }
 
-/** Opens the device with this id, or else the usual one. */
+/** Opens the device with this id, or else the default device. */
 async function open(input: Input, id: string): Promise<MediaStreamTrack | undefined> {
   const wanted = { ...(input === "camera" ? PICTURE : VOICE), ...(id !== "" && { deviceId: { exact: id } }) };
   try {
@@ -30,7 +30,7 @@ async function open(input: Input, id: string): Promise<MediaStreamTrack | undefi
       await navigator.mediaDevices.getUserMedia({ [input === "camera" ? "video" : "audio"]: wanted })
     ).getTracks()[0];
   } catch (error) {
-    // A busy camera is still there, so its user does not expect the picture of another one.
+    // No fallback if the chosen camera is only busy: the user does not expect the picture of another camera.
     const isChosenCamera = input === "camera" && problemOf(error) === "busy";
     if (id === "" || isChosenCamera || problemOf(error) === "refused") throw error;
     return open(input, "");
@@ -40,7 +40,7 @@ async function open(input: Input, id: string): Promise<MediaStreamTrack | undefi
 export class Devices extends Emitter<{ change: undefined }> {
   readonly tracks: { [Source in Input | "screen" | "screenSound"]?: MediaStreamTrack | undefined } = {};
   readonly problems: { [Source in Input]?: Problem | undefined } = {};
-  /** The microphone stays open meanwhile, so that the first word after it is not lost. */
+  /** Whether the microphone is muted. It stays open meanwhile, so that the first word after unmuting is not lost. */
   isMuted = false;
   #all: readonly MediaDeviceInfo[] = [];
   readonly #choices = new LocalValues<{ id?: string | undefined }>("folkmoot call devices");
@@ -57,7 +57,7 @@ export class Devices extends Emitter<{ change: undefined }> {
     document.addEventListener("visibilitychange", returned, { signal });
   }
 
-  /** Browsers name the devices only after a permission. */
+  /** Lists the devices of one kind. Browsers reveal them only after the user has granted a permission. */
   list(kind: Kind): MediaDeviceInfo[] {
     return this.#all.filter((one) => one.kind === KINDS[kind] && one.deviceId !== "" && one.deviceId !== "default");
   }
@@ -74,12 +74,12 @@ export class Devices extends Emitter<{ change: undefined }> {
     this.#tell();
   }
 
-  /** Also while the browser asks the user. */
+  /** Whether an input is on. Also true while the browser is asking the user for permission. */
   isOn(input: Input): boolean {
     return this.#requests[input] !== undefined && this.problems[input] === undefined;
   }
 
-  /** Resolves when `tracks` or `problems` has the result. */
+  /** Opens an input. Resolves when `tracks` or `problems` has the result. */
   async turnOn(input: Input): Promise<void> {
     if (this.#closed.signal.aborted) return;
     const request = {};
@@ -95,7 +95,8 @@ export class Devices extends Emitter<{ change: undefined }> {
     } catch (error) {
       if (this.#requests[input] !== request) return;
       this.problems[input] = problemOf(error);
-      // Its button shows "off" now, so one that is plugged in later must not send without a click.
+      // The microphone's button now shows "off", so a microphone that is plugged in later must not send without a
+      // click.
       if (input === "microphone") this.isMuted = true;
     }
     await this.#readList();
@@ -108,14 +109,14 @@ export class Devices extends Emitter<{ change: undefined }> {
     this.#tell();
   }
 
-  /** Ending the mute also asks again for a microphone that has failed. */
+  /** Mutes or unmutes. Unmuting also retries a microphone that has failed. */
   setMuted(isMuted: boolean): void {
     this.isMuted = isMuted;
     if (!isMuted && !this.isOn("microphone")) void this.turnOn("microphone");
     this.#tell();
   }
 
-  /** Rejects if the system refuses, but not if the user does. */
+  /** Starts sharing the screen. Rejects if the operating system refuses, but not if the user does. */
   async shareScreen(): Promise<void> {
     const stream = await navigator.mediaDevices.getDisplayMedia(SCREEN).catch((error: Error) => {
       if (error.name !== "NotAllowedError" || error.message.includes("system")) throw error;
@@ -148,13 +149,16 @@ export class Devices extends Emitter<{ change: undefined }> {
     this.tracks[source] = undefined;
   }
 
-  /** Another microphone takes over. Another camera does not: it may show what the user does not want to show. */
+  /**
+   * Handles a lost device. Another microphone takes over, but not another camera, which may show what the user does not
+   * want to show.
+   */
   #lose(input: Input): void {
     if (input === "microphone") void this.turnOn(input);
     else this.turnOff(input);
   }
 
-  /** Changes to a microphone that was plugged in, if it is the chosen one, the system's, or the only one. */
+  /** Switches to a newly plugged-in microphone if it is the chosen one, the system's default, or the only one. */
   async #followPlugs(): Promise<void> {
     const wanted = (): string | undefined =>
       this.chosen("microphone") || this.#all.find(({ kind }) => kind === KINDS.microphone)?.groupId;

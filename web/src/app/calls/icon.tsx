@@ -1,4 +1,4 @@
-/** The symbols of calls. They stand apart from the others, which load at the start. */
+/** The icons of calls. They are separate from the other icons, which load at startup. */
 import type { ComponentProps } from "react";
 
 const PHONE =
@@ -36,7 +36,7 @@ export function CallIcon({ name, size = 20 }: { name: CallIconName; size?: numbe
 
 type ButtonProps = ComponentProps<"button"> & { icon: CallIconName; label: string };
 
-/** As `IconButton`. The class `call-button` makes it large and round. */
+/** Like `IconButton`, but with an icon of calls. The class `call-button` makes it large and round. */
 export function CallButton({ icon, label, className = "icon-button", ...rest }: ButtonProps) {
   return (
     <button type="button" className={className} aria-label={label} title={label} {...rest}>

@@ -1,4 +1,4 @@
-/** A call rings: a card that takes no focus and blocks nothing. */
+/** The card for an incoming call. It takes no focus and blocks nothing. */
 import { type RefObject, useEffect, useRef, useState } from "react";
 import { createPortal } from "react-dom";
 import { type CallInfo, readCallSummary } from "../../../../client-sdk/web/src/calls/read.ts";
@@ -24,11 +24,11 @@ import { useBrowserInCall } from "./tabs.ts";
 import { words } from "./texts.ts";
 import { playRing } from "./tones.ts";
 
-/** The app writes its own title whenever a count changes. */
+/** Interval at which the ring is put back into the page's title, which the app overwrites whenever a count changes. */
 const TITLE_MS = 500;
-/** It types nothing, and browsers have no other use for it. */
+/** The key that moves the focus to the card. It types nothing, and browsers have no other use for it. */
 const FOCUS_KEY = "F8";
-/** A user who is in another call has so long to accept. Then the caller gets the busy signal. */
+/** Time that a user who is in another call has to accept. Then the caller gets the busy signal. */
 const BUSY_AFTER_MS = 20_000;
 
 function useRingInTitle(text: string): void {
@@ -48,7 +48,10 @@ function useRingInTitle(text: string): void {
   }, [text]);
 }
 
-/** A page that nobody has touched may play no sound, and one in the background is not seen. */
+/**
+ * Shows a system notification for the call, because a page that nobody has touched cannot play sound, and one in the
+ * background is not seen.
+ */
 function useRingNotification(
   { group, seq }: CallInfo,
   title: string,
@@ -57,7 +60,8 @@ function useRingNotification(
   isWanted: boolean,
 ): void {
   const chat = useChat();
-  // Names can arrive later. Closing the first notification then could close the second too.
+  // Keeps the first texts, although names can arrive later: closing the first notification could close its replacement
+  // too.
   const texts = useRef({ title, body, caller }).current;
   useEffect(() => {
     const { title, body, caller } = texts;
@@ -71,12 +75,12 @@ function useRingNotification(
     });
     const end = async (): Promise<void> => {
       for (const one of (await (await shown)?.getNotifications({ tag })) ?? []) one.close();
-      // With a subscription, the push service tells of a missed call.
+      // With a push subscription, the push service reports the missed call.
       if (!preferencesNow().isPushRefused || isSeen()) return;
       const call = await readCallSummary(chat.client, group, seq);
       if (call && isMissed(call)) await showNotification(chat, caller, lineWords().missed, { group, seq });
     };
-    // The title and the card remain.
+    // If the notification fails, the page's title and the card still show the call.
     shown.catch(() => {});
     return () => void end().catch(() => {});
   }, [chat, group, seq, texts, isWanted]);
@@ -95,7 +99,10 @@ function useOpenModal(): Element | undefined {
   return modal;
 }
 
-/** Shows the card above everything, anew in each `modal`. Only the user leads the focus there. */
+/**
+ * Shows the card above everything else, again whenever `modal` changes. The card gets the focus only when the user
+ * moves it there.
+ */
 function useCard(modal: Element | undefined): RefObject<HTMLElement | null> {
   const card = useRef<HTMLElement>(null);
   // biome-ignore lint/correctness/useExhaustiveDependencies: the card is a new element inside each dialog
@@ -123,13 +130,13 @@ export function Incoming({ call }: { call: CallInfo }) {
   const modal = useOpenModal();
   const card = useCard(modal);
   const mayDisturb = !isQuiet(names.quietTime);
-  // Another device may have turned it on.
+  // Reloads the quiet time, because another device may have turned it on.
   useEffect(() => void names.renewOwn(), [names]);
   const isInCall = useBrowserInCall() || phone.current !== undefined;
   useEffect(() => (mayDisturb ? playRing(isInCall) : undefined), [mayDisturb, isInCall]);
   useEffect(() => {
     if (!isInCall || !isDirect(call.group)) return;
-    // If it fails, the ring ends by its time.
+    // If declining fails, the ring ends by its timeout.
     const timer = setTimeout(() => phone.rings.decline(call, { busy: true }).catch(() => {}), BUSY_AFTER_MS);
     return () => clearTimeout(timer);
   }, [phone, call, isInCall]);

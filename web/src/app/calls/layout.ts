@@ -1,15 +1,16 @@
-/** Which pictures of a call have room, and how they share it. This module needs no browser. */
+/** Decides which video tiles of a call fit on the screen, and how to arrange them. This module needs no browser. */
 import type { CallPerson } from "../../../../client-sdk/web/src/calls/types.ts";
 
 export interface Tile {
   readonly person: CallPerson;
-  /** The shared screen instead of the person. */
+  /** Whether the tile shows the person's shared screen instead of the person. */
   readonly screen: boolean;
 }
 
 /**
- * The tiles of the others: screens first, then people in the order in which they came. If they are more than `most`,
- * those stay who have spoken last, have raised a hand, or have a camera. `spoken`: seats, the latest first.
+ * Returns the tiles of the other participants: screens first, then people in the order in which they joined. Beyond
+ * `most` tiles, it prefers recent speakers, then raised hands, then cameras. `spoken` lists the seats that have spoken,
+ * the latest first.
  */
 export function tilesOf(others: readonly CallPerson[], spoken: readonly bigint[], most: number): Tile[] {
   const screens = others.filter(({ screen }) => screen).map((person) => ({ person, screen: true }));
@@ -20,7 +21,7 @@ export function tilesOf(others: readonly CallPerson[], spoken: readonly bigint[]
   return [...screens, ...people].slice(0, most);
 }
 
-/** The number of columns with which the tiles are largest. A tile may be cut down to 4 by 3. */
+/** The number of columns with which the tiles are largest. A tile may be cropped to 4:3. */
 export function columnsFor(tiles: number, width: number, height: number): number {
   const sizeWith = (columns: number): number => Math.min(width / columns / 4, height / Math.ceil(tiles / columns) / 3);
   let best = 1;

@@ -1,4 +1,4 @@
-/** The line of a call: among the messages, and in the list of conversations. */
+/** The line that summarizes a call, both among the messages and in the list of conversations. */
 import { type ReactNode, Suspense, useEffect, useState } from "react";
 import { readCallSummary } from "../../../../client-sdk/web/src/calls/read.ts";
 import { useChat } from "../chat.ts";
@@ -9,9 +9,12 @@ import { type CallSummary, type Conversation, type Group, isDirect, type LastLin
 import { CallIcon } from "./icon.tsx";
 import { outcomeOf } from "./outcome.ts";
 
-/** No server reports the end of a call in a group that is not open. Its row in the list asks this often. */
+/**
+ * Interval at which a row in the list of conversations polls its call. No server reports the end of a call in a group
+ * that is not open.
+ */
 const AGAIN_MS = 5_000;
-/** A group can be huge, so there each pause is this much longer than the one before. */
+/** Factor by which the polling interval grows each time, except in direct chats, because a group can be huge. */
 const SLOWER = 1.25;
 
 export function CallLine({ group, message, call }: { group: Group; message: Message; call: CallSummary }) {
@@ -40,7 +43,10 @@ export function CallLine({ group, message, call }: { group: Group; message: Mess
   );
 }
 
-/** Undefined until a server has answered, and if the message only has the text of a call. */
+/**
+ * Returns the summary of a call. Undefined until a server has answered, and if the message is no call but merely has
+ * the same text.
+ */
 function useSummary(id: string, seq: number): CallSummary | undefined {
   const chat = useChat();
   const { client } = chat;
@@ -67,7 +73,10 @@ function useSummary(id: string, seq: number): CallSummary | undefined {
   return live?.people ? live : read?.call;
 }
 
-/** `fallback`: the last line as that of any other message. */
+/**
+ * Shows a call as the last message in the list of conversations. `fallback` is the line as it would look for any other
+ * message.
+ */
 export function LastCall({
   conversation,
   last,

@@ -8,7 +8,10 @@ import { useMute } from "../group/muted.ts";
 import { useEvents } from "../hooks.ts";
 import { type Group, Role } from "../sdk.ts";
 
-/** Whether the node has calls. It stays so while the connection is lost, so that the buttons stay in their places. */
+/**
+ * Whether the node supports calls. The value is kept while the connection is lost, so that the buttons stay in their
+ * places.
+ */
 const hadCalls = new WeakMap<Chat, boolean>();
 
 export function useHasCalls(): boolean {
@@ -19,7 +22,10 @@ export function useHasCalls(): boolean {
   return hadCalls.get(chat) === true && "RTCPeerConnection" in globalThis;
 }
 
-/** Who may post may call, unless the owner has decided otherwise. */
+/**
+ * Whether the user may start a call in the group. Whoever may post may also call, unless the owner has decided
+ * otherwise.
+ */
 export function useMayCall(group: Group): boolean {
   const conversation = useConversation(group.id);
   const { blocked } = useContact(conversation?.peer ?? "");

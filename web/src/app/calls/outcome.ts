@@ -1,4 +1,4 @@
-/** What became of a call, in the words of its line. */
+/** Describes the outcome of a call, for the line that summarizes it. */
 import type { CallSummary } from "../sdk.ts";
 import { lineWords } from "./line_texts.ts";
 
@@ -21,7 +21,7 @@ function lengthInWords(ms: number): string {
   return minutes < 60 ? w.minutes(minutes) : w.hours(Math.floor(minutes / 60), minutes % 60);
 }
 
-/** For a user whom the call has rung. */
+/** Whether the user missed the call. Meaningful only if the call has rung this user. */
 export const isMissed = ({ own, busy }: CallSummary): boolean => own === undefined || (own === "declined" && !!busy);
 
 export function outcomeOf(call: CallSummary, { isCaller, isDirect, wasRung }: Reader): Outcome {

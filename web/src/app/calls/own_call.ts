@@ -15,7 +15,7 @@ import { playRinging, playSignal } from "./tones.ts";
 
 export interface Plan {
   readonly group: string;
-  /** The call to join. Without it, one begins. */
+  /** The seq of the call to join. Without it, a new call starts. */
   readonly seq?: number | undefined;
   readonly camera: boolean;
   readonly ring?: readonly string[] | undefined;
@@ -23,24 +23,27 @@ export interface Plan {
   readonly accepted?: Promise<boolean> | undefined;
   readonly isMuted?: boolean | undefined;
   readonly isSilent?: boolean | undefined;
-  /** Those of the preview, as the user has set them there. The call closes them. */
+  /** The devices from the preview, as the user has set them there. The call closes them. */
   readonly devices?: Devices | undefined;
 }
 
-/** `half` leaves room for the conversation, except on phones. */
+/** The size of the call's view. `half` leaves room for the conversation, except on phones. */
 export type Size = "bar" | "half" | "full";
 
 /** How long the devices of others ring. */
 const RING_MS = 45_000;
-/** In a larger call, people come without a tone. */
+/** Maximum number of seats at which a tone announces that somebody has joined. */
 const TONE_SEATS_MOST = 10;
-/** In a direct chat, these can mean a block, of which the user must not learn. */
+/** Error codes that, in a direct chat, can mean that the peer has blocked the user, which the user must not learn. */
 const SHUT_OUT: readonly number[] = [Code.Muted, Code.Forbidden, Code.Banned];
 
-/** A browser takes the lock back whenever the page is hidden. */
+/**
+ * Keeps the screen on until `until` aborts. Requests the wake lock repeatedly, because browsers release it whenever the
+ * page is hidden.
+ */
 function keepScreenOn(until: AbortSignal): void {
   const ask = async (): Promise<void> => {
-    // A weak battery is a reason to refuse.
+    // The browser may refuse, for example when the battery is low.
     const lock = document.hidden ? undefined : await navigator.wakeLock?.request("screen").catch(() => undefined);
     if (until.aborted) await lock?.release();
     else until.addEventListener("abort", () => void lock?.release());
@@ -63,7 +66,7 @@ export class OwnCall extends Emitter<{ change: undefined; ended: undefined }> {
   readonly group: Group;
   readonly isDirect: boolean;
   readonly devices: Devices;
-  /** How many pictures of others can arrive. */
+  /** Maximum number of video streams to receive from others. */
   readonly pictures = matchMedia(`${PHONE}, ${TOUCH}`).matches ? 8 : 16;
   /** Undefined until the call has begun at the server. */
   call: Call | undefined;
@@ -77,7 +80,7 @@ export class OwnCall extends Emitter<{ change: undefined; ended: undefined }> {
   readonly #speakers = new Speakers(() => this.setSilent(true));
   readonly #listeners: (() => void)[];
   readonly #hungUp = new AbortController();
-  /** Until when these users are rung from here. */
+  /** For each user whom this page rings, the time when the ringing ends. */
   readonly #rung = new Map<string, number>();
   #seats = 0;
   /** This device and somebody else were connected at the same time. */
@@ -104,7 +107,7 @@ export class OwnCall extends Emitter<{ change: undefined; ended: undefined }> {
     announce({ kind: "call", group: plan.group });
     holdCallLock(this.#hungUp.signal);
     keepScreenOn(this.#hungUp.signal);
-    // A reload hangs up, and a direct call has no way back.
+    // Asks before unloading: a reload hangs up, and a direct call cannot be rejoined.
     const askFirst = (event: Event): void => void (this.isDirect && event.preventDefault());
     addEventListener("beforeunload", askFirst, { signal: this.#hungUp.signal });
     for (const text of Object.values(words().microphoneProblem)) retract(text);
@@ -120,7 +123,7 @@ export class OwnCall extends Emitter<{ change: undefined; ended: undefined }> {
     return this.isDirect && this.#isCaller && this.call !== undefined && this.since === undefined && !isAnswered;
   }
 
-  /** Those who are rung from here, and have not come yet. */
+  /** The users whom this page is ringing, and who have not joined yet. */
   get rung(): string[] {
     return [...this.#rung].filter(([, until]) => until > Date.now()).map(([user]) => user);
   }
@@ -173,7 +176,7 @@ export class OwnCall extends Emitter<{ change: undefined; ended: undefined }> {
       devices.isMuted = isMuted;
       const asked = devices.turnOn("microphone");
       if (camera) void devices.turnOn("camera");
-      // Who joins can listen while the browser asks.
+      // A user who joins an existing call can listen while the browser asks for permission.
       if (seq === undefined) await asked;
     }
     if (this.isOver) return;
@@ -203,7 +206,10 @@ export class OwnCall extends Emitter<{ change: undefined; ended: undefined }> {
     this.#follow();
   }
 
-  /** The microphone serves one purpose at a time, in all tabs. A second tab in the same call is a second device. */
+  /**
+   * Hangs up or mutes when something else, in any tab, needs the microphone, which serves one purpose at a time. A
+   * second tab in the same call counts as a second device.
+   */
   #giveWay(use: AudioUse): void {
     if (use.kind === "call" && use.group !== this.group.id) {
       tell(words().otherTab);
@@ -227,14 +233,14 @@ export class OwnCall extends Emitter<{ change: undefined; ended: undefined }> {
   #follow(): void {
     const { call, devices } = this;
     if (this.isOver) return;
-    // The line knows of the end also while the connection is not there.
+    // The call's summary in the group shows the end even while the call's own connection is down.
     if (call !== undefined && (call.end !== undefined || this.#summary?.endedAt)) {
       void this.#explainEnd(call).then((text) => text !== undefined && tell(text));
       this.hangUp();
       return;
     }
     if (call !== undefined) this.#followPeople(call);
-    // After the user has unmuted it, the microphone is theirs to set.
+    // Once the user has unmuted the microphone, the end of a recording no longer changes it.
     if (!devices.isMuted) this.#isMutedToRecord = false;
     if (call !== undefined && call.maySend !== this.#maySend) {
       this.#maySend = call.maySend;
@@ -254,7 +260,10 @@ export class OwnCall extends Emitter<{ change: undefined; ended: undefined }> {
     this.emit("change", undefined);
   }
 
-  /** Otherwise the others would hear and see the user again, without a click, when the right to send returns. */
+  /**
+   * Turns off microphone, camera and screen. Otherwise the others would hear and see the user again, without a click,
+   * when the right to send returns.
+   */
   #stopSending(): void {
     this.#isMutedToRecord = false;
     this.devices.setMuted(true);

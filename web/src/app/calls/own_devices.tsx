@@ -1,4 +1,7 @@
-/** What the preview and the call both show of this device: its switches, its level, and the choice of devices. */
+/**
+ * Components that the preview and the call share: the switches for microphone and camera, the level meter, and the
+ * choice of devices.
+ */
 import { useEffect, useRef } from "react";
 import { useEvents } from "../hooks.ts";
 import { canChooseSpeaker, type Devices, type Kind } from "./devices.ts";
@@ -20,7 +23,7 @@ export function Video({ track, isMirrored = false }: { track: MediaStreamTrack; 
   return <video ref={video} className={isMirrored ? "is-mirrored" : undefined} autoPlay muted playsInline />;
 }
 
-/** Whether a camera looks at the user, who then expects a mirror. */
+/** Whether a camera faces the user, who then expects a mirrored picture. */
 export const facesUser = (track: MediaStreamTrack): boolean => track.getSettings().facingMode !== "environment";
 
 export function Switches({ devices, disabled = false }: { devices: Devices; disabled?: boolean }) {
@@ -28,7 +31,7 @@ export function Switches({ devices, disabled = false }: { devices: Devices; disa
   const w = words();
   const talks = devices.isOn("microphone") && !devices.isMuted;
   const shows = devices.isOn("camera");
-  // What is on can always be turned off.
+  // Even with `disabled`, a device that is on can be turned off.
   return (
     <>
       <CallButton
