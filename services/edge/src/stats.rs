@@ -36,11 +36,11 @@ pub struct EdgeStats {
     /// Gaps: pushes were replaced by the head because a queue was full, or because this
     /// node had missed entries.
     pub gaps: u64,
-    /// Counts and values that senders have sent through this edge.
+    /// Signals (counts and values) that were sent through this edge.
     pub signals: u64,
     /// Frames with signals that were queued for clients.
     pub signal_frames: u64,
-    /// Those that slow clients did not get.
+    /// Frames with signals that were dropped because the client was slow.
     pub dropped_signal_frames: u64,
     /// Tokens refused.
     pub refused_tokens: u64,
@@ -63,9 +63,10 @@ pub struct EdgeStats {
     pub bad_frames: u64,
     /// Encrypted messages that devices could not read, by the number of the `UnreadableReason`.
     pub unreadable_messages: [u64; UNREADABLE_REASONS],
-    /// From the proposal of a client's message to the answer.
+    /// Histogram of the time from the proposal of a client's message to its outcome.
     pub commit_times: Durations,
-    /// From the arrival at the sender's edge until this edge queues the message for its clients.
+    /// Histogram of the time from a message's arrival at the sender's edge until this edge queues
+    /// it for its clients.
     pub delivery_times: Durations,
 }
 

@@ -1,8 +1,8 @@
-//! The edge of the writer of a streamed message. It keeps the text, screens it, and gives it to the
-//! viewers as signals. `saves` brings it into the log.
+//! Handles a streamed message at its writer's edge: keeps the text, screens it, and sends it to the
+//! viewers as signals. `saves` stores it in the log.
 //!
-//! An edge may forget a text at any time: the writer then learns that it has 0 bytes, and sends all
-//! of it again.
+//! An edge may forget a text at any time: the writer then learns that the edge has 0 bytes, and
+//! sends the whole text again.
 
 mod saves;
 
@@ -25,21 +25,21 @@ use crate::signals::{publish_piece, text_so_far};
 use crate::state::Core;
 use crate::state::streams::{SharedStream, Stream, key_of};
 
-/// For how long a look at the writer's rights and at the state of the message holds.
+/// How long a check of the writer's rights and of the message's state stays valid.
 const CHECK_INTERVAL: Duration = Duration::from_millis(500);
 
-/// What a writer sends.
+/// A piece of text that a writer sends.
 #[derive(Clone, Copy)]
 pub(crate) struct Piece<'a> {
     pub(crate) offset: usize,
     pub(crate) text: &'a str,
     /// The id of the writer in the application; empty: unknown.
     pub(crate) subject: &'a str,
-    /// Applications have none.
+    /// The quota that is charged for the piece. `None` if the application is the writer.
     pub(crate) quota: Option<&'a UserQuota>,
 }
 
-/// Takes a piece. One without text only asks for the state.
+/// Adds a piece to a streamed message. A piece without text only queries the state.
 pub(crate) async fn append(
     core: &Arc<Core>,
     writer: Writer,
@@ -49,7 +49,8 @@ pub(crate) async fn append(
         let detail = format!("a streamed message can have at most {STREAM_TEXT_MAX} bytes");
         return Err(Fault::new(Code::TooLarge, detail));
     }
-    // Such an answer asks for no repetition, which would keep a silent writer's message going.
+    // Echo the writer's offset, so that it does not resend its text. A resend would keep a silent
+    // writer's message going.
     let unchanged = |state| appended(piece.offset, state);
     let shared = match core.streams.get(key_of(writer)) {
         Some(shared) => {
@@ -107,8 +108,8 @@ fn appended(length: usize, state: Streaming) -> Appended {
     }
 }
 
-/// Checks what the home checks of an edit: pieces never pass it. Returns the first seq that the
-/// writer may see.
+/// Checks the writer's rights as the home would for an edit, because pieces never reach the home.
+/// Returns the first seq that the writer may see.
 async fn check_writer(core: &Core, writer: Writer) -> Result<u64, Fault> {
     let Some(user) = writer.user else {
         return Ok(0);
@@ -132,7 +133,7 @@ async fn check_writer(core: &Core, writer: Writer) -> Result<u64, Fault> {
     }
 }
 
-/// As [`check_writer`]. The message of a writer who has lost the right to post is interrupted.
+/// Like [`check_writer`], but also interrupts the message if its writer has lost the right to post.
 async fn check_or_interrupt(core: &Arc<Core>, writer: Writer) -> Result<u64, Fault> {
     let checked = check_writer(core, writer).await;
     let has_lost_right = checked.as_ref().is_err_and(|fault| match fault.code {
@@ -142,13 +143,13 @@ async fn check_or_interrupt(core: &Arc<Core>, writer: Writer) -> Result<u64, Fau
         _ => false,
     });
     if has_lost_right {
-        // If this fails, the next check or the home does it.
+        // If this fails, the next check or the home interrupts the message.
         _ = Box::pin(interrupt(core, writer)).await;
     }
     checked
 }
 
-/// Ends a message with the text that viewers have got.
+/// Marks a message as interrupted, with the text that viewers have received.
 async fn interrupt(core: &Arc<Core>, writer: Writer) -> Result<(), Fault> {
     let stored = read_own(core, writer, 0).await?;
     if stored.state == Streaming::Writing {
@@ -166,8 +167,8 @@ async fn interrupt(core: &Arc<Core>, writer: Writer) -> Result<(), Fault> {
     Ok(())
 }
 
-/// Checks the writer's rights while no piece does, and once after the end: the home may have
-/// refused the last edit before this node knew the reason.
+/// Checks the writer's rights periodically while no piece triggers a check, and once more after the
+/// stream ends: the home may have refused the last edit before this node knew the reason.
 async fn watch_rights(core: &Arc<Core>, writer: Writer, shared: &SharedStream) {
     let mut is_open = true;
     while is_open {
@@ -212,7 +213,8 @@ fn open(
     Ok(shared)
 }
 
-/// Learns of a ban, a stop or a recall. The message itself is read only if its row has changed.
+/// Checks for a ban, a stop or a recall, at most once per [`CHECK_INTERVAL`]. The message itself is
+/// read only if its row has changed.
 async fn refresh(core: &Arc<Core>, writer: Writer, shared: &SharedStream) -> Result<(), Fault> {
     let (check_at, latest) = {
         let stream = shared.lock();
@@ -231,7 +233,8 @@ async fn refresh(core: &Arc<Core>, writer: Writer, shared: &SharedStream) -> Res
         let stored = read_own(core, writer, visible_from).await?;
         let mut stream = shared.lock();
         if stored.latest >= stream.stored.latest {
-            // Another edge has a writer, so the silence of this one interrupts nothing.
+            // The writer continues through another edge, so silence at this edge must not interrupt
+            // the message.
             if !stream.text.starts_with(&stored.content.text) {
                 stream.interrupt_at = now + STREAM_SILENCE;
             }
@@ -242,7 +245,8 @@ async fn refresh(core: &Arc<Core>, writer: Writer, shared: &SharedStream) -> Res
     Ok(())
 }
 
-/// Puts a piece into the text. A refused one changes nothing.
+/// Screens a piece, charges the quota, and adds the piece to the text. A refused piece changes
+/// nothing.
 fn take(core: &Core, writer: Writer, piece: Piece<'_>, stream: &mut Stream) -> Result<(), Fault> {
     let Some((before, after)) = stream.text.split_at_checked(piece.offset) else {
         return Err(Fault::new(Code::Invalid, "offset: is inside a character"));
@@ -252,7 +256,7 @@ fn take(core: &Core, writer: Writer, piece: Piece<'_>, stream: &mut Stream) -> R
     }
     let new_bytes = piece.text.strip_prefix(after).unwrap_or(piece.text).len();
     let text = [before, piece.text].concat();
-    // What the application writes in its own name is never judged.
+    // Text that the application writes in its own name is never moderated.
     let screened = match &core.options.moderation {
         Some(service) if writer.user.is_some() => service.screen_unfinished(writer.group, &text)?,
         _ => Screened::whole(&text),
@@ -276,16 +280,19 @@ fn take(core: &Core, writer: Writer, piece: Piece<'_>, stream: &mut Stream) -> R
     Ok(())
 }
 
-/// Forgets the text of a message that its writer finishes. Returns the bytes that they have paid for.
+/// Forgets the text of a message that its writer finishes. Returns the number of bytes already
+/// charged to the writer's quota.
 pub(crate) async fn finish(core: &Arc<Core>, writer: Writer) -> usize {
     let shared = core.streams.get(key_of(writer));
-    // The home gives the answer, because the edit may repeat one that it has accepted.
+    // Ignore the result and let the home decide, because the edit may be a retry of one that the
+    // home has accepted.
     _ = check_or_interrupt(core, writer).await;
     core.streams.remove(key_of(writer));
     shared.map_or(0, |shared| shared.lock().text.len())
 }
 
-/// As [`folkmoot_ports::streamed::StreamPort::leave_stream`].
+/// Handles a writer's leaving: forgets the text if the message has ended, and otherwise schedules
+/// its interruption. See [`folkmoot_ports::streamed::StreamPort::leave_stream`].
 pub(crate) fn leave(core: &Core, writer: Writer, has_ended: bool) {
     if has_ended {
         core.streams.remove(key_of(writer));
@@ -343,7 +350,7 @@ pub(crate) async fn stop(
         None => None,
     };
     let visible_from = authority.map_or(0, |authority| authority.visible_from);
-    // A second attempt follows a save that came first. Saves are seconds apart.
+    // Try twice, because the first attempt can conflict with a save. Saves are seconds apart.
     for _ in 0..2 {
         let stored = StreamedMessage::read(&*core.cluster_port, group, seq, visible_from).await?;
         if !stored.state.is_open() {

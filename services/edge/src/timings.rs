@@ -9,14 +9,15 @@ use folkmoot_wire::proto::{Outcome, SealedEntry, outcome};
 use folkmoot_wire::{Fault, MessageId};
 
 const BUCKETS: usize = Durations::BOUNDS_MS.len() + 1;
-/// A message that has waited for an unreachable home counts with this time, not with hours.
+/// Upper limit for a recorded delivery time, so that a message that has waited for an unreachable
+/// home does not count with hours.
 const DELIVERY_MAX: Duration = Duration::from_secs(60);
 
 /// A histogram of durations since the start.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Durations {
-    /// For each bound, the durations that reach it and exceed the one before. The last bucket
-    /// counts those above all bounds.
+    /// For each bound in `BOUNDS_MS`, the number of durations up to that bound and above the
+    /// previous one. The last bucket counts those above all bounds.
     pub buckets: [u64; BUCKETS],
     /// The sum of all durations, in milliseconds.
     pub sum_ms: u64,
@@ -74,7 +75,7 @@ impl Timings {
         }
     }
 
-    /// Counts the new entries among the answers to one call, which took `duration`.
+    /// Records `duration` as the commit time of each new entry among the results of one call.
     pub(crate) fn committed(&self, results: &[Result<Outcome, Fault>], duration: Duration) {
         let mut count = 0;
         for outcome in results.iter().flatten() {
@@ -88,8 +89,8 @@ impl Timings {
         self.commits.add(duration, count);
     }
 
-    /// Counts one push to the clients of a group. Its first entry has waited longest, and its id
-    /// says when it arrived at the sender's edge.
+    /// Records the delivery time of one push to the clients of a group. Uses the first entry, which
+    /// has waited longest. Its id says when it arrived at the sender's edge.
     pub(crate) fn delivered(&self, entries: &[SealedEntry]) {
         spans::reached(spans::DELIVER, entries);
         let header = entries.first().and_then(|entry| entry.decode_header().ok());

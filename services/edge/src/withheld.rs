@@ -1,8 +1,8 @@
-//! Removes encrypted conversations from what a session without the feature `encrypted` gets: released
-//! clients fail on their ids.
+//! Removes encrypted conversations from everything that is sent to a session without the feature
+//! `encrypted`, because released clients fail on their ids.
 //!
-//! Every reply passes here in `PendingRequest`, and every push in `Outbound`, so a handler need not
-//! think of it. Tokens for pages stay as they are, because clients do not read them.
+//! `PendingRequest` filters every reply and `Outbound` every push, so handlers need not do it. Page
+//! tokens stay as they are, because clients do not read them.
 
 use bytes::Bytes;
 use folkmoot_wire::proto::server_frame::Body;
@@ -11,7 +11,8 @@ use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, Fault, GroupId};
 use prost::Message;
 
-/// The answer to a request that names an encrypted conversation.
+/// The error for a request that names an encrypted conversation, if the client does not support
+/// encryption.
 pub(crate) fn refusal() -> Fault {
     Fault::new(
         Code::Forbidden,
@@ -27,7 +28,8 @@ fn hides_row(row: &Row) -> bool {
     matches!(RowKey::from_slice(&row.key), Ok(RowKey::Listed(group)) if group.is_encrypted())
 }
 
-/// What remains of an encoded push of a group. Only those of a self group can name other groups.
+/// Removes encrypted conversations from an encoded push about `group`. Returns `None` if nothing
+/// remains. Only the pushes of a self group can name other groups.
 pub(crate) fn filter_push(group: &GroupId, frame: Bytes) -> Option<Bytes> {
     if group.self_user().is_none() {
         return (!group.is_encrypted()).then_some(frame);
@@ -39,8 +41,8 @@ pub(crate) fn filter_push(group: &GroupId, frame: Bytes) -> Option<Bytes> {
     (!is_empty).then(|| frame.encode_to_vec().into())
 }
 
-/// Removes encrypted conversations from a body. There is no default arm, so the compiler asks about
-/// each new one.
+/// Removes encrypted conversations from a body. There is no default arm, so that the compiler
+/// forces a decision for each new kind of body.
 #[allow(clippy::match_same_arms, reason = "each arm has its own reason")]
 pub(crate) fn filter(body: &mut Body) {
     match body {
@@ -103,7 +105,7 @@ pub(crate) fn filter(body: &mut Body) {
         | Body::NotesChanged(_)
         | Body::ThreadsChanged(_)
         | Body::KeysChanged(_) => {}
-        // These name no group, or have passed here before.
+        // These name no group, or have already been filtered.
         Body::Error(_)
         | Body::Pong(_)
         | Body::Sent(_)
@@ -152,7 +154,8 @@ fn filter_own(own: &mut OwnStates) {
         let Some(value) = &mut state.value else {
             continue;
         };
-        // The user must still learn of a decision of the moderators. It appears as one about the person.
+        // The user must still learn of a moderators' decision in an encrypted conversation, so it
+        // is presented as a decision about the user.
         for case in value
             .notices
             .iter_mut()

@@ -7,7 +7,7 @@ use async_trait::async_trait;
 use folkmoot_cluster::{Cluster, Opaque};
 use folkmoot_wire::{Fault, UserId};
 
-/// The parts of a node that have the data of people.
+/// The parts of a node that hold personal data.
 pub struct Host {
     pub cluster: Opaque<Arc<Cluster>>,
     pub services: Arc<dyn Services>,

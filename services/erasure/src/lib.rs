@@ -1,4 +1,5 @@
-//! The end of an erasure: its note in the backup, the purge on every node, and the certificate.
+//! Completes the erasure of a person: notes it in the backup, purges the files of every node, and
+//! writes the certificate.
 
 mod host;
 mod local;
@@ -29,16 +30,17 @@ pub use local::Purged;
 use local::{LocalPurges, Question, reason};
 pub use repeated::RepeatedRemovals;
 
-/// The topic that asks a node whether it has purged its files since a sweep.
+/// The topic of the request that asks a node whether it has purged its files since a sweep.
 const PURGED: &str = "erasure_purged";
 /// The action of a certificate in the audit log.
 const CERTIFICATE: &str = "person.erased";
 /// How long a sweep waits for the backup.
 const BACKUP_WAIT: Duration = Duration::from_secs(5);
-/// Most notes that a node remembers. Beyond it, it writes them again.
+/// Maximum number of people whom a node remembers having noted in the backup. Beyond it, the node
+/// forgets them and writes their notes again.
 const NOTED_MAX: usize = 10_000;
 
-/// What a certificate does not cover.
+/// The data that remains after an erasure, as listed in its certificate.
 const STAYS: [&str; 7] = [
     "the random id, with the times of its entries, its reactions and its votes",
     "what others wrote, quoted or forwarded, also the name in their @mentions",
@@ -48,13 +50,13 @@ const STAYS: [&str; 7] = [
     "backups, until they expire",
     "what has left the cluster: devices, hooks, exports, logs, and the disks of removed nodes",
 ];
-/// The same in a cluster with an archive.
+/// The item that is added to [`STAYS`] in a cluster with an archive.
 const STAYS_IN_ARCHIVE: &str = "former objects of the archive, for about seven weeks";
 
 /// What an erasure whose sweep has ended still waits for.
 #[derive(Debug, Default, Serialize)]
 pub struct Status {
-    /// By the number of the node.
+    /// The progress of each node's purge, by node id.
     pub nodes: BTreeMap<u32, Purged>,
     /// Why the backup lacks the note of the erasure.
     pub backup_error: Option<String>,
@@ -71,7 +73,8 @@ pub struct Erasures {
 }
 
 impl Erasures {
-    /// Answers sweeps and other nodes from now on. The node must also [`run`](Self::run) it.
+    /// Creates the service, which from now on answers sweeps and other nodes. The node must also
+    /// [`run`](Self::run) it.
     pub fn new(node: &Arc<Host>, audit: &Arc<AuditLog>, backups: &Arc<Backups>) -> Arc<Self> {
         let erasures = Arc::new(Self {
             node: Arc::clone(node),
@@ -94,12 +97,14 @@ impl Erasures {
         self.local.run().await;
     }
 
-    /// Lets this node purge its files after these sweeps: each is a person and the time of its end.
+    /// Schedules a purge of this node's files for these sweeps. Each is given as the person and the
+    /// time at which the sweep ended.
     pub(crate) fn purge_here(&self, sweeps: &[(UserId, u64)]) -> Result<(), StoreError> {
         self.local.note_all(sweeps)
     }
 
-    /// Asks all nodes about an erasure whose sweep has ended. Those that have not purged will.
+    /// Asks all nodes about an erasure whose sweep has ended. The request also schedules a purge on
+    /// each node that has not purged yet.
     pub async fn status(&self, user: UserId, sweep: &SweepValue) -> Status {
         let question = Question {
             user: user.to_string(),
@@ -127,7 +132,7 @@ impl Erasures {
         Ok(sweep.filter(|sweep| sweep.erases).ok_or(Code::NotFound)?)
     }
 
-    /// Returns whether a backup has the note.
+    /// Writes the note of an erasure to the backup. Returns whether a backup has the note.
     async fn write_note(&self, user: UserId) -> Result<bool, Fault> {
         let written = self.backups.note_erasure(user, BACKUP_WAIT);
         let written = written.await;
@@ -143,7 +148,8 @@ impl Erasures {
     }
 }
 
-/// Fails while a message of the person has a copy that no hold covers: a purge would leave it.
+/// Fails while a copy of one of the person's messages, made for a legal hold, is no longer covered
+/// by any hold: a purge would leave that copy behind.
 async fn require_no_released_copies(port: &dyn ClusterPort, user: UserId) -> Result<(), Fault> {
     let placement = port.placement();
     let Some(retention) = placement.state().retention.clone() else {
@@ -181,7 +187,8 @@ impl ErasureProof for Erasures {
         let sweep = self.sweep_of(user).await?;
         let placement = self.node.cluster.view.placement();
         let holds = placement.state().retention.as_ref();
-        // A restore to a time before the hold would erase what it must keep.
+        // Do not write the note yet: a restore to a time before the hold would then erase what the
+        // hold must keep.
         if sweep.ended_ms == 0 && holds.is_some_and(|holds| holds.holds_user(&user)) {
             return Err(Fault::new(Code::Busy, "a hold names this person"));
         }
@@ -198,7 +205,7 @@ impl ErasureProof for Erasures {
         let Some(purged_ms) = times.collect::<Option<BTreeMap<u32, u64>>>() else {
             return Ok(None);
         };
-        // Again, because the backup may have begun or moved since.
+        // Write the note again, because the backup may have been set up or moved since.
         let is_noted = self.write_note(user).await?;
         let mut stays = STAYS.to_vec();
         if setting_of(self.node.cluster.view.placement().state()).is_some() {

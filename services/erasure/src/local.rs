@@ -1,6 +1,6 @@
-//! Purges the files of this node after erasures. The node notes each erasure that it is asked about,
-//! and confirms it after a purge that began later. So no clocks are compared, and a node that was
-//! away needs no list of what it has missed.
+//! Purges the files of this node after erasures. The node records each erasure that it is asked
+//! about, and confirms it after a purge that began later. So no clocks are compared, and a node
+//! that was offline needs no list of what it has missed.
 
 use std::collections::BTreeSet;
 use std::hash::{DefaultHasher, Hash, Hasher};
@@ -17,13 +17,14 @@ use tokio::time::{Instant, sleep, sleep_until};
 
 use crate::host::Host;
 
-/// Most erasures that one purge confirms. Further ones wait for the next.
+/// Maximum number of erasures that one purge confirms. Further ones wait for the next purge.
 const ERASURES_MAX: usize = 100_000;
-/// The pause after a failed step. It doubles up to this part of `purge_every`.
+/// The first pause after a failed step. It doubles up to `purge_every` divided by `RETRIES`.
 const RETRY: Duration = Duration::from_millis(500);
 const RETRIES: u32 = 24;
 
-/// Names a sweep that has ended. A repeated sweep needs another purge.
+/// Asks a node whether it has purged after a sweep. The end time identifies the sweep, because a
+/// repeated sweep needs another purge.
 #[derive(Serialize, Deserialize)]
 pub(super) struct Question {
     pub(super) user: String,
@@ -34,9 +35,9 @@ pub(super) struct Question {
 #[derive(Debug, Default, Serialize, Deserialize)]
 #[serde(default)]
 pub struct Purged {
-    /// When its files were clean, in milliseconds since 1970. `None`: not yet.
+    /// When the node finished purging its files, in milliseconds since 1970. `None`: not yet.
     pub purged_ms: Option<u64>,
-    /// Why not.
+    /// Why the node has not finished purging yet.
     pub detail: String,
 }
 
@@ -47,7 +48,8 @@ pub(super) struct LocalPurges {
     detail: Mutex<String>,
 }
 
-/// The text of a code is meant for clients, and would mislead an operator.
+/// Describes a fault for an operator. Prefers the detail, because the code's own text is meant for
+/// clients and would mislead.
 pub(super) fn reason(fault: Fault) -> String {
     match fault.detail.is_empty() {
         true => fault.to_string(),
@@ -74,7 +76,8 @@ impl LocalPurges {
         self.look_up(erasure).map_err(|error| store_fault(&error))
     }
 
-    /// Notes erasures durably, because nobody may ask about them. One purge serves them all.
+    /// Durably records erasures that need a purge, because possibly no node will ask about them.
+    /// One purge serves them all.
     pub(super) fn note_all(&self, sweeps: &[(UserId, u64)]) -> Result<(), StoreError> {
         let (store, mut batch) = (&self.node.cluster.store, Batch::new());
         for (user, ended_ms) in sweeps {
@@ -86,8 +89,9 @@ impl LocalPurges {
         store.sync()
     }
 
-    /// Changes whenever a shard gets other replicas. A new replica can receive old commands from a
-    /// leader that has not purged yet. Another release may hash differently, which only costs a purge.
+    /// Returns a hash that changes whenever a shard's replicas change. That requires another purge,
+    /// because a new replica can receive old commands from a leader that has not purged yet.
+    /// Another release may hash differently, which only costs a purge.
     fn replicas_hash(&self) -> [u8; 8] {
         let (placement, mut hasher) = (self.node.cluster.view.placement(), DefaultHasher::new());
         for shard in placement.shards() {
@@ -98,7 +102,8 @@ impl LocalPurges {
 
     fn look_up(&self, erasure: Vec<u8>) -> Result<Purged, StoreError> {
         let store = &self.node.cluster.store;
-        // In this order, a purge that ends between the two reads causes no second one.
+        // Read the waiting key first, so that a purge that ends between the two reads causes no
+        // second one.
         let waiting = keys::node::waiting_erasure(&erasure);
         let is_noted = store.get(Table::Node, &waiting)?.is_some();
         let purged = store.get(Table::Node, &keys::node::purged_erasure(&erasure))?;
@@ -138,7 +143,8 @@ impl LocalPurges {
         }
     }
 
-    /// Returns the number of erasures that it has confirmed.
+    /// Purges the store, the search index and the uploads for the waiting erasures. Returns the
+    /// number of erasures that it has confirmed.
     async fn purge(&self) -> Result<usize, StoreError> {
         let cluster = &self.node.cluster;
         let (store, (from, to)) = (&cluster.store, keys::node::waiting_erasures());
@@ -180,7 +186,8 @@ impl LocalPurges {
     }
 }
 
-/// The time in the note of a purge, if the replicas are still those of its start.
+/// Returns the time in the stored record of a purge, if the hash of the replicas is still the same
+/// as at the start of that purge.
 fn confirmed_ms(note: &[u8], replicas: [u8; 8]) -> Option<u64> {
     let (time, then) = note.split_first_chunk::<8>()?;
     (then == replicas.as_slice()).then_some(u64::from_be_bytes(*time))

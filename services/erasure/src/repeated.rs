@@ -27,7 +27,8 @@ use tokio::time::{Instant, sleep};
 
 use crate::Erasures;
 
-/// The time between two looks at the sweeps, and between two lines in the log.
+/// Interval between checks of the sweeps' progress. `LOG_EVERY` is the interval between warnings in
+/// the log.
 const LOOK_EVERY: Duration = Duration::from_millis(250);
 const LOG_EVERY: Duration = Duration::from_secs(10);
 
@@ -88,7 +89,8 @@ impl RepeatedRemovals {
         }))
     }
 
-    /// Returns when the node may serve. After an interruption, the next start continues.
+    /// Repeats the erasures, and returns when the node may serve. After an interruption, the next
+    /// start continues.
     pub async fn run(&self, cluster: &Cluster, erasures: &Erasures) -> anyhow::Result<()> {
         if !self.changes.is_empty() {
             tokio::select! {
@@ -124,14 +126,16 @@ impl RepeatedRemovals {
             ended = self.erase_all(&*cluster.cluster_port) => ended,
             why = cluster.failed() => anyhow::bail!("the node stopped: {why}"),
         };
-        // The restore has written the former values too, also if it has replayed a whole erasure.
-        // That one has its certificate, so no sweep asks for a purge.
+        // Request a purge explicitly: the restore has also written the values from before the
+        // erasure, even if it has replayed the whole erasure. Such an erasure already has its
+        // certificate, so no sweep asks for a purge.
         let noted = erasures.purge_here(&ended);
         noted.context("cannot note the erasures in the store")?;
         remove(&self.file)
     }
 
-    /// Returns the people whose sweep has ended, each with that time.
+    /// Erases all listed people, and waits for their sweeps. Returns those whose sweep has ended,
+    /// each with the time of its end.
     async fn erase_all(&self, port: &dyn ClusterPort) -> Vec<(UserId, u64)> {
         let mut ended = Vec::new();
         let (mut left, mut logged) = (self.people.clone(), Instant::now());
@@ -164,7 +168,7 @@ impl RepeatedRemovals {
 /// Begins the erasure if necessary. Fails until the sweep has done what it can do now. Returns the time
 /// of its end, if it has ended.
 async fn check_erased(port: &dyn ClusterPort, user: UserId) -> Result<Option<u64>, Fault> {
-    // The person, or even their region, may be younger than the restored time.
+    // The person, or even their region, may have been created after the restored time.
     let home = user.self_group();
     let has_home = (port.placement().shard_of_slot(home.region(), home.slot())).is_some();
     if !has_home {
@@ -183,7 +187,8 @@ async fn check_erased(port: &dyn ClusterPort, user: UserId) -> Result<Option<u64
     }
     let (reached, placement) = (sweep.progress.unwrap_or_default(), port.placement());
     let holds = placement.state().retention.as_ref();
-    // Neither ends while the node waits. The progress can be older than the end of a hold.
+    // Do not wait for red packets or holds: neither ends while the node waits. Check the hold
+    // itself, because the sweep's progress can be older than the end of a hold.
     match reached.waits_for() {
         SweepWait::Packets => Ok(None),
         SweepWait::Hold if reached.detail == KEEPS_ITEMS => Ok(None),
@@ -195,7 +200,8 @@ async fn check_erased(port: &dyn ClusterPort, user: UserId) -> Result<Option<u64
     }
 }
 
-/// Also erases somebody who was the last owner at the restored time: the machine can make a new one.
+/// Begins the erasure of a person, even one who was the last owner at the restored time: an
+/// operator on the node's machine can appoint a new owner.
 async fn erase(port: &dyn ClusterPort, user: UserId) -> Result<(), Fault> {
     if role_record(port.placement().state(), &user.to_bytes()).is_some() {
         access::change(port, user, Change::Disable, By::Machine).await?;

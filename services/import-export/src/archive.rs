@@ -28,13 +28,15 @@ struct Item {
     is_taken: AtomicBool,
 }
 
-/// Only listed files can be read, so a path in a record never leads out of the archive.
+/// The index of an archive's files. Only indexed files can be read, so a path in a record never
+/// leads out of the archive.
 #[derive(Default)]
 pub(crate) struct Archive {
     zip: Option<ZipArchive<SharedFile>>,
     single_file: Option<PathBuf>,
     items: BTreeMap<String, Item>,
-    /// What nobody can read: links, and the files outside the folder that was entered.
+    /// Paths that cannot be read: symbolic links, and the files outside the folder that `enter`
+    /// chose.
     out_of_reach: Vec<String>,
 }
 
@@ -77,7 +79,8 @@ impl Archive {
     pub(crate) fn of_zip(file: File) -> anyhow::Result<Self> {
         let (file, position) = (Arc::new(file), 0);
         let file = SharedFile { file, position };
-        // The end of the archive has the count, and `ZipArchive` loads the whole directory.
+        // Check the number of files first, from the end of the archive, because `ZipArchive` loads
+        // the whole directory.
         let end = ZipIterable::try_new(file.clone(), Config::default()).context(DAMAGED)?;
         check_count(end.len())?;
         let zip = ZipArchive::new(file).context(DAMAGED)?;
@@ -99,7 +102,8 @@ impl Archive {
         Ok(archive)
     }
 
-    /// Follows no symbolic links: an unpacked archive could contain one to any file of this machine.
+    /// Adds the files of a folder recursively. Follows no symbolic links: in an unpacked archive,
+    /// one could point to any file of this machine.
     fn add_folder(&mut self, folder: &Path, prefix: &str) -> anyhow::Result<()> {
         let entries = fs::read_dir(folder);
         for entry in entries.with_context(|| format!("cannot read {}", folder.display()))? {
@@ -146,7 +150,8 @@ impl Archive {
         Ok(())
     }
 
-    /// Makes the highest folder with a file whose name fits the top of the archive. Returns this name.
+    /// Finds the least deeply nested file whose name satisfies `fits`, and makes its folder the
+    /// root of the archive. Returns the file's name.
     pub(crate) fn enter(&mut self, fits: impl Fn(&str) -> bool) -> Option<String> {
         let name_of = |path: &str| path.rsplit('/').next().unwrap_or_default().to_owned();
         let found = self.items.keys().filter(|path| fits(&name_of(path)));
@@ -163,14 +168,14 @@ impl Archive {
         Some(name)
     }
 
-    /// Notes that the pack or the report will have this file. Reading a file does so too.
+    /// Marks a file as used by the pack or the report. Reading a file marks it too.
     pub(crate) fn take(&self, path: &str) {
         if let Some(item) = self.items.get(&normalized(path)) {
             item.is_taken.store(true, Ordering::Relaxed);
         }
     }
 
-    /// The paths of all files that nobody has taken.
+    /// The paths of all files that were not marked as used, including the unreadable ones.
     pub(crate) fn rest(&self) -> impl Iterator<Item = &String> {
         let items = self.items.iter();
         let rest = items.filter(|(_, item)| !item.is_taken.load(Ordering::Relaxed));
@@ -221,7 +226,8 @@ fn check_count(files: usize) -> anyhow::Result<()> {
     Ok(())
 }
 
-/// Windows writes backslashes, and macOS separates accents from their letters.
+/// Normalizes a path to forward slashes and Unicode NFC, because Windows writes backslashes, and
+/// macOS separates accents from their letters.
 fn normalized(path: &str) -> String {
     let path = ComposingNormalizerBorrowed::new_nfc().normalize(path);
     path.replace('\\', "/").trim_start_matches("./").to_owned()

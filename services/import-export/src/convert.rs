@@ -32,7 +32,8 @@ pub enum Origin {
 }
 
 impl Origin {
-    /// The folder or file to name, if the file at `path` looks as if it had messages.
+    /// If the file at `path` seems to contain messages, returns the folder or file to report as
+    /// unread.
     fn place_of_messages(self, path: &str) -> Option<&str> {
         match self {
             Self::Slack => slack::folder_of_day(path),
@@ -88,7 +89,7 @@ pub fn read(origin: Origin, path: &Path, limits: Limits) -> anyhow::Result<Draft
     read().with_context(|| format!("cannot import {}", path.display()))
 }
 
-/// What the node has left out of an export. Fails unless the file is a complete one.
+/// Returns what the node has left out of an export. Fails unless the file is a complete export.
 ///
 /// # Errors
 /// When the file is no ZIP archive.
@@ -100,7 +101,7 @@ pub fn skipped_in_export(path: &Path) -> anyhow::Result<Skipped> {
     archive.read("data.json", skipped_of_person)
 }
 
-/// Keeps none of the messages in memory.
+/// Reads `skipped` from the export of one person, without keeping the messages in memory.
 fn skipped_of_person(file: &mut dyn Read) -> anyhow::Result<Skipped> {
     #[derive(Deserialize)]
     struct Data {
@@ -116,7 +117,8 @@ fn read_pack(archive: &mut Archive, draft: &mut Draft) -> anyhow::Result<()> {
     draft.source = manifest.source;
     draft.skipped.merge(&manifest.skipped);
     for person in archive.read(format::PEOPLE, json::lines::<Person>)? {
-        // Only the operator says who a person is here.
+        // Ignore the pack's `target`: only the operator says which user of this cluster a person
+        // is.
         let target = String::new();
         draft.add_person(Person { target, ..person })?;
     }

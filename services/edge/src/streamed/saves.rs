@@ -1,4 +1,5 @@
-//! Stores the text of a streamed message now and then, and interrupts it when its writer is silent.
+//! Periodically saves the text of a streamed message to the log, and interrupts the message when
+//! its writer is silent.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -13,7 +14,7 @@ use tokio::time::{Instant, sleep_until};
 use crate::state::Core;
 use crate::state::streams::{SharedStream, Stream, StreamKey};
 
-/// How often the task of a stream looks whether a step is due.
+/// Interval at which a stream's task checks whether a save or an interruption is due.
 pub(super) const TICK: Duration = Duration::from_secs(1);
 
 /// An edit that this node makes in the name of the writer.
@@ -27,8 +28,8 @@ pub(super) struct Edit<'a> {
 }
 
 impl Edit<'_> {
-    /// Proposes the edit, and returns its seq, or 0 if it has changed nothing. The operator's rules
-    /// judge a new text like that of any edit.
+    /// Proposes the edit, and returns its seq, or 0 if it changed nothing. A new text is moderated
+    /// like that of any edit.
     async fn propose(&self, core: &Core, text: Option<&str>) -> Result<u64, Fault> {
         let port = &*core.cluster_port;
         let op = self.stored.edit(port, self.state, text, self.stopped_by)?;
@@ -44,8 +45,8 @@ impl Edit<'_> {
         }
     }
 
-    /// Ends the message with this text. It keeps the stored one if that has more, or if this one is
-    /// refused.
+    /// Ends the message with `text`. Keeps the stored text instead if that already begins with
+    /// `text`, or if `text` is refused.
     pub(super) async fn end_with(&self, core: &Core, text: &str) -> Result<(), Fault> {
         if !text.trim().is_empty() && !self.stored.content.text.starts_with(text) {
             match self.propose(core, Some(text)).await {
@@ -93,7 +94,7 @@ async fn run(core: &Core, key: StreamKey, shared: &SharedStream) {
             stopped_by: None,
         };
         if step.state == Streaming::Interrupted {
-            // If this fails, the home does it a little later.
+            // If this fails, the home interrupts the message a little later.
             _ = edit.end_with(core, &step.text).await;
             return;
         }
@@ -108,7 +109,8 @@ fn due_step(stream: &mut Stream, now: Instant) -> Option<Step> {
     let (state, text) = if now >= stream.interrupt_at {
         (Streaming::Interrupted, stream.text.clone())
     } else {
-        // Viewers show no pieces before the log says again that the message is being written.
+        // Save at once on resuming: viewers show no pieces until the log says again that the
+        // message is being written.
         let resumes = stream.stored.state == Streaming::Interrupted && !stream.needs_check;
         let passed = &stream.text[..stream.passed];
         let is_new = resumes || passed != stream.stored.content.text;
@@ -127,7 +129,7 @@ fn due_step(stream: &mut Stream, now: Instant) -> Option<Step> {
     })
 }
 
-/// Returns whether the stream goes on.
+/// Records the result of a save in the stream. Returns whether the stream continues.
 fn note_save(stream: &mut Stream, text: String, saved: Result<u64, Fault>) -> bool {
     match saved {
         Ok(seq) => {

@@ -15,23 +15,23 @@ use crate::format::{self, File, Group, Manifest, Member, Message, Person, Respon
 use crate::report::{Report, Skipped};
 use crate::zip_output::ZipOutput;
 
-/// What the node takes.
+/// The limits of the node that imports the pack.
 #[derive(Debug, Clone, Copy)]
 pub struct Limits {
-    /// In bytes.
+    /// Maximum size of an attachment, in bytes.
     pub largest_file: u64,
-    /// Retention deletes what is older, in milliseconds since 1970.
+    /// Retention deletes messages from before this time, in milliseconds since 1970.
     pub kept_since_ms: u64,
 }
 
 /// What becomes of guests. In a cluster without kinds of users, everybody can join every open group.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Guests {
-    /// They stay in their groups, and all groups are closed.
+    /// Guests stay in their groups, and all groups are closed.
     Keep,
-    /// They count as deleted people.
+    /// Guests count as deleted people.
     Disable,
-    /// They can join the public channels.
+    /// Guests can join the public channels.
     Promote,
 }
 
@@ -41,15 +41,16 @@ pub struct Totals {
     pub people: usize,
     pub groups: usize,
     pub messages: u64,
-    /// Those of the messages that retention would delete at once.
+    /// Number of messages that retention would delete at once.
     pub expired: u64,
-    /// Those of the people who are guests, and not deleted.
+    /// Number of people who are guests and not deleted.
     pub guests: usize,
     /// Public channels that become closed groups, because they were not open to all.
     pub closed: usize,
 }
 
-/// Where a message waits in the spool. The order of the fields is that of a pack.
+/// The position of a message in the spool, a temporary file. The fields are ordered so that lines
+/// sort as in a pack.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
 struct Line {
     group: usize,
@@ -64,13 +65,14 @@ pub struct Draft {
     pub source: String,
     /// What the archive has and the pack will not.
     pub skipped: Skipped,
-    /// The fields that no converter has used. Apart from `skipped`, so that they crowd out no reason.
+    /// The fields that no converter has used. Kept separate from `skipped`, so that they do not
+    /// displace its reasons from the report.
     pub(super) unused: Skipped,
-    /// What the pack hides although the source did not.
+    /// Notes for the report about what the pack hides although the source did not.
     pub(super) notes: Vec<String>,
     /// The folders and files that seem to have messages, and were not read.
     pub unread: BTreeSet<String>,
-    /// Direct chats get the messages back that a period has deleted.
+    /// Whether direct chats get back the messages that a retention period has deleted.
     pub bring_back: bool,
     /// Whether to take away the rights that the archive no longer gives. `None`: stop if there are any.
     pub revoke: Option<bool>,
@@ -81,7 +83,7 @@ pub struct Draft {
     pub(super) groups: Vec<(Group, Vec<Member>)>,
     /// The number of messages, by the position of their group.
     counts: Vec<u64>,
-    /// What texts show for a channel, by its id.
+    /// The name that message texts show for a channel, by the channel's id.
     pub(super) channel_names: BTreeMap<String, String>,
     /// The names of Slack's integrations, by their ids.
     pub(super) bot_names: BTreeMap<String, String>,
@@ -92,7 +94,7 @@ pub struct Draft {
     files: BTreeSet<String>,
 }
 
-/// Adds a reaction to those of its person.
+/// Adds an emoji to the reactions of `person` in `responses`.
 pub(super) fn add_reaction(responses: &mut Vec<Response>, person: &str, emoji: &str) {
     match responses
         .iter_mut()
@@ -108,7 +110,7 @@ pub(super) fn add_reaction(responses: &mut Vec<Response>, person: &str, emoji: &
     }
 }
 
-/// The emoji with a name of Slack or Mattermost. One that a team has made keeps its name.
+/// Returns the emoji for a Slack or Mattermost emoji name. A custom emoji stays `:name:`.
 pub(super) fn emoji(name: &str) -> String {
     folkmoot_api::slack_emoji(name).unwrap_or_else(|| format!(":{name}:"))
 }
@@ -152,7 +154,7 @@ impl Draft {
         self.people.values().filter(|person| !person.disabled)
     }
 
-    /// Whether a team with these people has everybody, apart from guests.
+    /// Whether `team` contains every active person, apart from guests.
     pub(super) fn is_everybody(&self, team: &BTreeSet<String>) -> bool {
         self.active_people()
             .all(|person| person.guest || team.contains(&person.id))
@@ -205,7 +207,8 @@ impl Draft {
     /// Adds somebody whom the list of people lacks: a deleted user, or a guest from elsewhere.
     pub(super) fn add_stranger(&mut self, id: &str, name: &str) -> anyhow::Result<()> {
         if let Some(known) = self.people.get_mut(id) {
-            // A list of members or a reaction has only the id.
+            // Fill in the name if the person was first seen in a list of members or a reaction,
+            // which have only the id.
             if known.outsider && known.name == id && !name.is_empty() {
                 name.clone_into(&mut known.name);
             }
@@ -223,7 +226,7 @@ impl Draft {
         })
     }
 
-    /// Returns the position of the group.
+    /// Adds a group with its members, and returns its position.
     pub(super) fn add_group(
         &mut self,
         group: Group,
@@ -237,7 +240,8 @@ impl Draft {
         Ok(self.groups.len() - 1)
     }
 
-    /// Makes the pack contain a file whose paths name places in the archive.
+    /// Adds an attachment and its cover to the pack, and rewrites their paths from the archive's to
+    /// the pack's. Leaves out files that are too large.
     pub(super) fn attach(&mut self, archive: &Archive, file: &mut File) {
         if archive
             .size(&file.path)
@@ -295,7 +299,8 @@ impl Draft {
         Ok(())
     }
 
-    /// Adds a message of which the archive has only the last version, and the time of that edit.
+    /// Adds a message of which the archive has only the last version. If `edited_ms` is not 0, also
+    /// adds an edit at that time.
     pub(super) fn add_edited(
         &mut self,
         archive: &Archive,
@@ -334,7 +339,8 @@ impl Draft {
         }
     }
 
-    /// Ends the reading. No group may begin after its first message, which then would come late.
+    /// Finishes reading: sorts the messages, and sets each group's creation time to before its
+    /// first message, which would otherwise arrive late.
     pub(super) fn complete(&mut self, archive: Archive) {
         self.archive = archive;
         self.lines.sort_unstable();
@@ -369,8 +375,8 @@ impl Draft {
         }
     }
 
-    /// Adds to the report of a node what only the archive shows. A trial gets no messages, so
-    /// the node cannot count those of the groups that it leaves out.
+    /// Adds to a node's import report what only the archive shows. A trial run gets no messages, so
+    /// the node cannot count the messages of the groups that it leaves out.
     pub fn add_to(&self, report: &mut Report) {
         report.skipped.merge(&self.skipped);
         report.notes.extend_from_slice(&self.notes);
@@ -385,7 +391,8 @@ impl Draft {
         report.skipped.merge(&self.unused);
     }
 
-    /// Reads the file that says who people are in the cluster. Returns its names that fit nobody.
+    /// Reads the `--map` file, which maps people of the archive to users of the cluster. Returns
+    /// the names in the file that match nobody.
     ///
     /// # Errors
     /// When the file is unreadable, or has a line that is invalid or fits several people.

@@ -1,16 +1,16 @@
-//! Counts the fields of a record that its converter does not know. A field that a source adds
-//! tomorrow thus shows in the report, and only one that is listed as known can vanish.
+//! Counts the fields of a record that its converter does not know. A field that a source adds later
+//! thus shows in the report, and only a field that is listed as known can be dropped silently.
 
 use serde_json::Value;
 
 use crate::report::Skipped;
 
-/// The fields of a record that the pack gets, or that say nothing which people would miss.
+/// The known fields of a record: those that the pack gets, and those that people would not miss.
 pub(super) struct Fields {
-    /// Names with spaces between them. `NAME=TEXT` is known only with this value, and `START*`
-    /// stands for all names that begin so.
+    /// Field names, separated by spaces. `NAME=TEXT` is known only with this value, and `START*`
+    /// matches all names with this prefix.
     pub(super) known: &'static str,
-    /// The fields that have a record, or a list of records.
+    /// The fields that contain a record or a list of records, each with its own known fields.
     pub(super) inner: &'static [(&'static str, Self)],
 }
 
@@ -19,8 +19,8 @@ impl Fields {
         Self { known, inner: &[] }
     }
 
-    /// Counts each other field that is set. `owner` says what the record is, such as "a post".
-    /// The report gets no value that could be a secret.
+    /// Counts in `unused` each unknown field that is set. `owner` says what the record is, such as
+    /// "a post". The report gets no value that could be a secret.
     pub(super) fn count_others(&self, record: &Value, owner: &str, unused: &mut Skipped) {
         self.count_below("", record, owner, unused);
     }
@@ -58,7 +58,8 @@ impl Fields {
     }
 }
 
-/// The parser has limited the depth.
+/// Whether a value is empty or a default. The recursion is safe, because the parser has limited the
+/// depth.
 fn is_unset(value: &Value) -> bool {
     match value {
         Value::Null => true,
@@ -132,7 +133,7 @@ pub(super) const MATTERMOST_CHANNEL: Fields =
     Fields::flat("team name display_name type header purpose deleted_at");
 
 pub(super) const MATTERMOST_DIRECT: Fields = Fields {
-    // The header has a line of its own.
+    // `header` counts as known because the report has a separate line for it.
     known: "members header",
     inner: &[("participants", MATTERMOST_MEMBER)],
 };
@@ -157,7 +158,7 @@ pub(super) const MATTERMOST_USER: Fields = Fields {
     )],
 };
 
-/// Also of a reply.
+/// The known fields of a Mattermost post or reply.
 pub(super) const MATTERMOST_POST: Fields = Fields {
     known: "team channel channel_members user message create_at edit_at is_pinned replies type=me \
         type=slack_attachment",

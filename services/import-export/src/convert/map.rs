@@ -10,7 +10,8 @@ fn is_target(cell: &str) -> bool {
     PersonName::parse(cell).is_ok_and(|name| !matches!(name, PersonName::Plain(_)))
 }
 
-/// The cells of a line. Quotes protect separators, and two of them stand for one.
+/// Splits a line into its non-empty cells. Separators within quotes are literal, and two quotes
+/// there stand for one.
 fn cells(line: &str) -> Vec<String> {
     let (mut cells, mut cell, mut is_quoted) = (Vec::new(), String::new(), false);
     let mut characters = line.chars().peekable();
@@ -27,7 +28,7 @@ fn cells(line: &str) -> Vec<String> {
     cells.filter(|cell| !cell.is_empty()).collect()
 }
 
-/// The targets by the names of people, which are in lower case.
+/// Parses the file. Returns the targets by the people's names, which are in lower case.
 pub(super) fn parse(bytes: &[u8]) -> anyhow::Result<BTreeMap<String, String>> {
     // A byte order mark overrules the encoding.
     let (text, used, _) = UTF_8.decode(bytes);
@@ -49,7 +50,8 @@ pub(super) fn parse(bytes: &[u8]) -> anyhow::Result<BTreeMap<String, String>> {
                     bail!("line {number}: an earlier line says something else about {name}");
                 }
             }
-            // The titles of the columns. A line with an address or an id was meant as a person.
+            // Skip a header line. A line with an address or an id is no header, but was meant as a
+            // person.
             _ if targets.is_empty()
                 && number == 1
                 && !line.contains(|c: char| c.is_ascii_digit() || "@:".contains(c)) => {}

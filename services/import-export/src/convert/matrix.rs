@@ -76,14 +76,14 @@ struct Room {
     power_levels: Value,
     pins: Value,
     people: BTreeMap<String, Presence>,
-    /// By the id of their message.
+    /// The reactions, by the id of their message.
     reactions: BTreeMap<String, Vec<Response>>,
 }
 
 #[derive(Default)]
 struct Presence {
     name: String,
-    /// Empty: the export begins after the person's join.
+    /// The person's last membership state. Empty if the export begins after their join.
     membership: String,
 }
 
@@ -93,7 +93,7 @@ impl Presence {
     }
 }
 
-/// Older versions of Element wrap an event that was encrypted.
+/// Unwraps a decrypted event. Older versions of Element wrap an event that was encrypted.
 fn decrypted(event: &Value) -> &Value {
     event.get("decrypted").unwrap_or(event)
 }
@@ -132,7 +132,8 @@ impl Room {
                     .entry(text(&event["state_key"]).to_owned())
                     .or_default();
                 text(&content["membership"]).clone_into(&mut presence.membership);
-                // Of somebody who joined before the export and has left, only this has the name.
+                // For somebody who joined before the export and has left, only `prev_content` has
+                // the name.
                 let former = event["unsigned"]["prev_content"]["displayname"].as_str();
                 if let Some(name) = content["displayname"].as_str().or(former) {
                     name.clone_into(&mut presence.name);
@@ -159,7 +160,8 @@ impl Room {
         has_text || self.polls.has(event)
     }
 
-    /// Element names the creator by the display name, or else by the id.
+    /// Sets the creator, if still unknown, to the only person who matches `name`. Element gives the
+    /// creator's display name, or else the id.
     fn find_creator(&mut self, name: &str) {
         let people = self.people.iter();
         let mut named = people.filter(|(id, presence)| *id == name || presence.name == name);
@@ -210,7 +212,8 @@ impl Room {
     }
 }
 
-/// Returns whether the file is the export of a room without any event.
+/// Adds the room in this file to the draft. Returns true if the file is the export of a room
+/// without any event.
 fn read_room(archive: &Archive, draft: &mut Draft, path: &str) -> anyhow::Result<bool> {
     let mut room = Room::default();
     let folder = &path[..path.rfind('/').map_or(0, |slash| slash + 1)];
@@ -243,12 +246,13 @@ fn read_room(archive: &Archive, draft: &mut Draft, path: &str) -> anyhow::Result
         draft.add_person(Person {
             id: id.clone(),
             name,
-            // With the server, because two of them can have people of the same name.
+            // The login includes the server, because two servers can have people of the same name.
             login: full.to_owned(),
             ..Person::default()
         })?;
     }
-    // Both people of a direct chat see all of it.
+    // Both people of a direct chat see all of it, so a room that hid messages from one of them
+    // cannot become one.
     let sees_all = |id: &String| room.history.hidden_until_ms(id) == 0;
     let direct = room.is_direct && room.people.len() == 2 && room.people.keys().all(sees_all);
     let group = Group {

@@ -15,14 +15,16 @@ const QUARTER: i64 = 15 * 60;
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct Wanted {
     pub(super) time_ms: i64,
-    /// Messages with the same address have the same file.
+    /// The file's URL, or else the id of its event. Messages with the same address have the same
+    /// file.
     pub(super) address: String,
-    /// How its path can begin.
+    /// The possible prefixes of the file's path in the archive.
     pub(super) prefixes: BTreeSet<String>,
     pub(super) size: Option<u64>,
 }
 
-/// The local times in seconds that the end of a name can mean, and the number of the copy.
+/// Parses the end of a file name. Returns the local times, in seconds, that its ambiguous date can
+/// mean, and the number of the copy.
 fn times(end: &str) -> (Vec<i64>, u32) {
     let end = end.rsplit_once('.').map_or(
         end,
@@ -54,7 +56,7 @@ fn times(end: &str) -> (Vec<i64>, u32) {
     (times.collect(), copy)
 }
 
-/// The files with one beginning and one size, and the messages that ask for such a file.
+/// The files with the same prefix and size, and the messages that refer to such a file.
 #[derive(Default)]
 struct Alike<'a> {
     wanted: Vec<&'a Wanted>,
@@ -93,7 +95,7 @@ fn index<'a>(archive: &Archive, wanted: &'a BTreeSet<Wanted>) -> Vec<Alike<'a>> 
     all.into_values().flat_map(BTreeMap::into_values).collect()
 }
 
-/// The paths of the files, by their addresses. No two addresses get the same one.
+/// Returns the path of each file by its address. No two addresses get the same path.
 pub(super) fn find(archive: &Archive, wanted: &BTreeSet<Wanted>) -> BTreeMap<String, String> {
     let all = index(archive, wanted);
     let fitting = |zone: i64| {
@@ -106,7 +108,7 @@ pub(super) fn find(archive: &Archive, wanted: &BTreeSet<Wanted>) -> BTreeMap<Str
             })
         })
     };
-    // The zone that explains most names comes first. Summer time makes a second one.
+    // Try first the time zone that matches most names. Daylight saving time can add a second zone.
     let mut zones: Vec<i64> = (-12 * 4..=14 * 4).collect();
     zones.sort_by_cached_key(|zone| (Reverse(fitting(*zone).count()), zone.abs()));
     let (mut found, mut used) = (BTreeMap::new(), BTreeSet::new());
@@ -118,7 +120,7 @@ pub(super) fn find(archive: &Archive, wanted: &BTreeSet<Wanted>) -> BTreeMap<Str
             found.insert(file.address.clone(), path.clone());
         }
     }
-    // Without a time that fits, the name and the size must leave no choice of the message.
+    // If no time matches, assign a file only if its name and size fit just one message.
     for alike in &all {
         let addresses = alike.wanted.iter().map(|file| &file.address);
         let mut open = addresses.filter(|address| !found.contains_key(*address));

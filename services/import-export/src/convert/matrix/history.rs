@@ -1,5 +1,6 @@
-//! Which messages Matrix hides from whom. The setting at the time of a message decides, not the last
-//! one. A group has one beginning for each member, so it lies behind the last message that they missed.
+//! Tracks which messages Matrix hides from whom. The visibility setting at the time of a message
+//! decides, not the latest setting. A Folkmoot member sees everything from one point on, so that
+//! point is put after the last message that was hidden from them.
 
 use std::collections::BTreeMap;
 
@@ -7,7 +8,7 @@ use serde_json::Value;
 
 use crate::json::text;
 
-/// How near to a room a person is, or must be to see a message.
+/// A person's level of membership in a room, or the level that is needed to see a message.
 #[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
 enum Nearness {
     #[default]
@@ -36,7 +37,7 @@ fn of_member(content: &Value) -> Nearness {
 #[derive(Clone, Copy, Default)]
 struct Hidden {
     count: u64,
-    /// The position of the last one among all messages, from 1 on.
+    /// The position of the last hidden message among all messages, counted from 1.
     last: u64,
     latest_ms: u64,
 }
@@ -44,32 +45,35 @@ struct Hidden {
 #[derive(Default)]
 struct Reader {
     nearness: Nearness,
-    /// What was hidden from people as near as this one, when that began.
+    /// The number of messages that were hidden at the reader's current level when the reader
+    /// reached that level.
     count_before: u64,
     missed: Hidden,
 }
 
 #[derive(Default)]
 pub(super) struct History {
-    /// `None`: the export begins after the setting, so its messages count as hidden.
+    /// The level that is needed to see new messages. `None`: the export begins after the setting
+    /// was made, so its messages count as hidden.
     setting: Option<Nearness>,
     messages: u64,
-    /// By [`Nearness`].
+    /// The messages that are hidden at each level, indexed by [`Nearness`].
     hidden: [Hidden; 3],
-    /// The messages before the first setting are hidden without a proof.
+    /// Whether the messages before the first known setting are only assumed to be hidden.
     is_guess: bool,
     readers: BTreeMap<String, Reader>,
 }
 
 impl History {
-    /// Takes each event, in the order of the room.
+    /// Processes an event. Call it for each event, in the room's order.
     pub(super) fn note(&mut self, event: &Value, is_message: bool) {
         let before = event.get("prev_content");
         let before = before.unwrap_or(&event["unsigned"]["prev_content"]);
         match text(&event["type"]) {
             _ if is_message => self.add_message(event["origin_server_ts"].as_u64().unwrap_or(0)),
             "m.room.create" => self.setting = self.setting.or(Some(Nearness::Outside)),
-            // Everybody can send an event of these types that is no state.
+            // Ignore events without a `state_key`: anybody can send an event of the types below
+            // that does not change the state.
             _ if !event["state_key"].is_string() => {}
             "m.room.history_visibility" => {
                 if self.setting.is_none() && before["history_visibility"].is_string() {
@@ -130,7 +134,7 @@ impl History {
         self.setting > Some(Nearness::Outside) || self.hidden[0].count > 0
     }
 
-    /// Where the group hides more than the room did, or may do so.
+    /// Returns notes for the report on where the group hides more than the room did, or may do so.
     pub(super) fn notes(&self) -> Vec<String> {
         let mut notes = Vec::new();
         if self.is_guess {

@@ -1,15 +1,16 @@
-//! A message of Matrix has a plain text, and often HTML too. Clients show the HTML, and only it is
-//! sure to have the links, the spoilers, and which words are struck out.
+//! Converts the HTML of Matrix messages to Markdown. A message has a plain text, and often HTML
+//! too. Clients show the HTML, and only the HTML is sure to have the links, spoilers and struck-out
+//! words.
 
 use folkmoot_api::{enclosed_address, escape_markdown, finish_lines, with_address};
 use html5gum::{Token, Tokenizer};
 
-/// Elements that are nested more deeply give only their text.
+/// Maximum nesting depth. Deeper elements contribute only their text.
 const DEPTH: usize = 32;
 
 /// The Markdown that shows what a client of Matrix has shown.
 pub(super) fn markdown(plain: &str, html: &str) -> String {
-    // Without the quote of an answered message.
+    // Drop the quote of the message that this one replies to.
     let own = html.rsplit("</mx-reply>").next().unwrap_or(html);
     match convert(own).trim() {
         "" => finish_lines(&escape_markdown(plain)),
@@ -21,11 +22,11 @@ pub(super) fn markdown(plain: &str, html: &str) -> String {
 struct Element {
     name: String,
     address: String,
-    /// With its reason, which can be empty.
+    /// If the element is a spoiler, its reason, which can be empty.
     spoiler: Option<String>,
-    /// Of the next item, in a list with numbers.
+    /// The number of the next item, if the element is a numbered list.
     number: Option<u32>,
-    /// It is code, or within code.
+    /// Whether the element is code, or is inside code.
     is_code: bool,
     content: String,
 }
@@ -80,7 +81,7 @@ fn convert(html: &str) -> String {
     close(current, &mut parents, DEPTH).content
 }
 
-/// Ends so many elements, and returns the one that is open then.
+/// Closes `count` elements, and returns the one that is open afterwards.
 fn close(mut current: Element, parents: &mut Vec<Element>, count: usize) -> Element {
     for mut parent in parents.drain(parents.len().saturating_sub(count)..).rev() {
         parent.add(&current);
@@ -169,7 +170,8 @@ fn inline(element: &Element, content: &str) -> String {
     }
 }
 
-/// Puts marks around each line. Markdown allows no space on their inner side.
+/// Wraps each line in `opening` and `closing`. Surrounding spaces stay outside, because Markdown
+/// allows none on the inner side of the marks.
 fn between(opening: &str, text: &str, closing: &str) -> String {
     let lines = text.split('\n').map(|line| match line.trim() {
         "" => line.to_owned(),
@@ -178,13 +180,15 @@ fn between(opening: &str, text: &str, closing: &str) -> String {
     lines.collect::<Vec<_>>().join("\n")
 }
 
-/// More backticks than the code has in a row.
+/// Returns a fence of at least `least` backticks that is longer than any run of backticks in
+/// `code`.
 fn fence(code: &str, least: usize) -> String {
     let longest = code.split(|c: char| c != '`').map(str::len).max();
     "`".repeat(least.max(longest.unwrap_or(0) + 1))
 }
 
-/// Of a mention only the label stays. An address that leads to no web page or mailbox becomes text.
+/// Converts a link to Markdown. A mention keeps only its label. An address that leads to no web
+/// page or mailbox becomes plain text.
 fn link(label: &str, address: &str) -> String {
     let schemes = ["https://", "http://", "mailto:"];
     if address.starts_with("https://matrix.to/") || address.starts_with("matrix:") {

@@ -10,7 +10,7 @@ use serde_json::Value;
 use crate::format::{Message, Poll, Response};
 use crate::json::{first_text, list, text};
 
-/// Clients ignore further answers.
+/// Maximum number of options in a poll. Matrix clients ignore further ones.
 const ANSWERS: usize = 20;
 
 /// `start`, `response` or `end`, if the event belongs to a poll.
@@ -35,7 +35,8 @@ struct Asked {
 pub(super) struct Polls {
     by_id: BTreeMap<String, Asked>,
     events: usize,
-    /// Votes, edits and ends without an open poll, or without the right.
+    /// Number of votes, edits and end events that were ignored, because no open poll matched or the
+    /// sender lacked the right.
     pub(super) ignored: u64,
 }
 
@@ -74,7 +75,8 @@ fn asked(author: &str, content: &Value) -> Option<Asked> {
 }
 
 impl Asked {
-    /// A vote with an unknown answer only takes back the earlier one.
+    /// Records a person's vote, replacing their earlier one. A vote with an unknown option only
+    /// withdraws the earlier vote.
     fn vote(&mut self, person: &str, content: &Value) {
         let chosen = [
             &content["org.matrix.msc3381.poll.response"]["answers"],
