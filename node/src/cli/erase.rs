@@ -14,9 +14,9 @@ use super::output::{json_lines, out};
 use super::views::{self, PERSON_HELP, WithReason};
 use super::{erasure_status, table};
 
-/// Time between two questions of `--wait`.
+/// Interval between two progress requests with `--wait`.
 const ASK_EVERY: Duration = Duration::from_millis(500);
-/// Failed questions in a row after which `--wait` gives up.
+/// Number of consecutive failed requests after which `--wait` gives up.
 const FAILURES: u32 = 10;
 
 // The flags that both commands have.
@@ -25,13 +25,13 @@ const FAILURES: u32 = 10;
 struct Common {
     #[arg(value_name = None, help = PERSON_HELP)]
     person: String,
-    /// Why, for the audit log, which keeps it for ever
+    /// The reason, for the audit log, which keeps it for ever
     #[arg(long, value_name = None)]
     reason: Option<String>,
     /// Return only when the messages are gone
     #[arg(long)]
     wait: bool,
-    /// Only show how far it is
+    /// Only show the progress
     #[arg(long, conflicts_with_all = ["wait", "reason"])]
     status: bool,
 }
@@ -43,7 +43,7 @@ struct Common {
 pub(super) struct SweepFlags {
     #[command(flatten)]
     common: Common,
-    /// The messages of this time, such as 1h or 7d
+    /// Only the messages of this most recent period, such as 1h or 7d
     #[arg(long, value_name = "TIME", value_parser = views::seconds)]
     last: Option<u64>,
     /// All their messages
@@ -57,7 +57,7 @@ pub(super) struct SweepFlags {
 pub(super) struct EraseFlags {
     #[command(flatten)]
     common: Common,
-    /// Do it. Without this, the command only shows who it is
+    /// Erase the person. Without this flag, the command only shows who would be erased
     #[arg(long, conflicts_with = "status")]
     yes: bool,
     /// Has no effect

@@ -7,7 +7,8 @@ use folkmoot_ops::api::people::{Erasure, ErasureCertificate, ErasureState, Purge
 use super::output::{json_lines, out};
 use super::table::text;
 
-/// `person`: a part of a path, such as the id.
+/// Prints the progress or the certificate of an erasure. `person` is the URL path segment that
+/// names the person, such as the id.
 pub(super) async fn run(api: &AdminClient, person: &str) -> anyhow::Result<()> {
     let path = format!("/v1/people/{person}/erasure");
     let reply = api.read::<Erasure>(&path, &[]).await?;

@@ -51,7 +51,8 @@ pub(super) async fn user(api: &AdminClient, flags: UserFlags) -> anyhow::Result<
     .await
 }
 
-/// The file gets its name only when it is complete, and only its owner can read it.
+/// Downloads an export into the output file. The file gets its name only when it is complete, and
+/// only its owner can read it.
 pub(super) async fn save(
     api: &AdminClient,
     path: &str,

@@ -58,7 +58,7 @@ const COPY: &[Column<GroupCopy>] = &[
     ("of the profile", |row| table::text(&row.digest_of_profile)),
 ];
 
-/// How often to ask for the state of a move.
+/// Interval between two requests for the state of a move.
 const POLL: Duration = Duration::from_millis(300);
 /// Number of failed requests in a row after which the command gives up.
 const FAILURES_MAX: u32 = 100;
@@ -68,14 +68,14 @@ pub(super) const NAME_HELP: &str = "Id or name of the group";
 /// Groups
 #[derive(Subcommand)]
 pub(super) enum Action {
-    /// List the groups that the node has a copy of
+    /// List the groups of which the node has a replica
     Ls,
     /// Show one group
     #[group(skip)]
     Show {
         #[arg(value_name = None, help = NAME_HELP)]
         group: String,
-        /// Show the copy of this node, given by number or name
+        /// Show the replica on this node, given by number or name
         #[arg(long, value_name = "NODE", default_value = "")]
         at: String,
     },
@@ -128,8 +128,8 @@ pub(super) struct CreateFlags {
     /// Home region [default: the node's]
     #[arg(long, value_name = None, default_value = "")]
     region: String,
-    /// The id or sign-in name of the owner, mail:ADDRESS or sub:SUB. Without accounts, a plain name
-    /// is the `sub` [default: an operator]
+    /// The owner: an id, a sign-in name, mail:ADDRESS or sub:SUB. Without accounts, a plain name is
+    /// the `sub` [default: an operator]
     #[arg(long, value_name = None, default_value = "")]
     owner: String,
     /// The owner's nick in the group [default: their name]
@@ -238,7 +238,7 @@ async fn rehome(api: &AdminClient, group: GroupId, region: &str) -> anyhow::Resu
     loop {
         let now = match api.read::<GroupHome>(&path, &[]).await {
             Ok(now) => now.body,
-            // During the move, there may be no node for a moment that knows the home.
+            // Retry, because during the move there may briefly be no node that knows the home.
             Err(error) if failures < FAILURES_MAX => {
                 failures += 1;
                 note!("{error}; retrying");

@@ -1,4 +1,5 @@
-//! The layout of the help: commands under titles, and only the usual keys in `-h`.
+//! The layout of the help: commands are grouped under titles, and `-h` shows only the common
+//! configuration keys.
 
 use clap::{Arg, Command};
 use folkmoot_node_core::config::{KEYS, Key};
@@ -8,10 +9,11 @@ pub(super) type Section = (&'static str, Vec<Command>);
 
 /// The keys that `-h` shows.
 const USUAL_KEYS: [&str; 5] = ["data", "region", "url", "listen", "advertise"];
-/// `start -h` shows these too. The other commands join no cluster.
+/// The additional keys that `start -h` shows. The other commands join no cluster.
 const JOIN_KEYS: [&str; 2] = ["join", "token"];
 
-/// Adds the commands, and lists them by section in the help. Clap has only one title for all.
+/// Adds the commands, and lists them by section in the help, because clap supports only one heading
+/// for all subcommands.
 pub(super) fn with_sections(mut program: Command, sections: Vec<Section>) -> Command {
     let header = *program.get_styles().get_header();
     let mut template = format!(
@@ -23,8 +25,8 @@ pub(super) fn with_sections(mut program: Command, sections: Vec<Section>) -> Com
             .disable_help_subcommand(true)
             .subcommands(commands.clone())
             .render_help();
-        // With its one space, a script that reads the help takes a title neither for a command nor
-        // for the end of the commands.
+        // Indent a title by one space, so that a script that parses the help mistakes it neither
+        // for a command nor for the end of the list.
         template += &format!("\n {header}{title}{header:#}\n{}", list.ansi());
         program = program.subcommands(commands);
     }

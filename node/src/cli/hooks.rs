@@ -47,7 +47,7 @@ pub(super) enum Action {
         URL with ?mechanism=scram-sha-512 or ?mechanism=scram-sha-256."
     )]
     Add(NewHook),
-    /// Give up a stuck event, so that the later events of its group follow
+    /// Skip a stuck event, so that the later events of its group can be delivered
     #[group(skip)]
     Skip {
         /// Number of the hook

@@ -34,7 +34,8 @@ const GUESTS: [(&str, Guests); 3] = [
 ];
 const ABOUT_GUESTS: &str = "`keep` leaves guests in their channels, and makes all public channels closed groups; \
     `disable` treats them as deleted people; `promote` lets them join all public channels";
-/// How often to ask whether another import has ended, and how far this one is.
+/// `POLL` is the interval between checks of whether another import has ended. `PROGRESS_EVERY` is
+/// the interval between progress reports.
 const POLL: Duration = Duration::from_secs(1);
 const PROGRESS_EVERY: Duration = Duration::from_secs(10);
 
@@ -49,15 +50,16 @@ pub(super) struct Flags {
     /// Write a password link for each imported account without a password into this CSV file
     #[arg(long, value_name = "FILE")]
     links: Option<PathBuf>,
-    /// Keep this archive apart from imports with another name, although their ids are equal
+    /// Name the source of this archive, to keep it apart from imports with another name even if
+    /// they use the same ids
     #[arg(long, value_name = "NAME")]
     source: Option<String>,
     #[arg(long, value_name = None, value_parser = GUESTS.map(|(name, _)| name), help = ABOUT_GUESTS)]
     guests: Option<String>,
-    /// Decides about rights of an earlier import that this archive does not give
+    /// Revoke or keep the rights that an earlier import gave and this archive does not
     #[arg(long, id = "lost-rights", value_name = None, value_parser = ["revoke", "keep"])]
     lost_rights: Option<String>,
-    /// Succeed although some folders with messages are not read
+    /// Succeed even if some folders with messages are not read
     #[arg(long)]
     allow_unread: bool,
     /// Give direct chats the messages that a period has deleted
@@ -116,7 +118,7 @@ pub(super) async fn import(api: &AdminClient, origin: Origin, flags: Flags) -> a
     for place in &draft.unread {
         note!("not read: {}", printable(place));
     }
-    // Questions about people come up before the long upload.
+    // Send only the people first, so that problems with them show before the long upload.
     let mut report = send(
         api,
         "/v1/imports/people",
@@ -146,7 +148,7 @@ pub(super) async fn import(api: &AdminClient, origin: Origin, flags: Flags) -> a
         let written = write_links(api, &report, path).await;
         written.with_context(|| format!("--links {}", path.display()))?;
     }
-    // The trial first shows who the guests are.
+    // A dry run checks the decisions only now, after it has shown who the guests are.
     check_decisions(&draft, &report, &flags)?;
     if !report.held_back.is_empty() {
         bail!(
@@ -211,7 +213,7 @@ fn spool(write: impl FnOnce(&mut dyn Write) -> anyhow::Result<()>) -> anyhow::Re
 }
 
 async fn send(api: &AdminClient, path: &str, pack: File) -> anyhow::Result<Report> {
-    // A node finishes an import whose command was interrupted.
+    // Wait for a running import: a node finishes one even if its command was interrupted.
     if status(api).await?.is_running {
         note!("the node still runs another import: waiting for its end");
         while status(api).await?.is_running {
@@ -274,7 +276,7 @@ async fn write_links(api: &AdminClient, report: &Report, path: &Path) -> anyhow:
         .truncate(true)
         .mode(0o600)
         .open(path)?;
-    // A file that existed has kept its mode.
+    // `mode` applies only to a new file, so also restrict one that already existed.
     if file.metadata()?.is_file() {
         let _ = file.set_permissions(Permissions::from_mode(0o600));
     }
@@ -292,14 +294,16 @@ async fn write_links(api: &AdminClient, report: &Report, path: &Path) -> anyhow:
         let account = person.signs_in_as.trim_start_matches("account:");
         let cells = [person.name.as_str(), &person.email, account, &made.link];
         rows.write_record(cells.map(text_cell))?;
-        // An interrupted command must leave the links that it has made.
+        // Flush each row, so that an interrupted command does not lose the links that it has
+        // created.
         rows.flush()?;
     }
     rows.flush()?;
     Ok(())
 }
 
-/// A spreadsheet would run a cell that begins like a formula, unless an apostrophe marks it as text.
+/// Escapes a CSV cell. A spreadsheet would run a cell that begins like a formula, unless an
+/// apostrophe marks it as text.
 fn text_cell(text: &str) -> String {
     let text = printable(text);
     match text.trim_start().starts_with(['=', '+', '-', '@']) {

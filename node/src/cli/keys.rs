@@ -24,14 +24,15 @@ const KEYS: &[Column<KeyDetails>] = &[
     ("paused", |row| table::text(&row.paused)),
 ];
 
-/// Keys with which application servers use the HTTP API, and scripts the admin API
+/// API keys: for application servers (HTTP API) and for scripts (admin API)
 #[derive(Subcommand)]
 pub(super) enum Action {
     /// List all
     Ls,
     /// Create a key, and print its secret once
     Create(CreateFlags),
-    /// Revoke a key: all nodes refuse it within seconds, and what it has created pauses
+    /// Revoke a key: all nodes refuse it within seconds, and the credentials that it has created
+    /// are paused
     #[group(skip)]
     Revoke {
         /// Name of the key
@@ -86,8 +87,8 @@ async fn revoke(api: &AdminClient, name: &str) -> anyhow::Result<Reply<RevokedKe
     api.submit("/v1/keys/revoke", &KeyName { name }).await
 }
 
-/// The secret of a `CreatedKey`. It is shown only once, so no other field may make the answer
-/// unreadable.
+/// Only the secret of a `CreatedKey`. The secret is shown only once, so a change in any other field
+/// must not make the response unreadable.
 #[derive(Deserialize)]
 struct Secret {
     key: String,

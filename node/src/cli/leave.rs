@@ -12,11 +12,13 @@ use folkmoot_ops::api::nodes::{DrainRequest, ListedNode, NodeDrain, NodeList, Re
 use folkmoot_ops::api::plans::PlannedChange;
 use folkmoot_ops::{AdminClient, Reply};
 
-/// How often to ask how many shards are left.
+/// Interval between two requests for the number of shards that are left.
 const POLL: Duration = Duration::from_millis(500);
-/// A shard may lack its majority for this many polls, as while a node restarts.
+/// Maximum number of consecutive polls for which a shard may lack its majority, such as while a
+/// node restarts.
 const STOPPED_POLLS: u32 = 40;
-/// After this many polls without progress, the command says what it may wait for.
+/// After this many polls without progress, the command prints a hint about what it may be waiting
+/// for.
 const SLOW_POLLS: u32 = 30;
 /// After this many polls in which no file has left the node, the command stops waiting for them.
 const STALLED_POLLS: u32 = 240;
@@ -183,7 +185,8 @@ async fn wait(api: &AdminClient, number: u32) -> anyhow::Result<()> {
     }
 }
 
-/// Waits while the node hands over its uploaded files. A removal refuses to give up the rest.
+/// Waits while the node hands over its uploaded files, and stops waiting if that stalls. The
+/// removal then refuses to lose the remaining files.
 async fn wait_for_files(api: &AdminClient, number: u32) -> anyhow::Result<()> {
     let (mut fewest, mut same_polls) = (usize::MAX, 0);
     while let Some(left @ 1..) = listed(api, number)

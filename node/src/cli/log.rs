@@ -12,7 +12,7 @@ use folkmoot_ops::{
     AdminClient, EntryLine, find_group, find_group_offline, open_offline, read_offline,
 };
 
-/// How often `--follow` asks for new entries.
+/// Interval between two requests for new entries with `--follow`.
 const EVERY: Duration = Duration::from_millis(500);
 
 /// Print the log of a group, from a running node or from the folder of a stopped one
@@ -22,7 +22,7 @@ pub(super) struct Flags {
     /// Id or name of the group
     #[arg(value_name = None)]
     group: String,
-    /// Read the copy of this node, given by number or name [default: the nearest copy]
+    /// Read the replica on this node, given by number or name [default: the nearest replica]
     #[arg(long, value_name = "NODE", default_value = "")]
     at: String,
     /// Print only entries after this seq

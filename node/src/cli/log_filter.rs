@@ -8,7 +8,7 @@ use tracing_subscriber::filter::ParseError;
 
 /// The crate that was split.
 const NODE: &str = "folkmoot_node";
-/// The crates and modules that were a part of it.
+/// The crates and modules that were split off from `NODE`.
 const SPLIT_OFF: [&str; 18] = [
     "folkmoot_ports",
     "folkmoot_actions",
@@ -29,19 +29,19 @@ const SPLIT_OFF: [&str; 18] = [
     "folkmoot_moderation::cases",
     "folkmoot_search::node_search",
 ];
-/// The crates that have its other modules, under the same names. Their names begin with that of the
-/// crate, so a directive for the whole crate applies to them.
+/// The crates that hold the remaining modules of `NODE`, under the same module names. Their names
+/// begin with `NODE`, so a directive for the whole crate applies to them.
 const PARTS: [&str; 2] = ["folkmoot_node_core", "folkmoot_node_admin"];
-/// Targets whose modules became a crate.
+/// Pairs of an old log target and the crate to which its code has moved.
 const MODULES: [(&str, &str); 3] = [
     ("folkmoot_ports", "folkmoot_actions"),
     ("folkmoot_node::edge", "folkmoot_edge"),
     ("folkmoot_node::cluster", "folkmoot_cluster"),
 ];
 
-/// Parses a filter such as `folkmoot_node=debug,info`. openraft writes a warning for each message
-/// to a dead node, which hides the one line that names the node: it is off unless the filter
-/// names it. So are the libraries of calls, in which anybody can cause a line for each packet.
+/// Parses a filter such as `folkmoot_node=debug,info`. Some libraries are off unless the filter
+/// names them: openraft, whose warning for each message to a dead node hides the one line that
+/// names the node, and the libraries for calls, in which anybody can cause a line for each packet.
 pub(super) fn parse(text: &str) -> Result<EnvFilter, ParseError> {
     EnvFilter::try_new(format!(
         "openraft=off,str0m=off,dimpl=off,is=off,sctp_proto=off,{}",
@@ -63,7 +63,7 @@ fn expand(text: &str) -> String {
     all.join(",")
 }
 
-/// The same directive for the places to which a module of the crate may have moved.
+/// Rewrites a directive for each place to which its module may have moved.
 fn for_moved_module(directive: &str) -> Vec<String> {
     let renamed = |(old, new)| Some(format!("{new}{}", options_of(directive, old)?));
     if let Some(of_crate) = MODULES.into_iter().find_map(renamed) {

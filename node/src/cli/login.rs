@@ -19,9 +19,9 @@ use super::output::{json_lines, note, out};
 use super::table;
 
 const FILE: &str = "login.json";
-/// How often `login` asks whether the person has confirmed the code.
+/// Interval at which `login` asks whether the person has confirmed the code.
 const ASK_EVERY: Duration = Duration::from_secs(1);
-/// How many requests in a row may fail meanwhile.
+/// Maximum number of consecutive failed requests while `login` waits for the confirmation.
 const FAILURES_MAX: u32 = 5;
 
 /// What `login` saves.
@@ -29,7 +29,7 @@ const FAILURES_MAX: u32 = 5;
 struct Saved {
     url: String,
     key: String,
-    /// Of a certificate that no authority has signed.
+    /// The pinned fingerprint of the server's certificate, if no authority has signed it.
     fingerprint: Option<String>,
 }
 
@@ -73,13 +73,14 @@ fn trust(fingerprint: Option<&String>) -> anyhow::Result<Trust> {
     Ok(Trust::Pinned(text.parse().context("--fingerprint")?))
 }
 
-/// The key that a script has set.
+/// The API key in `FOLKMOOT_KEY`, which scripts set.
 pub(super) fn key_of_script() -> Option<String> {
     let key = std::env::var("FOLKMOOT_KEY").ok()?;
     Some(key.trim().to_owned()).filter(|key| !key.is_empty())
 }
 
-/// The client for a URL in `--at-admin`. The saved key goes only to the address that it is for.
+/// Creates the client for a URL in `--at-admin`. The saved key is sent only to the address for
+/// which it was saved.
 pub(super) fn client_of_url(url: &str, matches: &ArgMatches) -> anyhow::Result<AdminClient> {
     let (json, fingerprint) = (matches.get_flag("json"), matches.get_one("fingerprint"));
     let api = AdminClient::remote(url, &trust(fingerprint)?, json)?;
@@ -99,7 +100,7 @@ pub(super) fn saved_client(matches: &ArgMatches) -> anyhow::Result<Option<AdminC
     let Some(saved) = saved()? else {
         return Ok(None);
     };
-    // Nobody may take the cluster for a node on this machine.
+    // Show the address, so that nobody mistakes the remote cluster for a node on this machine.
     if std::io::stderr().is_terminal() {
         note!("at {}", saved.url);
     }
@@ -161,7 +162,7 @@ pub(super) async fn login(flags: Flags) -> anyhow::Result<()> {
     )
 }
 
-/// What the person who confirms the code sees of this machine.
+/// The name of this machine, as shown to the person who confirms the code.
 fn device() -> String {
     let user = std::env::var("USER").unwrap_or_else(|_| "somebody".to_owned());
     let host = std::fs::read_to_string("/etc/hostname").unwrap_or_default();

@@ -137,8 +137,8 @@ impl Stopped {
         Ok(found)
     }
 
-    /// Handles a folder without damage. Lets a node start again that had stopped because another
-    /// process used its number. If the loss is accepted, lets an old folder vote without asking the
+    /// Repairs a folder without damage. If the node had stopped because another process used its
+    /// node id, lets it start again. With `accept`, lets an outdated folder vote without asking the
     /// other nodes.
     fn settle(&self, json: bool, accept: bool, placement: &Placement) -> anyhow::Result<()> {
         let store = RocksStore::open(self.folder.store(), &RocksOptions::default())?;
@@ -280,7 +280,8 @@ fn refuse(losses: &[String], accept: bool) -> anyhow::Result<()> {
     )
 }
 
-/// Refuses to drop the only copy of the meta shard, without which the cluster cannot find its data.
+/// Refuses to drop the only replica of the meta shard, without which the cluster cannot find its
+/// data.
 fn refuse_alone(meta_is_lost: bool) -> anyhow::Result<()> {
     if meta_is_lost {
         bail!(

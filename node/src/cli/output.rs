@@ -1,7 +1,7 @@
 //! Writes to standard output and standard error.
 //!
-//! `println!` panics when nobody reads the output any longer, as after `folkmoot group ls |
-//! head -1`. [`out!`] returns an error instead, with which the program ends in silence.
+//! `println!` panics when nobody reads the output any longer, as after `folkmoot group ls | head
+//! -1`. [`out!`] returns an error instead, on which the program exits silently.
 
 use std::fmt::{Arguments, Write as _};
 use std::io::{ErrorKind, IsTerminal, Write};
@@ -13,7 +13,7 @@ use std::time::Duration;
 use anyhow::Context;
 use serde::Serialize;
 
-/// How long to wait for a paused reader.
+/// How long to wait for a write that blocks because the output's reader has paused.
 const READER_WAIT: Duration = Duration::from_secs(1);
 
 /// The program that read the output has ended.
@@ -40,8 +40,8 @@ pub(super) fn print_line(text: Arguments<'_>) -> anyhow::Result<()> {
     }
 }
 
-/// Prints a message, but does not wait long for a reader that has paused: it must not keep a node
-/// from starting or ending.
+/// Prints a message, and waits at most `READER_WAIT` for it. A paused reader must not keep a node
+/// from starting or stopping.
 pub(super) fn print_without_waiting(mut to: impl Write + Send + 'static, text: &str) {
     let text = printable_lines(text);
     let (written, done) = mpsc::channel();
@@ -93,7 +93,7 @@ pub(super) fn json_line(value: &impl Serialize) -> anyhow::Result<()> {
     out!("{}", escaped(&serde_json::to_string(value)?))
 }
 
-/// Prints a value as JSON for people.
+/// Prints a value as indented JSON on several lines.
 pub(super) fn json_lines(value: &impl Serialize) -> anyhow::Result<()> {
     out!("{}", escaped(&serde_json::to_string_pretty(value)?))
 }
@@ -117,8 +117,9 @@ fn is_harmful(c: char) -> bool {
     c.is_control() || turns || matches!(c, '\u{2028}' | '\u{2029}')
 }
 
-/// Escapes harmful characters in JSON, which keeps its meaning: outside of texts, JSON has only
-/// line ends, and within them, those are already escaped.
+/// Escapes terminal-harmful characters in JSON. This keeps its meaning: outside strings, the only
+/// such characters are line ends, which are kept, and inside strings, line ends are already
+/// escaped.
 fn escaped(json: &str) -> String {
     let mut escaped = String::with_capacity(json.len());
     for c in json.chars() {

@@ -1,4 +1,5 @@
-//! `owner`, and the same link at the start of a cluster that has no owner.
+//! The command `owner`, which prints a link that makes somebody an owner. A cluster without an
+//! owner also prints it at the start.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -13,7 +14,7 @@ use tokio::time::sleep;
 use super::output::{json_lines, note, out, print_without_waiting};
 
 const ADVICE: &str = "Open it to become an owner of this server. It works once, for a day";
-/// The first and the longest pause until a starting cluster can store the link.
+/// The first and the maximum delay between attempts to store the link while the cluster starts.
 const PAUSES: (Duration, Duration) = (Duration::from_millis(100), Duration::from_secs(5));
 
 pub(super) fn command() -> Command {
@@ -37,7 +38,8 @@ pub(super) async fn print_first_link(running: Arc<Running>) {
     if running.sign_in.url().is_none() || !running.identity.founder || !lacks_owner() {
         return;
     }
-    // The journal of systemd would keep the secret, for more readers than the data folder has.
+    // Do not print the link under systemd: its journal would keep the secret, and has more readers
+    // than the data folder.
     if std::env::var_os("JOURNAL_STREAM").is_some() {
         tracing::warn!("this server has no owner yet: get the link with `sudo folkmoot owner`");
         return;

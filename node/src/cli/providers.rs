@@ -55,12 +55,12 @@ pub(super) enum Action {
         person: String,
         /// The person's id at the provider, as `folkmoot user show` prints it
         sub: String,
-        /// Take it from the account that has it, which keeps its messages
+        /// If another account has this id, take it from that account, which keeps its messages
         #[arg(long)]
         take: bool,
     },
-    /// Take a provider from an account, whose password then works again. At the provider, the
-    /// person counts as a newcomer
+    /// Unlink a provider from an account, whose password then works again. If the person signs in
+    /// through the provider, they count as a newcomer
     #[group(skip)]
     Detach {
         #[arg(help = NAME_HELP)]
@@ -93,8 +93,8 @@ pub(super) struct SetFlags {
     /// Claim with the name that others see, until the person chooses one [default: name]
     #[arg(long, value_name = None)]
     name_claim: Option<String>,
-    /// Claim with the address of a picture, which the node copies from a public address or from the
-    /// provider for a person who never had one; "" for none [default: picture]
+    /// Claim with the URL of a picture. For a person who never had a picture, the node copies it
+    /// from a public address or from the provider; "" for none [default: picture]
     #[arg(long, value_name = None)]
     picture_claim: Option<String>,
     #[arg(long, value_name = None)]
@@ -114,7 +114,8 @@ pub(super) struct SetFlags {
         of the app; `off` for none; \"\" for the default [default: its end_session_endpoint]"
     )]
     sign_out_url: Option<String>,
-    /// Give its people the accounts of this realm, which a provider has or had
+    /// Give the provider's people the accounts of this realm, which belongs to a current or former
+    /// provider
     #[arg(long, value_name = None)]
     realm: Option<String>,
     /// File with the client's secret; - reads it from standard input
@@ -132,16 +133,17 @@ pub(super) struct SetFlags {
     /// [default: people who have an account, an invitation or a group of --role]
     #[arg(long, value_name = "GROUP")]
     allow: Option<Vec<String>>,
-    /// With another issuer, client id or subject claim: people have the ids that they had, and keep
-    /// their accounts, sessions and roles. If an id names somebody else, they get that account
+    /// When the issuer, client id or subject claim changes: people still have the same ids, and
+    /// keep their accounts, sessions and roles. If an id now names somebody else, that person gets
+    /// the account
     #[arg(long, conflicts_with = "realm")]
     same_people: bool,
     /// Everybody gets a new account, also people who are disabled. The sessions and roles from the
     /// provider end
     #[arg(long, conflicts_with_all = ["realm", "same_people"])]
     other_people: bool,
-    /// Sign out within this time, such as 1h, whom the provider no longer knows, or who has left
-    /// the groups of --allow: 5s to 30d, or `off` [default: 1h]
+    /// Time, such as 1h, within which people are signed out if the provider no longer knows them,
+    /// or if they have left the groups of --allow: 5s to 30d, or `off` [default: 1h]
     #[arg(long, value_name = "TIME", value_parser = seconds_or_off)]
     recheck: Option<u64>,
     #[arg(long, value_name = None, value_parser = ["auto", "post"])]
@@ -235,7 +237,7 @@ async fn set(api: &AdminClient, change: ProviderChange) -> anyhow::Result<()> {
     )
 }
 
-/// The settings that the command names.
+/// Converts the flags to a request that changes only the settings that they name.
 fn change(flags: SetFlags) -> anyhow::Result<ProviderChange> {
     let filled = |mut values: Vec<String>| {
         values.retain(|value| !value.is_empty());
@@ -274,7 +276,7 @@ fn change(flags: SetFlags) -> anyhow::Result<ProviderChange> {
 fn group_roles(pairs: &[String]) -> anyhow::Result<BTreeMap<String, String>> {
     let mut roles = BTreeMap::new();
     for pair in pairs {
-        // The name of a group may contain this sign.
+        // Split at the last `=`, because the name of a group may contain one.
         let parts = pair.rsplit_once('=');
         let (group, role) = parts.with_context(|| format!("--role {pair}: write GROUP=ROLE"))?;
         roles.insert(group.to_owned(), role.to_owned());

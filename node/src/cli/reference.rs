@@ -1,4 +1,4 @@
-//! The page about the commands.
+//! Generates and checks the manual's reference page of the commands.
 
 use clap::{Arg, ArgAction, Command};
 use folkmoot_node_core::config::KEYS;
@@ -6,7 +6,8 @@ use folkmoot_node_core::config::KEYS;
 use super::{command, sections};
 use crate::reference_page::Page;
 
-/// The others have the requests, the roles, the scopes, the shared keys and the demo.
+/// The sources of the page. Those outside `cli` define the requests, the roles, the scopes, the
+/// shared keys and the demo's options.
 const SOURCES: &[&str] = &[
     "node/src/cli.rs",
     "node/src/cli/",
@@ -46,7 +47,7 @@ fn the_reference_page_is_current() {
     page.check("docs/reference/commands.md");
 }
 
-/// Writes a command and those below it.
+/// Writes a command and its subcommands to the page.
 fn write(page: &mut Page, command: &mut Command, level: &str) {
     let name = command.get_bin_name().expect("the command is built");
     page.text(&format!("{level} {name}"));

@@ -28,7 +28,7 @@ const REGIONS: &[Column<ListedRegion>] = &[
 pub(super) enum Action {
     /// List all
     Ls,
-    /// Let in all users whose home was given up with a region or in a restore
+    /// Let in all users whose home shard was lost in the removal of a region or in a restore
     #[command(
         long_about = "Let in all users whose home was given up with a region, also those who \
         were disabled before. Guests get the default kind. So first repeat `user disable` and \
@@ -78,7 +78,7 @@ pub(super) struct GoalFlags {
     /// Voters of each shard in the region; default: 3 once the region has three nodes
     #[arg(long, value_name = None, value_parser = ["1", "3"])]
     voters: Option<String>,
-    /// Set the goal even if the shards then survive less; --json implies this
+    /// Set the goal even if the shards then survive fewer failures; --json implies this
     #[arg(long)]
     yes: bool,
     #[arg(long, help = dry_run::HELP)]
@@ -141,7 +141,7 @@ async fn set_goal(api: &AdminClient, flags: GoalFlags) -> anyhow::Result<()> {
         };
         return dry_run::show(api, &command).await;
     }
-    // Programs read `will_survive` in the answer.
+    // `--json` needs no confirmation, because programs read `will_survive` in the response.
     let keep_survival = !flags.yes && !api.json;
     let request = GoalRequest {
         survival_goal: goal.to_owned(),

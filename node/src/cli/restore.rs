@@ -32,8 +32,9 @@ use super::{start, table};
 const FOR_A_SERVICE: &str =
     "With the package, make that file /etc/folkmoot/folkmoot.toml, and start the service instead";
 
-/// The whole configuration of a copy, besides its folder and the issuer of its users. It only reads and
-/// claims the archive, and reaches no other system of the real cluster.
+/// The whole configuration of a copy that runs beside the real cluster, apart from its folder and
+/// its token issuer. Such a copy only reads and claims the archive, and reaches no other system of
+/// the real cluster.
 const OF_A_COPY: [(&str, &str); 8] = [
     ("listen", "127.0.0.1:0"),
     ("gossip", "127.0.0.1:0"),
@@ -73,8 +74,8 @@ pub(super) struct Flags {
     #[arg(long, value_name = "DIR", conflicts_with_all = ["backup", "key", "at", "beside"])]
     #[arg(conflicts_with_all = ["files_of", "archive", "go_live", "require_files"])]
     from: Option<String>,
-    /// Also restore if the backup of some shards ends before that time. With --go-live: replace
-    /// the original even if it still runs. With --from: give up the other nodes
+    /// Restore even if the backup of some shards ends before the wanted time. With --go-live:
+    /// replace the original even if it still runs. With --from: give up the other nodes
     #[arg(long)]
     accept_loss: bool,
     /// End with exit code 1 if an uploaded file is damaged or missing. All else is restored
@@ -141,7 +142,7 @@ pub(super) async fn run(args: &ArgMatches, mut signals: Option<StopSignals>) -> 
         layers: start::layers(args),
         ..super::parse(args)?
     };
-    // The keys are checked together with the former ones.
+    // Do not check the keys yet: they are checked after they are merged with those from the backup.
     let given = Config::unchecked(flags.layers.clone())?;
     let folder = Folder::new(std::path::absolute(given.text("data")).context("--data")?);
     let work = async {
@@ -190,7 +191,7 @@ async fn open_backup(flags: &Flags) -> anyhow::Result<Reader> {
     folkmoot_backup::kit::open_backup(&location(url)?, key).await
 }
 
-/// The configuration of an existing node, and the backup of its cluster.
+/// Loads the configuration of an existing node, and opens the backup of its cluster.
 async fn open_for_node(flags: &Flags, folder: &Folder) -> anyhow::Result<(Config, Reader)> {
     let (config, reader) = (
         Config::load(flags.layers.clone())?,
@@ -205,7 +206,8 @@ async fn open_for_node(flags: &Flags, folder: &Folder) -> anyhow::Result<(Config
     Ok((shared_config::with_bucket(&config, folder)?, reader))
 }
 
-/// Gives the bucket of an existing node the objects that it has lost. Returns the node's configuration.
+/// Restores lost archive objects into the bucket of an existing node. Returns the node's
+/// configuration.
 async fn restore_archive(flags: &Flags, folder: &Folder) -> anyhow::Result<Config> {
     ensure!(
         !restored_folder::is_copy(folder.path()),
@@ -224,9 +226,10 @@ async fn restore_archive(flags: &Flags, folder: &Folder) -> anyhow::Result<Confi
     Ok(config)
 }
 
-/// Gives an existing node the files that it has lost. Returns its configuration.
+/// Restores the uploaded files that an existing node has lost. Returns the node's configuration.
 async fn restore_files(flags: &Flags, folder: &Folder, owners: Vec<u32>) -> anyhow::Result<Config> {
-    // Files that the original has deleted would be readable there again.
+    // Refuse while the storage is shared, because files that the original cluster has deleted would
+    // become readable there again.
     ensure!(
         !restored_folder::shares_files(folder),
         "the original cluster may still use this place for files: repeat the command after `folkmoot restore --go-live`, or run it on a node of the original"
@@ -394,7 +397,7 @@ fn note_lost_users(plan: &Plan) {
     }
 }
 
-/// Makes the last node of a cluster a cluster of its own. Returns its configuration.
+/// Turns the last surviving node of a cluster into a cluster of its own. Returns its configuration.
 async fn restore_from_node(flags: &Flags, from: &Path, folder: &Folder) -> anyhow::Result<Config> {
     restored_folder::check_empty(folder)?;
     let node = for_restore::last_node(from)?;
@@ -441,7 +444,9 @@ async fn restore_from_node(flags: &Flags, from: &Path, folder: &Folder) -> anyho
     Ok(config)
 }
 
-/// A failure does not stop the restore: the bucket may be a replica that takes no writes.
+/// Writes a claim into the archive, so that the former cluster keeps the messages that this restore
+/// needs. Returns the claim's name. A failure does not stop the restore, because the bucket may be
+/// a read-only replica.
 async fn claim_archive(restore: &Restore<'_>, config: &Config) -> Option<String> {
     let bucket = for_restore::bucket(config, restore.folder);
     match restored_archive::claim(restore, bucket).await {
@@ -461,7 +466,8 @@ async fn claim_archive(restore: &Restore<'_>, config: &Config) -> Option<String>
     }
 }
 
-/// Says what follows from an error. A damaged object has [its own advice](with_advice).
+/// Adds to an error that the restore must be run again. A damaged object has [its own
+/// advice](with_advice).
 fn unfinished(error: anyhow::Error) -> anyhow::Error {
     if error.is::<Damaged>() {
         return error;
@@ -469,8 +475,8 @@ fn unfinished(error: anyhow::Error) -> anyhow::Error {
     anyhow!("{error:#}. The restore is unfinished and must be run again")
 }
 
-/// Of the keys of the configuration, a copy takes only its folder, its ports on loopback and the
-/// bucket of the archive.
+/// Checks the configuration flags for `--beside`. A copy accepts only its folder, its ports on
+/// loopback and the bucket of the archive.
 fn check_flags_of_copy(flags: &[(&str, String)]) -> anyhow::Result<()> {
     for (name, value) in flags {
         match *name {
@@ -492,8 +498,8 @@ fn is_loopback(address: &str) -> bool {
     (address.parse::<SocketAddr>()).is_ok_and(|address| address.ip().is_loopback())
 }
 
-/// Writes and loads the configuration of the restored node: that of the kit, and above it
-/// what this command has got. Tries the place for files, before the long part of the restore.
+/// Writes and loads the configuration of the restored node: the kit's, overridden by what this
+/// command was given. Also tests the file storage, before the long part of the restore.
 async fn configure(
     flags: &Flags,
     folder: &Folder,
@@ -533,7 +539,8 @@ async fn configure(
     );
     let mut config = write_and_load(folder, &keys)?;
     let mut place = for_restore::place_for_files(&config, folder).await;
-    // Beside a bucket that works, `media` is only for the cache and for unfinished uploads.
+    // Drop the former bucket only if it refuses access. With a working bucket, `media` is only for
+    // the cache and for unfinished uploads.
     if let Err(error) = &place
         && may_leave_bucket
         && is_refusal(error)
@@ -548,8 +555,9 @@ async fn configure(
     Ok((config, place))
 }
 
-/// Whether a bucket has answered that it or its key is gone. Other failures may pass. The S3
-/// library has the status of a failed list only in its text.
+/// Whether the bucket has answered that it, or the access key, is gone. Other failures may be
+/// temporary. Matches the error's text, because the S3 library reports the status of a failed list
+/// only there.
 fn is_refusal(error: &anyhow::Error) -> bool {
     let text = format!("{error:#}");
     text.contains("403 Forbidden") || text.contains("404 Not Found")
@@ -564,7 +572,7 @@ fn write_and_load(folder: &Folder, keys: &BTreeMap<String, String>) -> anyhow::R
     Ok(Config::load(layers)?)
 }
 
-/// Tells how to use a copy, once it answers.
+/// Waits until the restored copy runs, and then prints how to use it.
 async fn print_address(data: std::path::PathBuf) {
     let admin_of = |data: &Path| {
         let running = std::fs::read(data.join("running.json")).ok()?;

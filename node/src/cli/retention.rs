@@ -17,7 +17,7 @@ use super::views::{self, list};
 /// Reads one of the limits.
 type Limit = fn(AgeLimits) -> u64;
 
-/// The flags, with their limits.
+/// The name of each flag, with the function that reads its limit.
 const LIMITS: [(&str, Limit); 3] = [
     ("keep", |limits| limits.keep_seconds),
     ("at-least", |limits| limits.at_least_seconds),
