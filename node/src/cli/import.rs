@@ -62,7 +62,7 @@ pub(super) struct Flags {
     /// Succeed even if some folders with messages are not read
     #[arg(long)]
     allow_unread: bool,
-    /// Give direct chats the messages that a period has deleted
+    /// Restore the messages of direct chats that a retention period has deleted
     #[arg(long)]
     bring_back: bool,
     /// Check the archive, show who its people would be, and change nothing

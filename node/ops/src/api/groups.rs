@@ -95,7 +95,7 @@ pub struct GroupCreation {
     /// The group's home region. Empty: the node's region.
     #[serde(default)]
     pub region: String,
-    /// A name of the owner. Empty: the operator.
+    /// The owner's id or name. Empty: the operator.
     #[serde(default)]
     pub owner: String,
     /// The nick of the owner.

@@ -164,7 +164,7 @@ pub struct NewTeamGroup {
     /// from the chat group.
     #[serde(default)]
     pub provider_group: String,
-    /// Also if former members of a closed group may return.
+    /// Adds a closed group even if its log cannot show all former members, who could then return.
     #[serde(default)]
     pub confirmed: bool,
 }

@@ -76,7 +76,8 @@ pub struct WordListChange {
     /// Adds to the list's words, parts and exceptions, instead of replacing them.
     #[serde(default)]
     pub add: bool,
-    /// The `WordList` as the caller has read it; `{}`: there was none.
+    /// The `WordList` as the caller last read it, or `{}` if there was none. The request fails if
+    /// the list has changed since.
     #[schema(value_type = Option<std::collections::BTreeMap<String, serde_json::Value>>)]
     pub before: Option<WordList>,
 }
