@@ -1,10 +1,13 @@
-/** What the list, its filters, the title, the icon and the back arrow count. */
+/** The unread counts in the list of conversations, its filters, the page's title, the app's icon and the back arrow. */
 import { type Conversation, NOTIFY_ALL_DEFAULT_MAX, NOTIFY_ALL_MAX } from "./sdk.ts";
 
 /** Mentions of the user and answers to them, also in threads. */
 export const mentionsIn = ({ mentions, threadMentions = 0 }: Conversation): number => mentions + threadMentions;
 
-/** The number in the list. It includes the messages from one that the user has marked as unread. */
+/**
+ * The unread count shown in the list. If the user has marked a message as unread, it includes all messages from that
+ * one on.
+ */
 export const unreadIn = ({ unread, markedCount = 0 }: Conversation): number => Math.max(unread, markedCount);
 
 /** Whether an ordinary message does not notify. */
@@ -14,7 +17,10 @@ const isQuiet = ({ muted, notify, memberCount = 0 }: Conversation): boolean =>
   notify === "nothing" ||
   memberCount > (notify === "all" ? NOTIFY_ALL_MAX : NOTIFY_ALL_DEFAULT_MAX);
 
-/** What asks for the user's attention. The push service counts the same for the closed app's icon, except for marks and edits. */
+/**
+ * The number of items that need the user's attention. While the app is closed, the push service computes the same
+ * badge, but without unread marks and edits.
+ */
 function attentionIn(conversation: Conversation): number {
   const { muted, notify, mentions, mentionsAll = 0, threads = 0, markedUnread } = conversation;
   const ofAll = muted || notify === "nothing" ? 0 : mentionsAll;

@@ -1,10 +1,19 @@
-/** The direction of a message. Browsers would take it from a mention, and for each paragraph anew. */
+/**
+ * The writing direction of a message. Left to themselves, browsers would take it from a mention, and separately for
+ * each paragraph.
+ */
 
-/** Code, addresses, mentions and the codes of emoji have Latin letters in any language. */
+/**
+ * Matches what says nothing about the direction: code, URLs, mentions and emoji codes have Latin letters in any
+ * language.
+ */
 const NO_WORDS = /```[\s\S]*?```|`[^`\n]*`|https?:\/\/\S+|[@＠]\S+|:\w+:/g;
 const RIGHT_TO_LEFT = /[\u0590-\u08ff\ufb1d-\ufdff\ufe70-\ufefc\u{10800}-\u{10fff}\u{1e800}-\u{1efff}]/u;
 
-/** That of its first word. `mentions` finds the names of mentioned people, which can have spaces. */
+/**
+ * Returns the direction of a text's first word. `mentions` matches the names of mentioned people, which can contain
+ * spaces.
+ */
 export function directionOf(text: string, mentions: RegExp | undefined): "ltr" | "rtl" {
   if (!RIGHT_TO_LEFT.test(text)) return "ltr";
   const words = (mentions === undefined ? text : text.replace(mentions, " ")).replace(NO_WORDS, " ");

@@ -10,12 +10,12 @@ import type { OwnCall, Plan } from "./own_call.ts";
 import { callIn } from "./running.ts";
 import { isBrowserInCall } from "./tabs.ts";
 
-/** With more people in a call, one joins muted. */
+/** A user joins muted if the call already has more seats than this. */
 export const TALKING_MOST = 4;
 
 export class Phone extends Emitter<{ change: undefined }> {
   readonly rings: Rings;
-  /** The user checks their devices, and chooses whom to ring. */
+  /** Set while the preview is open, in which the user checks their devices and chooses whom to ring. */
   preview: { readonly group: string; readonly camera: boolean } | undefined;
   current: OwnCall | undefined;
   readonly #chat: Chat;
@@ -28,7 +28,9 @@ export class Phone extends Emitter<{ change: undefined }> {
     this.#shareRings();
   }
 
-  /** The call about which to ask the user. Two people who call each other at once need no question. */
+  /**
+   * The incoming call to show to the user. If two people call each other at the same time, neither is asked to accept.
+   */
   get ringing(): CallInfo | undefined {
     return this.rings.list.find(({ group, seq }) => {
       const isSameGroup = group === this.current?.group.id;
@@ -36,7 +38,7 @@ export class Phone extends Emitter<{ change: undefined }> {
     });
   }
 
-  /** What the buttons do. Only a new call to one person begins without a preview. */
+  /** Handles a click on a call button. Only a new call in a direct chat starts without a preview. */
   async open(group: Group, camera: boolean): Promise<void> {
     const isNew = callIn(group) === undefined;
     if (this.current?.group.id === group.id) return this.current.setSize("half");
@@ -57,7 +59,7 @@ export class Phone extends Emitter<{ change: undefined }> {
     await this.enter({ group, seq, camera, accepted, isMuted: seats > TALKING_MOST });
   }
 
-  /** Reads the line of the call too, unless that would skip other messages. */
+  /** Declines a call, and marks its message as read, unless that would mark other unread messages too. */
   async decline(call: CallInfo, busy: boolean): Promise<void> {
     const { group, seq, rangSeq = seq } = call;
     await this.rings.decline(call, { busy });
@@ -65,16 +67,16 @@ export class Phone extends Emitter<{ change: undefined }> {
     if (unread === 1 && last?.seq === rangSeq) await (await this.#chat.ready(group)).markRead(rangSeq);
   }
 
-  /** Leaves the current call for another one. */
+  /** Starts or joins a call, and leaves the current one, if any. */
   async enter(plan: Plan): Promise<void> {
-    // No call begins without the screen that can end it.
+    // Loads the call's screen first: no call may begin without the button that ends it.
     const [{ OwnCall }] = await Promise.all([import("./own_call.ts"), import("./screen.tsx")]).catch(
       (error: unknown) => {
         plan.devices?.close();
         throw error;
       },
     );
-    // A double click must not end the call that its first half has begun.
+    // The second click of a double click must not end the call that the first click started.
     if (plan.seq === undefined && this.current?.group.id === plan.group) return plan.devices?.close();
     this.current?.hangUp();
     const entered = new OwnCall(this.#chat, plan);
@@ -86,7 +88,10 @@ export class Phone extends Emitter<{ change: undefined }> {
     this.setPreview(undefined);
   }
 
-  /** Tabs share a session, so only those that have a group open hear of its calls. They tell the others. */
+  /**
+   * Tells the other tabs about ringing calls. Tabs share a session, so only those that have a group open hear of its
+   * calls.
+   */
   #shareRings(): void {
     const { client } = this.#chat;
     const tabs = new BroadcastChannel(`rings of ${client.store?.channel}`);

@@ -1,4 +1,4 @@
-/** Before a call: the user's own picture, the level of the microphone, the devices, and whom to ring. */
+/** The dialog before a call, with the user's own picture, the microphone's level, the devices, and whom to ring. */
 import { useEffect, useMemo, useRef, useState } from "react";
 import { useChat, useConversation } from "../chat.ts";
 import { useEvents } from "../hooks.ts";
@@ -44,7 +44,7 @@ export function Preview({ id, camera }: { id: string; camera: boolean }) {
   const isCrowded = (running?.seats ?? 0) > TALKING_MOST;
   useEffect(() => void ((isSecond || isCrowded) && devices.setMuted(true)), [devices, isSecond, isCrowded]);
 
-  // "Join" must not turn into "Start" under the user's finger.
+  // Closes the preview when the call ends, so that "Join" does not turn into "Start" just as the user taps it.
   const hadCall = useRef(false);
   useEffect(() => {
     if (hadCall.current && seq === undefined) {

@@ -1,4 +1,4 @@
-/** Who is in the call of a group, for those who are not. */
+/** Tells users who are not in a group's call who is in it. */
 import { useEffect, useState } from "react";
 import { type CallInfo, readCall } from "../../../../client-sdk/web/src/calls/read.ts";
 import { useChat, useConversation } from "../chat.ts";
@@ -7,11 +7,11 @@ import { isolated, useNamesIn } from "../names.ts";
 import { type Group, type GroupSettings, isDirect } from "../sdk.ts";
 import { words } from "./texts.ts";
 
-/** No push says who comes and goes. */
+/** Polling interval for the participants, because the server does not push who joins and leaves. */
 const AGAIN_MS = 4_000;
 const NAMED_MOST = 2;
 
-/** The call of a group. Its line can know of the end before the settings do. */
+/** The running call of a group. The call's message can show its end before the group's settings do. */
 export function callIn(group: Group): GroupSettings["call"] {
   const call = group.knownSettings?.call;
   return call && group.view.get(call.seq)?.call?.endedAt ? undefined : call;
@@ -23,14 +23,14 @@ export function useCallIn(group: Group): GroupSettings["call"] {
   return callIn(group);
 }
 
-/** Undefined until a server has answered, and without a `seq`. */
+/** Polls the state of the call with this `seq`. Undefined until a server has answered, and without a `seq`. */
 export function useRunningCall(group: Group, seq: number | undefined): CallInfo | undefined {
   const { client } = useChat();
   const [call, setCall] = useState<CallInfo>();
   const isLooking = useLooking(client);
   useEffect(() => {
     if (seq === undefined) return;
-    // The timer repeats what fails.
+    // The timer retries after a failure.
     const ask = (): void => void readCall(client, group.id).then(setCall, () => {});
     ask();
     const timer = isLooking ? setInterval(ask, AGAIN_MS) : undefined;
@@ -39,7 +39,7 @@ export function useRunningCall(group: Group, seq: number | undefined): CallInfo 
   return call?.seq === seq ? call : undefined;
 }
 
-/** Such as "Call: Ann, Cem and 3 more", or in a direct chat "Ann is calling". */
+/** Describes who is in a call, such as "Call: Ann, Cem and 3 more", or in a direct chat "Ann is calling". */
 export function useWhoIsIn(group: Group, call: CallInfo | undefined): string {
   const nameOf = useNamesIn(group);
   const peer = useConversation(group.id)?.peer;

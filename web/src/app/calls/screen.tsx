@@ -19,7 +19,7 @@ import { words } from "./texts.ts";
 import { Tiles } from "./tiles.tsx";
 import { RingMore } from "./whom.tsx";
 
-/** A phone, upright or turned. The styles have the same height. */
+/** Media query for a phone in portrait or landscape. The style sheets use the same height. */
 const SMALL = `${PHONE}, (max-height: 480px)`;
 
 function Clock({ since }: { since: number }) {
@@ -31,7 +31,10 @@ function Clock({ since }: { since: number }) {
   return <span role="timer">{length(Date.now() - since)}</span>;
 }
 
-/** While the call covers the page: the back button uncovers it, as does a banner that leads to another conversation. */
+/**
+ * Rendered while the call covers the page. Calls `onEnd` on the back button, and when a banner leads to another
+ * conversation.
+ */
 function Cover({ onEnd }: { onEnd: () => void }) {
   useBackCloses(onEnd);
   useEffect(() => {
@@ -41,7 +44,7 @@ function Cover({ onEnd }: { onEnd: () => void }) {
   return null;
 }
 
-/** Empty while all is well. */
+/** The status text of the call. Empty while all is well. */
 function stateInWords({ call, devices, isRinging, isDirect, rung }: OwnCall): string {
   const w = words();
   const isAsking = devices.isOn("microphone") && devices.tracks.microphone === undefined;
@@ -136,10 +139,10 @@ export function CallScreen({ own }: { own: OwnCall }) {
   const isBar = size === "bar";
   const covers = size === "full" || (isNarrow && !isBar);
   const state = stateInWords(own);
-  // A screen that somebody begins to share gets the room, whatever the user had chosen before.
+  // When somebody starts to share a screen, it is shown large, whatever layout the user had chosen.
   useEffect(() => void (hasScreen && chooseLayout(undefined)), [hasScreen]);
   useEffect(() => void (isBar && call?.want([])), [isBar, call]);
-  // So that the next Tab leads to the buttons of the call.
+  // Takes the focus, so that the next Tab leads to the buttons of the call.
   useEffect(() => box.current?.focus({ preventScroll: true }), []);
   const uncover = (): void => own.setSize(isNarrow ? "bar" : "half");
   const showChat = (): void => {

@@ -1,15 +1,17 @@
-/** Plays the voices of a call. They belong to no component, so they go on whatever the page shows. */
+/**
+ * Plays the voices of a call. The audio elements belong to no component, so they keep playing whatever the page shows.
+ */
 
 export class Speakers {
   readonly #players = new Map<MediaStreamTrack, HTMLAudioElement>();
   readonly #onBlocked: () => void;
 
-  /** Calls `onBlocked` if the browser plays nothing before the next tap. */
+  /** `onBlocked` is called if the browser refuses to play sound until the next tap. */
   constructor(onBlocked: () => void) {
     this.#onBlocked = onBlocked;
   }
 
-  /** `device`: the id of a speaker; empty for that of the system. */
+  /** Plays exactly these tracks. `device` is the id of an output device, or empty for the system's default. */
   play(tracks: readonly MediaStreamTrack[], device: string): void {
     for (const [track, player] of this.#players) {
       if (tracks.includes(track)) continue;
@@ -18,7 +20,7 @@ export class Speakers {
     }
     for (const track of tracks) {
       const player = this.#players.get(track) ?? this.#add(track);
-      // If it fails, the speaker of before goes on.
+      // If switching fails, the previous output device keeps playing.
       if (player.sinkId !== device) player.setSinkId?.(device).catch(() => {});
     }
   }

@@ -1,8 +1,11 @@
-/** Whether any tab of this browser is in a call. A lock says so, because it ends with a tab that crashes. */
+/**
+ * Whether any tab of this browser is in a call. A Web Lock records this, because it is released even if its tab
+ * crashes.
+ */
 import { useEffect, useState } from "react";
 
 const LOCK = "folkmoot call";
-/** No event reports a lock. */
+/** Polling interval for the lock, because no event reports its changes. */
 const AGAIN_MS = 1_000;
 
 export function holdCallLock(until: AbortSignal): void {

@@ -10,11 +10,11 @@ import type { OwnCall } from "./own_call.ts";
 import { facesUser, Video } from "./own_devices.tsx";
 import { words } from "./texts.ts";
 
-/** Beside the large picture there are at most this many others. */
+/** Maximum number of other participants' tiles beside the large one. */
 const STRIP_MOST = 3;
-/** So many of the latest speakers keep their tiles. */
+/** Number of most recent speakers who keep their tiles. */
 const SPOKEN_MOST = 4;
-/** Those who are rung get tiles until the others have so many. */
+/** People who are being rung get tiles only until the other participants' tiles and theirs reach this number. */
 const AWAITED_MOST = 8;
 
 interface FaceProps {
@@ -63,7 +63,10 @@ function useSpoken(call: Call | undefined): readonly bigint[] {
   return spoken;
 }
 
-/** Asks the node for the pictures of these tiles, which are the first children of the list, in their sizes. */
+/**
+ * Asks the node for the video of `tiles`, each at the size of its element. These elements are the first children of
+ * `list`.
+ */
 function askForPictures(call: Call, list: HTMLElement, tiles: readonly Tile[], speaker: bigint | undefined): void {
   const wanted = tiles.flatMap(({ person, screen }, at) => {
     const height = (list.children[at]?.clientHeight ?? 0) * devicePixelRatio;
@@ -86,7 +89,7 @@ export function Tiles({ own, showsSpeaker }: { own: OwnCall; showsSpeaker: boole
   const all = tilesOf(others, spoken, showsSpeaker ? 1 + STRIP_MOST : own.pictures - 1);
   const main = all.find(({ screen }) => screen) ?? all.find(({ person }) => person.seat === spoken[0]) ?? all[0];
   const tiles = showsSpeaker && main !== undefined ? [main, ...all.filter((tile) => tile !== main)] : all;
-  // Until the other person of a direct call is there, they have a tile anyway.
+  // The peer of a direct call has a tile even before they join.
   const expected = peer === undefined ? own.rung : [peer];
   const most = isDirect ? 1 : showsSpeaker ? 1 + STRIP_MOST : AWAITED_MOST;
   const awaited = expected.slice(0, Math.max(0, most - tiles.length));

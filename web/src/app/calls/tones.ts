@@ -2,7 +2,7 @@
 import { withOutput } from "../alerts/sound.ts";
 
 interface Melody {
-  /** Without it, the melody plays once. */
+  /** Interval at which the melody repeats. Without it, the melody plays once. */
   readonly everyMs?: number;
   readonly volume: number;
   /** The pitch in Hz, then start and length in seconds. */
@@ -14,7 +14,7 @@ const RING: Melody = {
   volume: 0.2,
   tones: [0, 0.8].flatMap((start) => [659, 784, 988].map((pitch, at) => [pitch, start + 0.16 * at, 0.22] as const)),
 };
-/** Another call rings during this one. */
+/** The call-waiting tone, for a call that rings during another one. */
 const WAITING: Melody = {
   everyMs: 4_000,
   volume: 0.07,
@@ -30,7 +30,7 @@ const SIGNALS = {
   busy: [425, 0, 425, 0, 425],
 };
 const SIGNAL_SECONDS = 0.2;
-/** A tone without a soft start and end clicks. */
+/** Duration of a tone's fade-in and fade-out, without which it would click. */
 const EDGE_SECONDS = 0.03;
 
 async function repeat(output: AudioContext, { everyMs, volume, tones }: Melody, signal: AbortSignal): Promise<void> {
@@ -57,7 +57,10 @@ async function repeat(output: AudioContext, { everyMs, volume, tones }: Melody, 
 
 type Play = (output: AudioContext, signal: AbortSignal) => Promise<unknown>;
 
-/** For a page that nobody has touched. Browsers allow sound there if the site is used often, or from the first touch on. */
+/**
+ * Plays through a new audio context, on a page that the user has not touched yet. Browsers allow sound there if the
+ * site is used often, or from the first touch on.
+ */
 async function withNewOutput(play: Play, signal: AbortSignal): Promise<void> {
   const output = new AudioContext();
   signal.addEventListener("abort", () => void output.close());
@@ -66,7 +69,7 @@ async function withNewOutput(play: Play, signal: AbortSignal): Promise<void> {
   await play(output, signal);
 }
 
-/** Returns the function that ends the tone. */
+/** Starts a tone, and returns the function that stops it. */
 function begin(play: Play): () => void {
   const ended = new AbortController();
   let hasOutput = false;
@@ -79,7 +82,10 @@ function begin(play: Play): () => void {
   return () => ended.abort();
 }
 
-/** Of the tabs that may play sounds, one rings. If it closes, the next one goes on. */
+/**
+ * Rings in one of the tabs that may play sound; if it closes, the next one takes over. Returns the function that stops
+ * the ring.
+ */
 export function playRing(isInCall: boolean): () => void {
   const melody = isInCall ? WAITING : RING;
   return begin(

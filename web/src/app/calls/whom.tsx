@@ -15,7 +15,7 @@ const SMALL_MOST = 10;
 
 export interface Rung {
   readonly users: readonly string[];
-  /** Of a large group, only some. */
+  /** The other members of the group. For a large group, only some of them. */
   readonly others: readonly string[];
   readonly choose: (users: readonly string[]) => void;
   /** Those who are in the call already. */
@@ -31,7 +31,7 @@ export function useRung(group: Group): Rung {
   return { users: chosen ?? (isSmall ? others : []), others, choose };
 }
 
-/** Rings members into the running call. */
+/** The dialog that rings more members to join the running call. */
 export function RingMore({ own, onClose }: { own: OwnCall; onClose: () => void }) {
   const w = words();
   const [users, choose] = useState<readonly string[]>([]);

@@ -1,4 +1,4 @@
-/** The menu of the clip: what a message can have beside its text. */
+/** The menu behind the paperclip button, with what can be added to a message besides text. */
 import { Suspense, useState } from "react";
 import { PHONE, TOUCH, useMedia } from "../hooks.ts";
 import { lazyPart } from "../parts/lazy.ts";
@@ -17,12 +17,12 @@ interface AddMenuProps {
   group: Group;
   thread: number | undefined;
   allowed: Allowed;
-  /** Undefined while the menu is closed. A dialog that it has opened stays. */
+  /** Where the menu opens. Undefined while it is closed; a dialog that it has opened then stays open. */
   anchor: Anchor | undefined;
-  /** Of the next message, in milliseconds; 0: it has none. */
+  /** The time after which the next message disappears, in milliseconds; 0 for never. */
   timer: number;
   onTimer: (timer: number) => void;
-  /** Opens the system's choice of files of these types, or its camera. */
+  /** Opens the system's file picker for these types, or the camera. */
   onFiles: (accept: string, fromCamera?: boolean) => void;
   onFormat: () => void;
   onPost: (post: Post) => void;

@@ -8,7 +8,7 @@ export type Allowed = Readonly<
   Record<"files" | "voice" | "polls" | "packets" | "stickers" | "timers" | "scheduling", boolean>
 >;
 
-/** The name of the clip and its menu, which promises nothing that is off. */
+/** The label of the paperclip button and its menu. It names no feature that is turned off. */
 export const addLabel = ({ files, polls }: Allowed): string => (files && polls ? t.addToMessage : t.add);
 
 export function useAllowed(group: Group): Allowed {

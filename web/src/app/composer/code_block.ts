@@ -1,4 +1,4 @@
-/** Whether a code block has begun before the caret, and has not ended there. */
+/** Whether the caret is inside a code block. */
 export function isInCodeBlock(text: string, caret: number): boolean {
   let isOpen = false;
   for (const line of text.slice(0, caret).split("\n")) {

@@ -1,4 +1,7 @@
-/** The keys that choose a suggestion. Tab and Enter wait for those that are pending, and the user can type on. */
+/**
+ * Keyboard handling for suggestions. Tab and Enter wait for suggestions that are still loading, while the user can keep
+ * typing.
+ */
 import { type KeyboardEvent, useEffect, useRef, useState } from "react";
 import { consume, hasFocus } from "../keys.ts";
 import type { Group } from "../sdk.ts";
@@ -7,11 +10,11 @@ import { mentionAt } from "./mentions.ts";
 import { WAIT_MOST_MS } from "./soon.ts";
 import { type Suggestion, useSuggestions } from "./suggestions.tsx";
 
-/** The field when the user pressed the key. */
+/** The state of the field when the user pressed Tab or Enter while suggestions were loading. */
 interface Waiting {
   readonly text: string;
   readonly caret: number;
-  /** For Enter: sends that text, without what was typed since. */
+  /** Set for Enter: sends `text`, without what was typed since. */
   readonly submit: (() => void) | undefined;
   /** The user has pressed Enter since. */
   readonly isFollowedByEnter?: true;
@@ -42,7 +45,8 @@ export function useCompletion(
     setChosen(0);
     if (member !== undefined) field.addPicked([{ user: member.user, nick: member.nick, at: start }]);
   };
-  // Enter sends a name that is written out, unless several members have it, or the user has moved to another one.
+  // Enter sends instead of completing if the name is typed in full, unless several members have it, or the user has
+  // selected another suggestion.
   const writtenOut = list.filter(
     (one) => one.insert.trim().toLowerCase() === text.slice(one.start, caret).toLowerCase(),
   );
@@ -65,7 +69,10 @@ export function useCompletion(
     return () => clearTimeout(timer);
   }, [isWaiting, isPending]);
 
-  /** Returns whether it has used the key. `sends`: it is an Enter that begins no new line. */
+  /**
+   * Handles a key, and returns whether it was used. `sends`: the key is an Enter that sends instead of starting a new
+   * line.
+   */
   const take = ({ key, shiftKey }: KeyboardEvent, sends: boolean): boolean => {
     const completes = sends || (key === "Tab" && !shiftKey);
     if (waiting !== undefined) {
@@ -74,7 +81,7 @@ export function useCompletion(
       return completes || key === "Escape";
     }
     if (completes && isPending && dismissed === undefined) {
-      // The words behind a chosen name are no part of it.
+      // Words typed after a mention that was already chosen are not part of the name, so they need no wait.
       const start = mentionAt(text, caret)?.start;
       if (suggested.length > 0 || !field.picked().some(({ at }) => at === start)) {
         setWaiting({ text, caret, submit: sends ? submit : undefined });

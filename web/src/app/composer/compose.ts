@@ -9,23 +9,27 @@ import type { Picked } from "./mentions.ts";
 import { ifSoon } from "./soon.ts";
 import { findMentions, findUnchosen, mentionsIn, namesToFind, type TypedNames } from "./typed_names.ts";
 
-/** Largest text in bytes: the limit of the servers, with room for the rest of the message. */
+/** Maximum size of a text in bytes: the servers' limit, minus room for the rest of the message. */
 const TEXT_MOST = 60_000;
-/** The first emoji code on a device loads and indexes all emoji, which takes a slow phone many seconds. */
+/**
+ * Maximum wait for emoji codes to be replaced. The first one on a device loads and indexes all emoji, which takes a
+ * slow phone many seconds.
+ */
 const EMOJI_WAIT_MS = 20_000;
 
 export interface Typed extends TypedNames {
   /** The text before the user began to edit it. */
   readonly before: string | undefined;
-  /** True: the user wants one, and it is not there yet. */
+  /** The link preview. `true` means that the user wants one, but it has not loaded yet. */
   readonly preview: LinkPreview | boolean;
 }
 
 export type Composed = Post & { readonly text: string; readonly mentions: readonly string[] };
 
 /**
- * Returns the message at once. If its emoji or the parser have to load, `finalText` resolves with its text, and never
- * rejects. With `unchosen`, the server has to find the members whom it mentions. Throws an error for the user.
+ * Builds the message without waiting. If its emoji or the parser have to load, `finalText` resolves with its text, and
+ * never rejects. If `unchosen` is set, the server must still be asked for the mentioned members. Errors that it throws
+ * are worded for the user.
  */
 export function composeNow(
   chat: Chat,
@@ -54,10 +58,10 @@ export function composeNow(
   return { post, unchosen, finalText: ifSoon(finished, EMOJI_WAIT_MS).then((final) => final ?? text) };
 }
 
-/** Waits for the emoji, the mentions and the preview. Rejects with an error for the user. */
+/** Builds the message, and waits for its emoji, mentions and link preview. Errors are worded for the user. */
 export async function compose(chat: Chat, group: Group, typed: Typed): Promise<Composed> {
   const now = composeNow(chat, group, typed);
-  // An edit waits for a connection, and so does its search.
+  // An edit waits for a connection, and so does the search for the members that it mentions.
   const search =
     typed.before === undefined
       ? findUnchosen(group, typed.text, typed.picked)
@@ -71,7 +75,10 @@ export async function compose(chat: Chat, group: Group, typed: Typed): Promise<C
   return { ...post, preview };
 }
 
-/** The mentions of a message that is in the composer again: their names still mean these users, and no namesakes. */
+/**
+ * Restores the chosen mentions of a message that is back in the composer, so that the names still mean these users, not
+ * their namesakes.
+ */
 export function pickedAgain(chat: Chat, group: Group, users: readonly string[]): Picked[] {
   const members = knownMembers(group);
   return users.flatMap((user) =>

@@ -1,6 +1,9 @@
-/** The databases of the emoji picker. Beside the emoji, they have those that the user has picked most often. */
+/** The databases of the emoji picker. Besides the list of emoji, they record which ones the user picks most often. */
 
-/** The picker loads later, and adds what closes its connections: they would hold up a deletion. */
+/**
+ * Callbacks that close the picker's database connections, which would block a deletion. The picker adds them when it
+ * loads.
+ */
 export const emojiClosers = new Set<() => void>();
 
 export function forgetEmoji(): void {

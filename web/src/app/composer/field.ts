@@ -12,7 +12,7 @@ import { MENTIONS_MOST } from "./typed_names.ts";
 
 /** A sent or scheduled message that the user edits. */
 export interface Original {
-  /** Another id begins another edit. */
+  /** Identifies the edit. When it changes, a new edit begins. */
   readonly id: string;
   readonly text: string;
   readonly mentions: readonly string[];
@@ -30,16 +30,19 @@ export interface Field {
   write(text: string, end: number): void;
   /** Changes the text as if the user had typed it: the field gets the focus, and Ctrl+Z undoes it. */
   change(change: TextChange): void;
-  /** Removes the text of this render, but not what the user has typed since. */
+  /** Removes the text that the field had in this render, but keeps what the user has typed since. */
   clear(): void;
   /**
-   * The edit of this render is saved: what the user has typed behind it since goes into the draft. Returns false if they
-   * have changed the text itself, so that the edit must stay open.
+   * Call this after saving the edited text of this render. Moves what the user has appended since into the draft.
+   * Returns false if they have changed the saved text itself, so the edit must stay open.
    */
   keepTypedSince(): boolean;
 }
 
-/** While the user edits `original`, the field has that text, and the draft waits. */
+/**
+ * Manages the composer's text. While the user edits `original`, the field shows that text, and the draft is kept for
+ * later.
+ */
 export function useField(group: Group, thread: number | undefined, original: Original | undefined): Field {
   const chat = useChat();
   const { drafts } = chat;
@@ -64,7 +67,7 @@ export function useField(group: Group, thread: number | undefined, original: Ori
       stop();
     };
   }, [group, isSynced]);
-  // Browsers put the caret before the text with which a field begins.
+  // Moves the caret to the end, because browsers put it before a field's initial text.
   useLayoutEffect(() => {
     const length = area.current?.value.length ?? 0;
     if (length > 0) area.current?.setSelectionRange(length, length);
@@ -94,7 +97,7 @@ export function useField(group: Group, thread: number | undefined, original: Ori
     const latest = all.length === 0 ? undefined : all.slice(-2 * MENTIONS_MOST);
     drafts.update(key, original === undefined ? { picked: latest } : { editedPicked: latest });
   };
-  /** It is current also if the user has left the conversation. */
+  /** Returns the stored draft, which is current even if the user has left the conversation. */
   const draft = (): string => (isSynced ? group.draft : (drafts.get(key)?.text ?? ""));
   const setDraft = (changed: string): void => {
     setWritten(changed);
@@ -119,7 +122,7 @@ export function useField(group: Group, thread: number | undefined, original: Ori
     const isDone =
       (from === to && insert === "") ||
       (hasFocus(element) && document.execCommand(insert === "" ? "delete" : "insertText", false, insert));
-    // Before the next key arrives: a fast writer continues behind what was inserted.
+    // Renders synchronously, before the next key arrives, so that a fast typist continues after the inserted text.
     if (!isDone) flushSync(() => write(text.slice(0, from) + insert + text.slice(to), from + insert.length));
     element.setSelectionRange(...selected);
     setCaret(selected[0]);

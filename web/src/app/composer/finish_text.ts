@@ -1,4 +1,7 @@
-/** Turns what the user has typed into the Markdown that all clients read alike. It loads when a text needs it. */
+/**
+ * Turns what the user has typed into Markdown that all clients render the same. This module loads only when a text
+ * needs it.
+ */
 import type { Chat } from "../chat.ts";
 import { starsToBold } from "../markup_parser.ts";
 import { t } from "../preferences.ts";
@@ -9,7 +12,10 @@ import { ifSoon } from "./soon.ts";
 
 const CODES_MOST = 50;
 
-/** `before` is the text of the message that the user edits: what it contains keeps its meaning. */
+/**
+ * Returns the final Markdown for `typed`. In an edit, `before` is the previous text, whose stars and emoji codes keep
+ * their meaning.
+ */
 export async function finishText(chat: Chat, group: Group, typed: string, before: string): Promise<string> {
   const text = starsToBold(typed, before);
   const names = emojiCodesIn(text)

@@ -1,4 +1,4 @@
-/** Shows which marks exist, and sets them. */
+/** The formatting toolbar, which shows the available Markdown marks and applies them. */
 
 import { IconButton } from "../parts/button.tsx";
 import { Icon } from "../parts/icon.tsx";
@@ -9,7 +9,7 @@ import { words } from "./texts.ts";
 
 const MARKS: readonly Mark[] = ["bold", "italic", "strike", "link", "list", "quote", "code", "codeBlock"];
 
-/** How to type a mark, and its keys. */
+/** The tooltip of a mark: its name, how to type it, and its keyboard shortcut. */
 function helpFor(mark: Mark): string {
   const { sample, marks } = words();
   const typed = toggleMark(sample, 0, sample.length, mark).insert.replaceAll("\n", " ");
@@ -29,7 +29,7 @@ export function FormatBar({ onMark, onClose }: { onMark: (mark: Mark) => void; o
           className="icon-button"
           aria-label={words().marks[mark]}
           title={helpFor(mark)}
-          // The text keeps its selection, and a phone its keyboard.
+          // Prevents a change of focus, so that the text stays selected and a phone's keyboard stays open.
           onMouseDown={(event) => event.preventDefault()}
           onClick={() => onMark(mark)}
         >

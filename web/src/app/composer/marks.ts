@@ -39,7 +39,7 @@ function toggleAround(text: string, start: number, end: number, sign: string): T
     const insert = lines.map((line) => line.slice(sign.length, -sign.length)).join("\n");
     return { from, to, insert, selected: [from, from + insert.length] };
   }
-  // `_` and `~` work only around whole words, so add a space beside a letter. Chinese text has none.
+  // `_` and `~` work only around whole words, so add a space beside a letter: Chinese text has no spaces.
   const gap = (at: number): string => (/[_~]/.test(sign) && LETTER.test(text.charAt(at)) ? " " : "");
   const marked =
     from === to

@@ -1,4 +1,4 @@
-/** What the user learns about a mention of all members. */
+/** The confirmation and the notice for a mention of all members. */
 import { Confirm, tell } from "../parts/popover.tsx";
 import { t } from "../preferences.ts";
 import type { Group } from "../sdk.ts";

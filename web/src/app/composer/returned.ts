@@ -15,7 +15,7 @@ export function returnToComposer(group: Group, post: Post): boolean {
 export const hasComposer = (group: Group, thread: number | undefined): boolean =>
   composers.get(group)?.has(draftKey(group, thread)) === true;
 
-/** A composer accepts such messages until the returned function is called. */
+/** Registers a composer to accept unsent messages back. Returns the function that unregisters it. */
 export function acceptReturned(group: Group, thread: number | undefined, accept: (post: Post) => void): () => void {
   const ofGroup = composers.get(group) ?? new Map();
   composers.set(group, ofGroup.set(draftKey(group, thread), accept));

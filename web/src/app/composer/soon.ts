@@ -1,7 +1,7 @@
 /** Longest time that a message waits for something optional from the server. */
 export const WAIT_MOST_MS = 3_000;
 
-/** Undefined if the work fails or takes long. */
+/** Resolves with the result of `work`, or with undefined if it fails or takes longer than `waitMs`. */
 export function ifSoon<T>(work: Promise<T>, waitMs = WAIT_MOST_MS): Promise<T | undefined> {
   return new Promise((resolve) => {
     const timer = setTimeout(() => resolve(undefined), waitMs);

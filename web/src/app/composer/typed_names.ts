@@ -7,10 +7,10 @@ import { type Folkmoot, type FolkmootError, type Group, isDirect } from "../sdk.
 import { mentionedIn, mentionsEverybody, NAME_MOST, type Picked, signsIn } from "./mentions.ts";
 
 export const MENTIONS_MOST = 64;
-/** The requests for each name. */
+/** Maximum number of search requests for each typed name. */
 const REQUESTS_MOST = 6;
 
-/** What decides whom a message mentions. The browser stores it with a message that waits. */
+/** The inputs that determine whom a message mentions. The browser stores them with a message that waits to be sent. */
 export interface TypedNames {
   readonly text: string;
   readonly picked: readonly Picked[];
@@ -43,8 +43,8 @@ export function namesToFind(group: Group, text: string, picked: readonly Picked[
 }
 
 /**
- * Afterwards `knownMembers` has those whom a text can mean. Rejects only if another attempt can help. That one skips what
- * `answered` has: the server may never allow all searches at once.
+ * Searches for the members whom a text may mention, so that `knownMembers` has them. Rejects only if a retry can help.
+ * A retry skips the prefixes in `answered`, because the server may never allow all searches at once.
  */
 export async function findUnchosen(
   group: Group,
@@ -80,7 +80,9 @@ export function mentionsIn(names: NameCache, group: Group, { text, picked, mayMe
   };
 }
 
-/** Waits for the server however long that takes: the message could not leave earlier either. */
+/**
+ * Resolves the mentions of a text, and retries until the server answers: the message could not be sent earlier anyway.
+ */
 export async function findMentions(
   { client, names }: { readonly client: Folkmoot; readonly names: NameCache },
   open: () => Group,
@@ -96,7 +98,8 @@ export async function findMentions(
     const group = open();
     try {
       await findUnchosen(group, typed.text, typed.picked, answered);
-      // A client that stops fails its requests for good, but the next visit can still ask.
+      // A client that is stopping fails its requests permanently. That is no result, because the next visit can still
+      // ask.
       if (client.state === "online") return mentionsIn(names, group, typed);
     } catch {
       await new Promise((resolve) => setTimeout(resolve, fullJitter(attempt)));

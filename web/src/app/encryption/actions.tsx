@@ -14,7 +14,9 @@ interface Props {
   group: Group;
 }
 
-/** `isShort`: the name stands beside it. */
+/**
+ * The button that lets a waiting user read the conversation. `isShort` omits the name, for rows that already show it.
+ */
 export function LetIn({ encryption, group, user, isShort = false }: Props & { user: string; isShort?: boolean }) {
   const w = words();
   const name = isolated(useNamesIn(group)(user));
@@ -40,7 +42,10 @@ export function LetIn({ encryption, group, user, isShort = false }: Props & { us
   );
 }
 
-/** Others may too if no other member has keys, which only the server knows. */
+/**
+ * Whether the user may restart the conversation's encryption. Other members may too if nobody else has keys, but only
+ * the server knows that.
+ */
 export const useMayRestart = (group: Group): boolean => useRole(group) >= Role.ADMIN || isDirect(group.id);
 
 export function Restart({ encryption, group, className }: Props & { className: string }) {

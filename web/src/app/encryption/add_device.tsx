@@ -1,4 +1,6 @@
-/** Gives the user's keys to a new device. It always asks: a link may come from somebody else's hands. */
+/**
+ * Gives the user's keys to a new device. Always asks for confirmation, because the link may come from somebody else.
+ */
 import { useState } from "react";
 import { Form, useWork } from "../accounts/form.tsx";
 import { words as accountWords } from "../accounts/texts.ts";
@@ -12,7 +14,7 @@ import { useEncryption } from "./hooks.ts";
 import { keyProblem, ownWords } from "./own_texts.ts";
 import { Progress } from "./parts.tsx";
 
-/** For a device whose camera cannot open the link, or opens it in another browser. */
+/** The dialog for pasting a new device's link, in case the camera cannot open it, or opens it in another browser. */
 export function PasteLink({ onClose }: { onClose: () => void }) {
   const w = ownWords();
   const encryption = useEncryption();

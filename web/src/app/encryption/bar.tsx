@@ -64,7 +64,7 @@ function Access({ encryption, group }: { encryption: Encryption; group: Group })
       const text = w.unconfirmed(isolated(nameOf(firstUnconfirmed)));
       return <Bar text={text}>{button(w.check, () => setChecked(firstUnconfirmed))}</Bar>;
     }
-    // Without a connection, a conversation that was never checked also has this value.
+    // While offline, a conversation that was never checked also has the access "waiting".
     if (access === "waiting")
       return (client.state === "online" || conversation?.waits) && <Bar text={w.waiting}>{restart}</Bar>;
     if (access === "alone") return <Bar text={w.alone(isolated(nameOf(conversation?.peer ?? "")))} />;

@@ -14,11 +14,14 @@ export interface Choice {
   readonly isOn: boolean;
   /** The user has used the switch. */
   readonly isChosen: boolean;
-  /** Stands in the form. */
+  /** The switch. Render it inside the form. */
   readonly field: ReactNode;
-  /** Stands outside of it: the dialog has forms of its own. */
+  /** The dialog for setting up keys. Render it outside the form, because it has forms of its own. */
   readonly dialog: ReactNode;
-  /** Resolves with false if the conversation cannot be made, because the user has not got keys and saved them. */
+  /**
+   * Opens the dialog for keys if necessary. Resolves with false if the conversation cannot be created, because the user
+   * has no keys or has not saved the recovery key.
+   */
   prepare(): Promise<boolean>;
 }
 

@@ -1,4 +1,4 @@
-/** The user's own keys: it sets them up, brings them to this device, or lets the user manage them. */
+/** The dialog for the user's own keys. It sets them up, brings them to this device, or lets the user manage them. */
 import { useEffect, useRef, useState } from "react";
 import { call } from "../accounts/api.ts";
 import { Devices } from "../accounts/devices.tsx";
@@ -19,7 +19,7 @@ import { words } from "./texts.ts";
 import { Unlock } from "./unlock.tsx";
 
 interface Props {
-  /** Also called when the device has got its keys, and the user a recovery key. */
+  /** Also called automatically once the device has its keys and the user has a recovery key. */
   onClose: () => void;
 }
 
@@ -28,7 +28,7 @@ export function KeysDialog({ onClose }: Props) {
   const { keys, client } = useChat();
   const encryption = useEncryption();
   const state = encryption?.state ?? "loading";
-  /** The state changes before the set-up has returned the recovery key. */
+  /** Keeps the set-up on the screen, because `state` changes before the set-up has returned the recovery key. */
   const [isSettingUp, setSettingUp] = useState(false);
   const lackedKeys = useRef(false);
   if (state !== "loading" && state !== "ready") lackedKeys.current = true;
@@ -105,7 +105,7 @@ function Manage({ encryption, onClose }: Props & { encryption: Encryption }) {
     tell(w.recoveryKeyReplaced);
   };
   const replaceKeys = async (key: string): Promise<void> => {
-    // First: with a session, a thief could replace the keys again.
+    // Ends the other sessions first, because a thief with a session could replace the keys again.
     if (hasSessions) await call("sign-in/sessions/end", { others: true });
     await encryption.newKeys(key);
     encryption.finishRekeys().catch(() => {}); // the list of devices shows what is left, and the SDK goes on

@@ -3,7 +3,10 @@ import { useChat } from "../chat.ts";
 import { useEvents } from "../hooks.ts";
 import { type ConversationKeys, type Encryption, type Group, isEncrypted } from "../sdk.ts";
 
-/** Renders again after each change of its fields. Undefined until it has loaded, and if the client has none. */
+/**
+ * Returns the client's `Encryption`, and renders again whenever it changes. Undefined until it has loaded, and if the
+ * client has no encryption.
+ */
 export function useEncryption(): Encryption | undefined {
   const { keys, client } = useChat();
   useEvents(keys, "change");
@@ -11,7 +14,10 @@ export function useEncryption(): Encryption | undefined {
   return keys.encryption;
 }
 
-/** Undefined until `KeyBar` has asked for them, and in other conversations than encrypted ones. */
+/**
+ * Returns the key status of a conversation. Undefined until `KeyBar` has requested it, and for unencrypted
+ * conversations.
+ */
 export function useConversationKeys(group: Group): ConversationKeys | undefined {
   const { keys } = useChat();
   useEvents(isEncrypted(group.id) ? keys : undefined, "status");

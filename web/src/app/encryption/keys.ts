@@ -1,4 +1,4 @@
-/** What the page knows of the user's keys, and of those of the open conversations. The work is the SDK's. */
+/** What the page knows about the user's keys and those of the open conversations. The SDK does the actual work. */
 import { LocalValues } from "../local_values.ts";
 import { type ConversationKeys, Emitter, type Encryption, type Folkmoot } from "../sdk.ts";
 
@@ -9,9 +9,9 @@ export class Keys extends Emitter<{ change: undefined; status: undefined; waitin
   encryption: Encryption | undefined;
   /** The client has no encryption, as on a page without TLS or WebAssembly. */
   isMissing = false;
-  /** By the id of the group. */
+  /** The key status of each conversation, by group id. */
   readonly statuses = new Map<string, ConversationKeys>();
-  /** The groups of which a notice says that people wait to be let in. */
+  /** The groups for which a notice currently says that people wait to be let in. */
   readonly waiting = new Set<string>();
   readonly #kept: LocalValues<{ isHeld?: true | undefined }>;
 
@@ -21,7 +21,9 @@ export class Keys extends Emitter<{ change: undefined; status: undefined; waitin
     void this.#load(client);
   }
 
-  /** Whether this device has the user's keys. It also knows that while they cannot be loaded. */
+  /**
+   * Whether this device has the user's keys. The answer is stored, so it is known even while the keys cannot be loaded.
+   */
   get isHeld(): boolean {
     return this.#kept.get("own")?.isHeld === true;
   }

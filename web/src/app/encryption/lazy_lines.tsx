@@ -1,4 +1,4 @@
-/** The parts of `lines.tsx`, which loads when one is needed. Until then, short marks stand in their places. */
+/** Lazy wrappers for the components of `lines.tsx`. Short placeholders are shown until it has loaded. */
 import { type ComponentProps, Suspense } from "react";
 import { optionalPart } from "../parts/lazy.ts";
 import { t } from "../preferences.ts";

@@ -1,4 +1,7 @@
-/** Ends the keys of this device before the user signs out. The last device first makes sure of the recovery key. */
+/**
+ * Revokes this device's keys before the user signs out. On the last device, it first checks that the user has the
+ * recovery key.
+ */
 import { useEffect, useRef, useState } from "react";
 import { deviceRows } from "../accounts/device_rows.ts";
 import { readDevices } from "../accounts/list.tsx";
@@ -29,7 +32,7 @@ async function otherDevices({ devices }: Encryption, hasSessions: boolean): Prom
   );
 }
 
-/** `onEnd(true)`: the device may now delete the user's data. */
+/** The dialog that precedes a sign-out. `onEnd(true)` means that the device may now delete the user's data. */
 export function LeaveKeys({ hasSessions, onEnd }: { hasSessions: boolean; onEnd: (leaves: boolean) => void }) {
   const w = ownWords();
   const { client, keys } = useChat();
@@ -45,7 +48,10 @@ export function LeaveKeys({ hasSessions, onEnd }: { hasSessions: boolean; onEnd:
     setStep({ kind: "working" });
     await encryption.endDevice(client.device).then(() => onEnd(true), fail);
   };
-  /** Only a device of the user can shut out their ended devices and keys. */
+  /**
+   * Finishes pending rekeys before it revokes this device, because only one of the user's devices can lock out their
+   * revoked devices and keys.
+   */
   const end = async (encryption: Encryption): Promise<void> => {
     setStep({ kind: "working" });
     const tooLate = new Promise((_, reject) => setTimeout(reject, REKEYS_WAIT_MS));
@@ -100,7 +106,7 @@ export function LeaveKeys({ hasSessions, onEnd }: { hasSessions: boolean; onEnd:
       );
     }
     if (step.kind === "others") {
-      // A session also outlasts a browser that is gone. Only the user knows which devices still exist.
+      // A session can outlive its browser, so only the user knows which devices still exist.
       return (
         <>
           <p>{w.otherDevices(step.names.map((name) => isolated(accountWords().deviceName(name))))}</p>

@@ -22,7 +22,7 @@ export function UnreadableLine({ unreadable, isOwn }: { unreadable: Unreadable; 
   return <p className="is-recalled is-unreadable">{words().unreadable[unreadable.reason] + advice}</p>;
 }
 
-/** Stands above a message that may not be what it seems. */
+/** The warning above a message whose signer is doubtful. */
 export function Doubt({ signer }: { signer: Exclude<Signer, "current"> }) {
   const classes = { former: "doubt", non_reader: "doubt is-warning", unconfirmed: "doubt is-strong" };
   return (

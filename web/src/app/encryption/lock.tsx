@@ -2,7 +2,7 @@ import { Icon } from "../parts/icon.tsx";
 import { t } from "../preferences.ts";
 import { isEncrypted } from "../sdk.ts";
 
-/** Stands beside the name of a conversation if that is encrypted. */
+/** The lock icon beside the name of an encrypted conversation. */
 export function Lock({ group }: { group: string }) {
   return (
     isEncrypted(group) && (

@@ -1,4 +1,4 @@
-/** Each name once, in the order of its first use, with its number if it is repeated. */
+/** Lists each name once, in order of first occurrence, with its count if it is repeated. */
 export function withCounts(names: readonly string[]): string[] {
   return [...new Set(names)].map((name) => {
     const count = names.filter((one) => one === name).length;

@@ -9,14 +9,17 @@ import type { FoundUser } from "../sdk.ts";
 import { useEncryption } from "./hooks.ts";
 import { words } from "./texts.ts";
 
-/** Says so if a person who is chosen for a new group has no keys. */
+/** Shows a notice if a person who is chosen for a new group has no keys. */
 export function LacksKeys({ person: { user, name } }: { person: FoundUser }) {
   const encryption = useEncryption();
   const { value: hasKeys } = useLoaded(async () => encryption?.hasKeys(user), encryption);
   return hasKeys === false && <p className="notice">{words().readsLater(isolated(name))}</p>;
 }
 
-/** Sends the request in the normal chat with this person, and shows that chat. */
+/**
+ * A button that asks a person to set up keys. It sends the request in the unencrypted chat with them, and opens that
+ * chat.
+ */
 export function AskForKeys({ user, onAsked }: { user: string; onAsked?: (group: string) => void }) {
   const { client } = useChat();
   const { go } = useHost();

@@ -1,4 +1,7 @@
-/** Above the list of conversations: what the user has to know or do about their keys. It also takes links of new devices. */
+/**
+ * Notices above the list of conversations about what the user must know or do about their keys. Also handles the links
+ * of new devices.
+ */
 import { type ReactNode, Suspense, useEffect, useRef, useState } from "react";
 import { read, write } from "../account.ts";
 import { words as accountWords } from "../accounts/texts.ts";
@@ -23,9 +26,13 @@ import { words } from "./texts.ts";
 const ApproveLink = lazyPart(() => import("./add_device.tsx"), "ApproveLink");
 const Devices = lazyPart(() => import("../accounts/devices.tsx"), "Devices");
 
-/** Each new conversation is unfinished for a moment. */
+/**
+ * Delay before the notice about conversations that still need new keys, because every new conversation briefly does.
+ */
 const UNFINISHED_MS = 3_000;
-/** Whoever adds a member lets them in within this time. */
+/**
+ * Delay before the notice about waiting members, because whoever adds a member normally lets them in within this time.
+ */
 const WAITING_MS = 3_000;
 
 function Notice({ text, actions = [] }: { text: string; actions?: [string, (() => void) | undefined][] }) {
@@ -44,7 +51,10 @@ function Notice({ text, actions = [] }: { text: string; actions?: [string, (() =
   );
 }
 
-/** The link of a new device with which the page was opened. It leaves the address at once. */
+/**
+ * Returns the link of a new device with which the page was opened, and a function that clears it. Removes the link from
+ * the URL at once.
+ */
 function useLinkInAddress(): [string | undefined, () => void] {
   const [link, setLink] = useState<string>();
   useEffect(() => {
@@ -99,7 +109,9 @@ function NewDevices({ encryption, seeDevices }: { encryption: Encryption; seeDev
   return <Notice text={w.newDevices(added.length, names)} actions={[[w.itWasMe, confirm], seeDevices]} />;
 }
 
-/** Members wait in a group where this user can let them in. It also notifies a user who is away. */
+/**
+ * The notice that members of a group wait for this user to let them in. A user who is away also gets a notification.
+ */
 function Waiting({ encryption, conversation }: { encryption: Encryption; conversation: Conversation }) {
   const { group, name, muted } = conversation;
   const chat = useChat();
@@ -143,7 +155,7 @@ export function KeyNotices() {
   const [link, endLink] = useLinkInAddress();
   const [showsDevices, setShowsDevices] = useState(false);
   const isReady = encryption?.state === "ready";
-  // Where the user waits, only another member can help.
+  // If the user is still waiting to be let in, only another member can renew the keys.
   const canFinish = (group: string): boolean => keys.statuses.get(group)?.access !== "waiting";
   const unfinished = isReady ? encryption.unfinished.filter(canFinish).length : 0;
   const isSlow = useLasts(unfinished > 0, UNFINISHED_MS);

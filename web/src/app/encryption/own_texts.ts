@@ -280,5 +280,5 @@ export const ownWords = (): typeof en => translated("keys", en, zh);
 /** Why this page has no encryption. */
 export const whyMissing = (): string => (isSecureContext ? ownWords().needsWasm : ownWords().needsTls);
 
-/** An error of the keys, or any other, in the user's words. */
+/** Words any error for the user, with special texts for errors about keys. */
 export const keyProblem = (error: unknown): string => ownWords().errors[(error as Error).name] ?? problemOf(error);

@@ -13,7 +13,7 @@ import { AskForKeys } from "./newcomers.tsx";
 import { SafetyDialog } from "./safety.tsx";
 import { words } from "./texts.ts";
 
-/** In the info of a conversation. */
+/** The summary of encryption in a conversation's info panel. */
 export function EncryptionSummary({ group }: { group: Group }) {
   const { go } = useHost();
   const w = words();

@@ -2,7 +2,7 @@
 import { Icon, type IconName } from "../parts/icon.tsx";
 import { keyProblem, ownWords } from "./own_texts.ts";
 
-/** Stands in the place of something that is not there yet. */
+/** A placeholder while something loads, or the error if loading has failed. */
 export function Progress({ error }: { error?: unknown }) {
   return error === undefined ? (
     <p className="quiet" role="status">
@@ -27,7 +27,7 @@ export function Way({ icon, text, help, onClick }: { icon: IconName; text: strin
   );
 }
 
-/** What a step does, and the button that takes it. */
+/** Lists the consequences of a step, with the button that confirms it. */
 export function Effects({ effects, action, onAccept }: { effects: string[]; action: string; onAccept(): void }) {
   return (
     <>

@@ -1,14 +1,17 @@
-/** Opens the message of a push in the service worker. */
+/** Decrypts the message of a push notification in the service worker. */
 import { loadKeys } from "../../../../client-sdk/web/wasm/keys.ts";
 import { type Account, storeName } from "../account.ts";
 import { BrowserStore, type EncryptionModule, Folkmoot, type KeyStorage, type PushedMessage } from "../sdk.ts";
 
-/** A notification without its text is better than a late one. */
+/** Timeout for decrypting: a notification without its text is better than a late one. */
 const OPEN_MS = 5_000;
 
 const KEYS_WASM = "keys.wasm";
 
-/** The file of this worker's version: the server may have a newer one, and another cache an older one. */
+/**
+ * Loads `keys.wasm` from this worker's own cache if possible, because the server may have a newer version, and another
+ * cache an older one.
+ */
 async function startKeys(cacheName: string): ReturnType<EncryptionModule["startKeys"]> {
   const file = (await caches.match(KEYS_WASM, { cacheName })) ?? (await fetch(KEYS_WASM));
   const keys = await loadKeys(await file.arrayBuffer());
@@ -16,8 +19,9 @@ async function startKeys(cacheName: string): ReturnType<EncryptionModule["startK
 }
 
 /**
- * Returns the text, or undefined if the keys on the device do not open it, or its signer is doubtful. Browsers stop a
- * worker at any moment, so this one changes no key and asks no node: the push brings a copy of its key.
+ * Returns the decrypted text, or undefined if the device's keys do not decrypt it, or its signer is doubtful. Browsers
+ * can stop a worker at any moment, so this changes no key and asks no node: the push carries a copy of the message's
+ * key.
  */
 export async function openPushed(
   account: Account,
@@ -39,7 +43,7 @@ export async function openPushed(
       client.encryption().then((encryption) => encryption.openNotification(group, sealed)),
       new Promise<undefined>((resolve) => setTimeout(resolve, OPEN_MS)),
     ]);
-    // The entry also has words for a message that is only a file or a poll.
+    // `entry.text` is also set for a message that is only a file or a poll.
     return message?.signer === "current" ? message.entry.text : undefined;
   } finally {
     client.close();

@@ -1,4 +1,7 @@
-/** Showing, replacing and entering the recovery key. It is only in memory, and only while one of these is open. */
+/**
+ * Dialog parts that show, replace and ask for the recovery key. The key is only in memory, and only while one of them
+ * is open.
+ */
 import { useState } from "react";
 import { Form } from "../accounts/form.tsx";
 import { useChat } from "../chat.ts";
@@ -12,7 +15,7 @@ import { keyProblem, ownWords } from "./own_texts.ts";
 import { Progress } from "./parts.tsx";
 import { hasPart, keyIn, partsOf } from "./recovery_parts.ts";
 
-/** Keyboards and spelling checkers would keep the key, or send it to their makers. */
+/** Turns off typing aids, because keyboards and spelling checkers would keep the key, or send it to their makers. */
 const PRIVATE_FIELD = { autoComplete: "off", autoCorrect: "off", autoCapitalize: "characters", spellCheck: false };
 
 function download(text: string): void {
@@ -21,9 +24,9 @@ function download(text: string): void {
 
 interface SaveProps {
   recoveryKey: string;
-  /** The user may have an older one. */
+  /** Whether the key may replace an older recovery key. */
   replaces?: boolean;
-  /** If it rejects, the user can try again with the same key. */
+  /** Called when the user has shown that they saved the key. If it rejects, they can retry with the same key. */
   onSaved: () => Promise<void>;
 }
 
@@ -90,7 +93,9 @@ export function SaveRecoveryKey({ recoveryKey, replaces = false, onSaved }: Save
   );
 }
 
-/** Nothing changes until the user has saved the new key: then `use` gets it. */
+/**
+ * Generates a new recovery key and shows it. Nothing changes until the user has saved it; then it is passed to `use`.
+ */
 export function DrawRecoveryKey({ encryption, use }: { encryption: Encryption; use: (key: string) => Promise<void> }) {
   const { value, error } = useLoaded(() => encryption.drawRecoveryKey(), "");
   const [replaces] = useState(encryption.state === "ready" && !encryption.isRecoveryKeyUnsaved);
