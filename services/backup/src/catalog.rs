@@ -9,14 +9,15 @@ use crate::contents::Point;
 use crate::location::Storage;
 use crate::names::{self, Kind, Series, WEEKS};
 
-/// More than the clocks of two working nodes differ, in milliseconds. A restore needs a state that
-/// is this much older than its time, to put causes before their effects.
+/// An upper bound on how much the clocks of two working nodes differ, in milliseconds. A restore
+/// needs a state that is this much older than the target time, so that it can order causes before
+/// their effects.
 pub const CLOCKS_DIFFER_MS: u64 = 1_000;
 
 /// The first and the last millisecond of a period.
 pub type Period = (u64, u64);
 
-/// An object that says something about a log entry.
+/// An object whose name contains a time and the index of a log entry: a point or a mark.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct Dated {
     pub(crate) ms: u64,
@@ -38,22 +39,24 @@ pub(crate) struct ShardObjects {
     pub(crate) points: Vec<Dated>,
     pub(crate) pieces: Vec<LogPiece>,
     pub(crate) marks: Vec<Dated>,
-    /// Since when no restore needs the shard, because it was given up with its region.
+    /// The time at which the shard was given up with its region. Restores to later times do not
+    /// need it.
     pub(crate) lost_ms: Option<u64>,
 }
 
-/// Pieces that follow each other without a gap.
+/// Pieces of a shard's log that follow each other without a gap.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Chain {
     pub(crate) pieces: Vec<LogPiece>,
     /// The index of the last entry.
     pub(crate) last: u64,
-    /// They contain everything that was committed up to this time.
+    /// The pieces contain everything that was committed up to this time.
     pub(crate) until_ms: u64,
 }
 
 impl ShardObjects {
-    /// The log after an index, as far as it has no gap. Pieces overlap after a change of the leader.
+    /// Returns the saved log after the index `after`, up to its first gap. Pieces can overlap after
+    /// a leader change.
     pub(crate) fn chain(&self, after: u64) -> Chain {
         let (mut pieces, mut last) = (Vec::new(), after);
         for piece in &self.pieces {
@@ -91,7 +94,8 @@ impl ShardObjects {
         self.marks.last().map(|mark| mark.ms)
     }
 
-    /// The periods that this shard allows, in order. One that `is_new` allows all before its birth.
+    /// The periods to which this shard can be restored, in order. A shard that `is_new` (created
+    /// during the series) also allows all times before its creation.
     fn periods(&self, is_new: bool) -> Vec<Period> {
         let birth = self.first_index().filter(|_| is_new);
         let points = self.points.iter();
@@ -136,8 +140,8 @@ impl Catalog {
         Ok(Self::of(storage.list(WEEKS).await?))
     }
 
-    /// A restore takes the last series. If that is later than `own`, returns `new` with a beginning
-    /// after it.
+    /// Returns a series to replace `own` if the backup has a later one, which a restore would take
+    /// instead. The result is `new`, adjusted to begin after that later series.
     #[must_use]
     pub fn series_instead_of(&self, own: Series, new: Series) -> Option<Series> {
         let last = self.series.keys().next_back().filter(|last| **last > own)?;
@@ -145,8 +149,8 @@ impl Catalog {
         Some(Series { began_ms, ..new })
     }
 
-    /// Forgets the states that lack a page, so that [`Self::periods`] has none that needs them.
-    /// Returns a line about each. This needs no key.
+    /// Drops the states that lack a page from the catalog, so that [`Self::periods`] does not rely
+    /// on them. Returns a line that describes each. This needs no key.
     ///
     /// # Errors
     /// When the folder or the server fails.
@@ -155,7 +159,7 @@ impl Catalog {
         let shards: Vec<_> = self.series.values_mut().flatten().collect();
         for (id, shard) in shards {
             for dated in std::mem::take(&mut shard.points) {
-                // Nodes delete old ones.
+                // The point may be gone, because nodes delete old ones.
                 let Some(json) = storage.get(&dated.name).await? else {
                     continue;
                 };
@@ -164,7 +168,8 @@ impl Catalog {
                     continue;
                 };
                 pages.retain(|page| !self.pages.contains_key(page));
-                // A list is not taken at one moment. What an object of it needs is in a later one.
+                // A listing is not atomic, so list again: the pages of a point in the first listing
+                // are sure to be in a later one.
                 if !pages.is_empty() && later.is_none() {
                     later = Some(Self::read(storage).await?.pages);
                 }
@@ -220,7 +225,8 @@ impl Catalog {
         catalog
     }
 
-    /// The periods in which every second can be restored if the states are complete, in order.
+    /// The periods in which every second can be restored, in order. This assumes that the states
+    /// are complete.
     #[must_use]
     pub fn periods(&self) -> Vec<Period> {
         let mut all = Vec::new();
@@ -240,8 +246,8 @@ impl Catalog {
         all
     }
 
-    /// The start of a period within the second that begins at this time. Commands print whole
-    /// seconds, so `--at` with the printed second must find the period.
+    /// Returns the start of a restorable period that begins within the second starting at `at_ms`.
+    /// Commands print whole seconds, so `--at` with the printed second must find the period.
     pub(crate) fn start_in_second(&self, at_ms: u64) -> Option<u64> {
         let mut starts = self.periods().into_iter().map(|(from, _)| from);
         starts.find(|from| from - from % 1_000 == at_ms)

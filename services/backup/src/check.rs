@@ -10,7 +10,8 @@ use crate::{files, kit};
 
 /// A report names at most this many problems, and only counts the others.
 const LISTED_MAX: usize = 100;
-/// A node may still be copying a file whose last part is younger, in milliseconds.
+/// Grace period for an incomplete file, in milliseconds: if its last part is more recent than this,
+/// a node may still be copying it.
 const COPYING_MS: u64 = 3_600_000;
 
 /// The result of a check.
@@ -32,10 +33,11 @@ impl Report {
         }
     }
 
-    /// This report, if it has no problems.
+    /// Returns this report if it has no problems.
     ///
     /// # Errors
-    /// With one line for each of the first problems.
+    ///
+    /// An error with one line for each of the first problems.
     pub fn passed(self) -> anyhow::Result<Self> {
         let (count, lines) = (self.problem_count, self.problems.join("\n"));
         anyhow::ensure!(count == 0, "the backup has problems ({count}):\n{lines}");
@@ -66,7 +68,8 @@ pub async fn check(repository: &Repository, now_ms: u64) -> anyhow::Result<Repor
             report.note(damage);
         }
     }
-    // A list is not taken at one moment. What an object of the first list needs is in the second.
+    // A listing is not atomic, so list again: whatever an object in the first listing needs is sure
+    // to be in the second.
     let (earlier, later) = (Catalog::of(weeks), Catalog::read(storage).await?);
     check_points(repository, &earlier, &later, &mut report).await?;
     check_newest_logs(&earlier, &later, &mut report);
@@ -85,7 +88,8 @@ pub async fn check(repository: &Repository, now_ms: u64) -> anyhow::Result<Repor
     Ok(report)
 }
 
-/// An object that has gone is no damage by itself: nodes delete old ones.
+/// Returns the damage of an object, if any. A missing object does not count as damaged, because
+/// nodes delete old ones.
 async fn damage_of(repository: Repository, name: String) -> anyhow::Result<Option<String>> {
     match repository.find(&name).await {
         Ok(_) => Ok(None),
@@ -120,7 +124,8 @@ async fn check_points(
     Ok(())
 }
 
-/// Gaps before the newest state of a shard only shorten the periods, and an outage can cause them.
+/// Reports gaps in each shard's log after its newest state. Earlier gaps are not reported: they
+/// only shorten the restorable periods, and an outage can cause them.
 fn check_newest_logs(earlier: &Catalog, later: &Catalog, report: &mut Report) {
     let Some((series, shards)) = earlier.series.last_key_value() else {
         return;

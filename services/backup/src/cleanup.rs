@@ -11,16 +11,18 @@ use crate::location::Storage;
 use crate::names::{self, Kind, Series, WEEKS, Week};
 use crate::repository::Repository;
 
-/// A week goes this long after its beginning, which is 28 days after its end.
+/// A week of the backup is deleted this long after its beginning, which is 28 days after its end.
 pub const KEPT_MS: u64 = WEEK_MS + 28 * DAY_MS;
 
 /// Objects that are deleted at the same time.
 const DELETED_AT_ONCE: usize = 32;
-/// After this many failures in a row the repository is the likely cause, and the cleanup ends.
+/// After this many failures in a row, the cleanup gives up, because the repository is the likely
+/// cause.
 const FAILURES_MAX: usize = 100;
 
-/// Notes in the present week that a shard was given up with its region. Without this, the backup
-/// would wait for that shard for ever: it would name no later time, and keep all old weeks.
+/// Records in the current week that a shard was given up with its region. Without this, the backup
+/// would wait for that shard forever: it would offer no later time to restore, and keep all old
+/// weeks.
 ///
 /// # Errors
 /// When the repository fails.
@@ -48,7 +50,8 @@ pub async fn delete_old(repository: &Repository, now_ms: u64) -> anyhow::Result<
     let (old, kept): (Vec<Listed>, Vec<Listed>) = listed.into_iter().partition(is_old);
     let (before, mut after) = (Catalog::of(old.clone()), Catalog::of(kept));
     after.drop_incomplete(storage).await?;
-    // A shard whose region was away for weeks has its last state among the old objects.
+    // Delete nothing if a shard's only state is among the old objects, as when its region was down
+    // for weeks.
     let loses_state = after
         .series
         .last_key_value()
@@ -76,7 +79,7 @@ pub async fn delete_old(repository: &Repository, now_ms: u64) -> anyhow::Result<
     Ok(count)
 }
 
-/// One object that cannot be deleted does not keep the others.
+/// Deletes these objects. A failure to delete one does not stop the others.
 async fn delete_all(storage: &Storage, names: Vec<String>) -> anyhow::Result<()> {
     let deletions = stream::iter(names).map(|name| {
         let storage = storage.clone();

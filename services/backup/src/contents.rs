@@ -1,4 +1,5 @@
-//! What points and pieces of a log contain.
+//! The formats of two kinds of objects in a backup: a point, which lists the pages of a shard's
+//! state, and a piece of a shard's log.
 
 use anyhow::Context;
 use bytes::Bytes;

@@ -15,21 +15,22 @@ use crate::folder_copies::{FOLDER, Place, Runs};
 use crate::settings::live_since_ms;
 
 const RENEW_EVERY: Duration = Duration::from_secs(60);
-/// The same after a failure.
+/// Delay before a failed renewal is retried.
 const RETRY: Duration = Duration::from_secs(5);
-/// Time between two looks whether a restored cluster has gone live.
+/// Interval between checks whether a restored cluster has gone live.
 const LOOK_EVERY: Duration = Duration::from_secs(2);
-/// A cluster that has stopped may be the real one, and only down for a while.
+/// How long a copy still counts as running after its last renewal. It is long because a stopped
+/// cluster may be the real one, and only be down for a while.
 const SILENCE: Duration = Duration::from_millis(DAY_MS);
 
-/// Whether a copy uses the place for files.
+/// Tracks whether a cluster from a copied data folder uses the same file storage as this one.
 #[derive(Default)]
 pub struct CopyWatch {
     copy: Mutex<Option<Listed>>,
 }
 
 impl CopyWatch {
-    /// Names the object of the copy.
+    /// Returns the name and time of the object that reveals a copy, or `None` if there is no copy.
     #[must_use]
     pub fn copy(&self) -> Option<String> {
         let copy = self.copy.lock().clone()?;
@@ -40,8 +41,8 @@ impl CopyWatch {
         ))
     }
 
-    /// Watches until the handle is dropped. Nothing is deleted before its first look.
-    /// `may_write` says whether this node may change the place now.
+    /// Watches for copies until the handle is dropped. No files are deleted before the first check.
+    /// `may_write` says whether this node may change the file storage now.
     pub fn start(
         self: Arc<Self>,
         runs: Arc<Runs>,
@@ -58,7 +59,8 @@ impl CopyWatch {
             let mut has_kept = true;
             loop {
                 if due <= Instant::now() && may_write() {
-                    // A restored cluster and its original have other guards.
+                    // Include the time of going live in the folder name: a restored cluster and its
+                    // original are kept apart by other guards.
                     let since_ms = live_since_ms(cluster.view.placement().state());
                     let place = Place {
                         objects: &objects,
@@ -80,7 +82,8 @@ impl CopyWatch {
                             }
                             pause = RENEW_EVERY;
                         }
-                        // With `s3_bucket`, its trial uses the same folder, and has a finding.
+                        // Only log this: with `s3_bucket`, the test of the bucket uses the same
+                        // folder, and reports a finding.
                         Err(error) => {
                             if std::mem::replace(&mut pause, RETRY) != RETRY {
                                 tracing::warn!(%error, "cannot read `runs/` in the place for files. Nothing is deleted there until this node has read it once");

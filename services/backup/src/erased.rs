@@ -1,5 +1,5 @@
-//! The people whom a restore must erase again. Each has an empty object, which stays for ever:
-//! somebody may bring back weeks that the backup has deleted.
+//! The people whom a restore must erase again. The backup has an empty object for each, which stays
+//! forever, because somebody may bring back weeks that the backup has deleted.
 
 use folkmoot_data_folder::Folder;
 use folkmoot_wire::UserId;
@@ -10,7 +10,7 @@ use crate::repository::Repository;
 /// The file in a restored data folder with the erasures that its node must repeat.
 pub const FILE: &str = "erased.json";
 const ERASED: &str = "erased";
-/// Follows the id in some notes of earlier releases.
+/// A suffix of the user id in some erasure notes that earlier releases wrote.
 const ALL_GROUPS: &str = "-all";
 
 /// An erasure, as a restore repeats it.
@@ -29,8 +29,8 @@ pub async fn note(repository: &Repository, user: UserId) -> anyhow::Result<()> {
     repository.put(&label, Vec::new()).await.map(drop)
 }
 
-/// All noted erasures. A name without the right hash is none: whoever can only write to the bucket
-/// must not erase people.
+/// Lists all recorded erasures. Ignores names without the right hash, so that write access to the
+/// bucket is not enough to erase people.
 ///
 /// # Errors
 /// When the repository fails.
@@ -46,7 +46,8 @@ pub async fn list(repository: &Repository) -> anyhow::Result<Vec<Erased>> {
     Ok(noted.collect())
 }
 
-/// Leaves the erasures of a backup in a restored folder.
+/// Writes the erasures that the backup has recorded into a restored data folder, so that its node
+/// repeats them.
 pub(crate) async fn leave(repository: &Repository, folder: &Folder) -> anyhow::Result<()> {
     let people = list(repository).await?;
     match people.is_empty() {

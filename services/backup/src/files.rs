@@ -30,7 +30,7 @@ use crate::repository::{AT_ONCE, Damaged, Reader, Repository};
 
 const PART_BYTES: u64 = 4 * 1024 * 1024;
 
-/// After this many failed files the repository is the likely cause, and the round ends.
+/// After this many failed files, the round gives up, because the repository is the likely cause.
 const FAILURES_MAX: usize = 10;
 
 /// What a node knows about the replicas on other nodes. All nodes save into the same backup.
@@ -38,7 +38,8 @@ pub trait OtherNodes: Sync {
     /// Whether another node is going to save this file, which this one has too.
     fn will_save(&self, file: &ObjectId) -> bool;
 
-    /// Those of these files that are not lost, although this node lacks them.
+    /// Returns those of `files` that are not lost although this node lacks them, because other
+    /// nodes keep them.
     fn keep(&self, files: Vec<ObjectId>) -> impl Future<Output = BTreeSet<ObjectId>> + Send;
 }
 
@@ -62,13 +63,16 @@ pub(crate) struct FileCopy {
     /// The names of the parts, by their numbers.
     parts: BTreeMap<u64, String>,
     count: u64,
-    /// Since when the original is gone, and the name that says so.
+    /// The time at which the original was deleted, and the name of the marker object that records
+    /// it.
     deleted: Option<(u64, String)>,
-    /// The name that says that an operator has accepted its loss. It outlives the copy.
+    /// The name of the marker object that records that an operator has accepted the file's loss. It
+    /// outlives the copy.
     pub(crate) given_up: Option<String>,
-    /// The names of its other objects. Two nodes may have copied the same part.
+    /// The names of all objects of the copy except `given_up`. Two nodes may have copied the same
+    /// part.
     names: Vec<String>,
-    /// When the last of them was written.
+    /// When the newest object in `names` was written.
     pub(crate) changed_ms: u64,
 }
 
@@ -77,7 +81,7 @@ impl FileCopy {
         self.count > 0 && self.parts.len() as u64 == self.count
     }
 
-    /// Whether it has parts, and nothing says that they should go.
+    /// Whether the copy has parts and no deletion marker.
     fn is_unmarked(&self) -> bool {
         self.deleted.is_none() && !self.parts.is_empty()
     }
@@ -95,7 +99,7 @@ enum Part {
     GivenUp,
 }
 
-/// The copies among these objects of a backup, by the names of their originals.
+/// Groups these objects of a backup into file copies, keyed by the names of their originals.
 pub(crate) fn copies(objects: Vec<Listed>) -> BTreeMap<String, FileCopy> {
     let parse = |name: &str| {
         let label = label_of(name)?.strip_prefix(FILES)?.strip_prefix('/')?;
@@ -146,19 +150,20 @@ pub async fn save(
     let (storage, began) = (&repository.storage, Instant::now());
     let mut copies = copies(storage.list(&format!("{FILES}/{folder}")).await?);
     let originals = list(media, folder).await?;
-    // Long lists take minutes, and a marker must not be older than its deletion.
+    // Add the time that listing took, which can be minutes: a deletion marker must not be dated
+    // before the deletion.
     let listed_ms = now_ms + began.elapsed().as_millis() as u64;
     let (mut result, mut failures) = (Ok(()), 0);
     for original in &originals {
         let copy = copies.remove(&original.name).unwrap_or_default();
-        // A restore has brought the file back.
+        // The original exists, so remove any markers: a restore has brought the file back.
         let deleted = copy.deleted.as_ref().map(|(_, marker)| marker);
         for marker in deleted.into_iter().chain(&copy.given_up) {
             storage.delete(marker).await?;
         }
         let file = file_of_object(&original.name);
         if !copy.is_complete() && !file.is_some_and(|file| others.will_save(&file)) {
-            // One unreadable file must not keep the others out.
+            // One unreadable file must not keep the others from being saved.
             let saved = save_parts(repository, media, original, &copy).await;
             failures += usize::from(saved.is_err());
             result = result.and(saved);
@@ -180,12 +185,14 @@ pub async fn save(
             mark_deleted(repository, &original, listed_ms).await?;
         }
     }
-    // Not at once: another node may still be saving the file, or offer its replica to this one.
+    // Keep the notes for a day: another node may still be saving the file, or offer its replica to
+    // this one.
     remove_deletion_notes(media, folder, now_ms.saturating_sub(DAY_MS)).await?;
     result.map(|()| lost.len())
 }
 
-/// Takes those copies out of `gone` whose files this node has not deleted, and other nodes keep.
+/// Removes from `gone` the copies of files that this node has not deleted, and that other nodes
+/// still keep.
 async fn leave_to_others(
     media: &Objects,
     others: &impl OtherNodes,
@@ -215,7 +222,8 @@ async fn mark_deleted(repository: &Repository, original: &str, ms: u64) -> anyho
 }
 
 async fn erase(repository: &Repository, copy: &FileCopy) -> anyhow::Result<()> {
-    // The marker goes last, so that no rest looks like a lost file.
+    // Delete the marker last, so that the remains of an interrupted erasure do not look like a lost
+    // file.
     let marker = copy.deleted.as_ref().map(|(_, marker)| marker);
     let others = copy.names.iter().filter(|name| Some(*name) != marker);
     let names: Vec<&String> = others.chain(marker).collect();
@@ -232,7 +240,8 @@ async fn list(media: &Objects, folder: &str) -> anyhow::Result<Vec<Listed>> {
     Ok(listed)
 }
 
-/// The names of the files that no node has deleted, among the copies whose originals are `gone`.
+/// Returns the names of the lost files: those whose originals are `gone` although no node has
+/// deleted them.
 async fn lost_files(
     media: &Objects,
     folder: &str,
@@ -243,7 +252,8 @@ async fn lost_files(
     if !gone.values().any(is_kept) {
         return Ok(BTreeSet::new());
     }
-    // After the list of the originals, because a node writes the note before it deletes.
+    // List the notes after the originals, because a node writes the note before it deletes the
+    // file.
     let notes = list(media, &format!("{DELETION_NOTES}/{folder}")).await?;
     let present: BTreeSet<&String> = (originals.iter().chain(&notes))
         .map(|object| &object.name)
@@ -310,8 +320,8 @@ async fn save_parts(
     Ok(())
 }
 
-/// One line for each file that was named at `at_ms`, and that the backup lacks or is going to erase.
-/// An accepted loss gets none.
+/// Returns one line for each file that entries or rows referred to at `at_ms`, and that the backup
+/// lacks or is going to erase. Files whose loss was accepted are left out.
 ///
 /// # Errors
 /// When the backup cannot be listed.
@@ -379,7 +389,7 @@ pub async fn restore_aside(
     at_ms: u64,
 ) -> anyhow::Result<RestoredFiles> {
     let mut restored = RestoredFiles::default();
-    // The objects that `media` has in the end, or that have their own problem.
+    // The objects that `media` will have afterwards, or whose problem is reported separately.
     let mut handled = BTreeSet::new();
     for owner in owners {
         let storage = &reader.repository.storage;
@@ -410,7 +420,7 @@ pub async fn restore_aside(
     Ok(restored)
 }
 
-/// Returns what is wrong with the copy, if it cannot be restored.
+/// Restores one file from its copy. Returns what is wrong with the copy, if it cannot be restored.
 async fn restore_object(
     reader: &Reader,
     media: &Objects,
@@ -439,7 +449,7 @@ async fn restore_object(
         let stored = media.put_file(name, scratch).await;
         stored.with_context(|| format!("cannot restore the file {name}"))?;
     }
-    // A folder has taken the file itself.
+    // Ignore the error: if `media` is a folder, it has moved the scratch file into place.
     let _ = tokio::fs::remove_file(scratch).await;
     Ok(problem)
 }

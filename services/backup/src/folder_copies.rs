@@ -1,9 +1,10 @@
-//! Clusters that were started from copies of the same data folders have one id, and would destroy
-//! each other's files and backup. So each *run* of a node renews an object in these places, and
-//! removes only those that its data folder remembers. Two objects of one node show a copy.
+//! Detects clusters that were started from copies of the same data folders. They have the same id,
+//! and would destroy each other's files and backup. So each *run* of a node (from a start to the
+//! next stop) renews an object in the file storage and in the backup, and removes only the objects
+//! of runs that its data folder remembers. Two objects for one node reveal a copy.
 //!
-//! An object is named `NODE-RUN`, and has the number of its renewals. If that is higher than the
-//! folder remembers, the run has gone on after the folder was copied.
+//! An object is named `NODE-RUN`, and contains the number of its renewals. If that is higher than
+//! the folder remembers, the run continued after the folder was copied.
 
 #[cfg(test)]
 mod tests;
@@ -24,11 +25,12 @@ use tokio::task::spawn_blocking;
 
 use crate::calendar::DAY_MS;
 
-/// The folder of these objects in each place.
+/// The folder for the objects of runs, in the file storage and in the backup.
 pub const FOLDER: &str = "runs";
 /// The file in the data folder with its last runs.
 pub const FILE: &str = "runs.json";
-/// How many it has. A place that fails can miss several starts.
+/// Maximum number of runs in `FILE`. It keeps several, because a storage that is failing can miss
+/// several starts.
 const RUNS_KEPT: usize = 32;
 
 #[derive(Debug, Clone, Copy, Serialize, Deserialize)]
@@ -41,17 +43,18 @@ struct Run {
 pub(crate) struct Place<'a> {
     pub objects: &'a Objects,
     pub folder: String,
-    /// A run has ended if its object is so old.
+    /// A run counts as ended if its object has not been renewed for this long.
     pub silence: Duration,
     pub now_ms: u64,
 }
 
-/// The objects of all nodes that have more than one in a place, without that of this run.
+/// The objects that reveal copies: those of every node that has more than one run in a place. The
+/// object of this run is left out.
 #[derive(Debug, Default, PartialEq, Eq)]
 pub(crate) struct Copies {
-    /// Those of nodes with two runs that go on.
+    /// The objects of nodes that have two or more active runs.
     pub running: Vec<Listed>,
-    /// Those of runs that have ended, as when a folder was put back from a snapshot.
+    /// The objects of runs that have ended, as when a folder was put back from a snapshot.
     pub stopped: Vec<Listed>,
 }
 
@@ -61,7 +64,8 @@ pub struct Runs {
     node: NodeId,
     id: u64,
     earlier: Vec<Run>,
-    /// The renewals that the folder has; 0: it does not know this run yet.
+    /// The number of renewals that is saved in the data folder, or 0 if this run is not saved there
+    /// yet.
     saved: Mutex<u64>,
 }
 
@@ -86,11 +90,12 @@ impl Runs {
         })
     }
 
-    /// Renews the object of this run, and looks for copies. A place that takes no write must still
-    /// be able to free space, so only a failure to read it is an error.
+    /// Renews the object of this run, and looks for copies. Only a failure to read the place is an
+    /// error: where writes fail, it must still be possible to free space.
     pub(crate) async fn renew(self: &Arc<Self>, place: &Place<'_>) -> Result<Copies, ObjectError> {
         let (mut others, earlier) = self.list(place).await?;
-        // Beside an earlier object, or unknown to the next start, this one would look like a copy.
+        // Write this run's object only if the earlier ones are deleted and the run is saved in the
+        // data folder. Otherwise it would look like a copy.
         let mut is_clear = true;
         for object in earlier {
             is_clear &= place.objects.delete(&object.name).await.is_ok();
@@ -102,13 +107,14 @@ impl Runs {
         others.retain(|object| object.name != own);
         let copies = self.copies_in(&others, place.now_ms, place.silence);
         if copies == Copies::default() {
-            // Temporary nodes come and go.
+            // Delete objects that are more than a day old, because temporary nodes come and go.
             others.retain(|object| object.changed_ms + DAY_MS < place.now_ms);
             for object in others {
                 let _ = place.objects.delete(&object.name).await;
             }
         } else if is_written {
-            // The new object tells the time by the clock of the place.
+            // List again, and use the new object's timestamp as the current time by the storage's
+            // own clock.
             (others, _) = self.list(place).await?;
             let written = others.iter().position(|object| object.name == own);
             let now_ms = written.map_or(place.now_ms, |at| others.remove(at).changed_ms);
@@ -124,7 +130,8 @@ impl Runs {
         Ok(self.copies_in(&others, place.now_ms, place.silence))
     }
 
-    /// The objects of a place; second, those of earlier runs of this very data folder.
+    /// Lists the objects in a place. The second list has those of this data folder's earlier runs,
+    /// and the first list has all others.
     async fn list(&self, place: &Place<'_>) -> Result<(Vec<Listed>, Vec<Listed>), ObjectError> {
         let listed: Vec<Listed> = place.objects.list(&place.folder).try_collect().await?;
         let (mut others, mut earlier) = (Vec::new(), Vec::new());
@@ -154,7 +161,8 @@ impl Runs {
         Ok(renewals.is_ok_and(|renewals| renewals <= run.renewals))
     }
 
-    /// Counts a renewal in the folder, and returns how many it has. A full disk keeps the old number.
+    /// Saves one more renewal in the data folder, and returns the saved number. If the write fails,
+    /// as on a full disk, that is the old number.
     fn save(&self) -> u64 {
         let mut saved = self.saved.lock();
         let own = Run {

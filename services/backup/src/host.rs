@@ -37,8 +37,8 @@ pub trait Archive: Send + Sync {
     async fn is_used(&self, name: &PartName) -> Option<bool>;
 }
 
-/// Controls whether the node serves clients. It must not after a restored cluster has replaced its
-/// own. Times are in milliseconds since 1970.
+/// Controls whether the node serves clients. It must stop serving once a restored cluster has
+/// replaced its own. Times are in milliseconds since 1970.
 #[async_trait]
 pub trait Serving: Send + Sync {
     /// Notes that the backup had no newer claim at `at_ms`.

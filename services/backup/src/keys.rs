@@ -15,11 +15,11 @@ use age::secrecy::ExposeSecret;
 use age::x25519::{Identity, Recipient};
 use anyhow::{Context, anyhow, ensure};
 
-/// The most bytes that one object has before it is compressed.
+/// Maximum size of an object before compression, in bytes.
 const PLAIN_MAX: u64 = 64 * 1024 * 1024;
 /// The level of zstd.
 const COMPRESSION: i32 = 3;
-/// The beginning of a recovery key, and its whole length.
+/// The prefix of a recovery key. `KEY_LENGTH` is the length of a whole key.
 const KEY_PREFIX: &str = "AGE-SECRET-KEY-1";
 const KEY_LENGTH: usize = 74;
 
@@ -34,8 +34,8 @@ impl RecoveryKey {
         Self(Identity::generate())
     }
 
-    /// Reads a file with the key, also after a password manager or an editor has changed its lines
-    /// or its encoding. A key on a line of its own goes before one in a comment.
+    /// Reads the key from a file, even if a password manager or an editor has changed the file's
+    /// lines or encoding. A key on a line of its own takes precedence over one in a comment.
     ///
     /// # Errors
     /// When the file cannot be read or has no key.
@@ -78,7 +78,8 @@ impl RecoveryKey {
         write().with_context(|| format!("cannot write the recovery key to {name}"))
     }
 
-    /// Two lines: where the backup is, and the secret.
+    /// Returns the content of a key file: a comment with the backup's URL, and the secret on the
+    /// next line.
     #[must_use]
     pub fn with_comment(&self, url: &str) -> String {
         let secret = self.reveal();
@@ -91,7 +92,7 @@ impl RecoveryKey {
         self.0.to_string().expose_secret().to_owned()
     }
 
-    /// The half that nodes have.
+    /// Returns the public half, with which nodes write the backup.
     #[must_use]
     pub fn public(&self) -> PublicKey {
         PublicKey::new(self.0.to_public())

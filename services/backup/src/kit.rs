@@ -16,11 +16,11 @@ use crate::repository::{Reader, Repository};
 pub struct Kit {
     /// The content of `identity.json` on the node that has written the kit.
     pub identity: String,
-    /// These three are PEM.
+    /// The certificate of the CA. Like `ca_key` and `node_key`, it is in PEM format.
     pub ca_certificate: String,
     pub ca_key: String,
     pub node_key: String,
-    /// The keys that the operator has set on that node.
+    /// The configuration keys that the operator has set on the node that has written the kit.
     pub configuration: BTreeMap<String, String>,
 }
 
@@ -54,8 +54,8 @@ impl Kit {
     }
 }
 
-/// Opens a backup, also one that has lost its label: the kit names the cluster too, and only the
-/// right key opens it.
+/// Opens a backup, even one that has lost its label (`repository.json`): the kit names the cluster
+/// too, and only the right key opens the kit.
 ///
 /// # Errors
 /// As [`Reader::open`].

@@ -1,5 +1,5 @@
-//! Says which cluster may write a backup. After a restore, the old nodes can return with the same
-//! id and the same settings, but a restore gives only what the restored cluster saves.
+//! Decides which cluster may write a backup. After a restore, the old nodes can return with the
+//! same id and the same settings, but later restores give only what the restored cluster saves.
 
 use std::time::Duration;
 
@@ -12,13 +12,14 @@ use crate::repository::Repository;
 
 /// The object that says when the last restored cluster went live.
 const LIVE: &str = "live.json";
-/// How long a node serves clients after it has begun to read that object.
+/// How long a node may serve clients after it has begun to read `live.json`.
 pub const LEASE_MS: u64 = 9_000;
-/// How long a restored cluster waits after it has written the object: until all leases have ended.
-/// A rival that has read the object before writes it within this time too. Not every place can write
-/// on a condition.
+/// How long a restored cluster waits after writing `live.json`, so that all leases have ended. A
+/// rival that read the object earlier also writes it within this time, so reading it again shows
+/// who won. This is needed because not every storage supports conditional writes.
 pub const HANDOVER: Duration = Duration::from_millis(LEASE_MS + 1_000);
-/// How often a restored cluster tries to take the backup, and the pause in between.
+/// Maximum number of attempts of a restored cluster to claim the backup. `RETRY` is the pause
+/// between them.
 const ATTEMPTS: usize = 3;
 const RETRY: Duration = Duration::from_secs(1);
 
@@ -26,7 +27,7 @@ const RETRY: Duration = Duration::from_secs(1);
 struct Live {
     cluster: String,
     since_ms: u64,
-    /// When its restore began, if it has [competed](compete) for the backup.
+    /// When the restore of this cluster began, if it has [competed](compete) for the backup.
     #[serde(default)]
     restored_ms: u64,
 }
@@ -39,7 +40,7 @@ struct Live {
 )]
 pub struct Replaced(pub u64);
 
-/// Why a restored cluster has not got a backup that it can read.
+/// Why a restored cluster could not claim a backup that it can read.
 #[derive(Debug, thiserror::Error)]
 pub enum Unclaimed {
     #[error("another cluster that was restored from this backup has gone live")]
@@ -77,9 +78,9 @@ async fn read(repository: &Repository) -> anyhow::Result<Option<Live>> {
     Ok(found.filter(|live| live.cluster == repository.cluster))
 }
 
-/// Takes the backup for a cluster that is about to go live, and waits until older ones have noticed.
-/// Of several restores that try this at once, one succeeds. Returns the time of the claim: `since_ms`,
-/// unless the former claim is later.
+/// Claims the backup for a cluster that is about to go live, and waits until older clusters have
+/// noticed. If several restores try this at once, one succeeds. Returns the time of the claim:
+/// `since_ms`, unless the former claim is later.
 ///
 /// # Errors
 /// When the repository cannot be read; [`Unclaimed`]. With `replaces_rival`, a claim that another

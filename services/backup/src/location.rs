@@ -133,7 +133,8 @@ pub struct Storage {
 }
 
 impl Storage {
-    /// All objects of the place, and the name that this folder of the backup has among them.
+    /// Returns the underlying object store, and the full name that this folder of the backup has in
+    /// it.
     #[must_use]
     pub fn folder(&self, name: &str) -> (&Objects, String) {
         (&self.objects, self.full_name(name))
@@ -144,7 +145,7 @@ impl Storage {
         written.with_context(|| format!("cannot write to {}", self.url))
     }
 
-    /// `None`: there is no such object.
+    /// Reads an object, or returns `None` if it does not exist.
     pub(crate) async fn get(&self, name: &str) -> anyhow::Result<Option<Bytes>> {
         match self.objects.get(&self.full_name(name)).await {
             Ok(bytes) => Ok(Some(bytes)),

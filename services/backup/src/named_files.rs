@@ -14,13 +14,15 @@ use folkmoot_wire::{GroupId, ObjectId};
 /// Entries or rows that are read at once.
 const PAGE: usize = 256;
 
-/// Each file with its group, and with the seq of an entry that names it; `None`: only a row does.
+/// The uploaded files that a store refers to. Each has its group, and the seq of an entry that
+/// refers to it, or `None` if only a row does.
 #[derive(Debug, Default)]
 pub struct NamedFiles(BTreeMap<ObjectId, (GroupId, Option<u64>)>);
 
 impl NamedFiles {
-    /// Reads all entries and rows of a store. A damaged one shows no file to anybody, and must not
-    /// stop a restore: the deep check reports it when it verifies the groups.
+    /// Collects the files from all entries and rows of a store. Skips damaged ones: they show no
+    /// file to anybody, and must not stop a restore. The deep check reports them when it verifies
+    /// the groups.
     ///
     /// # Errors
     /// When the store fails.
@@ -35,7 +37,8 @@ impl NamedFiles {
                 {
                     archived.insert((group, last), part.files.clone());
                 }
-                // These keys follow those of the group's parts.
+                // The keys of stale parts sort after those of the group's parts, so the part is
+                // already in `archived`.
                 (Ok((group, RowKey::StalePart(last))), Some(Value::StalePart(stale))) => {
                     let files = archived.entry((group, last));
                     files.and_modify(|files| stale.drop_files(files));
@@ -83,7 +86,8 @@ impl NamedFiles {
             .collect()
     }
 
-    /// Describes each file for whose bytes or record `is_meant` holds. It gets the name of an object.
+    /// Returns a description of each file for which `is_meant` is true. The predicate is called
+    /// with the object name of the file's bytes and with that of its record.
     pub(crate) fn describe(&self, is_meant: impl Fn(&str) -> bool) -> Vec<String> {
         let mut lines = Vec::new();
         for (file, (group, seq)) in &self.0 {
@@ -99,7 +103,8 @@ impl NamedFiles {
     }
 }
 
-/// Visits a whole table. The keys begin with their group, also if it has moved to another region.
+/// Calls `visit` for each key and value of a table. The keys that it gets begin with their group,
+/// even if the group has moved to another region.
 pub(crate) fn each(
     store: &dyn Read,
     table: Table,

@@ -21,14 +21,17 @@ use crate::calendar::{WEEK_MS, day, monday_of, parse_day};
 pub(crate) const WEEKS: &str = "weeks";
 pub(crate) const KITS: &str = "kits";
 pub(crate) const FILES: &str = "files";
-/// Not `archive`: a backup can share its bucket with the originals.
+/// The folder for the copies of archived objects. It is not called `archive`, because a backup can
+/// share its bucket with the originals.
 pub(crate) const ARCHIVED: &str = "archived";
 
-/// A run of backups in which each index names one log entry. A restored cluster begins a new one.
+/// A continuous sequence of backups, within which each log index refers to only one entry. A
+/// restored cluster begins a new series.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct Series {
     pub began_ms: u64,
-    /// Shards from this number on were created later. The series has their logs from the start.
+    /// Shards from this number on were created after the series began, so it has their logs from
+    /// the start.
     pub first_new_shard: u32,
 }
 
@@ -94,22 +97,23 @@ impl Week {
     }
 }
 
-/// What the name of an object in a week says.
+/// The kind of an object in a week, with the fields in its name.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Kind {
     Page,
-    /// The index and the time.
+    /// A saved state of a shard, with its log index and its time.
     Point(ShardId, u64, u64),
-    /// The index before the first entry, and that of the last one.
+    /// A piece of a shard's log, with the index before its first entry and the index of its last
+    /// one.
     LogPiece(ShardId, u64, u64),
-    /// The index and the time.
+    /// Records how far a shard's log was saved: the index of its last entry, and the time.
     Mark(ShardId, u64, u64),
-    /// The time.
+    /// Records that a shard was given up, with the time.
     Lost(ShardId, u64),
 }
 
-/// Whether another program has left this beside our files: macOS its `._NAME`, a NAS its `@eaDir`,
-/// or a tool for syncing its `~NAME`, `NAME (1)` and `NAME.sync-conflict-…`.
+/// Whether another program has left this file among ours: `._NAME` from macOS, `@eaDir` from a NAS,
+/// or `~NAME`, `NAME (1)` and `NAME.sync-conflict-…` from a sync tool.
 pub(crate) fn is_foreign(name: &str) -> bool {
     let is_marked = |part: &str| part.starts_with(['.', '~', '@', '#']);
     name.split('/').any(is_marked) || name.contains([' ', '(']) || name.contains(".sync-conflict")
@@ -119,7 +123,8 @@ fn is_hash(text: &str) -> bool {
     text.len() == 32 && text.bytes().all(|byte| byte.is_ascii_hexdigit())
 }
 
-/// The name without its hash. `None`: no cluster writes such a name, so everybody ignores the file.
+/// Returns an object's name without its hash, or `None` for a name that no cluster would write.
+/// Such files are ignored everywhere.
 pub(crate) fn label_of(name: &str) -> Option<&str> {
     let (label, hash) = name.rsplit_once('.')?;
     let ends_in_number = |before: char| {
@@ -135,7 +140,7 @@ pub(crate) fn label_of(name: &str) -> Option<&str> {
     (has_form && is_hash(hash) && !is_foreign(label)).then_some(label)
 }
 
-/// `None`: the cluster has not written this name into a week.
+/// Parses the name of an object in a week. Returns `None` for any other name.
 pub(crate) fn parse(name: &str) -> Option<(Week, Kind)> {
     parse_label(label_of(name)?)
 }

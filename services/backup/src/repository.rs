@@ -1,5 +1,6 @@
-//! Writes and reads the objects of a backup. The name of each ends with a hash of its label and
-//! its bytes, so a reader notices an object that has changed or that has another one's place.
+//! Writes and reads the objects of a backup. Each object's name is a label followed by a hash of
+//! that label and the bytes, so a reader notices an object that was changed or swapped with
+//! another.
 
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -19,18 +20,19 @@ use crate::names::WEEKS;
 const LABEL: &str = "repository.json";
 /// The format that this build writes and reads.
 const FORMAT: u32 = 1;
-/// How often to read an object whose bytes are wrong. They may have changed on their way.
+/// Maximum number of attempts to read an object whose bytes are wrong. They may have been corrupted
+/// in transit.
 const READS: usize = 3;
-/// How long a place that may be gone can take to answer.
+/// Timeout for reading from another backup location, which may no longer exist.
 const OTHER_PLACE_WAIT: Duration = Duration::from_secs(10);
-/// Objects that travel at the same time.
+/// Maximum number of objects that are transferred concurrently.
 pub(crate) const AT_ONCE: usize = 8;
 
 #[derive(Serialize, Deserialize)]
 struct Label {
     format: u32,
     cluster: String,
-    /// Tells a wrong key from damage.
+    /// A hash made with the public key, to tell a wrong key from a damaged backup.
     key: String,
 }
 
@@ -39,7 +41,8 @@ struct Label {
 #[error("{0} is damaged: its bytes do not have the hash in its name")]
 pub struct Damaged(pub String);
 
-/// A backup, as far as the public key opens it.
+/// A backup opened with only the public key, which can write and verify objects but not decrypt
+/// them.
 #[derive(Clone)]
 pub struct Repository {
     pub storage: Storage,
@@ -65,7 +68,7 @@ impl Repository {
             cluster: cluster.to_owned(),
             key: key.hash(LABEL, &[]),
         };
-        // An attempt that has failed may have left a label, but nothing else.
+        // A different label alone is no conflict: a failed attempt may have left one, but no data.
         if let Some(found) = read_label(&storage).await?
             && (found.cluster != label.cluster || found.key != label.key)
             && !storage.list(WEEKS).await?.is_empty()
@@ -119,7 +122,7 @@ impl Repository {
     /// # Errors
     /// When this place cannot be written. The other one may be gone.
     pub async fn is_also_at(&self, other: &Location) -> anyhow::Result<bool> {
-        // Sealing is random, so no copy has an object of this name.
+        // Encryption is randomized, so no copy of the backup has an object with this name.
         let name = self.put_sealed("trial-place", Bytes::new()).await?;
         let read = async { other.open().await?.get(&name).await };
         let read = tokio::time::timeout(OTHER_PLACE_WAIT, read).await;
@@ -167,7 +170,8 @@ impl Repository {
     }
 }
 
-/// A new backup inside the folder of another one would be deleted or moved with it.
+/// Fails if `place` is inside the folder of another backup, because it would be deleted or moved
+/// with that one.
 async fn check_outside_of_backups(place: &Path) -> anyhow::Result<()> {
     let exists = |path: PathBuf| async move { tokio::fs::try_exists(path).await.unwrap_or(false) };
     if !place.is_absolute() || exists(place.join(LABEL)).await {
@@ -251,7 +255,7 @@ impl Reader {
     pub(crate) async fn without_label(location: &Location, key: Arc<RecoveryKey>) -> Option<Self> {
         let storage = location.open().await.ok()?;
         let label = storage.get(LABEL).await.ok()?;
-        // An intact label may refuse the key or this version.
+        // Do not bypass an intact label, which may have rejected the key or this version.
         if label.is_some_and(|json| serde_json::from_slice::<serde_json::Map<_, _>>(&json).is_ok())
         {
             return None;

@@ -25,7 +25,8 @@ pub use survivor::Survivor;
 pub struct Restored {
     /// The cluster with the founder as its only node.
     pub meta: MetaState,
-    /// How many times the applied log gave the groups that the running cluster had.
+    /// How many times the replayed log was compared with a saved state, and gave the same groups as
+    /// the running cluster had.
     pub compared_states: usize,
     pub named_files: NamedFiles,
 }
@@ -59,8 +60,8 @@ pub async fn restore_store(
     })
 }
 
-/// Tells the cluster in the restored store in `folder` where its files are. `bucket` has the `s3_*`
-/// keys for all nodes. `is_shared`: the original may use the same place.
+/// Records in the restored store in `folder` where the cluster's files are. `bucket` has the `s3_*`
+/// keys for all nodes. `is_shared` says that the original cluster may use the same storage.
 ///
 /// # Errors
 /// When the disk fails.

@@ -1,7 +1,7 @@
 //! Creates the data folder of a founder from a backup.
 //!
-//! The identity comes last. Until then no node starts in the folder, and a restore that was
-//! interrupted can be repeated.
+//! The identity file is written last. Until then no node starts in the folder, and an interrupted
+//! restore can be repeated.
 
 mod last_node;
 
@@ -37,19 +37,20 @@ use crate::restore::{Plan, restore_store, set_place_of_files};
 
 pub use last_node::LastNode;
 
-/// Exists while a restore writes the folder.
+/// A marker file that exists while a restore is writing the folder.
 const RESTORING: &str = "restoring";
-/// Exists in the folder of a copy, which must never act for the cluster.
+/// A marker file in the folder of a copy, which must never act for the real cluster.
 const COPY: &str = "copy";
 /// The configuration from the kit, with the changes of the restore.
 pub const CONFIGURATION: &str = "restored.toml";
-/// In the data folder of a restored node whose place for files was in use: the files that are missing
-/// there, until the cluster goes live.
+/// A subfolder in the data folder of a restored node whose file storage was already in use. It
+/// holds the files that are missing from that storage, until the cluster goes live.
 pub const WAITING_FILES: &str = "waiting-files";
-/// In the folder of a copy from a backup: the keys of the real cluster's bucket. The copy only reads
-/// and claims the archive there, and keeps its uploaded files in its folder.
+/// A file in the data folder of a copy, with the configuration keys of the real cluster's bucket.
+/// The copy only reads and claims the archive there, and keeps its uploaded files in its own
+/// folder.
 pub const OF_A_COPY: &str = "archive.toml";
-/// What a file system puts into its own top folder.
+/// A folder that file systems create at their root, which a restore ignores.
 const OF_THE_DISK: &str = "lost+found";
 
 /// Whether `restore --beside` has made this folder.
@@ -57,7 +58,7 @@ pub fn is_copy(data: &Path) -> bool {
     data.join(COPY).exists()
 }
 
-/// Whether the restore into this folder has found its place for files in use.
+/// Whether the restore into this folder found its file storage already in use.
 pub fn shares_files(folder: &Folder) -> bool {
     folder.path().join(WAITING_FILES).exists()
 }
@@ -91,8 +92,8 @@ pub fn check_empty(folder: &Folder) -> anyhow::Result<()> {
     folder.check_owner()
 }
 
-/// Creates the folder, and deletes what an interrupted restore has left in it. Returns the time, in
-/// milliseconds since 1970.
+/// Creates the folder, and deletes what an interrupted restore has left in it. Returns the current
+/// time, in milliseconds since 1970.
 pub fn begin(folder: &Folder) -> anyhow::Result<u64> {
     check_empty(folder)?;
     let path = folder.path();
@@ -128,7 +129,7 @@ pub fn lend_archive(folder: &Folder, keys: &BTreeMap<String, String>) -> anyhow:
 
 /// Where a restore puts uploaded files.
 pub struct PlaceForFiles {
-    /// For the operator.
+    /// The name of the place in messages to the operator.
     pub name: String,
     objects: Objects,
     scratch: PathBuf,
@@ -137,8 +138,8 @@ pub struct PlaceForFiles {
 }
 
 impl PlaceForFiles {
-    /// Tries a place. `scratch` is the folder for unfinished files, and `configuration` has the keys
-    /// that the operator has set.
+    /// Opens and tests a place for files. `scratch` is the folder for unfinished files, and
+    /// `configuration` has the keys that the operator has set.
     pub async fn open(
         objects: Objects,
         scratch: PathBuf,
@@ -182,8 +183,9 @@ impl PlaceForFiles {
         Ok(false)
     }
 
-    /// Gives this place to the restored cluster in `folder`. If the original may use it, nothing
-    /// there changes before the cluster goes live. Returns where its missing files must wait then.
+    /// Assigns this place to the restored cluster in `folder`. If the original cluster may use it,
+    /// nothing there may change before the cluster goes live; this then returns the folder in which
+    /// the missing files must wait.
     async fn assign(
         &self,
         folder: &Folder,
@@ -224,9 +226,10 @@ pub struct Restore<'a> {
     pub kit: &'a Kit,
     pub folder: &'a Folder,
     pub place: &'a PlaceForFiles,
-    /// A copy gets no key of the CA, and a gossip key that no other node has.
+    /// Whether to restore a copy, which gets no key of the CA, and a gossip key that no other node
+    /// has.
     pub is_copy: bool,
-    /// From [`begin`].
+    /// The time that [`begin`] returned.
     pub began_ms: u64,
 }
 

@@ -20,7 +20,7 @@ pub use folkmoot_replication::meta::LIVE_SINCE;
 pub(crate) const BACKUP: &str = "backup";
 /// The setting with the time of the last successful check, in milliseconds since 1970.
 pub const CHECKED: &str = "backup_checked";
-/// How often a change is repeated because the cluster has changed meanwhile.
+/// Maximum number of retries of a change that conflicts with a concurrent change of the cluster.
 const RETRIES: usize = 10;
 
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -46,7 +46,7 @@ impl Settings {
         set(cluster, BACKUP, json).await
     }
 
-    /// As [`Self::store`], and names their creator in the same command.
+    /// Like [`Self::store`], but also records the creator of the backup in the same command.
     pub async fn store_as(&self, cluster: &Cluster, creator: &Creator) -> Result<(), Fault> {
         let value = serde_json::to_string(self).map_err(|_| Code::Internal)?;
         let key = BACKUP.to_owned();
@@ -92,7 +92,7 @@ pub async fn set(cluster: &Cluster, key: &str, value: String) -> Result<(), Faul
 
 async fn change(cluster: &Cluster, op: Op) -> Result<(), Fault> {
     let outcome = cluster.cluster_port.change_cluster(op).await?;
-    // The change holds, also if the copy takes longer.
+    // The change is committed, even if the wait for this node's replica times out.
     wait_for_copy(cluster, outcome.version).await;
     Ok(())
 }

@@ -15,8 +15,8 @@ async fn mark_given_up(repository: &Repository, original: &str, ms: u64) -> anyh
     repository.put(&label, Vec::new()).await.map(drop)
 }
 
-/// Accepts the loss of the files that one folder of `media` has lost. Their copies go like those of
-/// deleted files, unless the files return before. Returns their number.
+/// Accepts the loss of the files that one folder of `media` has lost. Their copies expire like
+/// those of deleted files, unless the files return before then. Returns the number of lost files.
 ///
 /// # Errors
 /// When either side fails. A repetition continues.
@@ -66,9 +66,9 @@ pub async fn accept_lacking_copies(
     Ok(())
 }
 
-/// Marks the copies as deleted that are not `named` at `at_ms`. Nobody else learns that a lost file,
-/// or one of a removed node, was recalled or has expired. A node that still has such a file takes
-/// the mark away again. Returns the number of files.
+/// Marks as deleted the copies of files that were not `named` at `at_ms`. Nothing else would notice
+/// that a lost file, or a removed node's file, was recalled or has expired. A node that still has
+/// such a file removes the mark again. Returns the number of files marked.
 ///
 /// # Errors
 /// When the repository fails. A repetition continues.
@@ -80,7 +80,7 @@ pub async fn prune(
 ) -> anyhow::Result<usize> {
     let mut count = 0;
     for (name, copy) in copies(repository.storage.list(FILES).await?) {
-        // A message may still come for a younger upload.
+        // Skip recent uploads, because a message that refers to them may still come.
         let is_old = copy.changed_ms + DAY_MS < at_ms;
         if is_old && copy.is_unmarked() && !named.needs(&name) {
             mark_deleted(repository, &name, now_ms).await?;

@@ -8,7 +8,8 @@ use folkmoot_wire::proto::command::Op;
 use folkmoot_wire::proto::{Command, HomePhase, StoredHome};
 use folkmoot_wire::{GroupId, ShardId};
 
-/// Whether the store has what other shards did before `shard` got this command.
+/// Whether the store already contains the causes of this command of `shard`: what other shards did
+/// before it.
 pub(super) fn is_caused(
     store: &dyn Read,
     placement: &Placement,
@@ -26,7 +27,8 @@ pub(super) fn is_caused(
         let inherited = heir.map(|heir| home_record(store, heir, group));
         Ok(own.or(inherited.transpose()?.flatten()).unwrap_or_default())
     };
-    // Whether the other shard of a move has left a phase. Without one, the command is a repetition.
+    // Whether the other shard of a group's move is past `phase`. If there is no other shard, the
+    // command is a duplicate.
     let has_left = |other: u32, epoch: u64, phase: HomePhase| -> Result<bool, StoreError> {
         if other == ShardId::META.0 {
             return Ok(true);

@@ -16,15 +16,16 @@ use folkmoot_wire::{NodeId, ShardId};
 /// Records of table Inbox that are read at once.
 const PAGE: usize = 1_024;
 
-/// The index after which all logs begin again. Clients remember versions from the lost part of the
-/// logs, and must never take a new change for an old one. No log gets a million entries in a second,
-/// and the number still fits those of JavaScript.
+/// Returns the index after which all logs start again. It must exceed every lost index, because
+/// clients remember versions from the lost part of the logs, and must never take a new change for
+/// an old one. No log gets a million entries in a second, and the number still fits a JavaScript
+/// number.
 fn first_index(now_ms: u64) -> u64 {
     now_ms * 1_000
 }
 
-/// Writes the meta state and the replicas. Returns that state. The generation of each shard rises by
-/// `generations`.
+/// Rewrites the meta state and the replicas so that the founder is the only node, and returns the
+/// new meta state. The generation of each shard rises by `generations`.
 pub(super) fn hand_to_founder(
     store: &dyn Store,
     (mut meta, generations): (MetaState, u32),
@@ -55,8 +56,8 @@ pub(super) fn hand_to_founder(
         record.tried.clear();
         record.unborn = false;
         record.change += 1;
-        // The terms start again, so the generation must raise the epochs, also above those of
-        // clusters that were restored from the same time before.
+        // Raft terms start over, so a higher generation must keep the epochs rising, also above
+        // those of earlier restores from the same time.
         record.generation += generations;
     }
     leave_only_founder(&mut meta.nodes, replaced)?;
@@ -70,12 +71,13 @@ pub(super) fn hand_to_founder(
             region.heir = 0;
         }
     }
-    // A token may have been used after the time of the restore.
+    // Drop the tokens, because one may have been used after the time that is restored.
     meta.tokens.clear();
     meta.challenges.clear();
     // The restored node has the CA of the newest kit, whichever the cluster had at that time.
     meta.ca_change = None;
-    // The restore may put the files into another place, which it then shares.
+    // Drop the bucket's keys: the restore may put the files elsewhere, and then sets the shared
+    // keys for that place.
     shared_config::remove(&mut meta, |key| key.starts_with("s3_"));
     let first_new_node = meta.next_node.to_string();
     for (key, value) in [
@@ -94,8 +96,9 @@ pub(super) fn hand_to_founder(
     Ok(meta)
 }
 
-/// The founder may have left long ago, and its record may be gone. It gets the record of the node
-/// `replaced`, or that of the first node if this one was no member at the time.
+/// Marks all nodes except the founder as having left. The founder may have left long ago and have
+/// no record, so it takes over the record of the node `replaced`, or that of the first node if
+/// `replaced` was not a member at the time.
 fn leave_only_founder(nodes: &mut Vec<NodeRecord>, replaced: NodeId) -> anyhow::Result<()> {
     let members = nodes.iter().filter(|node| !node.left);
     let model = members.min_by_key(|node| (node.id != replaced.0, node.id));
@@ -119,8 +122,9 @@ fn leave_only_founder(nodes: &mut Vec<NodeRecord>, replaced: NodeId) -> anyhow::
     Ok(())
 }
 
-/// A shard whose backup ends early will use the numbers of its lost deliveries again. Their
-/// receivers would ignore the new ones.
+/// Lowers each receiver's last delivery number to what the sending shard has sent. A shard whose
+/// backup ends early reuses the numbers of its lost deliveries, and the receivers would otherwise
+/// ignore the new ones.
 fn forget_lost_deliveries(
     store: &dyn Store,
     next_deliveries: &BTreeMap<ShardId, u64>,

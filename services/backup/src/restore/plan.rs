@@ -20,27 +20,31 @@ use crate::catalog::{CLOCKS_DIFFER_MS, Catalog, Chain, Dated, ShardObjects};
 use crate::contents::{Batches, Point};
 use crate::repository::Reader;
 
-/// Without a time from the operator, a restore leaves out at most this much of the newest data
-/// because some shard lacks it, in milliseconds.
+/// Maximum span of the newest data that a restore silently leaves out because some shard lacks it,
+/// in milliseconds. It applies when the operator has not chosen a time.
 const SILENT_LOSS_MS: u64 = 10 * 60_000;
 
 /// What an operator asks for.
 #[derive(Debug, Clone, Copy, Default)]
 pub struct Wanted {
-    /// `None`: the last time that the backup has of all shards.
+    /// The time to restore. `None` means the last time at which the backup has all shards.
     pub at_ms: Option<u64>,
-    /// Shards whose backups end earlier get what there is.
+    /// Whether shards whose backups end before that time are restored as far as possible, instead
+    /// of failing the restore.
     pub accepts_loss: bool,
-    /// The result only serves exports. With `accepts_loss`, a shard without a complete state is then
-    /// empty. A real cluster would forget whom it had disabled or banned.
+    /// Whether the result is only a copy for exports. With `accepts_loss`, a shard without a
+    /// complete state is then left empty. A real cluster cannot allow that, because it would forget
+    /// whom it had disabled or banned.
     pub is_copy: bool,
-    /// Begins each shard with its last state but one, and compares the result with the last one.
+    /// Whether to start each shard from its second-to-last state, and compare the replayed result
+    /// with the last state.
     pub compares_states: bool,
 }
 
 /// How one shard gets to the wanted time.
 pub(super) struct ShardPlan {
-    /// `None`: the shard begins at its birth, empty or with the groups of its parent.
+    /// The saved state to start from. With `None`, the shard starts as it was created: empty, or
+    /// with the groups of its parent.
     pub(super) state: Option<Point>,
     /// The index after which `log` begins.
     pub(super) after: u64,
@@ -57,7 +61,8 @@ pub struct Plan {
     pub at_ms: u64,
     /// The cluster at that time.
     pub meta: MetaState,
-    /// The shards whose backups end earlier, with these times; 0: none is known.
+    /// The shards whose backups end before `at_ms`, each with the time at which it ends, or 0 if
+    /// that is unknown.
     pub short_shards: Vec<(ShardId, u64)>,
     pub(super) shards: BTreeMap<ShardId, ShardPlan>,
     /// The number of series in the backup.
@@ -167,7 +172,8 @@ impl Plan {
         lost
     }
 
-    /// The meta state that refuses the users of the lost shards, who may have been disabled.
+    /// Returns the meta state, changed to refuse the users of the lost shards, because they may
+    /// have been disabled.
     pub(super) fn meta_with_losses(&self, now_ms: u64) -> MetaState {
         let mut state = self.meta.clone();
         for lost in self.lost_shards() {
@@ -215,7 +221,8 @@ struct Planner<'a> {
 }
 
 impl Planner<'_> {
-    /// Moves the time beyond the ends of shards that were given up with their region.
+    /// Moves the restore time forward, so that shards that were given up with their region do not
+    /// limit it.
     async fn pass_lost_shards(&mut self) -> anyhow::Result<()> {
         let Some(meta_ms) = self
             .shards
@@ -233,8 +240,8 @@ impl Planner<'_> {
         Ok(())
     }
 
-    /// The meta state at the time of the restore. If the operator has not chosen this time, it moves
-    /// before the creation of a shard that was too young to be saved.
+    /// Computes the meta state at the restore time. If the operator has not chosen that time, moves
+    /// it back to before the creation of any shard that was too new to be saved.
     async fn meta(&mut self) -> anyhow::Result<MetaState> {
         let plan = self.shard(ShardId::META, 0, None).await?;
         let mut state = MetaState::default();
@@ -282,7 +289,7 @@ impl Planner<'_> {
         let mut shards: Vec<Shard> = meta.shards.iter().map(Shard::from).collect();
         shards.retain(|shard| shard.id != ShardId::META);
         shards.sort_by_key(|shard| shard.id);
-        // A shard without a state of its own needs one of its parent from before the split.
+        // A shard without a state of its own needs a state of its parent from before the split.
         let mut needed_slots: BTreeMap<ShardId, u16> = BTreeMap::new();
         let mut plans = BTreeMap::new();
         for shard in shards.iter().rev() {
@@ -311,7 +318,8 @@ impl Planner<'_> {
         let later_states = usable
             .into_iter()
             .map(|(dated, point)| (dated.index, point));
-        // If a child needs its slots, the shard may still have a state of its own ones.
+        // Only allow an empty shard if no child needs its slots: otherwise it may still have a
+        // state that covers its own slots.
         let is_alone = shard.is_some_and(|shard| shard.own.1.0 == last_slot);
         let may_be_empty = self.wanted.is_copy && self.wanted.accepts_loss && is_alone;
         let after = match (&earliest, shard.map(|shard| shard.parent)) {
@@ -352,8 +360,8 @@ impl Planner<'_> {
         })
     }
 
-    /// The newest complete state before the time of the restore. To compare states, the one before
-    /// it follows, if the log leads from that one to the newest.
+    /// Returns the newest complete state before the restore time. With `compares_states`, it is
+    /// followed by the state before it, if the log leads from that one to the newest.
     async fn usable_states(
         &self,
         objects: &ShardObjects,

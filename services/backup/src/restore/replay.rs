@@ -1,8 +1,8 @@
 //! Loads the states of the shards and applies their logs again.
 //!
-//! Each shard first goes by itself to a second before the wanted time. In that last second the
-//! shards take turns, and a batch waits for its [causes](super::causes). What has none by the end
-//! stays out, with all later batches of its shard.
+//! Each shard is first replayed independently, up to one second before the wanted time. For that
+//! last second, the shards take turns, and a batch waits for its [causes](super::causes). A batch
+//! whose causes never arrive is left out, with all later batches of its shard.
 
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
@@ -112,7 +112,7 @@ impl Replay<'_> {
         Ok(())
     }
 
-    /// The machine of a shard; `None`: its parent has not split it off yet.
+    /// Returns the state machine of a shard, or `None` if its parent has not split it off yet.
     fn machine(&mut self, shard: &Shard) -> anyhow::Result<Option<&mut ChatMachine>> {
         if !self.machines.contains_key(&shard.id) {
             if shard.parent.is_some() && applied(&**self.store, shard.id)?.is_none() {
@@ -145,7 +145,8 @@ impl Replay<'_> {
         apply_batch(machine, &**store, at, payload)
     }
 
-    /// Returns the batches that follow up to the time of the plan.
+    /// Applies a shard's log up to one second before the plan's time. Returns the remaining batches
+    /// up to that time.
     async fn apply_until_last_second(
         &mut self,
         shard: &Shard,
@@ -191,7 +192,8 @@ impl Replay<'_> {
         Ok(tail)
     }
 
-    /// Only a meta shard whose backup ends early can lack a shard.
+    /// Whether the batch splits off a shard that the meta state does not know. That happens only if
+    /// the meta shard's backup ends early.
     fn makes_unknown_shard(&self, batch: &CommandBatch) -> bool {
         batch.commands.iter().any(|command| {
             matches!(&command.op, Some(Op::SplitOff(split)) if self.placement.shard(ShardId(split.shard)).is_none())
@@ -223,8 +225,8 @@ impl Replay<'_> {
         Ok(())
     }
 
-    /// Applies the first batches of a tail, as far as they have their causes. Returns whether there
-    /// were any.
+    /// Applies batches from the front of `tail` for as long as their causes are in the store.
+    /// Returns whether it applied any.
     fn apply_caused(&mut self, shard: &Shard, tail: &mut Tail) -> anyhow::Result<bool> {
         if self.machine(shard)?.is_none() {
             return Ok(false);
@@ -236,7 +238,8 @@ impl Replay<'_> {
                     break 'batches;
                 }
             }
-            // The receiver may lack these deliveries. It ignores those that it gets twice.
+            // Drop the acknowledgements, so that the deliveries are sent again: the receiver may
+            // lack them, and it ignores duplicates.
             let is_ack = |command: &Command| matches!(command.op, Some(Op::OutboxAck(_)));
             batch.commands.retain(|command| !is_ack(command));
             self.apply(shard, *at, &Bytes::from(batch.encode_to_vec()))?;

@@ -1,6 +1,7 @@
-//! Restores from the store of the last node of a cluster, instead of a backup.
+//! Restores from the store of the last surviving node of a cluster, instead of from a backup.
 //!
-//! A voter may not have heard that its last entries were committed, so the whole log counts.
+//! The node's whole log is applied, because a voter may not have heard that its last entries were
+//! committed.
 
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -26,7 +27,7 @@ use crate::shard_writer::ranges_of;
 
 /// Bytes of a log that are read at once.
 const PART_BYTES: usize = 4 * 1024 * 1024;
-/// More sign-outs than can wait at a node.
+/// Limit for the scan of queued sign-outs, which is higher than the number that a node can hold.
 const ENDINGS_MAX: usize = 10_000;
 /// An index that no log reaches.
 const END: u64 = u64::MAX - 1;
@@ -40,7 +41,7 @@ pub struct Survivor {
 }
 
 impl Survivor {
-    /// `known` is the node's copy of the meta state.
+    /// Opens the stores of a stopped node. `known` is the node's copy of the meta state.
     ///
     /// # Errors
     /// When the stores are damaged, or lack a shard.
@@ -82,13 +83,15 @@ impl Survivor {
         Ok(applied_index(shard, &*self.state)?.is_some() && !is_installing(shard, &*self.state)?)
     }
 
-    /// Whether the log alone gives the shard. A new voter may have stopped before it stored a state.
+    /// Whether the shard can be rebuilt from its log alone. A new voter may have stopped before it
+    /// stored a state.
     fn has_whole_log(&self, shard: &Shard) -> anyhow::Result<bool> {
         let first = read_log(shard.id, &*self.journal, (0, END), 1)?;
         Ok(shard.parent.is_none() && first.after == 0)
     }
 
-    /// Whether the state is from before the split that creates this shard.
+    /// Whether the parent's stored state still contains this shard's slots, because it is from
+    /// before the split.
     fn is_in_parent(&self, shard: &Shard, placement: &Placement) -> anyhow::Result<bool> {
         let Some(parent) = shard.parent.and_then(|id| placement.shard(id)) else {
             return Ok(false);
@@ -179,7 +182,8 @@ impl Survivor {
         Ok(meta)
     }
 
-    /// The sign-outs that have waited for the majority, which the new node completes.
+    /// Copies the sign-outs that were queued until the cluster has a majority again, so that the
+    /// new node completes them.
     fn copy_endings(&self, store: &dyn Store) -> anyhow::Result<()> {
         let ((from, to), mut batch) = (keys::node::all_endings(), Batch::new());
         let endings = self
@@ -191,7 +195,8 @@ impl Survivor {
         Ok(store.write(batch)?)
     }
 
-    /// Replaces what the shard has from its parent.
+    /// Copies the node's state of a shard into `store`, replacing what the shard inherited from its
+    /// parent.
     fn copy_state(
         &self,
         shard: &Shard,

@@ -30,7 +30,8 @@ pub struct LastNode {
     folder: Folder,
     identity: Identity,
     survivor: Survivor,
-    /// Its configuration has only the shared keys that a restore needs.
+    /// The kit, built from the node's folder. Its configuration has only the shared keys that a
+    /// restore needs.
     pub kit: Kit,
 }
 
@@ -61,7 +62,7 @@ impl LastNode {
             );
         };
         let mut identity = folder.identity()?;
-        // Only the founder has it in its file.
+        // Only the founder has the secret in its identity file.
         if identity.jwt_secret.is_empty() {
             identity.jwt_secret = setting(&survivor.meta, "jwt_secret").to_owned();
         }
@@ -131,7 +132,8 @@ impl LastNode {
     }
 }
 
-/// Finished files never change in place, so on the same disk a link is as good as a copy.
+/// Copies a folder of uploaded files, without the unfinished ones. Uses hard links where possible,
+/// which is safe because finished files never change in place.
 fn copy_files(from: &Path, to: &Path) -> anyhow::Result<()> {
     folkmoot_data_folder::private_folder::create(to)?;
     for file in fs::read_dir(from)? {
