@@ -268,7 +268,8 @@ impl Media {
         }
     }
 
-    /// Looks at this node's replicas of these files, and asks each other node once about its own.
+    /// Checks this node's replicas of these files, and asks the other nodes about theirs, with one
+    /// request per node.
     async fn compare(&self, files: &[ObjectId], round: &Round) {
         Box::pin(self.look_for_lost(files)).await;
         let (mut stored, mut questions) = (Vec::new(), BTreeMap::<NodeId, Vec<ObjectId>>::new());
@@ -299,7 +300,8 @@ impl Media {
             self.inventory.update(&file, |entry| {
                 entry.group = Some(group);
                 entry.is_compared &= !is_open;
-                // The others are about to delete their replicas.
+                // Once all storage nodes have the file, forget the other holders: they are about to
+                // delete their replicas.
                 let is_complete = self.receivers(&file, entry, &storage_nodes).is_empty()
                     && storage_nodes
                         .iter()
@@ -312,7 +314,8 @@ impl Media {
         }
     }
 
-    /// Notes the condition of this node's replica. Returns its group if other nodes should have it.
+    /// Updates the inventory with the condition of this node's replica. Returns the file's group if
+    /// other nodes should have the file.
     async fn inspect(&self, file: &ObjectId) -> Option<GroupId> {
         self.inventory
             .update(file, |entry| entry.is_compared = true);
@@ -335,7 +338,7 @@ impl Media {
             }
         };
         if group.is_none() && self.folder_records().read(file).await.is_err() {
-            // A crash has kept its deletion out of the journal.
+            // The file was deleted, but a crash kept that out of the journal.
             self.inventory.remove(file);
         }
         self.inventory
@@ -343,7 +346,8 @@ impl Media {
         group
     }
 
-    /// Notes which of these files the node has. Returns those that it has withdrawn or deleted.
+    /// Asks `node` which of these files it has, and updates the inventory. Returns those that it
+    /// has withdrawn or deleted.
     async fn compare_with(&self, node: NodeId, files: &[ObjectId], round: &Round) -> Vec<ObjectId> {
         let mut ended = Vec::new();
         if round.failed_nodes.lock().contains(&node) {
@@ -365,8 +369,8 @@ impl Media {
         ended
     }
 
-    /// Asks the log about a file that another node has ended, and ends it here if the log agrees.
-    /// Returns whether the log has answered.
+    /// Asks the log about a file that another node has withdrawn or deleted, and does the same here
+    /// if the log agrees. Returns whether the log has answered.
     async fn follow_end(&self, file: ObjectId, group: GroupId, round: &Round) -> bool {
         let record = match self.records.read(&file).await {
             Ok(record) if record.withdrawn_ms == 0 => record,
@@ -418,7 +422,8 @@ impl Media {
             return Ok(());
         }
         let record = self.records.read(&file).await?;
-        // This node may have missed a recall. If the log cannot tell, a replica too many does no harm.
+        // This node may have missed a recall. If the log cannot tell, an extra replica does no
+        // harm.
         if record.withdrawn_ms == 0 && self.reaches_log(group, round).await {
             let check = timeout(LOG_WAIT, Box::pin(self.unless_ended(group, file, &record)));
             if matches!(check.await, Ok(Ok(None))) {
@@ -435,7 +440,7 @@ impl Media {
             }
             match self.send_replica(node, file).await {
                 Ok(()) => has_second = true,
-                // The fault is in this node's replica.
+                // This node's own replica is missing or damaged, so the receiver is not to blame.
                 Err(fault) if fault.code == Code::NotFound => return Err(fault),
                 Err(_) => round.failed_nodes.lock().extend([node]),
             }

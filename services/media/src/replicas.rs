@@ -23,16 +23,16 @@ use crate::lookup::{group_of, unexpected};
 use crate::objects::{Replica, disk, failed, is_unneeded, missing};
 use crate::uploads::Scratch;
 
-/// Files in one comparison with another node. A request with more is refused.
+/// Maximum number of files in one comparison with another node. A request with more is refused.
 pub(crate) const COMPARED_MAX: usize = 256;
 /// Extension of a file that is still arriving.
 const ARRIVING: &str = "replica";
-/// Extension of the mark that this node is about to delete its surplus replica.
+/// Extension of a marker file, which says that this node is about to delete its surplus replica.
 const LEAVING: &str = "leaving";
 
 impl Media {
-    /// Gives a new file its second replica, and starts to make the others. If no other node takes
-    /// it, the file stays on this one until a repair copies it.
+    /// Waits until a new file has a second replica, and makes the others in the background. If no
+    /// other node takes the file, it stays only on this one until a repair copies it.
     pub(crate) async fn replicate_new(&self, file: ObjectId, record: &StoredObject) {
         let (Some(group), Some(entry)) = (group_of(record), self.inventory.get(&file)) else {
             return;
@@ -51,7 +51,8 @@ impl Media {
         self.inventory.update(&file, |entry| {
             (entry.group, entry.is_compared) = (Some(group), true);
         });
-        // Without a permit, the next repair does this.
+        // Send the file to the remaining voters in the background. Without a permit, the next
+        // repair does it.
         let turn = Arc::clone(&self.telling).try_acquire_owned();
         if let (Some(media), Ok(turn)) = (self.me.upgrade(), turn) {
             tokio::spawn(async move {
@@ -61,7 +62,7 @@ impl Media {
         }
     }
 
-    /// Returns when the node has the file on its disk.
+    /// Asks `node` to store a replica of the file, and returns once it is on that node's disk.
     pub(crate) async fn send_replica(&self, node: NodeId, file: ObjectId) -> Result<(), Fault> {
         // The semaphore is never closed.
         let _turn = self.sending.acquire().await;
@@ -88,7 +89,8 @@ impl Media {
         done.map_err(|fault| Fault::clone(&fault))
     }
 
-    /// Stores a file that `source` has, unless this node has it intact, or has ended it.
+    /// Fetches and stores a replica of a file that `source` has, unless this node has it intact, or
+    /// knows that it is no longer needed.
     pub(crate) async fn receive_replica(
         &self,
         file: ObjectId,
@@ -110,7 +112,8 @@ impl Media {
                 .put_file(&object_name(&file), &scratch.0)
                 .await;
             stored.map_err(|error| failed(&error))?;
-            // The news of a message or a recall has passed this node by during the transfer.
+            // Read the record again: during the transfer, this node missed any notification of a
+            // message or a recall.
             let newer = self
                 .describe_at(source, &file)
                 .await
@@ -133,8 +136,8 @@ impl Media {
         .await
     }
 
-    /// Reads a file from any intact replicas into a scratch file for the id `target`. Also returns
-    /// its checksums.
+    /// Downloads a file from any intact replicas into a scratch file that is named after `target`.
+    /// Returns the scratch file and the checksums.
     pub(crate) async fn fetch_file(
         &self,
         file: &ObjectId,
@@ -155,7 +158,7 @@ impl Media {
         let mut checksums = record.checksums.clone();
         while let Some(bytes) = parts.next().await {
             let bytes = bytes?;
-            // Others use the same disk, so the check at the beginning is not enough.
+            // Other writers use the same disk, so the check at the beginning is not enough.
             self.uploads.check_room(bytes.len() as u64)?;
             if record.checksums.is_empty() {
                 checksums.push(crc32fast::hash(&bytes));
@@ -185,7 +188,8 @@ impl Media {
         }
     }
 
-    /// What this node says about a file in a comparison.
+    /// The state that this node reports for a file in a comparison. With `verify`, it reads the
+    /// whole file first.
     pub(crate) async fn state_here(
         &self,
         file: &ObjectId,
@@ -202,7 +206,7 @@ impl Media {
         }
         let is_leaving = || self.uploads.scratch_path(file, LEAVING).exists();
         Ok(match replica {
-            // The other node may have missed the recall.
+            // Report a withdrawn file as ended, because the other node may have missed the recall.
             Replica::Stored(record) if !verify && record.withdrawn_ms > 0 => ReplicaState::Ended,
             Replica::Stored(_) if !verify => ReplicaState::Stored,
             Replica::Stored(_) if !is_leaving() && self.records.verify(file).await.is_ok() => {
@@ -213,10 +217,11 @@ impl Media {
         })
     }
 
-    /// Deletes this node's replica if each of the `storage_nodes` has just read its own.
+    /// Deletes this node's replica, if each of the `storage_nodes` has just verified its own.
     ///
-    /// A mark on disk makes this node deny the file meanwhile. So two nodes that disagree about the
-    /// placement, or share a folder, cannot each rely on the other.
+    /// Meanwhile a marker file makes this node report its replica as missing. So two nodes that
+    /// disagree about the placement, or share a folder, cannot both delete the file, each relying
+    /// on the other.
     pub(crate) async fn delete_surplus(
         &self,
         file: ObjectId,
@@ -259,8 +264,8 @@ impl Media {
         .await
     }
 
-    /// Those of these files that are not lost although [`objects`](Self::objects) lacks them: a node
-    /// has them, has deleted them, or may have them and does not answer.
+    /// Returns those of the `files` that are not lost although [`objects`](Self::objects) lacks
+    /// them: another node has them, has deleted them, or does not answer and so may have them.
     pub async fn kept_elsewhere(&self, files: &[ObjectId]) -> BTreeSet<ObjectId> {
         self.found_elsewhere(files, true).await
     }
@@ -315,8 +320,8 @@ impl Media {
         kept
     }
 
-    /// Whether another live node has this file, and should be the one that saves it in the backup:
-    /// the node that took the upload, or else that with the lowest number.
+    /// Whether another live node has this file and is responsible for backing it up. That is the
+    /// node that received the upload, or else the holder with the lowest number.
     #[must_use]
     pub fn is_saved_by_other(&self, file: &ObjectId) -> bool {
         let (me, owner) = (self.cluster_port.node(), self.owner(file));

@@ -31,12 +31,12 @@ use crate::lookup::Reply;
 use crate::objects::missing;
 use crate::uploads::{self, SILENCE};
 
-/// Files that one request can copy: those of a message, with their previews.
+/// Maximum number of files that one request can copy: those of a message, with their previews.
 const COPIES_MAX: usize = 2 * limits::ATTACHMENTS_MAX;
 
 const TUS_VERSION: &str = "1.0.0";
 const TUS_EXTENSIONS: &str = "creation,expiration,termination";
-/// The content type of the pieces of an upload.
+/// The content type of the requests that carry an upload's data.
 const PIECE_TYPE: &str = "application/offset+octet-stream";
 const METHODS: &str = "GET, HEAD, POST, PATCH, DELETE, OPTIONS";
 const REQUEST_HEADERS: &str = "authorization, content-type, range, tus-resumable, upload-length, \
@@ -44,7 +44,8 @@ const REQUEST_HEADERS: &str = "authorization, content-type, range, tus-resumable
 const ANSWER_HEADERS: &str = "location, upload-offset, upload-length, upload-expires, tus-version, \
                               tus-resumable, tus-max-size, tus-extension, content-range, content-length, \
                               content-disposition, accept-ranges, retry-after";
-/// Tells clients that it pays to ask for the address of a video at the CDN.
+/// The response header that tells clients that there is a CDN, so that it is worth asking for a
+/// video's URL there.
 const HAS_CDN: &str = "folkmoot-cdn";
 
 fn named(name: &'static str) -> HeaderName {
@@ -53,8 +54,8 @@ fn named(name: &'static str) -> HeaderName {
 
 type Answer = Result<Response, Refusal>;
 
-/// Keeps errors out of caches. The headers for CORS do not depend on the request, because all
-/// readers get the cached answer to the first one.
+/// Prepares a response for the CDN: keeps errors out of its cache, and adds CORS headers. These do
+/// not depend on the request, because all readers get the same cached response.
 async fn for_shared_cache(mut response: Response) -> Response {
     let has_file = matches!(
         response.status(),
@@ -76,7 +77,8 @@ async fn for_shared_cache(mut response: Response) -> Response {
 }
 
 impl Media {
-    /// The route for the CDN, with its prefix; none without a CDN. It needs no user.
+    /// The route from which the CDN fetches files, with its prefix. It needs no signed-in user.
+    /// Empty if there is no CDN.
     pub fn cdn_routes(self: &Arc<Self>) -> Router {
         if self.cdn.is_none() {
             return Router::new();
@@ -88,8 +90,8 @@ impl Media {
             .with_state(Arc::clone(self))
     }
 
-    /// The routes, without their prefix. Each request needs the user as an extension, and a download
-    /// the `TokenHolder`.
+    /// The routes, without their prefix. Each request needs the [`UserId`] as a request extension,
+    /// and a download needs the `TokenHolder`.
     pub fn routes(self: &Arc<Self>) -> Router {
         Router::new()
             .route(
@@ -103,9 +105,9 @@ impl Media {
             .with_state(Arc::clone(self))
     }
 
-    /// Answers questions about this service, and lets web pages of every origin use it: the token
-    /// in each request identifies the user. Put it around [`Media::routes`] and the
-    /// authentication.
+    /// Middleware that answers `OPTIONS`, and adds the headers of tus and CORS. Pages of any origin
+    /// may use the service, because a token in each request identifies the user. Put it around
+    /// [`Media::routes`] and the authentication.
     pub async fn any_origin(
         State(media): State<Arc<Self>>,
         request: Request,
@@ -155,7 +157,7 @@ fn number(headers: &HeaderMap, name: &'static str) -> Result<u64, Fault> {
     number.ok_or_else(|| invalid(format!("{name}: a whole number is missing")))
 }
 
-/// A value of `Upload-Metadata`.
+/// Returns the decoded value for `key` in the header `Upload-Metadata`; empty if there is none.
 fn metadata(headers: &HeaderMap, key: &str) -> String {
     let all = headers
         .get("upload-metadata")
@@ -229,7 +231,8 @@ fn progress(status: StatusCode, state: &UploadState) -> Response {
     response
 }
 
-/// Finishes an upload, unless a client that can only send POST names another method.
+/// Handles POST on an upload: finishes it, unless `X-HTTP-Method-Override` names another method,
+/// for clients that can only send POST.
 async fn post_to_upload(
     media: State<Arc<Media>>,
     user: Extension<UserId>,
@@ -272,7 +275,8 @@ fn upload_of(reply: media_reply::What) -> Result<UploadState, Fault> {
     }
 }
 
-/// Clients that do not use tus may send no type.
+/// Whether the request has the content type of tus, or none: clients that do not use tus may omit
+/// it.
 fn has_piece_type(headers: &HeaderMap) -> bool {
     headers.get(header::CONTENT_TYPE).is_none_or(|kind| {
         let kind = kind.to_str().unwrap_or_default().split(';').next();
@@ -293,7 +297,8 @@ async fn append(
         return Ok(refuse(StatusCode::UNSUPPORTED_MEDIA_TYPE, &fault));
     }
     let offset = number(&headers, "upload-offset")?;
-    // In its own task: what has arrived is written even if the client disconnects.
+    // Run it in its own task, so that the data that has arrived is written even if the client
+    // disconnects.
     let work = async move {
         match media.is_owner(&file) {
             true => {
@@ -309,7 +314,8 @@ async fn append(
 }
 
 impl Media {
-    /// Asks the node where an upload began. If that node is down, the client begins again here.
+    /// Forwards a request to the node where an upload began. If that node is down, reports the
+    /// upload as missing, so that the client starts again here.
     pub(crate) async fn ask_about_upload(
         &self,
         file: &ObjectId,
@@ -322,7 +328,7 @@ impl Media {
         self.ask_owner(file, what).await
     }
 
-    /// Passes the data of an upload on to the node where it began.
+    /// Forwards the data of an upload to the node where it began.
     async fn pass_on(
         &self,
         file: ObjectId,
@@ -386,7 +392,8 @@ async fn finish(
             });
             match media.ask_about_upload(&file, what).await {
                 Ok(media_reply::What::Object(record)) => record,
-                // The node may have died after it had made the second replica.
+                // The upload's node may have died after it made the second replica, so the file may
+                // be finished.
                 Err(fault) if fault.code == Code::TargetNotFound => {
                     media.finished_upload(file, user, fault).await?
                 }
@@ -398,7 +405,7 @@ async fn finish(
     Ok(Json(describe(file, record)))
 }
 
-/// The attachment for a message that names the file.
+/// Describes a file in JSON, as the attachment that a message needs to name it.
 fn describe(file: ObjectId, record: StoredObject) -> Value {
     let one = record.attachment.unwrap_or_default();
     let mut about = json!({
@@ -420,7 +427,7 @@ fn describe(file: ObjectId, record: StoredObject) -> Value {
 
 #[derive(Deserialize)]
 struct Copies {
-    /// The group of the files.
+    /// The group from which the files are copied.
     from: String,
     objects: Vec<String>,
 }

@@ -1,6 +1,7 @@
-//! Deletes files that nobody needs any longer: those that no message has named for a day, and those
-//! whose messages were recalled or deleted. Usually each replica learns of its messages at once.
-//! This search also finds what this node has missed. Whatever cannot be read stays.
+//! Deletes files that nobody needs any longer: those that no message has named within a day, and
+//! those whose messages were recalled or deleted. Each replica is usually notified of its messages
+//! at once; this search also catches what the node has missed. If anything cannot be read, the file
+//! stays.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -14,15 +15,18 @@ use crate::kept_by_rows::{Files, seqs_of};
 use crate::objects::Records;
 use crate::{Media, SEARCH_INTERVAL};
 
-/// Files that are checked together.
+/// Maximum number of files that are checked in one batch.
 const FILES_AT_ONCE: usize = 1_000;
-/// One of so many searches also checks the lost files. That reads their logs from the beginning.
+/// Lost files are checked only once in this many searches, because that reads their logs from the
+/// beginning.
 const LOSSES_EVERY: u64 = 24;
-/// Stands among the seqs of recalled entries for the row of a picture that a moderator removes.
+/// A pseudo seq in a list of recalled entries. It stands for the row of a profile picture that a
+/// moderator removes.
 pub(crate) const REMOVED_PICTURE: u64 = 0;
 
-/// The nodes that have left the cluster, if `me` searches their files now. The node with the lowest
-/// number always does. Because it may be down, the others also take turns.
+/// Returns the removed nodes whose files `me` must search now; empty if it is not its turn. The
+/// node with the lowest number always searches them. Because it may be down, the others also take
+/// turns.
 pub(crate) fn adopted_nodes(
     nodes: &[NodeRecord],
     next_node: u32,
@@ -31,7 +35,7 @@ pub(crate) fn adopted_nodes(
 ) -> Vec<NodeId> {
     let members = nodes.iter().filter(|node| !node.left);
     let members: BTreeSet<NodeId> = members.map(|node| NodeId(node.id)).collect();
-    // The records of removed nodes do not stay for ever.
+    // Go by node numbers, because the records of removed nodes are eventually deleted.
     let removed = (1..next_node)
         .map(NodeId)
         .filter(|id| !members.contains(id));
@@ -53,8 +57,8 @@ impl Media {
         }
     }
 
-    /// Searches all files of this node once, as of the time `now_ms`, in milliseconds since 1970.
-    /// With S3, also those of nodes that have left the cluster.
+    /// Runs one search for unused files of this node, and deletes them. With S3, also covers the
+    /// files of nodes that have left the cluster. `now_ms` is in milliseconds since 1970.
     pub async fn delete_unused(&self, now_ms: u64) {
         if self.records.check_writable().is_err() {
             return;
@@ -77,7 +81,8 @@ impl Media {
         }
     }
 
-    /// Waits while files are outside the bucket, because their withdrawals look orphaned.
+    /// Deletes the withdrawal records of files that no longer exist. Does nothing while files are
+    /// still outside the bucket, because their withdrawals would look orphaned.
     pub(crate) async fn drop_orphaned_withdrawals(&self) -> Result<(), Fault> {
         if self.before_bucket.is_some() && !self.inventory.is_empty() {
             return Ok(());
@@ -85,7 +90,8 @@ impl Media {
         self.records.drop_orphaned_withdrawals().await
     }
 
-    /// The nodes whose uploads this node searches now: in its folder all, and in a bucket its own.
+    /// The nodes whose uploads this node searches now. With a folder, all nodes. With a bucket,
+    /// itself and the nodes whose files it has inherited or adopted.
     pub(crate) fn searched_owners(&self, state: &MetaState, now_ms: u64) -> BTreeSet<NodeId> {
         let me = self.cluster_port.node();
         if !self.records.objects.is_shared() {
@@ -119,8 +125,8 @@ impl Media {
                             groups.entry(group).or_default().push((file, record));
                         }
                     }
-                    // The node stopped between the file and its record. If the record was lost
-                    // instead, the backup keeps both.
+                    // A file without a record: the node stopped between writing the two. If the
+                    // record was lost instead, the backup keeps both.
                     Err(fault) if fault.code == Code::NotFound => {
                         if listed.changed_ms < before_ms {
                             self.delete(&file).await;
@@ -156,7 +162,8 @@ impl Media {
         self.release_unused(group, files, ended, before_ms).await
     }
 
-    /// The same for a search that repeats, and may leave a file to the next one.
+    /// Like `search_group`, for the periodic search: uses cached notes about archived entries, and
+    /// may leave a file to the next search.
     async fn search_group_by_notes(
         &self,
         group: GroupId,
@@ -188,8 +195,8 @@ impl Media {
             true => record.made_ms < before_ms,
             false => record.seqs.iter().any(|seq| recalled.contains(seq)),
         });
-        // A withdrawn file comes back after a restored backup, but not because this copy of the log
-        // lacks the recall or the cut.
+        // A restored backup can bring a withdrawn file back. A lagging replica of the log, which
+        // lacks the recall or the cut, must not.
         let comes_back = |record: &StoredObject| {
             record.withdrawn_ms > 0 && record.seqs.iter().any(|seq| !recalled.contains(seq))
         };
@@ -198,7 +205,8 @@ impl Media {
         {
             files.retain(|(_, record)| !comes_back(record));
         }
-        // Each half shares one search. An archive that does not answer delays only the older one.
+        // Search the log separately for the files that need the archive, so that an archive that
+        // does not answer delays only those.
         let (older, newer): (Files, Files) = (files.into_iter()).partition(|(_, record)| {
             head.is_archived(self.search_start(record).max(head.floor_seq()) + 1)
         });
@@ -206,7 +214,7 @@ impl Media {
         result.and(self.release(group, older, &recalled).await)
     }
 
-    /// Whether the home confirms that it has no later entry and no later cut.
+    /// Whether `head` is up to date: the home confirms that it has no later entry and no later cut.
     async fn is_current(&self, group: GroupId, head: &Head) -> bool {
         matches!(
             self.cluster_port.confirmed_head(group).await,
@@ -248,8 +256,9 @@ impl Media {
                 record.seqs.sort_unstable();
                 record.seqs.dedup();
                 record.searched = record.searched.max(found.searched);
-                // A withdrawn file keeps its entries: a restored backup can bring them back.
-                // A search that has withdrawn it meanwhile found all its earlier entries recalled.
+                // A withdrawn file keeps its seqs, because a restored backup can bring those
+                // entries back. If a concurrent search has withdrawn the file, it found all earlier
+                // entries recalled.
                 let is_newly_withdrawn = before.withdrawn_ms == 0 && record.withdrawn_ms > 0;
                 let is_named = record.seqs.iter().any(|seq| {
                     !(recalled.contains(seq) || is_newly_withdrawn && before.seqs.contains(seq))

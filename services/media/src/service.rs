@@ -1,4 +1,4 @@
-//! What the edge and other nodes ask of this service.
+//! Handles the requests of the edge and of other nodes to the media service.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -23,9 +23,10 @@ use crate::objects::{failed, missing};
 use crate::replicas::COMPARED_MAX;
 use crate::search::REMOVED_PICTURE;
 
-/// Messages that can name the same file, unless it is a sticker.
+/// Maximum number of messages that can name the same file, unless it is a sticker.
 const MESSAGES_MAX: usize = 1_000;
-/// Files of a comparison that are looked at together. One by one, a bucket would miss the deadline.
+/// Number of files of a comparison that are checked concurrently. With a bucket, checking them one
+/// by one would miss the deadline.
 const LOOKS_AT_ONCE: usize = 16;
 
 fn invalid(detail: impl Into<String>) -> Fault {
@@ -58,7 +59,8 @@ impl MediaService for Media {
 
     async fn store(&self, group: GroupId, file: NewFile) -> Result<Attachment, Fault> {
         let media = self.me.upgrade().ok_or(Code::Unavailable)?;
-        // In its own task: it deletes an incomplete upload even if the application disconnects.
+        // Run it in its own task, so that an incomplete upload is deleted even if the application
+        // disconnects.
         let stored = tokio::spawn(async move { media.store_whole(group, file).await });
         let record = stored.await.map_err(|_| Code::Internal)??;
         Ok(record.attachment.unwrap_or_default())
@@ -75,7 +77,8 @@ impl MediaService for Media {
         file: ObjectId,
     ) -> Result<(Attachment, FileBytes), Fault> {
         let media = self.me.upgrade().ok_or(Code::Unavailable)?;
-        // The export of a hold has the files of expired messages. `describe` refuses them.
+        // Allow the files of expired messages, which the export of a legal hold needs. `describe`
+        // refuses them.
         let record = self.listed_record(group, &file).await?;
         let record = Box::pin(self.unless_ended(group, file, &record)).await?;
         let record = record.ok_or_else(missing)?;
@@ -116,7 +119,8 @@ impl MediaService for Media {
             Err(fault) if fault.code == Code::NotFound => return Ok(()),
             record => record?,
         };
-        // The original comes first, because only the record of the preview names it.
+        // Remove the original first, because only the preview's record names it, and a retry must
+        // find it.
         for file in (ObjectId::from_slice(&record.original).into_iter()).chain([picture]) {
             let what = media_request::What::Unname(UnnameObject {
                 seqs: vec![REMOVED_PICTURE],
@@ -240,7 +244,8 @@ impl Media {
         is_listed.then_some(record).ok_or_else(missing)
     }
 
-    /// As `record_in`, without a remembered answer: a recall of a moment ago deletes the file.
+    /// Like `record_in`, but bypasses the cached answer of the log, because a recall a moment ago
+    /// would delete the file.
     async fn record_to_send(
         &self,
         group: GroupId,
@@ -250,8 +255,8 @@ impl Media {
         self.record_in(group, file).await.map_err(not_uploaded)
     }
 
-    /// Notes entries that name the file. One that was on its way during the recall of the others
-    /// brings a withdrawn file back.
+    /// Adds the seqs of entries that name the file to its record. An entry that was in flight while
+    /// the others were recalled brings a withdrawn file back.
     async fn add_entries(&self, file: ObjectId, seqs: Vec<u64>) -> Result<(), Fault> {
         let mut is_newest = false;
         let add = |record: &mut StoredObject| {
@@ -259,7 +264,8 @@ impl Media {
             record.seqs.extend(&seqs);
             record.seqs.sort_unstable();
             record.seqs.dedup();
-            // Any number of messages can have a sticker. The log decides about its end.
+            // Any number of messages can name a sticker, so the list may be incomplete. The log
+            // decides when the file is unused.
             record.seqs.truncate(MESSAGES_MAX);
             true
         };
@@ -328,7 +334,8 @@ impl Media {
     ) -> Result<Vec<u32>, Fault> {
         self.records.check_writable()?;
         let (objects, to) = (&self.records.objects, object_name(id));
-        // In a folder the copy is a link, which would share any damage.
+        // In a folder the copy is a link, which would share any damage, so verify the original
+        // first.
         if objects.is_shared() || self.records.verify(file).await.is_ok() {
             match objects
                 .copy(&object_name(file), &to, size_of(original))
@@ -345,14 +352,14 @@ impl Media {
         stored.map(|()| checksums).map_err(|error| failed(&error))
     }
 
-    /// The newest entry of a group: only later ones can name a new file.
+    /// The seq of a group's newest entry. Only later entries can name a file that is uploaded now.
     pub(crate) async fn head_of(&self, group: GroupId) -> Result<u64, Fault> {
         let head = self.cluster_port.head(group).await?;
         Ok(head.map_or(0, |head| head.seq))
     }
 
-    /// Tells the replicas of files something. If one cannot be reached, or too many are being told,
-    /// its search finds out later.
+    /// Notifies the replicas of `files` in the background. If a node cannot be reached, or too many
+    /// notifications are pending, that node's search for unused files catches up later.
     fn tell(&self, files: Vec<ObjectId>, what: impl Fn() -> media_request::What + Send + 'static) {
         let Some(media) = self.me.upgrade() else {
             return;
@@ -370,11 +377,12 @@ impl Media {
         });
     }
 
-    /// Succeeds if one replica has taken the news.
+    /// Sends a notification to all known replicas of a file. Succeeds if at least one has accepted
+    /// it.
     async fn tell_replicas(self: &Arc<Self>, file: ObjectId, what: media_request::What) -> Reply {
         if self.records.objects.is_shared() {
             match Box::pin(self.tell_owner(file, what.clone())).await {
-                // It may still be in the folders of some nodes.
+                // The file is not in the bucket, but may still be in the folders of some nodes.
                 Err(fault) if fault.code == Code::NotFound => {}
                 reply => return reply,
             }
@@ -401,12 +409,14 @@ impl Media {
         best
     }
 
-    /// With S3, this node changes the record itself if the owner cannot.
+    /// Notifies the owner of a file in S3. If the owner has left or is unreachable, this node
+    /// updates the record itself.
     async fn tell_owner(self: &Arc<Self>, file: ObjectId, what: media_request::What) -> Reply {
         let has_left = self.cluster_port.placement().has_left(self.owner(&file));
         if !(self.is_owner(&file) || has_left) {
-            // Beside a copy, this node would keep the withdrawal, and miss a message that undoes it.
-            // The log refuses a recalled file meanwhile.
+            // While a copy of the cluster shares the bucket, only the owner may handle a recall:
+            // this node would keep the withdrawal locally, and miss a message that undoes it.
+            // Meanwhile the check of the log refuses the recalled file.
             let needs_owner = self.records.is_keeping_all()
                 && matches!(&what, media_request::What::Unname(it) if it.seqs != [REMOVED_PICTURE]);
             match self.ask_owner(&file, what.clone()).await {
@@ -430,7 +440,8 @@ impl Media {
             media_request::What::Describe(_) => {
                 let record = match self.record_here(&file).await {
                     Ok(record) => (*record).clone(),
-                    // So that the other node does not wait for a replica that is down.
+                    // Report the deletion, so that the asking node does not wait for a replica that
+                    // is down.
                     Err(_) if self.records.was_deleted(&file).await => StoredObject {
                         withdrawn_ms: self.cluster_port.wall_ms(),
                         ..StoredObject::default()

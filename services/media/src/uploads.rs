@@ -1,5 +1,5 @@
-//! Unfinished uploads on the disk of this node. A file grows with each request, and its length is
-//! how much the node has.
+//! Unfinished uploads on the disk of this node. An upload's file grows with each request, and its
+//! length is the upload's offset.
 
 use std::collections::HashMap;
 use std::io::{self, SeekFrom};
@@ -22,19 +22,19 @@ use tokio_util::sync::CancellationToken;
 
 use crate::objects::failed;
 
-/// How long a client may send nothing in the middle of a request.
+/// Timeout for a client that sends nothing in the middle of a request.
 pub(crate) const SILENCE: Duration = Duration::from_secs(60);
 /// Bytes that are written to disk at once.
 const BUFFER: usize = 256 * 1024;
-/// Number of uploads in memory at which those without a request are forgotten.
+/// When `turns` exceeds this size, the uploads without an active request are removed from it.
 const TURNS_MAX: usize = 1_024;
-/// The end of the names of files that describe an upload.
+/// Extension of the file that holds an upload's record.
 const RECORD: &str = "about";
 
 pub(crate) struct Uploads {
     folder: PathBuf,
     turns: Mutex<HashMap<ObjectId, Turn>>,
-    /// Bytes of the disk that the node keeps for its store.
+    /// Bytes of disk space that uploads must leave free for the node's database.
     pub(crate) reserve: AtomicU64,
 }
 
@@ -42,11 +42,11 @@ pub(crate) struct Uploads {
 #[derive(Clone, Default)]
 struct Turn {
     lock: Arc<AsyncMutex<()>>,
-    /// Ends the request that has the lock.
+    /// Cancels the request that holds the lock.
     stop: CancellationToken,
 }
 
-/// An upload that one request works on.
+/// An upload that is locked for one request.
 pub(crate) struct Open {
     pub(crate) record: StoredUpload,
     pub(crate) path: PathBuf,
@@ -55,12 +55,12 @@ pub(crate) struct Open {
     _turn: OwnedMutexGuard<()>,
 }
 
-/// A temporary file, which is deleted with this value.
+/// A temporary file, which is deleted when this value is dropped.
 pub(crate) struct Scratch(pub(crate) PathBuf);
 
 impl Drop for Scratch {
     fn drop(&mut self) {
-        // Usually it has been renamed.
+        // Usually this fails, because the file has been renamed.
         let _ = std::fs::remove_file(&self.0);
     }
 }
@@ -76,8 +76,8 @@ fn io_fault(error: io::Error) -> Fault {
     }
 }
 
-/// Whether the disk of this folder has room for so many bytes. A node without space stops, so
-/// files leave some.
+/// Whether the disk of this folder has room for `bytes`, plus a margin, because a node with a full
+/// disk stops.
 pub(crate) fn has_room(folder: &Path, bytes: u64) -> io::Result<bool> {
     let disk = rustix::fs::statvfs(folder)?;
     Ok(disk.f_bavail * disk.f_frsize >= bytes + limits::MEDIA_SPARE)
@@ -98,12 +98,13 @@ impl Uploads {
         self.folder.join(file.to_string())
     }
 
-    /// A path for temporary data about a file. What a crash leaves there goes after a day.
+    /// A path for temporary data about a file. Whatever a crash leaves there is deleted after a
+    /// day.
     pub(crate) fn scratch_path(&self, file: &ObjectId, extension: &str) -> PathBuf {
         self.path(file).with_extension(extension)
     }
 
-    /// Checks that so many more bytes leave the store its reserve.
+    /// Checks that `bytes` more can be written without using up `reserve`.
     pub(crate) fn check_room(&self, bytes: u64) -> Result<(), Fault> {
         let needed = bytes.saturating_add(self.reserve.load(Ordering::Relaxed));
         let fits = has_room(&self.folder, needed).map_err(io_fault)?;
@@ -124,7 +125,7 @@ impl Uploads {
             .map_err(io_fault)
     }
 
-    /// Waits until no other request works on the upload. Ends a request that only waits for data:
+    /// Locks an upload of this user. Cancels a request that holds the lock and only waits for data:
     /// the client has a new connection, and the old one may never end by itself.
     pub(crate) async fn take(&self, file: &ObjectId, user: UserId) -> Result<Open, Fault> {
         let turn = {
@@ -160,7 +161,8 @@ impl Uploads {
             let file = file?;
             let is_old = file.metadata()?.modified()? < before;
             let is_record = file.path().extension().is_some();
-            // The record is as old as the upload.
+            // A record's own time is that of the upload's start, so keep it as long as its upload
+            // exists.
             let is_used = is_record && file.path().with_extension("").try_exists()?;
             if is_old && !is_used {
                 std::fs::remove_file(file.path())?;
@@ -171,7 +173,7 @@ impl Uploads {
 }
 
 impl Open {
-    /// How much of the upload is here, and until when it waits for more.
+    /// Returns how many bytes of the upload have arrived, and when it expires.
     pub(crate) async fn state(&self) -> Result<UploadState, Fault> {
         let file = tokio::fs::metadata(&self.path).await.map_err(io_fault)?;
         let changed = file.modified().unwrap_or_else(|_| SystemTime::now());
@@ -210,7 +212,8 @@ impl Open {
         }
     }
 
-    /// Writes data until it ends. Returns false if it is more than the file has.
+    /// Writes `data` at `offset` until the stream ends. Returns false if it exceeds the upload's
+    /// declared size.
     async fn write<E>(
         &self,
         offset: u64,
@@ -226,11 +229,11 @@ impl Open {
             let Some(Ok(Some(Ok(bytes)))) = next.await else {
                 break;
             };
-            // Others use the same disk, so the check at the beginning is not enough.
+            // Other writers use the same disk, so the check at the beginning is not enough.
             if !has_room(&self.path, self.reserve)? {
                 return Err(io::ErrorKind::StorageFull.into());
             }
-            // The rest of a request that is too long is no part of the file.
+            // Drop a chunk that would exceed the declared size, and the rest of the request.
             match left.checked_sub(bytes.len() as u64) {
                 Some(rest) => {
                     left = rest;

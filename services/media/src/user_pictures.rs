@@ -1,5 +1,5 @@
-//! The pictures of users. All viewers of a large group ask for that of a new sender at the same
-//! moment, so they share the question to its home and the read of its file.
+//! Serves the pictures of users. All viewers of a large group request a new sender's picture at the
+//! same moment, so they share one request to that user's home and one read of the file.
 
 use std::time::Duration;
 
@@ -13,15 +13,18 @@ use moka::policy::EvictionPolicy;
 use crate::Media;
 use crate::objects::{FRESH, RECORDS, missing};
 
-/// How long an answer of a home stays if its readers disconnect before they drop it.
+/// How long an answer of a user's home stays cached if its readers disconnect before they remove
+/// it.
 const CURRENT_FOR: Duration = Duration::from_secs(1);
-/// Size of the largest picture in memory, in bytes. A larger one is read for each request.
+/// Maximum size of a picture that is cached in memory, in bytes. A larger one is read for each
+/// request.
 pub(crate) const PICTURE_BYTES: u64 = 512 * 1024;
-/// Memory for all pictures, in bytes. Beyond it the least recently used ones are read again.
+/// Size of the cache for pictures, in bytes. Beyond it, the least recently used ones are evicted.
 const CACHE_BYTES: u64 = 16 * 1024 * 1024;
 
 pub(crate) struct UserPictures {
-    /// Self groups, each with the file that their home is being asked about.
+    /// The running checks whether a file is a user's picture, by self group and file. Concurrent
+    /// readers share one.
     current: Cache<(GroupId, ObjectId), ()>,
     contents: Cache<ObjectId, Bytes>,
 }
@@ -69,7 +72,8 @@ impl Media {
         answer.is_ok()
     }
 
-    /// The whole of a picture of at most [`PICTURE_BYTES`]. The caller checks who may read it.
+    /// Returns the whole content of a picture of at most [`PICTURE_BYTES`]. The caller checks who
+    /// may read it.
     pub(crate) async fn user_picture(&self, file: ObjectId) -> Result<Bytes, Fault> {
         let read = Box::pin(self.part(file, 0));
         let bytes = self.user_pictures.contents.try_get_with(file, read).await;

@@ -1,9 +1,10 @@
-//! Ends a file in two steps. It is *withdrawn* at once, so that nobody can read it, and deleted when
-//! all regions have said that no report needs it: one that is cut off still takes reports.
+//! Deletes a file in two steps. It is *withdrawn* at once, so that nobody can read it. It is
+//! deleted once all regions have confirmed that no report needs it, because even a region that is
+//! cut off still accepts reports.
 //!
-//! A message that has passed the check of its files may still be on its way, and brings the file
-//! back. So the deletion waits for a grace period, in which all regions answer and can hand over
-//! their tentative messages.
+//! A message whose attachments have passed the check may still be in flight, and would bring the
+//! file back. So the deletion waits for a grace period, during which all regions must answer and
+//! can hand over their tentative messages.
 
 use std::sync::{Arc, PoisonError};
 use std::time::Duration;
@@ -17,14 +18,15 @@ use tokio::time::{Instant, timeout};
 use crate::Media;
 use crate::objects::UNDATED;
 
-/// After a region has not answered, the next files do not ask for this long.
+/// After a region has failed to answer, `is_awaited` fails without asking for this long.
 const PAUSE: Duration = Duration::from_secs(10);
-/// How long a reader waits for the owner of a file that S3 has.
+/// Timeout for asking the owner of a file in S3 whether it has withdrawn the file.
 const OWNER_WAIT: Duration = Duration::from_secs(1);
 
 impl Media {
-    /// Changes the record of a file with `is_named`, and withdraws the file if that returns false. Then
-    /// tries to delete it. If that is too early, a later search does.
+    /// Updates the record of a file with `is_named`, and withdraws the file if that returns false.
+    /// Then tries to delete it. If it is too early for that, a later search for unused files
+    /// deletes it.
     pub(crate) async fn withdraw_unless(
         &self,
         group: GroupId,
@@ -46,7 +48,7 @@ impl Media {
             after = record.clone();
             true
         };
-        // A full store fails here, and has room only after the deletion.
+        // Go on after a failure: a full store fails here, and has room only after the deletion.
         let stored = self.records.change(&file, withdraw).await;
         let (withdrawn_ms, awaited_ms) = (after.withdrawn_ms, after.awaited_ms);
         if withdrawn_ms == 0 || self.records.is_keeping_all() {
@@ -54,7 +56,8 @@ impl Media {
         }
         let is_overdue = now_ms >= withdrawn_ms.max(awaited_ms) + SILENT_REGION_MS;
         let answer = match is_overdue {
-            // Without a pause: one of the regions that answer may need it.
+            // Bypass the pause of `Self::is_awaited`: one of the regions that do answer may need
+            // the file.
             true => awaited_files::is_awaited(&*self.cluster_port, group, file).await,
             false => self.is_awaited(group, file).await,
         };
@@ -82,8 +85,9 @@ impl Media {
         }
     }
 
-    /// The record of a file that its owner has withdrawn without a change in S3, which a copy of
-    /// the cluster uses too. No log refuses a removed profile picture.
+    /// Asks a file's owner for its record, and returns it if the file is withdrawn. While a copy of
+    /// the cluster shares the bucket, the owner records withdrawals only locally. For a removed
+    /// profile picture, no check of a log would catch that.
     pub(crate) async fn withdrawal_at_owner(&self, file: &ObjectId) -> Option<Arc<StoredObject>> {
         let has_left = || self.cluster_port.placement().has_left(self.owner(file));
         if !self.records.is_keeping_all() || has_left() {
@@ -104,16 +108,19 @@ impl Media {
         }
     }
 
-    /// Shows all nodes which profile pictures were removed while the fence kept all files.
+    /// Writes local withdrawal records to the shared store, so that all nodes see which profile
+    /// pictures were removed while the fence kept all files.
     pub async fn store_withdrawals(&self) {
         if let Err(fault) = self.records.store_withdrawals().await {
             tracing::warn!(%fault, "cannot store the records of withdrawn files: the next search does");
         }
     }
 
-    /// When the grace period of a file that no report needs has begun; `None`: the file can go.
+    /// For a file that no report needs, returns the start of its grace period, or `None` if it can
+    /// be deleted now.
     fn in_grace_since(&self, record: &StoredObject, now_ms: u64) -> Option<u64> {
-        // Only a moderator or an erasure ends a new file that no message has named.
+        // A new file that no message has named gets no grace period: only a moderator or an erasure
+        // can have withdrawn it.
         let is_new = now_ms < record.made_ms + limits::MEDIA_UNUSED.as_millis() as u64;
         let is_removed = is_new && record.seqs.is_empty();
         let since_ms = match record.unneeded_ms {
@@ -137,7 +144,7 @@ impl Media {
     /// Whether a report still needs this file.
     ///
     /// # Errors
-    /// When a region does not answer, or has not answered a moment ago.
+    /// When a region does not answer, or failed to answer within the last [`PAUSE`].
     pub(crate) async fn is_awaited(&self, group: GroupId, file: ObjectId) -> Result<bool, Fault> {
         let silent = || {
             Fault::new(

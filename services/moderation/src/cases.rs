@@ -1,4 +1,5 @@
-//! The moderators' queue. Each region keeps the cases of its reporters, and this module joins them.
+//! The moderators' queue of cases. Each region stores the reports of its own users, and this module
+//! merges them.
 
 pub mod decisions;
 pub mod found;

@@ -1,4 +1,5 @@
-//! Asks the application's server about messages.
+//! Calls *the check*: a webhook on the application's server that judges messages before they are
+//! delivered.
 
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
@@ -20,13 +21,13 @@ use crate::settings::{Check, OnFailure};
 use crate::texts;
 use crate::verdict::Verdict;
 
-/// Messages of one sender in one group.
+/// One request to the check, with messages of one sender in one group.
 #[derive(Clone, Copy)]
 pub(crate) struct Question<'a> {
     /// Unique for each question.
     pub(crate) id: &'a str,
     pub(crate) now_ms: u64,
-    /// `None` in a test.
+    /// `None` for a test call that an operator has asked for.
     pub(crate) group: Option<GroupId>,
     pub(crate) sub: &'a str,
     pub(crate) messages: &'a [&'a Append],
@@ -53,23 +54,24 @@ enum CheckAction {
 
 enum Failure {
     Silent(String),
-    /// The server answers, but not as it should. A message can cause this, so it starts no pause:
-    /// one sender could then turn the check off for all.
+    /// The server responded, but not as it should. This does not count towards a pause of the
+    /// check, because a message can cause it, and one sender could then turn the check off for all.
     Unusable(String),
 }
 
-/// The calls in a row that had no answer.
+/// The state of the circuit breaker: the number of consecutive calls without a response, and the
+/// end of the resulting pause.
 #[derive(Default)]
 struct Silence {
     calls: u32,
     paused_until: Option<Instant>,
 }
 
-/// The calls of one node.
+/// Makes this node's calls to the check.
 pub(crate) struct Checker {
     pub(crate) caller: Caller,
     pub(crate) calls: CallLog<()>,
-    /// Messages for which the check had no valid answer.
+    /// Number of messages for which the check gave no valid answer.
     pub(crate) unanswered: AtomicU64,
     places: Semaphore,
     silence: Mutex<Silence>,
@@ -77,7 +79,8 @@ pub(crate) struct Checker {
 
 impl Checker {
     pub(crate) fn new(networks: Networks) -> Result<Self, reqwest::Error> {
-        // `call` decides earlier, and then knows that the time is over.
+        // Twice the longest deadline, so that the timeout in `call` fires first and is reported as
+        // such.
         let wait = Duration::from_millis(words::CHECK_DEADLINES_MS.end() * 2);
         Ok(Self {
             caller: Caller::new(Reach::Public(networks), wait)?,
@@ -92,7 +95,8 @@ impl Checker {
         *self.silence.lock() = Silence::default();
     }
 
-    /// A verdict for each message, within one deadline.
+    /// Returns a verdict for each message. The calls run concurrently, so all end within one
+    /// deadline.
     pub(crate) async fn judge(&self, check: &Check, question: Question<'_>) -> Vec<Verdict> {
         let (mut calls, mut rest) = (Vec::new(), question.messages);
         while !rest.is_empty() {
@@ -120,7 +124,8 @@ impl Checker {
         if paused_until.is_some_and(|end| Instant::now() < end) {
             return self.without_answer(check, count);
         }
-        // A flood must not be a way around the check.
+        // If too many calls are running, the sender must retry: a flood must not be a way around
+        // the check.
         let Ok(_place) = self.places.try_acquire() else {
             return vec![Verdict::Wait; count];
         };
@@ -136,7 +141,7 @@ impl Checker {
         }
     }
 
-    /// Makes one call, also during a pause. The error is for the operator.
+    /// Makes one call, even while the check is paused. The error is a text for the operator.
     pub(crate) async fn call(
         &self,
         check: &Check,
@@ -249,7 +254,7 @@ fn message_json(message: &Append) -> Value {
 }
 
 fn verdicts(body: &[u8], messages: usize) -> Result<Vec<Verdict>, String> {
-    // The error of the parser could quote a message.
+    // Use a fixed text, because the parser's error could quote a message.
     let wrong = r#"the answer is not like {"results": [{"action": "allow"}]}"#;
     let Answer { results } = serde_json::from_slice(body).map_err(|_| wrong)?;
     if results.len() != messages {

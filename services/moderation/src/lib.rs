@@ -1,6 +1,6 @@
-//! Stops texts before anybody sees them: by the operator's word lists, and by asking the
-//! application's server. Each node judges what its own clients send. [`cases`] has the
-//! reports that moderators decide afterwards.
+//! Stops texts before anybody sees them, with the operator's word lists and with *the check*, a
+//! webhook on the application's server. Each node judges what its own clients send. [`cases`]
+//! handles the reports on which moderators decide afterwards.
 
 pub mod cases;
 mod check;

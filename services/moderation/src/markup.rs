@@ -1,10 +1,11 @@
-//! A text as apps show it: `s**pa**m`, `sp&#97;m` and `s[pa](https://example.org)m` are one word there.
+//! Removes Markdown, to get a text as apps show it: there, `s**pa**m`, `sp&#97;m` and
+//! `s[pa](https://example.org)m` all read as `spam`.
 
 use html5gum::{Token, Tokenizer};
 
-/// The text without marks and the addresses of links. `None` if it has no markup.
+/// Returns the text without formatting characters and link targets. `None` if it has no markup.
 pub(crate) fn as_shown(text: &str) -> Option<String> {
-    // Without an early end, the compiler checks many bytes at once.
+    // `fold` has no early exit, so the compiler can vectorize it.
     let is_markup = |byte| is_mark(byte) | (byte == b'&');
     if !text.bytes().fold(false, |any, byte| any | is_markup(byte)) {
         return None;
@@ -24,7 +25,8 @@ fn is_mark(byte: u8) -> bool {
     matches!(byte, b'*' | b'_' | b'~' | b'`' | b'\\' | b'[')
 }
 
-/// What follows the address with which `rest` begins, or all of it if there is none.
+/// Skips the link target at the start of `rest`, the text after `](`. Returns all of `rest` if
+/// there is no target.
 fn after_address(rest: &str) -> &str {
     let (mut depth, mut closing, mut previous) = (1, None, ' ');
     let end = rest.find(|letter: char| {
@@ -45,7 +47,7 @@ fn after_address(rest: &str) -> &str {
     end.map_or(rest, |end| &rest[end + 1..])
 }
 
-/// Replaces character references such as `&shy;`.
+/// Decodes HTML character references such as `&shy;`.
 fn with_characters(text: &str) -> String {
     let without_tags = text.replace('<', "&lt;");
     let mut decoded = String::with_capacity(text.len());

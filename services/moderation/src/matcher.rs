@@ -8,18 +8,20 @@ use aho_corasick::{AhoCorasick, BuildError};
 use foldhash::fast::FixedState;
 use folkmoot_wire::words::{is_written_without_spaces, search_form};
 
-/// The form in which lists and texts are compared.
+/// Normalizes a text for comparison with word lists: lower case, without accents and invisible
+/// characters.
 pub(crate) fn compared_form(text: &str) -> String {
     let table = &*COMMON_FORMS;
     visible_form(text, |letter| lone_form(table, letter), search_form)
 }
 
-/// As [`compared_form`], but with accents.
+/// Like [`compared_form`], but keeps accents.
 pub(crate) fn accented_form(text: &str) -> String {
     visible_form(text, |_| None, str::to_lowercase)
 }
 
-/// The usual letters of the Latin, Greek, Cyrillic, Hebrew and Arabic scripts beyond ASCII.
+/// Whether this is a common non-ASCII letter of the Latin, Greek, Cyrillic, Hebrew or Arabic
+/// script.
 fn is_common(letter: char) -> bool {
     matches!(letter,
         '\u{400}'..='\u{45f}' | '\u{c0}'..='\u{d6}' | '\u{d8}'..='\u{f6}' | '\u{f8}'..='\u{17f}'
@@ -27,7 +29,8 @@ fn is_common(letter: char) -> bool {
         | '\u{621}'..='\u{63f}' | '\u{641}'..='\u{64a}')
 }
 
-/// The search forms of these letters and of visible ASCII, if they are single characters.
+/// A table of the `search_form` of each common letter and visible ASCII character, indexed by code
+/// point. `None` for other characters, and where the form is not a single character.
 static COMMON_FORMS: LazyLock<Vec<Option<char>>> = LazyLock::new(|| {
     let form = |letter: char| {
         let form = search_form(&letter.to_string()).parse().ok();
@@ -36,10 +39,11 @@ static COMMON_FORMS: LazyLock<Vec<Option<char>>> = LazyLock::new(|| {
     ('\0'..='\u{64a}').map(form).collect()
 });
 
-/// The search form of a character, in a word whose characters all have one here.
+/// Returns the `search_form` of one character quickly, or `None` if it is not known. The result is
+/// valid only if all characters of the word have one.
 fn lone_form(table: &[Option<char>], letter: char) -> Option<char> {
     match letter {
-        // Chinese, Japanese and Korean, with their stops.
+        // Chinese, Japanese and Korean characters and their punctuation stay unchanged.
         '\u{4e00}'..='\u{9fff}'
         | '\u{3001}'
         | '\u{3002}'
@@ -61,7 +65,7 @@ fn visible_form(
     fold_one: impl Fn(char) -> Option<char>,
     fold: fn(&str) -> String,
 ) -> String {
-    // Without an early end, the compiler checks many bytes at once.
+    // `fold` has no early exit, so the compiler can vectorize it.
     let is_plain = |text: &str| {
         text.bytes()
             .fold(true, |all, byte| all & matches!(byte, b' '..=b'~'))
@@ -95,7 +99,8 @@ fn visible_form(
     form
 }
 
-/// Controls, what Unicode ignores by default, and the stroke that stretches Arabic words.
+/// Whether matching ignores this character: control characters, Unicode's default ignorables, and
+/// the tatweel, which stretches Arabic words.
 fn is_invisible(letter: char) -> bool {
     letter.is_control()
         || matches!(letter,
@@ -106,18 +111,19 @@ fn is_invisible(letter: char) -> bool {
             | '\u{1bca0}'..='\u{1bca3}' | '\u{1d173}'..='\u{1d17a}' | '\u{e0000}'..='\u{e0fff}')
 }
 
-/// Whether two such characters beside each other belong to one word.
+/// Whether this is a word character: two of them next to each other belong to the same word.
 pub(crate) fn is_in_word(letter: char) -> bool {
     match letter {
         '\0'..='\x7f' => IS_ALPHANUMERIC[letter as usize],
-        // The scripts of India join letters with marks. The gap has their full stops.
+        // Indic scripts join letters with combining marks. The gap between the ranges holds their
+        // full stops.
         '\u{900}'..='\u{963}' | '\u{966}'..='\u{dff}' => true,
         _ if is_common(letter) => true,
         _ => !is_written_without_spaces(letter) && letter.is_alphanumeric(),
     }
 }
 
-/// For ASCII. Comparisons would be branches that the processor cannot predict.
+/// A lookup table for ASCII. Range comparisons would be branches that the processor cannot predict.
 static IS_ALPHANUMERIC: [bool; 128] = {
     let (mut table, mut byte) = ([false; 128], 0_u8);
     while byte < 128 {
@@ -127,7 +133,7 @@ static IS_ALPHANUMERIC: [bool; 128] = {
     table
 };
 
-/// Something to find.
+/// A word or phrase to search for, with a tag that identifies its matches.
 pub(crate) struct Pattern<T> {
     text: String,
     begins_word: bool,
@@ -136,7 +142,8 @@ pub(crate) struct Pattern<T> {
 }
 
 impl<T> Pattern<T> {
-    /// A single star at an end of `form` lets the word go on there. Several are part of the word.
+    /// Creates a pattern from a normalized entry. With `is_whole` it matches only whole words,
+    /// except that a single `*` at either end is a wildcard. Several stars in a row are literal.
     pub(crate) fn new(form: &str, is_whole: bool, tag: T) -> Self {
         let open_start = form.strip_prefix('*').filter(|rest| !rest.starts_with('*'));
         let text = open_start.unwrap_or(form);
@@ -150,7 +157,7 @@ impl<T> Pattern<T> {
         }
     }
 
-    /// A whole word that every match begins with.
+    /// The whole word with which every match begins, if the pattern is a phrase that has one.
     fn first_word(&self) -> Option<&str> {
         let (first, _) = self.text.split_once(|letter| !is_in_word(letter))?;
         self.begins_word.then_some(first)
@@ -159,13 +166,13 @@ impl<T> Pattern<T> {
 
 /// Finds patterns, each of which has a tag.
 pub(crate) struct Matcher<T> {
-    /// Single whole words, which are most of a list. One look-up for each word of a text touches
-    /// far less memory than one step of an automaton for each byte. The first words of phrases are
-    /// here too, without a tag.
+    /// The patterns that are a single whole word, which are most of a list. One lookup per word of
+    /// a text touches far less memory than one step of an automaton per byte. The first words of
+    /// phrases are here too, without a tag.
     single: HashMap<String, Vec<T>, FixedState>,
     others: Vec<Pattern<T>>,
     automaton: AhoCorasick,
-    /// Whether one of the others can match a text that has no word of `single`.
+    /// Whether a pattern in `others` can match a text that has no word of `single`.
     has_open_patterns: bool,
 }
 
@@ -194,7 +201,7 @@ impl<T: Copy> Matcher<T> {
         })
     }
 
-    /// Calls `found` with the tag and the place of each match.
+    /// Calls `found` with the tag and the byte range of each match in the normalized text `form`.
     pub(crate) fn find(&self, form: &str, mut found: impl FnMut(T, Range<usize>)) {
         let mut others_may_match = self.has_open_patterns;
         let mut look_up = |word: Range<usize>| {

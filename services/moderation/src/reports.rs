@@ -1,5 +1,5 @@
-//! Puts what word lists and the check have found into commands. The home stores a report together
-//! with its text, and opens the case.
+//! Builds the commands that report what word lists and the check have found. The home stores a
+//! report together with the reported text, and opens the case.
 
 use std::collections::BTreeSet;
 
@@ -13,7 +13,8 @@ use crate::settings::Action;
 use crate::texts;
 use crate::verdict::Reason;
 
-/// A report without a subject. `meta_version`: of a state that has the rules.
+/// Builds a report from its reasons; the caller adds what it is about. `meta_version` is a version
+/// of the cluster's state that includes the rules that matched.
 pub(crate) fn of_reasons(reasons: &BTreeSet<Reason>, meta_version: u64) -> RuleReport {
     let texts: Vec<&str> = reasons.iter().map(|reason| reason.text.as_str()).collect();
     RuleReport {
@@ -28,8 +29,8 @@ pub(crate) fn of_reasons(reasons: &BTreeSet<Reason>, meta_version: u64) -> RuleR
     }
 }
 
-/// Whether the operator has set all lists that have made this report to `count`, as after a list
-/// that was far too broad. A removed list or check keeps its reports.
+/// Whether the operator has since set all lists that caused this report to `count`, for example
+/// because a list was far too broad. Removing a list or the check does not withdraw its reports.
 pub(crate) fn is_withdrawn(
     report: &RuleReport,
     action_of: impl Fn(&str) -> Option<Action>,
@@ -38,7 +39,7 @@ pub(crate) fn is_withdrawn(
     !report.by_check && !report.lists.is_empty() && report.lists.iter().all(only_counts)
 }
 
-/// The command that reports a text which makes no entry.
+/// Builds the command that reports a user for a text that creates no entry in a log.
 pub(crate) fn about_person(report: RuleReport, user: UserId, written: &str) -> Op {
     Op::Reported(Box::new(Reported {
         report: Some(with_quote(report, user.self_group(), written)),
@@ -46,7 +47,7 @@ pub(crate) fn about_person(report: RuleReport, user: UserId, written: &str) -> O
     }))
 }
 
-/// The command that takes the place of a reported one.
+/// Wraps a reported command together with its report. The result is proposed in its place.
 pub(crate) fn with_command(report: RuleReport, group: GroupId, op: Op) -> Op {
     let report = op.append().map(|append| about_entry(report, group, append));
     let (append, for_application) = match op {
@@ -61,7 +62,8 @@ pub(crate) fn with_command(report: RuleReport, group: GroupId, op: Op) -> Op {
     }))
 }
 
-/// About a message, the group for its settings, or else the sender.
+/// Sets what a report is about: the message if the append is one, the group if it creates the group
+/// or changes its settings, and otherwise the sender.
 fn about_entry(mut report: RuleReport, group: GroupId, append: &Append) -> RuleReport {
     if texts::has_content(append) {
         let attachments = texts::body::<Content>(append).attachments;

@@ -1,4 +1,4 @@
-//! Follows the rules of the cluster, and applies them to commands.
+//! Keeps track of the cluster's moderation rules, and applies them to commands.
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -26,7 +26,7 @@ use crate::texts::{self, has_content, judged_append};
 use crate::verdict::Verdict;
 use crate::words::{Match, Words};
 
-/// How long a client keeps a message that cannot be judged now, in milliseconds.
+/// How long a client waits before it retries a message that cannot be judged now, in milliseconds.
 const RETRY_MS: u64 = 2_000;
 
 struct Rules {
@@ -38,11 +38,11 @@ struct Rules {
 /// What one node has counted since its start.
 #[derive(Debug, Default)]
 pub struct Figures {
-    /// Messages and other texts, for each list.
+    /// Number of messages and other texts that each word list has matched, by the list's name.
     pub matches: BTreeMap<String, u64>,
-    /// Messages for which the check had no valid answer.
+    /// Number of messages for which the check gave no valid answer.
     pub unanswered: u64,
-    /// Of the check.
+    /// The outcome of the latest calls to the check.
     pub last_calls: Option<LastCalls>,
 }
 
@@ -50,7 +50,7 @@ pub struct Figures {
 pub struct Moderation {
     cluster_port: Arc<dyn ClusterPort>,
     is_on: AtomicBool,
-    /// This node cannot read the newest rules.
+    /// Whether this node failed to read the newest rules, and still uses older ones.
     is_outdated: AtomicBool,
     rules: ArcSwapOption<Rules>,
     /// The setting from which the rules were made.
@@ -66,7 +66,7 @@ impl fmt::Debug for Moderation {
 }
 
 impl Moderation {
-    /// Begins with the rules that the node knows now.
+    /// Creates the service with the rules that the node knows now.
     #[must_use]
     pub fn open(cluster_port: Arc<dyn ClusterPort>) -> Arc<Self> {
         let moderation = Self {
@@ -82,7 +82,8 @@ impl Moderation {
         Arc::new(moderation)
     }
 
-    /// Lets the check have a public address, or one in `networks`. Until then, its messages wait.
+    /// Enables calls to the check, at a public address or one in `networks`. Until this is called,
+    /// messages that need the check must wait.
     ///
     /// # Errors
     /// When TLS cannot be set up.
@@ -99,7 +100,7 @@ impl Moderation {
         }
     }
 
-    /// Takes the rules from this node's state of the cluster. Returns the version of that state.
+    /// Reloads the rules from this node's state of the cluster. Returns the version of that state.
     pub fn refresh(&self) -> u64 {
         let mut source = self.source.lock();
         let placement = self.cluster_port.placement();
@@ -158,7 +159,7 @@ impl Moderation {
         figures
     }
 
-    /// Checks the address of a check.
+    /// Validates the URL of a moderation webhook.
     ///
     /// # Errors
     /// `invalid` if this node would not call it.
@@ -169,10 +170,10 @@ impl Moderation {
             .map_err(|why| Fault::new(Code::Invalid, format!("url: {why}")))
     }
 
-    /// Asks the check about one message, in an event of the type `folkmoot.test`.
+    /// Sends the check a sample message, in an event of the type `folkmoot.test`.
     ///
     /// # Errors
-    /// Why there is no valid answer.
+    /// A text that says why there is no valid answer.
     pub async fn test(&self, check: &Check) -> Result<(), String> {
         let now_ms = self.cluster_port.wall_ms();
         may_call_check(self.cluster_port.placement().state(), now_ms)
@@ -204,7 +205,7 @@ impl Moderation {
     /// `invalid`, with the message of the list.
     pub fn check_name(&self, name: &str) -> Result<(), Fault> {
         let refuses = |found: &Match| found.list.action == Action::Refuse;
-        // Other matches are counted once the account exists.
+        // Count only refusals here. Other matches are counted once the account exists.
         if let Some(rules) = self.rules.load_full()
             && rules.words.find(None, name).iter().any(refuses)
             && let Verdict::Refuse(why) = self.by_words(&rules, None, &[name])
@@ -214,7 +215,7 @@ impl Moderation {
         Ok(())
     }
 
-    /// Stores the report that a list wants for the name of a new account. Call it before the account
+    /// Reports the name of a new account if a word list asks for that. Call this before the account
     /// is created.
     ///
     /// # Errors
@@ -233,7 +234,8 @@ impl Moderation {
         hex::encode(id)
     }
 
-    /// Counts the lists that find something, and follows the strictest.
+    /// Judges texts by the word lists: counts a match for each list that finds something, and
+    /// returns the strictest verdict.
     fn by_words(
         &self,
         rules: &Rules,
@@ -258,7 +260,8 @@ impl Moderation {
         verdict
     }
 
-    /// A verdict for each command. `None`: a command that no rule concerns.
+    /// Returns a verdict for each of the `appends`. `None` among them stands for a command to which
+    /// no rule applies.
     async fn review(&self, group: GroupId, sub: &str, appends: &[Option<&Append>]) -> Vec<Verdict> {
         let mut verdicts = vec![Verdict::Allow; appends.len()];
         let Some(rules) = self.rules.load_full().filter(|rules| rules.cover(group)) else {
@@ -318,7 +321,8 @@ impl Moderation {
             .await
     }
 
-    /// Acts on the verdict about texts that make no entry now.
+    /// Acts on the verdict for texts that create no entry now: stores a report, or returns the
+    /// refusal.
     async fn admit(
         &self,
         verdict: Verdict,
@@ -341,7 +345,8 @@ impl Moderation {
 }
 
 impl Rules {
-    /// Nobody else reads the self group of a user.
+    /// Whether any rule applies in this group. Self groups are exempt, because nobody else reads
+    /// them.
     fn cover(&self, group: GroupId) -> bool {
         group.self_user().is_none() && (self.check.is_some() || self.words.cover(group))
     }
@@ -410,7 +415,8 @@ impl ModerationService for Moderation {
         let appends: Vec<_> = ops.iter().map(judged_append).collect();
         let verdicts = self.review(group, sub, &appends).await;
         let count = ops.len();
-        // Only the home refuses for good, and only the home stores a report.
+        // Allow tentative delivery only if all is allowed: only the home can refuse for good or
+        // store a report.
         let tentative = tentative && verdicts.iter().all(|verdict| *verdict == Verdict::Allow);
         let mut proposed = Vec::with_capacity(count);
         for (op, verdict) in ops.into_iter().zip(verdicts) {
@@ -481,8 +487,8 @@ fn is_encrypted(append: &Append) -> bool {
     append.cipher != Cipher::None as i32
 }
 
-/// No rule can judge the messages of an encrypted conversation, and none may stop them all. Its names
-/// are judged like others.
+/// Whether this is an encrypted message in an encrypted conversation. No rule can judge those, and
+/// none may block them all. The names in such a conversation are judged as usual.
 fn is_exempt(group: GroupId, append: &Append) -> bool {
     group.is_encrypted() && is_encrypted(append) && has_content(append)
 }
@@ -491,7 +497,8 @@ fn busy() -> Fault {
     Fault::new(Code::Busy, Reason::UNCHECKED.detail).retry_after(RETRY_MS)
 }
 
-/// The command that takes the place of a refused one. It has none of its texts.
+/// Builds the `Refuse` command that is proposed in place of a refused one. It contains none of the
+/// refused texts.
 fn refusal(op: &Op, append: &Append, detail: String) -> Op {
     let mut refuse = Refuse {
         sender: append.sender.clone(),

@@ -19,7 +19,7 @@ pub(crate) const KEY: &str = "moderation";
 pub struct Settings {
     pub lists: Vec<WordList>,
     pub check: Option<Check>,
-    /// For how long people count as new; 0: not at all.
+    /// For how many hours a user counts as new; 0 turns this off.
     pub new_user_hours: u32,
 }
 
@@ -29,19 +29,20 @@ pub struct Settings {
 pub struct WordList {
     pub name: String,
     pub action: Action,
-    /// Whole words and phrases. With a star at one end, the word may go on there.
+    /// Whole words and phrases. A `*` at either end is a wildcard.
     pub words: Vec<String>,
-    /// These also match within words.
+    /// Strings that match anywhere, even inside a word.
     pub parts: Vec<String>,
-    /// Words and phrases in which the list finds nothing. Their accents count.
+    /// Words and phrases inside which matches are ignored. They are compared with their accents.
     pub exceptions: Vec<String>,
-    /// Ids. Empty: all groups, and the texts outside of groups.
+    /// The ids of the groups in which the list applies. If empty, it applies in all groups, and to
+    /// texts outside of groups.
     pub groups: Vec<String>,
-    /// For a refused sender; empty: a text that names the word.
+    /// The message for a sender whose text is refused. If empty, a default message names the word.
     pub message: String,
 }
 
-/// The later variants are the stricter ones.
+/// What happens to a text that a list matches, from the mildest action to the strictest.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Action {
@@ -51,7 +52,7 @@ pub enum Action {
     Refuse,
 }
 
-/// The server that judges each message. It has no `Debug`, because of its secret.
+/// The settings of the webhook that judges each message. It has no `Debug`, because of its secret.
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Check {
     pub url: String,
@@ -66,7 +67,7 @@ pub struct Check {
 pub enum OnFailure {
     #[default]
     Deliver,
-    /// With `busy`, so that the client keeps the message.
+    /// Refuse the message with `busy`, so that the client keeps it and retries.
     Refuse,
 }
 

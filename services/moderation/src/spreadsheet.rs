@@ -1,5 +1,5 @@
-//! Reads words from a file that an editor or a spreadsheet has saved. A wrong guess would refuse
-//! harmless messages, so a file that has two meanings is an error.
+//! Reads a word list from a file that an editor or a spreadsheet has saved. An ambiguous file is an
+//! error, because a wrong guess would block harmless messages.
 
 use std::collections::BTreeSet;
 
@@ -20,14 +20,14 @@ const TITLES: &[&str] = &[
     "关键词",
 ];
 const SEPARATORS: [char; 6] = ['、', '，', '|', ',', ';', '\t'];
-/// The row with the titles is among this many.
+/// The title row must be within this many rows from the top.
 const TITLE_ROWS: usize = 10;
 
 /// The content of a file.
 #[derive(Debug)]
 pub struct WordFile {
     pub words: Vec<String>,
-    /// Comments, the row with the titles, and those above it.
+    /// The rows that were skipped: comments, the title row, and the rows above it.
     pub skipped: Vec<String>,
 }
 
@@ -37,11 +37,12 @@ fn invalid(detail: impl Into<String>) -> Fault {
     Fault::new(Code::Invalid, detail.into())
 }
 
-/// Reads a file. `column`: a number from 1 on, a title, or `all`. `encoding`: a name such as
-/// `windows-1252`. Both may be empty.
+/// Reads the words of a file. `column` is a number from 1, a title, or `all`. `encoding` is a name
+/// such as `windows-1252`. Both may be empty.
 ///
 /// # Errors
-/// If the file has no words, or needs one of these two. The text then begins with its name.
+/// If the file has no words, or needs `column` or `encoding`. The error then begins with the name
+/// of that argument.
 pub fn read(file: &[u8], column: &str, encoding: &str) -> Result<WordFile, Fault> {
     if file.len() > limits::words::FILE_BYTES {
         let detail = format!("file: at most {} bytes", limits::words::FILE_BYTES);
@@ -141,7 +142,7 @@ fn json_words(text: &str) -> Result<Option<Vec<String>>, Fault> {
     words.map_err(|_| invalid("file: JSON must be one array of strings, such as [\"casino\"]"))
 }
 
-/// The separator that the first line names, and the text without that line.
+/// Returns the separator that a first line such as `sep=;` names, and the text without that line.
 fn named_separator(text: &str) -> (Option<char>, &str) {
     let named = text
         .strip_prefix("sep=")
@@ -152,7 +153,8 @@ fn named_separator(text: &str) -> (Option<char>, &str) {
     }
 }
 
-/// The text without the bullets and numbers of a list, and the comments that followed single entries.
+/// Removes list bullets, list numbers and trailing `#` comments. Returns the remaining text, and
+/// those comments.
 fn without_marks(text: &str) -> (String, Vec<Row>) {
     let is_number = |mark: &str| {
         mark.strip_suffix(['.', ')'])
@@ -217,7 +219,7 @@ fn split(text: &str, separator: char) -> Result<Vec<Row>, Fault> {
     }
 }
 
-/// The other rows, and the comments.
+/// Splits the rows into those that are not comments, and those that are.
 fn without_comments(rows: Vec<Row>) -> (Vec<Row>, Vec<Row>) {
     let is_comment = |cell: &String| cell.starts_with("# ") || cell.starts_with("```");
     rows.into_iter()
@@ -242,7 +244,7 @@ fn find_title(rows: &[Row], column: &str) -> Option<(usize, usize)> {
         })
 }
 
-/// Requires a single row or a single column.
+/// Fails unless the words form a single row or a single column.
 fn check_is_plain(rows: &[Row]) -> Result<(), Fault> {
     let columns: BTreeSet<usize> = rows
         .iter()
@@ -259,7 +261,7 @@ fn check_is_plain(rows: &[Row]) -> Result<(), Fault> {
     )))
 }
 
-/// The cells that have a text, with their places.
+/// The non-empty cells of a row, with their column indexes.
 fn filled<R: AsRef<[String]>>(row: &R) -> impl Iterator<Item = (usize, &String)> {
     row.as_ref()
         .iter()

@@ -1,4 +1,4 @@
-//! What other people would read of a command.
+//! Extracts the texts of a command that other people would see.
 
 use folkmoot_wire::entry::{
     APPEND_CALL, APPEND_GROUP_DATA, APPEND_MARKS, APPEND_PACKET, APPEND_POLL, APPEND_SETTINGS,
@@ -12,7 +12,8 @@ use folkmoot_wire::proto::{
 use prost::Message;
 use serde_json::Value;
 
-/// The append of a command, unless the application writes it in its own name.
+/// Returns the append of a command for moderation. `None` if there is none, or if the application
+/// posts in its own name.
 pub(crate) fn judged_append(op: &Op) -> Option<&Append> {
     match op {
         Op::Append(append) => Some(append),
@@ -41,7 +42,8 @@ pub(crate) fn has_content(append: &Append) -> bool {
     )
 }
 
-/// The edge or the home refuses a body that does not decode.
+/// Decodes the body of an append. An invalid body yields the default, because the edge or the home
+/// refuses it anyway.
 pub(crate) fn body<M: Message + Default>(append: &Append) -> M {
     M::decode(&append.body[..]).unwrap_or_default()
 }
@@ -95,7 +97,8 @@ impl Texts {
             .extend(texts.into_iter().filter(|text| !text.is_empty()));
     }
 
-    /// The name that a person already has must not keep them out of all groups.
+    /// Adds a nick, unless it is the sender's current name: that name must not keep a person out of
+    /// all groups.
     fn add_nick(&mut self, append: &Append, nick: String) {
         self.add((nick != append.sender_name).then_some(nick));
     }
@@ -114,7 +117,8 @@ impl Texts {
         self.add_data(content.data);
     }
 
-    /// Adds the strings in JSON without their escapes. The keys are the application's own words.
+    /// Adds the unescaped string values of a JSON text. Keys are skipped, because the application
+    /// chooses them.
     fn add_data(&mut self, json: String) {
         if json.is_empty() {
             return;

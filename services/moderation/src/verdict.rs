@@ -2,15 +2,15 @@
 
 use std::collections::BTreeSet;
 
-/// The later variants are the stricter ones.
+/// The result of moderating a text. The variants are ordered from the mildest to the strictest.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Verdict {
     Allow,
     /// Deliver it, and give the moderators these reasons.
     Report(BTreeSet<Reason>),
-    /// The sender has to try again.
+    /// The text cannot be judged now, and the sender has to try again.
     Wait,
-    /// With the reason for the sender.
+    /// Refuse the text, and give the sender this reason.
     Refuse(String),
 }
 

@@ -11,11 +11,11 @@ use crate::markup::as_shown;
 use crate::matcher::{Matcher, Pattern, accented_form, compared_form, is_in_word};
 use crate::settings::{Action, WordList};
 
-/// A list that has found something.
+/// A match of a word list in a text.
 #[derive(Debug)]
 pub struct Match<'a> {
     pub list: &'a WordList,
-    /// As the list has it.
+    /// The entry that matched, as it is written in the list.
     pub word: &'a str,
 }
 
@@ -33,14 +33,15 @@ struct CompiledList {
     list: WordList,
     groups: BTreeSet<GroupId>,
     exceptions: Matcher<()>,
-    /// For a text without its marks.
+    /// The exceptions to use for a text whose markup has been removed.
     shown_exceptions: Matcher<()>,
 }
 
-/// All lists.
+/// All word lists, compiled for matching.
 pub struct Words {
     lists: Vec<CompiledList>,
-    /// A tag has the place of a list, and that of an entry among its words and parts.
+    /// Finds the entries of all lists. Each tag is the index of a list, and the index of the entry
+    /// among its `words` followed by its `parts`.
     matcher: Matcher<(usize, usize)>,
 }
 
@@ -71,7 +72,7 @@ impl Words {
         lists.find(|list| list.name == name)
     }
 
-    /// Whether any list holds in this group.
+    /// Whether any list applies in this group.
     pub(crate) fn cover(&self, group: GroupId) -> bool {
         self.lists.iter().any(|list| list.covers(Some(group)))
     }
@@ -93,8 +94,9 @@ impl Words {
         matches
     }
 
-    /// How many bytes of a text that goes on can be shown. That leaves out its last word, which may
-    /// yet become a forbidden one, or an innocent one. 0 while an exception may still excuse a match.
+    /// Returns how many bytes of an unfinished text can be shown. That excludes its last word,
+    /// which may still become a forbidden one, or an innocent one. Returns 0 while more text may
+    /// still turn a match into an exception.
     ///
     /// # Errors
     /// The match of a list that refuses, if no further text can undo it.
@@ -141,7 +143,7 @@ impl Words {
         matches
     }
 
-    /// For each list, the first of its entries that the text has.
+    /// Maps the index of each list that matches the text to the index of the first entry found.
     fn first_entries(&self, text: &str) -> BTreeMap<usize, usize> {
         let mut first = BTreeMap::new();
         let note = |(list, entry), _| {
@@ -152,8 +154,9 @@ impl Words {
     }
 }
 
-/// A text is also searched without its marks, where `spam_filter` must still be an exception. The
-/// marks at its ends stay: they can be open ends, or all that tells it from a word of the list.
+/// Returns an exception without its inner markup. Texts are also searched without markup, and there
+/// `spam_filter` must still be an exception. Punctuation at the ends stays: it can be a wildcard,
+/// or the only difference from a word of the list.
 fn shown_exception(entry: &str) -> Option<String> {
     let inner = entry.trim_matches(|letter: char| letter.is_ascii_punctuation());
     Some(entry.replacen(inner, &as_shown(inner)?, 1))

@@ -30,9 +30,9 @@ use proxy::Proxy;
 pub use reqwest;
 pub use signature::{InvalidSecret, SigningKey};
 
-/// The longest part of an answer that is read, in bytes.
+/// Maximum number of bytes of a response body that [`Answer::body`] reads.
 pub const ANSWER_MAX: usize = 64 * 1024;
-/// Firewalls for web servers refuse calls without a `User-Agent`.
+/// The `User-Agent` of all calls. Web application firewalls refuse calls without one.
 pub const USER_AGENT: &str = concat!("folkmoot/", env!("CARGO_PKG_VERSION"));
 /// The content type of a CloudEvent in JSON. Libraries recognise events by it.
 pub const CLOUD_EVENT: &str = "application/cloudevents+json";
@@ -40,18 +40,19 @@ pub const CLOUD_EVENT: &str = "application/cloudevents+json";
 /// The addresses that a caller may reach.
 #[derive(Debug, Clone)]
 pub enum Reach {
-    /// All: the operator wrote the address, and may use a proxy.
+    /// Any address, because the operator configured it. Calls may use a proxy.
     Anywhere,
     /// Public addresses, and those in these networks. Ignores the proxies of the environment,
     /// which would resolve names themselves.
     Public(Networks),
-    /// As `Public`, but calls to the internet go through the proxy of the environment. The guard
-    /// cannot see where the proxy takes a name, so only an owner may have written the address.
+    /// Like `Public`, but calls to the internet go through the proxy of the environment. The
+    /// address check cannot see how the proxy resolves a name, so use this only for addresses that
+    /// an owner has configured.
     PublicOrProxy(Networks),
 }
 
 impl Reach {
-    /// `None`: there is no guard.
+    /// The allowed private networks; `None` if addresses are not restricted.
     fn networks(&self) -> Option<&Networks> {
         match self {
             Self::Anywhere => None,
@@ -60,7 +61,7 @@ impl Reach {
     }
 }
 
-/// Why a call has no answer. The text contains no address, which can have a password.
+/// Why a call got no response. The text never includes the URL, which can contain a password.
 #[derive(Debug, Clone, thiserror::Error)]
 pub enum CallError {
     #[error("the address must begin with https:// or http://")]
@@ -114,7 +115,7 @@ impl Answer {
         body.into()
     }
 
-    /// Reads a body that is of no use unless it is complete.
+    /// Reads the whole body, for callers that cannot use a truncated one.
     ///
     /// # Errors
     /// When it has more than `max` bytes, or does not arrive in time.
@@ -130,10 +131,10 @@ impl Answer {
         Ok(body.into())
     }
 
-    /// Reads the next piece of a long body. `None`: the body has ended.
+    /// Reads the next chunk of a long body, or returns `None` at its end.
     ///
     /// # Errors
-    /// When the connection breaks, or the time of the call is over.
+    /// When the connection breaks, or the call times out.
     pub async fn piece(&mut self) -> Result<Option<Bytes>, CallError> {
         self.0.chunk().await.map_err(http)
     }
@@ -152,33 +153,34 @@ fn retry_after(headers: &HeaderMap, now: SystemTime) -> Option<Duration> {
         return Some(Duration::from_secs(seconds));
     }
     let until = httpdate::parse_http_date(text).ok()?;
-    // The clock of the other side wrote the date, and may differ from ours.
+    // Measure from the response's `Date`, because the server's clock may differ from ours.
     let sent = headers.get(DATE).and_then(|date| date.to_str().ok());
     let sent = sent.and_then(|date| httpdate::parse_http_date(date).ok());
     let wait = until.duration_since(sent.unwrap_or(now));
     Some(wait.unwrap_or_default())
 }
 
-/// Calls addresses.
+/// An HTTP client that calls only the addresses that its [`Reach`] allows.
 #[derive(Debug, Clone)]
 pub struct Caller {
     http: Client,
-    /// A resolver does not learn the port of a call. So each port of this node has a client whose
-    /// resolver knows it, and leaves out the addresses of this node.
+    /// One client for each port on which this node listens, whose resolver leaves out the node's
+    /// own addresses. Separate clients are needed because a resolver is not told the port of a
+    /// call.
     for_own_ports: BTreeMap<u16, Client>,
     proxy: Option<Proxy>,
     reach: Reach,
 }
 
 impl Caller {
-    /// A caller whose calls may take `wait`, with the bodies of their answers.
+    /// Creates a caller. `wait` is the timeout for each call, including the response body.
     ///
     /// # Errors
     /// When TLS cannot be set up.
     pub fn new(reach: Reach, wait: Duration) -> Result<Self, reqwest::Error> {
         let builder = || {
             let http = tls::builder().timeout(wait).user_agent(USER_AGENT);
-            // Only the configured address gets the calls.
+            // Follow no redirects, so that only the configured address is called.
             http.redirect(Policy::none())
         };
         let client = |port: u16| match reach.networks().cloned() {
@@ -193,7 +195,8 @@ impl Caller {
             for_own_ports.insert(port, client(port)?);
         }
         let proxy = match reach {
-            // The client reads the environment with the same rules.
+            // `rules` predicts what `client` does: both read the proxy settings from the
+            // environment in the same way.
             Reach::PublicOrProxy(_) => Some(Proxy {
                 rules: Arc::new(Matcher::from_system()),
                 client: builder().build()?,
@@ -208,10 +211,10 @@ impl Caller {
         })
     }
 
-    /// Reads an address, and checks everything that needs no name server.
+    /// Parses a URL, and checks everything that needs no DNS lookup.
     ///
     /// # Errors
-    /// When it is no address of HTTP, or names an IP address that may not be called.
+    /// When it is not an HTTP URL, or names an IP address that may not be called.
     pub fn check(&self, url: &str) -> Result<Url, CallError> {
         let url: Url = url.parse().map_err(|_| CallError::Url)?;
         self.check_url(&url).map(|()| url)
@@ -224,7 +227,7 @@ impl Caller {
         }
         match self.reach.networks() {
             None => Ok(()),
-            // The resolver never sees IP addresses.
+            // Check IP literals here, because the resolver never sees them.
             Some(allowed) => allowed.check_host(host, port_of(url)),
         }
     }
@@ -251,7 +254,7 @@ impl Caller {
         answer.map(Answer).map_err(http)
     }
 
-    /// Posts a CloudEvent in JSON with a signature. A repetition has the same `id`.
+    /// Posts a signed CloudEvent in JSON. A retry must pass the same `id`.
     ///
     /// # Errors
     /// As [`Caller::send`].
@@ -302,7 +305,7 @@ fn http(error: reqwest::Error) -> CallError {
         if let Some(refused) = one.downcast_ref::<CallError>() {
             return refused.clone();
         }
-        // Writing to a text cannot fail.
+        // Writing to a `String` cannot fail.
         let _ = write!(text, ": {one}");
         cause = one.source();
     }

@@ -1,5 +1,5 @@
-//! Carries out a decision, and only then notes it in the case. After a failure the case stays open,
-//! and each step can be repeated.
+//! Carries out a moderator's decision, and only then records it in the case. After a failure the
+//! case stays open, and each step is safe to repeat.
 
 use std::time::Duration;
 
@@ -29,7 +29,8 @@ use super::moderator::Moderator;
 use super::queue::{self, Places};
 use super::{profile, removals};
 
-/// How long the start of a sweep goes through the queue for other cases of its author.
+/// Timeout for closing an author's other cases when a sweep, the removal of all their messages,
+/// begins.
 const OTHER_CASES_WAIT: Duration = Duration::from_secs(10);
 
 /// A decision to carry out, as the moderator has sent it.
@@ -37,7 +38,7 @@ const OTHER_CASES_WAIT: Duration = Duration::from_secs(10);
 pub struct DecisionRequest {
     /// The name of the decision, such as `mute`.
     pub decision: String,
-    /// For the author.
+    /// The explanation that the author gets.
     pub reason: Option<String>,
     /// How long a mute or a ban lasts, or how far `remove_all` goes back.
     pub seconds: Option<u64>,
@@ -106,7 +107,7 @@ fn decision_name(decision: Decision) -> String {
         .to_lowercase()
 }
 
-/// The decision, and `seconds` in milliseconds.
+/// Validates a request. Returns its decision, and its `seconds` in milliseconds.
 fn check(wanted: &DecisionRequest, allowed: &[Decision]) -> Result<(Decision, Option<u64>), Fault> {
     let invalid = |detail: &str| Err(Fault::new(Code::Invalid, detail));
     let names: Vec<String> = allowed.iter().copied().map(decision_name).collect();
@@ -144,7 +145,8 @@ fn check(wanted: &DecisionRequest, allowed: &[Decision]) -> Result<(Decision, Op
     Ok((decision, ms))
 }
 
-/// Returns the decision, and whether news keeps the case open.
+/// Carries out a decision and records it. Returns the decision, and whether the case stays open
+/// because it has changed meanwhile.
 pub async fn decide(
     lookup: &GroupLookup<'_>,
     media: Option<&dyn MediaService>,
@@ -192,7 +194,8 @@ pub async fn decide(
         Box::pin(removals::dissolve_groups(lookup, measures.author()?)).await?;
     }
     if decision == Decision::RemoveAll {
-        // These come first, so that they do not push this case out of the author's history.
+        // Close the author's other cases first, so that they do not push this one out of the
+        // author's history.
         let swept = Swept {
             author: measures.author()?,
             since_ms,
@@ -206,7 +209,8 @@ pub async fn decide(
     Ok((decision, open))
 }
 
-/// For a sweep that has begun outside a case.
+/// Closes the cases about the messages that a sweep removes, for a sweep that was started outside a
+/// case.
 pub async fn close_swept_cases(
     cluster: &Cluster,
     media: Option<&dyn MediaService>,
@@ -232,13 +236,13 @@ pub async fn close_swept_cases(
 struct Swept {
     author: UserId,
     since_ms: u64,
-    /// The case that has decided it.
+    /// The case in which the sweep was decided. It is closed separately.
     except: Option<Subject>,
 }
 
 impl Swept {
-    /// Closes the cases about these messages. One that fails stays in the queue, and so does one with
-    /// an answer, which somebody has to read.
+    /// Closes the cases about these messages. A case stays in the queue if closing it fails, or if
+    /// it has an answer from the author, which somebody has to read.
     async fn close_cases(
         &self,
         cluster: &Cluster,
@@ -289,14 +293,15 @@ impl Swept {
     }
 }
 
-/// Notes the decision in each region. Returns whether news keeps the case open.
+/// Records the decision in each region that has the case. Returns whether the case stays open
+/// because it has changed meanwhile.
 async fn note(
     lookup: &GroupLookup<'_>,
     case: &Case,
     verdict: &CaseVerdict,
     tells_author: bool,
 ) -> Result<bool, Fault> {
-    // Always the same region deals with the author, who thus has one answer.
+    // Always notify the author through the same region, so that the author can answer only once.
     let teller = case
         .values()
         .position(|value| value.may_answer || !value.answer.is_empty());
@@ -342,13 +347,14 @@ impl Measures<'_> {
             .ok_or_else(|| Fault::new(Code::Invalid, "no person has written this"))
     }
 
-    /// `since_ms`: how far `remove_all` goes back.
+    /// Carries out the verdict. `since_ms` is the time from which `remove_all` removes messages.
     async fn take(&self, verdict: &CaseVerdict, since_ms: u64) -> Result<(), Fault> {
         let Subject { group, seq } = self.case.subject;
         if verdict.disables {
             self.set_disabled(true).await?;
         }
-        // All members could read a reason in these entries, and the moderator wrote it for the author.
+        // Leave the reason out: all members could read it in these entries, and the moderator wrote
+        // it for the author.
         let (until_ms, reason) = (verdict.until_ms, String::new());
         match verdict.decision() {
             Decision::Mute => {
@@ -422,7 +428,7 @@ impl Measures<'_> {
     /// The author's rights in the group of the case.
     async fn authority(&self) -> Result<MemberAuthority, Fault> {
         let (group, key) = (self.case.subject.group, RowKey::Member(self.author()?));
-        // Without a leader, an old copy of the row would answer.
+        // Fail if there is no leader, because a stale replica of the row would then answer.
         let head = self.port().confirmed_head(group);
         self.lookup.in_group(group, head).await?;
         let read = self.port().row_at_home(group, key);
@@ -439,8 +445,8 @@ impl Measures<'_> {
         )
     }
 
-    /// When a new mute or ban ends; 0: never. It does not shorten the present one, which another
-    /// case or an admin may have decided.
+    /// Returns the time at which a new mute or ban ends; 0 means never. It never shortens the
+    /// current one, which another case or an admin may have decided.
     async fn end_of(&self, decision: Decision, wanted_ms: u64) -> Result<u64, Fault> {
         let authority = self.authority().await?;
         let present_ms = match decision {
@@ -449,7 +455,8 @@ impl Measures<'_> {
             _ if authority.banned_until_ms == 0 || wanted_ms == 0 => return Ok(0),
             _ => authority.banned_until_ms,
         };
-        // An admin's program can set an end that no calendar shows.
+        // Cap the current end, because an admin's program can set one too far away for any
+        // calendar.
         let latest_ms = self.port().wall_ms() + KEEP_MS.end();
         Ok(present_ms.min(latest_ms).max(wanted_ms))
     }
@@ -498,7 +505,8 @@ impl Measures<'_> {
         self.lookup.change(self.case.subject.group, op).await
     }
 
-    /// Does not rely on the sweep, because the reporters hear at once that the message is gone.
+    /// Removes the case's message and closes the case, if the sweep covers the message. Does not
+    /// wait for the sweep to remove it, because the reporters are told at once that it is gone.
     async fn close_swept(self, removal: &CaseVerdict, since_ms: u64) -> Result<(), Fault> {
         let copies = self.case.evidence(self.lookup).await?;
         let is_swept = (copies.iter().flat_map(|(_, copy)| &copy.versions))
@@ -528,11 +536,11 @@ impl Measures<'_> {
             self.lookup.append_as_operator(group, recall).await,
             self.case.author(),
         ) {
-            // It has expired.
+            // The message has expired.
             (recalled, _) if stored.is_empty() => {
                 unless(&[Code::Dissolved, Code::TargetNotFound], recalled)?;
             }
-            // An ordinary recall reaches neither a dissolved group nor a notice.
+            // An ordinary recall works neither in a dissolved group nor on a notice.
             (Err(fault), Some(author))
                 if matches!(fault.code, Code::Dissolved | Code::TargetNotFound) =>
             {
@@ -557,7 +565,7 @@ impl Measures<'_> {
     }
 }
 
-/// Takes refusals with these codes as success, because nothing is left to do.
+/// Treats errors with these codes as success, because they mean that nothing is left to do.
 fn unless(codes: &[Code], result: Result<(), Fault>) -> Result<(), Fault> {
     match result {
         Err(fault) if codes.contains(&fault.code) => Ok(()),

@@ -18,7 +18,8 @@ use futures_util::future::join_all;
 
 use super::moderator::Moderator;
 
-/// What a case is about: a message, or with `seq` 0 a group, or the person of a self group.
+/// What a case is about. If `seq` is not 0, a message. Otherwise the group itself, or the user if
+/// it is a self group.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Subject {
     pub group: GroupId,
@@ -49,7 +50,8 @@ impl fmt::Display for Subject {
 
 pub struct Case {
     pub subject: Subject,
-    /// Each record that has the case, with its row. Never empty.
+    /// The case's row in each region that has it, with the id of that region's record of reports.
+    /// Never empty.
     pub parts: Vec<(GroupId, CaseValue)>,
 }
 
@@ -63,7 +65,8 @@ pub struct Current {
     pub is_deleted: bool,
 }
 
-/// `None` for a region that does not answer. The lookup names it in `unreached`.
+/// Turns a temporary failure, from a region that does not answer, into `None`. The [`GroupLookup`]
+/// lists that region in `unreached`.
 pub(super) fn unless_silent<T>(read: Result<T, Fault>) -> Result<Option<T>, Fault> {
     match read {
         Err(fault) if fault.code.temporary() => Ok(None),
@@ -71,7 +74,7 @@ pub(super) fn unless_silent<T>(read: Result<T, Fault>) -> Result<Option<T>, Faul
     }
 }
 
-/// Adds the row of one record to its case in a list.
+/// Adds one region's row to the case with this subject in `cases`, or adds a new case.
 pub(super) fn join(cases: &mut Vec<Case>, subject: Subject, record: GroupId, value: CaseValue) {
     match cases.iter_mut().find(|case| case.subject == subject) {
         Some(case) => case.parts.push((record, value)),
@@ -83,7 +86,7 @@ pub(super) fn join(cases: &mut Vec<Case>, subject: Subject, record: GroupId, val
 }
 
 impl Case {
-    /// The case with this path, if the moderator may see it.
+    /// Reads the case that `group` and `seq` from a URL name, if the moderator may see it.
     pub async fn find(
         lookup: &GroupLookup<'_>,
         moderator: &Moderator,
@@ -128,7 +131,8 @@ impl Case {
         };
         let Subject { group, seq } = self.subject;
         let port: &dyn ClusterPort = &*lookup.cluster.cluster_port;
-        // A copy that has not reached the message lacks it and its author too.
+        // Check that the replica has reached the message. Otherwise the message would look deleted,
+        // and its author gone.
         let reaches_message = || async move {
             let head = (seq > 0).then(|| lookup.in_group(group, port.head(group)))?;
             head.await.ok()?.filter(|head| head.seq >= seq)
@@ -173,7 +177,8 @@ impl Case {
         UserId::from_slice(&self.newest().author).ok()
     }
 
-    /// Rises with each copy, answer and decision, but not with further reports.
+    /// The version of the case. It increases with each new copy of evidence, answer of the author
+    /// and decision, but not with further reports.
     pub fn version(&self) -> u64 {
         self.values().map(|value| value.news_ms).max().unwrap_or(0)
     }
@@ -191,7 +196,7 @@ impl Case {
         reports.filter_map(|report| UserId::from_slice(&report.reporter).ok())
     }
 
-    /// The copies with their records, the oldest first.
+    /// The copies of the reported content, oldest first, each with the record that stores it.
     pub async fn evidence(
         &self,
         lookup: &GroupLookup<'_>,
@@ -209,7 +214,7 @@ impl Case {
     }
 }
 
-/// The latest cases of an author that have a decision, the newest first.
+/// The author's most recent decided cases, newest first.
 pub async fn of_author(lookup: &GroupLookup<'_>, author: UserId) -> Vec<Case> {
     let (mut lists, mut reads, mut found) = (Vec::new(), Vec::new(), Vec::new());
     for record in cases::records(&*lookup.cluster.cluster_port) {
@@ -237,7 +242,7 @@ pub async fn of_author(lookup: &GroupLookup<'_>, author: UserId) -> Vec<Case> {
     found
 }
 
-/// The names that these people have now, as far as their homes answer.
+/// The current names of these people. Leaves out those whose home does not answer.
 pub async fn names(lookup: &GroupLookup<'_>, people: BTreeSet<UserId>) -> BTreeMap<UserId, String> {
     let mut reads = Vec::new();
     for user in people {

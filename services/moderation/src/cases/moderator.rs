@@ -9,9 +9,9 @@ use folkmoot_wire::proto::CaseValue;
 pub struct Moderator {
     /// The name in their verdicts: the id of a person, or the name of a key.
     pub name: String,
-    /// Who disables or enables an author for them.
+    /// The actor that is recorded when this moderator disables or enables an author.
     pub by: By,
-    /// They do not see the cases about this person.
+    /// The moderator does not see cases whose author is this person.
     pub hidden_author: Option<UserId>,
 }
 

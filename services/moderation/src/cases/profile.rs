@@ -1,4 +1,4 @@
-//! Removes what a reported person shows of themselves.
+//! Removes the profile of a reported person: picture, status and name.
 
 use bytes::Bytes;
 use folkmoot_actions::evidence::original_files;
@@ -12,9 +12,9 @@ use folkmoot_wire::{Fault, ObjectId, UserId};
 
 use super::found::Case;
 
-/// Also ends the files of the present picture and of the reported ones. Their owner could otherwise
-/// read them for a day, and so could all who have one of the owner's links. A file that a message
-/// has, also a scheduled one, stays with that message.
+/// Clears a user's picture and status, and deletes the files of the current picture and of the
+/// reported ones. Otherwise the user could read them for another day, and so could anybody with one
+/// of the user's links. A file that a message uses, even a scheduled one, stays with that message.
 pub(super) async fn clear_picture_and_status(
     media: Option<&dyn MediaService>,
     lookup: &GroupLookup<'_>,
@@ -33,7 +33,7 @@ pub(super) async fn clear_picture_and_status(
     };
     set_details(None, Some(String::new())).await?;
     let person = lookup.in_group(own, port.row_at_home(own, RowKey::Person));
-    // The row keeps the picture until its file has ended, so that a repetition finds it.
+    // Delete the picture's file before clearing the row, so that a retry still finds the file.
     end_pictures(media, person.await?.map(files_of_row).unwrap_or_default()).await?;
     set_details(Some(Bytes::new()), None).await?;
     if case.subject.group == own {
@@ -59,8 +59,8 @@ async fn end_pictures(
     Ok(())
 }
 
-/// Removes picture and status, and gives the person a neutral name. Nicks stay: only an entry of
-/// the member changes one, and it would show the old nick to the group once more.
+/// Removes picture and status, and gives the person a neutral name. Nicks in groups stay: changing
+/// one takes an entry by the member, which would show the old nick to the group once more.
 pub(super) async fn clear(
     media: Option<&dyn MediaService>,
     lookup: &GroupLookup<'_>,

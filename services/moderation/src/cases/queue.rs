@@ -13,19 +13,20 @@ use futures_util::future::{join_all, try_join_all};
 use super::found::{self, Case, Subject};
 use super::moderator::Moderator;
 
-/// Cases in a page of the queue.
+/// Maximum number of cases in a page of the queue.
 const PAGE: usize = 50;
 
 /// An open case of one region.
 struct Queued {
     record: GroupId,
-    /// Its place in the queue of the record.
+    /// The case's position in its region's queue.
     entry: u64,
     subject: Subject,
     value: CaseValue,
 }
 
-/// For each region, the last place that earlier pages have shown.
+/// The cursor for paging: for each region, the last position in its queue that earlier pages have
+/// shown.
 pub type Places = BTreeMap<u16, u64>;
 
 /// A page of the open cases, the oldest first.
@@ -33,7 +34,8 @@ pub struct Page {
     pub cases: Vec<Case>,
     /// The number of open cases in all pages.
     pub open: u32,
-    /// Each record with its number of open cases. `None`: its region does not answer.
+    /// Each region's record of reports, with its number of open cases; `None` if the region does
+    /// not answer.
     pub records: Vec<(GroupId, Option<u32>)>,
     pub next: Option<Places>,
 }
@@ -73,7 +75,7 @@ pub async fn read(
         }
     }
     let next = has_more.then_some(places);
-    // A case that several regions have counts once, as far as this page shows it.
+    // Count a case that several regions have only once. Only the duplicates in this page are known.
     let repeated: usize = joined.iter().map(|case| case.parts.len() - 1).sum();
     let open = total.saturating_sub(repeated as u32);
     Ok(Page {
@@ -84,7 +86,8 @@ pub async fn read(
     })
 }
 
-/// The number of open cases in a record, and a little more than a page of them.
+/// Returns the number of open cases in one region's record, and up to `PAGE + 1` of them after the
+/// position `after`.
 async fn queue_of(
     lookup: &GroupLookup<'_>,
     record: GroupId,

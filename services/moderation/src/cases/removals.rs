@@ -9,7 +9,7 @@ use folkmoot_wire::{Code, Fault, GroupId, UserId};
 
 use super::found::Case;
 
-/// Deletes the notes, stickers and emoji that the case has copied.
+/// Deletes the notes, stickers and emoji of which the case holds copies as evidence.
 pub(super) async fn remove_items(lookup: &GroupLookup<'_>, case: &Case) -> Result<(), Fault> {
     let (copies, mut remove) = (case.evidence(lookup).await?, RemoveItems::default());
     for item in copies.into_iter().flat_map(|(_, copy)| copy.items) {
@@ -22,7 +22,7 @@ pub(super) async fn remove_items(lookup: &GroupLookup<'_>, case: &Case) -> Resul
     lookup.change(case.subject.group, op).await
 }
 
-/// Dissolves the groups that a person owns, apart from those for one person.
+/// Dissolves the groups that a person owns, except those that are limited to one member.
 pub(super) async fn dissolve_groups(lookup: &GroupLookup<'_>, owner: UserId) -> Result<(), Fault> {
     let port: &dyn ClusterPort = &*lookup.cluster.cluster_port;
     let all = port.confirmed_groups(&[owner]).await?;
@@ -38,7 +38,7 @@ pub(super) async fn dissolve_groups(lookup: &GroupLookup<'_>, owner: UserId) -> 
     Ok(())
 }
 
-/// Dissolves a group, and takes it away from its members. It can be repeated after a failure.
+/// Dissolves a group, and takes it away from its members. Safe to repeat after a failure.
 pub async fn take_down(lookup: &GroupLookup<'_>, group: GroupId) -> Result<(), Fault> {
     match lookup.append_as_operator(group, commands::dissolve()).await {
         Err(fault) if fault.code == Code::Dissolved => {}
