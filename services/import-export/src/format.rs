@@ -8,7 +8,7 @@ use crate::archive::Archive;
 use crate::json;
 use crate::report::Skipped;
 
-/// Written last, so that an unfinished pack has none.
+/// The manifest's file name. It is written last, so that an unfinished pack has no manifest.
 pub(crate) const MANIFEST: &str = "pack.json";
 pub(crate) const PEOPLE: &str = "people.jsonl";
 pub(crate) const GROUPS: &str = "groups.jsonl";
@@ -20,13 +20,13 @@ pub(crate) fn members_path(position: usize) -> String {
     format!("groups/{}/members.jsonl", position + 1)
 }
 
-/// The same for its messages.
+/// The file with the messages of the group at this position in [`GROUPS`], from 0 on.
 pub(crate) fn messages_path(position: usize) -> String {
     format!("groups/{}/messages.jsonl", position + 1)
 }
 
-/// The number by which a group recognises the message with this id. An exported message has its
-/// number as id, and so keeps it through any number of exports and imports.
+/// Returns the numeric key by which a group recognises the message with this id. An exported
+/// message has its key as id, in hex, and so keeps it through any number of exports and imports.
 pub(crate) fn key_of(id: &str) -> u64 {
     if let Some(key) = u64::from_str_radix(id, 16).ok().filter(|_| id.len() == 16) {
         return key;
@@ -62,7 +62,8 @@ record! {
         skipped: Skipped,
         /// The time of the newest message, by which an import recognises an older archive; 0: unknown.
         latest_ms: u64,
-        /// The operator wants direct chats to get the messages back that a period has deleted.
+        /// Whether direct chats get back the messages that a retention period has deleted. The
+        /// operator chooses this.
         bring_back: bool,
         /// Whether to take away the rights that the archive no longer gives. `None`: stop if there are any.
         revoke: Option<bool>,
@@ -109,11 +110,13 @@ record! {
         sub: String,
         issuer: String,
         disabled: bool,
-        /// Disabled only as a bot, or as somebody whom the list of people lacks.
+        /// Whether the person is `disabled` only because they are a bot, or are missing from the
+        /// source's list of people.
         outsider: bool,
         /// The source let this person into some of its public groups only.
         guest: bool,
-        /// The kind that the person has in a Folkmoot cluster, and when their time there ends.
+        /// The person's user kind in a Folkmoot cluster. `until_ms` is when their access there
+        /// ends.
         kind: String,
         until_ms: u64,
         /// An administrator of the source.
@@ -128,7 +131,8 @@ record! {
         id: String,
         /// A chat of one or two people, which has no name and no settings.
         direct: bool,
-        /// The pack has none of its messages, and an import leaves it out.
+        /// Whether this is an encrypted conversation. The pack then has none of its messages, and
+        /// an import leaves it out.
         encrypted: bool,
         name: String,
         created_ms: u64,
@@ -139,7 +143,8 @@ record! {
         partial_members: bool,
         /// People who are known to have left, although the list of members is partial.
         left: Vec<String>,
-        /// The archive does not say whether the group is open, or who its admins are.
+        /// The archive does not say whether the group is open. `unknown_roles` means that it does
+        /// not say who the admins are.
         unknown_open: bool,
         unknown_roles: bool,
         member_cap: u32,
@@ -164,7 +169,7 @@ record! {
 }
 
 impl Group {
-    /// How a report names it.
+    /// The text that names this group in a report.
     pub(crate) fn title(&self) -> String {
         format!("group {} ({})", self.id, self.name)
     }
@@ -222,7 +227,8 @@ pub(crate) enum MessageKind {
 }
 
 record! {
-    /// A message, or a new version of one. It follows the messages that it names.
+    /// A message, or a new version of one. In a pack, it comes after the messages that it refers
+    /// to.
     Message {
         id: String,
         numbered: Option<Numbered>,
@@ -250,23 +256,25 @@ record! {
         also_in_group: bool,
         app_kind: String,
         app_data: String,
-        /// Only a hold has kept it: it was recalled, or it has a timer. An import leaves it out.
+        /// Whether the message was recalled, and only a hold has kept it. An import leaves it out,
+        /// as it does a message with a timer (`erase_at_ms`).
         recalled: bool,
         erase_at_ms: u64,
     }
 }
 
 record! {
-    /// Says that the id of a message depends on the order of the archive.
+    /// Marks a message whose id depends on the order of the archive, because messages with the same
+    /// `stem` are numbered.
     Numbered {
         /// The id without its number.
         stem: String,
-        /// An earlier archive can have another text.
+        /// Whether the message was edited, so that an earlier archive can have another text.
         edited: bool,
     }
 }
 
-/// The id of the message with this number, from 1 on.
+/// Returns the id of the `number`-th message with this stem, counted from 1.
 pub(crate) fn numbered_id(stem: &str, number: u64) -> String {
     match number {
         1 => stem.to_owned(),
@@ -278,19 +286,19 @@ record! {
     File {
         name: String,
         media_type: String,
-        /// Its place in the pack.
+        /// The file's path in the pack.
         path: String,
-        /// Where the node can download it, if the pack lacks it.
+        /// Where the node can download the file, if the pack lacks it.
         url: String,
-        /// In bytes, as the source had it; 0: unknown.
+        /// The size in bytes according to the source; 0: unknown.
         size: u64,
-        /// Why it has neither.
+        /// Why the file has neither `path` nor `url`.
         missing: String,
         width: u32,
         height: u32,
         duration_ms: u32,
         waveform: Vec<u8>,
-        /// The place of a picture that stands for a video.
+        /// The path in the pack of a video's cover picture.
         cover: String,
     }
 }

@@ -27,12 +27,13 @@ struct Reader<'a> {
     draft: &'a mut Draft,
     /// The positions of the groups, by their ids.
     groups: BTreeMap<String, usize>,
-    /// Mattermost names the channels of each user, before or after these.
+    /// The members by channel id. Kept separately, because Mattermost lists the channels of each
+    /// user, before or after the channels themselves.
     members: BTreeMap<String, Vec<Member>>,
     teams: BTreeSet<String>,
-    /// By the names of their teams.
+    /// Who can enter each team's public channels, by the team's name.
     entrances: BTreeMap<String, Entrance>,
-    /// The groups and keys of the posts so far.
+    /// The group position and the key of each post read so far.
     posts: BTreeSet<(usize, u64)>,
 }
 
@@ -235,7 +236,8 @@ impl Reader<'_> {
         Ok(())
     }
 
-    /// The chat of these people. Mattermost also lists those in which nobody has written.
+    /// Returns the position of the chat between these people, and adds it on first use.
+    /// Mattermost's own list also has chats in which nobody has written.
     fn direct_group(&mut self, people: &[Value]) -> anyhow::Result<usize> {
         let people: BTreeSet<&str> = people.iter().map(text).collect();
         let id = people.iter().copied().collect::<Vec<_>>().join(" ");
@@ -266,12 +268,13 @@ impl Reader<'_> {
         Ok(group)
     }
 
-    /// Returns the id of the post.
+    /// Adds a post or a reply to the draft, and returns its id.
     fn read_post(&mut self, group: usize, post: &Value, thread: &str) -> anyhow::Result<String> {
         let (author, time_ms) = (text(&post["user"]), post["create_at"].as_u64().unwrap_or(0));
         let stem = format!("{time_ms} {author}");
         let mut id = stem.clone();
-        // Bots and earlier imports write several posts in one millisecond.
+        // Number equal ids, because bots and earlier imports write several posts in one
+        // millisecond.
         for number in 2_u64.. {
             if self.posts.insert((group, key_of(&id))) {
                 break;

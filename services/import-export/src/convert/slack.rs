@@ -1,5 +1,5 @@
 //! Reads the export of a Slack workspace: lists of people and conversations, and a folder for each
-//! conversation with a file for each day. Enterprise Grid has the same again in `teams/NAME/`.
+//! conversation with a file for each day. Enterprise Grid repeats this layout in `teams/NAME/`.
 
 mod changes;
 mod fallback;
@@ -30,7 +30,7 @@ const CHANNELS: &str = "channels.json";
 const DIRECT: &str = "dms.json";
 const SEVERAL: &str = "mpims.json";
 const LISTS: [&str; 4] = [CHANNELS, "groups.json", SEVERAL, DIRECT];
-/// The ends of the subtypes that tell of a change, and contain nothing that somebody wrote.
+/// Suffixes of the message subtypes that report a change, and contain nothing that somebody wrote.
 const EVENTS: [&str; 12] = [
     "_join",
     "_leave",
@@ -70,7 +70,8 @@ pub(super) fn read(archive: &mut Archive, draft: &mut Draft) -> anyhow::Result<(
     let mut tops: BTreeMap<String, bool> = teams
         .map(|(top, people)| (top, draft.is_everybody(&people)))
         .collect();
-    // The export does not say which workspaces share the channels at its top.
+    // The export does not say which workspaces share its top-level channels, so these count as open
+    // to everybody only if all workspaces are.
     tops.insert(String::new(), tops.values().all(|has_all| *has_all));
     let (mut groups, mut conversations) = (BTreeMap::new(), Vec::new());
     let mut of_several = Vec::new();
@@ -92,7 +93,8 @@ pub(super) fn read(archive: &mut Archive, draft: &mut Draft) -> anyhow::Result<(
         }
     }
     find_respelled_folders(archive, &mut conversations);
-    // Only one message, in any channel, may have the name of an integration or of a stranger.
+    // Collect names first: the name of an integration or of a stranger may appear in just one
+    // message, in any channel.
     for conversation in &conversations {
         for path in days_in(archive, &conversation.folder) {
             each_record(archive, &path, |item| {
@@ -112,8 +114,8 @@ pub(super) fn read(archive: &mut Archive, draft: &mut Draft) -> anyhow::Result<(
     conversations.try_for_each(|conversation| read_days(archive, draft, conversation))
 }
 
-/// Turns topics into plain text and purposes into Markdown. They can name any channel, so all must
-/// be known.
+/// Turns topics into plain text and purposes into Markdown. They can refer to any channel, so call
+/// this after all channels are known.
 fn name_in_settings(draft: &mut Draft) {
     for position in 0..draft.groups.len() {
         let group = &draft.groups[position].0;
@@ -142,7 +144,8 @@ fn team_folders(archive: &Archive) -> BTreeSet<String> {
     folders.collect()
 }
 
-/// The folder of a file with a day of a conversation. Folders with `FC:` have comments on canvases.
+/// If `path` is a file with one day of a conversation, returns its folder. Folders that begin with
+/// `FC:` do not count: they have comments on canvases.
 pub(super) fn folder_of_day(path: &str) -> Option<&str> {
     let (folder, name) = path.rsplit_once('/')?;
     NaiveDate::parse_from_str(name, "%Y-%m-%d.json").ok()?;
@@ -151,7 +154,7 @@ pub(super) fn folder_of_day(path: &str) -> Option<&str> {
     (!folder.split('/').any(is_of_canvas)).then_some(folder)
 }
 
-/// Reads a list, if the archive has it.
+/// Calls `each` for every record of the JSON list at `path`. Does nothing if the file is missing.
 fn each_record(
     archive: &Archive,
     path: &str,
@@ -163,8 +166,8 @@ fn each_record(
     Ok(())
 }
 
-/// Returns the ids of the active people in a list, and where those belong who are neither bots nor
-/// known as strangers.
+/// Adds the people of a list to the draft. Returns the ids of the active ones, and the affiliations
+/// of those who are neither bots nor marked as strangers.
 fn read_people(
     archive: &Archive,
     draft: &mut Draft,
@@ -184,7 +187,8 @@ fn read_people(
         }
         if let Some(known) = draft.person(&person.id) {
             let guest = person.guest || known.guest;
-            // Who has left one workspace can still be in the organization.
+            // Keep the known record: somebody who has left one workspace can still be in the
+            // organization.
             if path.contains('/') {
                 person = known.clone();
             }
@@ -224,7 +228,8 @@ fn person(user: &Value) -> Person {
     }
 }
 
-/// Slack writes seconds since 1970: as a number, or as a text with a fraction.
+/// Converts a Slack time to milliseconds. Slack writes seconds since 1970, as a number or as a text
+/// with a fraction.
 fn millis(time: &Value) -> u64 {
     let time = time
         .as_str()
@@ -245,7 +250,7 @@ fn id_of(about: &Value) -> &str {
     first_text(&[&about["id"], &about["name"]])
 }
 
-/// Returns the position of the group.
+/// Adds a conversation to the draft as a group, and returns its position.
 fn add_group(draft: &mut Draft, kind: &str, about: &Value) -> anyhow::Result<usize> {
     SLACK_CONVERSATION.count_others(about, "a channel", &mut draft.unused);
     let mut members: Vec<Member> = Vec::new();
@@ -259,7 +264,8 @@ fn add_group(draft: &mut Draft, kind: &str, about: &Value) -> anyhow::Result<usi
         members.push(Member::new(id, role));
     }
     let open = kind == CHANNELS && about["is_private"] != true;
-    // Slack lists no members of an archived channel. Of a private one, the creator may have been removed.
+    // Slack lists no members of an archived channel. Add the creator only to a public one: the
+    // creator of a private channel may have been removed from it.
     let partial_members = members.is_empty();
     let creator = draft.person(text(&about["creator"]));
     if let Some(creator) = creator.filter(|creator| open && partial_members && !creator.guest) {
@@ -290,7 +296,7 @@ fn add_group(draft: &mut Draft, kind: &str, about: &Value) -> anyhow::Result<usi
         },
         ..Group::default()
     };
-    // Slack too shows outsiders no name of a private channel.
+    // Like Slack, do not show the name of a private channel to outsiders.
     let shown = if open { &group.name } else { PRIVATE_CHANNEL };
     (draft.channel_names).insert(group.id.clone(), shown.to_owned());
     draft.add_group(group, members)
@@ -310,8 +316,9 @@ fn conversation(archive: &Archive, top: &str, group: usize, about: &Value) -> Co
     }
 }
 
-/// A folder can have other forms of the characters of its channel, such as half-width katakana.
-/// Only one channel may fit, or else the wrong people could read the messages.
+/// Finds folders whose names use other Unicode forms than their channel's name, such as half-width
+/// katakana. A folder is assigned only if exactly one channel matches, or else the wrong people
+/// could read the messages.
 fn find_respelled_folders(archive: &Archive, conversations: &mut [Conversation]) {
     let plain = |name: &str| {
         ComposingNormalizerBorrowed::new_nfkc()
@@ -404,8 +411,9 @@ fn is_shared(attachment: &Value) -> bool {
     has_any(attachment, &["is_share", "is_msg_unfurl"])
 }
 
-/// The text of a message with its blocks and attachments. `is_typed`: a person has typed the text,
-/// so blocks of rich text repeat it, and it has the links of the previews.
+/// Converts a message with its blocks and attachments to Markdown. `is_typed` means that a person
+/// typed the text: rich-text blocks then only repeat it, and it already has the links of the
+/// previews.
 fn markdown(draft: &mut Draft, item: &Value, written: &str, is_typed: bool) -> String {
     let blocks = list(&item["blocks"]).iter();
     let mut blocks: Vec<_> = blocks.map(|block| with_all_names(draft, block)).collect();

@@ -1,14 +1,17 @@
-//! Other chats have marks and links in a topic. Here it is plain text.
+//! Converts a topic to plain text. Other chats allow formatting and links in a topic, but Folkmoot
+//! does not.
 
 use folkmoot_wire::limits::TOPIC_MAX;
 use folkmoot_wire::text::cut;
 
-/// The marks that go if they come in pairs. A single `*` or `_` reads well.
+/// The marks that are removed if they come in pairs. A single `*` or `_` stays, because it is
+/// readable.
 const PAIRED: [&str; 3] = ["**", "~~", "`"];
 
 /// Markdown as plain text. A link becomes `label (address)`.
 pub(super) fn plain(markdown: &str) -> String {
-    // The import cuts the result, and the search for the ends of links must stay short.
+    // Limit the input, so that the search for the ends of links stays short. The import shortens
+    // the result anyway.
     let mut rest = cut(markdown, 8 * TOPIC_MAX);
     let (mut shown, mut is_open) = (String::new(), [false; 3]);
     while let Some(first) = rest.chars().next() {
@@ -45,7 +48,8 @@ fn link(text: &str) -> Option<(&str, &str, &str)> {
     (address.contains(':') && !label.contains("](")).then_some((label, address, rest))
 }
 
-/// What stands between the bracket at the start of the text and its partner, and the rest.
+/// Returns the text between the opening bracket at the start of `text` and its closing bracket, and
+/// the rest.
 fn enclosed(text: &str, open: char, close: char) -> Option<(&str, &str)> {
     let (inside, mut depth) = (text.strip_prefix(open)?, 1);
     let end = inside.find(|sign: char| {
@@ -55,7 +59,8 @@ fn enclosed(text: &str, open: char, close: char) -> Option<(&str, &str)> {
     Some((&inside[..end], &inside[end + 1..]))
 }
 
-/// The sign that a backslash or a reference at the start of the text stands for, and the rest.
+/// Decodes a backslash escape or a numeric character reference at the start of `text`. Returns the
+/// character and the rest.
 fn escaped(text: &str) -> Option<(char, &str)> {
     if let Some(rest) = text.strip_prefix('\\') {
         let after = rest.strip_prefix(['#', '*', '-', '>', '.', '[', ']', '~', '`'])?;

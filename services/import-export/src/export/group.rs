@@ -19,7 +19,7 @@ use crate::json;
 use crate::services::{Lost, Rows, Services, key_of_entry, wait};
 use crate::zip_output::ZipOutput;
 
-/// People whose rows the node reads at the same time.
+/// Number of people whose rows the node reads at the same time.
 const PEOPLE_AT_ONCE: usize = 16;
 
 pub(crate) fn write(services: &Services, zip: &mut ZipOutput, id: GroupId) -> anyhow::Result<()> {
@@ -29,22 +29,24 @@ pub(crate) fn write(services: &Services, zip: &mut ZipOutput, id: GroupId) -> an
     pack.finish()
 }
 
-/// Takes an entry. A recalled one comes with its copy, and the record that has it.
+/// A callback for each entry. For a recalled entry, the third argument has the record with the
+/// hold's copy, and the copy's evidence.
 pub(super) type Visit<'a> =
     dyn FnMut(&EntryHeader, &SealedEntry, Option<(GroupId, &Evidence)>) -> anyhow::Result<()> + 'a;
 
-/// The entries that a pack gets.
+/// The source of the entries that go into a pack.
 pub(super) trait Entries {
-    /// Whether it gets messages with a timer. They outlast the time that their author has chosen.
+    /// Whether the pack includes disappearing messages (with a timer). In a pack they outlast the
+    /// time that their author has chosen.
     const HAS_TIMERS: bool;
-    /// Whether it gets each stored text of a streamed message, and not only the latest.
+    /// Whether the pack includes each stored text of a streamed message, and not only the latest.
     const HAS_ALL_VERSIONS: bool;
 
-    /// Passes those of a group to `visit`, in order.
+    /// Passes the entries of a group to `visit`, in order.
     fn each(&mut self, group: GroupId, visit: &mut Visit<'_>) -> anyhow::Result<()>;
 }
 
-/// What members can read.
+/// The entries that members can read.
 struct Visible<'a>(&'a Services);
 
 impl Entries for Visible<'_> {
@@ -93,7 +95,8 @@ impl<'a, 'z> Pack<'a, 'z> {
             _ => Profile::new(),
         };
         let log = write_messages(exporter, (id, position), &profile.pins(), entries)?;
-        // After the log, so that nobody who was removed meanwhile gets the newest messages.
+        // Read the members after the log, so that nobody who was removed meanwhile gets the newest
+        // messages.
         let members = members(services, id, &log)?;
         self.groups.push(Group {
             created_ms: log.first_ms,
@@ -128,7 +131,7 @@ impl<'a, 'z> Pack<'a, 'z> {
     }
 }
 
-/// A pack has no place for these.
+/// Counts the group's notes and stickers as skipped, because the pack format has no place for them.
 fn count_notes_and_stickers(exporter: &mut Exporter, id: GroupId) -> Result<(), Fault> {
     let services = exporter.services;
     for row in services.rows(id, RowKind::Note) {
@@ -181,7 +184,7 @@ fn describe(id: GroupId, value: GroupValue, profile: &Profile) -> Group {
     }
 }
 
-/// What the log has shown.
+/// What the export has learned from reading a group's log.
 #[derive(Default)]
 struct Log {
     first_ms: u64,
@@ -255,7 +258,7 @@ fn write_messages<E: Entries>(
                 String::new()
             },
             thread: match log.id(header.thread) {
-                // The replies stay together, although their beginning is gone.
+                // The thread's first message is gone. A made-up id keeps its replies together.
                 root if root.is_empty() && header.thread > 0 => format!("entry {}", header.thread),
                 root => root,
             },
@@ -277,7 +280,8 @@ fn write_messages<E: Entries>(
     Ok(log)
 }
 
-/// Takes the rows up to those of the message `seq`. They have the same order as the log.
+/// Returns the reactions and votes for the message `seq`. Consumes `rows` up to that message: they
+/// are in the same order as the log.
 fn responses_to(rows: &mut Peekable<Rows>, seq: u64) -> Result<Vec<Response>, Fault> {
     let mut responses = Vec::new();
     while let Some(row) =

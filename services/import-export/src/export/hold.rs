@@ -55,7 +55,8 @@ pub(crate) fn write(
 fn groups(services: &Services, hold: &RetentionHold) -> anyhow::Result<BTreeSet<GroupId>> {
     let port = &*services.cluster_port;
     let (people, mut groups) = (Vec::from_iter(hold.people()), BTreeSet::new());
-    // Before any list is read: a join leaves its outbox when the list has it.
+    // Do this before any user's list of groups is read: a join leaves its group's outbox once the
+    // list has it.
     if hold.is_for_all() || !people.is_empty() {
         groups = wait(patiently(|| port.confirmed_groups(&people)))?;
     }
@@ -65,7 +66,7 @@ fn groups(services: &Services, hold: &RetentionHold) -> anyhow::Result<BTreeSet<
             groups.insert(group);
             Ok(())
         })?;
-        // Only their members know the direct chats.
+        // Direct chats can be found only through the lists of their members.
         services.each_group(true, |own| {
             let user = own.self_user().context("this is no self group")?;
             let listed = wait(patiently(|| holds::groups_of_person(port, user)))?;
@@ -80,9 +81,9 @@ struct Held<'a> {
     services: &'a Services,
     hold: &'a RetentionHold,
     groups: BTreeSet<GroupId>,
-    /// For the group and seq of an original: the record and seq of its copy.
+    /// Maps the group and seq of an original entry to the record and seq of its held copy.
     copies: BTreeMap<(GroupId, u64), (GroupId, u64)>,
-    /// The last entry of each record that `copies` knows.
+    /// For each record, the seq up to which its entries have been read into `copies`.
     read_to: BTreeMap<GroupId, u64>,
 }
 
@@ -103,7 +104,8 @@ impl Held<'_> {
                     wait(patiently(|| holds::copies(port, record, after, head.seq)))?;
                 for copy in copies {
                     if self.covers(copy.group, &copy.header) {
-                        // A later copy can lack a file that the recall has deleted meanwhile.
+                        // Keep the first copy: a later one can lack a file that the recall has
+                        // deleted meanwhile.
                         let place = self.copies.entry((copy.group, copy.header.seq));
                         place.or_insert((record, copy.record_seq));
                     }
@@ -143,7 +145,8 @@ impl Entries for Held<'_> {
             }
             for &entry in page {
                 let header = entry.decode_header()?;
-                // Before the first entry, these are the copies of deleted ones.
+                // Visit the copies up to this entry. Those before the log's first entry are copies
+                // of deleted entries.
                 let end = header.seq + u64::from(entry.is_erased());
                 for (_, (record, seq)) in self.copies.range((group, next.min(end))..(group, end)) {
                     let copy = self.read_copy(*record, *seq)?;

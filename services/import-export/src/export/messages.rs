@@ -47,7 +47,8 @@ pub(super) struct Exporter<'a, 'z> {
     pub(super) services: &'a Services,
     pub(super) zip: &'a mut ZipOutput<'z>,
     pub(super) skipped: Skipped,
-    /// The files that the archive has: an edit names those of its message again.
+    /// The files that are already in the ZIP. An edit names the files of its message again, and
+    /// they are copied only once.
     copied: BTreeMap<ObjectId, File>,
     /// The streamed messages whose records have their latest text.
     whole: BTreeSet<(GroupId, u64)>,
@@ -64,7 +65,8 @@ impl<'a, 'z> Exporter<'a, 'z> {
         }
     }
 
-    /// Counts an entry whose object the archive has lost. Nobody knows any longer whose it was.
+    /// Counts an entry as skipped if the archive has lost its object. Its author is then no longer
+    /// known.
     pub(super) fn note_loss(&mut self, group: GroupId, header: &EntryHeader) {
         if header.is_lost() {
             let (reason, time) = ("entry that the archive has lost", day(header.hlc_ms()));
@@ -72,8 +74,8 @@ impl<'a, 'z> Exporter<'a, 'z> {
         }
     }
 
-    /// The record of a message or an edit, without the ids of messages. `None` for other entries, and
-    /// for what was recalled or has expired.
+    /// Builds the export record of a message or an edit. The caller fills in the ids of messages.
+    /// `None` for other entries, and for what was recalled or has expired.
     pub(super) fn message(
         &mut self,
         group: GroupId,
@@ -156,14 +158,15 @@ impl<'a, 'z> Exporter<'a, 'z> {
         self.message(record, header, &entry)
     }
 
-    /// A record with nothing but this content.
+    /// Builds an export record that has only this content, and copies its files.
     pub(super) fn content(&mut self, group: GroupId, content: Content) -> anyhow::Result<Message> {
         let files = content
             .attachments
             .iter()
             .map(|file| self.attachment(group, file));
         let files = files.collect::<anyhow::Result<Vec<File>>>()?;
-        // An import derives such a text again. That of a red packet is all that remains of it.
+        // Omit the fallback text of files and polls, which an import generates again. Keep that of
+        // a red packet: it is all that remains of the packet.
         let is_derived = content.fallback && (!files.is_empty() || content.poll.is_some());
         Ok(Message {
             text: if is_derived {
@@ -207,7 +210,8 @@ impl<'a, 'z> Exporter<'a, 'z> {
         })
     }
 
-    /// Copies a file of a group into the archive. `None`: `object` is empty.
+    /// Copies a file of a group into the ZIP. Returns `None` if `object` is empty, or if this node
+    /// keeps no files.
     pub(super) fn file(&mut self, group: GroupId, object: &Bytes) -> anyhow::Result<Option<File>> {
         let (Ok(id), Some(media)) = (ObjectId::from_slice(object), &self.services.media) else {
             return Ok(None);

@@ -27,14 +27,14 @@ use crate::zip_output::ZipOutput;
 /// What an operator can add to the export of a person.
 #[derive(Debug, Clone, Copy, Default)]
 pub struct PersonOptions {
-    /// What others wrote and the person can read.
+    /// Whether to include the messages of others that the person can read.
     pub conversations: bool,
 }
 
 /// What the person's own rows say about a group.
 #[derive(Default)]
 struct Known {
-    /// Its name when the person left it. A later name is none of their business.
+    /// The group's name when the person left it. They must not learn a later name.
     name: String,
     left_ms: Option<u64>,
     draft: String,
@@ -131,7 +131,8 @@ fn name_of(services: &Services, user: UserId) -> anyhow::Result<String> {
     })
 }
 
-/// What the person has decided about others.
+/// Returns the person's contacts: the users whom they have asked for friendship, blocked, or given
+/// a remark.
 fn contacts(services: &Services, user: UserId) -> anyhow::Result<Vec<Value>> {
     let mut contacts = Vec::new();
     for row in services.rows(user.self_group(), RowKind::Contact) {
@@ -158,7 +159,8 @@ fn contacts(services: &Services, user: UserId) -> anyhow::Result<Vec<Value>> {
 }
 
 impl Writer<'_, '_> {
-    /// Leaves out hashes of passwords, and everything else with which somebody could sign in.
+    /// Builds the person's profile. Leaves out password hashes, and everything else with which
+    /// somebody could sign in.
     fn profile(&mut self) -> anyhow::Result<Value> {
         let (services, own) = (self.exporter.services, self.user.self_group());
         let mut profile = json!({ "id": self.user.to_string() });
@@ -203,7 +205,7 @@ impl Writer<'_, '_> {
         Ok(profile)
     }
 
-    /// Writes a group if the person is a member, or has left something in it.
+    /// Writes a group if the person is a member, or if it still has content of theirs.
     fn group(&mut self, id: GroupId, known: Option<&Known>) -> anyhow::Result<()> {
         let services = self.exporter.services;
         let Some(value) = services.group(id)? else {
@@ -294,7 +296,8 @@ impl Writer<'_, '_> {
         let mut has_items = false;
         for content_type in ContentType::ALL {
             let (field, items) = match content_type {
-                // The log has the first, and `about` the name. Other systems write the last.
+                // Messages come from the log, and `about` already has the group's name. Webhook
+                // posts are written by other systems.
                 ContentType::Message | ContentType::GroupProfile | ContentType::WebhookPost => {
                     continue;
                 }
@@ -309,8 +312,9 @@ impl Writer<'_, '_> {
         Ok(has_items)
     }
 
-    /// The notes in which the person has written. A note names only its last writers, so a member also
-    /// gets each one that has had more. A former member gets no text of others.
+    /// Returns the notes in which the person has written. A note records only its last writers, so
+    /// a member also gets each note that has had more writers than it records. A former member gets
+    /// no text of others.
     fn notes(&mut self, id: GroupId, is_member: bool) -> anyhow::Result<Vec<Value>> {
         let (services, own) = (self.exporter.services, self.user.to_bytes());
         let mut notes = Vec::new();
@@ -367,7 +371,8 @@ impl Writer<'_, '_> {
         Ok(messages)
     }
 
-    /// Begins a group, unless that has happened.
+    /// Writes the start of a group from `about`, and sets `about` to `None`. Does nothing if it
+    /// already is `None`.
     fn begin_group(&mut self, about: &mut Option<Value>) -> anyhow::Result<()> {
         let Some(about) = about.take() else {
             return Ok(());
@@ -400,7 +405,8 @@ impl Writer<'_, '_> {
             }
         };
         services.each_entry(id, 0, Lost::Replaced, |header, entry| {
-            // The search through all groups must not name those of strangers.
+            // Report losses only in the person's own groups: the search through all groups must not
+            // reveal those of strangers.
             if is_known {
                 self.exporter.note_loss(id, header);
             }

@@ -16,11 +16,12 @@ use super::log::{Log, by_import, settings};
 use super::people::{Resident, nick};
 use crate::format::{Group, Member, Role};
 
-/// Members in one command.
+/// Maximum number of members in one command.
 const MEMBERS: usize = 250;
-/// The change that closes a channel which has become private.
+/// The name of the change that closes a channel which has become private.
 const PRIVATE: &str = "private";
-/// The same for one that is public, but not for guests or other teams.
+/// The name of the change that closes a channel which is public in the source, but not for guests
+/// or other teams.
 const CLOSED: &str = "closed";
 
 /// The members in the archive, those with the best claim to own the group first.
@@ -35,12 +36,14 @@ pub(super) fn nick_of((member, resident): &(&Member, &Resident)) -> String {
     }
 }
 
-/// An owner sees everything, so a member with a hidden past cannot be one.
+/// Whether a member can be the group's owner. An owner sees everything, so a member from whom past
+/// messages are hidden cannot be one.
 pub(super) fn may_own((member, resident): &(&Member, &Resident)) -> bool {
     member.role <= Role::Member && member.hidden_until_ms == 0 && !resident.is_guest
 }
 
-/// Only the creation names an owner.
+/// Maps a member's role in the archive to the protocol's. An owner becomes an admin, because only
+/// the group's creation names the owner.
 fn role_of(member: &Member) -> proto::Role {
     match member.role {
         Role::Owner | Role::Admin => proto::Role::Admin,
@@ -67,7 +70,7 @@ pub(super) fn present(import: &Import, group: GroupId) -> Result<Present, Fault>
     Ok(present)
 }
 
-/// Takes a right away.
+/// One action that takes a right away: it closes the group, or removes, bans or demotes a member.
 pub(super) enum Step {
     Close,
     Member {
@@ -109,7 +112,8 @@ fn closing_of(group: &Group) -> &'static str {
     if group.partly_open { CLOSED } else { PRIVATE }
 }
 
-/// Compares a group of an earlier import with the archive. The owner's step is the last, because it can fail.
+/// Compares a previously imported group with the archive, and returns the steps that revoke what
+/// the archive no longer gives. The step for the owner is the last, because it can fail.
 pub(super) fn steps(
     import: &Import,
     log: &Log,
@@ -122,7 +126,7 @@ pub(super) fn steps(
     let is_before = |seq: u64, closing: &str| {
         (closes && closing == closing_of(group)) || Some(seq) < log.seq_of_change(closing)
     };
-    // Of two people who are one user, the higher role counts.
+    // If two people of the archive map to one user, the higher role counts.
     let listed = members
         .iter()
         .rev()
@@ -135,7 +139,7 @@ pub(super) fn steps(
         let is_guest = resident.is_some_and(|resident| resident.is_guest);
         match log.joined.get(&user) {
             Some(_) if group.partial_members => false,
-            // Who came while the group was open has no right to the closed one.
+            // Somebody who joined while the group was open has no right to stay once it is closed.
             Some(seq) => is_before(*seq, PRIVATE) || (is_guest && is_before(*seq, CLOSED)),
             None if resident.is_some_and(|resident| resident.is_former) => true,
             None if group.partial_members => left.contains(&user),
@@ -143,7 +147,7 @@ pub(super) fn steps(
             None => log.cut_ms == 0 || authority.quiet > 0 || resident.is_some(),
         }
     };
-    // Who was away between two exports must not get the messages of that time.
+    // A member who was absent between two exports must not get the messages of that time.
     let gaps = listed.values().map(|member| member.hidden_until_ms);
     let first_seqs = log.first_seqs_after(gaps.filter(|ms| *ms > log.imported_ms).collect());
     let was_away = |member: &Member, authority: &MemberAuthority| {
@@ -151,7 +155,7 @@ pub(super) fn steps(
         first.is_some_and(|first| authority.visible_from < *first)
     };
     for (user, (authority, nick)) in present(import, log.group)? {
-        // A role that somebody has assigned here has an entry.
+        // A role that was assigned in this cluster has an entry, and does not follow the archive.
         let follows_archive = authority.quiet > 0 && !group.unknown_roles;
         let loss = match listed.get(&user) {
             Some(member) if member.role == Role::Banned && !log.joined.contains_key(&user) => {
@@ -180,7 +184,8 @@ pub(super) fn steps(
     Ok(steps)
 }
 
-/// Takes the [`steps`]. `false`: the owner of a private group cannot go, so it must get no messages.
+/// Carries out the [`steps`]. Returns false if the owner of a private group cannot be replaced, in
+/// which case the group must get no messages.
 pub(super) fn revoke(
     import: &Import,
     log: &mut Log,
@@ -226,7 +231,7 @@ pub(super) fn revoke(
     Ok(true)
 }
 
-/// Returns whether the group has a new owner.
+/// Makes the first eligible member the group's owner. Returns false if there is none.
 fn hand_over(
     import: &Import,
     log: &mut Log,
@@ -282,7 +287,8 @@ pub(super) fn note_differences(
     }
 }
 
-/// Adds the members. The other participants only get the note that their export needs.
+/// Adds the members. `others` are people who took part without being members: they get only the
+/// trace that their personal export needs to find the group.
 pub(super) fn add_members(
     log: &Log,
     members: &Members,

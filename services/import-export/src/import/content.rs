@@ -27,7 +27,8 @@ use crate::services::wait;
 const MISSING: &str = "[missing file: ";
 const CUT: &str = "\n\n… (cut: the message was too long)";
 const REDIRECTS: usize = 5;
-/// How often a download waits for a server that limits its rate, each time for at most [`PATIENCE`].
+/// Maximum number of retries of a download from a server that limits its rate. Each waits at most
+/// [`PATIENCE`].
 const WAITS: u32 = 4;
 
 fn poll_in_words(question: &str, options: &[String]) -> String {
@@ -43,18 +44,19 @@ pub(super) fn has_more_files(new: &[Attachment], old: &[Attachment]) -> bool {
     new.len() > old.len() && old.iter().all(|file| count(new, file) >= count(old, file))
 }
 
-/// Hashes by which a message of an archive is compared with one in the log.
+/// A fingerprint of a message's content, by which a message of an archive is compared with one in
+/// the log.
 #[derive(Clone, Copy, Default, PartialEq, Eq)]
 pub(super) struct Print {
     pub(super) text: u32,
     names: u16,
-    /// `None`: the content is unknown.
+    /// The number of files. `None`: the content is unknown.
     files: Option<u8>,
 }
 
 impl Print {
     fn new(written: &str, names: &[&str]) -> Self {
-        // Without what the import adds or cuts off.
+        // Hash the text without the parts that the import adds or cuts off.
         let written = written.split(MISSING).next().unwrap_or_default().trim();
         let names = &names[..names.len().min(limits::ATTACHMENTS_MAX)];
         Self {
@@ -89,7 +91,8 @@ impl Print {
 pub(super) struct Contents<'a> {
     import: &'a Import<'a>,
     group: GroupId,
-    /// The latest files and what became of them: an edit names those of its message again.
+    /// A cache of the latest files and their stored attachments, because an edit names the files of
+    /// its message again.
     recent: Vec<(File, Option<Attachment>)>,
 }
 
@@ -105,8 +108,9 @@ impl<'a> Contents<'a> {
         }
     }
 
-    /// The content of a message. A line in its text stands for each file that is missing.
-    /// `stored`: the files of it that an earlier import has stored, whose links may have expired since.
+    /// Builds the content of a message. Each missing file becomes a line in the text. `stored` has
+    /// the message's files from an earlier import, which are reused because their links may have
+    /// expired since.
     pub(super) fn content(
         &mut self,
         message: &Message,
@@ -185,7 +189,7 @@ impl<'a> Contents<'a> {
         None
     }
 
-    /// Stores a file. `None`: the report says why that is impossible.
+    /// Stores a file. Returns `None` if that is impossible, and adds the reason to the report.
     pub(super) fn attachment(&mut self, file: &File) -> anyhow::Result<Option<Attachment>> {
         if let Some((_, attachment)) = self.recent.iter().rev().find(|(known, _)| known == file) {
             return Ok(attachment.clone());
@@ -230,7 +234,8 @@ impl<'a> Contents<'a> {
         };
         let mut copy = services.temporary_file()?;
         let mut fetched = self.fetch_whole(file, &mut copy);
-        // The link may still give what a tool has failed to put into the archive.
+        // Try the file's link, in case a tool has failed to put the file into the archive
+        // correctly.
         if fetched.is_err() && !file.path.is_empty() && !file.url.is_empty() {
             let linked = File {
                 path: String::new(),
@@ -317,8 +322,8 @@ impl<'a> Contents<'a> {
         }
     }
 
-    /// Asks for a file. The caller checks each address, also those of redirects. No error contains
-    /// one, because they have tokens.
+    /// Requests a file, and follows redirects. `services.caller` checks each URL, also those of
+    /// redirects. No error contains a URL, because URLs can contain tokens.
     async fn request(&self, file: &File) -> anyhow::Result<Answer> {
         let caller = &self.import.services.caller;
         let mut url = caller.check(&file.url)?;
@@ -350,7 +355,7 @@ impl<'a> Contents<'a> {
         bail!("its link redirects too often")
     }
 
-    /// Asks again while the server says that it is too early.
+    /// Sends a GET request, and retries while the server asks to try later.
     async fn get(&self, url: &Url) -> anyhow::Result<Answer> {
         let (caller, mut waits) = (&self.import.services.caller, 0);
         loop {

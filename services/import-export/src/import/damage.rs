@@ -1,10 +1,11 @@
-//! Tells a file from what a failed download leaves in its place: a sign-in page, or its beginning.
+//! Detects what a failed download leaves instead of a file: a sign-in page, or a truncated file.
 
 use crate::format::File;
 
 /// Bytes at the start of a file that [`judge`] needs.
 pub(super) const START: u64 = 256;
-/// Slack recompresses these, or removes their metadata, and still names the size of the upload.
+/// Prefixes of the media types whose size may differ: Slack recompresses such files, or removes
+/// their metadata, and still reports the size of the upload.
 const MEDIA: [&str; 3] = ["image/", "video/", "audio/"];
 /// Files with these endings are never web pages.
 const BINARY: [&str; 14] = [
@@ -12,11 +13,12 @@ const BINARY: [&str; 14] = [
     "pptx",
 ];
 
-/// Files with these endings, or these ends of their media types, begin with one of [`SIGNATURES`].
+/// Files with these extensions or media subtypes begin with one of [`SIGNATURES`].
 const SIGNED: [&str; 13] = [
     "png", "jpg", "jpeg", "gif", "webp", "heic", "mp4", "mov", "pdf", "zip", "docx", "xlsx", "pptx",
 ];
-/// Each with its offset. Any of them will do: people give a JPEG the ending of a PNG.
+/// Magic numbers of file formats, each with its offset. Any of them is accepted for any type,
+/// because people give a JPEG the extension of a PNG.
 const SIGNATURES: [(usize, &[u8]); 13] = [
     (0, b"\x89PNG"),
     (0, b"\xff\xd8\xff"),
@@ -37,11 +39,11 @@ const SIGNATURES: [(usize, &[u8]); 13] = [
 #[derive(Debug, PartialEq, Eq)]
 pub(super) enum Verdict {
     Good,
-    /// It can be whole, although it has another size than the archive says.
+    /// The file may be intact, although its size differs from what the archive says.
     OtherSize,
-    /// It does not begin as files of its type do. It can be encrypted, or merely misnamed.
+    /// The file does not begin as files of its type do. It can be encrypted, or merely misnamed.
     OtherContent,
-    /// With the reason for the report.
+    /// The file is unusable, for this reason, which goes into the report.
     Damaged(&'static str),
 }
 

@@ -1,5 +1,5 @@
-//! Imports one group: its creation, its settings, its messages, and at last its members, who thus
-//! never see a half of it.
+//! Imports one group: its creation, its settings, its messages, and finally its members, who thus
+//! never see a half-imported group.
 
 use std::collections::BTreeSet;
 
@@ -23,7 +23,8 @@ use crate::services::{patiently, wait};
 
 pub(super) const DISSOLVED: &str = "group that was dissolved after its import";
 pub(super) const TAKEN: &str = "group whose id another group has";
-/// As a normal one, it would have the name and the members of a conversation that they trust.
+/// The reason for leaving out an encrypted conversation. Imported as a plain group, it would have
+/// the name and the members of a conversation that its members trust.
 const ENCRYPTED: &str = "encrypted conversation";
 const NO_PAIR: &str = "direct chat without its two people";
 
@@ -48,7 +49,7 @@ pub(super) fn obstacle(
     })
 }
 
-/// `None`: the report says why the group is left out.
+/// Imports one group. Returns `None` if it is left out, and adds the reason to the report.
 pub(super) fn import<'a>(
     import: &'a Import<'a>,
     position: usize,
@@ -107,7 +108,8 @@ pub(super) fn import<'a>(
         }
         access::note_differences(import, &log, group, &present, &members);
     }
-    // Only in a new group: the period must not delete what members have written here.
+    // Set the retention period only in a new group: it must not delete what members have written
+    // here.
     if log.last == 1 && (group.keep_ms > 0 || group.keep_messages > 0) {
         let period = SettingsChange {
             keep_ms: Some(group.keep_ms),
@@ -212,7 +214,8 @@ fn note_owner(import: &Import, group: &Group, members: &Members) {
     import.note(group, &what);
 }
 
-/// The id is a hash, apart from its region: that of the node which made the first import.
+/// Returns the id of an imported group: a hash of its source and its id there, in the region of the
+/// node that made the first import.
 fn id_of(import: &Import, group: &Group) -> Result<GroupId, Fault> {
     let name = format!("{}\0{}", import.source, group.id);
     let hash = blake3::derive_key("folkmoot v1 imported group", name.as_bytes());
@@ -233,7 +236,7 @@ fn id_of(import: &Import, group: &Group) -> Result<GroupId, Fault> {
     Ok(id(own))
 }
 
-/// The first member who may own the group creates it.
+/// Builds the entry that creates the group. Its sender is the first member who may own the group.
 fn creation(import: &Import, group: &Group, members: &Members) -> Result<Append, Fault> {
     let placement = import.services.cluster_port.placement();
     let threads_apart = group.threads_apart || team::of(placement.state()).is_some();
@@ -248,7 +251,7 @@ fn creation(import: &Import, group: &Group, members: &Members) -> Result<Append,
     let creator_nick = creator.map(nick_of).unwrap_or_default();
     let first = match members.last().filter(|_| group.direct) {
         Some((_, peer)) => commands::create_direct(peer.user, threads_apart),
-        // An import shortens what others would refuse.
+        // An import shortens values for which other callers would be refused.
         None => commands::create_group(NewGroup {
             name: text::cut(&name, limits::NAME_MAX),
             nick: &creator_nick,
@@ -256,7 +259,7 @@ fn creation(import: &Import, group: &Group, members: &Members) -> Result<Append,
             history_from_join: group.history_from_join,
             open: group.open,
             threads_apart,
-            // The source says what members may do.
+            // Ignore the team's defaults, because the source says what members may do.
             in_team: false,
         })?,
     };
@@ -296,7 +299,8 @@ fn try_change(
     }
 }
 
-/// Each of these happens once, so a later import does not undo what admins have changed since.
+/// Applies the group's settings from the archive. Each change is made only once, so a later import
+/// does not undo what admins have changed since.
 fn change_settings<'a>(import: &'a Import<'a>, log: &mut Log, group: &Group) -> anyhow::Result<()> {
     let filled = |text: &str| (!text.trim().is_empty()).then(|| text.to_owned());
     let rules = &group.rules;
@@ -323,7 +327,8 @@ fn change_settings<'a>(import: &'a Import<'a>, log: &mut Log, group: &Group) -> 
         change.picture = Contents::new(import, log.group).attachment(picture)?;
     }
     let time_ms = group.created_ms;
-    // This makes no entry, so it happens only before the first change that does.
+    // `SetOff` leaves no entry that would show it was done, so propose it only until the entry for
+    // the settings exists.
     if !group.off.is_empty() && log.seq_of_change("settings").is_none() {
         let op = command::Op::SetOff(SetOff {
             off: group.off.clone(),

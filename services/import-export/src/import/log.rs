@@ -20,10 +20,12 @@ use super::content::Print;
 use crate::format::key_of;
 use crate::services::{Lost, Services, key_of_entry, patiently, wait};
 
-/// How often members may write between reading the log and adding to it.
+/// Maximum number of attempts to add to the log. An attempt fails if members have written since the
+/// log was read.
 const ATTEMPTS: usize = 100;
 
-/// An entry that names others by their keys, because their seqs are not certain before the commit.
+/// An entry to be imported. It refers to other entries by their keys, because their seqs are not
+/// certain before the commit.
 #[derive(Default)]
 pub(super) struct NewEntry {
     pub(super) key: u64,
@@ -39,9 +41,9 @@ pub(super) struct NewEntry {
 struct Known {
     seq: u64,
     time_ms: u64,
-    /// The end of the sender's id.
+    /// The last 8 bytes of the sender's id.
     sender: u64,
-    /// Only of entries of earlier imports.
+    /// The fingerprint of the content. Set only for entries of earlier imports.
     print: Print,
 }
 
@@ -54,7 +56,7 @@ fn short(sender: &[u8]) -> u64 {
 pub(super) struct Log<'a> {
     services: &'a Services,
     pub(super) group: GroupId,
-    /// The seq of the newest entry that this has seen.
+    /// The seq of the newest entry that has been read.
     pub(super) last: u64,
     pub(super) latest_ms: u64,
     /// The time of the newest message of earlier imports.
@@ -62,7 +64,8 @@ pub(super) struct Log<'a> {
     /// Retention has deleted the entries up to this time.
     pub(super) cut_ms: u64,
     by_key: BTreeMap<u64, Known>,
-    /// For each thread without a beginning, the key of its first reply, which takes that place.
+    /// For each thread whose first message is missing, the key of its first reply, which takes that
+    /// message's place.
     pub(super) stand_ins: BTreeMap<u64, u64>,
     recalled: BTreeSet<u64>,
     /// Messages that were edited or recalled: their seq, and the key of the newest such entry.
@@ -71,7 +74,7 @@ pub(super) struct Log<'a> {
     pub(super) departed: BTreeSet<UserId>,
     /// The seqs at which users have joined or were added. An import adds members without an entry.
     pub(super) joined: BTreeMap<UserId, u64>,
-    /// The owner has opened the group after its import.
+    /// Whether the owner has opened the group after its import.
     pub(super) is_opened_here: bool,
 }
 

@@ -92,7 +92,8 @@ impl Asked {
 }
 
 impl Polls {
-    /// Takes each event, in the order of the room. `content`: its latest version.
+    /// Processes an event. Call it for each event, in the room's order. `content` is the latest
+    /// version of the event's content.
     pub(super) fn note(
         &mut self,
         event: &Value,
@@ -134,7 +135,7 @@ impl Polls {
         step(event) == Some("start") && self.by_id.contains_key(text(&event["event_id"]))
     }
 
-    /// Gives a message its poll and the votes, if it is one.
+    /// If the message starts a poll, adds the poll and its votes to it.
     pub(super) fn fill(&mut self, message: &mut Message) {
         let Some(asked) = self.by_id.remove(&message.id) else {
             return;

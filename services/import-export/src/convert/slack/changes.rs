@@ -1,4 +1,5 @@
-//! A workspace that keeps edits and deletions exports each as a record of its own, on any day.
+//! Applies edits and deletions to Slack's messages. A workspace that keeps them exports each as a
+//! record of its own, in the file of any day.
 
 use std::collections::BTreeMap;
 
@@ -9,12 +10,13 @@ use serde_json::{Value, json};
 use super::millis;
 use crate::json::{first_text, text};
 
-/// Most bytes of the edited texts of a conversation, which wait in memory.
+/// Maximum total size of a conversation's edited texts, in bytes. They are held in memory.
 const BYTES: usize = 64 * RECORD_BYTES;
 
 enum Change {
     Deleted,
-    /// `content` is JSON, which needs less memory as a text.
+    /// An edit at the time `ts`. `content` is serialized JSON, which needs less memory than a
+    /// parsed value.
     Edited {
         ts: String,
         content: String,
@@ -34,7 +36,7 @@ pub(super) fn target(record: &Value) -> Option<&str> {
         text(&record["subtype"]),
         "message_changed" | "message_deleted"
     );
-    // Tools that record Slack's events write the other fields.
+    // Slack's export has `original_ts`. Tools that record Slack's events write the other fields.
     let target = first_text(&[
         &record["original_ts"],
         &record["deleted_ts"],
@@ -44,7 +46,7 @@ pub(super) fn target(record: &Value) -> Option<&str> {
 }
 
 impl Changes {
-    /// Takes each record, in any order.
+    /// Remembers the edit or deletion in a record, if any. Records may come in any order.
     pub(super) fn note(&mut self, record: &Value) -> anyhow::Result<()> {
         let Some(target) = target(record) else {
             return Ok(());
@@ -53,7 +55,7 @@ impl Changes {
             bail!("the conversation has too many edits and deletions: export it in parts");
         }
         let (ts, new) = (text(&record["ts"]), record.get("message").unwrap_or(record));
-        // A preview of a link is a change too.
+        // Slack also reports an added link preview as a change, which is no edit.
         let is_edit = new["text"].is_string()
             && (new["text"] != record["previous"]["text"] || new["blocks"].is_array());
         let order = |ts: &str| (millis(&ts.into()), ts.to_owned());
@@ -81,7 +83,7 @@ impl Changes {
                 if millis(&ts.as_str().into()) > millis(&message["edited"]["ts"]) =>
             {
                 let [written, blocks, attachments]: [Value; 3] = serde_json::from_str(content)?;
-                // The former blocks have the former text.
+                // Replace the old blocks too, because they contain the old text.
                 if written != message["text"] || blocks.is_array() {
                     message["blocks"] = blocks;
                 }

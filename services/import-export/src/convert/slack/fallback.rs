@@ -1,5 +1,5 @@
-//! Beside blocks, Slack shows the text of a message only in notifications. Often it has made that
-//! text from the blocks itself.
+//! Recognizes fallback texts. If a message has blocks, Slack shows its `text` only in
+//! notifications, and has often generated that text from the blocks.
 
 use std::collections::BTreeSet;
 
@@ -17,8 +17,9 @@ pub(super) fn is_placeholder(written: &str) -> bool {
     PLACEHOLDERS.contains(&written.trim())
 }
 
-/// Whether rich text has signs as text that would be marks in the text of the message, as after
-/// pasting `*a*`. Only the blocks tell the two apart. The parser has limited their depth.
+/// Whether rich text contains literal characters that would be formatting marks in the message's
+/// `text`, as after pasting `*a*`. Only the blocks tell the two apart. The recursion is safe,
+/// because the parser has limited the depth.
 pub(super) fn has_plain_marks(part: &Value) -> bool {
     if part["type"] == "rich_text_preformatted" || part["style"]["code"] == true {
         return false;
@@ -40,10 +41,10 @@ fn words(text: &str) -> impl Iterator<Item = &str> {
     words.filter(|word| !word.is_empty())
 }
 
-/// Whether the text has no word that the blocks lack.
+/// Whether `written` only repeats the blocks: it has no word that they lack.
 pub(super) fn repeats(written: &str, blocks: &[Value]) -> bool {
     let shown = folkmoot_api::slack_markdown(&json!({ "blocks": blocks }));
-    // The labels of buttons are only here.
+    // The labels of buttons appear only in the JSON, not in the Markdown.
     let source = json!(blocks).to_string();
     let known: BTreeSet<&str> = words(&shown).chain(words(&source)).collect();
     let written = written.strip_suffix(ADDITION).unwrap_or(written);

@@ -15,7 +15,8 @@ use crate::json::{first_text, list, text};
 pub(super) struct Shown(BTreeSet<String>);
 
 impl Shown {
-    /// Notes the files of a message. A comment repeats its file, and loses it if it was shown.
+    /// Remembers the files of a message. A file comment repeats its file, so the file is removed
+    /// from the comment if it was already shown.
     pub(super) fn note(&mut self, item: &mut Value) {
         if item["subtype"] == "file_comment" && self.0.contains(text(&item["file"]["id"])) {
             item["file"] = Value::Null;
@@ -77,7 +78,7 @@ pub(super) fn external_link(file: &Value) -> Option<String> {
     })
 }
 
-/// Stands for an external file that has no link.
+/// Returns a placeholder for an external file that has no link.
 pub(super) fn missing_external(file: &Value) -> File {
     File {
         name: first_text(&[&file["title"], &file["name"], &file["id"]]).to_owned(),
@@ -86,7 +87,8 @@ pub(super) fn missing_external(file: &Value) -> File {
     }
 }
 
-/// Slack's own export has links to files. Tools that add the files put them in one of two places.
+/// Describes an uploaded file, and looks for it in the archive. Slack's own export has only links
+/// to files. Tools that add the files put them in one of two places.
 pub(super) fn attachment(archive: &Archive, folder: &str, file: &Value) -> File {
     let id = text(&file["id"]);
     let places = [

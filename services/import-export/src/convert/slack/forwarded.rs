@@ -1,11 +1,12 @@
-//! The words of a message that somebody has forwarded.
+//! Extracts the content of a forwarded Slack message.
 
 use serde_json::Value;
 
 use super::fallback;
 use crate::json::{list, text};
 
-/// Moves the blocks of the original to where an attachment has its own, unless its text has them.
+/// Copies the blocks of the forwarded message into the attachment's own `blocks`. Leaves out
+/// rich-text blocks if the attachment's text already has their content.
 pub(super) fn with_blocks(mut attachment: Value) -> Value {
     let originals = list(&attachment["message_blocks"]).iter();
     let blocks = originals.flat_map(|original| list(&original["message"]["blocks"]));
@@ -24,7 +25,7 @@ pub(super) fn with_blocks(mut attachment: Value) -> Value {
     attachment
 }
 
-/// Whether it shows nothing but who wrote it, and where.
+/// Whether a forwarded message shows nothing but who wrote it, and where.
 pub(super) fn is_empty(attachment: &Value) -> bool {
     let mut content = attachment.as_object().cloned().unwrap_or_default();
     content.retain(|field, value| match field.as_str() {

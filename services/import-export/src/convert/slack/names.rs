@@ -1,4 +1,4 @@
-//! Slack's texts have the ids of people and channels. Readers need their names.
+//! Replaces the ids of people and channels in Slack's texts with their names.
 
 use folkmoot_wire::limits::NAME_MAX;
 use folkmoot_wire::limits::packs::PACK_RECORDS;
@@ -64,7 +64,8 @@ pub(super) fn with_names(draft: &Draft, text: &str) -> (String, Vec<String>) {
                     mentions.push(person.id.clone());
                     &person.name
                 }
-                // Readers have seen the name that a message has for a private channel.
+                // Keep a private channel's name if the message itself has it, because its readers
+                // have already seen it.
                 ("#", id) => (draft.channel_names.get(id))
                     .filter(|name| label.is_empty() || *name != PRIVATE_CHANNEL)?,
                 _ => return None,
@@ -77,14 +78,15 @@ pub(super) fn with_names(draft: &Draft, text: &str) -> (String, Vec<String>) {
     (named, mentions)
 }
 
-/// A block or an attachment with names in all its texts. The parser has limited its depth.
+/// Returns a block or an attachment with names for the ids in all its texts. The recursion is safe,
+/// because the parser has limited the depth.
 pub(super) fn with_all_names(draft: &Draft, part: &Value) -> Value {
     match part {
         Value::String(text) => with_names(draft, text).0.into(),
         Value::Array(items) => items.iter().map(|it| with_all_names(draft, it)).collect(),
         Value::Object(fields) => {
             let named = fields.iter().map(|(field, value)| {
-                // Rich text shows these fields.
+                // Put names into these id fields, because rich text displays them.
                 let name = match (text(&part["type"]), field.as_str()) {
                     ("user", "user_id") => draft.person(text(value)).map(|person| &person.name),
                     ("channel", "channel_id") => draft.channel_names.get(text(value)),

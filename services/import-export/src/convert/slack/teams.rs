@@ -1,5 +1,6 @@
-//! A list of people also has those who only share a channel with the workspace: partners of Slack
-//! Connect, and people of other workspaces of Enterprise Grid. No file names the own workspace.
+//! Finds out who belongs to the exported workspace, which no file names. A list of people also has
+//! those who only share a channel with it: partners of Slack Connect, and people of other
+//! workspaces of Enterprise Grid.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -10,10 +11,10 @@ use crate::convert::draft::Draft;
 use crate::format::Person;
 use crate::json::{first_text, list, text};
 
-/// Where a person belongs.
+/// The organization and the workspaces to which a person belongs.
 pub(super) struct Affiliation {
     id: String,
-    /// Empty without Enterprise Grid.
+    /// The id of the person's Enterprise Grid organization. Empty without Enterprise Grid.
     organization: String,
     teams: BTreeSet<String>,
     /// 2 for the primary owner, 1 for other owners and admins.
@@ -40,7 +41,8 @@ impl Affiliation {
     }
 }
 
-/// The places with the highest rank, and of these the ones with most people.
+/// Guesses the exported workspace or organization from each person's place and rank: returns the
+/// places with the highest rank, and of these the ones with most people.
 fn leading<'a>(places: impl Iterator<Item = (&'a str, u8)>) -> Vec<&'a str> {
     let mut scores: BTreeMap<&str, (u8, usize)> = BTreeMap::new();
     for (place, rank) in places {
@@ -52,7 +54,8 @@ fn leading<'a>(places: impl Iterator<Item = (&'a str, u8)>) -> Vec<&'a str> {
     scores.into_keys().collect()
 }
 
-/// The people of a list who are not in its workspace. If several fit, a member must be in all.
+/// Returns the people of a list who are not in its workspace. If several workspaces could be the
+/// list's own, a member must be in all of them.
 pub(super) fn visitors(people: &[Affiliation]) -> BTreeSet<&str> {
     let own = leading(people.iter().flat_map(|person| {
         let teams = person.teams.iter();
@@ -65,7 +68,8 @@ pub(super) fn visitors(people: &[Affiliation]) -> BTreeSet<&str> {
     visitors.map(|person| person.id.as_str()).collect()
 }
 
-/// The people who are not in the organization of Enterprise Grid. `None`: the lists name none.
+/// Returns the people who are not in the exported Enterprise Grid organization. `None` if the lists
+/// name no organization.
 fn outside_organization(lists: &[Vec<Affiliation>]) -> Option<BTreeSet<&str>> {
     let people = || lists.iter().flatten();
     let own = leading(people().map(|person| (person.organization.as_str(), person.rank)));
@@ -95,7 +99,8 @@ fn outside_workspaces(lists: &[Vec<Affiliation>]) -> BTreeSet<&str> {
     &outside - &inside
 }
 
-/// Makes guests of the people from elsewhere. `is_grid`: the export is of a whole organization.
+/// Marks the people from other workspaces or organizations as guests. `is_grid`: the export is of a
+/// whole organization.
 pub(super) fn mark_guests(
     draft: &mut Draft,
     lists: &[Vec<Affiliation>],
