@@ -323,8 +323,8 @@ impl Responder<'_> {
         exists.then(|| alias.clone())
     }
 
-    /// The addresses of the best edges among those that have one of this kind. Resolvers change
-    /// their order: edges that are further away do not belong here.
+    /// Adds the addresses of the best edges among those that have an address of this `kind`. Edges
+    /// that are further away are left out, because resolvers reorder the records.
     fn edges(&mut self, name: &Name, kind: RecordType) {
         let has_kind = |host: &Host| host.addresses.iter().any(|ip| kind_of(ip) == kind);
         let chosen = self
@@ -335,7 +335,7 @@ impl Responder<'_> {
         self.reply.add_answers(records);
     }
 
-    /// The edges with their ports and protocols, the best one first (RFC 9460).
+    /// Adds HTTPS records (RFC 9460): the edges with their ports and protocols, the best one first.
     fn services(&mut self, name: &Name) {
         let chosen = self
             .steering
@@ -368,13 +368,14 @@ impl Responder<'_> {
         let server = first.map_or_else(|| self.zone.clone(), |(server, _)| server);
         let contact = self.zone.prepend_label("hostmaster");
         let contact = contact.unwrap_or_else(|_| self.zone.clone());
-        // No other server copies this zone, so that the serial and the times for copies are constant.
+        // No secondary server copies this zone, so the serial and the timers for secondaries are
+        // constant.
         let soa = SOA::new(server, contact, 1, 3_600, 600, 86_400, EDGES_TTL);
         Record::from_rdata(self.zone.clone(), EDGES_TTL, RData::SOA(soa))
     }
 }
 
-/// Whether no bit is set behind the prefix.
+/// Whether all bits of the address after its prefix are zero.
 fn is_network(subnet: &ClientSubnet) -> bool {
     let (bits, address) = match subnet.addr() {
         IpAddr::V4(v4) => (32, u128::from(v4.to_bits()) << 96),
@@ -386,7 +387,7 @@ fn is_network(subnet: &ClientSubnet) -> bool {
     subnet.source_prefix() <= bits && rest == 0
 }
 
-/// `n7.chat.example.org` is node 7.
+/// The host name of a node in the zone, such as `n7.chat.example.org` for node 7.
 fn node_name(node: NodeId, zone: &Name) -> Option<Name> {
     zone.prepend_label(format!("n{node}")).ok()
 }
@@ -396,7 +397,7 @@ fn advertised_name(host: &Host) -> Option<Name> {
     domain_name(&host.name).ok()
 }
 
-/// The nodes with this name: the one with that number, or those that advertise it.
+/// The nodes that `name` refers to: the one whose [`node_name`] it is, or those that advertise it.
 fn nodes<'a>(directory: &'a Directory, zone: &Name, name: &Name) -> Vec<&'a Host> {
     let nodes = directory.edges.iter().zip(&directory.hosts);
     let named = nodes.filter(|(edge, host)| {
@@ -406,7 +407,7 @@ fn nodes<'a>(directory: &'a Directory, zone: &Name, name: &Name) -> Vec<&'a Host
     named.map(|(_, host)| host).take(EDGES_MAX).collect()
 }
 
-/// The nodes that serve the zone, from different regions first.
+/// The name servers of the zone: first one node from each region, then the others.
 fn servers<'a>(directory: &'a Directory, zone: &Name) -> impl Iterator<Item = (Name, &'a Host)> {
     let nodes = directory.edges.iter().zip(&directory.hosts);
     let serving: Vec<_> = nodes.filter(|(_, host)| host.serves_dns).collect();
@@ -446,7 +447,8 @@ fn addresses<'a>(
         .collect()
 }
 
-/// The protocols, the port and the addresses of an edge, in the order of their numbers.
+/// The parameters of an edge's HTTPS record: its protocols, port and addresses, ordered by the
+/// numbers of their keys.
 fn parameters(host: &Host) -> Vec<(SvcParamKey, SvcParamValue)> {
     let protocols = Alpn(vec![String::from_utf8_lossy(ALPN_CLIENT).into_owned()]);
     let v4 = host.addresses.iter().filter_map(|address| match address {

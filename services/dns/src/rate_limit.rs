@@ -8,8 +8,8 @@ use folkmoot_steering::Network;
 use folkmoot_wire::limits;
 use folkmoot_wire::rate_limit::{Keys, RateLimiter};
 
-/// Answers per second to one network. A large public resolver asks for thousands of networks of
-/// clients from one network of its own.
+/// Maximum number of answers per second to one network. It is high, because a large public resolver
+/// asks on behalf of thousands of client networks from one network of its own.
 const ANSWERS: u64 = 2_000;
 /// Queries per second from one network beyond which the server stays silent.
 const QUERIES: u64 = 65_535;
@@ -25,7 +25,7 @@ pub enum Verdict {
     Drop,
 }
 
-/// Counts answers in the current second.
+/// Counts the queries from each network in the current second.
 pub struct AnswerLimit(RateLimiter<Network, Duration>);
 
 impl Default for AnswerLimit {
@@ -37,9 +37,10 @@ impl Default for AnswerLimit {
 }
 
 impl AnswerLimit {
-    /// Decides about a query. Above the limit, every second sender has to repeat the query over TCP.
+    /// Decides what to do with a query. Above the limit, every other query is told to use TCP, and
+    /// the rest are dropped.
     pub fn query(&mut self, from: IpAddr, second: u64) -> Verdict {
-        // The time moves in whole periods, so each second begins at zero.
+        // `now` advances in whole seconds, so the count starts from zero in each second.
         let (network, now) = (Network::of(from), Duration::from_secs(second));
         if self.0.take(network, 1, now).is_err() {
             return Verdict::Drop;

@@ -16,15 +16,15 @@ use tokio::time::timeout;
 use crate::answer::{Transport, Zone, answer, use_tcp};
 use crate::rate_limit::{AnswerLimit, Verdict};
 
-/// Longest query. Longer packets are not queries.
+/// Maximum length of a query, in bytes.
 const QUERY_MAX: usize = 4_096;
-/// TCP connections at the same time.
+/// Maximum number of concurrent TCP connections.
 const CONNECTIONS: usize = 256;
 /// A TCP connection ends when its client does nothing for this time.
 const IDLE: Duration = Duration::from_secs(10);
-/// Queries over one TCP connection.
+/// Maximum number of queries over one TCP connection.
 const QUERIES: usize = 100;
-/// The pause after the system refused a connection.
+/// The pause after `accept` has failed.
 const PAUSE: Duration = Duration::from_millis(100);
 
 /// What all queries share.
@@ -61,7 +61,7 @@ async fn serve_udp(socket: &UdpSocket, server: &Server) {
     loop {
         let (length, from) = match socket.recv_from(&mut packet).await {
             Ok(received) => received,
-            // The system reports here that an earlier answer did not arrive.
+            // The operating system can report here that an earlier answer was not delivered.
             Err(error) => {
                 tracing::debug!(%error, "cannot receive a DNS query");
                 continue;
@@ -108,7 +108,7 @@ async fn serve_tcp(listener: &TcpListener, server: &Arc<Server>) {
     }
 }
 
-/// Each message has its length before it.
+/// Answers the queries on one TCP connection, where each message is prefixed with its length.
 async fn serve_connection(
     mut stream: TcpStream,
     from: SocketAddr,

@@ -39,12 +39,12 @@ pub const LEEWAY: Duration = Duration::from_secs(30);
 /// Length of the longest token, in bytes. Longer ones get `token_malformed`.
 pub const TOKEN_MAX: usize = 8 * 1024;
 
-/// The claims that can have the name of the user. The first one with a name counts.
+/// The claims that can hold the user's name. The first one that has a name is used.
 const NAME_CLAIMS: [&str; 3] = ["nick", "name", "preferred_username"];
-/// Length of the longest part of a token in an error, in characters.
+/// Maximum number of characters of a token's value that an error quotes.
 const SHOWN_MAX: usize = 100;
-/// Dates from this one on, in seconds since 1970, can only be milliseconds: it is in the year
-/// 5138.
+/// A date of at least this value is read as milliseconds since 1970. As seconds, it would be in the
+/// year 5138 or later.
 const MILLISECONDS_FROM: f64 = 1e11;
 
 /// A key that verifies tokens.
@@ -57,7 +57,8 @@ pub struct Key {
 }
 
 impl Key {
-    /// Stays the same when the key gets another id, as a secret does during a rotation.
+    /// A hash of the key without its id. It stays the same when the key gets another id, as a
+    /// secret does during a rotation.
     fn fingerprint(&self) -> u64 {
         let mut hasher = DefaultHasher::new();
         self.verifier.hash(&mut hasher);
@@ -102,14 +103,15 @@ impl<'a> Jwt<'a> {
         })
     }
 
-    /// Each key determines its algorithm, so a token cannot choose a weaker one.
+    /// Whether this key has signed the token. The key determines the algorithm, so a token cannot
+    /// choose a weaker one.
     #[must_use]
     pub fn is_signed_by(&self, Key { verifier, .. }: &Key) -> bool {
         verifier.accepts(&self.algorithm)
             && verifier.verify(&self.algorithm, self.signed.as_bytes(), &self.signature)
     }
 
-    /// The claims, which count only once [`Jwt::is_signed_by`] has accepted a key.
+    /// Returns the claims. Trust them only after [`Jwt::is_signed_by`] has accepted a key.
     ///
     /// # Errors
     /// `token_malformed` if they are no JSON object.
@@ -145,13 +147,16 @@ pub struct Identity {
     /// The end of the second in which the token was issued, if the token names it, in
     /// milliseconds since 1970.
     pub issued_ms: Option<u64>,
-    /// The claim `folkmoot_user`, which spares the node a question to the directory. Unchecked.
+    /// The claim `folkmoot_user`, which saves the node a lookup in the user directory. It has not
+    /// been validated.
     pub user_claim: Option<String>,
-    /// Only in the token of an account: its session.
+    /// The session of the account. Set only for the token of an account.
     pub session: Option<SessionClaim>,
-    /// Only in the token of a visitor, whose `subject` is empty.
+    /// The groups that a visitor may watch. Set only for the token of a visitor, whose `subject` is
+    /// empty.
     pub visitor: Option<Visitor>,
-    /// The claim `folkmoot_creator` of a token from the admin API; otherwise empty. Unchecked.
+    /// The claim `folkmoot_creator`, which says who created a token through the admin API; empty
+    /// for other tokens. It has not been validated.
     pub creator: String,
     /// The fingerprint of the key that has verified the token.
     pub(crate) key: u64,
@@ -187,21 +192,21 @@ impl Auth {
         self
     }
 
-    /// Adds keys, whatever their ids.
+    /// Adds keys. Unlike [`Auth::with_key`], it replaces no key with the same id.
     #[must_use]
     pub fn with_keys(mut self, keys: Vec<Key>) -> Self {
         self.keys.extend(keys);
         self
     }
 
-    /// Names a paused setting, whose keys the caller has left out, in the refusal of a token that no
-    /// key fits.
+    /// Sets the name of a paused setting whose keys the caller has left out. The refusal of a token
+    /// that matches no key then names this setting.
     #[must_use]
     pub fn with_paused(self, paused: Option<&'static str>) -> Self {
         Self { paused, ..self }
     }
 
-    /// The handle that sets further keys, also while the edge runs.
+    /// Returns a handle that sets further keys, even while the edge runs.
     #[must_use]
     pub fn key_source(&self) -> KeySource {
         KeySource::of(Arc::clone(&self.changing))
@@ -220,7 +225,8 @@ impl Auth {
             checked => checked,
         };
         match (checked, self.paused) {
-            // Clients answer this code by trying again, and so return after the adoption.
+            // Clients retry after `token_expired`, so they get back in once an owner has adopted
+            // the setting.
             (Err(fault), Some(name)) if fault.code == Code::TokenSignature => {
                 let detail = format!(
                     "`{name}` is paused, because the owner who set it has left. An owner can replace it, or run `folkmoot adopt --setting {name}`"
@@ -251,14 +257,14 @@ impl Auth {
         Ok(identity)
     }
 
-    /// Whether the key with this fingerprint verifies tokens.
+    /// Whether the key with this fingerprint is still among those that verify tokens.
     pub(crate) fn has_key(&self, fingerprint: u64) -> bool {
         let changing = self.changing.current();
         let mut keys = self.keys.iter().chain(changing.iter());
         keys.any(|key| key.fingerprint() == fingerprint)
     }
 
-    /// Returns the fingerprint of the key that fits.
+    /// Returns the fingerprint of the key that has signed the token.
     fn check_signature(&self, token: &Jwt<'_>) -> Result<u64, Fault> {
         let refuse = |detail: String| Err(Fault::new(Code::TokenSignature, detail));
         let algorithm = token.algorithm.as_str();
@@ -315,7 +321,8 @@ impl Auth {
         }
         let subject = match claims.get("sub") {
             Some(Value::String(subject)) => subject.clone(),
-            // Many applications number their users, and not every JWT library makes it text.
+            // Many applications have numeric user ids, and not every JWT library converts them to a
+            // string.
             Some(Value::Number(number)) if !number.is_f64() => number.to_string(),
             _ => String::new(),
         };
@@ -328,7 +335,7 @@ impl Auth {
             subject,
             nick: name(claims),
             ends_ms,
-            // Tokens with an invalid date were always accepted.
+            // For compatibility, a token with an invalid `iat` is accepted.
             issued_ms: date_ms(claims, "iat")
                 .ok()
                 .flatten()
@@ -351,15 +358,15 @@ fn name(claims: &Value) -> Option<String> {
     })
 }
 
-/// The error for a claim with another value than this node expects. Both are in the error: who
-/// gets it has a token with a valid signature.
+/// The error for a claim that does not have the expected value. It can safely show both values,
+/// because only the holder of a token with a valid signature gets it.
 fn differs(code: Code, claims: &Value, name: &str, expected: &str) -> Fault {
     let found = claims.get(name).map_or("nothing".into(), shown);
     let detail = format!("{name}: {found}, but this node expects {expected}");
     Fault::new(code, detail)
 }
 
-/// The beginning of a value from a token.
+/// Shortens a value from a token for an error message.
 fn shown(value: &Value) -> String {
     value.to_string().chars().take(SHOWN_MAX).collect()
 }

@@ -26,7 +26,8 @@ use tokio::time::{Duration, Instant, sleep};
 use crate::state::Core;
 use rights::Holder;
 
-/// How long this node answers with the same list of people. A large group can have many who look.
+/// How long this node caches the list of people in a call. In a large group, many clients can
+/// request it.
 const DESCRIBED_FOR: Duration = Duration::from_secs(1);
 
 /// What this node knows about a call that it forwards.
@@ -37,11 +38,13 @@ struct Forwarded {
     /// The caller, if the call began here.
     caller: Option<UserId>,
     seats: BTreeMap<u64, Holder>,
-    /// Those who have had a seat here or have given up, as far as the end of the call depends on it.
+    /// The users who have had a seat here or have given up. They are recorded only as far as needed
+    /// to decide when the call ends.
     arrived: BTreeSet<UserId>,
     /// Whether two people were connected at the same time.
     has_connected: bool,
-    /// The nodes that this one has chosen for their regions, and when. They may not have a seat yet.
+    /// The nodes that this node has chosen to serve the call in their regions, and when it did.
+    /// They may not have a seat yet.
     named: BTreeMap<NodeId, Instant>,
 }
 
@@ -56,12 +59,14 @@ impl Forwarded {
         self.group.kind() == GroupKind::Direct
     }
 
-    /// This node has led the call all the time, so it knows all other nodes with seats.
+    /// Whether the call began at this node and has never moved. The node then knows all other nodes
+    /// with seats.
     fn has_begun_here(&self) -> bool {
         self.caller.is_some() && self.group.call.is_some_and(|call| call.moved_ms == 0)
     }
 
-    /// Nobody can have heard anything in this direct call.
+    /// Whether this is a direct call in which the two people were never connected, so that nobody
+    /// can have heard anything.
     fn has_failed(&self) -> bool {
         self.is_direct() && self.has_begun_here() && !self.has_connected
     }
@@ -79,7 +84,8 @@ type Description = Arc<OnceCell<CallReply>>;
 pub(crate) struct Calls {
     core: Arc<Core>,
     forwarder: Arc<dyn Forwarder>,
-    /// Each has a task that supervises it, and removes it at its end.
+    /// The calls that this node forwards. Each has a task that supervises it, and removes it when
+    /// it ends.
     forwarded: Mutex<BTreeMap<CallId, Forwarded>>,
     described: Mutex<BTreeMap<CallId, (Instant, Description)>>,
 }
@@ -95,15 +101,17 @@ impl Calls {
         }))
     }
 
-    /// Takes over a call that `caller` has just started at this edge, so that it ends if they give up.
+    /// Begins to supervise a call that `caller` has just started at this edge, so that it ends if
+    /// they give up.
     pub(crate) async fn note_start(self: &Arc<Self>, call: CallId, caller: UserId) {
-        // Otherwise the first seat does it, or the home ends the call.
+        // If this fails, supervision begins with the first seat, or the home ends the call.
         if let Ok(group) = self.own_call(call).await {
             self.update(call, group, |forwarded| forwarded.caller = Some(caller));
         }
     }
 
-    /// Who is in a call, as its forwarder said a moment ago. Empty if it does not answer.
+    /// Asks the node `forwarder` who is in a call, and caches the reply briefly. The reply is empty
+    /// if that node does not answer.
     pub(crate) async fn people(&self, call: CallId, forwarder: NodeId) -> CallReply {
         let description = {
             let mut described = self.described.lock();
@@ -120,7 +128,8 @@ impl Calls {
         description.get_or_init(ask).await.clone()
     }
 
-    /// Gives a seat in a call of its own, with which a user finds out whether calls reach this node.
+    /// Gives the user a seat in a separate test call, with which they find out whether calls reach
+    /// this node.
     pub(crate) async fn test(&self, user: UserId, offer: String) -> Result<CallSeat, Fault> {
         let call = CallId {
             group: user.self_group(),
@@ -141,7 +150,8 @@ impl Calls {
         self.forwarder.join(call, joining).await
     }
 
-    /// The row of a group whose call can have seats at this node. A direct call has only one node.
+    /// Returns the row of the call's group, after checking that the call is running and can have
+    /// seats at this node. A direct call has only one node.
     async fn own_call(&self, call: CallId) -> Result<GroupValue, Fault> {
         let cluster_port = &self.core.cluster_port;
         let check = |group: GroupValue| {
@@ -153,7 +163,7 @@ impl Calls {
         };
         match check(group_of(cluster_port.row(call.group, RowKey::Group).await?)) {
             Ok(group) => Ok(group),
-            // The nearest copy may not have the start or the move yet.
+            // The nearest replica may not have the start or the move of the call yet.
             Err(_) => check(group_of(
                 cluster_port.row_at_home(call.group, RowKey::Group).await?,
             )),
@@ -184,7 +194,8 @@ impl Calls {
             return self.renew(call, wanted.seat, holder);
         }
         let (rights, nick) = match holder.rights(&self.core, call.group, &group).await {
-            // The client gives the call up after a refusal, and the copies may lack its join.
+            // A client gives up the call after a refusal. The replicas may just lack its join, so
+            // ask the home first.
             Err(fault) if matches!(fault.code, Code::NotFound | Code::Banned) => {
                 holder.check_at_home(&self.core, call.group, &group).await?;
                 let detail = "the copy of the group at the forwarder is behind";
@@ -200,10 +211,12 @@ impl Calls {
             rights,
         };
         let seat = self.forwarder.join(call, joining).await;
-        // Also after a refusal, which may have left an empty call.
+        // Supervise the call even after a refusal, which may have left an empty call in the
+        // forwarder.
         self.update(call, group, |forwarded| {
             if let Ok(seat) = &seat {
-                // A return to a seat does not ask the home.
+                // Reconnecting to a seat does not ask the home, so keep the time of the last
+                // confirmation.
                 let mut held = forwarded.seats.get(&wanted.seat).unwrap_or(&holder).clone();
                 held.renew(holder.clone());
                 forwarded.seats.insert(seat.seat, held);
@@ -277,7 +290,8 @@ impl CallService for Calls {
         };
         match request.what.ok_or(Code::UnknownRequest)? {
             What::TakeSeat(wanted) => {
-                // In a task: a request that is cancelled must leave no seat that nobody checks.
+                // Runs in its own task, so that a cancelled request cannot leave a seat that nobody
+                // supervises.
                 let seat = tokio::spawn(self.take_seat(call, wanted));
                 Ok(CallReply {
                     seat: Some(seat.await.map_err(|_| Code::Internal)??),

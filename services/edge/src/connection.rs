@@ -33,15 +33,15 @@ use crate::stats::Counters;
 pub(crate) use hello::authenticate;
 use writer::write;
 
-/// How long a session that ends waits for the replies to its open requests.
+/// How long a closing session waits for the replies to its open requests.
 const GRACE: Duration = Duration::from_secs(2);
-/// How long a session that ends waits until the remaining frames are written.
+/// How long a closing session waits until the remaining frames are written.
 const FLUSH: Duration = Duration::from_secs(5);
-/// Clients that have to move to other edges arrive there spread over a millisecond for each
-/// session, and over this time at most.
+/// Maximum time over which the reconnects are spread when clients have to move to other edges. Up
+/// to this limit, each session adds one millisecond.
 const MOVE_SPREAD: Duration = Duration::from_secs(2);
-/// Longest time between two looks at the clock for an expired token. A single timer would end
-/// too late, because timers stop while the machine sleeps.
+/// Maximum interval between two checks for an expired token. A single timer could fire too late,
+/// because timers stop while the machine sleeps.
 const TOKEN_CHECK: Duration = Duration::from_secs(60);
 
 /// Why a session ends.
@@ -110,7 +110,7 @@ async fn greet(core: Arc<Core>, calls: Option<Arc<Calls>>, connection: Arc<dyn C
         Err(_) => Err(Code::HelloTimeout.into()),
     };
     let greeting = match first {
-        // Boxed at once, because this variable keeps its room in the task for the whole session.
+        // Boxed at once, because this variable takes up memory in the task for the whole session.
         Ok(frame) => Box::pin(hello::check(&core, frame))
             .await
             .map(|greeting| Box::new(greeting.over(connection.kind()))),
@@ -145,7 +145,7 @@ async fn refuse(
     connection.close(code, &reason);
 }
 
-/// The last frame. A client that is sent away learns of other edges.
+/// Encodes `Closing`, the last frame. For a client that is sent away, it lists other edges.
 fn closing(core: &Core, connection: &dyn Connection, fault: &Fault) -> Bytes {
     let sends_away = matches!(fault.code, Code::Draining | Code::ClockDrift | Code::Busy);
     push(server_frame::Body::Closing(Closing {
@@ -186,7 +186,8 @@ async fn run(
         biased;
         code = outbound.failed() => match code {
             Code::UserDisabled | Code::TokenExpired => End::Close(code.into()),
-            // The user's home is silent. A lost connection has the same code.
+            // The user's home is unreachable. A lost connection gives the same code, but closes the
+            // queue.
             Code::Unavailable if !outbound.is_closed() => End::Close(code.into()),
             code => End::Broken(code),
         },
@@ -201,8 +202,8 @@ async fn run(
     sessions.fetch_sub(1, Ordering::Relaxed);
 }
 
-/// The time over which the clients of a stopping edge move. Few clients need not wait, nor do those
-/// that leave in turn.
+/// The time over which the clients of a stopping edge spread their reconnects. It is short if there
+/// are few clients, or if they are sent away one after another.
 fn move_spread(core: &Core) -> Duration {
     let all_leave = core.draining.is_cancelled();
     let sessions = if all_leave {

@@ -1,5 +1,5 @@
-//! The colleagues and the open groups of the team. No index has them, so a node walks through all
-//! shards, and keeps the result for a while.
+//! Lists the team's colleagues and open groups. There is no index for them, so a node scans
+//! ("walks") all shards, and caches the result for a while.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -15,25 +15,25 @@ use folkmoot_wire::{Code, Fault, GroupId, limits};
 use tokio::sync::Mutex;
 use tokio::time::Instant;
 
-/// A list is kept this long for each user or group that its walk has met, within these bounds. A
-/// small team thus sees a newcomer at once.
+/// A list is cached this long for each user or group that its scan has read, within the bounds
+/// `KEPT`. A small team thus sees a newcomer at once.
 const KEPT_PER_ITEM: Duration = Duration::from_millis(6);
 const KEPT: (Duration, Duration) = (Duration::from_secs(1), Duration::from_secs(60));
-/// Most users or groups that a walk meets, with those that it leaves out.
+/// Maximum number of users or groups that a scan reads, including those that it leaves out.
 const WALKED_MAX: usize = 20 * DIRECTORY;
 
 /// A colleague or an open group.
 pub(crate) struct Item {
-    /// The name in the form of searches. Lists are ordered by it, and then by id.
+    /// The name, normalized for searches. Lists are ordered by it, and then by id.
     pub(crate) key: String,
-    /// Of a user.
+    /// The kind of a user, such as `guest`. Empty for a group.
     pub(crate) kind: String,
     pub(crate) entry: DirectoryEntry,
 }
 
 type List = Result<Arc<[Item]>, Fault>;
 
-/// The two lists, each with the time until which it is kept.
+/// Caches the lists of colleagues and of open groups, each with the time at which it expires.
 #[derive(Default)]
 pub(crate) struct Directory {
     people: Mutex<Option<(Instant, List)>>,
@@ -41,7 +41,8 @@ pub(crate) struct Directory {
 }
 
 impl Directory {
-    /// The colleagues, or the open groups. Requests that arrive during a walk wait for it.
+    /// Lists the open groups if `of_groups`, or else the colleagues. Requests that arrive during a
+    /// scan wait for it.
     ///
     /// # Errors
     /// `too_large` beyond the limit, or when a shard does not answer.
@@ -95,7 +96,7 @@ async fn walk(cluster_port: &dyn ClusterPort, of_groups: bool, walked: &mut usiz
             return Ok(items.into());
         }
         wanted.from = page.next;
-        // A local scan does not wait for anything, and must let the messages of the node pass.
+        // A local scan never waits, so yield to let the node's other tasks run.
         tokio::task::yield_now().await;
     }
 }

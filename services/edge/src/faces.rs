@@ -21,15 +21,15 @@ use crate::frames::push;
 /// The number of the field `EntryHeader.sender`.
 const SENDER: u32 = 6;
 
-/// Has only `user`, `name`, `picture` and `erased`.
+/// A user's name and picture: a `Person` with only `user`, `name`, `picture` and `erased`.
 pub(crate) type Face = Arc<Person>;
 
 /// What the edge knows about one user.
 #[derive(Default)]
 struct Slot {
-    /// `None`: the last read has failed, or there was none.
+    /// The cached face. `None` if the last read has failed, or there has been no read.
     face: Option<Face>,
-    /// That of the row with this face. It grows with each change.
+    /// The HLC of the row from which this face comes. It grows with each change.
     hlc: u64,
     fresh_until: Option<Instant>,
     /// The result of the read that is under way.
@@ -48,7 +48,7 @@ impl Slot {
     }
 
     fn set(&mut self, user: UserId, person: &PersonValue) {
-        // A read can be overtaken by a change.
+        // Ignore the result of a read if a newer change has arrived in the meantime.
         if self.is_fresh() && self.hlc > person.hlc {
             return;
         }
@@ -57,10 +57,10 @@ impl Slot {
             erased: person.erased_ms > 0,
             ..Person::default()
         };
-        // A hold keeps the name of an erased user, but not for other users.
+        // A legal hold keeps the name of an erased user, but other users must not see it.
         if !face.erased {
             face.name.clone_from(&person.name);
-            // A slice would keep the whole message alive in which it has arrived.
+            // Copied, because a slice would keep the whole received message in memory.
             face.picture = Bytes::copy_from_slice(&person.picture);
         }
         (self.face, self.hlc) = (Some(Arc::new(face)), person.hlc);
@@ -82,7 +82,7 @@ fn slot_of(slots: &mut HashMap<UserId, Slot>, user: UserId) -> &mut Slot {
         // Requests for invented ids must not displace real users.
         slots.retain(|_, slot| slot.is_complete() && slot.is_fresh());
         if slots.len() > CACHED - CACHED / 10 {
-            // The newer half has the changed faces that wait for their push.
+            // Keep the newer half, which includes the changed faces that are still to be pushed.
             let mut ends: Vec<_> = slots.values().map(|slot| slot.fresh_until).collect();
             let middle = *ends.select_nth_unstable(slots.len() / 2).1;
             slots.retain(|_, slot| slot.fresh_until > middle);
@@ -91,10 +91,11 @@ fn slot_of(slots: &mut HashMap<UserId, Slot>, user: UserId) -> &mut Slot {
     slots.entry(user).or_default()
 }
 
-/// The users whose faces went out with their entries. Clients keep a face longer than the cache does.
+/// The users whose faces were sent to clients along with their entries. Clients keep a face longer
+/// than the cache does.
 #[derive(Default)]
 struct Shown {
-    /// When that last happened.
+    /// When each user's face was last sent.
     users: HashMap<UserId, Instant>,
     /// When recent users were last dropped for lack of room.
     overflow: Option<Instant>,
@@ -118,7 +119,7 @@ impl Shown {
     }
 }
 
-/// The cache. No other lock is taken while one of its locks is held.
+/// The cache of faces. No other lock is taken while one of its locks is held.
 pub(crate) struct Faces {
     cluster_port: Arc<dyn ClusterPort>,
     slots: Mutex<HashMap<UserId, Slot>>,
@@ -134,7 +135,7 @@ impl Faces {
         }
     }
 
-    /// Whether the user was read a short time ago, even if in vain.
+    /// Whether the user's face was read a short time ago, even if the read failed.
     pub(crate) fn is_fresh(&self, user: UserId) -> bool {
         self.slots.lock().get(&user).is_some_and(Slot::is_fresh)
     }
@@ -144,7 +145,7 @@ impl Faces {
         self.slots.lock().get(&user)?.face.clone()
     }
 
-    /// The same for a face that goes out with entries of the user.
+    /// Like [`Faces::get`], but also records that the face is sent along with entries of the user.
     pub(crate) fn show(&self, user: UserId) -> Option<Face> {
         self.shown.lock().add(user, SHOWN);
         self.get(user)
@@ -166,7 +167,8 @@ impl Faces {
         Some(face.name.clone())
     }
 
-    /// Concurrent misses wait for one read. `needs_name`: a fresh slot without one is a miss too.
+    /// Returns the cached face, or reads it. Concurrent misses share one read. With `needs_name`, a
+    /// fresh face without a name is a miss too.
     async fn find(&self, user: UserId, needs_name: bool) -> Option<Face> {
         let reading = {
             let mut slots = self.slots.lock();
@@ -198,12 +200,12 @@ impl Faces {
         slot.face.clone()
     }
 
-    /// Keeps a changed face, which the local copy of the row may not have yet.
+    /// Caches a changed face, which the local replica of the row may not have yet.
     pub(crate) fn put(&self, user: UserId, person: &PersonValue) {
         slot_of(&mut self.slots.lock(), user).set(user, person);
     }
 
-    /// The same, but only for a user who is in the cache.
+    /// Like [`Faces::put`], but only if the user is already in the cache.
     pub(crate) fn update(&self, user: UserId, person: &PersonValue) {
         if let Some(slot) = self.slots.lock().get_mut(&user) {
             slot.set(user, person);
@@ -218,7 +220,7 @@ impl Faces {
     }
 }
 
-/// The sender in an encoded header, which is read only up to this field.
+/// Reads the sender from an encoded `EntryHeader`, without decoding the fields after it.
 pub(crate) fn sender_of(mut header: &[u8]) -> Option<UserId> {
     loop {
         let (field, wire_type) = decode_key(&mut header).ok()?;
@@ -230,7 +232,7 @@ pub(crate) fn sender_of(mut header: &[u8]) -> Option<UserId> {
     }
 }
 
-/// The push with each of these faces once. `None`: there are none.
+/// Encodes a push with these faces, without duplicates. `None` if there are no faces.
 pub(crate) fn faces_frame(faces: impl IntoIterator<Item = Face>) -> Option<Bytes> {
     let (mut users, mut people, mut bytes) = (BTreeSet::new(), Vec::new(), 0);
     for face in faces {

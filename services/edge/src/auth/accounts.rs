@@ -25,7 +25,7 @@ pub struct AccountGrant<'a> {
     /// The id that bots, hooks and the ledger learn.
     pub subject: &'a str,
     pub nick: &'a str,
-    /// In milliseconds since 1970.
+    /// When the token expires, in milliseconds since 1970.
     pub expires_ms: u64,
 }
 
@@ -55,7 +55,8 @@ pub fn token_key(placement: &Placement, node: NodeId) -> Option<[u8; 32]> {
     record.token_key[..].try_into().ok()
 }
 
-/// The node that has signed the token, as the token says. `None`: it is no token of an account.
+/// The node that the token names as its signer, unverified. `None` if it is not the token of an
+/// account.
 pub(crate) fn signer(token: &str) -> Option<NodeId> {
     let (header, _) = token.split_once('.').filter(|_| token.len() <= TOKEN_MAX)?;
     let header = object(header, "header").ok()?;

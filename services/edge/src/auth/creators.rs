@@ -1,5 +1,5 @@
-//! The claim with which a token from the admin API names who has asked for it. Such a token works only
-//! while its creator could create it.
+//! The claim in which a token from the admin API names its creator, who has requested it. Such a
+//! token works only while its creator still has the right to create it.
 
 use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
@@ -15,7 +15,7 @@ pub(super) const CLAIM: &str = "folkmoot_creator";
 /// The `kid` of the tokens that nodes of earlier releases signed. They name no creator.
 pub(super) const FORMER_KEY_ID: &str = "cluster";
 
-/// The value of the claim, in base64url.
+/// Encodes a creator as the value of the claim, in base64url.
 pub(super) fn claim_of(creator: &Creator) -> String {
     URL_SAFE_NO_PAD.encode(creator.encode_to_vec())
 }
@@ -23,7 +23,7 @@ pub(super) fn claim_of(creator: &Creator) -> String {
 /// The claim that stands for the unknown creator of a token that was issued at this time.
 pub(super) fn unknown_claim(issued_ms: Option<u64>) -> String {
     claim_of(&Creator {
-        // Without any field, the claim would be empty.
+        // At least one field has to be non-zero, or the claim would encode as empty.
         at_ms: issued_ms.unwrap_or(1),
         ..Creator::default()
     })
@@ -41,8 +41,8 @@ pub(crate) fn creator_of(claim: &str) -> Result<Option<Creator>, Fault> {
     Ok(Some(creator))
 }
 
-/// Checks that the creator in this claim is still an owner, or a working key with that role. A token
-/// with an empty claim depends on nobody.
+/// Checks that the creator in this claim is still an owner, or a valid API key with that role. A
+/// token with an empty claim has no creator, and passes.
 ///
 /// # Errors
 /// `token_expired`, at which clients fetch a new token; `token_malformed`.
@@ -59,8 +59,10 @@ pub(crate) fn check_creator(cluster_port: &dyn ClusterPort, claim: &str) -> Resu
     Err(Fault::new(Code::TokenExpired, detail))
 }
 
-/// Whether a token with this claim may create webhooks, and create or list links, which would outlast its
-/// creator. During an upgrade, older nodes allow it and sign tokens without a creator, so these may too.
+/// Whether a token with this creator claim may create webhooks, and create or list links. These
+/// would outlast the token's creator, so normally only a token without a creator may. During an
+/// upgrade, a token with an unknown creator may too, because older nodes allow it and sign tokens
+/// that name no creator.
 pub(crate) fn may_hold_secrets(cluster_port: &dyn ClusterPort, claim: &str) -> bool {
     let is_unknown = |creator: Creator| creator.user.is_empty() && creator.key.is_empty();
     claim.is_empty()

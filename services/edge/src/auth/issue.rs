@@ -75,12 +75,12 @@ pub struct Grant<'a> {
     pub issuer: &'a str,
     /// The `aud` claim.
     pub audience: &'a str,
-    /// In milliseconds since 1970.
+    /// When the token expires, in milliseconds since 1970.
     pub expires_ms: u64,
-    /// Now, in milliseconds since 1970. With `None`, nodes refuse the token once the
-    /// application has ended the sessions of the user.
+    /// The current time, in milliseconds since 1970, for the `iat` claim. With `None`, nodes refuse
+    /// the token once the application has ended the sessions of the user.
     pub issued_ms: Option<u64>,
-    /// In milliseconds since 1970. `None`: valid at once.
+    /// When the token becomes valid, in milliseconds since 1970. `None` means at once.
     pub not_before_ms: Option<u64>,
     /// The proposed nick of the user.
     pub nick: Option<&'a str>,
@@ -94,9 +94,9 @@ pub fn issue(key: &SigningKey, kid: &str, grant: &Grant<'_>) -> Result<String, F
     issue_with_creator(key, kid, grant, None, None)
 }
 
-/// As [`issue`]. With `groups`, it is the token of a visitor, without the subject of `grant`: each
-/// is the id of a group, or `key:` and the application's key of one. With `creator`, the token works
-/// only while that person or key is an owner.
+/// Like [`issue`], with two options. With `groups`, it creates a visitor's token, without the
+/// subject of `grant`. Each element is the id of a group, or `key:` followed by the application's
+/// key for a group. With `creator`, the token works only while that person or API key is an owner.
 ///
 /// # Errors
 /// If the key is invalid; `invalid` if nodes would refuse `groups`.

@@ -16,7 +16,7 @@ const RENEWAL_WAIT: Duration = Duration::from_secs(5);
 #[derive(Debug, Default)]
 pub(super) struct ChangingKeys {
     keys: RwLock<Arc<Vec<Key>>>,
-    /// Only a [`KeySource`] subscribes to this.
+    /// Signals that newer keys are needed. Only a [`KeySource`] subscribes to this.
     requests: watch::Sender<()>,
     answers: watch::Sender<()>,
 }
@@ -59,15 +59,15 @@ impl KeySource {
         differs
     }
 
-    /// Waits for a client with a token that no key fits. Look for newer keys, and then call
-    /// [`KeySource::answer`] in any case.
+    /// Waits until a client presents a token that matches no key. The caller should then look for
+    /// newer keys, and must call [`KeySource::answer`] even if it finds none.
     pub async fn requested(&mut self) {
         if self.requests.changed().await.is_err() {
             std::future::pending().await
         }
     }
 
-    /// Checks the tokens of the waiting clients again.
+    /// Wakes the clients that wait for newer keys, so that their tokens are checked again.
     pub fn answer(&self) {
         self.keys.answers.send_replace(());
     }

@@ -10,7 +10,7 @@ use x509_parser::x509::SubjectPublicKeyInfo;
 
 use super::{Key, Verifier};
 
-/// Most keys at once. A token without a known key id is checked with all of them.
+/// Maximum number of keys. A token without a known key id is checked with all of them.
 const KEYS_MAX: usize = 32;
 
 const SUPPORTED: &str = "supported are Ed25519, P-256, P-384 and RSA of at least 2,048 bits";
@@ -25,7 +25,8 @@ const SUPPORTED: &str = "supported are Ed25519, P-256, P-384 and RSA of at least
 /// # Errors
 /// What is wrong. The text does not quote the input, which may be a private key by mistake.
 pub fn public_keys(text: &str) -> Result<Vec<Key>, String> {
-    // Environment files often write line breaks as `\n`. In JSON, that is a part of a string.
+    // Environment files often write line breaks as `\n`. JSON is left alone, since there it is an
+    // escape within a string.
     let text = match serde_json::from_str::<Value>(text) {
         Ok(_) => text.to_owned(),
         Err(_) => text.replace("\\n", "\n"),
@@ -85,7 +86,7 @@ fn unnamed(verifier: Verifier) -> Key {
     }
 }
 
-/// Reads the first key, and returns the text after it.
+/// Reads the PEM key at the start of `text`, and returns it with the remaining text.
 fn pem(text: &str) -> Result<(Key, &str), String> {
     let incomplete = || "a PEM key is incomplete".to_owned();
     let text = text.trim_start_matches("-----BEGIN ");
@@ -135,7 +136,7 @@ fn decode(text: &str) -> Option<Vec<u8>> {
     STANDARD_NO_PAD.decode(text).ok()
 }
 
-/// A `SubjectPublicKeyInfo` (RFC 5280), the content of a `PUBLIC KEY` in PEM.
+/// Reads a `SubjectPublicKeyInfo` (RFC 5280) in DER, which is the content of a `PUBLIC KEY` in PEM.
 fn of_der(der: &[u8]) -> Option<Verifier> {
     let (_, info) = SubjectPublicKeyInfo::from_der(der).ok()?;
     of_info(&info)
@@ -173,7 +174,7 @@ fn without_zeros(number: &[u8]) -> Vec<u8> {
     number[zeros..].to_vec()
 }
 
-/// The keys in a JSON Web Key, a set of them, or a list.
+/// Returns the JSON Web Keys in `value`, which is a single key, a key set, or an array.
 fn web_keys(value: &Value) -> &[Value] {
     match value.get("keys").unwrap_or(value) {
         Value::Array(keys) => keys,

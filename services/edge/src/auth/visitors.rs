@@ -1,4 +1,4 @@
-//! The claim with which a token names groups to watch, and no user.
+//! The claim that makes a token a visitor's: it names groups to watch instead of a user.
 
 use folkmoot_actions::watching::Visitor;
 use folkmoot_wire::limits::live::VISITOR_GROUPS;
@@ -10,7 +10,7 @@ use super::{malformed, shown};
 
 pub(super) const CLAIM: &str = "folkmoot_watch";
 
-/// The visitor whom these claims describe. `None`: they are those of a user.
+/// The visitor whom these claims describe, or `None` if they describe a user.
 pub(super) fn of_claims(claims: &Value, ends_ms: u64) -> Result<Option<Visitor>, Fault> {
     let named = match &claims[CLAIM] {
         Value::Null => return Ok(None),
@@ -21,7 +21,7 @@ pub(super) fn of_claims(claims: &Value, ends_ms: u64) -> Result<Option<Visitor>,
             ));
         }
     };
-    // Its issuer would take it for a token that can only watch.
+    // Refuse a token with both, which its issuer would mistake for one that can only watch.
     if !claims["sub"].is_null() {
         return malformed(format!("a token has either `sub` or `{CLAIM}`, not both"));
     }

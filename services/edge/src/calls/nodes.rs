@@ -16,10 +16,11 @@ use tokio::time::{Instant, timeout};
 
 use super::Calls;
 
-/// How long a node stands for its region before it is heard. Many accept a ring at the same moment.
+/// How long a node that was chosen for its region stays chosen before it has reported. Many people
+/// accept a ringing call at the same moment.
 const NAMED_FOR: Duration = Duration::from_secs(5);
-/// While a batch has waited so long for its answer, later ones for that stream are dropped. They would
-/// come too late, and delay all that follows.
+/// While a batch has waited this long for its response, later batches of the same stream are
+/// dropped. They would arrive too late, and delay all that follows.
 const CONGESTED: Duration = Duration::from_secs(1);
 
 impl Calls {
@@ -29,7 +30,8 @@ impl Calls {
         roster.elsewhere.get(&seat).copied().or(here)
     }
 
-    /// The node that has this seat, unless it is silent; or the one at which the edge's region meets.
+    /// Chooses the node at which a device joins: the node that has its seat, unless that node is
+    /// silent, or else the node that serves the call in the region of the device's edge.
     pub(super) fn node_for(&self, call: CallId, roster: &Roster, wanted: DescribeCall) -> NodeId {
         let (me, edge) = (self.core.cluster_port.node(), NodeId(wanted.edge));
         let is_heard = |node: &NodeId| *node == me || roster.nodes.contains(node);
@@ -58,7 +60,8 @@ impl Calls {
     ) -> Result<(), Fault> {
         let has_seats = (traffic.state.as_ref()).is_some_and(|state| !state.seats.is_empty());
         if has_seats && !self.forwarded.lock().contains_key(&call) {
-            // The node in the row has restarted, or has just taken the call over.
+            // This node does not know the call. If the group's row names it as the forwarder, it
+            // has restarted, or has just taken the call over.
             let group = timeout(CONGESTED / 4, self.own_call(call)).await;
             let group = group.map_err(|_| Code::Unavailable)??;
             if running_call(&group, call.seq)?.forwarder == self.core.cluster_port.node().0 {
@@ -72,7 +75,7 @@ impl Calls {
         Ok(())
     }
 
-    /// Sends what the forwarder has for other nodes, in its order.
+    /// Sends the forwarder's traffic to the other nodes, in the order in which it was produced.
     pub(crate) async fn send_traffic(self: Arc<Self>) {
         let cluster_port = &self.core.cluster_port;
         let mut sending = FuturesUnordered::new();
@@ -88,7 +91,7 @@ impl Calls {
                     let (stream, batch) = ((node, traffic.is_pictures), (Instant::now(), number));
                     let waiting = unanswered.entry(stream).or_default();
                     if waiting.first().is_some_and(|(sent, _)| sent.elapsed() >= CONGESTED) {
-                        // Nothing repeats an admin's mute.
+                        // An admin's mute is never repeated, so it is sent despite the congestion.
                         if traffic.muted.is_empty() {
                             continue;
                         }
@@ -97,7 +100,8 @@ impl Calls {
                     waiting.insert(batch);
                     traffic.node = cluster_port.node().0;
                     let answer = cluster_port.call(node, call.request(What::Traffic(traffic)));
-                    // A link ends when its node has been silent for long, whatever the reason.
+                    // Errors are ignored: a link ends when its node has been silent for long,
+                    // whatever the reason.
                     sending.push(answer.map(move |_| (stream, batch)));
                 }
             }

@@ -16,10 +16,11 @@ use super::user_of;
 use crate::auth::check_creator;
 use crate::state::Core;
 
-/// How long a home may take to contradict what ends a seat.
+/// Timeout for asking a home whether a seat that is about to be refused is valid after all.
 const CONFIRM_WAIT: Duration = Duration::from_secs(1);
 
-/// How long a seat outlasts the token of an application, so that its client can show the next one.
+/// How long a seat stays valid after the application's token has expired, so that its client can
+/// present a new one.
 const RENEWAL_MS: u64 = 60_000;
 
 /// The user of a seat, with the credential of the session that took it.
@@ -27,12 +28,12 @@ const RENEWAL_MS: u64 = 60_000;
 pub(super) struct Holder {
     pub(super) user: UserId,
     session: Option<SessionClaim>,
-    /// As [`crate::Identity::creator`].
+    /// The creator claim of the token, as in [`crate::Identity::creator`].
     creator: String,
     signed_out_ms: u64,
-    /// The end of a guest's time with `session`, and of the token without it.
+    /// With `session`, when a guest's access ends. Without it, when the token expires.
     until_ms: u64,
-    /// When the seat was taken, or the home has last confirmed its member.
+    /// When the seat was taken, or when the group's home last confirmed that its user is a member.
     pub(super) confirmed: Instant,
 }
 
@@ -51,7 +52,8 @@ impl Holder {
         })
     }
 
-    /// Takes the credential of a newer session. That says nothing about the row of the member.
+    /// Takes over the credential of a newer session. Keeps `confirmed`, because a credential says
+    /// nothing about the membership.
     pub(super) fn renew(&mut self, newer: Self) {
         *self = Self {
             confirmed: self.confirmed,
@@ -59,11 +61,12 @@ impl Holder {
         };
     }
 
-    /// Judges the credential that took the seat, or has renewed it last.
+    /// Checks that the credential which took the seat, or last renewed it, is still valid.
     pub(super) async fn check_credential(&self, core: &Core) -> Result<(), Fault> {
         let now_ms = core.cluster_port.wall_ms();
         if let Some(claim) = self.session {
-            // Only an answer can say that the time of a guest was extended.
+            // The guest's time is over. The seat stays only if a lookup confirms that it was
+            // extended.
             if (1..=now_ms).contains(&self.until_ms) {
                 let person = kinds::person(&*core.cluster_port, self.user);
                 let person = timeout(CONFIRM_WAIT, person).await;
@@ -77,7 +80,8 @@ impl Holder {
         if now_ms >= self.until_ms.saturating_add(RENEWAL_MS) {
             return Err(Code::TokenExpired.into());
         }
-        // The token was valid then, so only a later end of all sessions counts.
+        // The token was valid at `signed_out_ms`, so only a later sign-out of all sessions revokes
+        // it.
         let token = Credential::ApplicationToken {
             issued_ms: self.signed_out_ms,
         };
@@ -109,7 +113,8 @@ impl Holder {
         let (cluster_port, key) = (&core.cluster_port, RowKey::Member(self.user));
         let member = match member_of(cluster_port.row(id, key).await?) {
             Ok(member) => member,
-            // The copy may lack a join of a moment ago. But its ban holds if the home is silent.
+            // The local replica may lack a recent join, so ask the home. If the home does not
+            // answer, the replica's refusal stands.
             Err(refusal) => match timeout(CONFIRM_WAIT, cluster_port.row_at_home(id, key)).await {
                 Ok(Ok(row)) => member_of(row)?,
                 _ => return Err(refusal.into()),

@@ -1,5 +1,6 @@
-//! The task of one call at each node that has it. It ends the seats of those who have lost their
-//! right. At the node that the row of the group names, it also ends the call when it is over.
+//! Supervises a call, in one task at each node that has it. The task ends the seats of those who
+//! have lost their right. At the node that the group's row names as the forwarder, it also ends the
+//! call when it is over.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -22,25 +23,27 @@ use tokio::time::{Instant, sleep, timeout};
 use super::rights::Holder;
 use super::{Calls, Forwarded};
 
-/// Time between two looks at who is in the call.
+/// Interval between two checks of who is in the call.
 const ROSTER_EVERY: Duration = Duration::from_millis(250);
-/// How long a direct call waits for a person who has accepted, and may be asked for the microphone.
+/// How long a direct call waits for a person who has accepted it, and who may first have to permit
+/// the use of the microphone.
 const ANSWERED_WAIT_MS: u64 = 60_000;
-/// How long a check waits for its rows.
+/// Timeout for reading the rows that a check needs.
 const ROWS_WAIT: Duration = Duration::from_secs(3);
-/// When the node in the row has not been heard for so long, another one takes the call over. The home
-/// would end it otherwise.
+/// When the forwarder that the group's row names has been silent for this long, another node takes
+/// the call over. Otherwise the home would end it.
 const TAKE_OVER_AFTER: Duration = Duration::from_secs(6);
 
-/// How long a node that has taken a call over waits for the others before it finds the call empty. If
-/// it cannot hear them, they take the call back in this time.
+/// How long a node that has taken a call over waits for the other nodes before it considers the
+/// call empty. If it cannot hear them, they take the call back within this time.
 const FIND_OTHERS: Duration = TAKE_OVER_AFTER.saturating_add(Duration::from_millis(MOVE_PAUSE_MS));
 
 /// Why a node no longer has a call.
 enum Ending {
-    /// Another node continues the call, or has ended it.
+    /// The call ends only at this node: another node continues it, or has ended it.
     Here(SeatEnd),
-    /// This node ends it, unless the row no longer names the given node.
+    /// This node ends the call for everybody, unless the group's row no longer names the given node
+    /// as the forwarder.
     Everywhere(NodeId),
 }
 
@@ -61,7 +64,7 @@ impl Calls {
         let why = match ending {
             Ending::Here(why) => why,
             Ending::Everywhere(NodeId(forwarder)) => {
-                // The people must not stay connected while a distant home takes its time.
+                // Disconnect the people first, since a distant home can be slow to commit the end.
                 self.forwarder.end(call, SeatEnd::CallEnded);
                 let failed = (self.forwarded.lock().get(&call)).is_some_and(Forwarded::has_failed);
                 let end = call.change(Change::End(EndCall { forwarder, failed }));
@@ -71,7 +74,7 @@ impl Calls {
                 SeatEnd::CallEnded
             }
         };
-        // Under the lock, so that no seat of the meantime stays without this task.
+        // End it under the lock, so that no seat taken in the meantime is left without supervision.
         let mut all = self.forwarded.lock();
         self.forwarder.end(call, why);
         all.remove(&call);
@@ -109,7 +112,8 @@ impl Calls {
         }
     }
 
-    /// Finds the other nodes through the one in the row, and replaces that one if it is silent.
+    /// Keeps a link to the forwarder that the group's row names, through which this node finds the
+    /// others. Takes the call over if that node is silent.
     async fn keep_forwarder_linked(&self, call: CallId) -> Ending {
         let (me, mut heard) = (self.core.cluster_port.node(), Instant::now());
         loop {
@@ -124,7 +128,7 @@ impl Calls {
                 let (from, to) = (named.0, me.0);
                 let take_over = call.change(Change::MoveTo(MoveCall { from, to }));
                 let proposed = self.core.cluster_port.propose(call.group, take_over);
-                // The next attempt follows unless the row changes.
+                // The result is ignored: unless the row changes, another attempt follows.
                 _ = timeout(ROWS_WAIT, proposed).await;
                 heard = Instant::now();
             }
@@ -132,7 +136,8 @@ impl Calls {
         }
     }
 
-    /// Tells the home whom admins have removed, so that it holds at nodes that have not heard of it.
+    /// Tells the home which users admins have removed, so that a removal also applies at nodes that
+    /// have not heard of it.
     async fn keep_storing_removals(&self, call: CallId) -> Ending {
         let mut stored = BTreeSet::new();
         loop {
@@ -156,15 +161,16 @@ impl Calls {
         }
     }
 
-    /// Returns when the last person has left, or one of the two in a direct call, or nobody comes, or
-    /// nobody has had the right to talk for a while.
+    /// Returns when the call is over: everybody has left, one of the two people of a direct call
+    /// has left, nobody has come, or nobody has had the right to talk for a while.
     async fn until_over(&self, call: CallId) -> Ending {
         let me = self.core.cluster_port.node();
         let (since, mut talker_seen) = (Instant::now(), Instant::now());
         let mut leads_since = since;
         loop {
             sleep(ROSTER_EVERY).await;
-            // Before the roster, which then has each of these who is still there.
+            // Read these before the roster, so that anybody who is missing from the roster has
+            // really left.
             let known = (self.forwarded.lock().get(&call)).map(|forwarded| {
                 let seats = Vec::from_iter(forwarded.seats.keys().copied());
                 (forwarded.arrived.clone(), seats, forwarded.is_direct())
@@ -204,7 +210,8 @@ impl Calls {
                 return Ending::Everywhere(named);
             }
             if named != me && present.len() == roster.elsewhere.len() && has_waited {
-                // Somebody who has come this moment joins again.
+                // This node has no seats left. Anybody who has joined just now is told to join
+                // again.
                 return Ending::Here(SeatEnd::Moved);
             }
         }
@@ -222,14 +229,16 @@ impl Calls {
             if !is_waiting {
                 return std::future::pending().await;
             }
-            // Before the line, so that no answer in time is missed.
+            // Take the time before reading the call's line, so that an answer that came in time is
+            // not missed.
             let now_ms = cluster_port.wall_ms();
             if now_ms < started_ms + RING_MS {
                 continue;
             }
             let ends_ms = match self.line(call).await {
                 Some(line) if line.answered_ms == 0 => 0,
-                // After a move, the answer is long past, and the other one is coming back.
+                // After a move, the call was answered long ago, and the other person is
+                // reconnecting.
                 line => since_ms.max(line.unwrap_or_default().answered_ms) + ANSWERED_WAIT_MS,
             };
             if now_ms >= ends_ms {
@@ -238,7 +247,8 @@ impl Calls {
         }
     }
 
-    /// `None`: the message is recalled or has expired, or nobody answers.
+    /// Reads the state of the call's message in the chat (its "line") from the home. `None` if the
+    /// message is recalled or has expired, or if the home does not answer.
     async fn line(&self, call: CallId) -> Option<CallValue> {
         let key = RowKey::Reactions(call.seq);
         let read = self.core.cluster_port.row_at_home(call.group, key);
@@ -272,7 +282,8 @@ impl Calls {
         }
     }
 
-    /// The group and the user can have different homes, so neither check waits for the other.
+    /// Checks a seat's credential and membership, and removes the seat if either has ended. The
+    /// checks run concurrently, because the group and the user can have different homes.
     async fn check_seat(&self, call: CallId, group: &GroupValue, seat: u64, holder: &Holder) {
         let credential = async {
             if holder.check_credential(&self.core).await.is_err() {
@@ -292,7 +303,8 @@ impl Calls {
         tokio::join!(biased; credential, member, at_home);
     }
 
-    /// A copy that is cut off still answers, but it hears of no ban.
+    /// Periodically confirms a seat's membership with the group's home. A replica that is cut off
+    /// still answers, but learns of no ban.
     async fn confirm_seat(&self, call: CallId, group: &GroupValue, seat: u64, holder: &Holder) {
         if holder.confirmed.elapsed() < CONFIRM_EVERY {
             return;

@@ -21,7 +21,7 @@ use crate::session::{Greeting, Session};
 use crate::state::Core;
 use crate::stats::Counters;
 
-/// Most activated groups in `Welcome` itself.
+/// Maximum number of activated groups in the `Welcome` frame itself.
 const WELCOME_ACTIVE: usize = 400;
 
 /// Checks the first frame of a stream. A refusal contains the id of the request to reply to,
@@ -52,7 +52,7 @@ pub(super) async fn check(core: &Core, frame: Bytes) -> Result<Greeting, (u64, F
     }
     let (identity, user, access) = authenticate(core, &hello.token).await.map_err(fault)?;
     let quota = open_quota(core, user, &identity).map_err(fault)?;
-    // A new session does not cancel a debt.
+    // A user who is over the quota still has to wait: a new session does not reset it.
     quota
         .wait_for_debt(limits::USER_DEBT / 2)
         .await
@@ -109,7 +109,7 @@ pub(crate) async fn authenticate(
 ) -> Result<(Identity, UserId, Access), Fault> {
     let (identity, mut user) = identify(core, token).await?;
     let mut access = core.check_identity(user, &identity).await;
-    // The cache or the claim may name an erased user. Their `sub` belongs to a new one.
+    // The cache or the claim may name an erased user, whose `sub` now belongs to a new user.
     if matches!(&access, Err(fault) if fault.code == Code::UserDisabled)
         && accounts::signer(token).is_none()
         && erasure::is_outdated(&*core.cluster_port, user).await
@@ -134,7 +134,8 @@ async fn identify(core: &Core, token: &str) -> Result<(Identity, UserId), Fault>
     if identity.visitor.is_some() {
         let mut unique = [0; 11];
         core.cluster_port.random(&mut unique);
-        // No region has this number, so no user has this id.
+        // Visitors get random ids in region 0. No region has this number, so no user has such an
+        // id.
         return Ok((identity, UserId::new(RegionId(0), Slot(0), unique)));
     }
     let user = match core
@@ -147,9 +148,9 @@ async fn identify(core: &Core, token: &str) -> Result<(Identity, UserId), Fault>
     Ok((identity, user))
 }
 
-/// Finds a user whom this node does not know. Without a valid claim it asks the directory, which
-/// may be slow, and costs a commit for a new user. These clients therefore have their own limit,
-/// and do not delay the others.
+/// Finds a user whom this node does not know. Without a valid `folkmoot_user` claim it asks the
+/// directory, which may be slow, and costs a commit for a new user. Such lookups therefore have
+/// their own limit, and do not delay other clients.
 async fn resolve_user(core: &Core, identity: &Identity) -> Result<UserId, Fault> {
     let (realm, subject) = (&identity.realm, &identity.subject);
     if let Some(claim) = &identity.user_claim
@@ -166,7 +167,8 @@ async fn ask_directory(core: &Core, identity: &Identity) -> Result<UserId, Fault
         return Err(core.retry_within(limits::GREETING_WAIT, Code::Busy));
     };
     let port = &core.cluster_port;
-    // Not as old as any: that would keep other new users with such tokens out for ever.
+    // A token without `iat` counts as issued a limited time ago. If it counted as infinitely old,
+    // other new users with such tokens would be locked out for ever.
     let undated_ms = port
         .wall_ms()
         .saturating_sub(limits::erasure::UNDATED_TOKEN_MS);
@@ -255,7 +257,8 @@ impl Session {
                 activated.opening = None;
             }
         }
-        // The compressed size would tell a stranger about drafts, invitations and devices.
+        // Do not compress secrets: the size would tell a stranger about drafts, invitations and
+        // devices.
         let has_secrets = welcome.own.iter().any(|own| !own.groups.is_empty())
             || (welcome.contacts.iter()).any(|list| !list.contacts.is_empty())
             || welcome.keys.iter().any(|keys| keys.devices.is_some());

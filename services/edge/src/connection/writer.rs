@@ -19,7 +19,7 @@ use tokio::time::{Instant, timeout_at};
 use crate::outbound::{Batch, Outbound};
 
 type Stream = Box<dyn FrameSend>;
-/// A write under way. Returns the stream, unless the write has ended it.
+/// A write in progress. It yields the stream, unless the write has ended that stream.
 type Writing = BoxFuture<'static, Result<Option<Stream>>>;
 
 /// Writes until the queue is closed and empty. Returns the main stream if it still works.

@@ -12,7 +12,7 @@ use folkmoot_wire::{UserId, limits};
 use super::Fanout;
 use crate::frames::push;
 
-/// Most contacts in one frame, which then stays far below its largest size.
+/// Maximum number of contacts in one frame, which keeps it far below the size limit.
 const AT_ONCE: usize = 200;
 
 impl Fanout {
@@ -51,7 +51,7 @@ impl Fanout {
     }
 }
 
-/// An invitation that is not over.
+/// Converts an invitation for clients. `None` if it has ended.
 fn invitation(value: &InvitationValue) -> Option<GroupInvitation> {
     (value.until_ms > 0).then(|| GroupInvitation {
         group: value.group.clone(),
@@ -60,7 +60,7 @@ fn invitation(value: &InvitationValue) -> Option<GroupInvitation> {
     })
 }
 
-/// What a user sees of another one.
+/// Describes the contact with `user`, as the owner of the contact row sees it.
 pub(crate) fn contact(user: UserId, value: &ContactValue) -> Contact {
     let theirs = value.theirs.clone().unwrap_or_default();
     let mine = value.mine.clone().unwrap_or_default();

@@ -1,4 +1,4 @@
-//! Encodes new entries and rows, once for all sessions that get the same.
+//! Encodes new entries and rows, once for all sessions that get the same frames.
 
 use std::collections::BTreeMap;
 
@@ -15,8 +15,8 @@ use prost::Message;
 use super::window::{Gathered, is_public};
 use crate::frames::push;
 
-/// Most bytes of entries or rows in one frame, unless a single one is larger. With all other
-/// fields, the frame stays well below the largest allowed size.
+/// Maximum bytes of entries or rows in one frame, unless a single one is larger. With all other
+/// fields, the frame stays well below the size limit.
 const CHUNK_BYTES: usize = limits::PAGE_BYTES;
 
 /// Splits a list into chunks of at most [`CHUNK_BYTES`].
@@ -72,7 +72,7 @@ pub(super) fn deliveries(
         .collect()
 }
 
-/// The changed rows that all members may see. `small`: the group is small.
+/// The changed rows that all members may see, which depends on whether the group is `small`.
 pub(super) fn public_rows(gathered: &Gathered, small: bool) -> Vec<Row> {
     gathered
         .rows
@@ -106,7 +106,7 @@ pub(super) fn row_for_watchers(row: Row) -> Option<Row> {
     })
 }
 
-/// The public rows together with the user's own rows, or `None` if the latter have not
+/// The public rows together with the user's own rows, or `None` if none of the user's own rows has
 /// changed.
 pub(super) fn rows_for(public: &[Row], gathered: &Gathered, user: &UserId) -> Option<Vec<Row>> {
     let own = [
@@ -161,7 +161,7 @@ pub(super) fn rows_changed(group: &GroupId, rows: &[Row]) -> Vec<Bytes> {
         .collect()
 }
 
-/// Clients know a profile only as a document.
+/// Converts a row for clients, which understand a profile only in the form of a document.
 fn row_for_clients(row: &Row) -> Option<Row> {
     let mut row = row.clone();
     if let Some(row::Value::Profile(stored)) = &mut row.value {

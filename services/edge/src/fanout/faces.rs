@@ -1,4 +1,5 @@
-//! Reads the faces that windows wait for, and pushes changed faces to the groups of their users.
+//! Reads the faces (names and pictures) that batching windows wait for, and pushes changed faces to
+//! the groups of their users.
 
 use std::collections::BTreeSet;
 
@@ -43,9 +44,9 @@ impl Fanout {
         }
     }
 
-    /// Keeps a changed face for [`Fanout::push_changed_faces`]. A large group gets only those of
-    /// recent senders, because hardly any client shows the other members. A group that is
-    /// only in lists here can count as small.
+    /// Queues a changed face for [`Fanout::push_changed_faces`]. A large group gets only the faces
+    /// of recent senders, because hardly any client shows the other members. A group that no
+    /// session here has active can count as small.
     pub(crate) fn face_changed(&self, change: &FaceChange) {
         let (Ok(user), Some(person)) = (UserId::from_slice(&change.user), &change.person) else {
             return;
@@ -71,8 +72,8 @@ impl Fanout {
         }
     }
 
-    /// Runs once a second, so that renaming cannot flood a group. A session gets each changed face
-    /// once, however many groups it shares with that user.
+    /// Pushes the changed faces. Runs once a second, so that renaming cannot flood a group. A
+    /// session gets each changed face once, however many groups it shares with that user.
     pub(crate) fn push_changed_faces(&self) {
         let changed = std::mem::take(&mut *self.changed_faces.lock());
         let mut told: HashMap<SessionId, SmallVec<[&Users; 2]>> = HashMap::default();
@@ -85,8 +86,9 @@ impl Fanout {
             let sessions = state.active.len();
             let live = state.active.values().filter(|one| one.is_live());
             let mut recipients: Vec<_> = live.map(|one| &one.recipient).collect();
-            // The list of groups shows the other user of a direct group, and the sender of a last
-            // line. The latter is not worth a push to a crowd.
+            // Passive sessions show faces in their list of groups: the other user of a direct
+            // group, and the sender of a group's last message. The sender's face is not worth a
+            // push to many sessions.
             if group.is_direct() || state.passive.len() <= limits::SMALL_GROUP as usize {
                 recipients.extend(state.passive.values().map(|one| &one.recipient));
             }

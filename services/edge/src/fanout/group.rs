@@ -28,13 +28,13 @@ pub(super) struct PushEffects {
     pub(super) bump: bool,
     /// The users whom the new entries mention.
     pub(super) mentions: Option<Mentions>,
-    /// When the window of the group has to be closed.
+    /// When the group's batching window has to be closed.
     pub(super) deadline: Option<Instant>,
     /// Number of queued frames with entries.
     pub(super) delivered: u64,
-    /// The entries in these frames.
+    /// The entries in the queued frames.
     pub(super) entries: Vec<SealedEntry>,
-    /// The writers of a crowd, which still sleep.
+    /// In a group with many sessions, the writers that have yet to be woken.
     pub(super) turns: Vec<Turn>,
     /// Sessions that have lost access.
     pub(super) revoked: Vec<Subscriber>,
@@ -87,14 +87,15 @@ impl Passive {
         std::mem::take(&mut self.sent_early) < head.seq && self.send(group, head)
     }
 
-    /// A message of this session has moved the cursor. The next regular bump tells it so.
+    /// Records that a message sent by this session has moved the user's cursor. The next regular
+    /// bump tells the session.
     pub(super) fn has_sent(&mut self, count: Option<u64>) {
         self.cursor_count = self.cursor_count.max(count);
         self.sent_early = 0;
     }
 
-    /// The user has read more, or changed a setting. Returns whether the caller has to wake the
-    /// writer.
+    /// Sends a bump because the user has read more, or changed a setting. Returns whether the
+    /// caller has to wake the writer.
     pub(super) fn own_state_changed(
         &mut self,
         group: GroupId,
@@ -108,7 +109,7 @@ impl Passive {
         self.recipient.bumps && self.send(group, head)
     }
 
-    /// Returns false if the number of unread entries is unknown.
+    /// Queues a bump. Returns false if it cannot, because the number of unread entries is unknown.
     fn send(&mut self, group: GroupId, head: &Head) -> bool {
         let Some(count) = self.cursor_count else {
             return false;
@@ -127,11 +128,12 @@ impl Passive {
 #[derive(Default)]
 pub(super) struct GroupState {
     pub(super) active: BTreeMap<SessionId, Subscriber>,
-    /// The sessions that have the group active at all nodes, without the latest small changes.
+    /// The number of sessions on all nodes that have the group active. It is not updated for small
+    /// changes.
     pub(super) viewers: Option<u64>,
     pub(super) passive: BTreeMap<SessionId, Passive>,
     pub(super) head: Option<Head>,
-    /// Keeps `head` up to date, from the first passive session on that gets bumps.
+    /// Keeps `head` up to date. Created for the first passive session that gets bumps.
     pub(super) head_subscription: Option<HeadSubscription>,
     pub(super) members: u32,
     admits_watchers: bool,
@@ -141,7 +143,8 @@ pub(super) struct GroupState {
     /// joined without an entry, and in large groups the reactions to messages and the notes.
     delayed: BTreeMap<Bytes, Row>,
     window: Window,
-    /// Present from the first active session on that takes faces.
+    /// Tracks the senders whose faces (name and picture) go out with their entries. Created for the
+    /// first active session that accepts faces.
     pub(super) senders: Option<Box<Senders>>,
     /// The last seq that was published here, or that is known to be readable.
     entries_to: u64,
@@ -152,7 +155,8 @@ impl GroupState {
         self.active.is_empty() && self.passive.is_empty()
     }
 
-    /// Whether a new head has arrived without its entries while sessions wait for these.
+    /// Whether a new head has arrived without its entries, while active sessions wait for those
+    /// entries.
     pub(super) fn is_behind(&self) -> bool {
         let head = self.head.as_ref().map_or(0, |head| head.seq);
         !self.active.is_empty() && head > self.entries_to
@@ -229,8 +233,8 @@ impl GroupState {
         effects
     }
 
-    /// The changed rows without those that [`Self::push_delayed`] sends later. Without active
-    /// sessions, there are none to push.
+    /// Returns the changed rows to push now, and sets aside those that [`Self::push_delayed`] sends
+    /// later. Without active sessions, it returns none.
     fn rows_to_push(&mut self, rows: &[Row]) -> Vec<Row> {
         let mut pushed = Vec::new();
         for row in rows {
@@ -262,7 +266,7 @@ impl GroupState {
         !self.delayed.is_empty()
     }
 
-    /// Sends the delayed rows, together with everything that was gathered.
+    /// Sends the delayed rows, together with everything that the batching window has gathered.
     pub(super) fn push_delayed(
         &mut self,
         group: GroupId,
@@ -291,7 +295,8 @@ impl GroupState {
         has_changed
     }
 
-    /// Whether the sessions get the number of viewers. It must not point to a single member.
+    /// Whether the sessions get the number of viewers. In a tiny group, it would reveal what a
+    /// single member does.
     pub(super) fn shows_viewers(&self) -> bool {
         self.admits_watchers || self.members > limits::live::TINY_GROUP
     }
@@ -300,8 +305,8 @@ impl GroupState {
         self.members <= limits::SMALL_GROUP
     }
 
-    /// Closes the window at its deadline, unless the window was closed and opened again since
-    /// the timer was set.
+    /// Closes the batching window at its deadline, unless the window was closed and opened again
+    /// since the timer was set.
     pub(super) fn close_window(
         &mut self,
         group: GroupId,
@@ -312,8 +317,8 @@ impl GroupState {
         self.flush_if_due(group, now, options)
     }
 
-    /// The read of a sender's face has ended. A late face takes a window like an entry, so that
-    /// many of them share a frame.
+    /// Handles a finished read of a sender's face. A late face opens a batching window, as an entry
+    /// does, so that many faces share a frame.
     pub(super) fn face_read(
         &mut self,
         group: GroupId,
@@ -377,8 +382,8 @@ impl GroupState {
         check
     }
 
-    /// Queues a frame with tentative entries. A session without room gets the entries when
-    /// they are committed.
+    /// Queues a frame with tentative entries. A session whose queue is full gets the entries only
+    /// when they are committed.
     pub(super) fn push_tentative(&self, group: &GroupId, frame: &Bytes) {
         for subscriber in self.active.values() {
             let recipient = &subscriber.recipient;
@@ -388,7 +393,7 @@ impl GroupState {
         }
     }
 
-    /// Closes the window and sends what was gathered.
+    /// Closes the batching window and sends what it has gathered.
     fn flush(
         &mut self,
         group: GroupId,
@@ -447,8 +452,8 @@ impl GroupState {
     }
 }
 
-/// The member of a row, if the member shows its presence. No client watches a user who has
-/// just joined without an entry.
+/// The user of a member row, if that member shows their presence. `None` for a user who has just
+/// joined without an entry, whom no client watches.
 fn visible(row: &Row) -> Option<UserId> {
     let Some(row::Value::Member(member)) = &row.value else {
         return None;

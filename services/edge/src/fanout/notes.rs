@@ -41,7 +41,8 @@ pub(crate) fn note_state(row: &Row, reader: Option<&GetNote>) -> Option<NoteStat
     })
 }
 
-/// The frame for changed notes. Only the clients that have one of them open ask for its changes.
+/// The frame that announces changed notes, without their changes. Only the clients that have one of
+/// the notes open request those.
 pub(super) fn notes_changed(group: &GroupId, gathered: &Gathered) -> Option<Bytes> {
     let rows = gathered.rows.values();
     let notes: Vec<NoteState> = rows.filter_map(|row| note_state(row, None)).collect();

@@ -12,7 +12,7 @@ use super::Fanout;
 use crate::frames::{keys_changed, push};
 
 impl Fanout {
-    /// Tells the members whose followed threads are among these changed rows.
+    /// Notifies each member whose row of followed threads is among `rows`.
     pub(super) fn update_followed(&self, group: GroupId, rows: &[Row]) {
         for row in rows {
             if let Some(row::Value::Followed(_)) = &row.value
@@ -23,8 +23,8 @@ impl Fanout {
         }
     }
 
-    /// Tells the sessions of a user to ask for their threads in a group again. A session without
-    /// room gets a bump or a gap for the group, and asks then.
+    /// Tells the sessions of a user to request their threads in a group again. A session whose
+    /// queue is full gets a bump or a gap for the group, and requests them then.
     pub(super) fn threads_changed(&self, user: &UserId, group: &GroupId) {
         for recipient in self.sessions_of(user).iter().filter(|one| one.threads) {
             let changed = ThreadsChanged {
@@ -42,7 +42,8 @@ impl Fanout {
                 .own_version
                 .fetch_max(head.version, Ordering::Relaxed);
         }
-        // First, so that a disabled user learns the reason and not only the end of the session.
+        // Handle the person's row first, so that a disabled user learns the reason and not only
+        // that the session has ended.
         for row in &changes.rows {
             if let Some(row::Value::Person(person)) = &row.value {
                 self.faces.update(user, person);

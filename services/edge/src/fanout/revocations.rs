@@ -27,7 +27,7 @@ impl MemberVersion {
         }
     }
 
-    /// The versions of the group's row have the same order.
+    /// The version of the group's row, which is ordered in the same way as those of member rows.
     pub(super) fn of_group(value: &GroupValue) -> Self {
         Self {
             seq: value.seq,
@@ -67,14 +67,14 @@ pub(super) struct Revocations {
     pub(super) revoked: BTreeMap<UserId, Vec<Revocation>>,
     /// The first seq that each new member may see, and the version of the row that says so.
     pub(super) visible_from: BTreeMap<UserId, (u64, MemberVersion)>,
-    /// The versions at which the group admits no watchers.
+    /// The versions of the group's row at which the group admits no watchers.
     pub(super) closed: Vec<MemberVersion>,
 }
 
 impl Revocations {
-    /// Reads a push. An entry that removes a member counts even if the push lacks the
-    /// member's row, because rows may arrive separately. The tombstone of a member row counts
-    /// too: the user is no longer a member.
+    /// Finds the changes of access in a push. An entry that removes a member counts even if the
+    /// push lacks the member's row, because rows may arrive separately. The tombstone of a member
+    /// row counts too: the user is no longer a member.
     pub(super) fn of(entries: &[(u64, SealedEntry)], rows: &[Row], deleted: &[Tombstone]) -> Self {
         let mut all = Self::default();
         for row in deleted {
@@ -108,7 +108,8 @@ impl Revocations {
         all
     }
 
-    /// Reads the same push for a group with watchers. Here too, an entry counts without its row.
+    /// Adds the points in a push at which the group stops admitting watchers. An entry counts even
+    /// if the push lacks the group's row.
     pub(super) fn read_for_watchers(&mut self, entries: &[(u64, SealedEntry)], rows: &[Row]) {
         for (seq, entry) in entries {
             if entry.ends_watching() {
@@ -155,7 +156,8 @@ impl Revocations {
     fn revoke(&mut self, user: UserId, at: MemberVersion, code: Code) {
         without!(CutAtEdge => { return; });
         let known = self.revoked.entry(user).or_default();
-        // An entry comes before its row, so that the code of the entry counts.
+        // Insert after equal versions: an entry is read before its row, and the entry's code takes
+        // precedence.
         let place = known.partition_point(|other| other.at <= at);
         known.insert(place, Revocation { at, code });
     }
@@ -166,8 +168,8 @@ impl Revocations {
         revoked.iter().find(|one| one.ends(member)).copied()
     }
 
-    /// The first revocation for a watcher whom these versions of its own row and of the group's row
-    /// have admitted. The end of an earlier membership is none.
+    /// The first revocation for a watcher who was admitted at these versions of their own member
+    /// row and of the group's row. The end of an earlier membership does not count.
     pub(super) fn first_for_watcher(
         &self,
         user: &UserId,

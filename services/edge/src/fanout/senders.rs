@@ -1,7 +1,8 @@
-//! The senders of the new entries of a large group, whose faces go out with these entries.
+//! Tracks the senders of a large group's new entries, whose faces (name and picture) are sent along
+//! with these entries.
 //!
-//! A session gets a face again with each entry of its user. That costs a few bytes, and the edge need
-//! not remember which session knows whom.
+//! A session gets a face again with each entry of its user. That costs a few bytes, and the edge
+//! need not remember which session knows whom.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -16,11 +17,12 @@ use crate::faces::{Face, Faces, faces_frame, sender_of};
 /// The senders whose faces the sessions of a group are yet to get.
 pub(super) struct Senders {
     faces: Arc<Faces>,
-    /// Another task reads, because the publisher may hold locks that a read needs.
+    /// Asks another task to read a face, because the publisher may hold locks that a read needs.
     reads: mpsc::Sender<(GroupId, UserId)>,
-    /// For the next flush, each with the seq of an entry.
+    /// The senders for the next flush, each with the seq of one of their entries.
     gathered: Vec<(u64, UserId)>,
-    /// Those whose faces are being read, each with the newest entry that has gone out without it.
+    /// The senders whose faces are being read, each with the seq of their newest entry that was
+    /// sent without the face, if any.
     reading: BTreeMap<UserId, Option<u64>>,
 }
 
@@ -51,12 +53,13 @@ impl Senders {
         }
     }
 
-    /// Whether the window waits for a face. A slow read delays only one window.
+    /// Whether the batching window has to wait for a face. A slow read delays only one window.
     pub(super) fn is_waiting(&self) -> bool {
         self.reading.values().any(Option::is_none)
     }
 
-    /// A read has ended. Returns whether it is late, so that its face needs another flush.
+    /// Records that the read of a face has ended. Returns whether it was late, so that the face
+    /// needs another flush.
     pub(super) fn read_ended(&mut self, user: UserId) -> bool {
         let late = self.reading.remove(&user).flatten();
         self.gathered.extend(late.map(|seq| (seq, user)));
@@ -84,12 +87,12 @@ impl Senders {
 
 /// The faces of one flush.
 pub(super) struct SenderFaces {
-    /// Each with the seq of an entry of its user.
+    /// The faces, each with the seq of an entry of its user.
     faces: Vec<(u64, Face)>,
-    /// The lowest and the highest of these seqs.
+    /// The lowest seq in `faces`. `last` is the highest.
     first: u64,
     last: u64,
-    /// Has all of them.
+    /// The encoded frame with all of `faces`.
     frame: Bytes,
 }
 

@@ -29,8 +29,8 @@ impl Fanout {
         self.signals_due.notify_one();
     }
 
-    /// The groups in which sessions have come or gone, each with those that have it active now,
-    /// and the hidden ones among them.
+    /// Takes the groups in which sessions have come or gone. Returns each with the number of
+    /// sessions that have it active now, and the number of hidden ones among them.
     pub(crate) fn take_changed_viewers(&self) -> Vec<(GroupId, u64, u64)> {
         let groups = std::mem::take(&mut *self.changed_viewers.lock());
         let count = |group: GroupId| {
@@ -47,8 +47,9 @@ impl Fanout {
         groups.into_iter().map(count).collect()
     }
 
-    /// Queues one frame for each session, if it has news. The pieces must be sorted by seq. A session
-    /// gets its first number of viewers at once, and later ones only in a round.
+    /// Queues one frame for each session that has something new to receive. `signals.pieces` must
+    /// be sorted by seq. A session gets its first viewer count at once, and later ones only if
+    /// `is_round`.
     pub(crate) fn push_signals(
         &self,
         group: GroupId,
