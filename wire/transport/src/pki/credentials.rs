@@ -1,4 +1,4 @@
-//! What a node shows and trusts in its handshakes with other nodes.
+//! //REMOVE
 
 use std::sync::Arc;
 
