@@ -13,14 +13,14 @@ export function addressOf({ page, group, link, panel, thread, message }: Route):
   return LIST + parts.filter((part) => part !== undefined).join("/");
 }
 
-/** The panels that lead to this one. The user returns there if they came from there. */
+/** Returns the panels from which this panel can be opened. Going back leads to one of them if the user came from it. */
 function parentsOf(panel: string): string[] {
   if (panel.startsWith("note-")) return ["members", "notes"];
   if (panel === "thread") return ["members", "threads"];
   return ["settings", "shared", "invite", "notes", "threads", "pins", "encryption"].includes(panel) ? ["members"] : [];
 }
 
-/** The trail after a move from the end of `before`. */
+/** Returns the trail after navigating to `to` from the last address of `before`. */
 export function trailTo(to: Route, before: Trail): Trail {
   const { group, panel } = to;
   const address = addressOf(to);
@@ -32,7 +32,7 @@ export function trailTo(to: Route, before: Trail): Trail {
 
 export type Step = { readonly back: number } | { readonly replace: Trail } | { readonly push: Trail };
 
-/** The next change that brings the history from the entries `now` to those that are `wanted`. */
+/** Returns the next step that changes the browser's history from `now` to `wanted`, or undefined if they are equal. */
 export function nextStep(now: Trail, wanted: Trail): Step | undefined {
   let shared = 0;
   while (shared < now.length && now[shared] === wanted[shared]) shared++;

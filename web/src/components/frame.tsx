@@ -20,7 +20,10 @@ export interface Place {
 type FrameProps = CommonProps & { children: (place: Place) => ReactNode };
 type OpenGroups = NonNullable<ReturnType<typeof useOpenGroups>>;
 
-/** All components of a client share names and uploads. With the key, nothing of one user stays for the next. */
+/**
+ * One `Chat` for each client, so that its components share names and uploads. `key` is a React key, which discards one
+ * user's state when the next user's client takes over.
+ */
 const chats = new WeakMap<OpenGroups, { chat: Chat; key: number }>();
 let nextKey = 0;
 
@@ -54,7 +57,10 @@ export function Frame(props: FrameProps) {
 
 const WRITING_KEY = /^(.|Enter|Backspace|Delete|Home|End|Arrow\w+|Dead|Process|Unidentified)$/u;
 
-/** The page's shortcuts skip fields by `event.target`, but for our fields they only see the shadow host. */
+/**
+ * Keeps keys typed in our input fields from reaching the host page. Its shortcuts recognize input fields by
+ * `event.target`, but for our fields they see only the shadow host.
+ */
 function keepKeys(event: KeyboardEvent): void {
   const target = event.target as Element;
   const isInField =
@@ -65,7 +71,10 @@ function keepKeys(event: KeyboardEvent): void {
   if (event.key === "Escape") keepInDialog(event);
 }
 
-/** What closes a dialog of ours must not close the page's. In React, even `cancel` and `close` bubble. */
+/**
+ * Stops events from our dialogs, so that they do not close a dialog of the host page too. In React, even `cancel` and
+ * `close` bubble.
+ */
 function keepInDialog(event: SyntheticEvent): void {
   if (event.currentTarget.contains((event.target as Element).closest("dialog"))) event.stopPropagation();
 }

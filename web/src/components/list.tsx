@@ -1,4 +1,4 @@
-/** The inside of `<ConversationList>`. */
+/** The implementation of `<ConversationList>`. */
 import { useChat, useConversations } from "../app/chat.ts";
 import { useEvents } from "../app/hooks.ts";
 import { HostProvider, type Route } from "../app/host.ts";

@@ -6,21 +6,24 @@ import type { CommonProps } from "./props.ts";
 
 type Wish = Pick<CommonProps, "language" | "texts">;
 
-/** One for each component, in the order of mounting. The last one wins. */
+/** The language and texts that each component asks for, in the order of mounting. The last one wins. */
 const wishes = new Set<Wish>();
 let shown: { readonly language?: Wish["language"]; readonly texts: OwnTexts } = { texts: {} };
-/** The values with which each text that is a function was last used. */
+/** The most recent arguments of each text that is a function, by the text's key. */
 const lastValues = new Map<string, never[]>();
 let applied = Promise.resolve();
 
-/** An inline function is a new one at each render, so its words count. */
+/**
+ * Whether `text` equals the text now shown for `key`. Functions are compared by their output, because an inline
+ * function is a new object at each render.
+ */
 function isShown(key: string, text: OwnTexts[string]): boolean {
   const [before, values] = [shown.texts[key], lastValues.get(key)];
   if (typeof text !== "function" || typeof before !== "function") return text === before;
   return values === undefined || text(...values) === before(...values);
 }
 
-/** Stands for the newest function with this key. */
+/** Returns a stable function that calls the newest text function with this key. */
 const newestText =
   (key: string) =>
   (...values: never[]): string => {
@@ -29,7 +32,7 @@ const newestText =
     return typeof text === "function" ? text(...values) : (text ?? "");
   };
 
-/** A change renders all rows of all components again. */
+/** Applies the language and texts only if they have changed, because that renders all rows of all components again. */
 async function applyChanges(): Promise<void> {
   const language = [...wishes].findLast((wish) => wish.language !== undefined)?.language ?? browserLanguage();
   const texts: OwnTexts = Object.assign({}, ...[...wishes].map((wish) => wish.texts));
@@ -44,7 +47,7 @@ async function applyChanges(): Promise<void> {
   await applyPreferences({ language }, Object.fromEntries(lasting));
 }
 
-/** One after the other, so that a language that loads slowly does not replace a later one. */
+/** Queues a call of `applyChanges`, so that a language that loads slowly does not replace one that was chosen later. */
 function applyWishes(): Promise<void> {
   applied = applied.then(applyChanges).catch(reportError);
   return applied;

@@ -3,33 +3,33 @@ import type { AppData, Conversation, Message } from "@folkmoot/client";
 import type { ComponentType, CSSProperties } from "react";
 import type { Texts } from "./texts.ts";
 
-/** What a group's `off` can forbid too. */
+/** The features that a group's `off` setting can also forbid. */
 type GroupFeature = "files" | "notes" | "packets" | "polls" | "scheduling" | "stickers" | "threads" | "timers";
 type PageFeature =
   "events" | "forwarding" | "header" | "members" | "reactions" | "reports" | "search" | "settings" | "voice";
 
-/** `false` hides a feature. Only the server can forbid one. */
+/** Set a feature to `false` to hide it. Only the server can forbid a feature. */
 export type Features = { readonly [Name in GroupFeature | PageFeature]?: boolean | undefined };
 
 export interface RendererProps {
   /** Id of the group. */
   readonly group: string;
-  /** User id; empty if your server has posted the message. Every member can send any kind, with any data. */
+  /** The sender's user id; empty if your server posted the message. Any member can send any kind, with any data. */
   readonly sender: string;
   readonly text: string;
-  /** Empty if the message has none. */
+  /** The message's application data; empty if it has none. */
   readonly data: AppData;
-  /** Undefined while the message is on its way. */
+  /** Undefined while the message is still being sent. */
   readonly message: Message | undefined;
 }
 
-/** By the `kind` of the messages that they draw. */
+/** Your message components, keyed by the `kind` of the messages that they render. */
 export type Renderers = Readonly<Record<string, ComponentType<RendererProps> | undefined>>;
 
 export interface CommonProps {
   /** Default: `system`. */
   readonly theme?: "system" | "light" | "dark" | undefined;
-  /** Counts for all components of the page. Default: that of the browser. */
+  /** Applies to all components on the page. Default: the browser's language. */
   readonly language?: "en" | "zh" | undefined;
   /** Replaces texts, in all components of the page. */
   readonly texts?: Texts | undefined;
@@ -39,16 +39,25 @@ export interface CommonProps {
 }
 
 export interface ConversationProps extends CommonProps {
-  /** Id of the group. Without one, the component shows the text `noneChosen`. */
+  /** Id of the group to show. If undefined, the component shows the text `noneChosen`. */
   readonly group: string | undefined;
-  /** Your components, which stand in the place of the texts of messages. If one throws, the text shows. */
+  /** Your components, which are rendered instead of the texts of messages. If one throws, the text is shown. */
   readonly renderers?: Renderers | undefined;
   readonly features?: Features | undefined;
-  /** For a live chat: it opens at the newest message, and never goes back to what the user has missed. Users can still scroll up. */
+  /**
+   * For a live chat: always opens at the newest message, and never jumps back to messages that the user has missed.
+   * Users can still scroll up.
+   */
   readonly stayAtEnd?: boolean | undefined;
-  /** A user who is no member reads a watchable group, with a button to join it. A visitor's token always only watches. */
+  /**
+   * Lets a non-member read a watchable group, and shows a button to join it. With a visitor's token, the component
+   * always only watches.
+   */
   readonly watch?: boolean | undefined;
-  /** The user has opened another conversation, such as a direct chat. Default: the component shows it, with a way back. */
+  /**
+   * Called when the user opens another conversation, such as a direct chat. Default: the component shows that
+   * conversation, with a way back.
+   */
   readonly onOpen?: ((group: string) => void) | undefined;
   /** Turns an invitation link into an address of your application. Default: users see the bare link. */
   readonly linkAddress?: ((link: string) => string) | undefined;
@@ -58,6 +67,6 @@ export interface ConversationListProps extends CommonProps {
   /** Id of the group to highlight. */
   readonly selected?: string | undefined;
   readonly onOpen: (group: string) => void;
-  /** Chooses the conversations. Default: all but those that the user has hidden and read. */
+  /** Chooses which conversations to list. Default: all except hidden ones that have nothing unread. */
   readonly filter?: ((conversation: Conversation) => unknown) | undefined;
 }

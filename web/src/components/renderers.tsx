@@ -1,4 +1,7 @@
-/** The page's own components for messages. They stand outside the shadow root, where its CSS applies, and show through slots. */
+/**
+ * Renders the host page's own message components. They are mounted outside the shadow root, so that the page's CSS
+ * applies, and are shown through slots.
+ */
 import { Component, type ComponentType, type ReactNode, Suspense, useId } from "react";
 import { createPortal } from "react-dom";
 import type { Body } from "../app/host.ts";
@@ -18,12 +21,15 @@ export const drawWith =
   (renderers: Renderers, outside: Element) =>
   (body: Body, usual: ReactNode): ReactNode => {
     const kind = body.contentKind;
-    // Senders choose the kind, also "constructor".
+    // The sender chooses the kind, so it could be the name of an inherited property, such as "constructor".
     const Renderer = kind && Object.hasOwn(renderers, kind) && renderers[kind];
     return Renderer ? <Guarded Renderer={Renderer} body={body} outside={outside} usual={usual} /> : usual;
   };
 
-/** Shows the text while the renderer loads, and after it has thrown. An edit or another renderer gets a new attempt. */
+/**
+ * Error boundary that shows the message's text while the renderer loads or after it has thrown. It retries when the
+ * message is edited or the renderer changes.
+ */
 class Guarded extends Component<Drawing, { hasFailed: boolean }> {
   override state = { hasFailed: false };
 
@@ -48,7 +54,7 @@ class Guarded extends Component<Drawing, { hasFailed: boolean }> {
 }
 
 function Slotted({ Renderer, body: { group, sender, text, data = NO_DATA, message }, outside }: Drawing) {
-  // A message can be on the screen twice: in the timeline and in its thread.
+  // The slot needs a unique name, because a message can be on the screen twice: in the timeline and in its thread.
   const name = useId();
   const drawn = <Renderer group={group} sender={sender} text={text} data={data} message={message} />;
   return <slot name={name}>{createPortal(<div slot={name}>{drawn}</div>, outside)}</slot>;

@@ -1,2 +1,2 @@
-/** The package's declarations have each key with its type instead: see `text_types.mjs`. */
+/** The published declarations replace this type with one that lists each key and its type: see `text_types.mjs`. */
 export type { OwnTexts as Texts } from "../app/texts/replace.ts";

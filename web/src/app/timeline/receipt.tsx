@@ -8,7 +8,7 @@ import { t } from "../preferences.ts";
 import type { Group } from "../sdk.ts";
 import { receiversOf, useReaders } from "./readers.ts";
 
-/** Bubbles show only the symbol. */
+/** An icon with its label. The bubble layout shows only the icon. */
 export function Status({ icon, label, isGood = false }: { icon: IconName; label: string; isGood?: boolean }) {
   return (
     <span className={isGood ? "status is-good" : "status"} role="img" aria-label={label} title={label}>
@@ -22,7 +22,7 @@ export function Receipt({ group, seq }: { group: Group; seq: number }) {
   useEvents(group, "cursors", "members");
   const { receipts } = useChat();
   const { hasReceipts } = useNames();
-  // Without a connection, the client does not know how far others are.
+  // Keep the last known counts, because a client without a connection does not know what others have received or read.
   const kept = receipts.get(group.id)?.seq === seq ? receipts.get(group.id) : undefined;
   const readers = Math.max(useReaders(group, useMe(), seq), kept?.readers ?? 0);
   const reached = Math.max(group.delivered.size > 0 ? receiversOf(group, seq, true).length : 0, kept?.reached ?? 0);

@@ -1,8 +1,11 @@
-/** Keeps the row to which a jump has led on the screen when the list gets another width, as on a phone that is turned. */
+/** Keeps the row that the user jumped to on the screen when the list's width changes, as when a phone is rotated. */
 import type { Virtualizer } from "@tanstack/react-virtual";
 import { type RefObject, useCallback, useEffect, useRef } from "react";
 
-/** Returns the function that names this row by its index. While it is out of sight, the first row keeps its place. */
+/**
+ * Returns a callback that takes the index of the row to keep on the screen. While that row is out of sight, the first
+ * row keeps its position instead.
+ */
 export function useResize(
   box: RefObject<HTMLElement | null>,
   virtualizer: Virtualizer<HTMLDivElement, Element>,
@@ -14,7 +17,7 @@ export function useResize(
     if (element === null) return;
     let width = element.clientWidth;
     const scrolled = (): void => {
-      // A new width scrolls too.
+      // A change of width also fires a scroll event, which must be ignored.
       if (row.key === undefined || element.clientWidth !== width) return;
       const { startIndex = 0, endIndex = -1 } = virtualizer.range ?? {};
       const at = virtualizer.getVirtualItems().find(({ key }) => key === row.key)?.index ?? -1;

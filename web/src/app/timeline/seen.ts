@@ -2,10 +2,13 @@
 import { type RefObject, useEffect, useRef } from "react";
 import { useChat } from "../chat.ts";
 
-/** A message that was on screen for this time is read. */
+/** A message counts as read after it has been on the screen for this time. */
 const SEEN_MS = 400;
 
-/** On phones, a panel covers the conversation. An open photo does so everywhere, and another page can fold it away. */
+/**
+ * Whether the user cannot see the element. A panel covers the conversation on phones, an open photo covers it on all
+ * devices, and a host page can collapse it.
+ */
 export const isCovered = (element: HTMLElement): boolean =>
   element.closest("[inert]") !== null ||
   element.getClientRects().length === 0 ||
@@ -48,7 +51,7 @@ export function useSeen(
   }, [box, isUnread, pauseMs, glanceMs, state]);
 }
 
-/** Hides the counts of a group from the moment when all is read, for as long as the user watches its end. */
+/** Hides a group's unread counts once everything is read, for as long as the user watches its newest messages. */
 export function useReadLive(
   box: RefObject<HTMLElement | null>,
   group: string,

@@ -1,14 +1,17 @@
-/** Screen readers hear what others write while a list is open. They hear a streamed message once, at its end. */
+/**
+ * Announces other people's new messages to screen readers while a list is open. A streamed message is announced once,
+ * when it is complete.
+ */
 import { useRef } from "react";
 import { useExcerpts } from "../friends/blocked.tsx";
 import { inWords } from "../media/files.ts";
 import { useMe, useSenderNames } from "../names.ts";
 import type { Group, Message } from "../sdk.ts";
 
-/** The newest messages, among which the streamed ones are followed. */
+/** Number of newest messages that are checked for streamed messages in progress. */
 const LOOKED_AT = 200;
 
-/** `isLive`: the list has what was written before it opened. */
+/** The live region for announcements. `isLive` is true once the list has loaded the messages from before it opened. */
 export function Spoken({ group, messages, isLive }: { group: Group; messages: readonly Message[]; isLive: boolean }) {
   const me = useMe();
   const senderName = useSenderNames(group);

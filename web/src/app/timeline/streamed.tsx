@@ -1,4 +1,7 @@
-/** The line below a streamed message: that it is being written, with the button that stops it, or why it is incomplete. */
+/**
+ * The line below a streamed message. It says that the message is being written and offers a stop button, or says why
+ * the message is incomplete.
+ */
 import { type MouseEvent, useState } from "react";
 import { useRole } from "../group/live.ts";
 import { useMe } from "../names.ts";

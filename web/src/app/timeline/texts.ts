@@ -1,4 +1,4 @@
-/** The texts of the timeline's parts that load later. */
+/** Texts for the parts of the timeline that are loaded lazily. */
 import { translated } from "../preferences.ts";
 
 const en = {

@@ -1,4 +1,4 @@
-/** The ways back to an unsent reply. They stay when the first message of its thread is deleted. */
+/** Links back to unsent replies in threads. The links remain when the first message of the thread is deleted. */
 import { useCallback, useSyncExternalStore } from "react";
 import { useChat } from "../chat.ts";
 import { type Draft, draftKey } from "../composer/drafts.ts";
@@ -11,7 +11,7 @@ import { useActions } from "./actions.ts";
 const textOf = (drafts: LocalValues<Draft>, group: Group, root: number): string =>
   drafts.get(draftKey(group, root))?.text?.trim() ?? "";
 
-/** The texts of a group's drafts, by the first message of their thread. */
+/** Returns the texts of a group's thread drafts, keyed by the seq of each thread's first message. */
 export function draftsInThreads(drafts: LocalValues<Draft>, group: Group): ReadonlyMap<number, string> {
   const roots = drafts.keys.map((key) => Number(key.split(" ")[1]));
   return new Map(roots.map((root) => [root, textOf(drafts, group, root)] as const).filter(([, text]) => text !== ""));

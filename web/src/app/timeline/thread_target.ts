@@ -1,4 +1,4 @@
-/** Tells a thread that is about to open, or is open, where to lead the user. */
+/** Tells a thread that is open, or about to open, which reply to show and whether to focus the composer. */
 import { Emitter } from "../sdk.ts";
 
 export interface ThreadTarget {
@@ -13,13 +13,13 @@ export interface ThreadTarget {
 class ThreadTargets extends Emitter<{ change: undefined }> {
   #target: ThreadTarget | undefined;
 
-  /** Call it before you open the thread. */
+  /** Stores the target. Call this before opening the thread. */
   set(target: ThreadTarget): void {
     this.#target = target;
     this.emit("change", undefined);
   }
 
-  /** Returns the target of this thread once. */
+  /** Returns the stored target and clears it, if it belongs to this thread. */
   consume(group: string, root: number): ThreadTarget | undefined {
     const target = this.#target;
     if (target?.group !== group || target.root !== root) return undefined;

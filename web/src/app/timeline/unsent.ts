@@ -1,4 +1,4 @@
-/** What the composer can take back of a message that no server has. */
+/** Returns the fields that the composer can restore from a message that has not reached a server. */
 import type { Waiting } from "../media/uploads.ts";
 import type { Outgoing, Post } from "../sdk.ts";
 
@@ -6,7 +6,10 @@ export function postOf({ text, action, mentions, replyTo, thread, alsoInGroup, k
   return { text, action, mentions, alsoInGroup, keepFor, ...(replyTo && { replyTo }), ...(thread && { thread }) };
 }
 
-/** False also if the composer would send it again without a part, such as its data. */
+/**
+ * Whether an unsent message can go back into the composer. False also if the composer would drop a part of it, such as
+ * its data.
+ */
 export function fitsComposer(unsent: Outgoing | Waiting): boolean {
   if ("post" in unsent) {
     const { poll, attach, kind, data } = unsent.post;

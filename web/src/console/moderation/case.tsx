@@ -17,7 +17,10 @@ import { SweepStatus } from "./sweep.tsx";
 import { TermsCard, USUAL_TERMS } from "./terms.tsx";
 
 const REPORTS: Crumb = [t.pages.reports, addressOf("reports")];
-/** In the case of a group these would seem to mean the group. The page of its owner has them. */
+/**
+ * Decisions that a case about a group hides, because they affect its owner but would seem to affect the group. The
+ * owner's page offers them.
+ */
 const AGAINST_OWNER: readonly Decision[] = ["disable", "remove_all"];
 
 function Comments({ of: { comments, reports } }: { of: CaseDetails }) {
@@ -41,7 +44,7 @@ function Comments({ of: { comments, reports } }: { of: CaseDetails }) {
   );
 }
 
-/** Decisions of other cases have an `id`. */
+/** Lists decisions. Those that belong to other cases have an `id`, and link to their case. */
 function History({ decisions }: { decisions: readonly (Verdict & Partial<EarlierCase>)[] }) {
   return (
     <ul className="case-lines">
@@ -78,7 +81,7 @@ function Place({ of: { group, author } }: { of: CaseDetails }) {
 }
 
 export function CasePage({ id }: { id: string }) {
-  // The audit log records each look, so this page does not refresh itself.
+  // The audit log records each request for a case, so this page does not refresh itself.
   const answer = useAnswer<CaseDetails>(routeOfCase(id), false);
   const [terms, setTerms] = useState(USUAL_TERMS);
   const shown = answer.value;

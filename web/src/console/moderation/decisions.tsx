@@ -14,7 +14,10 @@ import { leaveCase, routeOfCase } from "./round.ts";
 import { useSeen } from "./seen.ts";
 import { requestOf, SweepTerms, spanOf, type TermsProps } from "./terms.tsx";
 
-/** Digits are on every keyboard, and a sentence typed beside its field decides nothing. The worst one stands apart. */
+/**
+ * The keyboard shortcut of each decision. Digits are on every keyboard, and a sentence typed outside its field by
+ * mistake triggers none of them. The most severe decision has a key apart from the others.
+ */
 const KEYS: Record<Decision, string | undefined> = {
   dismiss: "1",
   remove: "2",
@@ -28,7 +31,9 @@ const KEYS: Record<Decision, string | undefined> = {
   unspecified: undefined,
 };
 const SKIP_KEY = "n";
-/** A finger slips easily, so these buttons and their keys ask first. */
+/**
+ * The decisions that ask for confirmation, with their warnings, because a button or key is easily pressed by mistake.
+ */
 const WARNINGS: Partial<Record<Decision, string>> = { remove_all: erasure.sweepHelp, dissolve: groups.dissolveHelp };
 
 function isCommand(event: KeyboardEvent): boolean {
@@ -42,7 +47,7 @@ export function Decisions({ of, terms, onTerms }: TermsProps & { of: CaseDetails
   const [asked, setAsked] = useState<Decision>();
   const { isSeen, startAgain } = useSeen(`${of.version} ${asked}`);
   const offered = (Object.keys(KEYS) as Decision[]).filter((decision) => of.allowed.includes(decision));
-  // Somebody else may have just decided. Overruling them takes a button.
+  // A closed case has no shortcuts: another moderator may have just decided it, and overruling that needs a click.
   const keyOf = (decision: Decision) => (of.open ? KEYS[decision] : undefined);
   const labelOf = (decision: Decision) =>
     decision === "dismiss" && of.open && of.answered ? words.uphold : words.decisions[decision];

@@ -1,4 +1,6 @@
-/** The copies that a case keeps. Texts stay plain, so that a link shows where it leads. */
+/**
+ * Shows the copies of reported content that a case keeps. Texts are not formatted, so that a link's address is visible.
+ */
 import { useState } from "react";
 import type { CaseAttachment, CaseDetails, CaseFile, CaseMessage } from "../answers.ts";
 import { bytes } from "../format.ts";
@@ -115,7 +117,7 @@ export function Evidence({ of: { versions, items, profile, quote } }: { of: Case
 
 export function Context({ of: { context, versions, kind } }: { of: CaseDetails }) {
   if (context.length === 0) return null;
-  // Here the message only marks its place, without showing its pictures a second time.
+  // In this list the reported message only marks its position, so its pictures are not shown a second time.
   const reported = versions.slice(0, 1).map((line) => ({ ...line, files: [] }));
   const lines = [...context, ...reported].sort((a, b) => a.seq - b.seq);
   return (

@@ -15,7 +15,7 @@ function CheckButtons({ check }: { check: CheckSettings | null }) {
   const save = async (form: FormData) => {
     const url = textOf(form, "url");
     const { secret } = await change<ChangedCheck>("/check", {
-      // The node may show the address without its secret parts.
+      // Send the address only if it was edited, because the node may have shown it without its secret parts.
       url: url === check?.url ? undefined : url,
       deadline_ms: Number(textOf(form, "deadline_ms")),
       on_failure: textOf(form, "on_failure"),

@@ -23,7 +23,7 @@ function links(page: "people" | "groups", ids: readonly string[]) {
   );
 }
 
-/** Shows nothing without a hold. With `user`, only the holds that name this person. */
+/** Lists the legal holds, or with `user` only those that name this person. Renders nothing if there are none. */
 export function Holds({ user }: { user?: string }) {
   const { value, error } = useAnswer<HoldList>(useMay()("operate_cluster") ? "/holds" : undefined, false);
   const holds = value?.holds.filter(({ users }) => user === undefined || users.includes(user)) ?? [];

@@ -35,7 +35,7 @@ export function Reasons({ of }: { of: CaseSummary }) {
   );
 }
 
-/** Says what the last key did, and leads back to that case. A note would cover the next one's buttons. */
+/** Shows the last decision, with a link back to its case. A pop-up notice would cover the buttons of the next case. */
 export function LastDecision() {
   const outcome = outcomeBefore();
   if (outcome === undefined) return null;
@@ -69,7 +69,7 @@ const COLUMNS: readonly Column<CaseSummary>[] = [
   { title: words.opened, cell: (one) => <When time={one.opened_ms} /> },
 ];
 
-/** Shows nothing for a person about whom nothing was decided. */
+/** Lists the decided cases about an author. Renders nothing if there are none. */
 export function DecidedCases({ author }: { author: string }) {
   const { value, error } = useAnswer<CaseList>(withQuery("/cases", { author }), false);
   if (!value?.cases.length) return <Failure error={error} />;
@@ -80,7 +80,7 @@ export function DecidedCases({ author }: { author: string }) {
   );
 }
 
-/** With so many open cases in a region, word lists and the check open no more. */
+/** Once a region has this many open cases, word lists and the moderation webhook open no further cases. */
 const RULE_CASES = 5_000;
 
 function Cases({ queue: { cases, open = cases.length, unreached } }: { queue: CaseList }) {

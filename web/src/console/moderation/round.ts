@@ -1,11 +1,11 @@
-/** A moderator's way through the queue, from one case to the next. */
+/** Tracks a moderator's progress through the queue of cases, from one case to the next. */
 import type { CaseList, DecidedCase } from "../answers.ts";
 import { ask, path } from "../api.ts";
 import { addressOf, withQuery } from "../route.ts";
 
-/** Skipped and decided cases. A region that is behind may still list a decided one as open. */
+/** Ids of the cases that were skipped or decided. A lagging region may still list a decided case as open. */
 const passed = new Set<string>();
-/** The last decision, and the address to which it has led. */
+/** The last decision, and the address of the page that was opened after it. */
 let arrival: { address: string; outcome: DecidedCase | undefined } | undefined;
 
 export const beginRound = (): void => passed.clear();
@@ -17,7 +17,10 @@ export function routeOfCase(id: string): string {
   return path`/cases/${group}/${seq}`;
 }
 
-/** Asks the node each time, because other moderators decide too. */
+/**
+ * Returns the id of the oldest open case that is not in `passed`. Asks the node each time, because other moderators
+ * also decide cases.
+ */
 async function oldestWaiting(): Promise<string | undefined> {
   let page: string | undefined;
   do {
@@ -34,7 +37,7 @@ export async function leaveCase(id: string, deciding?: Promise<DecidedCase>): Pr
   const from = location.hash;
   const outcome = await deciding;
   passed.add(id);
-  // The decision holds in any case, and the queue's page says why it cannot be read.
+  // Ignore errors: the decision has taken effect anyway, and the queue's page shows why the queue cannot be read.
   const next = await oldestWaiting().catch(() => undefined);
   if (location.hash !== from) return;
   arrival = { address: addressOf("reports", next), outcome };

@@ -1,14 +1,14 @@
 /** Keeps a key or a tap that was meant for one case from deciding the next. */
 import { useEffect, useState } from "react";
 
-/** Longer than the pause within a double click. */
+/** Minimum time on the screen before a decision is accepted. Longer than the pause within a double click. */
 const LOOK_MS = 600;
-/** A picture that does not arrive must not block its case. */
+/** Timeout for loading pictures, so that one that never arrives does not block its case. */
 const PICTURES_MS = 10_000;
 
 /**
- * Whether `shown` has been on the screen for a moment, with its pictures. `startAgain` is for presses that came too
- * early: some keyboards and remote desktops send a held key as many single presses.
+ * `isSeen` says whether `shown` has been on the screen for a moment, with its pictures. Call `startAgain` to restart
+ * the wait after a press that came too early: some keyboards and remote desktops send a held key as many presses.
  */
 export function useSeen(shown: string): { isSeen: boolean; startAgain: () => void } {
   const [start, setStart] = useState(0);
@@ -19,7 +19,7 @@ export function useSeen(shown: string): { isSeen: boolean; startAgain: () => voi
     const wait = (ms: number) => new Promise((resolve) => setTimeout(resolve, ms));
     const pictures = [...document.querySelectorAll<HTMLImageElement>(".evidence img")];
     void Promise.race([Promise.allSettled(pictures.map((picture) => picture.decode())), wait(PICTURES_MS)])
-      // A hidden page gets no frames.
+      // This waits until the page is visible, because a hidden page gets no animation frames.
       .then(() => new Promise(requestAnimationFrame))
       .then(() => wait(LOOK_MS))
       .then(() => isCurrent && setSeen(look));

@@ -1,4 +1,4 @@
-/** Removes all that a person wrote, or erases the person, and shows how far that is. */
+/** Buttons that remove everything that a person wrote or erase the person, and the progress of that work. */
 import type { NewErasure, NewSweep, PersonName, PersonSweep, Sweep } from "../answers.ts";
 import { change, path, useAnswer } from "../api.ts";
 import { moment } from "../format.ts";

@@ -1,4 +1,4 @@
-/** What goes with a decision: the words for the author, and how long it lasts. */
+/** The options of a decision: the explanation for the author, and how long the decision lasts. */
 import { useRef } from "react";
 import type { Decision, NewDecision } from "../answers.ts";
 import { duration } from "../format.ts";
@@ -12,13 +12,13 @@ const [HOUR, DAY, WEEK] = [3_600, 86_400, 604_800];
 
 export interface Terms {
   reason: string;
-  /** 0: without a limit. */
+  /** The chosen time span for each decision; 0 means no limit. */
   seconds: Partial<Record<Decision, number>>;
   /** "Remove everything" also disables the author. */
   disable: boolean;
-  /** It also dissolves the groups that the author owns. */
+  /** "Remove everything" also dissolves the groups that the author owns. */
   dissolve: boolean;
-  /** The note, sticker and emoji that the message shows go with it. */
+  /** Also delete the note, sticker and emoji that the message shows. */
   items: boolean;
 }
 export const USUAL_TERMS: Terms = {
@@ -43,7 +43,7 @@ const SPANS: Partial<Record<Decision, Spans>> = {
   remove_all: SWEEP_SPANS,
 };
 
-/** The chosen time in words, if the decision has one. */
+/** Returns the label of the chosen time span, if the decision has a time span. */
 export const spanOf = (decision: Decision, terms: Terms): string | undefined =>
   SPANS[decision]?.find(([seconds]) => Number(seconds) === terms.seconds[decision])?.[1];
 
@@ -68,7 +68,7 @@ function Span({ label, decision, terms, onTerms }: TermsProps & { label: string;
   const byPointer = useRef(false);
   const choose = (select: HTMLSelectElement): void => {
     onTerms({ ...terms, seconds: { ...terms.seconds, [decision]: Number(select.value) } });
-    // With the focus here, the key 3 would choose "30 days" instead of deciding.
+    // If this list kept the focus, the key 3 would select "30 days" instead of deciding the case.
     if (byPointer.current) select.blur();
   };
   return (

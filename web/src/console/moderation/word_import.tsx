@@ -1,4 +1,4 @@
-/** Takes words from a file that a spreadsheet has saved. The node reads it, as it does for the command line. */
+/** Imports words from a file saved by a spreadsheet. The node parses the file, as it does for the command line. */
 import { useState } from "react";
 import type { WordFile, WordsOfFile } from "../answers.ts";
 import { ask, useWork } from "../api.ts";
@@ -9,7 +9,9 @@ import { Failure } from "../parts/page.tsx";
 import { filters as words } from "../texts/filters.ts";
 
 const FILE_BYTES_MOST = 1 << 20;
-/** The node's error begins with one of these if the file leaves it open. */
+/**
+ * The hints that the user may have to give. If the node cannot tell one from the file, its error begins with that name.
+ */
 const QUESTIONS = ["column", "encoding"] as const;
 type Hints = Partial<Record<(typeof QUESTIONS)[number], string>>;
 
@@ -43,7 +45,7 @@ export function WordImport({ onWords }: { onWords: (words: string[]) => void }) 
     });
   const choose = (input: HTMLInputElement): void => {
     if (input.files?.[0]) read(input.files[0], {});
-    // The same file can be chosen again after a repair.
+    // Reset the input, so that the user can choose the same file again after fixing it.
     input.value = "";
   };
   return (

@@ -25,7 +25,10 @@ const NEW_LIST: WordList = {
 const TONES = { refuse: "critical", report: "warning", count: "plain", allow: "good" } as const;
 const TYPING_PAUSE_MS = 250;
 
-/** A phrase may contain commas. Cells that are pasted from a spreadsheet have tabs between them. */
+/**
+ * Splits text into distinct entries at line breaks and at tabs, which separate cells pasted from a spreadsheet. Commas
+ * do not split, because a phrase may contain them.
+ */
 const linesOf = (written: string): string[] => [
   ...new Set(
     written

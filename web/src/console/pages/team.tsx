@@ -1,4 +1,6 @@
-/** The team with the groups that colleagues join by themselves, and the kind of a person. */
+/**
+ * The team's settings, including the groups that colleagues join automatically, and the controls for a person's kind.
+ */
 import { useDeferredValue, useState } from "react";
 import type {
   FoundGroups,
@@ -47,7 +49,7 @@ function OpenGroups() {
 function ChangeTeam({ team }: { team: TeamDetails }) {
   const label = team.name === null ? words.turnOn : words.change;
   const save = async (form: FormData): Promise<string> => {
-    // Nobody turns the team on while the list of what becomes visible cannot be shown.
+    // Refuse to turn the team on while the list of groups that would become visible cannot be loaded.
     if (team.name === null) await ask(PREVIEW);
     await change("/team", {
       name: textOf(form, "name"),
@@ -200,7 +202,7 @@ function KindFields({ person: { kind, until_ms: end } }: { person: Person }) {
 export function ChangeKind({ person }: { person: Person }) {
   if (!person.kind) return null;
   const save = async (form: FormData): Promise<string> => {
-    // An empty kind would be the default one, with all its rights.
+    // The kinds have not loaded yet. Sending an empty kind would assign the default kind, with all its rights.
     if (!form.has("kind")) throw new Error(t.loading);
     const end = textOf(form, "end");
     const seconds = end === "" ? undefined : Math.max(0, Math.round((Number(end) - Date.now()) / 1000));

@@ -1,4 +1,4 @@
-/** The texts about word lists, the check and new people. */
+/** The texts about word lists, the moderation webhook ("the check") and the limits for new people. */
 import { text } from "../preferences.ts";
 import { counted } from "./common.ts";
 
