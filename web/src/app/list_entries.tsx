@@ -26,13 +26,16 @@ const LastCall = optionalPart(() => import("./calls/line.tsx"), "LastCall");
 const ENTRY_PX = 68;
 const COMPACT_PX = 32;
 
-/** Fingers need the high rows. */
+/** Whether the list uses compact rows. Never on a phone, because fingers need tall rows. */
 function useCompact(): boolean {
   const isPhone = useMedia(PHONE);
   return usePreferences().isCompact && !isPhone;
 }
 
-/** A direct chat that somebody has only opened stays out of the list, unless the user looks at it or has marked it. */
+/**
+ * Whether a conversation belongs in the list. An empty direct chat that somebody has merely opened does not, unless the
+ * user is viewing it or has marked it.
+ */
 export function isBegun(conversation: Conversation, current: string | undefined): boolean {
   const { group, peer, isEmpty, draft, unsent, pinned, folder } = conversation;
   const isUsed = pinned || (draft ?? unsent ?? folder) !== undefined || isUnread(conversation);
@@ -46,11 +49,11 @@ interface EntriesProps {
   conversations: readonly Conversation[];
   entry: (conversation: Conversation) => ReactNode;
   onKeyDown: (event: KeyboardEvent) => void;
-  /** Stands below the rows. */
+  /** Rendered below the rows. */
   children: ReactNode;
 }
 
-/** Only the rows on screen are elements. */
+/** A virtualized list: only the rows on screen are rendered. */
 export function Entries({ conversations, entry, onKeyDown, children }: EntriesProps) {
   const box = useRef<HTMLDivElement>(null);
   const isCompact = useCompact();
@@ -113,7 +116,7 @@ export function Entry({
   const isSaved = isMarkedAsSaved(conversation);
   const time = last?.time ?? conversation.changedAt;
   const mentions = mentionsIn(conversation);
-  // Such a call counts as a mention, but the row already names it.
+  // A call in a direct chat counts as a mention, but needs no "@" badge, because the row already shows the call.
   const endsWithDirectCall = peer !== undefined && last?.text === CALL_TEXT;
   const unread = unreadIn(conversation);
   const files = uploads.waiting({ id: group });
@@ -122,13 +125,13 @@ export function Entry({
     : (conversation.unsent ?? (files.length > 0 ? "waiting" : undefined));
   const isBlocked = useContact(last?.sender ?? "").blocked && peer === undefined;
   const senderName = useLastSender(last?.sender ?? "", isCurrent) ?? last?.nick ?? "";
-  // The first name leaves room for the text.
+  // Shows only the first name, to leave room for the text.
   const sender = withBotLabel(last?.sender ?? "", senderName.split(" ")[0] ?? "");
   const menu = (event: MouseEvent): void => {
     event.preventDefault();
     onMenu?.(pointOf(event));
   };
-  // Only the app has addresses.
+  // Rows are links only in the app, because embedded components have no URLs.
   const Row = ownsPage ? "a" : "button";
   return (
     <Row

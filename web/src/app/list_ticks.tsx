@@ -9,9 +9,12 @@ import { t } from "./preferences.ts";
 import { type Folkmoot, groupIdBytes } from "./sdk.ts";
 import { receiversOf } from "./timeline/readers.ts";
 
-/** Rows that scroll past are not asked for. */
+/** Delay before a row's first request, so that rows that only scroll past send none. */
 const PAUSE_MS = 400;
-/** No server reports readers in a group that is not open. The row asks again after this time, then ever more rarely. */
+/**
+ * First interval at which a row polls for readers; it then grows. No server reports readers in a group that is not
+ * open.
+ */
 const AGAIN_MS = 30_000;
 
 /** The last message that is known to be read, by the id of the group. */

@@ -1,4 +1,4 @@
-/** A block of code, with colours and a button that copies it. */
+/** A block of code, with syntax highlighting and a copy button. */
 import { type ReactNode, useEffect, useState } from "react";
 import { IconButton } from "./parts/button.tsx";
 import { copy } from "./parts/popover.tsx";

@@ -1,14 +1,20 @@
-/** Colours for code. The grammars are large, so this loads with the first block of code. Its result is never HTML. */
+/**
+ * Syntax highlighting. The grammars are large, so this module loads with the first block of code. It returns React
+ * nodes, never HTML.
+ */
 import { common, createLowlight } from "lowlight";
 import { createElement, Fragment, type ReactNode } from "react";
 
 const lowlight = createLowlight(common);
 type Node = ReturnType<typeof lowlight.highlight>["children"][number];
 
-/** In characters. Longer code would stop the page for a moment; guessing its language takes longer still. */
+/**
+ * Maximum length of highlighted code in characters, with a named or a guessed language. Longer code would freeze the
+ * page for a moment, and guessing takes longer still.
+ */
 const LONGEST = { named: 10_000, guessed: 2_000 };
 const GUESSED = ["javascript", "python", "rust", "go", "java", "sql", "json", "bash", "xml"];
-/** Below this, the text is more likely a log or a list than code. */
+/** Minimum relevance of a guessed language. Below it, the text is more likely a log or a list than code. */
 const RELEVANCE_LEAST = 5;
 
 function elements(nodes: readonly Node[]): ReactNode[] {
@@ -23,7 +29,7 @@ function elements(nodes: readonly Node[]): ReactNode[] {
   });
 }
 
-/** `language` is the word behind the opening marks, or empty. */
+/** Highlights code. `language` is the word after the opening fence, or empty. */
 export function withColors(code: string, language: string): ReactNode {
   const isNamed = language !== "";
   if (code.length > LONGEST[isNamed ? "named" : "guessed"] || (isNamed && !lowlight.registered(language))) return code;

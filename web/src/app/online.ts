@@ -1,7 +1,7 @@
-/** Who is online: one answer for each person, whichever group or list has told it. */
+/** Who is online: one state for each person, merged from all groups and lists that report presence. */
 import { Emitter, type Folkmoot, type Group } from "./sdk.ts";
 
-/** People by the group in which they are watched. Undefined: among friends and colleagues. */
+/** Watched users, by the group in which they are watched. The key `undefined` stands for friends and colleagues. */
 type Watched = ReadonlyMap<Group | undefined, readonly string[]>;
 
 export class Online extends Emitter<{ change: undefined }> {
@@ -16,7 +16,7 @@ export class Online extends Emitter<{ change: undefined }> {
     client.people.contacts.on("change", () => this.changed());
   }
 
-  /** Somebody has come or gone. */
+  /** Recomputes who is online. Call it when somebody has come or gone. */
   changed(): void {
     const groups = [...this.#parts.values()].flatMap((watched) => [...watched.keys()]);
     const inGroups = groups.flatMap((group) => [...(group?.presence.people.keys() ?? [])]);

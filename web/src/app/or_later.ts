@@ -2,10 +2,13 @@ import { tell } from "./parts/toasts.tsx";
 import { reason, t } from "./preferences.ts";
 import type { Folkmoot } from "./sdk.ts";
 
-/** For this time, a user with a connection waits for the answer to a change. */
+/** Maximum time that an online user waits for the response to a change. */
 const ANSWER_MS = 10_000;
 
-/** Waits for a change in the outbox only while an answer can be near. The user learns of a later failure from a toast. */
+/**
+ * Waits for a change in the outbox, but for at most `ANSWER_MS`, and not at all while offline. A later failure is shown
+ * as a toast.
+ */
 export function orLater(client: Folkmoot, done: Promise<unknown>): Promise<unknown> {
   return new Promise((resolve, reject) => {
     const goOn = (): void => {

@@ -1,7 +1,10 @@
-/** How the switch "Encrypted" follows the operator's key `encryption`. */
+/** Derives the state of the switch "Encrypted" from the operator's setting `encryption`. */
 import type { Encryption } from "../sdk.ts";
 
-/** `chosen` is undefined until the user has used the switch. A switch that is on stays visible. */
+/**
+ * Whether the switch is on and visible. `chosen` is undefined until the user has used it. A switch that is on stays
+ * visible.
+ */
 export function switchState(
   mode: Encryption["mode"],
   kind: "direct" | "group",

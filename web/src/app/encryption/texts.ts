@@ -186,7 +186,10 @@ const zh: typeof en = {
 /** The texts in the language of the user. */
 export const words = (): typeof en => translated("encryption", en, zh);
 
-/** For `catch`: if the encryption cannot run, the error says so, and how to get a normal chat. */
+/**
+ * A `catch` handler that rethrows. If the encryption could not load, the new error says so, and how to get an
+ * unencrypted chat.
+ */
 export function explainLoading(error: Error): never {
   throw error.name === "not_loaded" ? new Error(words().cannotLoad) : error;
 }

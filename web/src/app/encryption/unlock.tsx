@@ -1,4 +1,4 @@
-/** The three ways in which a device gets the keys of a user who has some. */
+/** The three ways in which a device gets keys when its user has already set some up. */
 import { useState } from "react";
 import { useLoaded } from "../hooks.ts";
 import { QrCode } from "../invites/qr.tsx";
@@ -17,7 +17,7 @@ interface Props {
   onClose: () => void;
 }
 
-/** Each way ends with the state `ready`. */
+/** The dialog that offers a device link, the recovery key, or new keys. Each way ends in the state `ready`. */
 export function Unlock({ encryption, why, onClose }: Props) {
   const w = ownWords();
   const [way, setWay] = useState<"link" | "key" | "loss" | "new">();

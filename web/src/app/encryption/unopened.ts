@@ -1,10 +1,16 @@
-/** What this device cannot open yet stays unread, also for the user's other devices. */
+/**
+ * Whether this device cannot decrypt a message yet, but may later. Such a message stays unread, also on the user's
+ * other devices.
+ */
 import type { Message } from "../sdk.ts";
 
 const opensLater = ({ unreadable, recalled }: Message): boolean =>
   !recalled && unreadable !== undefined && unreadable.next !== "ask_sender";
 
-/** Whether a read mark behind `read` would pass such a message. The newest one also stands for entries without a row. */
+/**
+ * Whether moving the read cursor beyond `read` would skip a message that can only be decrypted later. The newest
+ * message always counts, because it also stands for entries that the timeline does not show.
+ */
 export function hasUnopened(messages: readonly Message[], read: number): boolean {
   const newest = messages.findLast(({ kind, recalled }) => kind === "message" && !recalled);
   return messages.some((message) => (message.seq > read || message === newest) && opensLater(message));

@@ -6,7 +6,7 @@ import { tell } from "../parts/popover.tsx";
 import { t } from "../preferences.ts";
 import { Code, type Folkmoot, FolkmootError, isEncrypted } from "../sdk.ts";
 
-/** The value would bring the schema of the keys with it. */
+/** Repeats the enum's value, because importing it would pull the schema of the keys into the bundle. */
 const MODE_DIRECT: EncryptionMode.DIRECT = 3;
 /** Longest wait for the list of conversations. */
 const LIST_MS = 10_000;
@@ -26,12 +26,13 @@ export async function openChosenDirect(client: Folkmoot, user: string, encrypted
 }
 
 /**
- * For places without the switch. It opens the chat that the two have, and of two the encrypted one. A new one is
- * encrypted if the server or the place prefers that; if somebody lacks keys then, it tells the user.
+ * Opens a direct chat where the user has no "Encrypted" switch. An existing chat is used, the encrypted one first. A
+ * new one is encrypted if the server or `prefersEncrypted` asks for that; if somebody lacks keys then, the user is told
+ * that it is not.
  */
 export async function openDirect({ client, keys }: Chat, user: string, prefersEncrypted = false): Promise<string> {
   if (keys.isMissing) return openWithoutEncryption(client, user);
-  // What has not loaded yet must not count as "no".
+  // Waits for the encryption and the list, so that "not loaded yet" is not mistaken for "no encrypted chat".
   const encryption = await client.encryption().catch(explainLoading);
   await listLoaded(client);
   const known = client.conversations.list.filter(({ peer }) => peer === user);
@@ -54,7 +55,7 @@ async function openWithoutEncryption(client: Folkmoot, user: string): Promise<st
   return group;
 }
 
-/** A new device has no stored list. */
+/** Waits until the list of conversations has loaded. A new device has no stored list. */
 async function listLoaded({ conversations }: Folkmoot): Promise<void> {
   for (let waited = 0; !conversations.loaded; waited += LIST_PAUSE_MS) {
     if (waited >= LIST_MS) throw new Error(t.needsConnection);

@@ -2,7 +2,7 @@
 import type { Group } from "../sdk.ts";
 import { findMembers, needsSearch } from "./members.ts";
 
-/** The members of a larger group are not read. */
+/** Maximum size of a group whose members are all read. */
 const READ_MOST = 2_000;
 const PAGE = 500;
 
@@ -16,7 +16,7 @@ async function readMembers(group: Group): Promise<void> {
   }
 }
 
-/** Only a read that has failed is repeated. */
+/** Reads the members of a group once. Only a failed read is repeated. */
 export function readMembersOnce(group: Group): Promise<void> {
   const read = reads.get(group) ?? readMembers(group);
   reads.set(group, read);

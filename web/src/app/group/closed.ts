@@ -5,7 +5,7 @@ import { t } from "../preferences.ts";
 import { type Group, Role } from "../sdk.ts";
 import { useRole, useSettings } from "./live.ts";
 
-/** What stands in the place of the composer there. */
+/** The text that replaces the composer if nobody can write in the conversation; otherwise undefined. */
 export function useWhyClosed(group: Group): string | undefined {
   const { names } = useChat();
   const peer = useConversation(group.id)?.peer ?? "";

@@ -1,4 +1,4 @@
-/** Deletes the recent messages of somebody who was banned, and tells the admin how far that got. */
+/** Deletes the recent messages of somebody who was banned, and reports the result to the admin. */
 import type { Chat } from "../chat.ts";
 import { isolated } from "../names.ts";
 import { retract, tell } from "../parts/toasts.tsx";

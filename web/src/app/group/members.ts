@@ -1,18 +1,24 @@
-/** Finds the members of a group. Of a large one, `group.members` has only a few: the others are asked for on demand. */
+/**
+ * Finds the members of a group. For a large group, `group.members` has only a few, and the others are requested on
+ * demand.
+ */
 import { type Entry, type Group, isEncrypted, type Member, type MemberPage, type MemberQuery, Role } from "../sdk.ts";
 import type { HistoryWindow } from "../sdk_extras.ts";
 
-/** The newest entries, among which the writers are looked for. */
+/** Number of newest entries that are scanned for senders. */
 const LOOKED_AT = 1_000;
-/** Members of a group whom the page remembers from searches. */
+/** Maximum number of members from searches that the page caches for each group. */
 const FOUND_MOST = 2_000;
-/** Time after the last key until the server gets the question. */
+/** Delay between the last keystroke and the search request. */
 export const SEARCH_WAIT_MS = 120;
 
-/** The latest one is last. `seq` is that of the group when the page asked. */
+/**
+ * The members that searches have found, by group and user id, the latest last. `seq` is the group's head at the time of
+ * the request.
+ */
 const found = new WeakMap<Group, Map<string, Member & { readonly seq: number }>>();
 
-/** Asks the server. The page then knows these members. */
+/** Searches for members on the server, and caches the results for `knownMembers`. */
 export async function findMembers(group: Group, query: MemberQuery): Promise<MemberPage> {
   const { seq } = group.head;
   const page = await group.findMembers(query);
@@ -28,14 +34,17 @@ export async function findMembers(group: Group, query: MemberQuery): Promise<Mem
 
 const latestEntries = (group: Group): readonly Entry[] => group.entries.slice(-LOOKED_AT);
 
-/** What the timeline of a group shows while the user is far back in the history. */
+/** The part of the history that a group's timeline shows while the user has scrolled far back. */
 export const shownWindows = new WeakMap<Group, HistoryWindow>();
 
-/** The entries whose writers the user has before them. */
+/** The entries that the timeline shows: those of its history window, or else the newest ones. */
 export const shownEntries = (group: Group): readonly Entry[] =>
   shownWindows.get(group)?.messages.map(({ entry }) => entry) ?? latestEntries(group);
 
-/** The nicks of those whom the newest entries show. Undefined: the last one says that they have left, and no later search has found them. */
+/**
+ * The nicks of the users who appear in the newest entries, by user id. Undefined means that a user's last entry says
+ * that they left, and no later search has found them.
+ */
 function nicksInLog(group: Group): Map<string, string | undefined> {
   const nicks = new Map<string, string | undefined>();
   for (const { seq, kind, sender, subject, nick, text, header } of latestEntries(group)) {
@@ -49,7 +58,10 @@ function nicksInLog(group: Group): Map<string, string | undefined> {
   return nicks;
 }
 
-/** The members whom the page knows without a request, by user id: also those who have written, or were found before. */
+/**
+ * The members whom the page knows without a request, by user id, including recent senders and results of earlier
+ * searches.
+ */
 export function knownMembers(group: Group): ReadonlyMap<string, Member> {
   if (group.hasAllMembers) return group.members;
   const known = new Map<string, Member>(found.get(group));
@@ -71,5 +83,8 @@ export function mayBeMember(group: Group, user: string): boolean {
   return !formerMembers(group).has(user);
 }
 
-/** The server must not get what the user types into an encrypted conversation. Those are small. */
+/**
+ * Whether finding a member needs a search on the server. Never in an encrypted conversation: those are small, and the
+ * server must not learn what the user types there.
+ */
 export const needsSearch = (group: Group): boolean => !group.hasAllMembers && !isEncrypted(group.id);

@@ -5,8 +5,8 @@ import { useLoaded } from "../hooks.ts";
 import type { Group, Message } from "../sdk.ts";
 
 /**
- * A key for `useLoaded`. It changes when one of these messages may have: by an edit, a recall, or its end. It also changes
- * with a new connection, unless they are loaded: the entries that the group then reads show each change.
+ * Returns a key for `useLoaded` that changes when one of the messages `seqs` may have been edited, recalled or expired.
+ * It also changes on a reconnect, unless `isLoaded`: then the entries that the group catches up on reveal each change.
  */
 export function useRevision(group: Group, seqs: readonly number[], isLoaded?: RefObject<boolean>): string {
   const { client } = useChat();

@@ -1,11 +1,19 @@
-/** Tells large groups from small ones. In a large one, whatever each viewer asks for is asked for thousands of times. */
+/**
+ * Tells large groups from small ones. In a large group, a request that every viewer makes is sent thousands of times.
+ */
 import type { Group } from "../sdk.ts";
 
-/** With more members, servers send neither read cursors nor typing, but the names and pictures of senders. */
+/**
+ * Maximum number of members of a small group. In larger groups, servers send neither read cursors nor typing signals,
+ * but do send the names and pictures of senders.
+ */
 export const SMALL_GROUP_MOST = 200;
 
 /** False until a server has told the number of members. */
 export const isLarge = (group: Group): boolean => (group.memberCount ?? 0) > SMALL_GROUP_MOST;
 
-/** With room for more members, joins make no entries. Departures do, but alone they would mislead. */
+/**
+ * In a group whose member limit is above this, joins create no entries. Departures do, but showing only those would
+ * mislead.
+ */
 export const SILENT_JOINS_ABOVE = 2_000;

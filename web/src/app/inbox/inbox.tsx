@@ -1,4 +1,7 @@
-/** One place above the list for what concerns the user in all conversations. While it is open, it takes the list's room. */
+/**
+ * The inbox above the list of conversations, which collects what concerns the user in all of them. While open, it
+ * replaces the list.
+ */
 import { Suspense, useState } from "react";
 import { useConversations } from "../chat.ts";
 import { Icon } from "../parts/icon.tsx";

@@ -23,7 +23,7 @@ const SHOWN_AT_ONCE = 50;
 const keyOf = ({ group, seq }: InboxItem): string => `${group} ${seq}`;
 const isCall = ({ message, thread }: InboxItem): boolean => message?.call !== undefined && thread === undefined;
 
-/** What to say about the calls that the user has not answered, by `keyOf`. */
+/** The texts for the calls that the user has not answered, by the `keyOf` their item. */
 function useMissedCalls(items: readonly InboxItem[]): ReadonlyMap<string, string> | undefined {
   const { client } = useChat();
   const calls = items.filter(isCall);
@@ -114,7 +114,7 @@ export function Items() {
 interface ItemProps {
   item: InboxItem;
   conversation: Conversation | undefined;
-  /** What became of the call, if the message is one. */
+  /** The text for the call's outcome, if the message is a call. */
   call: string | undefined;
 }
 
@@ -125,7 +125,7 @@ function Item({ item, conversation, call }: ItemProps) {
   const excerptOf = useExcerpts(group);
   const sender = message?.sender ?? "";
   const name = message === undefined ? t.thread : names.get(sender) || message.nick || t.unknownPerson;
-  // A reply that is also in the group is read there.
+  // A thread reply that was also posted to the group opens in the group's timeline.
   const root = item.thread ?? (message?.alsoInGroup ? undefined : message?.thread);
   const open = (isAnswering: boolean): void => {
     // Without a mention, the thread opens at its first unread reply.

@@ -19,10 +19,13 @@ export function banInWords({ reason: why, until }: Ban): string {
   return why === "" ? ban : `${ban} ${w.banReason(isolated(why))}`;
 }
 
-/** The longest pause between two reads of a ban with an end, and that after the end on this device's clock. */
+/**
+ * Delays before a temporary ban is read again: at most `LONGEST_MS`, and `LATE_MS` once the ban has ended by this
+ * device's clock.
+ */
 const [LONGEST_MS, LATE_MS] = [86_400_000, 30_000];
 
-/** The ban of this user from a group, until it ends. The device keeps the group's name for the head. */
+/** Returns this user's ban from a group, until it ends. Stores the group's name on the device, for the header. */
 export function useBan(group: string, isAsked: boolean): Ban | undefined {
   const { client, departures } = useChat();
   const [turn, setTurn] = useState(0);
@@ -40,13 +43,13 @@ export function useBan(group: string, isAsked: boolean): Ban | undefined {
   return ban;
 }
 
-/** Stands in the place of the composer. */
+/** Replaces the composer when the user is no longer a member, and says why. */
 export function Departure({ group }: { group: string }) {
   const { client } = useChat();
   const { go } = useHost();
   const { may } = useRights();
   const ban = useBan(group, true);
-  // Each request in the group now fails for the reason that stands here.
+  // Suppresses the toasts of requests that now fail because of the ban, which this notice already explains.
   useEffect(() => ban && omit(t.somethingFailed(reason(FolkmootError.of(Code.Banned)))), [ban]);
   // Only a group that the user can enter has a preview.
   const { value: found } = useLoaded(() => client.preview(group), `${group} ${ban === undefined}`);

@@ -6,7 +6,7 @@ import { t } from "../preferences.ts";
 import type { Group } from "../sdk.ts";
 import { words } from "./texts.ts";
 
-/** Stands in the place of the composer. */
+/** Replaces the composer for a watcher, with a button to join. */
 export function JoinBar({ group }: { group: Group }) {
   const { client } = useChat();
   const [isBusy, setBusy] = useState(false);
@@ -27,7 +27,7 @@ export function JoinBar({ group }: { group: Group }) {
   );
 }
 
-/** A visitor has no other way into a group. */
+/** Says that the group cannot be watched. It offers nothing else, because a visitor has no other way into a group. */
 export function NotWatchable() {
   return (
     <div className="empty" role="alert">

@@ -17,13 +17,13 @@ interface MessageLinkProps {
   /** Id of the group of the linked message. */
   group: string;
   seq: number;
-  /** Id of the group in which the link stands. */
+  /** Id of the group whose message contains the link. */
   inside: string;
   /** The plain link, for those who cannot read the message. */
   children: ReactNode;
 }
 
-/** The message as it is now: also after an edit, a recall, or the end of its time. */
+/** Returns the current version of the linked message, following edits, recalls and expiry. */
 function useLinked(id: string, seq: number, isMember: boolean): { group: Group; message: Message } | undefined {
   const chat = useChat();
   useEvents(chat.client, "state");

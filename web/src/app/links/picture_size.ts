@@ -1,4 +1,7 @@
-/** The size of a JPEG, read from its header: a card has its height before the browser has decoded the picture. */
+/**
+ * Reads the size of a JPEG from its header, so that a link preview has its height before the browser has decoded the
+ * picture.
+ */
 export function jpegSize(bytes: Uint8Array): { width: number; height: number } | undefined {
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
   for (let at = 2; at + 9 <= bytes.length && bytes[at] === 0xff; at += 2 + view.getUint16(at + 2)) {

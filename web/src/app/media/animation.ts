@@ -3,7 +3,7 @@ import type { Group } from "../sdk.ts";
 
 const HEADER_BYTES = 21;
 const ANIMATION_FLAG = 0x02;
-/** The page remembers the answers about so many files. */
+/** Maximum number of files whose result is cached. */
 const KNOWN_MOST = 1_000;
 
 const known = new Map<string, boolean>();

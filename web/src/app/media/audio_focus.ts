@@ -1,4 +1,7 @@
-/** A browser has one microphone and one speaker. Whatever begins to use them tells all tabs, also its own. */
+/**
+ * A browser has one microphone and one speaker. Whatever starts to use them announces this to all tabs, including its
+ * own.
+ */
 
 export type AudioUse =
   | { readonly kind: "call"; readonly group: string }
@@ -13,7 +16,7 @@ export function announce(use: AudioUse): void {
   tabs.close();
 }
 
-/** Returns the function that ends this. */
+/** Calls `listener` for each announced use of audio. Returns a function that unsubscribes. */
 export function onAudioUse(listener: (use: AudioUse) => void): () => void {
   const tabs = new BroadcastChannel(CHANNEL);
   tabs.onmessage = ({ data }: MessageEvent<AudioUse>) => listener(data);

@@ -7,7 +7,7 @@ const WAIT_SECONDS = 10;
 interface Props {
   address: string;
   name: string;
-  /** Gets the position in the video, in seconds. */
+  /** Called when the video fails or stalls, with its position in seconds. */
   onFailure(position: number): void;
 }
 

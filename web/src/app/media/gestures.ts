@@ -2,14 +2,14 @@
 import { type KeyboardEvent, type PointerEvent, useEffect, useRef, useState } from "react";
 import { Frame, type Point, type Size, type Zoom } from "./zoom.ts";
 
-/** A pointer that has moved this far is no tap, and has chosen its direction. */
+/** Distance beyond which a pointer's movement is no longer a tap, and its direction is decided. */
 const TAP_PX = 10;
 const DOUBLE_TAP = { ms: 350, px: 40 };
-/** Swipes of this length count. */
+/** Minimum length of a swipe that steps to another picture, and of one that closes the viewer. */
 const SWIPE_PX = { step: 56, close: 96 };
-/** A picture glides on as far as the finger would have come in this time. */
+/** After a drag, the picture glides as far as the finger would have moved in this time. */
 const GLIDE_MS = 240;
-/** A finger that has rested this long gives no push. */
+/** If the finger has rested this long before it lifts, the picture does not glide. */
 const RESTED_MS = 80;
 const KEY_STEP = { px: 120, factor: 1.5 };
 const MIDDLE: Point = { x: 0, y: 0 };
@@ -31,7 +31,7 @@ function pointIn(element: Element, { clientX, clientY }: { clientX: number; clie
   return { x: clientX - left - width / 2, y: clientY - top - height / 2 };
 }
 
-/** Each `object` begins with its own zoom, and again when the user turns the phone. */
+/** Handles the viewer's gestures. The zoom resets when `object` changes, and when the user rotates the phone. */
 export function useGestures(object: string, picture: Size, onStep: (by: number) => void, onClose: () => void) {
   const place = useRef<HTMLDivElement>(null);
   const [size, setSize] = useState<Size>();
@@ -51,7 +51,7 @@ export function useGestures(object: string, picture: Size, onStep: (by: number) 
     if (place.current !== null) watch.observe(place.current);
     return () => watch.disconnect();
   }, []);
-  // React's listener is passive: the browser would zoom the page too.
+  // Adds a native listener, because React's is passive and could not stop the browser from zooming the page too.
   useEffect(() => {
     const element = place.current;
     if (element === null) return;
@@ -59,7 +59,7 @@ export function useGestures(object: string, picture: Size, onStep: (by: number) 
       event.preventDefault();
       const unit = event.deltaMode === WheelEvent.DOM_DELTA_PIXEL ? 1 : 32;
       const [x, y] = [event.deltaX * unit, event.deltaY * unit];
-      // Two fingers that spread on a touchpad arrive as the wheel with Ctrl, in small steps.
+      // A pinch on a touchpad arrives as small wheel events with Ctrl.
       const zooms = event.ctrlKey || event.metaKey;
       if (!zooms && (frame.isTall || Math.abs(x) > Math.abs(y))) update((now) => frame.move(now, -x, -y));
       else
@@ -94,7 +94,10 @@ export function useGestures(object: string, picture: Size, onStep: (by: number) 
     };
     setPull(undefined);
   };
-  /** A swipe leaves the picture only where the picture itself cannot move. */
+  /**
+   * Classifies a drag. It steps to another picture or closes the viewer only if the picture itself cannot move that
+   * way.
+   */
   const kindOf = (x: number, y: number): Drag["kind"] => {
     const room = frame.room(zoom.scale);
     if (room.x > 1) return "move";
@@ -149,7 +152,7 @@ export function useGestures(object: string, picture: Size, onStep: (by: number) 
       if (isSecond) update((last) => frame.toggle(last, point), true);
     }
   };
-  // Not when the finger lifts: the click would then reach what is behind the viewer.
+  // Closes on the click, not when the finger lifts: the click would then reach what is behind the viewer.
   const onClick = (): void => {
     if (drag.current?.kind === "tap" && !drag.current.isOnPicture) onClose();
   };
@@ -180,7 +183,7 @@ export function useGestures(object: string, picture: Size, onStep: (by: number) 
   };
 
   return {
-    /** Undefined until the viewer has a size. */
+    /** The size of the picture at scale 1. Undefined until the viewer has a size. */
     fitted: size && frame.fitted,
     zoom,
     pull,

@@ -1,7 +1,10 @@
-/** Notices the end of a message, also of one that is too far back for the group's view. */
+/** Detects that a message is gone, even one that is too old to be in the group's view. */
 import type { Group } from "../sdk.ts";
 
-/** Calls `listener` when the message is recalled, deleted or expired, or its group is lost, until the result is called. */
+/**
+ * Calls `listener` when the message is recalled, deleted or expired, or the user loses access to its group. Returns a
+ * function that unsubscribes.
+ */
 export function onGone(group: Group, seq: number, listener: () => void): () => void {
   const wasInView = group.view.get(seq) !== undefined;
   let isWatching = true;

@@ -1,13 +1,16 @@
 /** Lets the picture of the viewer grow from its place on the page, and shrink back to it. */
 
-/** The small picture, if the user can see it. The last one is in a panel, which may cover the timeline. */
+/**
+ * The rectangle of the picture's visible thumbnail, if any. Of several it takes the last, which is in a panel that may
+ * cover the timeline.
+ */
 function smallPicture(root: ParentNode, object: string): DOMRect | undefined {
   return [...root.querySelectorAll(`.picture[data-object="${CSS.escape(object)}"]`)]
     .map((element) => element.getBoundingClientRect())
     .findLast(({ width, top, bottom }) => width > 0 && bottom > 0 && top < innerHeight);
 }
 
-/** Resolves when the motion has ended. */
+/** Animates the opening or closing of the viewer. Resolves when the animation has ended. */
 export async function growOrShrink(
   root: ParentNode,
   viewer: HTMLElement,
@@ -27,7 +30,7 @@ export async function growOrShrink(
   const small = smallPicture(root, object);
   let keyframe: Keyframe = { opacity: 0 };
   if (small !== undefined) {
-    // The small picture is cut to fill its box.
+    // The thumbnail is cropped to fill its box.
     const { offsetWidth: width, offsetHeight: height } = figure;
     const scale = Math.max(small.width / width, small.height / height);
     const x = small.left + small.width / 2 - place.left - place.width / 2;

@@ -1,6 +1,6 @@
-/** Makes JPEG photos of HEIC ones: nodes make no preview of that format, and few browsers show it. */
+/** Converts HEIC photos to JPEG, because nodes make no preview of HEIC, and few browsers show it. */
 
-/** Safari on phones has no larger canvas. */
+/** Maximum length of a side, in pixels. Safari on phones allows no larger canvas. */
 const SIDE_MOST = 4_096;
 const QUALITY = 0.9;
 

@@ -1,8 +1,10 @@
-/** Makes a preview of the beginning of a long picture. That of the whole picture is only a few pixels wide. */
+/**
+ * Makes a preview of the beginning of a long picture, because a preview of the whole picture is only a few pixels wide.
+ */
 import type { Attachment, Group } from "../sdk.ts";
 import { sizeInTimeline } from "./pictures.ts";
 
-/** Pixels for each point of the screen. */
+/** Pixels of the preview for each CSS pixel. */
 const DENSITY = 2;
 
 export async function readBeginning({ media }: Group, file: Attachment): Promise<Blob> {

@@ -70,7 +70,7 @@ export function ChosenFiles({
   );
 }
 
-/** What a waiting message has beside its text, and the buttons that stop it or let it pass. */
+/** Shows the attachments of a message that waits for uploads, and the buttons that cancel it or send it now. */
 export function WaitingContent({ group, waiting }: { group: Group; waiting: Waiting }) {
   const { client, uploads } = useChat();
   useEvents(client, "state");
@@ -78,7 +78,7 @@ export function WaitingContent({ group, waiting }: { group: Group; waiting: Wait
   const { files, post, isFailed, uploaded } = waiting;
   const hasUploads = uploads.waiting(group).some((one) => one.files.length > 0);
   const cancel = (): void => {
-    // The cross is about the files: their text is not lost.
+    // Cancelling is meant for the files, so the message's text goes back to the composer.
     if (post.text && !returnToComposer(group, post)) tell(words().noPlaceForText);
     else uploads.discard(waiting);
   };

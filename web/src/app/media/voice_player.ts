@@ -54,7 +54,7 @@ export class VoicePlayer extends Emitter<{ change: undefined }> {
     const audio = this.#audio;
     this.#choose(voice);
     if (this.isPlaying) return audio.pause();
-    // An address ends after some time, so each start gets a current one.
+    // A media URL expires after some time, so each start fetches a current one.
     const address = await voice.group.media.url(voice.file.object);
     if (!this.has(voice)) return;
     if (audio.src !== address) audio.src = address;
@@ -92,7 +92,7 @@ export class VoicePlayer extends Emitter<{ change: undefined }> {
     this.stop();
     const { group, seq = 0 } = voice;
     this.current = voice;
-    // The app looks there for what plays, before it reloads for an update.
+    // Puts the element into the document, where the app looks for playing media before it reloads for an update.
     document.body.append(this.#audio);
     this.#listeners = [
       onAudioUse((use) => {

@@ -5,20 +5,20 @@ export interface Size {
   readonly height: number;
 }
 
-/** Counted from the middle of the viewer. */
+/** A position, measured from the centre of the viewer. */
 export interface Point {
   readonly x: number;
   readonly y: number;
 }
 
-/** The middle of the picture, and its size: at the scale 1, all of it shows. */
+/** The position of the picture's centre, and its scale. At scale 1, the whole picture is visible. */
 export interface Zoom extends Point {
   readonly scale: number;
 }
 
-/** A picture that is so many times higher than wide is read like a page. */
+/** Ratio of height to width from which a picture is scrolled like a page. */
 const TALL = 2.5;
-/** On a large screen, lines that are wider are hard to read. */
+/** Maximum width at which a tall picture opens, because wider lines are hard to read on a large screen. */
 const READING_WIDTH = 900;
 const ENLARGED_MOST = 4;
 
@@ -28,7 +28,7 @@ export class Frame {
   readonly fitted: Size;
   readonly isTall: boolean;
   readonly #place: Size;
-  /** The scale at which the picture has its own size. */
+  /** The scale at which the picture has its original size. */
   readonly #natural: number;
 
   constructor(picture: Size, place: Size) {
@@ -38,7 +38,7 @@ export class Frame {
     this.isTall = picture.height >= TALL * picture.width && picture.height > place.height;
   }
 
-  /** A tall picture fills the width and begins at its top. */
+  /** The zoom with which the picture opens. A tall picture fills the width and starts at its top. */
   get opening(): Zoom {
     const filling = Math.min(this.#natural, Math.min(this.#place.width, READING_WIDTH) / this.fitted.width);
     return this.limit({ scale: this.isTall ? filling : 1, x: 0, y: Infinity });
@@ -50,7 +50,7 @@ export class Frame {
     return { x: half("width"), y: half("height") };
   }
 
-  /** The nearest zoom that leaves no needless gap at an edge. */
+  /** Clamps a zoom to the allowed scales, and so that it leaves no needless gap at an edge. */
   limit({ scale: wanted, x, y }: Zoom): Zoom {
     const scale = Math.min(Math.max(1, wanted), ENLARGED_MOST * this.#natural);
     const room = this.room(scale);
@@ -62,7 +62,7 @@ export class Frame {
     return this.limit({ scale: zoom.scale, x: zoom.x + x, y: zoom.y + y });
   }
 
-  /** What is at `point` stays there. */
+  /** Scales the picture by `factor`, keeping the part under `point` in place. */
   enlarge(zoom: Zoom, factor: number, point: Point): Zoom {
     const { scale } = this.limit({ ...zoom, scale: zoom.scale * factor });
     const grown = scale / zoom.scale;

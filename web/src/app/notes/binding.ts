@@ -3,12 +3,15 @@ import { isolateHistory } from "@codemirror/commands";
 import { ChangeSet, type EditorState, Transaction, type TransactionSpec } from "@codemirror/state";
 import { type Splice, spliceBetween } from "../sdk_extras.ts";
 
-/** The editor would drop a carriage return before a line feed, which would shift all later positions. */
+/**
+ * Replaces carriage returns with spaces. The editor would drop one before a line feed, which would shift all later
+ * positions.
+ */
 export const editorText = (text: string): string => text.replaceAll("\r", " ");
 
 const changeOf = ({ at, deleted, inserted }: Splice) => ({ from: at, to: at + deleted, insert: editorText(inserted) });
 
-/** The halves of a character beyond U+FFFF. */
+/** Match the two UTF-16 surrogates of a character beyond U+FFFF. */
 const HALF = { first: /[\ud800-\udbff]/, second: /[\udc00-\udfff]/ };
 
 /** The user's edits in a transaction, for `Note.edit`. */
@@ -26,7 +29,10 @@ export function ownSplices(transaction: Transaction): Splice[] {
   return splices;
 }
 
-/** The edits of others, which lead to `text`. Undo leaves them alone, and moves the user's own edits around them. */
+/**
+ * Builds the transaction for other users' edits, which result in `text`. Undo skips it, and adjusts the user's own
+ * edits around it.
+ */
 export function remoteEdit(state: EditorState, splices: readonly Splice[], text: string): TransactionSpec {
   let changes = ChangeSet.empty(state.doc.length);
   const add = (splice: Splice): void => {
@@ -38,7 +44,7 @@ export function remoteEdit(state: EditorState, splices: readonly Splice[], text:
   return { changes, annotations: [Transaction.remote.of(true), Transaction.addToHistory.of(false)] };
 }
 
-/** The user's edit that leads to `text`, as one step of undo. */
+/** Builds the transaction with which the user replaces the note's text by `text`, as one undo step. */
 export const replacement = (state: EditorState, text: string): TransactionSpec => ({
   changes: changeOf(spliceBetween(state.doc.toString(), editorText(text))),
   annotations: isolateHistory.of("full"),

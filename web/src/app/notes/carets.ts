@@ -59,7 +59,7 @@ const caretsLayer = layer({
 
 export const othersCarets = [caretsField, caretsLayer];
 
-/** Makes no needless transaction: it could disturb an input method, or a finger that selects. */
+/** Shows these carets. Avoids needless transactions, which could disturb an input method or a selection by touch. */
 export function showCarets(view: EditorView, carets: readonly Caret[]): void {
   const isSame = JSON.stringify(carets) === JSON.stringify(view.state.field(caretsField));
   if (!isSame && !view.compositionStarted) view.dispatch({ effects: setCarets.of(carets) });

@@ -1,4 +1,4 @@
-/** Edits of lists and boxes. */
+/** Editor commands for lists and checkboxes. */
 import { isolateHistory } from "@codemirror/commands";
 import type { ChangeSpec, StateCommand } from "@codemirror/state";
 import { EMPTY_BOX, listItemIn, taskIn } from "./lines.ts";
@@ -46,7 +46,7 @@ export const continueList: StateCommand = ({ state, dispatch }) => {
   if (state.readOnly || !empty || item === undefined || from < line.from + item.textStart) return false;
   const indent = line.text.slice(0, item.indent);
   const isEmpty = line.text.slice(item.textStart).trim() === "";
-  // Before the text of a ticked item, the tick must stay with its text.
+  // If the caret is before the text of a task, the new item goes above it, so that a tick stays with its text.
   const isBeforeText = from === line.from + item.textStart && taskIn(line.text) !== undefined;
   const edit = isEmpty
     ? { changes: { from: line.from, to: line.to } }

@@ -22,7 +22,7 @@ class Box extends WidgetType {
   toDOM(view: EditorView): HTMLElement {
     const frame = Object.assign(document.createElement("span"), { className: "page-box" });
     frame.append(Object.assign(document.createElement("input"), { type: "checkbox", tabIndex: -1 }));
-    // The caret stays where it is, and a phone opens no keyboard.
+    // Keeps the caret where it is, and keeps a phone from opening its keyboard.
     frame.addEventListener("mousedown", (event) => event.preventDefault());
     frame.addEventListener("click", (event) => {
       if (!toggleTask(view.state.doc.lineAt(view.posAtDOM(frame)).number)(view)) event.preventDefault();
@@ -42,7 +42,7 @@ class Box extends WidgetType {
 interface Decorations {
   readonly all: DecorationSet;
   readonly boxes: DecorationSet;
-  /** By the text of their line, so that a key parses only one line. */
+  /** Caches the links by the text of their line, so that a keystroke parses only one line. */
   readonly links: ReadonlyMap<string, readonly Link[]>;
 }
 
@@ -76,7 +76,7 @@ const decorationsField = StateField.define<Decorations>({
   update: (before, transaction) => (transaction.docChanged ? decorate(transaction.state, before) : before),
 });
 
-/** Browsers follow no link in a text that can be edited. */
+/** Opens a link, because browsers do not follow links in editable text. */
 function openLink(href: string): true {
   const isInApp = href.startsWith(`${location.origin}${location.pathname}#/`);
   if (isInApp) location.assign(href);

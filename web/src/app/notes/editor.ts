@@ -10,7 +10,10 @@ import { continueList } from "./commands.ts";
 import { noteDecorations } from "./decorations.ts";
 import { words } from "./texts.ts";
 
-/** How often the editor looks whether a composition has ended. On Android, the page gets no event for that. */
+/**
+ * Interval at which the editor checks whether an input method's composition has ended. On Android, the page gets no
+ * event for that.
+ */
 const COMPOSITION_CHECK_MS = 100;
 
 const readOnlyPart = new Compartment();
@@ -50,7 +53,7 @@ function createView(note: Note, parent: HTMLElement): EditorView {
       othersCarets,
       placeholder(words().placeholder),
       EditorView.lineWrapping,
-      // The defaults are for code.
+      // Overrides CodeMirror's defaults, which are meant for code.
       EditorView.contentAttributes.of({
         "aria-label": words().note,
         tabindex: "0",
@@ -66,21 +69,27 @@ function createView(note: Note, parent: HTMLElement): EditorView {
 }
 
 export interface Editor {
-  /** For the element that contains the editor. It must stay as long as the note, or the undo history ends. */
+  /**
+   * The ref for the element that contains the editor. That element must stay mounted as long as the note is open, or
+   * the undo history is lost.
+   */
   readonly parent: RefObject<HTMLDivElement | null>;
   readonly view: EditorView | undefined;
   readonly canUndo: boolean;
   readonly canRedo: boolean;
 }
 
-/** The component must render again after the events of the note, which must be loaded. */
+/**
+ * Creates the editor for a note, which must already be loaded. The calling component must render again after each event
+ * of the note.
+ */
 export function useEditor(note: Note, carets: readonly Caret[], isReadOnly: boolean): Editor {
   const parent = useRef<HTMLDivElement>(null);
   const [view, setView] = useState<EditorView>();
   useLayoutEffect(() => {
     if (parent.current === null) return;
     const created = createView(note, parent.current);
-    // Not through React: the editor must have the text of the others before the next key.
+    // Bypasses React, because the editor must have the other users' edits before the next keystroke.
     const stop = note.on("text", (splices) => created.dispatch(remoteEdit(created.state, splices, note.text)));
     setView(created);
     return () => {

@@ -1,7 +1,9 @@
 /** What the lines of a note mean. The editor, the reading view and the list share these rules. */
 import type { Splice } from "../sdk_extras.ts";
 
-/** Two members who tick a box at once leave `[xx]`, so a box may hold several signs. */
+/**
+ * Matches a checkbox. It may hold several characters, because two members who tick it at the same time leave `[xx]`.
+ */
 const TASK = /^([ \t]*)((?:[-*+] )?\[)([ xX]{0,16})\] /;
 const LIST_ITEM = /^([ \t]*)(?:([-*+])|(\d{1,2})\.) /;
 const HEADING = /^#{1,6} +/;
@@ -54,7 +56,7 @@ export function linesOf(note: string): Line[] {
   });
 }
 
-/** A line for places that show only text: with a sign for its box, and without the marks of a heading. */
+/** Converts a line to plain text: a checkbox becomes a symbol, and the marks of a heading are removed. */
 export function plainLine(line: string): string {
   const task = taskIn(line);
   if (task === undefined) return line.replace(HEADING, "");
@@ -68,7 +70,7 @@ export type Block = { readonly number: number } & (
   | { readonly kind: "tasks"; readonly lines: TaskLine[] }
 );
 
-/** The parts of the reading view. */
+/** Splits a note into the blocks of the reading view. */
 export function blocksOf(note: string): Block[] {
   const blocks: Block[] = [];
   let isInList = false;

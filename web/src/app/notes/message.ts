@@ -1,10 +1,13 @@
-/** The message that tells a group of a new note. Programs that do not know its kind show its text. */
+/** The kind of the message that announces a new note. Clients that do not know this kind show the message's text. */
 import type { Group, Message } from "../sdk.ts";
 
 export const NOTE_KIND = "folkmoot.note";
 export const NOTE_SIGN = "📝 ";
 
-/** The id of the note of which a message tells. A forwarded or edited one is only a text. */
+/**
+ * The id of the note that a message announces. Undefined for a forwarded or edited announcement, which counts as plain
+ * text.
+ */
 export function noteIdIn(group: Group, { contentKind, data, edited }: Message): string | undefined {
   if (contentKind !== NOTE_KIND || edited !== undefined) return undefined;
   const { group: ofGroup, note } = data ?? {};

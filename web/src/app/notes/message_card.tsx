@@ -1,4 +1,4 @@
-/** A new note in the timeline. It shows the title that the note has now, and opens it. */
+/** The card for a new note in the timeline. It shows the note's current title, and opens the note. */
 import { useEffect } from "react";
 import { useChat } from "../chat.ts";
 import { useEvents } from "../hooks.ts";
@@ -10,7 +10,10 @@ import { NOTE_SIGN } from "./message.ts";
 import { notebookOf } from "./notebook.ts";
 import { words } from "./texts.ts";
 
-/** Cards come and go while the user scrolls, but pushes keep the list of an open group up to date. */
+/**
+ * The groups whose list of notes was already requested. Once is enough, although cards come and go while the user
+ * scrolls: pushes keep an open group's list up to date.
+ */
 const listed = new WeakSet<Group>();
 
 export function NoteCard({ group, id, text }: { group: Group; id: string; text: string }) {

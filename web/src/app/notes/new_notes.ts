@@ -7,10 +7,10 @@ import type { Note } from "../sdk_extras.ts";
 import { plainLine } from "./lines.ts";
 import { NOTE_KIND, NOTE_SIGN } from "./message.ts";
 
-/** As in the list of notes. */
+/** Maximum length of a title, as in the list of notes. */
 const TITLE_MOST = 100;
 
-/** The new notes of which their group has not learnt yet. */
+/** The new notes that have not been announced to their group yet. */
 export const unannounced = new WeakSet<Note>();
 
 function announce(uploads: Uploads, group: Group, note: Note): void {
@@ -19,7 +19,7 @@ function announce(uploads: Uploads, group: Group, note: Note): void {
   uploads.send(group, { text: NOTE_SIGN + title, kind: NOTE_KIND, data: { group: group.id, note: note.id } }, []);
 }
 
-/** The title is finished when the next line begins, or when the user leaves the note. */
+/** Announces a new note once its title is finished: when the next line begins, or when the user leaves the note. */
 export function useAnnouncing(group: Group, note: Note): void {
   const { uploads } = useChat();
   useEffect(() => {

@@ -3,7 +3,7 @@ import { Markdown } from "../markdown.tsx";
 import type { Group } from "../sdk.ts";
 import { blocksOf, type TaskLine } from "./lines.ts";
 
-/** Deeper boxes would leave no room for their text on a phone. */
+/** Maximum indentation of a checkbox, in characters. More would leave no room for its text on a phone. */
 const INDENT_MOST = 12;
 
 interface ReaderProps {

@@ -15,13 +15,13 @@ interface VersionsProps {
 }
 
 export function Versions({ note, onRestore, onClose }: VersionsProps) {
-  // An edit that is still on its way can add a version.
+  // Reloads when the note is saved, because an edit that was still in flight can add a version.
   const { value: versions, error } = useLoaded(() => note.versions(), note.isSaved);
   const help = versions === undefined ? t.loading : versions.length === 0 ? words().noVersions : words().versionsHelp;
   const [chosen, setChosen] = useState<NoteVersion>();
   const currentLines = new Set(note.text.split("\n"));
   const isMissing = (line: string): boolean => line.trim() !== "" && !currentLines.has(line);
-  /** What tells a version from the others: the lines that the note has lost, or else its end. */
+  /** Summarizes a version by its lines that the current note lacks, or else by its last line. */
   const summaryOf = ({ text }: NoteVersion): string => {
     const lines = text.trimEnd().split("\n");
     const missing = lines.filter(isMissing);

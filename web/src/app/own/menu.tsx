@@ -1,4 +1,4 @@
-/** The menu of a conversation, and the question before the user leaves one. */
+/** The menu of a conversation, and the confirmation before the user leaves one. */
 import { useMemo } from "react";
 import { useChat } from "../chat.ts";
 import { isUnread } from "../counts.ts";
@@ -79,7 +79,7 @@ export function ConversationMenu({
   onNotices,
   opened,
 }: {
-  /** The group, if the menu is in its head. */
+  /** The open group, if the menu is shown in its header. */
   opened: Group | undefined;
   onFolder: () => void;
   onReport: (title: string) => void;
@@ -96,12 +96,12 @@ export function ConversationMenu({
   const title = useTitle(conversation);
   const known = opened ?? chat.openGroups.find((one) => one.id === conversation.group);
   const isOn = useFeatures(known);
-  // The head of a phone has no room for its button.
+  // On a phone, the header has no room for the search button.
   const hasSearch = useMedia(PHONE) && opened !== undefined && isOn("search");
   const { group: id, muted, pinned, hidden, peer, markedUnread } = conversation;
   const isOwn = peer === undefined && known?.members.get(chat.me ?? "")?.role === Role.OWNER;
   const mayReport = isOn("reports") && !isOwn && !chat.names.isErased(peer ?? "");
-  // The app has them in its settings.
+  // Only embedded components list the moderators' notices here; the app has them in its settings.
   const listsNotices = !ownsPage && isOn("reports") && chat.client.reports.notices.length > 0;
   const set = (own: Parameters<Group["setOwn"]>[0]) => () => attempt(async () => (await chat.ready(id)).setOwn(own));
   return (

@@ -5,7 +5,7 @@ import { useEvents } from "../hooks.ts";
 import type { Group, Message } from "../sdk.ts";
 
 const PAGE = 100;
-/** Replies that are loaded at once to reach a reply. Pages from the archive can be short. */
+/** Maximum number of replies that are loaded in one go to reach a given reply. Pages from the archive can be short. */
 const REPLIES_MOST = 5_000;
 const RETRY_MS = 3_000;
 
@@ -23,7 +23,7 @@ export interface Replies {
   readonly replies: readonly Message[];
   /** `replies` begins with the first reply. */
   readonly isComplete: boolean;
-  /** More is on its way. */
+  /** More replies are being loaded. */
   readonly isLoading: boolean;
   /** Whether `replies` has all from this seq on. */
   readonly reaches: (seq: number) => boolean;
