@@ -112,7 +112,8 @@ impl SignIn {
         let found = self.find_or_admit(&identity, link, person.needs_invitation(provider));
         let (user, account, joined) = found.await?;
         let now_ms = self.cluster_port.wall_ms();
-        // That refusal comes last, because the owner must see who waits.
+        // A person who waits for an owner is refused only at the end, after their details are
+        // stored, because the owner must see who waits.
         let waits = waits_for_owner(&account.person, now_ms);
         if !waits {
             let placement = self.cluster_port.placement();
@@ -126,7 +127,8 @@ impl SignIn {
             self.change(user, Change::DescribeIdentity(identity))
                 .await?;
         }
-        // A person with a sign-in name has entered their name here.
+        // Takes the name from the provider only without a sign-in name: a person who has one has
+        // entered their name here.
         if account.credentials.name.is_empty() {
             self.name_person(user, account.person, &nick).await?;
         }
@@ -140,7 +142,7 @@ impl SignIn {
         Ok((user, is_new, joined))
     }
 
-    /// A person gets no new account while one that they had is disabled.
+    /// Refuses a person without an account if one of their former accounts is disabled.
     async fn check_former_accounts(
         &self,
         provider: &Provider,
@@ -167,7 +169,8 @@ impl SignIn {
         Ok(())
     }
 
-    /// After the choice of another claim, a person keeps the account that their `sub` had.
+    /// After the settings have switched from `sub` to another subject claim, links the person's new
+    /// identity to the account that their `sub` had.
     async fn adopt_by_sub(&self, provider: &Provider, person: &Person) -> Result<(), Refusal> {
         let (port, former) = (&*self.cluster_port, provider.subs_realm.as_str());
         let identity = identity_of(provider, person);
@@ -187,32 +190,35 @@ impl SignIn {
         Ok(())
     }
 
-    /// Gives an account an identity that no other account has.
+    /// Attaches an identity to an account. Fails if another account has that identity.
     pub(crate) async fn link(&self, user: UserId, identity: ProviderIdentity) -> Result<(), Fault> {
         let port = &*self.cluster_port;
         let (realm, sub) = (identity.realm.clone(), identity.sub.clone());
-        // An account that is full of former entries still finds its own, once it has the identity.
+        // `too_large` means too many former directory entries. It is ignored, because the account's
+        // own entry is found once the account has the identity.
         match provider_people::find(port, &realm, &sub).await {
             Ok(Some(other)) if other != user => return Err(taken()),
             Ok(Some(_)) => return self.change(user, Change::AttachIdentity(identity)).await,
             Err(fault) if fault.code != Code::TooLarge => return Err(fault),
             _ => {}
         }
-        // The account comes first: an entry whose account lacks the identity counts as given up.
+        // The account changes before the directory, because a directory entry whose account lacks
+        // the identity counts as abandoned.
         let undo = Change::DetachIdentity(DetachIdentity {
             realms: vec![realm.clone()],
             provider: identity.provider.clone(),
         });
         self.change(user, Change::AttachIdentity(identity)).await?;
         let entered = self.enter_identity(user, &realm, &sub).await;
-        // Without the entry the provider would show as attached, but lead to another account.
+        // Undoes the change: without the directory entry, the provider would show as attached but
+        // lead to another account.
         if entered.is_err() {
             self.change(user, undo).await?;
         }
         entered
     }
 
-    /// Lets the directory lead from an identity to the account that has got it.
+    /// Adds the directory entry that maps an identity to the account that has it.
     async fn enter_identity(&self, user: UserId, realm: &str, sub: &str) -> Result<(), Fault> {
         let port = &*self.cluster_port;
         let entry = holder(port, realm, sub).await?;
@@ -239,14 +245,16 @@ impl SignIn {
             provider,
         );
         self.link(user, nameless(provider, sub)).await?;
-        // The session that attached the former person has their refresh token.
+        // Ends the sessions, because the one that attached the previous person holds that person's
+        // refresh token.
         if held.is_some_and(|held| held.sub != sub) {
             self.end_sessions_at(user, provider).await?;
         }
         if provider.subs_realm.is_empty() {
             return Ok(());
         }
-        // The former `sub` would lead another person to this account.
+        // Detaches the identity from before the change of the subject claim, whose `sub` would lead
+        // another person to this account.
         let former = Change::DetachIdentity(DetachIdentity {
             realms: vec![provider.subs_realm.clone()],
             provider: provider.name.clone(),
@@ -254,7 +262,8 @@ impl SignIn {
         self.change(user, former).await
     }
 
-    /// Checks that an account may lose its person at a provider, who could then be given another one.
+    /// Checks that an account's identity at a provider may be detached. The person could then get
+    /// another account, so this is refused for a disabled one.
     ///
     /// # Errors
     /// `invalid` if the account is disabled, or when its home is unreachable.
@@ -274,10 +283,11 @@ impl SignIn {
         Ok(())
     }
 
-    /// Takes a provider from an account, and ends the sessions about which it has decided.
+    /// Detaches a provider from an account, and ends the sessions that depend on that provider.
     ///
     /// # Errors
-    /// `target_not_found` if the account does not have it, or when its home is unreachable.
+    /// `target_not_found` if the provider is not attached, or when the account's home is
+    /// unreachable.
     pub async fn detach(&self, user: UserId, provider: &Provider) -> Result<(), Fault> {
         let credentials = self.account(user, Source::Home).await?.credentials;
         if !is_attached(&credentials, provider) {

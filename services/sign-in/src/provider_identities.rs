@@ -9,7 +9,7 @@ pub(crate) fn realms(provider: &Provider) -> impl Iterator<Item = &str> {
     both.into_iter().filter(|realm| !realm.is_empty())
 }
 
-/// Who the person of an account is at a provider, if they can sign in there.
+/// The account's identity at a provider, if it has one that is not paused.
 #[must_use]
 pub fn identity_at(
     credentials: &CredentialsValue,
@@ -19,15 +19,16 @@ pub fn identity_at(
     all.find(|held| !held.paused)
 }
 
-/// Whether the user is an owner by the choice of an owner, and not only by a provider's group.
+/// Whether the user was explicitly made an owner, and does not have the role only through a
+/// provider's group.
 pub(crate) fn is_named_owner(state: &MetaState, user: UserId) -> bool {
     let mut records = state.roles.iter();
     records.any(|held| held.user == user.to_bytes() && providers::given_role(held) == "owner")
 }
 
-/// Whether only a provider signs this account in. Named owners keep their password, because somebody
-/// must be able to repair a provider. A removed provider still counts: otherwise the passwords of its
-/// leavers would work again.
+/// Whether this account can sign in only through a provider. Explicitly named owners keep their
+/// password, because somebody must be able to repair a provider. A removed provider still counts:
+/// otherwise the passwords of people who have left it would work again.
 pub(crate) fn needs_provider(
     state: &MetaState,
     user: UserId,

@@ -1,5 +1,6 @@
-//! The first sign-in of a person at a provider. Their account has no more rights than the link that
-//! has led them here, and deleting an account is no way out of its kind, its end or its bans.
+//! The first sign-in of a person at a provider. Their account gets no more rights than their
+//! invitation link gives, and deleting an account does not let them escape its kind, its expiry or
+//! its bans.
 
 use folkmoot_actions::access::{Credential, is_lost, judge, return_after_loss};
 use folkmoot_actions::kinds;
@@ -13,24 +14,24 @@ use crate::oidc::OidcError;
 use crate::refusal::Refusal;
 use crate::state::{Account, SignIn, Source};
 
-/// The group of the link with which a sign-in has created an account.
+/// The group that a new account has joined through its invitation link.
 #[derive(Debug, Clone, Copy)]
 pub struct Joined {
     pub group: GroupId,
-    /// The person waits for an admin of the group.
+    /// Whether the person still waits for an admin of the group to approve the join.
     pub asked: bool,
 }
 
-/// Whether only an owner's choice of a kind lets this person in.
+/// Whether this person is kept out until an owner chooses a kind for them.
 pub(crate) fn waits_for_owner(person: &PersonValue, now_ms: u64) -> bool {
     let has_access = |at_ms| judge(Credential::Standing, person, at_ms).is_ok();
-    // Nobody's time has ended at 0, so only a disabled person lacks access then.
+    // No account has expired at the time 0, so only a disabled person lacks access then.
     person.kind == kinds::APPLICANT && has_access(0) && !has_access(now_ms)
 }
 
 impl SignIn {
-    /// Finds or creates the account of an identity. Returns it without the credentials that it has
-    /// just got. `link` and `needs_invitation` count only for a new account.
+    /// Finds or creates the account of an identity. A new account is returned as it was before it
+    /// got its credentials. `link` and `needs_invitation` matter only for a new account.
     pub(crate) async fn find_or_admit(
         &self,
         identity: &ProviderIdentity,
@@ -52,7 +53,8 @@ impl SignIn {
             Some(link) => self.link_for_account(link, entry.user.is_some()).await?,
             None => None,
         };
-        // Somebody whom the provider admits uses a link only if it gives less than the provider does.
+        // Somebody who needs no invitation uses the link only if it restricts the account: by a
+        // kind, an expiry or an approval.
         let invitation = invitation.filter(|link| {
             needs_invitation || !link.kind.is_empty() || link.until_ms > 0 || link.approval
         });
@@ -73,7 +75,8 @@ impl SignIn {
         }
         let waits = waits_for_owner(&account.person, u64::MAX);
         let mut joined = None;
-        // Anybody who has a link for guests can also use it with a password.
+        // A link for guests works even for a person who waits for an owner, because anybody who has
+        // it could also use it with a password.
         if let Some(invitation) = invitation.filter(|link| !waits || link.kind == kinds::GUEST) {
             let asked = self.follow(&invitation, user, &identity.name).await?;
             let group = invitation.group;
@@ -84,7 +87,7 @@ impl SignIn {
         Ok((user, account, joined))
     }
 
-    /// Gives a user the account of the person whom a provider calls `sub`.
+    /// Creates the account of `user` for the person whom a provider calls `sub`.
     pub(crate) async fn create_for_identity(
         &self,
         user: UserId,
@@ -99,8 +102,9 @@ impl SignIn {
         self.change(user, create).await
     }
 
-    /// The link, if it can create an account. One that has ended is refused, because it
-    /// may have been for guests. `has_tried`: an earlier attempt may have taken its last use.
+    /// Returns the invitation of a link, or `None` if the link does not create accounts. A link
+    /// that has ended is refused, because it may have been for guests. `has_tried` also accepts a
+    /// used-up link, whose last use an earlier attempt may have taken.
     async fn link_for_account(
         &self,
         link: &str,
@@ -125,15 +129,17 @@ impl SignIn {
             Err(fault) if fault.code == Code::TokenExpired => {}
             resolved => return self.when_ready(resolved?).await,
         }
-        // The entry comes last: after an interruption, it must not lead to a user without a kind.
-        // No other realm begins like this one.
+        // The real directory entry is made last, so that after an interruption it does not lead to
+        // a user without a kind. Until then, the user is kept in a realm whose prefix no other
+        // realm has.
         let returning = format!("\0returning {realm}");
         let user = self.resolve(&returning, subject).await?;
-        // A second erasure may not have deleted this entry yet. The link would outlast it.
+        // A second erasure may not have deleted this entry yet, and a new directory entry for the
+        // user would outlast that erasure.
         if self.account(user, Source::Home).await?.person.erased_ms > 0 {
             return Err(Code::UserDisabled.into());
         }
-        // The end keeps the person out, also in a cluster without kinds.
+        // An expiry time of now keeps the person out, even in a cluster without kinds.
         let op = command::Op::SetKind(SetKind {
             hlc: port.stamp()?.as_u64(),
             kind: Some(kinds::APPLICANT.to_owned()),

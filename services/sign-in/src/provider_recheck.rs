@@ -12,13 +12,15 @@ use crate::oidc::{Groups, Oidc, OidcError, Standing, client_of};
 use crate::provider_identities::{identity_at, is_named_owner};
 use crate::state::{SignIn, Source};
 
-/// Pauses between the attempts to store a new refresh token, in seconds. Its loss signs the person out.
+/// Pauses between the attempts to store a new refresh token, in seconds. Losing the token signs the
+/// person out.
 const RETURN_PAUSES: [u64; 5] = [1, 2, 5, 10, 20];
-/// How long a person stays signed in without the word of their provider, if it fails for everybody,
-/// or if no owner has prepared it for rechecks and it gives no token.
+/// How long a person stays signed in without a confirmation by their provider, in milliseconds.
+/// Applies if the provider fails for everybody, or if it gives no refresh token and no owner has
+/// set it up for rechecks.
 const UNCHECKED_MS: u64 = 7 * 24 * 3600 * 1000;
 
-/// What asking again about a person has brought.
+/// The result of asking a provider again about one person.
 #[derive(Debug, Default)]
 pub struct Recheck {
     /// Number of sessions that have ended.
@@ -29,7 +31,7 @@ pub struct Recheck {
     pub all_groups: Option<Groups>,
 }
 
-/// What all rechecks of one round go by. Times are in milliseconds since 1970.
+/// The inputs that all rechecks of one round share. Times are in milliseconds since 1970.
 #[derive(Debug, Clone, Copy)]
 pub struct Round {
     /// When an upgrade turned rechecks on by default.
@@ -38,7 +40,7 @@ pub struct Round {
     pub confirmed_ms: u64,
 }
 
-/// What the tokens of one person have shown.
+/// The combined answers of a provider for all refresh tokens of one person.
 #[derive(Default)]
 struct Answers {
     /// The provider has recently confirmed a session, or another node is asking it.
@@ -48,13 +50,14 @@ struct Answers {
     has_failed: bool,
     /// The sessions that the provider has ended.
     ended: Vec<u64>,
-    /// As in [`Recheck`].
+    /// The person's groups that have a role, as in [`Recheck::groups`]; `None`: nothing new is
+    /// known.
     groups: Option<Vec<String>>,
     all_groups: Option<Groups>,
 }
 
-/// How often a node must call [`SignIn::recheck`] for everybody, in milliseconds. A session is due
-/// after two such rounds, which leaves one more for a failed attempt.
+/// The interval at which a node must call [`SignIn::recheck`] for everybody, in milliseconds. A
+/// session is due after two such rounds, which leaves one more for a failed attempt.
 #[must_use]
 pub fn round_ms(provider: &Provider) -> u64 {
     u64::from(providers::recheck_seconds(provider)) * 1000 / 4
@@ -70,9 +73,10 @@ fn is_due(session: &AccountSession, provider: &Provider, now_ms: u64) -> bool {
     checked_ms(session) + 2 * round_ms(provider) <= now_ms
 }
 
-/// The sessions that end when none of a person has a token, and whether the role from their groups
-/// ends too: nothing could tell any longer that they have lost a group. `is_refused`: the provider
-/// has just refused the person or their last token. `upgraded_ms`: as in [`Round`].
+/// For a person without a working refresh token, returns the sessions that end, and whether the
+/// role from their groups ends too, because the loss of a group could no longer be noticed.
+/// `is_refused` says that the provider has just refused the person or their last token.
+/// `upgraded_ms` is when an upgrade turned rechecks on by default.
 fn ending_without_token(
     sessions: &[AccountSession],
     provider: &Provider,
@@ -102,7 +106,8 @@ fn is_overdue(sessions: &[AccountSession], provider: &Provider, now_ms: u64) -> 
         .all(|held| checked_ms(held) + limit_ms <= now_ms)
 }
 
-/// The token of a session, if the provider can still take it.
+/// The grant with a session's refresh token, if the session is still running and the token belongs
+/// to the provider's current issuer and client.
 fn usable<'a>(
     session: &'a AccountSession,
     provider: &Provider,
@@ -115,7 +120,7 @@ fn usable<'a>(
 }
 
 impl SignIn {
-    /// The sessions of a user about which a provider decides: those that began there, and once the
+    /// The sessions of a user that depend on a provider: those that began there and, once the
     /// account has that provider, those that began with a password or a passkey.
     pub(crate) async fn sessions_at(
         &self,
@@ -133,7 +138,7 @@ impl SignIn {
         Ok(all)
     }
 
-    /// Ends all sessions of a user about which a provider decides. Returns their number.
+    /// Ends all sessions of a user that depend on a provider. Returns their number.
     ///
     /// # Errors
     /// When the home of the user is unreachable.
@@ -239,7 +244,8 @@ impl SignIn {
         Ok(answers)
     }
 
-    /// `None`: another node asks the provider.
+    /// Claims the refresh token of a session, asks the provider with it, and stores the new token.
+    /// Returns `None` if another node has claimed the token.
     async fn ask(
         &self,
         oidc: &Oidc,

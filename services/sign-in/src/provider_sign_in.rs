@@ -27,10 +27,11 @@ use crate::state::{SignIn, Source};
 /// must not get a lasting way in.
 const RECENT_MS: u64 = 10 * 60_000;
 const PURPOSE: &str = "provider";
-/// The purpose of a `state` that contains the address of the second step of a sign-in.
+/// The purpose with which a `state` is sealed that contains the URL of the second step of a
+/// sign-in.
 const SECOND_STEP: &str = "second step at a provider";
 
-/// The purpose of a sign-in at a provider that this session wants to attach.
+/// The purpose with which a pending sign-in is sealed when this session wants to attach a provider.
 fn for_attaching(signed: &Signed) -> String {
     format!("attach provider {} {}", signed.user, signed.session.id)
 }
@@ -39,23 +40,23 @@ fn for_attaching(signed: &Signed) -> String {
 #[derive(Serialize)]
 pub struct Departure {
     pub url: String,
-    /// The page keeps this until the person returns.
+    /// The signed state of the sign-in, which the page keeps until the person returns.
     pub pending: String,
 }
 
-/// What a page has when the person has returned.
+/// What a page sends to the node when the person has returned from the provider.
 #[derive(Deserialize)]
 pub struct Arrival {
-    /// [`Departure::pending`].
+    /// The value of [`Departure::pending`] that the page has kept.
     pub pending: String,
-    /// The result of [`Arrival::answer_of`].
+    /// The provider's answer, as [`Arrival::answer_of`] has encoded it.
     pub answer: String,
-    /// The link into a group that the page has in its address.
+    /// The invitation link in the page's URL, if any.
     pub link: Option<String>,
 }
 
 impl Arrival {
-    /// The answer of a provider as one word, which fits into an address.
+    /// Encodes a provider's answer as one URL-safe string.
     #[must_use]
     pub fn answer_of(callback: &Callback) -> String {
         URL_SAFE_NO_PAD.encode(serde_json::json!(callback).to_string())
@@ -69,14 +70,14 @@ pub struct Vouched {
     pub person: Person,
     /// The page that ends the session at the provider, if it has one.
     pub sign_out_url: Option<String>,
-    /// This sign-in has created the account.
+    /// Whether this sign-in has created the account.
     pub is_new: bool,
     pub joined: Option<Joined>,
     grant: Option<ProviderGrant>,
 }
 
 impl Vouched {
-    /// What a session needs to begin.
+    /// The proof with which a session for this person begins.
     #[must_use]
     pub fn proof(&self) -> Proof {
         Proof::Provider {
@@ -143,7 +144,8 @@ impl SignIn {
         self.leave(oidc, &for_attaching(signed), &pending).await
     }
 
-    /// A leaver must not return through a further provider that they have attached themselves.
+    /// Refuses to attach a provider if another one already rechecks this account. Otherwise a
+    /// person who has left that one could return through a provider that they attached themselves.
     fn check_may_attach(&self, credentials: &CredentialsValue, name: &str) -> Result<(), Refusal> {
         let placement = self.cluster_port.placement();
         let decides = |other: &Provider| {
@@ -179,15 +181,15 @@ impl SignIn {
         })
     }
 
-    /// The page of the provider to which the browser returns, if this answer ends only the first of
-    /// two steps. Otherwise `callback` is for the page that began the sign-in.
+    /// If `callback` answers only the first of two steps, returns the provider's URL for the second
+    /// step. Otherwise returns `None`, and `callback` is for the page that began the sign-in.
     #[must_use]
     pub fn second_step(&self, callback: &mut Callback) -> Option<String> {
         let second = String::from_utf8(self.unseal(SECOND_STEP, &callback.state)?).ok()?;
         keycloak::after_first_step(callback, second.parse().ok()?).map(String::from)
     }
 
-    /// Asks the provider who has returned.
+    /// Checks the state that the page has kept, and asks the provider who has signed in.
     async fn receive(
         &self,
         oidc: &Oidc,
@@ -209,7 +211,7 @@ impl SignIn {
         Ok((provider, finished))
     }
 
-    /// Finishes a sign-in at a provider. The first one creates the account.
+    /// Finishes a sign-in at a provider. A person's first sign-in creates their account.
     ///
     /// # Errors
     /// [`Refusal::Provider`], [`Refusal::LinkEnded`], or when the directory or the home of the account is
@@ -273,8 +275,8 @@ impl SignIn {
         Ok(provider.name)
     }
 
-    /// From now on the provider decides about the session in which it was attached. With the refresh
-    /// token, that session lasts as long as one that began there.
+    /// Adds the refresh token to the session in which a provider was attached. That session now
+    /// depends on the provider, and with the token it lasts as long as one that began there.
     async fn give_token(&self, signed: &Signed, grant: ProviderGrant) -> Result<(), Fault> {
         let is_owner = is_named_owner(self.cluster_port.placement().state(), signed.user);
         if is_owner || !signed.session.provider.is_empty() {

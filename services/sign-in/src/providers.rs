@@ -1,5 +1,5 @@
 //! Keeps sessions, roles and the team's groups in step with what OpenID Connect providers say about
-//! their people, and completes each end of access that an outage has delayed.
+//! their people, and completes the revocations that an outage has delayed.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::future::ready;
@@ -26,19 +26,20 @@ use tokio::time::{sleep, sleep_until, timeout};
 use crate::oidc::{Groups, Logout, Oidc, OidcError};
 use crate::{Refusal, Revocation, Round, SignIn, round_ms};
 
-/// Time between two looks at the settings and at the shards that this node leads.
+/// Interval between checks of the settings and of the shards that this node leads.
 const LOOK: Duration = Duration::from_secs(1);
-/// Most people of one shard about whom a node asks a provider at once.
+/// Maximum number of people of one shard about whom a node asks a provider concurrently.
 const AT_ONCE: usize = 4;
-/// How long a change of a role waits for this node's own copy of the meta state.
+/// How long a change of a role waits to arrive in this node's replica of the meta state.
 const COPY_WAIT: Duration = Duration::from_secs(2);
-/// Pause before each attempt at an end of access that waits.
+/// Pause before each attempt to complete a queued revocation.
 const ENDING_PAUSE: Duration = Duration::from_secs(5);
-/// The topic whose question is the name of a provider. A node answers when that provider last
-/// confirmed a person to it, in milliseconds since 1970.
+/// The topic of a request that names a provider. A node responds with the time at which that
+/// provider last confirmed a person to it, in milliseconds since 1970.
 const LAST_CONFIRMATION: &str = "last confirmation by a provider";
 
-/// The work of one node for the people of providers.
+/// One node's service for rechecks, logouts, roles and team groups of the people who sign in at
+/// providers.
 pub struct Providers {
     pub cluster: Opaque<Arc<Cluster>>,
     pub sign_in: Arc<SignIn>,
@@ -46,7 +47,8 @@ pub struct Providers {
     pub audit: Arc<AuditLog>,
 }
 
-/// The shards in which a logout has ended its sessions. An account never changes its slot.
+/// The shards in which a logout has already ended its sessions. A retry can skip them, because an
+/// account never changes its slot.
 #[derive(Default)]
 struct Searched(Mutex<BTreeSet<ShardId>>);
 
@@ -77,8 +79,9 @@ fn last_confirmation_ms(oidc: &Oidc, provider: &str) -> u64 {
 }
 
 impl Providers {
-    /// Removes a person from the team's groups that follow a group which is not among these, and
-    /// returns whether there was one. After a failure, the next sign-in or recheck tries again.
+    /// Removes a person from each group of the team whose provider group is not in `groups`.
+    /// Returns whether they were removed from any. After a failure, the next sign-in or recheck
+    /// tries again.
     pub async fn leave_team_groups(&self, user: UserId, groups: &[String]) -> bool {
         let port = &*self.cluster.cluster_port;
         let left = team::leave_groups(port, user, groups).await;
@@ -88,8 +91,8 @@ impl Providers {
         })
     }
 
-    /// Adds a person to the team's groups that follow one of these. After a failure, the next sign-in
-    /// or recheck tries again.
+    /// Adds a person to each group of the team whose provider group is in `groups`. After a
+    /// failure, the next sign-in or recheck tries again.
     pub async fn join_team_groups(&self, user: UserId, groups: &[String]) {
         let port = &*self.cluster.cluster_port;
         if let Err(fault) = team::join_groups(port, user, "", groups).await {
@@ -120,14 +123,16 @@ impl Providers {
     ) -> Result<(), Fault> {
         let (port, sign_in) = (&*self.cluster.cluster_port, &self.sign_in);
         match revocation {
-            // The mark on a role is a revocation of its own.
+            // Changes only the account. The mark on the user's role in the meta shard is a separate
+            // revocation.
             Revocation::Sessions { user, ids } => {
                 let (user, ids) = (id(user)?, ids.clone());
                 sign_in
                     .change(user, Change::EndSessions(EndSessions { ids }))
                     .await
             }
-            // Once only at the home: an outage of the meta shard must not end each new session.
+            // The mark in the meta shard is retried separately. Otherwise, during an outage of that
+            // shard, each retry would end the user's new sessions.
             Revocation::Everywhere { user } => {
                 let user = id(user)?;
                 sign_out_at_home(port, user).await?;
@@ -165,18 +170,19 @@ impl Providers {
                 let placement = port.placement();
                 match providers::named(placement.state(), provider) {
                     Some(provider) => self.end_for_logout(provider, logout, searched).await,
-                    // Its sessions have ended with it.
+                    // The provider was removed, which has ended its sessions.
                     None => Ok(()),
                 }
             }
         }
     }
 
-    /// Stores those groups of a person that have a role. Before apply version 16, this does nothing.
+    /// Stores those groups of a person that have a role. Before apply version 16, this does
+    /// nothing.
     ///
     /// # Errors
-    /// When they have changed, and the meta shard has no leader or no room. If the person has lost a
-    /// group, their role then ends as soon as it has a leader.
+    /// When the groups have changed, and the meta shard has no leader or no room. If the person has
+    /// lost a group, their role then ends as soon as the meta shard has a leader.
     pub async fn store_groups(
         self: &Arc<Self>,
         user: UserId,
@@ -217,7 +223,7 @@ impl Providers {
         };
         let outcome = port.change_cluster(Op::ClaimRole(claim)).await?;
         let copied = port.placement_newer_than(outcome.version.saturating_sub(1));
-        // The change is committed, also if the copy takes longer.
+        // The change is committed even if this node's replica takes longer to get it.
         let _ = timeout(COPY_WAIT, copied).await;
         let mut entry = Entry::new(Way::App, "role.claim").target(user.to_string());
         entry.old = json!({ "role": before.role });
@@ -227,7 +233,7 @@ impl Providers {
         Ok(())
     }
 
-    /// Whether the stored role of a person rests on a group that is not among these.
+    /// Whether the stored role of a person rests on a provider group that is not in `groups`.
     #[must_use]
     pub fn has_lost_a_group(&self, user: UserId, provider: &str, groups: &[String]) -> bool {
         let placement = self.cluster.view.placement();
@@ -237,7 +243,8 @@ impl Providers {
         claimed.is_some_and(|held| held.groups.iter().any(|group| !groups.contains(group)))
     }
 
-    /// Records what has happened already, so a failure must not undo it.
+    /// Adds an entry to the audit log. A failure is only logged, because the action has already
+    /// happened.
     pub async fn record(&self, entry: Entry) {
         let action = entry.action.clone();
         if let Err(fault) = self.audit.record(entry).await {
@@ -245,11 +252,11 @@ impl Providers {
         }
     }
 
-    /// Passes the result of a sign-in on. A person whom the settings keep out first loses what they
-    /// have from the provider, or in an outage as soon as that is over.
+    /// Returns the result of a sign-in unchanged. If the settings keep the person out, first
+    /// revokes what they have from the provider; during an outage, that revocation is queued.
     ///
     /// # Errors
-    /// That of `result`.
+    /// The error in `result`.
     pub async fn heed<T>(self: &Arc<Self>, result: Result<T, Refusal>) -> Result<T, Refusal> {
         if let Err(Refusal::Provider(OidcError::Outside(outsider))) = &result {
             let revocation = Revocation::Refused {
@@ -267,7 +274,9 @@ impl Providers {
         result
     }
 
-    /// A role needs a proof of its group. Sessions end only on the word of the provider.
+    /// Revokes the access of a person whose sign-in was refused. Their role always ends, because it
+    /// needs proof of its group. Their sessions and team groups end only with `has_left`, that is,
+    /// if the provider has listed their groups.
     async fn keep_out(
         self: &Arc<Self>,
         name: &str,
@@ -287,7 +296,7 @@ impl Providers {
         let Some(user) = found else {
             return Ok(());
         };
-        // One failure must not spare the other.
+        // A failure to remove the role must not keep the sessions from ending.
         let stored = self.store_groups(user, name, Vec::new()).await;
         if has_left {
             let ended = self.sign_in.end_sessions_at(user, &provider).await?;
@@ -296,7 +305,7 @@ impl Providers {
             self.leave_team_groups(user, &[]).await;
         }
         match stored {
-            // The role has a retry of its own, which ends no later sessions.
+            // The removal of the role has its own retry, which does not end later sessions.
             Err(fault) if fault.code.temporary() => Ok(()),
             stored => stored,
         }
@@ -321,7 +330,7 @@ impl Providers {
             .await?;
         let searched = Searched::default();
         let ended = self.end_for_logout(&provider, &logout, &searched).await;
-        // Few providers repeat a logout.
+        // Queues the logout, because few providers repeat one.
         if ended.as_ref().is_err_and(|fault| fault.code.temporary()) {
             let provider = name.to_owned();
             let revocation = Revocation::Logout { provider, logout };
@@ -343,12 +352,14 @@ impl Providers {
                 return sign_in.end_for_logout(user, provider, logout).await;
             }
         }
-        // An account that has not signed in since the choice of another claim has only its session.
+        // An account that has not signed in since the subject claim changed can be found only by
+        // its session.
         let is_unknown = logout.subject.is_some() && provider.subs_realm.is_empty();
         if is_unknown || logout.session.is_empty() {
             return Ok(());
         }
-        // No index has the ids of sessions. A shard that fails must not spare those in the others.
+        // Scans all shards, because session ids are not indexed. A shard that fails must not keep
+        // the sessions in the others from ending.
         let (placement, mut result) = (port.placement(), Ok(()));
         for shard in placement.shards().filter(|shard| !shard.unborn) {
             let ended = async {
@@ -365,7 +376,8 @@ impl Providers {
         result
     }
 
-    /// The people of a shard with a session at a provider. `session`: its id there; empty: any.
+    /// The users of a shard who have a session from a provider. `session` is the provider's id of
+    /// that session; empty: any.
     async fn signed_in(
         &self,
         shard: &Shard,
@@ -375,7 +387,7 @@ impl Providers {
         let (mut from, end) = keys::slots::range(shard.region, shard.slots.0, shard.slots.1);
         let mut users = Vec::new();
         while from < end {
-            // A local scan waits for nothing, and must let the messages of the node pass.
+            // A local scan never suspends, so this yields to let the node's other tasks run.
             tokio::task::yield_now().await;
             let scan = ScanGroups {
                 shard: shard.id.0,
@@ -465,8 +477,8 @@ impl Providers {
         each.await;
     }
 
-    /// When the provider last confirmed anybody. This matters only while somebody is unconfirmed, who
-    /// may be the only person in the shards of this node.
+    /// When the provider last confirmed anybody at any node, or 0 if this node has no unconfirmed
+    /// person. All nodes are asked, because that person may be the only one in this node's shards.
     async fn confirmed_ms(&self, provider: &str) -> u64 {
         let cluster = &self.cluster;
         let unconfirmed = self.oidc.unconfirmed.people(cluster.wall_ms());

@@ -1,22 +1,25 @@
-//! Why somebody is not signed in.
+//! The reasons for which a sign-in or a change of an account is refused.
 
 use folkmoot_wire::{Code, Fault};
 
 use crate::oidc::OidcError;
 use crate::passkeys::PasskeyError;
 
-/// A refusal. Pages show the cases besides [`Refusal::Fault`] in their own words.
+/// Why a request is refused. Pages show all cases but [`Refusal::Fault`] in their own words.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum Refusal {
-    /// The same for an unknown name, so that nobody learns which names exist.
+    /// The password is wrong or the name is unknown. Both look alike, so that nobody learns which
+    /// names exist.
     #[error("the name or the password is wrong")]
     WrongPassword,
     #[error("nobody is signed in, or the session has ended: sign in again")]
     SignedOut,
-    /// Has the name of [`Refusal::SignedOut`], which programs know.
+    /// A change of the password has ended the session. Programs see the name `signed_out`, as for
+    /// [`Refusal::SignedOut`].
     #[error("the password has changed, so the session has ended: sign in again")]
     PasswordChanged,
-    /// Also has that name. It names the user, so that a browser can delete what it has kept for them.
+    /// The account was deleted. Programs see the name `signed_out`. It carries the user, so that a
+    /// browser can delete what it has stored for them.
     #[error("this account was deleted")]
     AccountDeleted(folkmoot_wire::UserId),
     #[error("this link is wrong, was used or has expired: ask for a new one")]
@@ -99,7 +102,8 @@ impl Refusal {
         }
     }
 
-    /// This refusal in place of a fault with this code.
+    /// Returns a function for `map_err` that turns a fault with this code into this refusal, and
+    /// wraps any other fault.
     pub(crate) fn instead_of(self, code: Code) -> impl FnOnce(Fault) -> Self {
         move |fault| match fault.code == code {
             true => self,

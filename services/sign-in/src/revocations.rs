@@ -9,15 +9,15 @@ use serde::{Deserialize, Serialize};
 
 use crate::oidc::Logout;
 
-/// A revocation that waits for a shard. Nodes store it as JSON, so its names never change.
-/// `user` is the text of an id.
+/// A revocation that is queued until a shard is reachable again. Nodes store it as JSON, so its
+/// names must never change. `user` is a user's id as text.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Revocation {
     /// A sign-out of these sessions.
     Sessions { user: String, ids: Vec<u64> },
-    /// A sign-out with a cookie that nobody could check. `hash`: of its secret. `with_consoles`: the
-    /// person's sessions of the console end too.
+    /// A sign-out with a cookie that could not be checked. `hash` is the hash of the cookie's
+    /// secret. With `with_consoles`, the person's sessions of the console end too.
     Cookie {
         user: String,
         hash: Vec<u8>,
@@ -25,17 +25,18 @@ pub enum Revocation {
     },
     /// A sign-out of all sessions, which an operator has asked for.
     Everywhere { user: String },
-    /// The mark on a role that these sessions have ended.
+    /// Notes on the user's role, in the meta shard, that these sessions have ended.
     SessionMarks { user: String, ids: Vec<u64> },
-    /// The mark on a role that all earlier sessions have ended.
+    /// Notes on the user's role, in the meta shard, that all earlier sessions have ended.
     SignOutMark { user: String },
-    /// The role from a provider, if it rests on a group that is not among these.
+    /// Removes the user's role from a provider, if it rests on a group that is not in `groups`.
     Role {
         user: String,
         provider: String,
         groups: Vec<String>,
     },
-    /// The role of somebody whose sign-in was refused, and if they have left, their sessions.
+    /// Removes the role of somebody whose sign-in was refused. With `has_left`, also ends their
+    /// sessions.
     Refused {
         provider: String,
         subject: String,
@@ -47,7 +48,7 @@ pub enum Revocation {
 }
 
 impl Revocation {
-    /// Names it in the log, without secrets.
+    /// Describes the revocation for the log, without secrets.
     #[must_use]
     pub fn what(&self) -> String {
         match self {
@@ -69,18 +70,18 @@ impl Revocation {
     }
 }
 
-/// How well a revocation is stored.
+/// How redundantly a queued revocation is stored.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Kept {
     /// On two nodes, or on the only one of the cluster.
     Safely,
-    /// On one of several nodes.
+    /// On only one node, although the cluster has several.
     Once,
     Nowhere,
 }
 
 impl Kept {
-    /// Adds to the error of the first attempt what becomes of the revocation.
+    /// Rewrites the error of the first attempt to tell the user what will become of the revocation.
     #[must_use]
     pub fn explain(self, fault: Fault) -> Fault {
         let outlook = match self {
@@ -100,6 +101,7 @@ impl Kept {
 /// Completes revocations after the outage, also if the node restarts or is lost meanwhile.
 #[async_trait]
 pub trait RevocationQueue: Send + Sync {
-    /// Returns when the revocation is on disk. Each node that has it completes it, so it may run twice.
+    /// Queues a revocation, and returns when it is on disk. Each node that has stored it completes
+    /// it, so it may run twice.
     async fn keep(&self, revocation: Revocation) -> Kept;
 }

@@ -8,7 +8,8 @@ use ring::signature::{ED25519, Ed25519KeyPair, UnparsedPublicKey};
 
 use crate::state::SignIn;
 
-/// What the key signs. No token contains these control characters, so neither passes for the other.
+/// The bytes that are signed for a value. No token contains NUL, so a sealed value cannot pass for
+/// a token, or the reverse.
 fn message(purpose: &str, payload: &[u8]) -> Vec<u8> {
     [b"\0seal\0".as_slice(), purpose.as_bytes(), b"\0", payload].concat()
 }
@@ -28,7 +29,8 @@ impl SignIn {
         Ok(format!("{node}.{payload}.{signature}"))
     }
 
-    /// The value that a node of this cluster has sealed for this purpose.
+    /// Verifies that a node of this cluster has sealed a value for this purpose, and returns the
+    /// value.
     #[must_use]
     pub fn unseal(&self, purpose: &str, sealed: &str) -> Option<Vec<u8>> {
         let (node, rest) = sealed.split_once('.')?;
@@ -41,7 +43,8 @@ impl SignIn {
         Some(payload)
     }
 
-    /// A node announces its key after its first start.
+    /// Fails if the cluster does not know this node's public key yet. A node announces it after its
+    /// first start.
     pub(crate) fn check_key_is_known(&self) -> Result<(), Fault> {
         if token_key(&self.cluster_port.placement(), self.cluster_port.node()).is_some() {
             return Ok(());

@@ -6,7 +6,7 @@ use bytes::Bytes;
 use folkmoot_ports::ClockPort;
 use folkmoot_wire::{UserId, id_text};
 
-/// In bytes.
+/// Length of a secret, in bytes.
 const LEN: usize = 20;
 
 pub(crate) struct Secret([u8; LEN]);
@@ -32,7 +32,7 @@ impl Secret {
         Bytes::copy_from_slice(blake3::hash(&self.0).as_bytes())
     }
 
-    /// Compares in constant time.
+    /// Whether this secret has the given hash. Compares in constant time.
     pub(crate) fn has_hash(&self, hash: &[u8]) -> bool {
         blake3::hash(&self.0) == *hash
     }

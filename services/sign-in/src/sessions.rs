@@ -25,34 +25,37 @@ use crate::url::PublicUrl;
 
 /// How long a token is valid, in milliseconds.
 const TOKEN_MS: u64 = 3_600_000;
-/// How old the recorded use of a session may be, in milliseconds. Each record costs a commit.
+/// How old a session's recorded time of last use may get before it is updated, in milliseconds.
+/// Each update costs a commit.
 const USE_EXACT_MS: u64 = 600_000;
 
 /// A person who is signed in.
 pub struct Signed {
     pub user: UserId,
     pub session: AccountSession,
-    /// The sign-in name; empty for the account of a provider.
+    /// The sign-in name; empty for an account that a provider's sign-in has created.
     pub name: String,
-    /// The account has a password, and no provider has replaced it.
+    /// Whether the account has a password that no provider has replaced.
     pub has_password: bool,
     /// When an operator last made a password link, in milliseconds since 1970; 0: never.
     pub link_made_ms: u64,
     nick: String,
-    /// Only a provider signs the account in.
+    /// Whether the account can sign in only through a provider.
     pub(crate) needs_provider: bool,
-    /// Empty: the account has none yet.
+    /// The key with which a browser encrypts the user's unsent messages; empty if the account has
+    /// none yet.
     pub(crate) unsent_key: Bytes,
-    /// A change of the row of sessions that contains the session.
+    /// The change counter of the account's sessions row at a time when the row contained this
+    /// session.
     seen: u64,
     /// The value of the cookie.
     cookie: String,
 }
 
-/// A token for the edges.
+/// A token with which a client connects to an edge.
 pub struct Token {
     pub text: String,
-    /// In milliseconds since 1970.
+    /// When the token expires, in milliseconds since 1970.
     pub expires_ms: u64,
 }
 
@@ -65,7 +68,7 @@ impl Signed {
         }
     }
 
-    /// The session, for other credentials that end with it.
+    /// A reference to this session, for other credentials that end when it does.
     #[must_use]
     pub fn claim(&self) -> SessionClaim {
         SessionClaim {
@@ -76,7 +79,7 @@ impl Signed {
 }
 
 impl SignIn {
-    /// Signs a person in. `device`: for the list of sessions.
+    /// Begins a session for a person. `device` is the name that the list of sessions shows.
     ///
     /// # Errors
     /// `user_disabled`; [`Refusal::WrongPassword`] if the proof no longer holds; or when the home of
@@ -90,10 +93,10 @@ impl SignIn {
         self.begin_until(user, proof, device, 0).await
     }
 
-    /// As [`SignIn::begin`], for a session that ends at `until_ms`, in milliseconds since 1970.
+    /// Like [`SignIn::begin`], but the session ends at `until_ms`, in milliseconds since 1970.
     ///
     /// # Errors
-    /// The same.
+    /// As [`SignIn::begin`].
     pub async fn begin_until(
         &self,
         user: UserId,
@@ -138,8 +141,8 @@ impl SignIn {
             .ok_or(Refusal::SignedOut)
     }
 
-    /// Begins the session of a laptop, which a person confirms in the session `parent`. No cookie
-    /// opens it. It ends by the same settings as its parent.
+    /// Begins the session for a `folkmoot login` that a person has confirmed in the session
+    /// `parent`. No cookie opens the new session, and the same settings end it as its parent.
     ///
     /// # Errors
     /// `token_expired` if the parent has ended, or when the home of the account is unreachable.
@@ -178,7 +181,8 @@ impl SignIn {
     /// can tell.
     pub async fn session_of(&self, cookie_header: &str) -> Result<Signed, Refusal> {
         let (user, secret) = self.cookie_in(cookie_header).ok_or(Refusal::SignedOut)?;
-        // A copy may not have a new session yet, so only the home says no.
+        // A replica may not have a new session yet, so only the home can say that a session does
+        // not exist.
         for source in [Source::Nearest, Source::Home] {
             let account = self.account(user, source).await?;
             if account.person.erased_ms > 0 {
@@ -242,7 +246,7 @@ impl SignIn {
         }))
     }
 
-    /// Makes a token for a session, which then lasts longer.
+    /// Issues a token for a session. This counts as a use, which extends the session.
     ///
     /// # Errors
     /// When the other nodes do not know the key of this node yet.
@@ -250,15 +254,17 @@ impl SignIn {
         self.check_key_is_known()?;
         let now_ms = self.cluster_port.wall_ms();
         let (user, id) = (signed.user, signed.session.id);
-        // Use must not keep a session from before the provider alive for ever.
+        // A session from before the provider was attached is not extended, or use would keep it
+        // alive for ever.
         let predates_provider = signed.needs_provider && signed.session.provider.is_empty();
         if signed.session.used_ms + USE_EXACT_MS < now_ms && !predates_provider {
             let sign_in = Arc::clone(self);
-            // The token must not wait for a home that is unreachable. The next one tries again.
+            // The token must not wait for an unreachable home. The next request for a token tries
+            // again.
             tokio::spawn(async move { sign_in.change(user, Change::UseSession(id)).await });
         }
-        // Other systems learn the subject without its issuer, and must not take a name that somebody
-        // chose for one of their own users.
+        // The prefix is needed because other systems see the subject without its issuer, and must
+        // not mistake a self-chosen name for one of their own users.
         let subject = match signed.name.as_str() {
             "" => format!("account:{user}"),
             name => format!("account:{name}"),
@@ -310,14 +316,16 @@ impl SignIn {
         tokio::join!(self.change(user, end), self.mark_ended(user, ids)).0?;
         self.revoke(tokens);
         for name in names {
-            // The key has ended with its session. This only tells those who cannot reach the home.
+            // The API key has already ended with its session. Revoking it only informs nodes that
+            // cannot reach the user's home.
             let revoke = meta_command::Op::RevokeApiKey(RevokeApiKey { name });
             let _ = self.cluster_port.change_cluster(revoke).await;
         }
         Ok(())
     }
 
-    /// As [`SignIn::end_sessions`], for a browser that loses its cookie and so cannot ask again.
+    /// Like [`SignIn::end_sessions`], but queues the sign-out during an outage, because the browser
+    /// loses its cookie and cannot ask again.
     ///
     /// # Errors
     /// When the home of the user is unreachable. The sessions then end once it is back.
@@ -335,8 +343,8 @@ impl SignIn {
         }
     }
 
-    /// Signs out the browser that has sent this header `Cookie`, unless it belongs to the person who
-    /// `stays`. `with_consoles`: also ends all of that person's sessions of the console.
+    /// Signs out the browser that has sent this `Cookie` header, unless the cookie belongs to the
+    /// user `stays`. With `with_consoles`, also ends all console sessions of the cookie's user.
     ///
     /// # Errors
     /// As [`SignIn::sign_out`].
@@ -361,7 +369,8 @@ impl SignIn {
                 if !ids.is_empty() {
                     return self.sign_out(user, ids).await;
                 }
-                // A copy may not have a new session yet, so only the home says no.
+                // A replica may not have a new session yet, so only the home can say that a session
+                // does not exist.
                 self.end_by_cookie(user, &hash, with_consoles).await
             }
             Err(fault) => Err(fault),
@@ -397,7 +406,8 @@ impl SignIn {
         }
     }
 
-    /// A silent meta shard keeps nobody from signing out: it gets the mark later.
+    /// Tells the meta shard that these sessions have ended. If that fails, the mark is queued, so
+    /// that an outage there keeps nobody from signing out.
     async fn mark_ended(&self, user: UserId, ids: Vec<u64>) {
         let marked = mark_sessions_ended(&*self.cluster_port, user, &ids).await;
         if marked.is_err() {
@@ -458,8 +468,8 @@ impl SignIn {
         format!("{name}={value}; Path=/; Max-Age={seconds}; HttpOnly; SameSite=Strict{secure}")
     }
 
-    /// Cookies ignore ports, so the name contains the cluster. With `__Host-`, browsers do not let
-    /// other hosts of the domain set the cookie.
+    /// The name of the session cookie. Cookies ignore ports, so the name contains the cluster. With
+    /// `__Host-`, browsers do not let other hosts of the domain set the cookie.
     fn cookie_name(&self) -> String {
         let prefix = if self.is_https() { "__Host-" } else { "" };
         format!("{prefix}folkmoot-{}", self.cluster_port.cluster())
@@ -470,7 +480,8 @@ impl SignIn {
     }
 }
 
-/// The sessions that end with the cookie whose secret has this hash. Empty: it opens none.
+/// The ids of the sessions to end for the cookie whose secret has this hash. Empty if the cookie
+/// matches no session.
 fn ids_to_end(account: &Account, hash: &[u8], with_consoles: bool) -> Vec<u64> {
     let all = &account.sessions.sessions;
     let Some(own) = all.iter().find(|held| held.hash[..] == *hash) else {

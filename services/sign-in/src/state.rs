@@ -22,14 +22,15 @@ use crate::revocations::RevocationQueue;
 use crate::tally::Tally;
 use crate::url::PublicUrl;
 
-/// Most sign-in names that a node remembers. A full list is cleared.
+/// Maximum number of sign-in names that a node caches. A full cache is cleared.
 const KNOWN_NAMES: usize = 100_000;
-/// Pauses until the self group of a new user exists, in milliseconds.
+/// Pauses between the checks whether a new user's self group exists, in milliseconds.
 const NEW_USER_MS: [u64; 7] = [20, 50, 100, 300, 1_000, 2_000, 4_000];
 
 /// The settings of the sign-in.
 pub struct SignInOptions {
-    /// Without it, this node makes no links and signs nobody in.
+    /// The URL at which people open the app. Without it, this node makes no links and signs nobody
+    /// in.
     pub url: Option<PublicUrl>,
     /// The seed of this node's Ed25519 key.
     pub seed: [u8; 32],
@@ -43,20 +44,21 @@ pub struct SignIn {
     pub(crate) options: SignInOptions,
     pub(crate) hasher: Hasher,
     pub(crate) guesses: Guesses,
-    /// Failed sign-ins and new accounts.
+    /// Counts failed sign-ins and new accounts.
     pub tally: Tally,
-    /// Ends of access that wait for a shard.
+    /// The queue for revocations that cannot be completed during an outage.
     pub revocations: Arc<dyn RevocationQueue>,
-    /// Lets people sign in while the directory is unreachable. Only an erasure frees a name.
+    /// Caches the user of each sign-in name, so that people can sign in while the directory is
+    /// unreachable. Only an erasure frees a name.
     pub(crate) known_names: Mutex<HashMap<String, UserId>>,
     /// Revokes the refresh tokens of sessions that end.
     pub(crate) revoker: OnceLock<Arc<Oidc>>,
 }
 
-/// Which copy of an account answers.
+/// Where an account is read.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Source {
-    /// This node's copy if it is current, or if the home is unreachable.
+    /// This node's replica, if it is current or if the home is unreachable.
     Nearest,
     Home,
 }
@@ -115,11 +117,12 @@ impl SignIn {
         Ok(account.exists().then_some(account.credentials))
     }
 
-    /// Judges a sign-in to the console or of a laptop, which began at `made_ms`. Without `at_home`, a
-    /// copy may answer, which can prove an end but may have missed one.
+    /// Decides whether a sign-in to the console or of a laptop, which began at `made_ms`, is still
+    /// valid. Without `at_home`, a replica may answer, which can prove that the sign-in has ended
+    /// but may have missed its end.
     ///
     /// # Errors
-    /// When nobody answers for the account.
+    /// When the account cannot be read.
     pub async fn judge_sign_in(
         &self,
         user: UserId,
@@ -183,7 +186,7 @@ impl SignIn {
         outcome.map(drop)
     }
 
-    /// Reads an account at its home, or in a copy while the home is unreachable.
+    /// Reads an account at its home, or from a replica while the home is unreachable.
     pub(crate) async fn newest_account(&self, user: UserId) -> Result<Account, Fault> {
         match self.account(user, Source::Home).await {
             Err(fault) if fault.code.temporary() => self.account(user, Source::Nearest).await,
@@ -234,7 +237,7 @@ impl SignIn {
         self.when_ready(user).await
     }
 
-    /// Returns the user once they have their self group.
+    /// Waits until the user's self group exists, and returns the user.
     pub(crate) async fn when_ready(&self, user: UserId) -> Result<UserId, Fault> {
         for pause_ms in NEW_USER_MS {
             if self.row(user, RowKey::Group, Source::Home).await?.is_some() {

@@ -1,5 +1,5 @@
-//! Counts and logs failed sign-ins and new accounts. Anybody can fail, so the lines in the log and
-//! the entries in the audit log have limits. The counters have none.
+//! Counts and logs failed sign-ins and new accounts. Anybody can cause failures, so log lines and
+//! audit entries are rate-limited. The counters are not.
 
 use std::net::IpAddr;
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -12,9 +12,10 @@ use tokio::time::Instant;
 
 use crate::refusal::Refusal;
 
-/// Most lines in a minute: for one address, and for all.
+/// Maximum number of log lines in a minute: for one address, and in total.
 const LINES: (u64, u64) = (30, 300);
-/// Most entries in a day: for one address, and for all. They stay for ever.
+/// Maximum number of audit entries in a day: for one address, and in total. Audit entries are kept
+/// for ever.
 const ENTRIES: (u64, u64) = (20, 500);
 
 const REASONS: [&str; 4] = [
@@ -24,7 +25,7 @@ const REASONS: [&str; 4] = [
     "user_disabled",
 ];
 
-/// A limit for each address, and one for all of them.
+/// A rate limit for each address, and one for all addresses together.
 struct Budget {
     each: RateLimiter<Option<IpAddr>, Instant>,
     all: RateLimiter<(), Instant>,
@@ -46,7 +47,7 @@ impl Budget {
     }
 }
 
-/// What has happened at this node since its start.
+/// The counts of failed sign-ins and new accounts at this node since its start.
 pub struct Tally {
     failures: [AtomicU64; REASONS.len()],
     accounts: AtomicU64,
@@ -66,8 +67,8 @@ impl Default for Tally {
 }
 
 impl Tally {
-    /// Notes a refused password or passkey. An outage is no failure of the person. The line has no
-    /// name, because people type their password there by mistake.
+    /// Counts and logs a refused password or passkey, but not a failure that an outage caused. The
+    /// log line omits the name, because people type their password into that field by mistake.
     pub fn refused(&self, refusal: &Refusal, client: Option<IpAddr>) {
         let reason = refusal.name();
         let Some(at) = REASONS.iter().position(|known| *known == reason) else {

@@ -14,7 +14,8 @@ use tokio::time::timeout;
 use crate::oidc::{Oidc, client_of};
 use crate::state::SignIn;
 
-/// How long a sign-out waits to learn its tokens. It must not be slow because a home is unreachable.
+/// Timeout for reading the refresh tokens of a sign-out, which an unreachable home must not slow
+/// down.
 const READ_WAIT: Duration = Duration::from_secs(1);
 
 /// The refresh token of a session, and the hash that names its issuer and client.
@@ -23,8 +24,9 @@ pub(crate) struct SpareToken {
     client: bytes::Bytes,
 }
 
-/// The tokens that nobody needs once the sessions `ids` have ended. A provider may revoke more than
-/// one token: Keycloak all of one browser, and Google, which names no browser, all of the person.
+/// The refresh tokens that can be revoked once the sessions `ids` have ended, without affecting
+/// other sessions. A provider may revoke more than the given token: Keycloak all of one browser,
+/// and Google, which names no browser, all of the person.
 fn spare(sessions: &[AccountSession], ids: &[u64]) -> Vec<SpareToken> {
     let (ending, staying): (Vec<_>, Vec<_>) =
         sessions.iter().partition(|held| ids.contains(&held.id));
@@ -52,7 +54,7 @@ impl SignIn {
     /// The tokens to revoke after the end of these sessions.
     pub(crate) async fn spare_tokens(&self, user: UserId, ids: &[u64]) -> Vec<SpareToken> {
         let placement = self.cluster_port.placement();
-        // A trial restore has the tokens of the cluster that still runs.
+        // A trial restore must not revoke tokens, because the original cluster still uses them.
         if placement.state().providers.is_empty() || restored::is_paused(placement.state()) {
             return Vec::new();
         }
@@ -63,7 +65,7 @@ impl SignIn {
         }
     }
 
-    /// Makes one attempt for each token, in the background.
+    /// Revokes refresh tokens at their providers in the background, with one attempt for each.
     pub(crate) fn revoke(&self, tokens: Vec<SpareToken>) {
         let placement = self.cluster_port.placement();
         for SpareToken { token, client } in tokens {

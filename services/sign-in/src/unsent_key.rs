@@ -1,5 +1,5 @@
-//! The key with which a browser encrypts what its user has not sent, when a new password ends the
-//! session. The account stores it, so the next sign-in brings it back, also after a restore.
+//! The key with which a browser encrypts its user's unsent messages when a new password ends the
+//! session. The account stores the key, so the next sign-in gets it back, even after a restore.
 
 use std::time::Duration;
 
@@ -11,12 +11,13 @@ use tokio::time::timeout;
 use crate::sessions::Signed;
 use crate::state::{SignIn, Source};
 
-/// How long a token waits for the home of an account that has no key yet.
+/// How long a request for a token waits for the account's home to create the key.
 const HOME_WAIT: Duration = Duration::from_secs(2);
 
 impl SignIn {
-    /// The key of this account, which the first call creates. `None`: that has to wait for the end
-    /// of an upgrade, or for the home of the account.
+    /// Returns the account's key for unsent messages, and creates it at the first call. Returns
+    /// `None` if it cannot be created yet, because an upgrade is unfinished or the account's home
+    /// does not respond.
     pub async fn unsent_key(&self, signed: &Signed) -> Option<Bytes> {
         if !signed.unsent_key.is_empty() {
             return Some(signed.unsent_key.clone());
@@ -28,7 +29,7 @@ impl SignIn {
             let key = Bytes::copy_from_slice(&self.random::<32>());
             let set = self.change(signed.user, Change::SetUnsentKey(key));
             set.await.ok()?;
-            // Another request may have been first.
+            // Reads the key back, because another request may have stored one first.
             let account = self.account(signed.user, Source::Home).await.ok()?;
             Some(account.credentials.unsent_key)
         });

@@ -5,7 +5,7 @@ use std::str::FromStr;
 
 use folkmoot_outgoing::reqwest::Url;
 
-/// The value of the key `url`.
+/// The URL at which people open the app: the setting `url` in the configuration.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct PublicUrl {
     origin: String,
@@ -63,7 +63,7 @@ impl PublicUrl {
 impl FromStr for PublicUrl {
     type Err = InvalidUrl;
 
-    /// Takes `http` only for this machine, because passwords travel to the address.
+    /// Accepts `http` only for a loopback host, because passwords are sent to this URL.
     fn from_str(text: &str) -> Result<Self, InvalidUrl> {
         let url = Url::parse(text).map_err(|_| InvalidUrl)?;
         let host = url.host_str().ok_or(InvalidUrl)?;

@@ -1,4 +1,4 @@
-//! The choice itself: a pure function of what is known about the edges and about one client.
+//! Chooses edges for a client, as a pure function of what is known about the edges and the client.
 
 use folkmoot_wire::{NodeId, RegionId};
 
@@ -7,17 +7,18 @@ use crate::location::Location;
 use crate::network::Network;
 use crate::round_trips::RoundTrips;
 
-/// Edges whose round trips differ by at most this share one place in the order.
+/// Edges whose round trips differ by at most this many milliseconds count as equally near.
 const SAME_MS: f64 = 5.0;
-/// A client stays at its edge unless another one is nearer by more than this.
+/// A client stays at its edge unless another one is nearer by more than this many milliseconds.
 const STAY_MS: f64 = 20.0;
-/// The round trip to a region about which nothing is known.
+/// The round trip that is assumed for a region about which nothing is known, in milliseconds.
 const UNKNOWN_MS: f64 = 100.0;
-/// From this use on, an edge counts as further away, in percent of its capacity.
+/// The load above which an edge counts as further away, in percent of its capacity.
 const BUSY_PERCENT: u32 = 60;
-/// How much further, for each percent above that.
+/// Milliseconds that are added to an edge's distance for each percent of load above `BUSY_PERCENT`.
 const BUSY_MS: f64 = 2.0;
-/// From this use on, an edge receives new clients only if there is no other one.
+/// The load, in percent of its capacity, from which an edge gets new clients only if there is no
+/// other edge.
 const FULL_PERCENT: u32 = 95;
 
 /// An edge that clients could use.
@@ -29,29 +30,32 @@ pub struct Edge {
     pub load: Load,
 }
 
-/// What is known about the way to one client, from the best source to the worst.
+/// What is known about the distances from one client to the edges, from the best source to the
+/// worst.
 #[derive(Debug, Clone, Copy, Default)]
 pub struct Distances<'a> {
-    /// What clients in the same network measured.
+    /// The measured round trips, and the client's network under which to look them up.
     pub round_trips: Option<(&'a RoundTrips, Network)>,
     /// Where the client is, according to a database.
     pub client: Option<Location>,
-    /// The region that answers the client, and where it is. Resolvers prefer the name servers that
-    /// answer them fastest, and applications the nodes that they know to be near.
+    /// The region of the node that answers the client, and its location. It is probably near the
+    /// client: resolvers prefer the name servers that answer fastest, and applications the nodes
+    /// that they know to be near.
     pub here: Option<(RegionId, Location)>,
     /// The edge to which the client is connected. It comes first unless another one is clearly
     /// better.
     pub connected: Option<NodeId>,
 }
 
-/// Why an edge is at its place in the order.
+/// The source of an edge's estimated distance, which decides its place in the order.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Reason {
     /// Clients in the same network measured the round trip.
     Measured,
     /// A database knows where the client is.
     Database,
-    /// The edge is near the node that answers, or near a region that clients measured.
+    /// The distance is estimated from the edge's coordinates, starting at the node that answers or
+    /// at a region that clients measured.
     Coordinates,
     /// Nothing is known about the distance.
     Load,
@@ -73,19 +77,20 @@ impl Reason {
 /// An edge for a client.
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub struct Choice {
-    /// The position in the list of edges.
+    /// The index in the list of edges.
     pub edge: usize,
     /// The estimated round trip, in milliseconds.
     pub ms: Option<f64>,
     pub reason: Reason,
-    /// The edge is as good as the first one.
+    /// Whether the edge is about as good as the best one.
     pub is_best: bool,
 }
 
 /// Chooses up to `most` edges for a client, the best one first.
 ///
-/// Near edges share the clients by their free capacity, which `seed` decides. If all edges but the
-/// last are in one region, the last one is in another region: it helps when the first region fails.
+/// Among equally near edges, the choice is random from `seed`, weighted by free capacity. If all
+/// edges but the last are in one region, the last one is in another region, as a fallback for when
+/// the first region fails.
 #[must_use]
 pub fn choose(edges: &[Edge], distances: &Distances<'_>, most: usize, seed: u64) -> Vec<Choice> {
     let nearest = nearest_measured(edges, distances);
@@ -138,7 +143,8 @@ fn lowest_cost<'a>(rated: impl IntoIterator<Item = &'a Rated>) -> Option<f64> {
     costs.min_by(f64::total_cmp)
 }
 
-/// The edges that accept clients. If none does, those that at least still run.
+/// The indexes of the edges that accept new clients. If there are none, falls back to full edges,
+/// and then to draining ones.
 fn usable(edges: &[Edge]) -> Vec<usize> {
     let all = |may: &dyn Fn(&Load) -> bool| -> Vec<usize> {
         (0..edges.len())
@@ -157,7 +163,8 @@ fn usable(edges: &[Edge]) -> Vec<usize> {
     }
 }
 
-/// The place of the region that is nearest according to clients, and the way there.
+/// The location of the region with the shortest measured round trip from the client's network, and
+/// that round trip in milliseconds.
 fn nearest_measured(edges: &[Edge], distances: &Distances<'_>) -> Option<(Location, f64)> {
     let (trips, network) = distances.round_trips?;
     let known = edges.iter().filter_map(|edge| {
@@ -193,7 +200,7 @@ impl Rated {
         }
     }
 
-    /// `best`: the lowest cost of all edges.
+    /// Converts this rating to a choice. `best` is the lowest cost of all edges.
     fn choice(self, best: f64) -> Choice {
         Choice {
             edge: self.edge,

@@ -21,7 +21,7 @@ pub struct Host {
     pub addresses: Vec<IpAddr>,
     /// The name of the edge's region.
     pub region: String,
-    /// The node answers DNS queries.
+    /// Whether the node answers DNS queries.
     pub serves_dns: bool,
 }
 
@@ -39,7 +39,7 @@ impl Host {
 /// The edges that run.
 #[derive(Debug, Clone, Default)]
 pub struct Directory {
-    /// With the same order as `hosts`.
+    /// The edges, in the same order as `hosts`.
     pub edges: Vec<Edge>,
     pub hosts: Vec<Host>,
     /// The region of this node, and where it is.
@@ -50,7 +50,8 @@ pub struct Directory {
 pub struct Chosen {
     directory: Arc<Directory>,
     choices: Vec<Choice>,
-    /// Clients in the same network measured the round trips to the regions of all these edges.
+    /// Whether enough clients in the same network have measured the round trips to the regions of
+    /// all chosen edges.
     pub is_measured: bool,
 }
 
@@ -153,8 +154,8 @@ impl Steering {
         }
     }
 
-    /// Takes the round trip that a client measured to an edge. Returns false if it is impossible,
-    /// or if there is no such edge.
+    /// Records the round trip that a client measured to an edge. Returns false if the value is
+    /// implausible, or if there is no such edge.
     pub fn measured(&self, client: IpAddr, edge: NodeId, ms: u32) -> bool {
         let directory = self.directory();
         let edge = directory.edges.iter().find(|known| known.node == edge);
@@ -164,7 +165,7 @@ impl Steering {
         })
     }
 
-    /// Takes medians that another node sent.
+    /// Records the medians that another node sent.
     pub fn told(&self, medians: impl IntoIterator<Item = Median>) {
         let mut round_trips = self.round_trips.lock();
         for median in medians {

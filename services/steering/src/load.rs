@@ -35,7 +35,7 @@ impl Load {
     }
 }
 
-/// Fields as `name=value`. A reader ignores names that it does not know.
+/// Writes the fields as `name=value`. A reader ignores names that it does not know.
 impl fmt::Display for Load {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(

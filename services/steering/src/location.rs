@@ -8,8 +8,8 @@ use maxminddb::{MaxMindDbError, Reader, path};
 
 /// Mean radius of the Earth, in kilometres.
 const EARTH_RADIUS: f64 = 6_371.0;
-/// Kilometres that a round trip covers in a millisecond. Light in fibre manages 100, but cables
-/// make detours.
+/// The distance, in kilometres, that adds one millisecond to a round trip. Light in fibre manages
+/// 100, but cables make detours.
 const KILOMETRES_PER_MS: f64 = 60.0;
 
 /// A place on Earth.

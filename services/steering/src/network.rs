@@ -1,4 +1,4 @@
-//! The network of a client: its address without the part that tells people apart.
+//! The network of a client: the prefix of its IP address, without the bits that identify a person.
 
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr};
 
@@ -6,7 +6,7 @@ use std::net::{IpAddr, Ipv4Addr, Ipv6Addr};
 const BITS_V4: u8 = 24;
 /// Bits of an IPv6 address that name a network.
 const BITS_V6: u8 = 48;
-/// Distinguishes the networks of IPv6 from those of IPv4.
+/// The bit that is set in the number of an IPv6 network, and not in that of an IPv4 network.
 const V6: u64 = 1 << 63;
 
 /// A network: /24 of IPv4 or /48 of IPv6.

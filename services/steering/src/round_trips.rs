@@ -1,5 +1,5 @@
-//! The round trips that clients measured, as medians for each network and region. Bounded, and
-//! without addresses of people.
+//! The round trips that clients measured, as medians for each network and region. The memory is
+//! bounded, and no person's full address is kept.
 
 use std::collections::HashMap;
 
@@ -8,13 +8,14 @@ use folkmoot_wire::proto::NetworkMedian;
 
 use crate::network::Network;
 
-/// Measurements that count for a median. One wrong report among them changes little.
+/// Number of recent measurements from which a median is taken. One wrong report among them changes
+/// little.
 const SAMPLES: usize = 5;
-/// Measurements after which a median is certain enough.
+/// Number of measurements from which a median counts as certain.
 const ENOUGH: u8 = 3;
-/// Regions for which a network has medians.
+/// Maximum number of regions for which one network has medians.
 const REGIONS_MAX: usize = 8;
-/// Longest round trip that is believed, in milliseconds.
+/// Maximum plausible round trip, in milliseconds.
 const MS_MAX: u32 = 2_000;
 
 /// The median round trip between a network and a region.
@@ -23,7 +24,7 @@ pub struct Median {
     pub network: Network,
     pub region: RegionId,
     pub ms: u16,
-    /// Enough clients measured it.
+    /// Whether enough clients have measured this round trip.
     pub is_certain: bool,
 }
 
@@ -51,17 +52,18 @@ impl From<Median> for NetworkMedian {
     }
 }
 
-/// What is known about the way between one network and one region.
+/// The known round trips between one network and one region.
 #[derive(Debug, Clone, Copy, Default)]
 struct Way {
     region: u16,
     /// The latest measurements of clients of this node.
     measured: [u16; SAMPLES],
     count: u8,
-    /// The median of another node; 0: none.
+    /// The median that another node has sent, in milliseconds; 0: none.
     told: u16,
     told_is_certain: bool,
-    /// Clients of this node changed the median since [`RoundTrips::take_changed`].
+    /// Whether clients of this node have reported a measurement since the last
+    /// [`RoundTrips::take_changed`].
     is_changed: bool,
 }
 
@@ -73,8 +75,8 @@ impl Way {
         self.is_changed = true;
     }
 
-    /// The median of this node's clients. While there are too few of them, another node's median
-    /// counts if that one is certain.
+    /// The median round trip that this node's clients measured. While they have reported too few,
+    /// another node's median is used if it is certain.
     fn ms(&self) -> u16 {
         let knows_better = self.told_is_certain && self.count < ENOUGH;
         if self.count == 0 || knows_better {
@@ -83,7 +85,7 @@ impl Way {
         let mut sorted = self.measured;
         let sorted = &mut sorted[..usize::from(self.count)];
         sorted.sort_unstable();
-        // The shorter one of two: a busy device measures too long, never too short.
+        // Of two middle values, takes the lower: a busy device measures too long, never too short.
         sorted[(sorted.len() - 1) / 2]
     }
 
@@ -94,14 +96,14 @@ impl Way {
 
 type Ways = Vec<Way>;
 
-/// The medians for the networks of which clients reported most recently.
+/// The median round trips of the networks from which clients reported most recently.
 ///
-/// Networks live in two generations. When the new one is full, it replaces the old one.
+/// Networks are kept in two generations. When the new one is full, it replaces the old one.
 #[derive(Debug)]
 pub struct RoundTrips {
     new: HashMap<Network, Ways>,
     old: HashMap<Network, Ways>,
-    /// Most networks in a generation.
+    /// Maximum number of networks in one generation.
     most: usize,
 }
 
@@ -123,7 +125,7 @@ impl RoundTrips {
         }
     }
 
-    /// Takes the measurement of a client. Returns false for an impossible one.
+    /// Records a client's measurement. Returns false if it is implausible.
     pub fn measured(&mut self, network: Network, region: RegionId, ms: u32) -> bool {
         let Some(ms) = possible(ms) else {
             return false;
@@ -132,7 +134,7 @@ impl RoundTrips {
         true
     }
 
-    /// Takes a median that another node sent. Returns false for an impossible one.
+    /// Records a median that another node sent. Returns false if it is implausible.
     pub fn told(&mut self, median: Median) -> bool {
         let Some(ms) = possible(median.ms.into()) else {
             return false;
@@ -161,8 +163,8 @@ impl RoundTrips {
         ways.iter().find(|way| way.region == region.0)
     }
 
-    /// The medians that clients of this node changed since the last call, for the other nodes. The
-    /// next call returns what exceeds `most`.
+    /// Returns up to `most` medians that clients of this node have changed since the last call, for
+    /// the other nodes. Any further ones are left for the next call.
     pub fn take_changed(&mut self, most: usize) -> Vec<Median> {
         let generations = self.new.iter_mut().chain(&mut self.old);
         let ways =
@@ -193,7 +195,7 @@ impl RoundTrips {
         let at = match ways.iter().position(|way| way.region == region.0) {
             Some(at) => at,
             None => {
-                // The first one is the one that changed longest ago.
+                // Evicts the region that was updated longest ago, which is the first.
                 if ways.len() == REGIONS_MAX {
                     ways.remove(0);
                 }
@@ -210,7 +212,8 @@ impl RoundTrips {
     }
 }
 
-/// A round trip of at least a millisecond; `None`: nobody can have measured this.
+/// Validates a measured round trip, and raises it to at least one millisecond. Returns `None` if it
+/// is implausibly long.
 fn possible(ms: u32) -> Option<u16> {
     let is_possible = ms <= MS_MAX;
     is_possible.then(|| u16::try_from(ms.max(1)).ok()).flatten()

@@ -98,7 +98,8 @@ pub(crate) fn cloud_event(event: &Event) -> Value {
     )
 }
 
-/// Tells that events were deleted before the hook received them.
+/// Returns the id and the JSON of an event that tells a hook that a group's events were deleted
+/// before the hook received them.
 pub(crate) fn lost_event(group: &GroupId, up_to: u64) -> (String, Value) {
     let id = format!("{group}-lost-{up_to}");
     let data = json!({ "group": group.to_string(), "up_to": up_to });
@@ -173,7 +174,8 @@ fn add_body(data: &mut Fields, header: &EntryHeader, body: Bytes) {
     }
 }
 
-/// The application's data. An edge of an older version may have passed on any text.
+/// Parses the application's data as a JSON object. That can fail, because an edge of an older
+/// version may have accepted any text.
 fn json_object(data: &str) -> Option<Map<String, Value>> {
     serde_json::from_str(data).ok()
 }

@@ -20,13 +20,13 @@ use connection::{Connection, Outgoing};
 
 /// The port of a Kafka broker.
 pub(crate) const PORT: u16 = 9092;
-/// How long the list of partitions counts. A new partition changes where the events of a group
+/// How long the list of partitions is cached. A new partition changes where the events of a group
 /// belong, and all nodes must soon agree about that.
 const PARTITIONS_LIFE: Duration = Duration::from_secs(10);
 /// The fields that an event loses if it is too large for the topic.
 const LARGE_FIELDS: [&str; 5] = ["text", "files", "mentions", "topic", "announcement"];
 
-/// A topic.
+/// The producer for one Kafka topic.
 pub(crate) struct Kafka {
     server: Server,
     metadata: Mutex<Metadata>,
@@ -37,9 +37,10 @@ pub(crate) struct Kafka {
 /// What this node knows about the brokers of a topic.
 #[derive(Default)]
 struct Metadata {
-    /// It carries no events, so the pause of a quota does not delay it.
+    /// The connection for metadata requests. It carries no events, so a broker's throttling does
+    /// not delay it.
     connection: Option<Connection>,
-    /// The addresses to try when that connection fails, before the address in the URL.
+    /// The addresses to try when the metadata connection fails, before the address in the URL.
     brokers: Vec<String>,
     /// The partitions with the addresses of their leaders.
     partitions: Vec<(i32, Option<String>)>,
@@ -94,7 +95,7 @@ impl Kafka {
         Ok(writer)
     }
 
-    /// Makes one attempt. The event stream repeats it after a failure.
+    /// Makes one attempt to write events of a group. After a failure, the event stream retries.
     async fn write(&self, group: &GroupId, events: Vec<Outgoing>) -> Result<(), Fault> {
         let key = group.to_string().into_bytes();
         let (partition, leader) = in_time(self.leader_of(&key)).await?;
@@ -110,8 +111,9 @@ impl Kafka {
     }
 }
 
-/// Writes events in order, in smaller batches as long as `write` answers `too_large`. An event that
-/// is too large alone goes without its content, because it would stop its group for ever.
+/// Writes events in order, and halves the batch as long as `write` fails with `too_large`. A single
+/// event that is too large is sent without its content, because it would otherwise block its group
+/// for ever.
 async fn write_in_batches<Written: Future<Output = Result<(), Fault>>>(
     mut events: Vec<Outgoing>,
     write: impl Fn(Vec<Outgoing>) -> Written,

@@ -33,7 +33,7 @@ use webhook::Webhook;
 
 /// How long a webhook may take for its answer.
 const ANSWER_WAIT: Duration = Duration::from_secs(10);
-/// The addresses of hooks.
+/// The error message for a hook's URL that is malformed or has an unsupported scheme.
 const EXPECTED: &str =
     "the address must begin with https://, http://, nats://, nats+tls://, kafka:// or kafka+tls://";
 
@@ -104,7 +104,8 @@ impl Hooks {
         self.consumer(&hook).map(|_| hook)
     }
 
-    /// Keeps the consumers up to date. Runs until it is dropped.
+    /// Keeps the event stream's consumers in step with the list of hooks. Runs until the future is
+    /// dropped.
     pub async fn run(self: Arc<Self>) {
         // The hooks that have a consumer, and whether they work.
         let mut known: BTreeMap<ConsumerId, bool> = BTreeMap::new();
@@ -124,7 +125,8 @@ impl Hooks {
             for hook in hooks.iter().filter(is_on) {
                 let now_ms = self.cluster_port.wall_ms();
                 let works = check_hook(placement.state(), hook.id, now_ms).is_ok();
-                // After a pause, a new consumer begins at once instead of waiting for the next retry.
+                // When a paused hook resumes, its consumer is replaced, so that it starts at once
+                // instead of waiting for the next retry.
                 let worked = known.insert(hook.id, works);
                 if worked.is_some_and(|worked| worked || !works) {
                     continue;
@@ -142,7 +144,7 @@ impl Hooks {
         }
     }
 
-    /// How the last deliveries of this node to each hook have ended.
+    /// The outcomes of this node's most recent deliveries to each hook.
     #[must_use]
     pub fn last_calls(&self) -> Vec<(ConsumerId, LastCalls)> {
         self.calls.range(..)
@@ -200,7 +202,7 @@ impl Hooks {
 struct Wanted {
     hook: ConsumerId,
     since_ms: u64,
-    /// Empty: all.
+    /// The types of events that the hook wants; empty: all.
     kinds: Vec<String>,
     groups: Vec<GroupId>,
     without_direct_chats: bool,

@@ -12,7 +12,7 @@ use tokio::time::timeout;
 /// How long a server may take to accept a connection, and to store events.
 pub(crate) const ANSWER_WAIT: Duration = Duration::from_secs(10);
 
-/// What stands before the host.
+/// The credentials before the host in a server's URL.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) enum Login {
     /// `USER:PASSWORD@`
@@ -93,8 +93,8 @@ impl Server {
         })
     }
 
-    /// Checks that this node may connect to the server. The server can name others of its cluster,
-    /// which are not checked.
+    /// Checks that this node may connect to the server. Other servers of its cluster, to which it
+    /// may redirect, are not checked.
     pub(crate) async fn check(&self) -> Result<(), Fault> {
         let checked = self.networks.check_address(&self.address).await;
         checked.map_err(unavailable)
@@ -105,7 +105,7 @@ pub(crate) fn unavailable(why: impl Display) -> Fault {
     Fault::new(Code::Unavailable, why.to_string())
 }
 
-/// Waits for an answer of the server.
+/// Waits for a response of the server, with the timeout `ANSWER_WAIT`.
 pub(crate) async fn in_time<T>(answer: impl Future<Output = Result<T, Fault>>) -> Result<T, Fault> {
     let answer = timeout(ANSWER_WAIT, answer).await;
     answer.unwrap_or_else(|_| Err(unavailable("it did not answer in time")))

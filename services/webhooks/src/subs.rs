@@ -1,4 +1,5 @@
-//! Finds the ids that users have in the application, so that events can name them.
+//! Looks up the `sub` of users, which is their id in the application, so that events can include
+//! it.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -18,20 +19,22 @@ use tokio::time::{Instant, sleep, timeout};
 
 use crate::event_json::cloud_event;
 
-/// Number of users to remember. Beyond it, the node forgets all and learns them again.
+/// Maximum number of users in the cache. A full cache is cleared.
 const USERS_MAX: usize = 50_000;
 /// How long an event waits for a `sub`. The first session of a user stores it, and the user can
 /// send a message a moment earlier.
 const WAIT: Duration = Duration::from_secs(1);
-/// The pause between two reads within that time.
+/// Interval between reads while an event waits for a `sub`.
 const PAUSE: Duration = Duration::from_millis(200);
-/// How long events do not wait again for a user who has no `sub` yet, or whose home did not answer.
+/// How long the node caches that a user has no `sub` yet, so that further events do not wait.
+/// `UNREACHABLE_FOR` applies instead if the user's home did not respond.
 const NOT_STORED_FOR: Duration = Duration::from_secs(2);
 const UNREACHABLE_FOR: Duration = Duration::from_secs(30);
 
 #[derive(Clone)]
 enum Known {
-    /// Only an erasure changes the `sub` of a user. The node asks again from this time on.
+    /// A cached `sub`, and the time from which the node reads it again. Only an erasure changes a
+    /// user's `sub`.
     Sub(String, Instant),
     MissingUntil(Instant),
 }
@@ -39,11 +42,12 @@ enum Known {
 /// Where the `sub` of users is stored.
 #[async_trait]
 pub(crate) trait SubStore: Send + Sync {
-    /// The `sub` of a user of the event with this time, in milliseconds since 1970.
+    /// Reads a user's `sub` for an event. `event_ms` is the event's time, in milliseconds since
+    /// 1970.
     async fn read(&self, user: UserId, event_ms: u64) -> Result<Option<String>, Fault>;
 }
 
-/// The `sub` of the users of recent events.
+/// Caches the `sub` of the users in recent events.
 pub(crate) struct Subs {
     store: Box<dyn SubStore>,
     known: Mutex<BTreeMap<UserId, Known>>,
@@ -57,8 +61,8 @@ impl Subs {
         }
     }
 
-    /// The event as a CloudEvent, with the `sub` of each user in it. Events do not wait for the
-    /// end of an outage at the home of a user, so each can be missing.
+    /// Returns the event as a CloudEvent, with the `sub` of each user in it. A `sub` can be
+    /// missing, because events do not wait for the end of an outage at a user's home.
     pub(crate) async fn cloud_event(&self, event: &Event) -> Value {
         let mut json = cloud_event(event);
         let header = &event.header;
@@ -111,7 +115,8 @@ impl Subs {
 
 #[async_trait]
 impl SubStore for Arc<dyn ClusterPort> {
-    /// Reads again only while the event is new, so that the waits of a group do not add up.
+    /// Retries only while the event is younger than `WAIT`, so that the waits for a group's events
+    /// do not add up.
     async fn read(&self, user: UserId, event_ms: u64) -> Result<Option<String>, Fault> {
         let age = Duration::from_millis(self.wall_ms().saturating_sub(event_ms));
         let end = Instant::now() + WAIT.saturating_sub(age);

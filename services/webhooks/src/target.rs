@@ -15,10 +15,10 @@ use crate::Wanted;
 use crate::event_json::{lost_event, test_event};
 use crate::subs::Subs;
 
-/// The other system of a hook.
+/// The external system to which a hook delivers events.
 #[async_trait]
 pub(crate) trait Target: Send + Sync {
-    /// Sends one event. Brokers sort it by `group`.
+    /// Sends one event. Brokers use `group` to sort it, for example into a partition.
     async fn send(&self, group: &GroupId, id: &str, event: Value) -> Result<(), Fault>;
 
     /// Sends events of one group.
@@ -33,7 +33,8 @@ pub(crate) trait Target: Send + Sync {
     }
 }
 
-/// A hook that notes how its deliveries end.
+/// The event stream's consumer for one hook. It delivers the events, and logs the outcome of each
+/// delivery.
 pub(crate) struct Logged {
     pub wanted: Wanted,
     pub subs: Arc<Subs>,
@@ -43,8 +44,8 @@ pub(crate) struct Logged {
 }
 
 impl Logged {
-    /// A paused hook stays a consumer and refuses its events. So the shards keep its position, and
-    /// delete no entry that it lacks.
+    /// Fails if the hook is paused. A paused hook remains a consumer and refuses its events, so the
+    /// shards keep its position and delete no entry that it lacks.
     fn check_not_paused(&self) -> Result<(), Fault> {
         let placement = self.cluster_port.placement();
         check_hook(

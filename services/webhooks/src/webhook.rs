@@ -15,9 +15,9 @@ use tokio::sync::Semaphore;
 
 use crate::target::Target;
 
-/// Calls of one node to one address at the same time.
+/// Maximum number of concurrent requests from one node to one webhook.
 const AT_ONCE: usize = 32;
-/// The longest pause that the address can ask for.
+/// Maximum delay before a retry that the receiver can ask for.
 const RETRY_MAX: Duration = Duration::from_hours(1);
 
 /// Another system that receives signed calls.

@@ -16,22 +16,23 @@ use parking_lot::Mutex;
 use super::stored::{StoredRevocations, key_of};
 use super::{Kept, Revocation, RevocationQueue};
 
-/// The topics: store these revocations; how many do you have; copy all of them to others.
+/// The topic of a request to store revocations. `COUNT` asks a node how many it has, and
+/// `HAND_OVER` asks it to replicate all of them to other nodes.
 const KEEP: &str = "keep_endings";
 const COUNT: &str = "count_endings";
 const HAND_OVER: &str = "hand_over_endings";
-/// Most nodes that are asked to store one revocation.
+/// Maximum number of nodes that are asked to store one revocation.
 const ASKED_MAX: usize = 4;
-/// Most revocations in one question.
+/// Maximum number of revocations in one request.
 const PAGE: usize = 100;
-/// How long the removal of a node waits for its copies.
+/// How long the removal of a node waits for that node to replicate its revocations.
 const HAND_OVER_WAIT: Duration = Duration::from_secs(8);
-/// Pause between two searches for revocations that have no copy on a living node.
+/// Interval between searches for revocations that no other living node has stored.
 const RENEW_PAUSE: Duration = Duration::from_secs(30);
 
-/// For the key of each waiting revocation, another node that has taken it.
+/// For the key of each queued revocation, another node that has stored it.
 type Holders = BTreeMap<Bytes, NodeId>;
-/// The question of [`KEEP`]: the revocations, and the id of the sender if it has stored them too.
+/// The request of [`KEEP`]: the revocations, and the id of the sender if it has stored them too.
 type Copies = (Vec<Revocation>, Option<u32>);
 
 /// Keeps each revocation on two nodes.
@@ -42,7 +43,7 @@ pub struct ReplicatedRevocations {
 }
 
 impl ReplicatedRevocations {
-    /// Also answers the other nodes from now on.
+    /// Creates the queue, and from now on serves the requests of other nodes.
     pub fn start(cluster: &Arc<Cluster>, stored: &Arc<StoredRevocations>) -> Arc<Self> {
         let holders = Arc::new(Mutex::new(Holders::new()));
         let (own, known) = (Arc::clone(stored), Arc::clone(&holders));
@@ -81,18 +82,20 @@ impl ReplicatedRevocations {
         })
     }
 
-    /// Copies a revocation again if its other node is lost, or none could take it. Runs until it is
-    /// dropped.
+    /// Periodically replicates each revocation whose other node is lost, or that no other node
+    /// could store. Runs until the future is dropped.
     pub async fn renew_copies(self: Arc<Self>) {
         let cluster: &Cluster = &self.cluster;
         loop {
             tokio::time::sleep_until(cluster.view.next_beat(RENEW_PAUSE)).await;
             let lone = {
-                // A node that does not stay counts too, because it hands its revocations over.
+                // A temporary or draining node counts too, because it hands its revocations over
+                // before it leaves.
                 let placement = cluster.view.placement();
                 let nodes = placement.nodes().map(|(id, _)| id);
                 let living: Vec<NodeId> = nodes.filter(|id| cluster.view.alive(*id)).collect();
-                // Locks first, or it would drop the holder of a revocation that has just come.
+                // Takes the lock before reading the store. Otherwise the holder of a revocation
+                // that has just arrived would be dropped.
                 let mut holders = self.holders.lock();
                 without_copy(self.stored.all(), &mut holders, &living)
             };
@@ -109,7 +112,8 @@ impl ReplicatedRevocations {
     }
 }
 
-/// `None` forgets the holder of an equal, earlier revocation, which may have completed it.
+/// Records which other node has stored these revocations. `None` forgets the holder of an equal,
+/// earlier revocation, because that node may have completed it already.
 fn note_holder(holders: &mut Holders, revocations: &[Revocation], holder: Option<NodeId>) {
     for key in revocations
         .iter()
@@ -122,8 +126,8 @@ fn note_holder(holders: &mut Holders, revocations: &[Revocation], holder: Option
     }
 }
 
-/// Those of the waiting revocations that no living node has taken.
-/// A holder does not get a revocation again, because it would sign the person out each time.
+/// Returns the queued revocations that no other living node has stored. A node that has stored one
+/// never gets it again, because it would sign the person out each time.
 fn without_copy(
     mut waiting: Vec<(Bytes, Revocation)>,
     holders: &mut Holders,
@@ -190,7 +194,8 @@ fn living_keepers(cluster: &Cluster) -> Vec<NodeId> {
     keepers
 }
 
-/// Returns the other nodes that have stored the revocations: at most `wanted`.
+/// Replicates revocations to at most `wanted` other nodes, and returns the nodes that have stored
+/// them.
 async fn copy(
     cluster: &Cluster,
     revocations: &[Revocation],
@@ -212,8 +217,8 @@ async fn copy(
     copies
 }
 
-/// Lets a node copy its revocations to others before it leaves. A silent one cannot: its revocations have
-/// only their earlier copies.
+/// Asks a node to replicate its revocations to others before it leaves. If the node does not
+/// respond, its revocations have only their earlier replicas.
 ///
 /// # Errors
 /// `invalid` if the node has revocations that no other one has taken.

@@ -15,22 +15,25 @@ use tokio::task::spawn_blocking;
 
 use super::Revocation;
 
-/// Most revocations in one queue. A further one is refused.
+/// Maximum number of revocations in one queue. Further ones are refused.
 const WAITING_MAX: usize = 1_000;
-/// The numbers of the queues, which are part of the keys.
+/// The queue for all revocations that belong in neither of the other two. The number of a queue is
+/// part of its keys.
 const CHECKED: u8 = 0;
-/// Logouts without a subject. Each waits while any shard is down.
+/// The queue for logouts without a subject. They search all shards, so each waits while any shard
+/// is down.
 const SEARCHES: u8 = 1;
-/// Cookies that nobody could check. Anybody can invent them.
+/// The queue for sign-outs with cookies that could not be checked. Anybody can invent such cookies.
 const UNCHECKED: u8 = 2;
 
-/// The revocations that wait at this node.
+/// The revocations that are queued in the store of this node.
 pub struct StoredRevocations {
     store: Arc<dyn Store>,
     has_new: Notify,
 }
 
-/// Revocations that can be many must not take the room of the others.
+/// Chooses the queue for a revocation. Kinds that can be numerous have their own, so that they
+/// cannot crowd out the others.
 fn queue_of(revocation: &Revocation) -> u8 {
     match revocation {
         Revocation::Cookie { .. } => UNCHECKED,
@@ -44,13 +47,13 @@ fn waiting(store: &dyn Store, queue: u8) -> Result<Vec<Pair>, StoreError> {
     store.scan(Table::Node, &from, &to, WAITING_MAX, Direction::Forward)
 }
 
-/// The key of a revocation in the store. A repeated one has the same.
+/// The key of a revocation in the store. Equal revocations have the same key.
 pub(crate) fn key_of(revocation: &Revocation) -> serde_json::Result<Bytes> {
     let hash = blake3::hash(&serde_json::to_vec(revocation)?);
     Ok(keys::node::ending(queue_of(revocation), hash.as_bytes()))
 }
 
-/// Blocks until the revocations are durable.
+/// Stores revocations, and blocks until they are durable.
 fn write(store: &dyn Store, revocations: &[Revocation]) -> anyhow::Result<()> {
     for revocation in revocations {
         let (queue, json) = (queue_of(revocation), serde_json::to_vec(revocation)?);
@@ -67,7 +70,8 @@ fn write(store: &dyn Store, revocations: &[Revocation]) -> anyhow::Result<()> {
 }
 
 impl StoredRevocations {
-    /// The node must also [`run`](Self::run) them.
+    /// Opens the queues in a store. The node must also call [`run`](Self::run) to complete their
+    /// revocations.
     pub fn new(store: Arc<dyn Store>) -> Self {
         Self {
             store,
@@ -75,7 +79,7 @@ impl StoredRevocations {
         }
     }
 
-    /// Returns when the revocations are on disk.
+    /// Queues revocations, and returns when they are on disk.
     pub(crate) async fn add(&self, revocations: Vec<Revocation>) -> Result<(), Fault> {
         let store = Arc::clone(&self.store);
         let written = spawn_blocking(move || write(&*store, &revocations)).await;
@@ -130,7 +134,8 @@ impl StoredRevocations {
         all
     }
 
-    /// If a crash loses this write, the revocation is only repeated.
+    /// Deletes a completed revocation without a sync. If a crash loses this write, the revocation
+    /// is only repeated.
     fn forget(&self, key: Bytes) {
         let mut batch = Batch::new();
         batch.delete(Table::Node, key);

@@ -45,17 +45,17 @@ const PAUSE_MAX: Duration = Duration::from_mins(10);
 const ANSWER_MAX: usize = 16 * 1024 * 1024;
 /// The value of `acks` with which a broker answers when all in-sync replicas have a batch.
 const ALL_REPLICAS: Int16 = Int16(-1);
-/// How long a broker may wait for these replicas, in milliseconds.
+/// How long a broker may wait for the in-sync replicas, in milliseconds.
 const REPLICAS_WAIT_MS: Int32 = Int32(30_000);
 
-/// An event, after its id.
+/// The id of an event, and the event as JSON.
 pub(super) type Outgoing = (String, Value);
 
 /// TCP, with or without TLS.
 trait Stream: AsyncRead + AsyncWrite + Send + Unpin {}
 impl<T: AsyncRead + AsyncWrite + Send + Unpin> Stream for T {}
 
-/// Where a topic is.
+/// The brokers and the partitions of a topic.
 pub(super) struct Listing {
     /// The addresses of all brokers.
     pub brokers: Vec<String>,
@@ -65,7 +65,8 @@ pub(super) struct Listing {
 
 pub(super) struct Connection {
     messenger: Messenger<BufStream<Box<dyn Stream>>>,
-    /// The time of the last answer, or the end of the pause that it has named.
+    /// When the connection may next be used: the time of the last response, or the end of the
+    /// throttling pause that it asked for.
     ready_at: Mutex<Instant>,
     has_failed: AtomicBool,
 }
@@ -112,7 +113,7 @@ impl Connection {
         *self.ready_at.lock()
     }
 
-    /// Notes an answer, with the pause that it names.
+    /// Records that a response has arrived, and the throttling pause that it asks for.
     fn answered(&self, pause_ms: Option<Int32>) {
         let pause_ms = pause_ms.and_then(|ms| u64::try_from(ms.0).ok());
         let pause = Duration::from_millis(pause_ms.unwrap_or(0)).min(PAUSE_MAX);
@@ -120,8 +121,8 @@ impl Connection {
         *ready_at = (Instant::now() + pause).max(*ready_at);
     }
 
-    /// Sends a request once. A broker answers in order and reads nothing during a pause, so the
-    /// time for the answer begins anew after each earlier answer and its pause.
+    /// Sends a request, without retries. A broker responds in order and reads nothing during a
+    /// throttling pause, so the timeout restarts after each earlier response and its pause.
     async fn request<R>(&self, request: R) -> Result<R::ResponseBody, Fault>
     where
         R: RequestBody + Send + WriteVersionedType<Vec<u8>>,
