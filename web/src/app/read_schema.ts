@@ -1,6 +1,6 @@
 /**
- * Builds the descriptors of the protocol from the text that `plain_descriptors.mjs` writes. They have only what the binary
- * format reads, so the app needs neither the library's registry nor its schema of schemas.
+ * Builds the protocol's descriptors from the text that `plain_descriptors.mjs` writes. They contain only what the
+ * binary format needs, so the app can omit the Protobuf library's registry and its descriptor schema.
  */
 
 interface Field {
@@ -25,10 +25,10 @@ interface Message {
 /** Numbers of the library's enums `Edition`, `FeatureSet_FieldPresence` and `ScalarType`. */
 const [PROTO3, EXPLICIT, IMPLICIT, STRING, BYTES] = [999, 1, 2, 9, 12];
 
-/** Of all files so far. A file is read after those that it imports. */
+/** The messages of all files read so far. A file is read after those that it imports. */
 const messagesByName = new Map<string, Message>();
 
-/** Returns the number of the field. */
+/** Parses one field and adds it to `parent`. Returns the field's number. */
 function addField(parent: Message, text: string, previous: number): number {
   const [name = "", type = "", label = "", written] = text.split(",");
   const number = Number(written ?? previous + 1);
@@ -64,9 +64,9 @@ function addField(parent: Message, text: string, previous: number): number {
 }
 
 /**
- * Stands in for the library's `fileDesc`. `;` separates messages, and a space their names and fields. A field is
- * `name,type,label,number`. Its type defaults to the message of its name, and its number to the next one. The label is `*`
- * for a list, `?` for an optional field, or the name of a oneof.
+ * Replaces the library's `fileDesc`. `;` separates messages; spaces separate a message's name and its fields. A field
+ * is `name,type,label,number`. The type defaults to the message with the field's name, and the number to the previous
+ * one plus 1. The label is `*` for a list, `?` for an optional field, or the name of a oneof.
  */
 export function fileDesc(text: string): { messages: Message[]; enums: [] } {
   const lines = text.split(";").map((line) => line.split(" "));

@@ -1,4 +1,7 @@
-/** The team, and what the server allows this user. The app hides the rest; the server refuses it anyway. */
+/**
+ * The user's team, and what the server allows this user. The app hides what is not allowed; the server refuses it
+ * anyway.
+ */
 import type { Features } from "../components/props.ts";
 import { useChat } from "./chat.ts";
 import { useEvents } from "./hooks.ts";
@@ -34,10 +37,10 @@ export function useRights(): Rights {
   };
 }
 
-/** The server would read these, so encrypted conversations lack them. */
+/** Features that encrypted conversations lack, because the server would read their content. */
 const UNENCRYPTED: readonly string[] = ["notes", "packets", "scheduling", "stickers"];
 
-/** Watchers only read. They see the reactions of members. */
+/** The only features that watchers get. They only read, but see the reactions of members. */
 const FOR_WATCHERS: readonly string[] = ["events", "header", "reactions"];
 
 /** Returns whether to offer a feature: the page, the team and the group can each turn it off. */

@@ -1,4 +1,4 @@
-/** A browser may read the file only after its user has chosen a folder. */
+/** How long the object URL stays valid. A browser may not read the file until the user has chosen a folder. */
 const KEPT_MS = 600_000;
 
 /** Lets the browser save a file that the page has made. */

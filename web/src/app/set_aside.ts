@@ -1,11 +1,12 @@
 /**
- * The stores that wait for their cluster. A server that starts without its disk can answer as another cluster. The user then
- * gets a second store, and returns to the first one, with its unsent messages, when the server has its data back.
+ * Keeps a user's local store when the server answers as another cluster, as it can after starting without its disk. The
+ * user then gets a second store, and returns to the first one, with its unsent messages, when the server has its data
+ * back.
  */
 import { type Account, read, storeName, write } from "./account.ts";
 import { BrowserStore } from "./sdk.ts";
 
-/** The subject follows. */
+/** Prefix of the `localStorage` key. The user's subject is appended. */
 const SET_ASIDE = "folkmoot stores by cluster of ";
 
 /** The generation of the user's store for each cluster id. */
@@ -14,8 +15,8 @@ type Generations = Record<string, number>;
 const generationsOf = (subject: string): Generations => read<Generations>(SET_ASIDE + subject) ?? {};
 
 /**
- * The generation of the store that replaces the account's present one. With `clusters`, it notes the present one for its
- * cluster; without, the caller deletes it. All tabs of the user get the same answer.
+ * Returns the generation of the store that replaces the account's current one. With `clusters`, the current store is
+ * set aside for its cluster; without, the caller deletes it. All tabs of the user get the same result.
  */
 export function nextGeneration(
   { subject, generation = 0 }: Account,

@@ -29,7 +29,10 @@ export interface Replies {
   readonly reaches: (seq: number) => boolean;
 }
 
-/** Counts the changes that the view cannot apply to replies which it does not have. */
+/**
+ * A counter that grows whenever the fetched replies become outdated. The group's view cannot apply changes to replies
+ * that it does not hold.
+ */
 function useVersion(group: Group, fetched: readonly Message[] | undefined): number {
   const [version, setVersion] = useState(0);
   useEffect(() => {
@@ -70,7 +73,7 @@ export function useReplies(group: Group, root: number, from: number): Replies {
     const known = isCurrent ? fetched.messages : [];
     let [messages, hasMore] = [known, true];
     const load = async (): Promise<Fetched> => {
-      // Outdated replies are fetched again as far as the user has come.
+      // Outdated replies are fetched again as far back as the user has scrolled.
       const start = Math.min(from, fetched?.messages[0]?.seq ?? Infinity);
       while (isWanted && hasMore && messages.length - known.length < REPLIES_MOST) {
         const before = messages[0]?.seq;
@@ -85,7 +88,7 @@ export function useReplies(group: Group, root: number, from: number): Replies {
       () => {
         if (!isWanted) return;
         setFailed(true);
-        // The newer pages show, and the next attempt continues before them.
+        // Shows the newer pages that did load. The next attempt continues with the older ones.
         if (messages !== known) setFetched({ messages, hasMore, from: messages[0]?.seq ?? Infinity, version });
       },
     );

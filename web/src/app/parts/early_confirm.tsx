@@ -1,4 +1,4 @@
-/** A question in the start of the app. Dialogs and their styles load later. */
+/** A confirmation dialog for code that loads at startup. The dialog itself and its styles load lazily. */
 import { type ComponentProps, Suspense } from "react";
 import { lazyPart } from "./lazy.ts";
 

@@ -20,8 +20,8 @@ function stylesOf(root: Document | ShadowRoot): CSSStyleSheet[] {
 }
 
 /**
- * Call it just before the element is removed. It then shows once more inside `.leaving`, whose styles animate it.
- * A closed shadow root hides it from scripts, the keyboard and screen readers, for which it no longer exists.
+ * Plays an element's exit animation; call it just before the element is removed. The element is then shown again inside
+ * `.leaving`, whose styles animate it. A closed shadow root hides it from scripts, the keyboard and screen readers.
  */
 export function showExit(element: HTMLElement | null, place: HTMLElement): void {
   if (element === null || !matchMedia("(max-width: 720px) and (prefers-reduced-motion: no-preference)").matches) return;

@@ -1,4 +1,4 @@
-/** What the start needs of the things above the page: short notes, and where something opens. */
+/** The overlay code that is needed at startup: toasts (called notes here), and the anchors at which popovers open. */
 import { useEffect, useRef, useSyncExternalStore } from "react";
 import { reason, t } from "../preferences.ts";
 
@@ -21,7 +21,7 @@ interface Note {
   readonly key: number;
   readonly text: string;
   readonly action?: { text: string; run: () => void } | undefined;
-  /** The words for a button which only closes the note. */
+  /** The label of a button that only closes the toast. */
   readonly otherwise?: string | undefined;
 }
 let notes: readonly Note[] = [];
@@ -34,13 +34,13 @@ const show = (changed: readonly Note[]): void => {
 const close = (key: number): void => show(notes.filter((note) => note.key !== key));
 export const clearNotes = (): void => show([]);
 const NOTE_MS = 5_000;
-/** A long note stays until one has read it. */
+/** Display time per character, so that a long toast stays long enough to be read. */
 const CHARACTER_MS = 60;
 
-/** What the page itself says at the moment. */
+/** Texts that are not shown as toasts, because the page itself currently shows them. */
 const omitted = new Set<string>();
 
-/** Tells the user something for a few seconds; with a button, until they choose. */
+/** Shows a toast for a few seconds or, if it has a button, until the user presses one. */
 export function tell(text: string, action?: Note["action"], otherwise?: string): void {
   if (omitted.has(text)) return;
   const key = nextKey++;
@@ -49,14 +49,14 @@ export function tell(text: string, action?: Note["action"], otherwise?: string):
     setTimeout(() => close(key), Math.max(NOTE_MS, text.length * CHARACTER_MS));
 }
 
-/** Closes the note with this text. Returns whether it was open. */
+/** Closes the toast with this text. Returns whether it was open. */
 export function retract(text: string): boolean {
   const note = notes.find((one) => one.text === text);
   if (note !== undefined) close(note.key);
   return note !== undefined;
 }
 
-/** Shows no note with this text, until the returned function is called. */
+/** Suppresses toasts with this text until the returned function is called. */
 export function omit(text: string): () => void {
   retract(text);
   omitted.add(text);
@@ -83,7 +83,8 @@ export function Notes() {
   const brief = all.filter(({ otherwise }) => otherwise === undefined);
   const briefList = useRef<HTMLDivElement>(null);
   const newest = brief.at(-1);
-  // Only the top layer is above an open dialog, whose refused text the note may explain.
+  // Shows toasts as a popover: only the browser's top layer is above an open dialog, and a toast may explain why the
+  // dialog's input was rejected.
   useEffect(() => {
     if (!newest) return;
     const element = briefList.current;

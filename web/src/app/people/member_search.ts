@@ -1,4 +1,4 @@
-/** Finds members by name: those who have just written, admins and the user's contacts first, then whom the server finds. */
+/** Finds members by name: first recent senders, admins and the user's contacts, then the results from the server. */
 import type { Chat } from "../chat.ts";
 import { readMembersOnce } from "../group/all_members.ts";
 import { findMembers, knownMembers, needsSearch, SEARCH_WAIT_MS } from "../group/members.ts";
@@ -8,11 +8,17 @@ import { type Entry, type Group, type Member, type MemberPage, Role } from "../s
 import { bestFirst, type Candidate } from "./order.ts";
 import { words } from "./texts.ts";
 
-/** The users whom one request can name. */
+/** Maximum number of user ids in one request. */
 export const NAMED_MOST = 100;
-/** In larger groups, a search knows only the nicks, and the names that were on screen. */
+/**
+ * Maximum size of a group for which a search fetches all members' names. In larger groups, it knows only the nicks, and
+ * the names that were on screen.
+ */
 const ASKED_MEMBERS_MOST = 500;
-/** For one page, a server looks for later words in 10,000 nicks. */
+/**
+ * Maximum number of result pages per search. For each page, a server scans 10,000 nicks for matches in words after the
+ * first.
+ */
 const PAGES_MOST = 3;
 const ID_SHOWN = 4;
 
@@ -36,7 +42,7 @@ function contactsOf({ client, names }: Chat): Map<string, Candidate & { readonly
   );
 }
 
-/** Those of the known members whose names contain `wanted`, the best ones first. `entries` show who has just written. */
+/** The known members whose names contain `wanted`, best match first. `entries` show who has written recently. */
 export function membersFor(chat: Chat, group: Group, wanted: string, entries: readonly Entry[]): FoundMember[] {
   const { names } = chat;
   const contacts = contactsOf(chat);
@@ -68,16 +74,16 @@ export function membersFor(chat: Chat, group: Group, wanted: string, entries: re
   const alike = new Map<string, number>();
   const keyOf = ({ name, hint }: FoundMember): string => `${name}\n${hint}`;
   for (const one of hinted) alike.set(keyOf(one), (alike.get(keyOf(one)) ?? 0) + 1);
-  // Where nothing else differs, the end of the id does.
+  // Members who still look the same are told apart by the end of their id.
   return hinted.map((one) =>
     alike.get(keyOf(one)) === 1 ? one : { ...one, hint: `${one.hint ?? ""} #${one.user.slice(-ID_SHOWN)}`.trim() },
   );
 }
 
 /**
- * After a pause in the typing, asks the server for the writers of `entries` and the contacts who fit, and for up to `limit`
- * other members. Calls `onFound` whenever `membersFor` may know more, and `onEnd` when all answers are there. Returns a
- * function that ends the search.
+ * Searches on the server after a pause in the typing: for the matching senders of `entries` and contacts, and for up to
+ * `limit` other members. Calls `onFound` whenever `membersFor` may know more, and `onEnd` when all responses have
+ * arrived. Returns a function that cancels the search.
  */
 export function search(
   chat: Chat,
@@ -115,7 +121,7 @@ export function search(
       onEnd?.();
       return;
     }
-    // The first members of the alphabet are of no use to anybody.
+    // An empty text skips the search by nick, which would only return the alphabetically first members.
     const searches = wanted === "" ? [byId()] : [byId(), byNick()];
     // Servers find neither the middle of a word, nor a name that differs from the nick.
     if (wanted !== "" && isLarge(group)) searches.push(readMembersOnce(group));

@@ -10,11 +10,14 @@ import type { FoundMember } from "./member_search.ts";
 interface Found {
   /** Undefined until the code of the search has loaded. */
   readonly members: readonly FoundMember[] | undefined;
-  /** More may come. */
+  /** The search is still running, so more members may come. */
   readonly isPending: boolean;
 }
 
-/** Those whose names contain `wanted`, the best ones first; nobody without it. The server adds up to `limit` by their nicks. */
+/**
+ * Returns the members whose names contain `wanted`, best match first, or no list if it is undefined. The server adds up
+ * to `limit` members by nick.
+ */
 export function useFoundMembers(group: Group, wanted: string | undefined, limit: number): Found {
   const chat = useChat();
   useNames();
@@ -23,7 +26,8 @@ export function useFoundMembers(group: Group, wanted: string | undefined, limit:
   const load = async () => (isWanted ? import("./member_search.ts") : undefined);
   const { value: finder, error } = useLoaded(load, isWanted);
   const [ended, setEnded] = useState<string>();
-  // A new message must not put somebody else under the key that the user is about to press.
+  // Freezes the entries for each search text, so that a new message cannot reorder the list just as the user presses a
+  // key.
   const entries = useMemo(() => (wanted === undefined ? [] : shownEntries(group)), [group, wanted]);
   useEffect(
     () =>

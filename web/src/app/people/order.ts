@@ -2,22 +2,25 @@
 import { fold, isInsideWord } from "../matching.ts";
 
 export interface Candidate {
-  /** The one that shows. */
+  /** The name that is displayed. */
   readonly name: string;
-  /** All by which the user may look for this person. */
+  /** All names by which the user may search for this person. */
   readonly names: readonly string[];
   /** The lower, the better the user knows this person. */
   readonly closeness: number;
 }
 
-/** Where the first word of a name is that begins so; -1 if there is none. */
+/** The index of the first word in `name` that begins with `wanted`; -1 if there is none. */
 function wordStartIn(name: string, wanted: string): number {
   let at = name.indexOf(wanted);
   while (at > 0 && isInsideWord(name[at - 1], name[at])) at = name.indexOf(wanted, at + 1);
   return at;
 }
 
-/** How well the best of these names fits: 0 at its beginning, 1 at that of a word, 2 elsewhere, and `Infinity` not at all. */
+/**
+ * How well the best of these names matches `text`: 0 at the start of the name, 1 at the start of a word, 2 elsewhere,
+ * and `Infinity` not at all.
+ */
 export function rankOf(names: readonly string[], text: string): number {
   const wanted = fold(text);
   const ranks = names.map(fold).map((name) => {
@@ -28,8 +31,8 @@ export function rankOf(names: readonly string[], text: string): number {
 }
 
 /**
- * Those whose names contain `text`. A whole name comes first, because no further letter could set it apart from the names
- * that it begins. Then come the beginnings of words, the closest people first.
+ * Returns the people whose names contain `text`, best match first. An exact match leads, because typing more could not
+ * set it apart from longer names. Matches at the start of a word follow, the closest people first.
  */
 export function bestFirst<Person extends Candidate>(people: readonly Person[], text: string): Person[] {
   const wanted = fold(text);

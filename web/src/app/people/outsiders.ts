@@ -5,7 +5,10 @@ import type { Group } from "../sdk.ts";
 import { type KnownPerson, useKnownPeople } from "./known.ts";
 import { NAMED_MOST } from "./member_search.ts";
 
-/** Those whose names contain `text`. Once the list `isShown`, the server tells who of them is in a large group already. */
+/**
+ * Returns the known non-members whose names contain `text`. For a large group, it asks the server who of them is
+ * already a member once the list `isShown`.
+ */
 export function useOutsiders(group: Group, text: string, isShown: boolean): readonly KnownPerson[] {
   const [, render] = useReducer((count: number) => count + 1, 0);
   const asks = needsSearch(group) && group.memberCount !== undefined;
@@ -14,7 +17,7 @@ export function useOutsiders(group: Group, text: string, isShown: boolean): read
   const ids = asks && isShown ? people.map(({ user }) => user).join(" ") : "";
   useEffect(() => {
     if (ids === "") return;
-    // Without an answer, the list can offer a member.
+    // If the request fails, the list may offer somebody who is already a member.
     const ask = (): void => void findMembers(group, { users: ids.split(" ") }).then(render, () => {});
     const timer = setTimeout(ask, SEARCH_WAIT_MS);
     return () => clearTimeout(timer);

@@ -6,7 +6,7 @@ import { REPORT_TEXT_MAX } from "../sdk.ts";
 interface FormProps {
   action: string;
   isComplete: boolean;
-  /** If it rejects, the form stays as it is, and says why. */
+  /** Submits the form. If it rejects, the form keeps its content and shows the error. */
   send: () => Promise<void>;
   children: ReactNode;
 }

@@ -1,4 +1,7 @@
-/** What the moderators have decided about the user, or about their reports. It needs no group, so it shows after a ban. */
+/**
+ * Notices of what the moderators have decided about the user or their reports. They belong to no group, so they show
+ * even after a ban.
+ */
 import { useEffect, useState } from "react";
 import { useChat } from "../chat.ts";
 import { useEvents } from "../hooks.ts";
@@ -17,7 +20,7 @@ function useNotices(): readonly ModeratorNotice[] {
   return reports.notices;
 }
 
-/** Announces the notices that the user has not seen. It opens nothing by itself: they may be typing. */
+/** Announces unseen notices with a toast. It opens no dialog by itself, because the user may be typing. */
 export function NewNotices() {
   const unseen = useNotices().filter(({ seen }) => !seen).length;
   const [isOpen, setOpen] = useState(false);

@@ -1,6 +1,7 @@
 /**
- * A moderator deletes a message. It becomes a case that is decided at once, so there is evidence, an entry in the audit
- * log, and a notice for the author. The decision needs an open console: a hole in the app must not have its rights.
+ * Lets a moderator delete a message. That creates a case and decides it at once, so there is evidence, an entry in the
+ * audit log, and a notice for the author. The decision needs a console session, so that a security hole in the app does
+ * not get a moderator's rights.
  */
 import { useState } from "react";
 import { useChat } from "../chat.ts";
@@ -29,7 +30,8 @@ export function RemoveMessage({ group, message, onClose }: { group: Group; messa
   const w = words();
   const target = { group: group.id, seq: message.seq, message, quote: message.text || inWords(message) };
   const send = async (): Promise<void> => {
-    // Otherwise a case would stay open that nobody has asked for.
+    // Checks the console session first. Otherwise the report would create a case that nobody wanted, and it would stay
+    // open.
     await askConsole("/session");
     await client.reports.send(target, "other", "").catch((error: unknown) => {
       if (!(error instanceof FolkmootError) || error.code !== Code.AlreadyExists) throw error;

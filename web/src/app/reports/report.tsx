@@ -23,7 +23,7 @@ import { words } from "./texts.ts";
 
 interface ReportProps {
   target: ReportTarget;
-  /** Of the group, the person, or the author of the message. */
+  /** The name of the group, the person, or the author of the message. */
   name: string;
   /** Whom the dialog offers to block. */
   person?: string | undefined;
@@ -94,7 +94,7 @@ export function Report({ target, name, person, asksForContext = false, onClose }
 
 export function ReportMessage({ group, message, onClose }: { group: Group; message: Message; onClose: () => void }) {
   const name = useNamesIn(group)(message.sender, message.nick);
-  // Without profiles, only a direct chat has a way to end a block.
+  // Offers a block only where the user can lift it again: without member profiles, that is only in a direct chat.
   const mayBlock = useFeatures(group)("members") || isDirect(group);
   return (
     <Report

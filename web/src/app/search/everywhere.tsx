@@ -1,6 +1,6 @@
 /**
- * The people, groups and messages that the search above the list finds. A user who has encrypted conversations may type
- * words from them, so their text reaches no server until they ask for that.
+ * The people, groups and messages that the search above the list finds. A user with encrypted conversations may type
+ * words from them, so the search text goes to no server until the user asks for that.
  */
 import { useState } from "react";
 import { useChat, useConversations } from "../chat.ts";
@@ -19,7 +19,7 @@ interface Props {
 export function Everywhere({ text, onText, onOpen, onFound }: Props) {
   const { client, keys } = useChat();
   const hasEncrypted = useConversations().some(({ group }) => isEncrypted(group));
-  /** The text that the server may get. */
+  /** The search text that the user has allowed to be sent to the server. */
   const [allowed, setAllowed] = useState<string>();
   const onDevice = (hasEncrypted || (keys.isHeld && !client.conversations.loaded)) && allowed !== text;
   const filter = (filtered: string): void => {

@@ -1,4 +1,7 @@
-/** Above the messages, after the user has opened a hit on a phone: leads to the other hits, and back to their list. */
+/**
+ * The bar above the messages after the user has opened a search result on a phone. It leads to the other results, and
+ * back to their list.
+ */
 import { useEffect } from "react";
 import { useHost } from "../host.ts";
 import { IconButton } from "../parts/button.tsx";
@@ -13,7 +16,7 @@ export interface OpenHit {
   readonly seq: number;
 }
 
-/** Hits that the bar loads to find the open one. */
+/** Maximum number of results that the bar loads to find the open one. */
 const LOADED_MOST = 600;
 
 export function SearchSteps({

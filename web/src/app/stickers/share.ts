@@ -1,6 +1,7 @@
 /**
- * Brings stickers and emoji from one conversation into another. The user's own ones are those of their saved messages.
- * A file belongs to one group, so each group gets a copy. Encrypted conversations have none: the server would see them.
+ * Copies stickers and emoji between conversations. The user's own ones are stored in the group of their saved messages.
+ * A file belongs to one group, so each group gets a copy. Encrypted conversations have none, because the server would
+ * see them.
  */
 import type { Chat } from "../chat.ts";
 import { emojiCodesIn } from "../composer/emoji_codes.ts";
@@ -12,20 +13,23 @@ import { copySticker, type Sticker } from "../sdk_extras.ts";
 import { type KnownStickers, stickersOf } from "./known.ts";
 import { words } from "./texts.ts";
 
-/** Emoji of one message that go along with it. */
+/** Maximum number of custom emoji that are copied for one message. */
 const SHARED_MOST = 20;
 
-/** The group that this page has made for them: the list of conversations learns of it a moment later. */
+/**
+ * The id of the saved-messages group if this page has just created it. The list of conversations learns of it a moment
+ * later.
+ */
 const made = new WeakMap<Chat, string>();
 
-/** The user's own stickers and emoji; undefined if there is no place for them yet. */
+/** The user's own stickers and emoji; undefined if the user has no group of saved messages yet. */
 export async function ownStickers(chat: Chat): Promise<KnownStickers | undefined> {
   const id = (await findNotesToSelf(chat)) ?? made.get(chat);
   const group = id === undefined ? undefined : await chat.ready(id);
   return group === undefined || group.lost !== undefined ? undefined : stickersOf(chat.client, group);
 }
 
-/** The same, but it makes the place. */
+/** Like `ownStickers`, but creates the group of saved messages if it is missing. */
 export async function makeOwnStickers(chat: Chat): Promise<KnownStickers> {
   const found = await ownStickers(chat);
   if (found !== undefined) return found;
@@ -37,7 +41,10 @@ export async function makeOwnStickers(chat: Chat): Promise<KnownStickers> {
 const emojiIn = (all: readonly Sticker[], names: readonly string[]): Sticker[] =>
   all.filter(({ isEmoji, name }) => isEmoji && names.includes(name));
 
-/** Adds emoji to a group, where everybody can then see and use them. A name that the group has keeps its picture. */
+/**
+ * Copies emoji to a group, where everybody can then see and use them. If the group already has a name, its picture
+ * stays.
+ */
 export async function shareEmoji(from: KnownStickers, to: KnownStickers, names: readonly string[]): Promise<void> {
   const wanted = emojiIn(await from.list(), names).slice(0, SHARED_MOST);
   if (wanted.length === 0 || from === to) return;
@@ -61,7 +68,10 @@ export async function shareOwnEmoji(chat: Chat, group: Group, names: readonly st
   return known();
 }
 
-/** Makes the emoji of a forwarded text work in its new groups. Never rejects: they stay names then. */
+/**
+ * Copies the emoji of a forwarded text to the target groups. Never rejects: after a failure, the emoji show as their
+ * names.
+ */
 export async function shareEmojiIn(chat: Chat, text: string, from: Group, to: readonly Group[]): Promise<void> {
   const names = emojiCodesIn(text);
   if (names.length === 0 || isEncrypted(from.id)) return;

@@ -11,7 +11,10 @@ const PAGE = 100;
 type Read<Entry> = (directory: Directory, query: DirectoryQuery) => Promise<DirectoryPage<Entry>>;
 
 interface Entries<Entry> {
-  /** Those of the previous search stay until the answer is here. Undefined before the first one, and without a directory. */
+  /**
+   * The results, which stay those of the previous search until the response arrives. Undefined before the first
+   * response, and without a directory.
+   */
   readonly found: DirectoryPage<Entry> | undefined;
   readonly error: Error | undefined;
   readonly loadMore: () => void;

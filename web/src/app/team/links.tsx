@@ -1,4 +1,4 @@
-/** Below the conversations of a team: the ways to its people and groups, or the end of a guest's time. */
+/** Below a team's conversations: links to its people and groups, or the time when a guest's access ends. */
 import { Icon } from "../parts/icon.tsx";
 import { dayAndTime } from "../preferences.ts";
 import { useRights } from "../rights.ts";

@@ -18,9 +18,9 @@ import { PageHead } from "./tabs.tsx";
 import { words } from "./texts.ts";
 
 const ROW_PX = 64;
-/** The next page loads when so few rows are left below the screen. */
+/** The next page loads when only this many rows are left below the screen. */
 const ROWS_AHEAD = 20;
-/** In characters. */
+/** Maximum length of the search text, in characters. */
 const SEARCH_MOST = 64;
 
 export function TeamPage({ page }: { page: "people" | "groups" }) {
@@ -60,7 +60,7 @@ function People({ text }: { text: string }) {
   return <PeopleRows {...entries} text={text} />;
 }
 
-/** Instead of a team that is too large for the directory. */
+/** Lists the people whom the user knows, if the team is too large for the directory. */
 function KnownPeople({ text, error }: { text: string; error: Error }) {
   const entries = useKnownPeople(text).map(({ user, name }) => ({ user, name, picture: undefined, status: "" }));
   const found = { entries, next: undefined, total: entries.length };

@@ -1,4 +1,4 @@
-/** The head of the pages of people, groups and friends. */
+/** The header of the pages for people, groups and friends. */
 import { isRequest, useContacts } from "../friends/contacts.ts";
 import { IconButton } from "../parts/button.tsx";
 import { t } from "../preferences.ts";

@@ -2,7 +2,7 @@
 import { Code, type ErrorReason, FolkmootError } from "../sdk.ts";
 import type { Texts } from "./en.ts";
 
-/** Undefined for an error without a reason that the app knows. */
+/** The user's text for a refusal. Undefined if the app does not know its reason. */
 export function knownRefusal(reason: ErrorReason | undefined, t: Texts): string | undefined {
   switch (reason?.name) {
     case "frozen":
@@ -30,9 +30,13 @@ export function knownRefusal(reason: ErrorReason | undefined, t: Texts): string 
   }
 }
 
-/** Without a reason, only the message of `forbidden` says why, and the operator may have written it. */
+/**
+ * Words a `forbidden` error that has no reason. Only the server's message says why then, and the operator may have
+ * written it.
+ */
 export function forbiddenInWords(message: string, t: Texts): string {
-  // The code's general message. The repetition of a refused text gets it too, whatever the role.
+  // The generic message of this code adds nothing. The server also sends it when a refused text is repeated, whatever
+  // the role.
   if (message === FolkmootError.of(Code.Forbidden).message) return t.errors.forbidden ?? message;
   return `${t.errors.forbidden} ${message.replace(/^[a-z](?=[a-z]* )/, (first) => first.toUpperCase())}`;
 }

@@ -1,6 +1,6 @@
 /** Lets the page of another application replace texts. */
 
-/** By their paths, such as `send` or `composer.marks.bold`. */
+/** Replacement texts by their paths, such as `send` or `composer.marks.bold`. */
 export type OwnTexts = Readonly<Record<string, string | ((...values: never[]) => string) | undefined>>;
 
 function replaceAt(usual: unknown, [key, ...below]: readonly string[], own: OwnTexts[string]): unknown {
@@ -12,7 +12,10 @@ function replaceAt(usual: unknown, [key, ...below]: readonly string[], own: OwnT
   return typeof own === typeof usual ? own : usual;
 }
 
-/** The paths of `table` begin with `prefix`. A replacement that does not fit leaves the usual text. */
+/**
+ * Applies the replacements whose paths begin with `prefix` to `table`. A replacement of the wrong type leaves the
+ * default text.
+ */
 export function replaceTexts<Table>(table: Table, own: OwnTexts, prefix = ""): Table {
   let replaced: unknown = table;
   for (const [path, text] of Object.entries(own)) {

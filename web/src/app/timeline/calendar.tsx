@@ -1,4 +1,4 @@
-/** Leads to the first message of a day. */
+/** The date picker that jumps to the first message of a day. */
 import { useState } from "react";
 import { Dialog } from "../parts/popover.tsx";
 import { reason, t } from "../preferences.ts";
@@ -6,7 +6,7 @@ import type { Group, Message } from "../sdk.ts";
 import { isInTimeline } from "./rows.ts";
 import { words } from "./texts.ts";
 
-/** Entries after the first one of a day among which a message is looked for. */
+/** Number of entries after a day's first entry that are searched for a message. */
 const REACH = 49;
 
 const daysAgo = (days: number): number =>

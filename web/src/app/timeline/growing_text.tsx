@@ -1,4 +1,7 @@
-/** The browser drops a selection when the text of its node is set, or the node is replaced. Both happen while a text grows. */
+/**
+ * Keeps the user's selection in a growing text. The browser drops a selection when a node's text is set or the node is
+ * replaced, and both happen while a text grows.
+ */
 import { Component, type ComponentProps, createRef, type ReactNode } from "react";
 
 type Point = [node: Node, offset: number];
@@ -39,7 +42,10 @@ function endOf(element: Element, node: Node, offset: number): End {
   return before.toString().length;
 }
 
-/** Between two nodes, a start belongs to the second and an end to the first. */
+/**
+ * Converts an end of a selection to a DOM position. On the boundary between two nodes, a start belongs to the second
+ * and an end to the first.
+ */
 function pointOf(element: Element, end: End, isStart: boolean): Point | undefined {
   if (typeof end !== "number") return end[0].isConnected ? end : undefined;
   const texts = document.createTreeWalker(element, NodeFilter.SHOW_TEXT);
@@ -53,7 +59,10 @@ function pointOf(element: Element, end: End, isStart: boolean): Point | undefine
 
 type Props = ComponentProps<"div"> & { isGrowing: boolean };
 
-/** A `div` that keeps the selection in its text. Only a class can read the page just before React changes it. */
+/**
+ * A `div` that keeps the selection in its text. It is a class component, because only those can read the DOM just
+ * before React changes it.
+ */
 export class GrowingText extends Component<Props> {
   readonly #element = createRef<HTMLDivElement>();
 
@@ -74,7 +83,7 @@ export class GrowingText extends Component<Props> {
     if (element === null || selected === null || selectionAt(element)?.range.toString() === selected.words) return;
     const [start, end] = [pointOf(element, selected.start, true), pointOf(element, selected.end, false)];
     if (start === undefined || end === undefined) return;
-    // The writer may have replaced the words.
+    // Does not restore the selection if the writer has replaced the selected words.
     if (
       typeof selected.start === "number" &&
       typeof selected.end === "number" &&

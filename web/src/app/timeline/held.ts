@@ -1,4 +1,6 @@
-/** Keeps the rows of a reader who has scrolled up, when a busy room drops them or begins again with its newest page. */
+/**
+ * Keeps the visible rows for a reader who has scrolled up, when a busy group drops them or resets to its newest page.
+ */
 import { useEffect, useRef, useState } from "react";
 import { useChat } from "../chat.ts";
 import type { Group, Message } from "../sdk.ts";
@@ -17,9 +19,12 @@ interface Place {
 }
 
 interface Held {
-  /** Shown in place of the others until a window into the history has them, with the recalls that came meanwhile. */
+  /**
+   * The held messages, shown instead of the current ones until a history window has loaded them, with any recalls
+   * since.
+   */
   readonly messages: readonly Message[] | undefined;
-  /** Takes the list after each drawing. Without one, the reader has no place to keep. */
+  /** Records the reader's place; call it with the list after each render. Without a list, there is no place to keep. */
   readonly note: (list?: List) => void;
   readonly isScrolledUp: () => boolean;
 }
@@ -33,7 +38,7 @@ export function useHeld(
   const { client } = useChat();
   const place = useRef<Place>(undefined);
   const [failures, setFailures] = useState(0);
-  // With another window, the reader has jumped.
+  // If the history window has changed, the reader has jumped, and the old place no longer counts.
   const before = place.current?.past === past ? place.current : undefined;
   const isLost =
     before !== undefined &&
@@ -67,7 +72,7 @@ export function useHeld(
       place.current = undefined;
       return;
     }
-    // Notices and unsent messages can stand beyond the messages.
+    // Clamps a seq to the shown messages, because notices and unsent messages can lie outside their range.
     const within = (seq: number): number => Math.max(first.seq, Math.min(seq, last.seq));
     place.current = { messages: shown, past, top: within(seqOf(list.top)), bottom: within(seqOf(list.bottom)) };
   };

@@ -9,21 +9,24 @@ import { isInTimeline, seqOf } from "./rows.ts";
 import { words } from "./texts.ts";
 
 const PAGE = 500;
-/** Pages that are loaded to reach a message without a window. */
+/** Maximum number of pages that are loaded to reach a message without a history window. */
 const PAGES_MOST = 50;
-/** A message that is more entries than this before the loaded ones gets a window. */
+/** A message that is more entries than this before the loaded ones opens in a history window (`HistoryWindow`). */
 const FAR_BACK = 2_000;
 /** How long a jump waits for the timeline to reach its message. */
 const ARRIVAL_MS = 10_000;
-/** How long it waits for a connection that is being made, before it reads the store. */
+/** How long a jump waits for a connection in progress before it falls back to the local store. */
 const CONNECTING_MS = 3_000;
 const POLL_MS = 100;
-/** Connections that may break under one jump. */
+/** Maximum number of lost connections after which one jump is retried. */
 const BREAKS_MOST = 3;
-/** How long it waits for the rows, which follow the messages a moment later. */
+/** Maximum number of frames that a jump waits for the rows, which render a moment after the messages arrive. */
 const FRAMES_MOST = 30;
 
-/** `near`: an entry without a row leads to the next row. `top`: the same, but the row goes to the top, unmarked. */
+/**
+ * The target of a jump. `message`: exactly that message. `near`: the next row if the entry has none. `top`: like
+ * `near`, but the row goes to the top and is not highlighted.
+ */
 export type Aim = "message" | "near" | "top";
 
 export interface Jump {
@@ -40,7 +43,7 @@ export interface Jump {
 
 const frame = (): Promise<unknown> => new Promise((resolve) => requestAnimationFrame(resolve));
 
-/** Also ends when the jump is no longer wanted, of which no event tells. */
+/** Polls until `isDone`, until `mostMs` has passed, or until the jump is no longer wanted, which no event reports. */
 async function until({ isWanted }: Jump, isDone: () => boolean, mostMs = Infinity): Promise<void> {
   const end = Date.now() + mostMs;
   while (!isDone() && isWanted() && Date.now() < end) await new Promise((resolve) => setTimeout(resolve, POLL_MS));
@@ -60,7 +63,7 @@ async function loadPages({ group, isWanted }: Jump, seq: number): Promise<void> 
   }
 }
 
-/** Loads the entry. Returns the window that has it, or undefined if the group itself does. */
+/** Loads the entry. Returns the history window that has it, or undefined if the group's own entries do. */
 async function load(jump: Jump, seq: number): Promise<HistoryWindow | undefined> {
   const { client, group, shown } = jump;
   if (isIn(shown.current.past, seq)) return shown.current.past;
@@ -69,10 +72,13 @@ async function load(jump: Jump, seq: number): Promise<HistoryWindow | undefined>
   return undefined;
 }
 
-/** The jumps that wait for a connection. They share one note. */
+/** The number of jumps that wait for a connection. They share one toast. */
 let waiting = 0;
 
-/** Waits until the store has given the entry, or a server can. Returns false if the user does not wait for that. */
+/**
+ * Waits until the entry is loaded from the local store, or a server can supply it. Returns false if the jump is
+ * cancelled meanwhile.
+ */
 async function findSource(jump: Jump, seq: number): Promise<boolean> {
   const { client, group, isWanted } = jump;
   await until(jump, () => client.state !== "connecting" || isLoaded(jump, seq), CONNECTING_MS);
@@ -93,10 +99,13 @@ async function findSource(jump: Jump, seq: number): Promise<boolean> {
   return isWanted();
 }
 
-/** If the message is only in a thread, nothing moves, and the result is the first message of that thread. */
+/**
+ * Scrolls to the entry `seq`. If it is a message that is only in a thread, nothing moves, and the result is the seq of
+ * the thread's first message.
+ */
 export async function jumpTo(jump: Jump, seq: number, aim: Aim): Promise<number | undefined> {
   const { group, isWanted } = jump;
-  // A group that is far behind begins again with its newest page, which undoes the jump.
+  // Jumps again after a reset: a group that is far behind restarts at its newest page, which undoes the jump.
   const end = group.on("reset", () => isWanted() && jump.again());
   void until(jump, () => isOnline(jump) && isActive(group) && tipOf(group) >= group.head.seq).then(end);
   await frame();
@@ -134,7 +143,7 @@ async function land(jump: Jump, seq: number, aim: Aim): Promise<number | undefin
   if (!isWanted()) return undefined;
 
   const { rows, show, mark } = shown.current.list;
-  // Events and deleted messages share their rows.
+  // Several events or deleted messages can share one row.
   const own = hasRow ? rows.findLastIndex((row) => row.kind !== "notice" && seqOf(row) <= seq) : -1;
   const next = own >= 0 ? own : rows.findIndex((row) => seqOf(row) >= seq);
   const at = next >= 0 ? next : rows.length - 1;
@@ -143,7 +152,10 @@ async function land(jump: Jump, seq: number, aim: Aim): Promise<number | undefin
   return undefined;
 }
 
-/** Opens the messages around a seq. A timeline that begins again meanwhile closes the window before it has any. */
+/**
+ * Opens a history window around a seq. Rejects if the timeline resets meanwhile, which closes the window while it is
+ * still empty.
+ */
 export async function openWindow(client: Jump["client"], group: Jump["group"], seq: number): Promise<HistoryWindow> {
   let isReset = false;
   const stop = group.on("reset", () => (isReset = true));

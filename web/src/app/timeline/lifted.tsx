@@ -1,4 +1,4 @@
-/** On phones, the message whose menu is open stands above the veil. */
+/** On phones, shows the message whose menu is open above the dimmed backdrop. */
 import { useLayoutEffect, useRef } from "react";
 import { createPortal } from "react-dom";
 import { useHost } from "../host.ts";
@@ -10,7 +10,7 @@ import { MessageRow } from "./message.tsx";
 /** Distance to the menu and to the top of the screen. */
 const GAP_PX = 12;
 
-/** Put it into the menu. `anchor` is where the user has touched the message. */
+/** Render it inside the menu. `anchor` is where the user has touched the message. */
 export function Lifted({ group, message, anchor }: { group: Group; message: Message; anchor: Anchor }) {
   const { root, overlays } = useHost();
   const bubbles = useBubbles(group);
@@ -19,7 +19,7 @@ export function Lifted({ group, message, anchor }: { group: Group; message: Mess
   useLayoutEffect(() => {
     const [menu, lifted] = [inMenu.current?.closest<HTMLElement>(".popover"), copy.current];
     if (!menu || !lifted) return;
-    // A first message is both in its thread and in the timeline below that.
+    // Takes the last match, because a thread's first message is both in the thread and in the timeline underneath.
     const original = [...root.querySelectorAll(`.timeline-row > [data-seq="${message.seq}"]`)].at(-1);
     const from = (original?.getBoundingClientRect().bottom ?? anchor.bottom) - lifted.offsetHeight;
     const place = (): void => {

@@ -1,4 +1,4 @@
-/** The scrolling rows of a group or a thread: only those on screen are elements. */
+/** The scrolling rows of a group or a thread. The list is virtualized: only the rows on screen are rendered. */
 import { useVirtualizer } from "@tanstack/react-virtual";
 import {
   type KeyboardEvent,
@@ -23,10 +23,16 @@ import { OutgoingRow, TentativeRow, WaitingRow } from "./pending.tsx";
 import { useResize } from "./resize.ts";
 import { continues, type Row, sizeOf } from "./rows.ts";
 
-/** After a scroll, one frame draws the rows, and the next one has their real heights. The third one confirms the place. */
+/**
+ * Number of frames until a scroll has settled: one draws the rows, the next has their real heights, and the third
+ * confirms the position.
+ */
 const LANDING_FRAMES = 3;
 const MARKED_MS = 2_000;
-/** Rows move in if at most so many arrive at once, and only for this time: not again when the user scrolls back to them. */
+/**
+ * New rows slide in if at most `ARRIVING_MOST` arrive at once, and only for `ARRIVING_MS`, so not again when the user
+ * scrolls back to them.
+ */
 const ARRIVING_MOST = 5;
 const ARRIVING_MS = 500;
 
@@ -38,20 +44,23 @@ export interface List {
   /** The first and the last row on the screen. */
   readonly top: Row | undefined;
   readonly bottom: Row | undefined;
-  /** How many rows are above the screen. Infinity while the page hides them: nobody is near the top then. */
+  /** Number of rows above the screen. Infinity while the list is hidden, so that it does not count as near the top. */
   readonly rowsAbove: number;
   /** The seq of the message to which a jump has just led. */
   readonly marked: number | undefined;
   readonly toEnd: () => void;
-  /** Leaves the end, and puts the row with this index at the top. */
+  /** Stops following the end, and scrolls the row with this index to the top. */
   readonly show: (at: number) => void;
-  /** Puts a row in the middle, and marks this message for a moment. */
+  /** Scrolls row `at` to the middle, and briefly highlights the message `seq`. */
   readonly mark: (at: number, seq: number) => void;
-  /** Resolves when a move has ended, however long the page takes. Until then, `top` and `rowsAbove` can be those from before. */
+  /** Resolves when a scroll has settled, however long that takes. Until then, `top` and `rowsAbove` can be outdated. */
   readonly landed: () => Promise<void>;
 }
 
-/** The list stays at its end while rows arrive, until the user scrolls up. With `isPast`, it has no such end. */
+/**
+ * Manages the scroll position. The list stays at its end while rows arrive, until the user scrolls up; with `isPast` (a
+ * history window), it never does.
+ */
 export function useList(rows: readonly Row[], isPast = false): List {
   const box = useRef<HTMLDivElement>(null);
   const virtualizer = useVirtualizer({
@@ -81,7 +90,10 @@ export function useList(rows: readonly Row[], isPast = false): List {
       setMarked(seq);
       setTimeout(() => setMarked((now) => (now === seq ? undefined : now)), MARKED_MS);
     };
-    /** Undefined while the rows on the screen are not drawn yet. New rows do not change the place "end". */
+    /**
+     * The index of the top row, or "end" while the list follows its end, even as rows arrive. Undefined until the
+     * visible rows are rendered.
+     */
     const place = (): number | "end" | undefined => {
       const { range, options } = virtualizer;
       if (range === null || box.current === null) return "end";
@@ -107,7 +119,7 @@ export function useList(rows: readonly Row[], isPast = false): List {
   return { rows, box, virtualizer, isAtEnd, top, bottom, rowsAbove, marked, toEnd, ...moves };
 }
 
-/** Returns whether the row with a key has just arrived at the end. */
+/** Returns a function that says whether the row with a given key has just arrived at the end. */
 function useArrivals(rows: readonly Row[]): (key: string) => boolean {
   const arrivals = useRef({ last: undefined as string | undefined, keys: [] as string[], until: 0 }).current;
   const last = rows.at(-1)?.key;
@@ -130,16 +142,16 @@ interface RowListProps {
   firstUnread: string | undefined;
   /** The number on the button that leads to the end. */
   unread: number;
-  /** What that button does instead, and its label. */
+  /** `onDown` replaces the action of the button that leads to the end, and `downLabel` its label. */
   onDown?: () => void;
   downLabel?: string | undefined;
-  /** Stands above the rows. */
+  /** Rendered above the rows. */
   children?: ReactNode;
   message: (message: Message, isContinued: boolean) => ReactNode;
   quoted: (seq: number | undefined) => Message | undefined;
   /** Gives the composer the focus. */
   onWrite: () => void;
-  /** The user has pressed a date. */
+  /** Called when the user presses a date. */
   onDate?: ((time: number) => void) | undefined;
 }
 

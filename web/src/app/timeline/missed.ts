@@ -9,14 +9,19 @@ import { isCovered } from "./seen.ts";
 
 /** Rows have their real heights after this time. */
 const SETTLE_MS = 150;
-/** A message that took longer was held up, as by a sleeping device whose connection has survived. */
+/**
+ * A message that takes longer than this to arrive counts as missed, as on a sleeping device whose connection has
+ * survived.
+ */
 const LATE_MS = 5_000;
 
 /**
- * Leads to the first missed message when the user is back. `isOpen`: the list has found its first place. `readTo` gets the
- * last seq from before the absence, and returns up to where nothing is new. `line` is the key of the row below the line
- * "New". While `isMoving`, the screen says nothing about what the user has read. `move` leads there without an absence.
- * `stop` is for a user who asks for the end meanwhile: the next step would take them back.
+ * Scrolls to the first missed message when the user is back. `isOpen` says that the list has found its initial
+ * position. `readTo` gets the last seq from before the absence, and returns the seq up to which nothing is new.
+ *
+ * In the result, `line` is the key of the row below the divider "New". While `isMoving`, the screen says nothing about
+ * what the user has read. `move` starts the scroll without an absence. `stop` cancels it, for a user who asks for the
+ * end meanwhile and would otherwise be taken back.
  */
 export function useMissed(
   group: Group,

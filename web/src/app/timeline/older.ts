@@ -5,13 +5,19 @@ import type { Group } from "../sdk.ts";
 import { fillsTimeline } from "./rows.ts";
 
 const PAGE = 200;
-/** After so many entries without a row, the user decides whether to go on. */
+/** After loading this many entries that yield no row, the timeline asks the user whether to go on. */
 const WITHOUT_ROWS_MOST = 5_000;
 const RETRY_MS = 2_000;
-/** After so many failures in a row, the user decides too. A slow archive usually answers the second request. */
+/**
+ * After this many consecutive failures, the timeline waits for the user to retry. A slow archive usually answers the
+ * second request.
+ */
 const FAILURES_MOST = 2;
 
-/** `resume` is there while the timeline waits for the user. */
+/**
+ * Loads older pages while `isWanted`. The result has `resume` only while loading is paused until the user asks for
+ * more.
+ */
 export function useOlder(
   group: Group,
   isWanted: boolean,
@@ -34,7 +40,7 @@ export function useOlder(
     setLoading(true);
     void (async () => {
       const hasMore = await group.loadOlder(PAGE).catch(() => setFailures((count) => count + 1));
-      // It has failed, or the store has no more and there is no connection.
+      // Pauses if loading has failed, or if the store has no more and there is no connection.
       if (!hasMore && !group.complete) await new Promise((resolve) => setTimeout(resolve, RETRY_MS));
       setLoading(false);
     })();

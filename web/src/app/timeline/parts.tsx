@@ -17,7 +17,7 @@ import { pollHeight } from "./rows.ts";
 
 const LoadedPoll = optionalPart(() => import("../polls/poll.tsx"), "PollCard");
 
-/** Keeps the room of a card that is still loading. */
+/** A placeholder that reserves the space of a card that is still loading. */
 export function CardOutline({ height }: { height: number }) {
   return <div className="skeleton" style={{ height, width: 240, maxWidth: "100%" }} />;
 }
@@ -30,7 +30,7 @@ export function PollCard(props: ComponentProps<typeof LoadedPoll>) {
   );
 }
 
-/** Bubbles show the time in their corner, and leave room for it in the last line. */
+/** Passes the time to CSS. Bubbles show it in their corner, and leave room for it in the last line. */
 export const withTime = (time: number): CSSProperties => ({ "--time": `"${clock(time)}"` }) as CSSProperties;
 
 export function Side({ isContinued, time, children }: { isContinued: boolean; time: number; children: ReactNode }) {
@@ -73,7 +73,7 @@ export function Text({
   const names = mentions
     .flatMap((user) => [known.known(user) ?? (isLarge(group) ? "" : nameOf(user)), group.members.get(user)?.nick ?? ""])
     .filter((name) => name !== "");
-  // The viewers of a large group do not ask for those who are mentioned, and have few of their nicks.
+  // In a large group, viewers do not fetch the mentioned users' names, and know few of their nicks.
   const isShown = (user: string): boolean => group.members.has(user) || text.includes(known.known(user) ?? "\0");
   if (isLarge(group) && !mentions.every(isShown)) names.push(...firstWords(text));
   const own = me !== undefined && mentions.includes(me) ? [nameOf(me), group.members.get(me)?.nick ?? ""] : [];

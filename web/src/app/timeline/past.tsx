@@ -1,4 +1,4 @@
-/** Extends a window into the history while the user is near one of its ends. */
+/** Loads more of a history window while the user is near one of its ends. */
 import { useEffect, useState } from "react";
 import { useChat } from "../chat.ts";
 import { t } from "../preferences.ts";
@@ -8,7 +8,7 @@ import type { List } from "./list.tsx";
 
 /** A page is loaded when fewer rows than this are beyond the screen. */
 const AHEAD = 12;
-/** Entries of one window. Beyond them, the user opens the next one. */
+/** Maximum number of entries in one history window. Beyond it, the user opens the next window. */
 const ENTRIES_MOST = 5_000;
 
 interface PastProps {
@@ -29,7 +29,7 @@ export function Past({ past, list, onJump, onEnd }: PastProps) {
   const isOlder = past.hasOlder && rowsAbove < AHEAD;
   const isFull = past.last - past.first >= ENTRIES_MOST;
   const mayLoad = (isNewer || isOlder) && !isFull && !isLoading && !hasFailed;
-  // Without a list of dependencies: a page can end before a render has shown that it is loading.
+  // The effect has no dependency list, because a page can finish loading before a render has shown that it started.
   useEffect(() => {
     if (!mayLoad) return;
     setLoading(true);

@@ -40,7 +40,7 @@ interface RowProps {
   quoted: Message | undefined;
 }
 
-/** A message of this user. Until a server has it, its menu can take it back. */
+/** A pending message of this user. Until a server has it, it can be cancelled in its menu. */
 function OwnRow({
   group,
   isContinued,
@@ -141,7 +141,7 @@ function Failure({ text, onEdit, onRetry, onDiscard }: FailureProps) {
   );
 }
 
-/** Why the server puts a message off, unless that usually ends within moments. */
+/** The text for why a message is delayed. Undefined if such a delay usually ends within moments. */
 function whyDelayed({ state, delayedBy }: Outgoing): string | undefined {
   if (state !== "sending" || delayedBy === undefined) return undefined;
   if (delayedBy.reason?.name === "disk_short") return t.shortOfDisk;
@@ -241,7 +241,7 @@ export function WaitingRow({ waiting, ...row }: RowProps & { waiting: Waiting })
   );
 }
 
-/** A message of somebody else, while the group's home cannot be reached. */
+/** A tentative message of somebody else, shown while the group's home region is unreachable. */
 export function TentativeRow({ group, entry, isContinued }: { group: Group; entry: Entry; isContinued: boolean }) {
   const { sender, text, time, mentions } = entry;
   const nick = useNamesIn(group)(sender, entry.nick);

@@ -23,7 +23,7 @@ export function PendingMenu({
   const isWaiting = "post" in unsent;
   const post = isWaiting ? unsent.post : postOf(unsent);
   const { text = "" } = post;
-  /** Returns false if the message has left while the menu was open. */
+  /** Cancels the message. Returns false if it was sent while the menu was open. */
   const remove = (keepsFiles: boolean): boolean => {
     const wasAttempted = !isWaiting && unsent.state === "sending" && unsent.clientMsgId !== undefined;
     const isRemoved = isWaiting ? uploads.waiting(group).includes(unsent) : group.cancel(unsent);
