@@ -17,8 +17,8 @@ pub(crate) fn change(group: &mut Group, mut change: ChangePush) -> Answer {
     change_devices(group, change, changed)
 }
 
-/// Like [`change`], for a target with a token for calls. If that token has expired, only it is
-/// removed, and the device stays.
+/// Like [`change`], for a target with a token for calls. If the push service no longer accepts that
+/// token, only the token is removed, and the device stays.
 pub(crate) fn change_with_call(group: &mut Group, change: ChangePush) -> Answer {
     change_devices(group, change, changed_with_call)
 }

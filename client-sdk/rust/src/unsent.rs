@@ -60,8 +60,9 @@ impl State {
 }
 
 impl Unsents {
-    /// Adds a message that was queued in the outbox. Ignores edits, other changes and encrypted
-    /// messages.
+    /// Adds a message that was queued in the outbox. Ignores edits, other changes, and a body that
+    /// is already ciphertext. A message for an encrypted conversation is queued in plain text, so
+    /// it is added.
     pub(crate) fn queued(&self, group: GroupId, local: LocalId, send: &Send) {
         if !matches!(send.kind(), Kind::Message | Kind::Action) || send.cipher != 0 {
             return;

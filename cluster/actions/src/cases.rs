@@ -138,7 +138,7 @@ pub async fn report_by_rule(
     file(port, media, new, &Mutex::new(())).await.map(drop)
 }
 
-/// Files a report, and copies the evidence if its case has none yet. Reports that share the lock
+/// Files a report, and copies the evidence if its case lacks it. Reports that share the lock
 /// `copying` copy one after the other, so that a message which many people report is copied only
 /// once. Returns the seq of the case: for an edit, that of its message.
 ///

@@ -29,8 +29,8 @@ impl IssuedLink {
     }
 }
 
-/// Whether a link from this creator is still valid. A `creator` of `None` means that a command on a
-/// node's machine made the link, which is then always valid.
+/// Whether a link is still valid as far as its creator's rights and access are concerned. Always
+/// true if `creator` is `None`, which means that a command on a node's machine made the link.
 ///
 /// # Errors
 /// `unavailable` when the home of the creator does not answer.
