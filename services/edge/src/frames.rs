@@ -25,7 +25,8 @@ pub(crate) fn push(body: server_frame::Body) -> Bytes {
     encode(0, body)
 }
 
-/// Tells that the keys of a conversation have changed, or the devices in a self group.
+/// Encodes the notice that the keys of a conversation, or the devices in a self group, have
+/// changed.
 pub(crate) fn keys_changed(group: &GroupId) -> Bytes {
     let group = group.to_bytes();
     push(server_frame::Body::KeysChanged(KeysChanged { group }))

@@ -83,7 +83,7 @@ use state::Core;
 pub use stats::EdgeStats;
 pub use timings::Durations;
 
-/// How often passive sessions are notified, and unused subscriptions dropped.
+/// Interval at which passive sessions are notified, and unused subscriptions are dropped.
 const NOTIFY_INTERVAL: Duration = Duration::from_secs(1);
 
 /// The edge of a node. Call [`Edge::drain`] or [`Edge::halt`] to end the tasks of its
@@ -182,8 +182,8 @@ impl Edge {
         }
     }
 
-    /// Admits no clients, and sends each to another edge at a random moment `within` this time. Until
-    /// then its session works as before. Call [`Edge::drain`] afterwards.
+    /// Stops admitting clients, and sends each one to another edge at a random moment `within` this
+    /// time. Until then its session works as before. Call [`Edge::drain`] afterwards.
     pub async fn leave(&self, within: Duration) {
         self.core
             .leave_ms
@@ -212,7 +212,8 @@ impl Edge {
         self.background.wait().await;
     }
 
-    /// From `end_ms` on, in milliseconds since 1970, the requests of clients wait for the next lease.
+    /// Lets the edge serve requests until `end_ms`, in milliseconds since 1970. From then on, the
+    /// requests of clients wait for the next lease.
     pub fn set_lease(&self, end_ms: u64) {
         self.core.lease_ms.send_replace(end_ms);
     }
@@ -235,8 +236,8 @@ impl Edge {
         self.core.stopped.cancel();
     }
 
-    /// The user or the visitor whom a client token names, the session of their account and
-    /// [`Identity::creator`], for services that clients reach without a connection.
+    /// Checks a client token, for services that clients reach without a connection. Returns the
+    /// user or visitor whom it names, the session of their account, and [`Identity::creator`].
     ///
     /// # Errors
     /// When the token is invalid, or the directory cannot be reached.
@@ -250,12 +251,14 @@ impl Edge {
         Ok((holder, identity.session, identity.creator))
     }
 
-    /// Replaces the check of client tokens, and ends the connections whose keys it lacks.
+    /// Replaces the verifier of client tokens, and ends the connections whose tokens were verified
+    /// by a key that it lacks.
     pub fn set_auth(&self, auth: Auth) {
         self.core.auth.send_replace(Arc::new(auth));
     }
 
-    /// Checks [`Identity::creator`] again, for something that its token has obtained.
+    /// Checks the [`Identity::creator`] of a token again, for something that was obtained with that
+    /// token.
     ///
     /// # Errors
     /// `token_expired` once the creator could no longer create the token.
@@ -263,7 +266,8 @@ impl Edge {
         auth::check_creator(&*self.core.cluster_port, creator)
     }
 
-    /// Checks the address of a file, which a user got at `made_ms`, in milliseconds since 1970.
+    /// Checks that the user may still use a file's URL, which they got at `made_ms`, in
+    /// milliseconds since 1970.
     ///
     /// # Errors
     /// `user_disabled` or `token_expired`; `unavailable` when the lease of the user's home has expired.
@@ -285,8 +289,8 @@ impl Edge {
         Ok(())
     }
 
-    /// Shows for a few seconds that a member is typing, who need not be connected. `members`: the
-    /// size of the group.
+    /// Shows for a few seconds that a member is typing. The member need not be connected. `members`
+    /// is the size of the group.
     ///
     /// # Errors
     /// When the group is too large, or the user is muted or no member.
@@ -332,7 +336,7 @@ impl Edge {
     }
 
     /// Moves the read cursor of a member, who need not be connected. The home stores it a moment
-    /// later. `is_hidden`: others get no receipt.
+    /// later. With `is_hidden`, others get no read receipt.
     ///
     /// # Errors
     /// When the user is no member, or the group has no such entry.
@@ -362,19 +366,20 @@ impl Edge {
         self.core.link_previews.store(is_on, Ordering::Relaxed);
     }
 
-    /// Admits TCP connections to their TLS handshake.
+    /// The limiter that admits TCP connections to their TLS handshake.
     #[must_use]
     pub fn handshakes(&self) -> Arc<Admission> {
         Arc::clone(&self.core.handshakes)
     }
 
-    /// The current figures.
+    /// The current statistics of the edge.
     #[must_use]
     pub fn stats(&self) -> EdgeStats {
         self.core.stats()
     }
 
-    /// [`EdgeStats::delivery_times`] alone, for which no session is visited.
+    /// Returns only [`EdgeStats::delivery_times`]. Unlike [`Edge::stats`], it does not iterate over
+    /// the sessions.
     #[must_use]
     pub fn delivery_times(&self) -> Durations {
         self.core.timings.read().1

@@ -10,7 +10,8 @@ use prost::Message;
 use tokio::sync::OnceCell;
 use tokio::time::Instant;
 
-/// A page that is read once. Its members still have their private settings.
+/// A page of members that is read once for several requests. It still contains the members' private
+/// settings.
 pub(crate) struct SharedPage {
     created: Instant,
     /// The group's seq and version before the read.
@@ -25,14 +26,14 @@ impl SharedPage {
     }
 }
 
-/// The pages by their encoded request.
+/// The shared pages, keyed by their encoded request.
 #[derive(Default)]
 pub(crate) struct MemberPages(Mutex<BTreeMap<Vec<u8>, Arc<SharedPage>>>);
 
 impl MemberPages {
-    /// The page for a request to a group with this head and number of members. Each entry, such as
-    /// a ban, ends the sharing. So does each changed row, unless the group is large: a wave of joins
-    /// changes its rows all the time.
+    /// Returns the shared page for a request to a group with this head and number of members. Any
+    /// new entry, such as a ban, invalidates the page. So does any changed row, unless the group is
+    /// large: a wave of joins changes its rows all the time.
     pub(crate) fn page(&self, request: &GetMembers, head: &Head, members: u32) -> Arc<SharedPage> {
         let key = request.encode_to_vec();
         let mut pages = self.0.lock();

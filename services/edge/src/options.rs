@@ -57,15 +57,16 @@ pub struct EdgeOptions {
     pub steering: Arc<Steering>,
     /// Keeps uploaded files. Without it, messages cannot have attachments.
     pub media: Option<Arc<dyn MediaService>>,
-    /// Makes previews of links. Without it, the edge refuses to.
+    /// Makes previews of links. Without it, the edge refuses requests for previews.
     pub previews: Option<Arc<dyn PreviewService>>,
-    /// Applies word lists and the check. Without it, all texts pass, and nobody counts as new.
+    /// Applies the word lists and the moderation webhook. Without it, all texts pass, and no user
+    /// counts as new.
     pub moderation: Option<Arc<dyn ModerationService>>,
     /// Finds messages. Without it, clients search only what they have.
     pub search: Option<Arc<dyn SearchService>>,
     /// Carries signals to other nodes. Without it, this node is the hub of every group.
     pub signals: Option<Arc<dyn SignalPort>>,
-    /// Has the money for red packets. By default, the built-in one.
+    /// The ledger that holds the money for red packets. `None` selects the built-in one.
     pub ledger: Option<Arc<dyn Ledger>>,
     /// Sends push notifications. Without it, clients cannot ask for them.
     pub push: Option<Arc<dyn PushService>>,
@@ -73,7 +74,8 @@ pub struct EdgeOptions {
     pub forwarder: Option<Arc<dyn Forwarder>>,
     /// Runs the commands of bots. Without it, they are ordinary messages.
     pub commands: Option<Arc<dyn CommandService>>,
-    /// Encrypts the page tokens of anonymous polls. Without it, their lists fail beyond one page.
+    /// Encrypts the page tokens of anonymous polls. Without it, such a poll's list fails if it
+    /// needs more than one page.
     pub page_token_key: Option<PageTokenKey>,
 }
 
@@ -118,9 +120,9 @@ pub struct UserLimits {
     /// CPU time that the user's requests may take in each second. Further requests wait, and
     /// are refused with `too_many_requests` if they wait for too long.
     pub work: Duration,
-    /// Sessions at the same time. The edge refuses further ones with `busy`.
+    /// Maximum number of concurrent sessions. The edge refuses further ones with `busy`.
     pub sessions: usize,
-    /// The amounts of a day.
+    /// The daily limits.
     pub daily: DailyLimits,
 }
 
@@ -135,20 +137,23 @@ impl Default for UserLimits {
     }
 }
 
-/// What a user may do through this node in a day. A used amount returns evenly within a day, and a
-/// restart forgets it.
+/// What a user may do through this node in a day. A used amount is refilled evenly over a day, and
+/// a restart resets it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct DailyLimits {
-    /// Bytes of entries and rows. Beyond them: `too_many_requests`.
+    /// Maximum bytes of entries and rows. Further requests get `too_many_requests`.
     pub bytes: u64,
-    /// New groups, direct ones included. Beyond them: `too_many_requests`.
-    pub groups: u32,
-    /// How often the user adds users who are no friends to groups. Beyond it: `forbidden`.
-    pub adds: u32,
-    /// How often such users add this one. Beyond it: `forbidden`.
-    pub added: u32,
-    /// Searches for ids of the application, on all nodes together. Beyond them:
+    /// Maximum number of new groups, direct ones included. Further requests get
     /// `too_many_requests`.
+    pub groups: u32,
+    /// Maximum number of times that the user adds somebody who is not a friend to a group. Further
+    /// requests get `forbidden`.
+    pub adds: u32,
+    /// Maximum number of times that the user is added to a group by somebody who is not a friend.
+    /// Further requests get `forbidden`.
+    pub added: u32,
+    /// Maximum number of searches for users by their id in the application, on all nodes together.
+    /// Further requests get `too_many_requests`.
     pub lookups: u32,
 }
 
@@ -164,17 +169,19 @@ impl Default for DailyLimits {
     }
 }
 
-/// When the new entries of a group are sent. The first of these limits counts.
+/// The limits of the batching window, in which new entries of a group wait to be sent together. The
+/// first limit that is reached closes it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct WindowOptions {
     /// Longest time that an entry waits for others. Zero disables batching.
     pub time: Duration,
-    /// Number of entries.
+    /// The number of entries at which the window is full.
     pub entries: usize,
-    /// Size of the entries, in bytes.
+    /// The size of the entries, in bytes, at which the window is full.
     pub bytes: usize,
-    /// A frame costs about the same for each session. So a group with few active sessions may send
-    /// one at once for every so much time and session, and not only one for every `time`.
+    /// How much of a window's length each active session accounts for, up to `time`. A frame costs
+    /// about the same for each session, so a group with few sessions may send without delay more
+    /// often than once per `time`.
     pub per_session: Duration,
 }
 

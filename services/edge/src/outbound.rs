@@ -32,11 +32,12 @@ use crate::withheld;
 pub use pending::{Batch, Limits};
 pub use queue::{OutboundQueue, Pushed};
 
-/// Most frames in one write.
+/// Maximum number of frames in one write.
 const BATCH_FRAMES: usize = 256;
-/// Most bytes in one write, unless a single frame is larger.
+/// Maximum bytes in one write, unless a single frame is larger.
 const BATCH_BYTES: usize = 256 * 1024;
-/// With more queued bytes than these, a [`turns::Turn`] leaves the write to the writer.
+/// With more queued bytes than this, a [`turns::Turn`] does not write itself, but wakes the
+/// session's writer.
 const DIRECT_BYTES: usize = 16 * 1024;
 
 /// The queue of one session, shared by the tasks that push, those that reply, and the writer.
@@ -45,24 +46,25 @@ pub struct Outbound {
     /// Wakes the writer: there may be frames, or the queue was closed.
     filled: Notify,
     carrier: Carrier,
-    /// For turns.
+    /// The connection, which a [`turns::Turn`] uses to write directly or to read statistics.
     connection: Option<Weak<dyn Connection>>,
-    /// The writer has written all that it took. Changes only under the lock of the queue.
+    /// Whether the writer has written all that it took. Changes only under the lock of the queue.
     is_idle: AtomicBool,
-    /// The writer has a [`turns::Turn`].
+    /// Whether the writer waits for a [`turns::Turn`], so that pushes do not wake it.
     waits_for_turn: AtomicBool,
-    /// Further replies may follow at this very moment.
+    /// Whether further replies are likely to follow at once, so that the writer yields before it
+    /// writes.
     more: AtomicBool,
     /// Wakes the replies that wait for room: there may be room, or the queue was closed.
     room: Notify,
     failure: OnceLock<Code>,
     failed: Notify,
-    /// Whether the client knows encrypted conversations.
+    /// Whether the client supports encrypted conversations.
     shows_encrypted: bool,
 }
 
 impl Outbound {
-    /// An empty queue. `split`: groups may have their own streams.
+    /// Creates an empty queue. With `split`, groups may have their own streams.
     #[must_use]
     pub fn new(limits: Limits, split: bool) -> Self {
         Self {
@@ -86,7 +88,7 @@ impl Outbound {
         self
     }
 
-    /// With `false`, no push names an encrypted conversation.
+    /// Sets whether the client supports encrypted conversations. If not, no push names one.
     pub(crate) fn showing_encrypted(mut self, shows: bool) -> Self {
         self.shows_encrypted = shows;
         self
@@ -101,7 +103,8 @@ impl Outbound {
         self.shows_encrypted || !group.is_encrypted()
     }
 
-    /// What the client gets of a push. A push that is withheld counts as queued.
+    /// Returns what the client may get of a push, or `None` if it is withheld. A withheld push
+    /// counts as queued.
     fn shown(&self, group: &GroupId, frame: Bytes) -> Option<Bytes> {
         match self.shows_encrypted {
             true => Some(frame),
@@ -177,7 +180,8 @@ impl Outbound {
             .await;
     }
 
-    /// Queues a reply before everything else. `more`: the client waits for further replies.
+    /// Queues a reply before everything else. `more` says that the client waits for further
+    /// replies.
     pub async fn reply_first(&self, frame: Bytes, more: bool) {
         self.more.fetch_or(more, Ordering::Relaxed);
         self.with_room(frame.len(), |queue| queue.reply_first(frame))
@@ -267,7 +271,7 @@ impl Outbound {
         self.room.notify_waiters();
     }
 
-    /// The next write on one of the streams for which `free` returns true. A stream is free
+    /// Takes the next write on one of the streams for which `free` returns true. A stream is free
     /// when everything that was taken for it is written.
     pub fn take(&self, free: impl Fn(u32) -> bool) -> Option<Batch> {
         let mut queue = self.queue.lock();
@@ -320,7 +324,8 @@ impl Outbound {
         self.queue.lock().is_done()
     }
 
-    /// Reports that the writer cannot continue. `slow_consumer`: the client read nothing.
+    /// Reports that the writer cannot continue. `code` is `slow_consumer` if the client has read
+    /// nothing.
     pub fn fail(&self, code: Code) {
         let _ = self.failure.set(code);
         self.close();

@@ -1,7 +1,8 @@
 //! Encrypts the page tokens of anonymous polls.
 //!
-//! A page of `GetReactors` ends at the row of a user, who may only have voted. So a client must not
-//! read this position. Nor may it choose one: the ends of such pages would reveal the voters' ids.
+//! A page of `GetReactors` ends at the row of a user, which may exist only because that user has
+//! voted. So a client must not be able to read this position. Nor may it choose one: the ends of
+//! such pages would reveal the voters' ids.
 
 use std::fmt;
 
@@ -41,7 +42,7 @@ impl PageTokenKey {
         Ok([&nonce[..], &body].concat().into())
     }
 
-    /// The user after whom the page begins.
+    /// Decrypts a token, and returns the user after whom its page begins.
     pub(crate) fn open(&self, group: GroupId, seq: u64, token: &[u8]) -> Result<UserId, Fault> {
         let invalid = || Fault::new(Code::Invalid, "page: not valid, ask for the first page");
         let (nonce, body) = token.split_first_chunk().ok_or_else(invalid)?;
@@ -54,7 +55,8 @@ impl PageTokenKey {
         UserId::from_slice(user).map_err(|_| invalid())
     }
 
-    /// Each poll has its own key. Otherwise, a poll with known voters could decode a token.
+    /// Derives the key of one poll. With a shared key, a client could decode a token by using it on
+    /// a poll whose voters it knows.
     fn of_poll(&self, group: GroupId, seq: u64) -> Result<LessSafeKey, Fault> {
         let mut hasher = blake3::Hasher::new_keyed(&self.0);
         hasher.update(group.as_bytes()).update(&seq.to_be_bytes());

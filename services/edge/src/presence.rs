@@ -21,8 +21,8 @@ use crate::outbound::recipient::{Recipient, SessionId};
 /// Changes to send, by session and group.
 pub(crate) type Changes = BTreeMap<(SessionId, GroupId), Vec<UserPresence>>;
 
-/// A user for whom an application types. Only connected users can type, so the table gets a session
-/// for them. It is away, and therefore holds no notification back.
+/// A user whom an application shows as typing. Only connected users can type, so the presence table
+/// gets a made-up session for them. That session counts as away, so it suppresses no notification.
 struct Typist {
     session: SessionId,
     group: GroupId,
@@ -31,7 +31,7 @@ struct Typist {
 
 /// The presence that this edge knows, and what it still has to report to homes.
 pub(crate) struct Presence {
-    /// Locked before `table`.
+    /// The users whom an application shows as typing. Lock it before `table`.
     typists: Mutex<BTreeMap<UserId, Typist>>,
     table: Mutex<Table>,
     /// Sessions whose queue had no room for a change in this group.
@@ -80,7 +80,7 @@ impl Presence {
         self.change(|table| table.report_again(user));
     }
 
-    /// Whether this session is in use, and the user has no other one at any edge.
+    /// Whether this session is in use, and the user has no other session at any edge.
     pub(crate) fn uses_only(&self, user: &UserId, session: SessionId) -> bool {
         self.table.lock().uses_only(user, session)
     }
@@ -102,7 +102,8 @@ impl Presence {
         self.change(|table| table.types(recipient.user, group));
     }
 
-    /// Lets a user type who need not be connected. `unused`: an id that no session has.
+    /// Shows a user as typing, who need not be connected. `unused` is a session id that no real
+    /// session has.
     pub(crate) fn add_typist(
         &self,
         user: UserId,
@@ -133,7 +134,8 @@ impl Presence {
         Ok(())
     }
 
-    /// Ends the typing of such a user, unless they have gone on to another group.
+    /// Ends the typing that [`Presence::add_typist`] began, unless the user is now typing in
+    /// another group.
     pub(crate) fn stop_typist(&self, user: UserId, group: GroupId) {
         let typists = self.typists.lock();
         if typists.get(&user).is_some_and(|one| one.group == group) {
@@ -148,8 +150,8 @@ impl Presence {
         }
     }
 
-    /// Replaces the users whom a session watches in a group. The value of each tells whether
-    /// the session may see that the user is online. Returns the presence known so far.
+    /// Replaces the users whom a session watches in a group. Each value in `users` says whether the
+    /// session may see that this user is online. Returns the presence known so far.
     pub(crate) fn watch(
         &self,
         recipient: &Recipient,
@@ -160,7 +162,8 @@ impl Presence {
         Ok(known.iter().map(user_presence).collect())
     }
 
-    /// Takes out the users whose presence the session already sees in this group.
+    /// Removes from `users`, and returns, those whose presence the session already sees in this
+    /// group.
     pub(crate) fn take_shown(
         &self,
         session: SessionId,
@@ -222,7 +225,7 @@ impl Presence {
         let missed = std::mem::take(&mut *self.missed.lock());
         let mut departed = std::mem::take(&mut *self.departed.lock());
         let table = self.table.lock();
-        // A user can be back, and watched again.
+        // Skip users who have rejoined, and are watched again.
         departed.retain(|one| !table.shows_online(one.session, one.group, one.user));
         let current = missed
             .into_iter()
@@ -250,7 +253,8 @@ impl Presence {
         answer: &Answer,
         placement: &Placement,
     ) -> Changes {
-        // A report has a limited size, so that there may be more to report.
+        // `change` wakes the reporting task: a report has a limited size, so there may be more to
+        // report.
         let home = |user: &UserId| home(placement, user);
         by_session(self.change(|table| table.answered(by, report, answer, home)))
     }

@@ -14,7 +14,7 @@ use crate::outbound::recipient::{Recipient, SessionId};
 use crate::presence::{Changes, changed};
 use crate::state::Core;
 
-/// How often to check for reports that have to be renewed.
+/// Interval between two checks for reports that have to be renewed.
 const RENEWAL_CHECK: Duration = Duration::from_secs(1);
 
 impl Core {
@@ -70,7 +70,8 @@ impl Core {
         self.presence.nudge(user, group, count);
     }
 
-    /// The same after a message of this session has moved the cursor.
+    /// Like [`Core::own_state_changed`], after a message from the session `sender` has moved the
+    /// cursor.
     pub(crate) fn read_by_sending(&self, sender: &Recipient, group: GroupId, count: u64) {
         let (user, count) = (sender.user, Some(count));
         self.fanout

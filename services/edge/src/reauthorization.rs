@@ -25,9 +25,10 @@ use crate::fanout::{GroupInfo, MemberVersion};
 use crate::outbound::recipient::Recipient;
 use crate::state::Core;
 
-/// Number of groups, and of members of each, that are checked at the same time.
+/// Maximum number of groups, and of members of each, that are checked concurrently.
 const AT_ONCE: usize = 16;
-/// Number of users without a lease who are checked at the same time. Each can take [`ACCESS_WAIT`].
+/// Maximum number of users whose home's lease has expired that are checked concurrently. Each check
+/// can take [`ACCESS_WAIT`].
 const USERS_AT_ONCE: usize = 256;
 /// Longest time that a client waits because the home of its user does not answer.
 const ACCESS_WAIT: Duration = Duration::from_secs(1);
@@ -37,19 +38,19 @@ const SESSIONS_PAUSE: Duration = Duration::from_secs(2);
 /// What a session must know of its user from the first request on.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Access {
-    /// As [`Recipient::signed_out_ms`].
+    /// When the application last ended the user's sessions; see [`Recipient::signed_out_ms`].
     pub(crate) signed_out_ms: u64,
     pub(crate) hides_receipts: bool,
-    /// As [`Recipient::until_ms`].
+    /// When the user's access expires; see [`Recipient::until_ms`].
     pub(crate) until_ms: u64,
-    /// As in `Welcome`.
+    /// The user's rights, as `Welcome` sends them.
     pub(crate) rights: Option<Rights>,
 }
 
 /// The row of a user, as far as this node knows it.
 pub(crate) struct KnownPerson {
     pub(crate) person: PersonValue,
-    /// False: no copy has answered.
+    /// Whether any replica has answered. If not, `person` is based on defaults.
     has_answer: bool,
 }
 
@@ -72,7 +73,7 @@ impl Core {
             return self.check_session(user, claim).await;
         }
         let known = self.known_person(user).await?;
-        // A token that does not say when it was issued may be as old as any.
+        // A token that does not say when it was issued counts as older than any sign-out.
         let issued_ms = identity.issued_ms.unwrap_or(0);
         let now_ms = self.cluster_port.wall_ms();
         match judge(
@@ -124,8 +125,9 @@ impl Core {
         }
     }
 
-    /// Call this once this node follows the user's self group: the session of the account may have
-    /// ended before, or its home may have been unreachable.
+    /// Checks again that the account session has not ended, and retries until the read succeeds.
+    /// Call it once this node follows the user's self group: the session may have ended before
+    /// that, or its home may have been unreachable.
     pub(crate) async fn check_session_again(&self, recipient: &Recipient) {
         while recipient.account_session.is_some() {
             match self.account_sessions(recipient.user).await {
@@ -140,8 +142,8 @@ impl Core {
         Ok(sessions_of(row.await?))
     }
 
-    /// While the home of a user is unreachable, the user can connect: the session ends when this
-    /// node learns more.
+    /// Reads the row of a user. If the home is unreachable, it returns defaults, so that the user
+    /// can connect; the session ends if this node later learns that the user has no access.
     ///
     /// # Errors
     /// `unavailable` once the lease of that home has expired too. The user may have been disabled
@@ -163,8 +165,8 @@ impl Core {
         })
     }
 
-    /// Ends the sessions of those of these users who could not connect now, because nobody answers
-    /// for them.
+    /// Ends the sessions of those `users` who would be refused if they connected now, because their
+    /// access cannot be confirmed.
     pub(crate) async fn end_unconfirmed(&self, users: Vec<UserId>) {
         let check = |user: UserId| async move {
             if let Err(fault) = self.known_person(user).await {
@@ -177,7 +179,8 @@ impl Core {
         while all.next().await.is_some() {}
     }
 
-    /// Ends the sessions of people whose disabling waits for their home, which cannot announce it.
+    /// Ends the sessions of users whose disabling is queued in the meta state, because their home
+    /// cannot announce it yet.
     pub(crate) fn end_disabled(&self) {
         let placement = self.cluster_port.placement();
         for user in &placement.state().disabling {
@@ -203,11 +206,11 @@ impl Core {
         Ok(member)
     }
 
-    /// Whether a user shows its presence in a group: a user whom others have added does not,
-    /// until the user sends something. In a self group, friends show their presence. Colleagues
-    /// show it to a colleague in both. Returns `None` if the user is none of these. Uses the
-    /// nearest copy, because a question about many members would otherwise cause as many
-    /// requests to the home.
+    /// Whether a user shows their presence in a group. A member whom others have added does not,
+    /// until they send something. In a self group, friends show their presence. In either kind of
+    /// group, a colleague shows it to `colleague`. Returns `None` if the user is not a member or,
+    /// in a self group, neither a friend nor such a colleague. Reads the nearest replica, because a
+    /// question about many members would otherwise cause as many requests to the home.
     pub(crate) async fn shows_presence(
         &self,
         group: GroupId,
@@ -232,7 +235,7 @@ impl Core {
         ))
     }
 
-    /// Whether a user is a colleague whom another one could find and write to. Without an answer,
+    /// Whether `user` is a colleague whom `colleague` could find and write to. If the reads fail,
     /// the user stays hidden.
     async fn shows_to_colleague(&self, user: UserId, colleague: Option<UserId>) -> bool {
         let Some(colleague) = colleague else {
@@ -259,8 +262,8 @@ impl Core {
         while all.next().await.is_some() {}
     }
 
-    /// Closes the sessions that may have missed a change of their user's list of groups or own
-    /// data when the node replaced its copy. Their clients connect again and read everything.
+    /// Closes the sessions that may have missed a change of their user's list of groups or own data
+    /// when the node replaced its replica. Their clients connect again and read everything.
     async fn check_replaced_own(&self) {
         let deadline = Instant::now() + ACCESS_WAIT;
         let check = |(recipient, version): (Arc<Recipient>, u64)| async move {
@@ -305,7 +308,8 @@ impl Core {
         Ok(group_of(row).ok_or(Code::NotFound)?)
     }
 
-    /// Returns false if the check has to be repeated.
+    /// Checks the access of one suspended session, and resumes or revokes it. Returns false if the
+    /// check has to be repeated.
     async fn check(
         &self,
         group: GroupId,
@@ -343,7 +347,8 @@ impl Core {
         }
     }
 
-    /// As [`Core::check`]. The watcher's history still begins where it did.
+    /// Like [`Core::check`], for a watcher. The start of the watcher's visible history does not
+    /// change.
     async fn check_watcher(&self, group: GroupId, recipient: &Recipient, head: &Head) -> bool {
         match watching(&*self.cluster_port, group, recipient.known_user()).await {
             Ok(found) => {

@@ -1,4 +1,4 @@
-//! The request handlers, by subject. [`table`] leads from each request to its handler.
+//! The request handlers, by subject. [`table`] maps each request to its handler.
 
 pub(crate) mod activation;
 mod answer;

@@ -86,7 +86,8 @@ impl Fanout {
                 continue;
             }
             let tells = is_untold && (is_round || subscriber.told_viewers.is_none());
-            // A piece can overtake its message, and with it an entry that ends the user's access.
+            // Send only pieces of messages that the session has got. A piece of streamed text can
+            // overtake its message, and with it an entry that ends the user's access.
             let seqs = subscriber.delivered_seqs();
             let to = pieces_before(seqs.end);
             let from = pieces_before(seqs.start).min(to);
@@ -111,7 +112,7 @@ impl Fanout {
     }
 }
 
-/// Whether `sum` differs enough from the number of viewers that sessions get so far.
+/// Whether the viewer count `sum` differs enough from the one `shown` so far to be worth sending.
 fn is_news(shown: u64, sum: u64) -> bool {
     shown.abs_diff(sum) > shown.saturating_mul(VIEWERS_CHANGE_PERCENT) / 100
 }

@@ -41,7 +41,7 @@ pub(crate) struct GroupInfo {
     /// The number of members.
     pub(crate) members: u32,
     pub(crate) admits_watchers: bool,
-    /// Somebody else has added the member, who has not written yet.
+    /// Whether somebody else has added the member, and the member has not written anything yet.
     pub(crate) only_added: bool,
     /// Only for a watcher: the version of the group's row.
     pub(crate) group_version: MemberVersion,
@@ -66,7 +66,7 @@ pub(super) struct Subscriber {
     pub(super) recipient: Arc<Recipient>,
     /// The number of viewers that the client knows.
     pub(super) told_viewers: Option<u64>,
-    /// The number of viewers leaves the session out, because it would reveal a hidden presence.
+    /// Whether the viewer count leaves this session out, because it would reveal a hidden presence.
     pub(super) is_hidden: bool,
     /// Keeps the node following the group.
     pub(super) subscription: GroupSubscription,
@@ -74,14 +74,14 @@ pub(super) struct Subscriber {
     /// The version of the last pushed row that has set `visible_from`.
     pushed_version: MemberVersion,
     member_version: MemberVersion,
-    /// Only of a watcher: the version of the group's row that has admitted it.
+    /// Only for a watcher: the version of the group's row under which it was admitted.
     group_version: Option<MemberVersion>,
     state: State,
 }
 
 enum State {
-    /// The session is registered and not live yet. `revoked` is its last revocation in the
-    /// pushes since then.
+    /// The session is registered but not live yet. `revoked` is its last revocation in the pushes
+    /// since it was registered.
     Joining {
         skipped: Skipped,
         revoked: Option<Revocation>,
@@ -105,10 +105,10 @@ impl State {
 /// The entries that were published while a session was not live.
 #[derive(Default, Clone, Copy)]
 struct Skipped {
-    /// 0: none.
+    /// The seq of the first skipped entry, or 0 if there is none.
     first: u64,
     last: u64,
-    /// Whether entries between these two were never published here.
+    /// Whether some entries between `first` and `last` were never published here.
     hole: bool,
 }
 
@@ -140,17 +140,20 @@ impl Skipped {
 /// Rows, and their frames.
 type EncodedRows = (Vec<Row>, Vec<Bytes>);
 
-/// Frames that are encoded once for all sessions that get the same.
+/// Caches the frames of one flush, so that each is encoded once for all sessions that get it.
 #[derive(Default)]
 pub(super) struct Shared {
     faces: Option<SenderFaces>,
     deliveries: Option<Vec<Bytes>>,
-    /// For members and for watchers, each with and without the profile document.
+    /// The changed rows, indexed first by whether they are for a watcher, and then by whether they
+    /// omit the profile document.
     rows: [[Option<EncodedRows>; 2]; 2],
     reactions: Option<ChangedReactions>,
-    /// `None` inside: the profile has not changed.
+    /// The frame for a changed profile, once it is computed. `Some(None)` means that the profile
+    /// has not changed.
     profile: Option<Option<Bytes>>,
-    /// The same for notes.
+    /// The frame for changed notes, once it is computed. `Some(None)` means that no note has
+    /// changed.
     notes: Option<Option<Bytes>>,
 }
 
@@ -162,7 +165,8 @@ impl Shared {
         }
     }
 
-    /// The faces for a session that may see the entries `from` to `to`.
+    /// The frame with the senders' faces (names and pictures) for a session that may see the
+    /// entries `from` to `to`.
     fn faces_for(&self, recipient: &Recipient, from: u64, to: u64) -> Option<Bytes> {
         let faces = self.faces.as_ref().filter(|_| recipient.faces)?;
         faces.frame_for(from, to)
@@ -237,7 +241,8 @@ impl Subscriber {
             return Ok(info.head.seq);
         });
         self.visible_from = match self.visible_from.max(info.visible_from) {
-            // The only value from which it falls, so the newer row decides.
+            // `visible_from` never decreases, except from `WAITING`. In that case the newer row
+            // decides.
             WAITING if self.pushed_version > info.member_version => self.visible_from,
             WAITING => info.visible_from,
             later => later,
@@ -313,7 +318,7 @@ impl Subscriber {
         }
     }
 
-    /// The revocation that ends this membership or this watching, if there is one.
+    /// The revocation that ends this session's access as a member or a watcher, if there is one.
     pub(super) fn revocation(&self, revocations: &Revocations) -> Option<Revocation> {
         let (user, member) = (&self.recipient.user, self.member_version);
         match self.group_version {
@@ -331,7 +336,8 @@ impl Subscriber {
         revocations: &Revocations,
     ) -> bool {
         if self.is_watcher() && matches!(self.state, State::Joining { .. }) {
-            // The push may be older than the rows that it is reading. A check after them decides.
+            // The push may be older than the rows that the activation is reading. A check after
+            // that read decides.
             self.suspend();
             return false;
         }
@@ -344,8 +350,8 @@ impl Subscriber {
         true
     }
 
-    /// Queues the entries for this session, behind the faces of their senders. Returns the number
-    /// of queued frames with entries.
+    /// Queues the entries for this session, preceded by the faces (names and pictures) of their
+    /// senders. Returns the number of queued frames with entries.
     pub(super) fn push_entries(
         &mut self,
         group: &GroupId,
@@ -353,7 +359,7 @@ impl Subscriber {
         revocations: &Revocations,
         shared: &mut Shared,
     ) -> u64 {
-        // A late push of the join must not make the user wait again.
+        // A late push of the user's join must not make the user wait for keys again.
         if let Some(&(from, version)) = revocations.visible_from.get(&self.recipient.user)
             && !self.is_watcher()
             && (version >= self.member_version || !group.is_encrypted())
@@ -445,8 +451,9 @@ impl Subscriber {
         if gathered.rows.is_empty() {
             return;
         }
-        // The document has its history, and is up to four times as large as the announcement.
-        // These sessions get its content. Programs for older SDKs may read the row itself.
+        // The profile document includes its history, and is up to four times as large as the
+        // announcement in it. Sessions with both these features get only its content. Other
+        // sessions get the row, which programs for older SDKs may read.
         let is_short = self.recipient.chat && self.recipient.faces;
         let rows = &mut shared.rows[usize::from(is_watcher)][usize::from(is_short)];
         let (public, frames) = rows.get_or_insert_with(|| {
@@ -474,7 +481,8 @@ impl Subscriber {
         }
     }
 
-    /// Queues news that the client must not miss. A session without room gets a gap.
+    /// Queues a frame that the client must not miss. A session whose queue is full gets a gap
+    /// instead.
     pub(super) fn push_or_gap(&mut self, group: GroupId, head: &Head, frame: Bytes) {
         if let State::Live { next } = &mut self.state
             && self.recipient.outbound.push(group, head, frame) == Pushed::Collapsed
@@ -498,7 +506,8 @@ impl Subscriber {
         }
     }
 
-    /// Queues the changed notes. A session without room gets them when the client asks again.
+    /// Queues the changed notes. A session whose queue is full gets them when the client next
+    /// requests them.
     pub(super) fn push_notes(&mut self, group: &GroupId, gathered: &Gathered, shared: &mut Shared) {
         let frame = (shared.notes).get_or_insert_with(|| notes_changed(group, gathered));
         if let Some(frame) = frame
@@ -509,8 +518,8 @@ impl Subscriber {
         }
     }
 
-    /// Queues the changed reactions for this session. A session without room gets them when
-    /// the client asks again.
+    /// Queues the changed reactions for this session. A session whose queue is full gets them when
+    /// the client next requests them.
     pub(super) fn push_reactions(
         &mut self,
         group: &GroupId,

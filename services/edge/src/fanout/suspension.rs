@@ -23,8 +23,8 @@ impl Fanout {
         self.check_requested.notified().await;
     }
 
-    /// Handles that the node has replaced its copy of these groups: everything that the edge
-    /// knows of them may be outdated.
+    /// Called when the node has replaced its replica of the groups that `is_of` selects. Everything
+    /// that the edge knows of them may be outdated, so their sessions are suspended and checked.
     pub(crate) fn replaced(&self, is_of: &dyn Fn(&GroupId) -> bool) {
         for stripe in &self.stripes {
             let stripe = &mut *stripe.lock();
@@ -55,8 +55,8 @@ impl Fanout {
         }
     }
 
-    /// Suspends the sessions that receive these groups. Unlike [`Fanout::replaced`], this causes no
-    /// work for the other sessions, and lets running checks finish.
+    /// Suspends the live sessions of the groups that `is_of` selects. Unlike [`Fanout::replaced`],
+    /// this causes no work for the other sessions, and lets running checks finish.
     pub(crate) fn suspend_live(&self, is_of: &dyn Fn(&GroupId) -> bool) {
         for stripe in &self.stripes {
             let stripe = &mut *stripe.lock();
@@ -69,7 +69,7 @@ impl Fanout {
         }
     }
 
-    /// The connected users whose self groups are among these groups.
+    /// The connected users whose self groups `is_of` selects.
     pub(crate) fn users_of(&self, is_of: &dyn Fn(&GroupId) -> bool) -> Vec<UserId> {
         let users = self.users.lock();
         sorted(users.keys().filter(|user| is_of(&user.self_group())))
@@ -111,7 +111,7 @@ impl Fanout {
         all
     }
 
-    /// The user of a suspended session still has access.
+    /// Resumes a suspended session, after a check has found that its user still has access.
     pub(crate) fn resume(&self, recipient: &Recipient, group: GroupId, info: &GroupInfo) {
         let stripe = &mut *self.stripe(&group).lock();
         let Some(state) = stripe.groups.get_mut(&group) else {
@@ -126,14 +126,15 @@ impl Fanout {
                 self.viewers_changed(group);
             }
             if subscriber.is_suspended() {
-                // Without a notification, so that the next check runs later: the local copy
-                // may not yet contain what was published.
+                // Do not wake the checking task, so that the next check runs later: the local
+                // replica may not yet contain what was published.
                 stripe.to_check.insert(group);
             }
         }
     }
 
-    /// The user of a suspended session has lost access.
+    /// Deactivates the group in a suspended session, after a check has found that its user has lost
+    /// access.
     pub(crate) fn revoke(&self, recipient: &Recipient, group: GroupId, code: Code) {
         let is_current = {
             let stripe = self.stripe(&group).lock();
@@ -147,7 +148,8 @@ impl Fanout {
         }
     }
 
-    /// The access could not be checked: schedules another check.
+    /// Schedules another check of a group's suspended sessions, because their access could not be
+    /// checked.
     pub(crate) fn check_later(&self, group: GroupId) {
         let mut stripe = self.stripe(&group).lock();
         let suspended = |state: &GroupState| state.active.values().any(|s| s.is_suspended());

@@ -24,7 +24,8 @@ use folkmoot_ports::ReadState;
 const BEHIND: Duration = Duration::from_secs(2);
 
 impl Fanout {
-    /// Registers a group from the user's list. `head`, `cursor_count`: if known.
+    /// Registers a group from the user's list as passive. Pass `head` and `cursor_count` if they
+    /// are known.
     pub(crate) fn add_passive(
         &self,
         recipient: &Arc<Recipient>,
@@ -47,7 +48,7 @@ impl Fanout {
             state.passive.insert(recipient.id, passive);
         }
         if recipient.bumps && state.head_subscription.is_none() {
-            // This brings the head again, which may have changed since the caller read it.
+            // Subscribing delivers the head again, which may have changed since the caller read it.
             state.head_subscription = Some(HeadSubscription::new(&self.cluster_port, group));
         }
         if let Some(head) = head {
@@ -122,11 +123,12 @@ impl Fanout {
         }
     }
 
-    /// The user has read up to an entry with this running count, or has changed a setting
-    /// or marked a thread (`None`). Tells the sessions that have the group passive.
+    /// Tells the user's sessions that have the group passive that the user has read up to the entry
+    /// with the running `count`. A `count` of `None` means that the user has changed a setting or
+    /// marked a thread.
     ///
-    /// `sender`: the session whose message has moved the cursor. Its client knows that, so the
-    /// next regular bump is early enough for it.
+    /// `sender` is the session whose message has moved the cursor. Its client knows that already,
+    /// so the next regular bump is early enough for it.
     pub(crate) fn own_state_changed(
         &self,
         user: &UserId,
@@ -150,7 +152,8 @@ impl Fanout {
             let Some(passive) = passive.get_mut(&recipient.id) else {
                 continue;
             };
-            // The head with the message is yet to arrive, or its bump is yet to leave.
+            // A bump follows if the head with the message has yet to arrive, or its bump has yet to
+            // be sent.
             let bump_follows = Some(head.count) < count || stripe.to_bump.contains(group);
             if sender == Some(recipient.id) && bump_follows {
                 passive.has_sent(count);
@@ -216,7 +219,7 @@ impl Fanout {
                 }
             }
         }
-        // Only now, so that each client gets all its bumps in one write.
+        // Wake the writers only now, so that each client gets all its bumps in one write.
         for recipient in bumped.values() {
             let turn = Turn::among(bumped.len(), &recipient.outbound);
             recipient.outbound.wake();

@@ -24,7 +24,8 @@ impl Fanout {
         subscriber.is_some_and(|subscriber| !subscriber.is_watcher())
     }
 
-    /// Has the watched groups of a session checked, if the kind of its user cannot join any.
+    /// If the user's kind may not join groups, suspends the session in the groups that it watches,
+    /// and requests a check of its access.
     pub(super) fn check_kind(&self, recipient: &Recipient, person: &PersonValue) {
         if kinds::may(
             self.cluster_port.placement().state(),

@@ -1,8 +1,9 @@
-//! Collects the new entries of a group for a short time, the window, and sends them together.
+//! Collects the new entries of a group for a short time, the batching window, and sends them
+//! together.
 //!
-//! The edge encodes the entries once for all sessions. A group with few entries has no use for
-//! windows: its entries are sent at once, as long as there are not more of them than windows on
-//! average. With few sessions, a window counts as shorter: a small group nearly always sends at once.
+//! The edge encodes the entries once for all sessions. A quiet group does not need batching: its
+//! entries are sent at once, as long as there is on average at most one per window length. With few
+//! sessions, a window counts as shorter, so a small group nearly always sends at once.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
@@ -20,7 +21,7 @@ use crate::options::WindowOptions;
 const FULL: Duration = Duration::from_millis(5);
 /// A window closes at once when it holds this many times its limit.
 const OVERFULL: usize = 16;
-/// How many entries a quiet group can send at once, one after the other.
+/// How many entries in a row a quiet group can send without delay.
 const AT_ONCE: u32 = 4;
 
 /// The new entries and rows of one group that wait to be sent.
@@ -57,8 +58,8 @@ impl Gathered {
         self.from == 0 || from == self.to + 1
     }
 
-    /// Adds entries and rows. `small`: the group is small. Rows that concern a single user do
-    /// not count towards the size of the window.
+    /// Adds entries and rows. `small` says whether the group is small. Rows that concern a single
+    /// user do not count towards the size of the window.
     pub(super) fn add(
         &mut self,
         entries: &[(u64, SealedEntry)],
@@ -87,9 +88,11 @@ impl Gathered {
     }
 }
 
-/// Whether all clients that have the entries before `from` get a row. `small`: the group is small.
+/// Whether a changed row goes to all clients that have the entries before `from`. `small` says
+/// whether the group is small.
 pub(super) fn is_public(row: &Row, from: u64, small: bool) -> bool {
-    // A newer node has written a kind that this one does not know, and which may be private.
+    // A newer node has written a kind of row that this node does not know, and which may be
+    // private.
     let Some(value) = &row.value else {
         return false;
     };
@@ -101,7 +104,8 @@ pub(super) fn is_public(row: &Row, from: u64, small: bool) -> bool {
     }
 }
 
-/// Whether a member has read with receipts turned off. Even the time of a push would tell others.
+/// Whether this is the cursor of a member who has read with receipts turned off. Even the timing of
+/// a push would reveal that to others.
 fn is_hidden_cursor(value: &row::Value) -> bool {
     matches!(value, row::Value::Cursor(cursor) if cursor.hidden > 0)
 }
@@ -120,9 +124,10 @@ fn is_quiet_member(value: &row::Value, from: u64) -> bool {
 pub(super) struct Window {
     gathered: Gathered,
     opened: Option<Instant>,
-    /// When all windows that were closed so far would have ended, one after the other.
+    /// When all windows closed so far would have ended if each had run its full length, one after
+    /// the other. It measures how busy the group is.
     ended: Option<Instant>,
-    /// Whether the timer knows a deadline of this group.
+    /// Whether a timer is already set for a deadline of this group.
     has_timer: bool,
     /// Whether even a quiet group waits for the deadline.
     is_held: bool,
@@ -144,7 +149,8 @@ impl Window {
         &self.gathered
     }
 
-    /// While `is_held`, the open window closes only when it is full, or at its deadline.
+    /// Sets whether the open window is held. A held window closes only when it is full, or at its
+    /// deadline.
     pub(super) fn hold(&mut self, is_held: bool) {
         self.is_held = is_held;
     }
@@ -168,7 +174,8 @@ impl Window {
             || self.gathered.bytes >= options.bytes * times
     }
 
-    /// The deadline to give to the timer; `None` if the timer knows one, or needs none.
+    /// Returns the deadline for which the caller has to set a timer. `None` if a timer is already
+    /// set, or the window is closed.
     pub(super) fn deadline(&mut self, options: &WindowOptions) -> Option<Instant> {
         if self.has_timer {
             return None;
@@ -182,7 +189,8 @@ impl Window {
         self.has_timer = false;
     }
 
-    /// Closes the window of a group with this many active sessions.
+    /// Closes the window and returns what it has gathered. `sessions` is the number of the group's
+    /// active sessions.
     pub(super) fn close(
         &mut self,
         now: Instant,
@@ -196,7 +204,8 @@ impl Window {
             .saturating_mul(sessions)
             .min(options.time);
         let ended = self.ended.map_or(now, |ended| ended.max(now)) + length;
-        // A busy group closes full windows early. It is quiet again after one window, as any other.
+        // A busy group closes full windows early. The cap lets it count as quiet again after one
+        // idle window, like any other group.
         self.ended = Some(ended.min(now + options.time * AT_ONCE));
         std::mem::take(&mut self.gathered)
     }

@@ -121,8 +121,8 @@ impl GroupStreams {
         self.open.iter().fold((0, 0), sum)
     }
 
-    /// Whether a group that uses the main stream should get its own: if it did so before,
-    /// and if there are other groups that it could delay.
+    /// Whether a group that uses the main stream should get a stream of its own. It should if it
+    /// has recently used the main stream already, and there are other groups that it could delay.
     pub(super) fn is_due(&mut self, group: &GroupId) -> bool {
         if !self.recent.contains(group) {
             if self.recent.len() == limits::GROUP_STREAMS {
@@ -180,17 +180,18 @@ impl GroupStreams {
         self.open.iter_mut().filter_map(idle).collect()
     }
 
-    /// Whether the main stream has to wait for the end of this one.
+    /// Whether the stream with this number is still open, so that the main stream has to wait for
+    /// its end.
     pub(super) fn is_open(&self, number: u32) -> bool {
         self.open.iter().any(|stream| stream.number == number)
     }
 
-    /// Everything taken from the main stream is written.
+    /// Records that everything taken from the main stream is written.
     pub(super) fn main_written(&mut self) {
         self.written = self.taken;
     }
 
-    /// The writer has taken this number of barriers from the main stream.
+    /// Records that the writer has taken this number of barriers from the main stream.
     pub(super) fn barriers_taken(&mut self, barriers: u32) {
         self.taken += barriers;
     }

@@ -20,7 +20,8 @@ pub(crate) type SessionId = u64;
 pub(crate) struct Recipient {
     pub(crate) id: SessionId,
     pub(crate) user: UserId,
-    /// The token names groups to watch. `user` is then random, and has no rows anywhere.
+    /// Whether the token only names groups to watch. `user` is then random, and has no rows
+    /// anywhere.
     pub(crate) is_visitor: bool,
     pub(crate) outbound: Arc<Outbound>,
     /// Whether the client requested changed rows.
@@ -42,14 +43,15 @@ pub(crate) struct Recipient {
     pub(crate) own_version: AtomicU64,
     /// The name of the user, for groups in which the user has no nick.
     pub(crate) name: Mutex<String>,
-    /// The user has turned receipts off.
+    /// Whether the user has turned read receipts off.
     pub(crate) hides_receipts: AtomicBool,
-    /// When the application had last ended the sessions of the user before this one began, in
-    /// milliseconds since 1970.
+    /// The last time, before this session began, at which the application ended all sessions of the
+    /// user, in milliseconds since 1970.
     pub(crate) signed_out_ms: u64,
-    /// The session of the account whose token the client has. `None`: the application signed it.
+    /// The account session that the client's token names. `None` if the application has signed the
+    /// token.
     pub(crate) account_session: Option<SessionClaim>,
-    /// When the time of the user ends, in milliseconds since 1970; 0: never.
+    /// When the user's access expires, in milliseconds since 1970; 0 means never.
     pub(crate) until_ms: AtomicU64,
     pub(crate) until_changed: Notify,
 }
@@ -65,8 +67,8 @@ impl Recipient {
         !self.hides_receipts.load(Ordering::Relaxed)
     }
 
-    /// Takes a new name and the setting for receipts, and ends the session if the application has
-    /// disabled the user or ended the user's sessions.
+    /// Applies a changed row of the user: the name, the setting for receipts, and the expiry. Ends
+    /// the session if the application has disabled the user or ended the user's sessions.
     pub(crate) fn update(&self, person: &PersonValue, now_ms: u64) {
         self.hides_receipts
             .store(person.hides_receipts, Ordering::Relaxed);
@@ -83,7 +85,8 @@ impl Recipient {
         }
     }
 
-    /// As [`Outbound::push`], behind a frame with faces. The writer wakes once, and takes both.
+    /// Like [`Outbound::push`], but first queues `faces`, the frame with the senders' names and
+    /// pictures. The writer wakes once, and takes both.
     pub(crate) fn push_with_faces(
         &self,
         group: GroupId,
@@ -100,7 +103,7 @@ impl Recipient {
         })
     }
 
-    /// Queues a push if there is room. It takes the stream of the replies, so that the next one
+    /// Queues a push if there is room. It uses the same stream as replies, so that the next reply
     /// does not overtake it.
     pub(crate) fn push_before_reply(&self, frame: Bytes) {
         self.outbound.write(|queue| {
@@ -110,7 +113,7 @@ impl Recipient {
         });
     }
 
-    /// Ends this session if that of its account has ended.
+    /// Ends this session if `row` says that its account session has ended.
     pub(crate) fn check_sessions(&self, row: &SessionsValue) {
         if self.account_session.is_some_and(|own| own.has_ended(row)) {
             self.outbound.end(Code::TokenExpired);
@@ -118,7 +121,7 @@ impl Recipient {
     }
 }
 
-/// The groups in which a session is registered. The end of the session removes it there.
+/// The groups in which a session is registered, and from which it is removed when it ends.
 #[derive(Default)]
 pub(crate) struct SessionGroups {
     pub(crate) active: BTreeSet<GroupId>,

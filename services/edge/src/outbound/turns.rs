@@ -19,28 +19,31 @@ use tokio::time::{Instant, MissedTickBehavior, interval};
 
 use super::Outbound;
 
-/// Up to this many writers over QUIC wake at once: a socket's buffer holds about as many
-/// acknowledgements.
+/// Up to this many QUIC sessions are woken at once, without turns: a socket's buffer holds about as
+/// many acknowledgements.
 const CROWD: usize = 10_000;
-/// Up to this many writers over WebSocket wake at once.
+/// Up to this many WebSocket sessions are woken at once, without turns.
 const FEW: usize = 32;
-/// Sessions of one turn over WebSocket. Other tasks wait about a millisecond for it.
+/// Maximum number of WebSocket sessions that one task writes to. Other tasks wait about a
+/// millisecond for it.
 const WRITERS: usize = 64;
-/// Sessions of one turn over QUIC, for each thread. The fewest take about half of its time.
+/// The range for the number of QUIC sessions that are woken per tick, for each thread. The lowest
+/// number takes about half of the thread's time.
 const PACED_WRITERS: RangeInclusive<usize> = 20..=64;
 const TURN_EVERY: Duration = Duration::from_millis(2);
-/// The longest wait for the acknowledgement of a turn, whose clients may be gone.
+/// Timeout for the acknowledgement of a turn, whose clients may be gone.
 const ACKNOWLEDGED_WITHIN: Duration = Duration::from_millis(400);
 
-/// While it exists, pushes do not wake this writer; replies do. Dropping it wakes the writer.
+/// A session's place in the queue of writers to be woken. While it exists, pushes do not wake this
+/// writer; replies do. Dropping it wakes the writer.
 pub(crate) struct Turn {
     outbound: Arc<Outbound>,
     is_written: bool,
 }
 
 impl Turn {
-    /// For one of so many `sessions` that get a push. `None`: the writer has a turn already, or needs
-    /// none.
+    /// Creates a turn for one of the `sessions` that get a push. `None` if the writer has a turn
+    /// already, or there are too few sessions to need one.
     pub(crate) fn among(sessions: usize, outbound: &Arc<Outbound>) -> Option<Self> {
         let needs_turn = match outbound.carrier {
             Carrier::Quic => sessions > CROWD,
@@ -55,7 +58,7 @@ impl Turn {
     }
 
     fn write(mut self) {
-        // First, so that a push during the write wakes the writer.
+        // Clear the flag first, so that a push during the write wakes the writer.
         self.outbound.waits_for_turn.store(false, Ordering::SeqCst);
         self.is_written = self.outbound.write_directly();
     }
@@ -70,7 +73,7 @@ impl Drop for Turn {
     }
 }
 
-/// Takes at most one turn for each session.
+/// Queues turns. Its channels are unbounded, but each session has at most one turn.
 pub(crate) struct TurnSender {
     quic: mpsc::UnboundedSender<Turn>,
     websocket: mpsc::UnboundedSender<Turn>,
@@ -139,7 +142,8 @@ async fn pace(mut turns: mpsc::UnboundedReceiver<Turn>) {
             };
             watched = None;
         }
-        // The end of a crowd says nothing about the pace, and nobody would look at it in time.
+        // The last batch of a large push says nothing about the pace, and would not be checked in
+        // time.
         watched = match turns.is_empty() {
             true => None,
             false => watched.or_else(|| Some(SentTurn::of(&next))),
@@ -151,18 +155,19 @@ async fn pace(mut turns: mpsc::UnboundedReceiver<Turn>) {
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Outcome {
     Acknowledged,
-    /// QUIC has sent the packet again.
+    /// QUIC has retransmitted the packet, or the acknowledgement has timed out.
     Late,
 }
 
-/// A turn whose writers were woken.
+/// A batch of turns whose writers were woken, and whose acknowledgements are awaited.
 struct SentTurn {
     samples: Vec<Sample>,
     deadline: Instant,
 }
 
 impl SentTurn {
-    /// Asking all connections would add to the cost of each delivery.
+    /// Number of connections that are sampled. Checking all of them would add to the cost of each
+    /// delivery.
     const SAMPLES: usize = 8;
 
     fn of(turns: &[Turn]) -> Self {
@@ -188,7 +193,8 @@ impl SentTurn {
     }
 }
 
-/// One connection of a turn. QUIC has no event for an acknowledgement, so this watches its bytes.
+/// One sampled connection of a turn. QUIC has no event for an acknowledgement, so this watches the
+/// connection's byte counters.
 struct Sample {
     connection: Weak<dyn Connection>,
     last: ConnectionStats,

@@ -13,7 +13,7 @@ use super::token_bucket::TokenBucket;
 pub(crate) struct CompressionBudget {
     /// The bytes that the edge may still compress.
     bytes: Mutex<TokenBucket>,
-    /// The viewers of a group get the same pages. These cost nothing after the first time.
+    /// Caches compressed answers, because the viewers of a group get the same pages.
     compressed: Memo,
 }
 

@@ -20,7 +20,7 @@ use tokio::time::{Instant, sleep_until};
 
 use super::admission::WaiterLimit;
 
-/// Bytes for one permit of the semaphore, which cannot count single bytes.
+/// The bytes that one permit of the semaphore stands for, since it cannot count single bytes.
 const UNIT: usize = 1_024;
 
 /// The memory for history pages.

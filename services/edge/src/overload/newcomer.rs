@@ -1,4 +1,4 @@
-//! The smaller limits of a user who may be new.
+//! The stricter rate limits for new users.
 
 use std::time::Duration;
 
@@ -7,13 +7,13 @@ use tokio::time::Instant;
 
 use super::token_bucket::TokenBucket;
 
-/// The age of a user, and what they have used of these limits.
+/// The age of a user, and what they have used of the limits for new users.
 pub(crate) struct Newcomer {
     messages: TokenBucket,
     groups: TokenBucket,
     /// When the user was created, in milliseconds since 1970.
     pub(crate) created_ms: Option<u64>,
-    /// When the home of the user last failed to tell that.
+    /// When a request to the user's home for `created_ms` last failed.
     pub(crate) unanswered_at: Option<Instant>,
 }
 

@@ -32,7 +32,7 @@ impl ReportQuota {
         self.daily.lock().take(user, 1, Instant::now())
     }
 
-    /// For a report that has failed through no fault of the user.
+    /// Refunds a report that has failed through no fault of the user.
     pub(crate) fn give_back(&self, user: UserId) {
         self.daily.lock().give_back(&user, 1);
     }

@@ -5,14 +5,14 @@ use std::time::Duration;
 use folkmoot_wire::rate_limit::{Counter, Rate};
 use tokio::time::Instant;
 
-/// A token bucket. Once it is empty, it refuses everything until a part of the burst is
-/// available again. So it also refuses the messages that the client had already sent after
-/// the first refused one, and the order of the messages survives the retries.
+/// A token bucket. Once it is empty, it refuses everything until a share of its burst (see `parts`)
+/// is available again. So it also refuses the messages that the client had already sent after the
+/// first refused one, and the order of the messages survives the retries.
 #[derive(Debug)]
 pub(super) struct TokenBucket {
     rate: Rate,
     used: Counter<Instant>,
-    /// The burst has this many such parts.
+    /// An empty bucket refuses everything until `1 / parts` of its burst has been refilled.
     parts: u32,
     blocked_until: Option<Instant>,
 }
@@ -45,7 +45,7 @@ impl TokenBucket {
         }
     }
 
-    /// Continues with the rate of a new bucket of the same kind. What is used stays used.
+    /// Switches to the rate of `new`, a bucket of the same kind. The tokens used so far stay used.
     pub(super) fn change_to(&mut self, mut new: Self) {
         if self.rate != new.rate {
             new.used.carry_over(new.rate, &self.used, self.rate);

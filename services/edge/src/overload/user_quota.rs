@@ -1,5 +1,5 @@
-//! Limits what one user may take of this node, over all sessions of the user: messages, CPU
-//! time, the number of sessions, and the amounts of a day.
+//! Limits what one user may use of this node, over all sessions of the user: messages, CPU time,
+//! the number of sessions, and daily amounts.
 
 #[cfg(test)]
 mod tests;
@@ -25,17 +25,18 @@ use super::token_bucket::TokenBucket;
 use super::work_time::WorkTime;
 use crate::options::UserLimits;
 
-/// Pause before each frame of a user in debt, over all sessions of the user.
+/// Pause before each frame of a user who has used too much CPU time, over all sessions of the user.
 const BETWEEN_FRAMES: Duration = Duration::from_millis(1);
-/// Seconds of CPU time that a user can save up: an app requests much when it starts.
+/// For how many seconds a user can save up their share of CPU time. An app makes many requests when
+/// it starts.
 const WORK_SAVED: f64 = 5.0;
-/// Seconds for which look-ups of other users can be saved up.
+/// For how many seconds a user can save up their allowance for look-ups of other users.
 const LOOKUPS_SAVED: f64 = 60.0;
-/// The time that one try to meet people takes of a minute.
+/// The cost of one attempt to meet people: a minute, divided by the attempts allowed in it.
 const MEETING: Duration = Duration::from_millis(60_000 / limits::MEETINGS_PER_MINUTE as u64);
-/// The time that one preview of a link takes of a minute.
+/// The cost of one link preview: a minute, divided by the previews allowed in it.
 const PREVIEW: Duration = Duration::from_millis(60_000 / limits::previews::PER_MINUTE as u64);
-/// Time between two private notices of a user.
+/// The cost of one private notice, and thus the average interval between two of them.
 const TELL_TAKES: Duration = Duration::from_secs(1);
 
 /// The quota of one user.
@@ -53,15 +54,15 @@ pub(crate) struct UserQuota {
     daily_lookups: Mutex<TokenBucket>,
     daily_previews: Mutex<TokenBucket>,
     work: Mutex<WorkTime>,
-    /// Look-ups of other users. Each takes a part of a minute.
+    /// Limits look-ups of other users to a number per minute.
     lookups: Mutex<WorkTime>,
-    /// Previews of links. Each takes a part of a minute.
+    /// Limits previews of links to a number per minute.
     previews: Mutex<WorkTime>,
-    /// Tries to meet people. Each takes a part of a minute.
+    /// Limits attempts to meet people to a number per minute.
     meetings: Mutex<WorkTime>,
-    /// Private notices to members. Each takes a second.
+    /// Limits private notices to members to one per second, on average.
     tells: Mutex<WorkTime>,
-    /// Only while the cluster limits new users.
+    /// The stricter limits for a new user. Set only while the cluster limits new users.
     newcomer: Mutex<Option<Box<Newcomer>>>,
     /// Lets one request at a time wait for the end of a debt.
     next_request: Semaphore,
@@ -94,7 +95,8 @@ impl UserQuota {
             call_joins: Mutex::new(TokenBucket::per_minute(calls::JOINS_PER_MINUTE, now)),
             work: Mutex::new(WorkTime::new(limits.work, WORK_SAVED, now)),
             lookups: Mutex::new(WorkTime::new(Duration::from_secs(1), LOOKUPS_SAVED, now)),
-            // The last try of a minute overdraws.
+            // The bucket holds one attempt less than a minute allows, because the last one may
+            // overdraw it.
             meetings: Mutex::new(WorkTime::new(
                 Duration::from_secs(1),
                 60.0 - MEETING.as_secs_f64(),
@@ -158,7 +160,7 @@ impl UserQuota {
         self.call_joins.lock().take(1, now)
     }
 
-    /// Uses the limits that hold if the user is new.
+    /// Runs `work` on the state of the limits for new users, which is created on first use.
     pub(crate) fn newcomer<T>(&self, work: impl FnOnce(&mut Newcomer, Instant) -> T) -> T {
         let (mut held, now) = (self.newcomer.lock(), Instant::now());
         let newcomer = held.get_or_insert_with(|| Box::new(Newcomer::new(now)));
@@ -175,8 +177,9 @@ impl UserQuota {
         self.daily_groups.lock().give_back();
     }
 
-    /// Charges a search for an id of the application, or returns how long to wait. It counts once
-    /// for each of the `nodes` that count such searches, so that together they allow the daily amount.
+    /// Charges a search for a user by their id in the application, or returns how long to wait. It
+    /// counts once for each of the `nodes` that count such searches, so that together they allow
+    /// the daily amount.
     pub(crate) fn may_find(&self, nodes: u32, now: Instant) -> Result<(), Duration> {
         self.daily_lookups.lock().take(nodes.max(1), now)
     }
@@ -198,7 +201,7 @@ impl UserQuota {
         Ok(())
     }
 
-    /// Charges a try to meet people, or returns how long to wait.
+    /// Charges an attempt to meet people, or returns how long to wait.
     pub(crate) fn may_meet(&self, now: Instant) -> Result<(), Duration> {
         self.meetings.lock().take(MEETING, now)
     }
@@ -251,7 +254,7 @@ impl UserQuota {
         })
     }
 
-    /// Whether this quota equals a new one.
+    /// Whether all buckets are full, so that this quota equals a new one.
     fn is_full(&self, now: Instant) -> bool {
         let buckets = [
             &self.sends,
@@ -305,7 +308,8 @@ impl Drop for SessionQuota {
 pub(crate) struct UserQuotas {
     limits: Mutex<UserLimits>,
     users: Mutex<HashMap<UserId, Arc<UserQuota>>>,
-    /// How often strangers may still add each user to groups. These users need no session here.
+    /// Limits the number of times a day that strangers add each user to groups. These users need no
+    /// session here.
     added: Mutex<RateLimiter<UserId, Instant>>,
 }
 
@@ -377,8 +381,8 @@ impl UserQuotas {
         SessionQuota::new(&Arc::new(UserQuota::new(&self.limits(), now)))
     }
 
-    /// Charges a search for an id of the application by a user who is at home here, or returns how long
-    /// to wait.
+    /// Charges a search by id in the application to `user`, whose home is this node, or returns how
+    /// long to wait.
     pub(crate) fn may_find(&self, user: UserId, now: Instant) -> Result<(), Duration> {
         let quota = self.quota_in(&mut self.users.lock(), user, now);
         quota.may_find(1, now)
@@ -395,7 +399,7 @@ impl UserQuotas {
         }
         if users.len() == users.capacity() {
             users.retain(|_, quota| Arc::strong_count(quota) > 1 || !quota.is_full(now));
-            // Without this, the next user would cause the same search.
+            // Make room for more users, or the next one would cause the same scan again.
             let more = users.len().max(16);
             users.reserve(more);
         }

@@ -10,9 +10,9 @@ use tokio::time::Instant;
 /// A bucket of CPU time.
 #[derive(Debug)]
 pub(super) struct WorkTime {
-    /// Seconds of CPU time for each second.
+    /// Seconds of CPU time that are added each second.
     share: f64,
-    /// Most seconds that the bucket holds.
+    /// Maximum seconds that the bucket holds.
     capacity: f64,
     /// Seconds left; negative: debt.
     left: f64,
@@ -20,7 +20,8 @@ pub(super) struct WorkTime {
 }
 
 impl WorkTime {
-    /// A full bucket. It gets `per_second` of CPU time, and holds what `saved` seconds bring.
+    /// Creates a full bucket. It gains `per_second` of CPU time each second, and holds at most the
+    /// gain of `saved` seconds.
     pub(super) fn new(per_second: Duration, saved: f64, now: Instant) -> Self {
         let share = per_second.as_secs_f64();
         Self {

@@ -24,18 +24,18 @@ use crate::group_subscriptions::GroupSubscription;
 use crate::session::activation_queue::ActivationRequest;
 use crate::session::{PendingRequest, Session};
 
-/// Number of groups that are activated at the same time.
+/// Maximum number of groups that are activated concurrently.
 const AT_ONCE: usize = 16;
 /// How long to wait for entries that the client has already received from another edge.
 const CATCH_UP: Duration = Duration::from_secs(2);
-/// After this part of that time, the edge also asks the home whether these entries exist.
+/// After this much of [`CATCH_UP`], the edge also asks the home whether the awaited entries exist.
 const ASK_HOME_AFTER: Duration = Duration::from_millis(250);
 /// How long to wait for the last entry of the client, if it is in the archive.
 const ARCHIVE_WAIT: Duration = Duration::from_millis(500);
 /// Room to reserve for the reply to one group, in bytes. Without an opening, it is smaller.
 const REPLY_BYTES: usize = 1_024;
-/// Most bytes of tentative entries that go with the replies, which do not wait for room. The
-/// client gets the rest when it is committed.
+/// Maximum bytes of tentative entries sent with the replies, which do not wait for room. The client
+/// gets the other entries when they are committed.
 const TENTATIVE_BYTES: usize = limits::SESSION_QUEUE_BYTES / 4;
 
 /// The result of the first steps for one group.
