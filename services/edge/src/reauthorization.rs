@@ -152,7 +152,7 @@ impl Core {
         let read = timeout(ACCESS_WAIT, kinds::person(&*self.cluster_port, user)).await;
         let read = read.ok().and_then(Result::ok);
         let placement = self.cluster_port.placement();
-        // Only the row says that a lost user was enabled.
+        // If the user's home was given up, only their row can say that they were enabled again.
         let needs_row = awaits_admission(placement.state(), user, &PersonValue::default());
         if read.is_none() && (needs_row || !self.cluster_port.has_lease(&user.self_group())) {
             let detail = "the home region of this user has not answered for too long: \
